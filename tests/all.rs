@@ -40,5 +40,6 @@ mod statistics;
 mod storms;
 mod studies;
 mod traces;
+mod triggers;
 mod twin;
 mod world;

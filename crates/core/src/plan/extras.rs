@@ -1,6 +1,6 @@
 //! Settings that most scenarios leave out, and the settings of each single node.
 
-use super::{Cpu, Plan};
+use super::{Cpu, Plan, StormTrigger};
 use crate::ids::NodeId;
 use crate::replica::{Options, Variations};
 use crate::rng::{Distribution, Rate};
@@ -13,6 +13,8 @@ use std::collections::BTreeMap;
 pub struct Extras {
     /// The nodes that differ from the rest of the cluster.
     pub nodes: BTreeMap<NodeId, Overrides>,
+    /// What storms wait for, by their places in the plan. [`Plan::retain_storms`] keeps the two in step.
+    pub storm_triggers: BTreeMap<u32, StormTrigger>,
     /// Ways in which Squall's Raft imitates other implementations.
     pub raft: Variations,
     /// Whether a leader serves one follower at a time, and waits for its answer or the call timeout.

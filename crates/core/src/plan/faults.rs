@@ -1,6 +1,7 @@
 //! Scripted faults and storms of random ones: what happens, when, and to which nodes and links.
 
 use super::frame_faults::{Corruption, FrameFault};
+use super::triggers::Trigger;
 use crate::ids::{Index, NodeId, NodeSet};
 use crate::replica::Traffic;
 use crate::rng::{Distribution, Rate};
@@ -62,6 +63,17 @@ pub enum Milestone {
     Fault(u32),
     /// The fault at this place of the plan ends.
     End(u32),
+    /// A node does something.
+    On {
+        /// What it does.
+        event: Trigger,
+        /// The only node whose events count, if there is one.
+        node: Option<NodeId>,
+        /// Which of the events that count, from 1.
+        nth: u64,
+        /// Earlier events don't count.
+        from: Time,
+    },
 }
 
 /// A random sequence of faults.
@@ -463,4 +475,8 @@ pub enum Target {
     Rest,
     /// The nodes of the name at this place of the plan, bound at its first use.
     Named(u32),
+    /// The node whose event the fault has waited for.
+    EventNode,
+    /// The second node of that event, such as the receiver of a message.
+    EventPeer,
 }

@@ -10,6 +10,7 @@ mod implementation;
 pub mod plain;
 mod profile;
 mod study;
+mod triggers;
 
 pub use crate::property::Property;
 pub use cpu::{Cpu, Lanes, WhenFull};
@@ -24,6 +25,7 @@ pub use profile::{
     StormRanges,
 };
 pub use study::{Cell, Measure, Study};
+pub use triggers::{StormTrigger, Trigger};
 
 use crate::ids::{NodeId, Term};
 use crate::replica::{Members, Options};
@@ -70,6 +72,22 @@ impl Plan {
     /// The actions of all faults, then those of all storms.
     pub fn actions(&self) -> impl Iterator<Item = &Action> + Clone {
         self.faults.iter().map(|fault| &fault.action).chain(self.storms.iter().map(|storm| &storm.action))
+    }
+
+    /// Removes the storms that are not to be kept. The others keep their triggers.
+    pub fn retain_storms(&mut self, mut is_kept: impl FnMut(&Storm) -> bool) {
+        let triggers = std::mem::take(&mut self.extras.storm_triggers);
+        for (place, storm) in (0..).zip(std::mem::take(&mut self.storms)) {
+            if is_kept(&storm) {
+                self.add_storm(storm, triggers.get(&place).copied());
+            }
+        }
+    }
+
+    /// Adds a storm, with what its faults wait for.
+    pub fn add_storm(&mut self, storm: Storm, trigger: Option<StormTrigger>) {
+        self.extras.storm_triggers.extend(trigger.map(|trigger| (self.storms.len() as u32, trigger)));
+        self.storms.push(storm);
     }
 
     /// Whether there are learners, spare nodes or membership changes.

@@ -1,6 +1,6 @@
 //! A profile: the ranges and probabilities from which plans of random runs are drawn.
 
-use super::{Action, Event, Implementation, Mix, Settle};
+use super::{Action, Event, Implementation, Mix, Settle, Trigger};
 use crate::replica::Bug;
 use crate::rng::Rate;
 use crate::time::{Duration, Time};
@@ -274,6 +274,15 @@ pub enum StartRanges {
         /// The number of the election in the run, drawn uniformly.
         election: Between<u64>,
         /// The time after it.
+        after: Between<Duration>,
+    },
+    /// After events, again and again until the run settles: a storm with a trigger. `count` has no meaning.
+    On {
+        /// The event.
+        event: Trigger,
+        /// The mean time for which further events are ignored.
+        every: Between<Duration>,
+        /// The time after the event. Two draws are the bounds of a uniform distribution.
         after: Between<Duration>,
     },
 }

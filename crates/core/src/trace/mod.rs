@@ -95,12 +95,21 @@ pub struct Trace<O> {
     now: Time,
     next: NonZeroU64,
     current: Option<RecordId>,
+    /// Copies of the latest records that were not made in place, if faults wait for such events.
+    pub(crate) tap: Option<Vec<Body>>,
 }
 
 impl<O: Observer> Trace<O> {
     /// An empty trace.
     pub fn new(observer: O) -> Self {
-        Self { observer, digest: Digest::default(), now: Time::ZERO, next: NonZeroU64::MIN, current: None }
+        Self {
+            observer,
+            digest: Digest::default(),
+            now: Time::ZERO,
+            next: NonZeroU64::MIN,
+            current: None,
+            tap: None,
+        }
     }
 
     /// Records an event at `time`. It becomes the cause of all effects until the next event.
@@ -197,6 +206,9 @@ impl<O: Observer> Trace<O> {
 
     #[inline(never)]
     fn record(&mut self, node: Address, cause: Option<RecordId>, body: Body) -> RecordId {
+        if let Some(tap) = &mut self.tap {
+            tap.push(body);
+        }
         self.push(node, cause, body)
     }
 

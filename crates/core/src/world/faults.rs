@@ -2,9 +2,9 @@
 
 use super::actions::kind;
 use super::agenda::{Agenda, Step};
-use super::milestones::{Milestones, NodeProgress};
+use super::milestones::{EventNodes, Milestones};
 use super::storms::{Flap, StormFaults};
-use super::targets::{Hit, Links};
+use super::targets::{Choice, Hit, Links};
 use super::{Event, World};
 use crate::disk::Backup;
 use crate::ids::{Address, Epoch, NodeId, NodeSet, RecordId};
@@ -24,7 +24,7 @@ pub(super) struct Faults<'p> {
     scripted: Vec<Scripted>,
     /// Number of scripted faults that wait for a target.
     waiting: usize,
-    milestones: Milestones,
+    pub(super) milestones: Milestones,
     pub(super) storms: Vec<StormFaults>,
     pub(super) flaps: BTreeMap<u32, Flap<'p>>,
     /// The active faults, by number.
@@ -51,8 +51,7 @@ struct Scripted {
     state: State,
     /// Drawn delay of its beginning.
     late: Duration,
-    /// Random word for the choice of its targets.
-    word: u64,
+    choice: Choice,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -125,8 +124,8 @@ impl Faults<'_> {
             agenda: Agenda::default(),
             scripted: scripted(&plan.faults, seed),
             waiting: 0,
-            milestones: Milestones::new(&plan.faults),
-            storms: StormFaults::new_all(&plan.storms, seed),
+            milestones: Milestones::new(plan),
+            storms: StormFaults::new_all(plan, seed),
             flaps: BTreeMap::new(),
             active: BTreeMap::new(),
             begun: 0,
@@ -171,7 +170,8 @@ fn scripted(faults: &[Fault], seed: u64) -> Vec<Scripted> {
         let mut stream = Stream::new(seed, &label, *alike, 0);
         *alike += 1;
         let late = below(stream.word(), fault.spread.nanos().saturating_add(1));
-        Scripted { state: State::Ahead, late: Duration::from_nanos(late), word: stream.word() }
+        let choice = Choice { word: stream.word(), event: EventNodes::default() };
+        Scripted { state: State::Ahead, late: Duration::from_nanos(late), choice }
     };
     faults.iter().map(draw).collect()
 }
@@ -187,6 +187,9 @@ fn start_label(start: Start, faults: &[Fault]) -> String {
                 Milestone::Committed(index) => format!("committed {index}"),
                 Milestone::Elected(count) => format!("elected {count}"),
                 Milestone::Changed(count) => format!("changed {count}"),
+                Milestone::On { event, node, nth, from } => {
+                    format!("{event:?} {nth} of {} from {}", node.map_or(0, |node| node.0), from.nanos())
+                }
                 Milestone::Fault(place) => format!("begin of {}", id(place)),
                 Milestone::End(place) => format!("end of {}", id(place)),
             };
@@ -243,13 +246,13 @@ impl<'p, O: Observer> World<'p, O> {
         }
         let plan = self.plan;
         let fault = &plan.faults[place as usize];
-        let word = self.faults.scripted[place as usize].word;
+        let choice = self.faults.scripted[place as usize].choice;
         let until = match fault.end {
             End::Never => None,
             End::Until(until) => Some(until),
             End::For(length) => Some(self.now + length.max(INSTANT)),
         };
-        if self.bind_and_start(FaultSource::Fault(place), &fault.action, word, until) {
+        if self.bind_and_start(FaultSource::Fault(place), &fault.action, choice, until) {
             self.faults.set_state(place, State::Done);
             self.reach_milestone(Milestone::Fault(place));
         } else {
@@ -262,17 +265,17 @@ impl<'p, O: Observer> World<'p, O> {
         &mut self,
         source: FaultSource,
         action: &'p Action,
-        word: u64,
+        choice: Choice,
         until: Option<Time>,
     ) -> bool {
-        let Some((hit, names)) = self.bind(action, word) else { return false };
+        let Some((hit, names)) = self.bind(action, choice) else { return false };
         for (place, nodes) in names {
             self.faults.names[place as usize].nodes = Some(nodes);
         }
         match (action, hit) {
             (Action::Flap { down, up, .. }, Hit::Links(links)) => {
                 let stop = self.plan.settle.map_or(Time::ZERO + self.plan.duration, |settle| settle.from);
-                let flap = Flap::new((source, action), links, (*down, *up), word, (until, stop));
+                let flap = Flap::new((source, action), links, (*down, *up), choice.word, (until, stop));
                 self.start_flap(flap);
             }
             (action, hit) => self.start_fault(source, action, hit, until, None),
@@ -403,39 +406,24 @@ impl<'p, O: Observer> World<'p, O> {
             return;
         }
         for place in 0..self.faults.scripted.len() {
-            let Scripted { state, word, .. } = self.faults.scripted[place];
-            if state == State::Waiting && self.bind(&self.plan.faults[place].action, word).is_some() {
+            let Scripted { state, choice, .. } = self.faults.scripted[place];
+            if state == State::Waiting && self.bind(&self.plan.faults[place].action, choice).is_some() {
                 self.faults.set_state(place as u32, State::Due);
                 self.schedule_step(self.now + INSTANT, Step::Start(place as u32));
             }
         }
     }
 
-    /// Whether a fault waits for something that nodes do.
-    #[inline]
-    pub(super) fn has_node_milestones(&self) -> bool {
-        self.faults.milestones.has_node_milestones()
-    }
-
-    /// Schedules the faults that waited for what a node has just done.
-    #[cold]
-    pub(super) fn check_milestones(&mut self, slot: usize, before: NodeProgress) {
-        let faults = self.faults.milestones.take_reached_by(&self.hosts[slot], before);
-        self.schedule_after_milestone(faults);
-    }
-
     fn reach_milestone(&mut self, reached: Milestone) {
-        let faults = self.faults.milestones.take(|milestone| milestone == reached);
-        self.schedule_after_milestone(faults);
+        self.reach_milestones(EventNodes::default(), |milestone| *milestone == reached);
     }
 
-    fn schedule_after_milestone(&mut self, faults: Vec<u32>) {
-        for place in faults {
-            let Scripted { state, late, .. } = self.faults.scripted[place as usize];
-            if let (State::Ahead, Start::When { after, .. }) = (state, self.plan.faults[place as usize].start)
-            {
-                self.schedule_step(self.now + after + late + INSTANT, Step::Start(place));
-            }
+    /// Schedules a scripted fault whose milestone these nodes have reached.
+    pub(super) fn schedule_after_milestone(&mut self, place: u32, event: EventNodes) {
+        let Scripted { state, late, ref mut choice } = self.faults.scripted[place as usize];
+        choice.event = event;
+        if let (State::Ahead, Start::When { after, .. }) = (state, self.plan.faults[place as usize].start) {
+            self.schedule_step(self.now + after + late + INSTANT, Step::Start(place));
         }
     }
 }

@@ -1,72 +1,168 @@
 //! Milestones: events that a fault can wait for, instead of a time.
+//!
+//! They are recognised after each act of a host, from its status, its records and the messages that it has sent.
 
-use crate::host::Host;
-use crate::plan::{Fault, Milestone, Start};
-use crate::replica::{Role, Status};
+use super::World;
+use crate::ids::{Epoch, NodeId};
+use crate::plan::{Fault, Milestone, Plan, Start, Trigger};
+use crate::replica::{ChangeStep, Function, Refusal, Role, Status, TransferStep};
+use crate::trace::{Body, MembersPart, Observer};
 
 /// The milestones not reached yet, with the scripted faults that wait for them.
 #[derive(Debug)]
 pub(super) struct Milestones {
+    /// Numbers of events are counted down in here.
     ahead: Vec<(Milestone, u32)>,
-    /// Whether any of them is reached by what nodes do.
-    has_node_milestones: bool,
-    /// Number of elections won.
-    elections: u64,
-    /// Number of completed membership changes.
-    changes: u64,
+    /// Whether a fault or a storm waits for what nodes do.
+    pub(super) watches_nodes: bool,
+    /// Whether one waits for a message.
+    watches_messages: bool,
 }
 
-/// The state of a node by which milestones are recognised.
+/// The nodes of the event that a fault has waited for.
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct NodeProgress {
-    status: Option<Status>,
-    changes: u64,
-}
-
-impl NodeProgress {
-    #[cold]
-    pub(super) fn new(host: &Host) -> Self {
-        Self { status: host.status(), changes: host.changes_done() }
-    }
+pub(super) struct EventNodes {
+    pub(super) node: Option<NodeId>,
+    pub(super) peer: Option<NodeId>,
 }
 
 impl Milestones {
-    pub(super) fn new(faults: &[Fault]) -> Self {
+    pub(super) fn new(plan: &Plan) -> Self {
         let milestone = |(place, fault): (u32, &Fault)| match fault.start {
             Start::When { milestone, .. } => Some((milestone, place)),
             Start::At(_) => None,
         };
-        let ahead: Vec<_> = (0..).zip(faults).filter_map(milestone).collect();
+        let ahead: Vec<_> = (0..).zip(&plan.faults).filter_map(milestone).collect();
         let is_of_node = |milestone| !matches!(milestone, Milestone::Fault(_) | Milestone::End(_));
-        let has_node_milestones = ahead.iter().any(|&(milestone, _)| is_of_node(milestone));
-        Self { ahead, has_node_milestones, elections: 0, changes: 0 }
+        let is_message =
+            |event| matches!(event, Trigger::VoteRequested | Trigger::VoteGranted | Trigger::Sent(_));
+        let storms = &plan.extras.storm_triggers;
+        Self {
+            watches_nodes: !storms.is_empty() || ahead.iter().any(|it| is_of_node(it.0)),
+            watches_messages: storms.values().any(|it| is_message(it.event))
+                || ahead.iter().any(|it| matches!(it.0, Milestone::On { event, .. } if is_message(event))),
+            ahead,
+        }
+    }
+}
+
+impl<O: Observer> World<'_, O> {
+    /// A host is about to act. Returns its status, for [`check_milestones`](Self::check_milestones).
+    #[inline(never)]
+    pub(super) fn watch(&mut self, slot: usize) -> Option<Status> {
+        self.trace.tap.get_or_insert_default().clear();
+        self.hosts[slot].status()
     }
 
-    pub(super) fn has_node_milestones(&self) -> bool {
-        self.has_node_milestones
+    /// Schedules the faults that waited for what a host has just done. Its messages have not been routed yet.
+    #[inline(never)]
+    pub(super) fn check_milestones(&mut self, slot: usize, before: Option<Status>) {
+        let host = &self.hosts[slot];
+        let (node, Some(now)) = (host.id(), host.status()) else { return };
+        let (was_up, before) = (before.is_some(), before.unwrap_or_default());
+        if (before.role, before.term) != (now.role, now.term) {
+            for event in role_events(before, now).into_iter().flatten() {
+                self.trigger(event, node, None);
+            }
+        }
+        if now.commit > before.commit {
+            let nodes = EventNodes { node: Some(node), peer: None };
+            self.reach_milestones(
+                nodes,
+                |it| matches!(*it, Milestone::Committed(index) if index <= now.commit),
+            );
+            if now.role == Role::Leader {
+                self.trigger(Trigger::EntryCommitted, node, None);
+            }
+        }
+        let records = self.trace.tap.take();
+        for (event, peer) in records.iter().flatten().filter_map(|body| recorded_event(body, was_up)) {
+            self.trigger(event, node, peer);
+            if (event, now.role) == (Trigger::MembersChanged, Role::Leader) {
+                self.trigger(Trigger::ChangeAppended, node, None);
+            }
+        }
+        self.trace.tap = records;
+        if self.faults.milestones.watches_messages {
+            self.check_messages(node);
+        }
     }
 
-    /// A node has acted. Returns the faults that waited for what it did.
-    pub(super) fn take_reached_by(&mut self, host: &Host, before: NodeProgress) -> Vec<u32> {
-        let after = NodeProgress::new(host);
-        let Some(now) = after.status else { return Vec::new() };
-        let led = before.status.is_some_and(|before| (before.role, before.term) == (Role::Leader, now.term));
-        let is_elected = now.role == Role::Leader && !led;
-        self.elections += u64::from(is_elected);
-        let has_changed = after.changes > before.changes;
-        self.changes += after.changes.saturating_sub(before.changes);
-        let (elections, changes) = (self.elections, self.changes);
-        self.take(|milestone| match milestone {
-            Milestone::Leader(leader) => is_elected && leader == host.id(),
-            Milestone::Elected(count) => is_elected && elections >= count,
-            Milestone::Changed(count) => has_changed && changes >= count,
-            Milestone::Committed(index) => now.commit >= index,
-            Milestone::Fault(_) | Milestone::End(_) => false,
-        })
+    fn check_messages(&mut self, node: NodeId) {
+        for place in 0..self.out.len() {
+            let frame = self.frames.get(self.out[place]);
+            let (Some(class), Some(peer)) = (frame.class, frame.to.as_node()) else { continue };
+            let events = [
+                class.function.and_then(Function::traffic).map(Trigger::Sent),
+                (class.function == Some(Function::RequestVote)).then_some(Trigger::VoteRequested),
+                class.grants_vote.then_some(Trigger::VoteGranted),
+            ];
+            events.into_iter().flatten().for_each(|event| self.trigger(event, node, Some(peer)));
+        }
     }
 
-    /// Removes the milestones that are reached, and returns the faults that waited for them.
-    pub(super) fn take(&mut self, is_reached: impl Fn(Milestone) -> bool) -> Vec<u32> {
-        self.ahead.extract_if(.., |(milestone, _)| is_reached(*milestone)).map(|(_, place)| place).collect()
+    /// Sets off the faults and storms that wait for this event.
+    fn trigger(&mut self, event: Trigger, node: NodeId, peer: Option<NodeId>) {
+        let (now, nodes) = (self.now, EventNodes { node: Some(node), peer });
+        let count_down = |left: &mut u64| {
+            *left = left.saturating_sub(1);
+            *left == 0
+        };
+        self.reach_milestones(nodes, |milestone| match milestone {
+            Milestone::Leader(leader) => event == Trigger::LeaderElected && *leader == node,
+            Milestone::Elected(left) => event == Trigger::LeaderElected && count_down(left),
+            Milestone::Changed(left) => event == Trigger::ChangeDone && count_down(left),
+            Milestone::On { event: awaited, node: only, nth, from } => {
+                *awaited == event && only.is_none_or(|only| only == node) && *from <= now && count_down(nth)
+            }
+            Milestone::Committed(_) | Milestone::Fault(_) | Milestone::End(_) => false,
+        });
+        for (place, trigger) in &self.plan.extras.storm_triggers {
+            if trigger.event == event && trigger.node.is_none_or(|only| only == node) {
+                self.trigger_storm(*place, trigger.after, nodes);
+            }
+        }
     }
+
+    /// Removes the milestones that are reached, and schedules the faults that waited for them.
+    pub(super) fn reach_milestones(
+        &mut self,
+        nodes: EventNodes,
+        is_reached: impl Fn(&mut Milestone) -> bool,
+    ) {
+        let reached: Vec<_> =
+            self.faults.milestones.ahead.extract_if(.., |it| is_reached(&mut it.0)).collect();
+        reached.into_iter().for_each(|(_, place)| self.schedule_after_milestone(place, nodes));
+    }
+}
+
+/// The events for the end of a node's old role and for the beginning of its new one.
+fn role_events(before: Status, now: Status) -> [Option<Trigger>; 2] {
+    let ended = if before.term == now.term { Trigger::LeaderSteppedDown } else { Trigger::LeaderDeposed };
+    let begun = match now.role {
+        Role::Follower => None,
+        Role::PreCandidate => Some(Trigger::PreCandidacy),
+        Role::Candidate => Some(Trigger::Candidacy),
+        Role::Leader => Some(Trigger::LeaderElected),
+    };
+    [(before.role == Role::Leader).then_some(ended), begun]
+}
+
+/// The event that a record shows, with its peer.
+fn recorded_event(body: &Body, was_up: bool) -> Option<(Trigger, Option<NodeId>)> {
+    let event = match *body {
+        Body::Transfer { to, step: TransferStep::Begun } => return Some((Trigger::TransferBegun, Some(to))),
+        Body::Transfer { to, step: TransferStep::Asked } => return Some((Trigger::TransferAsked, Some(to))),
+        Body::Booted { epoch, .. } if epoch > Epoch(1) => Trigger::NodeRestarted,
+        Body::SnapshotTaken { .. } => Trigger::SnapshotTaken,
+        Body::Restored { at_start: false, .. } => Trigger::SnapshotInstalled,
+        Body::Change { step: ChangeStep::Begun, .. } => Trigger::ChangeBegun,
+        Body::Change { step: ChangeStep::Done, .. } => Trigger::ChangeDone,
+        Body::Membership { part: MembersPart::Voters, .. } if was_up => Trigger::MembersChanged,
+        Body::Truncated { .. } => Trigger::EntryTruncated,
+        Body::ReadRound { .. } => Trigger::ReadRound,
+        Body::Refused { reason: Refusal::Busy, .. } => Trigger::RequestPutOff,
+        _ => return None,
+    };
+    Some((event, None))
 }

@@ -54,7 +54,6 @@ use crate::trace::digest::content;
 use crate::trace::{Body, Digest, Observer, Trace};
 use faults::Faults;
 use floods::Floods;
-use milestones::NodeProgress;
 
 /// The cluster id in every message.
 const CLUSTER: u64 = u64::from_le_bytes(*b"squall\0\x01");
@@ -291,11 +290,11 @@ impl<'p, O: Observer> World<'p, O> {
         slot: usize,
         act: impl FnOnce(&mut Host, &Setup<'p>, &mut Wire<'_, O>) -> T,
     ) -> T {
-        let watched = self.has_node_milestones();
+        let watched = self.faults.milestones.watches_nodes;
+        let before = if watched { self.watch(slot) } else { None };
         let Self { now, setup, trace, frames, out, hosts, .. } = self;
         let mut wire = Wire { now: *now, trace, frames, out };
         let host = &mut hosts[slot];
-        let before = if watched { NodeProgress::new(host) } else { NodeProgress::default() };
         let result = act(host, setup, &mut wire);
         if let Some(due) = host.take_flush() {
             let flush = Event::Flush(host.id(), host.epoch());
@@ -308,10 +307,10 @@ impl<'p, O: Observer> World<'p, O> {
             self.queue.push(due, served.class(), served);
         }
         self.arm(slot);
-        self.route();
         if watched {
             self.check_milestones(slot, before);
         }
+        self.route();
         if self.plan.extras.serial_calls {
             self.schedule_turn(slot);
         }

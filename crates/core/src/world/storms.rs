@@ -10,28 +10,32 @@ use super::World;
 use super::actions::kind;
 use super::agenda::Step;
 use super::faults::INSTANT;
-use super::targets::{Hit, Links};
-use crate::plan::{Action, Storm};
+use super::milestones::EventNodes;
+use super::targets::{Choice, Hit, Links};
+use crate::plan::{Action, Plan, Storm};
 use crate::rng::{Distribution, Expansion, Stream};
-use crate::time::{Duration, Time};
+use crate::time::Time;
 use crate::trace::{FaultSource, Observer};
 use std::collections::BTreeMap;
 
 /// The random faults of one storm. Three words are drawn for each: the time before it, its length, its targets.
+/// With a trigger, one more decides how long further events are ignored.
 #[derive(Debug)]
 pub(super) struct StormFaults {
     stream: Stream,
-    /// The words for the length and the targets of the next fault.
-    next: [u64; 2],
+    /// The faults to come by their beginning, each with the word for its length.
+    ahead: BTreeMap<Time, (u64, Choice)>,
+    /// Events before this time set nothing off.
+    waits_from: Time,
 }
 
 impl StormFaults {
     /// One item for each storm of a plan.
-    pub(super) fn new_all(storms: &[Storm], seed: u64) -> Vec<Self> {
+    pub(super) fn new_all(plan: &Plan, seed: u64) -> Vec<Self> {
         let mut alike = BTreeMap::new();
-        let new = |storm: &Storm| {
+        let new = |(place, storm): (u32, &Storm)| {
             let (from, to) = storm.during;
-            let label = format!(
+            let mut label = format!(
                 "storm {} from {} to {} every {} for {}",
                 kind(&storm.action),
                 from.nanos(),
@@ -39,18 +43,14 @@ impl StormFaults {
                 distribution_label(storm.every),
                 distribution_label(storm.length)
             );
+            if let Some(trigger) = plan.extras.storm_triggers.get(&place) {
+                label += &format!(" on {:?}", trigger.event);
+            }
             let number = alike.entry(label.clone()).or_insert(0);
             *number += 1;
-            Self { stream: Stream::new(seed, &label, *number, 0), next: [0; 2] }
+            Self { stream: Stream::new(seed, &label, *number, 0), ahead: BTreeMap::new(), waits_from: from }
         };
-        storms.iter().map(new).collect()
-    }
-
-    /// Draws the next fault, and returns the time until it begins.
-    fn draw(&mut self, every: Distribution) -> Duration {
-        let [every_word, length, choices] = self.stream.words();
-        self.next = [length, choices];
-        every.sample(every_word).max(INSTANT)
+        (0..).zip(&plan.storms).map(new).collect()
     }
 }
 
@@ -108,11 +108,31 @@ impl<'p, O: Observer> World<'p, O> {
         }
     }
 
-    /// Schedules the next fault of a storm, a random time after `after`.
+    /// Schedules the next fault of a storm without a trigger, a random time after `after`.
     fn schedule_storm_fault(&mut self, place: u32, after: Time) {
-        let storm = &self.plan.storms[place as usize];
-        let at = after + self.faults.storms[place as usize].draw(storm.every);
-        if at < storm.during.1 {
+        if !self.plan.extras.storm_triggers.contains_key(&place) {
+            let every = self.faults.storms[place as usize].stream.word();
+            let at = after + self.plan.storms[place as usize].every.sample(every).max(INSTANT);
+            self.draw_storm_fault(place, at, EventNodes::default());
+        }
+    }
+
+    /// Schedules a fault of a storm whose event has happened, unless the storm ignores events for now.
+    pub(super) fn trigger_storm(&mut self, place: u32, after: Distribution, event: EventNodes) {
+        let Some(faults) = self.faults.storms.get_mut(place as usize) else { return };
+        if self.now < faults.waits_from || self.plan.settle.is_some_and(|settle| settle.from <= self.now) {
+            return;
+        }
+        let [every, delay] = faults.stream.words();
+        faults.waits_from = self.now + self.plan.storms[place as usize].every.sample(every).max(INSTANT);
+        self.draw_storm_fault(place, self.now + after.sample(delay) + INSTANT, event);
+    }
+
+    fn draw_storm_fault(&mut self, place: u32, at: Time, event: EventNodes) {
+        let faults = &mut self.faults.storms[place as usize];
+        let [length, word] = faults.stream.words();
+        if at < self.plan.storms[place as usize].during.1 {
+            faults.ahead.insert(at, (length, Choice { word, event }));
             self.schedule_step(at, Step::Storm(place));
         }
     }
@@ -121,7 +141,8 @@ impl<'p, O: Observer> World<'p, O> {
     pub(super) fn start_storm_fault(&mut self, place: u32) {
         let plan = self.plan;
         let storm = &plan.storms[place as usize];
-        let [length, targets] = self.faults.storms[place as usize].next;
+        let (length, targets) =
+            self.faults.storms[place as usize].ahead.remove(&self.now).expect("it was drawn");
         let until = self.now + storm.length.sample(length).max(INSTANT);
         let source = FaultSource::Storm(place);
         if !self.bind_and_start(source, &storm.action, targets, Some(until)) {

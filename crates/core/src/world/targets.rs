@@ -1,6 +1,7 @@
 //! Which nodes and links a fault's targets stand for when it begins, and who leads.
 
 use super::World;
+use super::milestones::EventNodes;
 use crate::host::Host;
 use crate::ids::{NodeId, NodeSet};
 use crate::plan::{Action, Edge, Hits, Shape, Target};
@@ -10,6 +11,14 @@ use crate::trace::Observer;
 
 /// Directed links between nodes, sender first.
 pub(super) type Links = Vec<(NodeId, NodeId)>;
+
+/// What decides the targets of a fault, besides the state of the cluster.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Choice {
+    /// Decides random choices.
+    pub(super) word: u64,
+    pub(super) event: EventNodes,
+}
 
 /// What an action hits.
 #[derive(Clone, Debug)]
@@ -44,14 +53,22 @@ impl<O: Observer> World<'_, O> {
         self.hosts.iter().filter_map(leads).max().map(|(_, id)| id)
     }
 
-    /// What an action hits now, and the names of the plan that this binds. `word` decides random choices. None if a
-    /// target is missing.
-    pub(super) fn bind(&self, action: &Action, word: u64) -> Option<(Hit, Vec<(u32, NodeSet)>)> {
+    /// What an action hits now, and the names of the plan that this binds. None if a target is missing.
+    pub(super) fn bind(
+        &self,
+        action: &Action,
+        Choice { word, event }: Choice,
+    ) -> Option<(Hit, Vec<(u32, NodeSet)>)> {
         if matches!(action, Action::Restore { copy_at, .. } if !self.faults.backups.contains_key(copy_at)) {
             return None;
         }
-        let mut binder =
-            Binder { world: self, named: NodeSet::EMPTY, words: Expansion::new(word), names: Vec::new() };
+        let mut binder = Binder {
+            world: self,
+            event,
+            named: NodeSet::EMPTY,
+            words: Expansion::new(word),
+            names: Vec::new(),
+        };
         let hit = match action.hits() {
             Hits::Links(shape) => Hit::Links(binder.links(shape)?),
             Hits::Nodes(target) if matches!(action, Action::SetVoters(_)) => {
@@ -72,6 +89,7 @@ impl<O: Observer> World<'_, O> {
 /// Finds the targets of one fault, in the order in which they are written.
 struct Binder<'w, 'p, O> {
     world: &'w World<'p, O>,
+    event: EventNodes,
     /// All nodes found yet.
     named: NodeSet,
     words: Expansion,
@@ -97,6 +115,8 @@ impl<O: Observer> Binder<'_, '_, O> {
                 let voters = voters();
                 self.draw((voters.len() as usize - 1) / 2, |host| voters.contains(host.id()))
             }
+            Target::EventNode => NodeSet::from_iter([self.event.node?]),
+            Target::EventPeer => NodeSet::from_iter([self.event.peer?]),
             Target::All => self.all().collect(),
             Target::Rest => self.all().filter(|node| !self.named.contains(*node)).collect(),
             Target::Named(place) => self.nodes_by_name(place)?,

@@ -17,7 +17,7 @@ use squall_core::plan::{
     Action, Arrival, Between, Chance, ClientRanges, Clients, ClockRanges, Cluster, ClusterRanges, Core, Cpu,
     End, Fault, FaultRanges, FlowRanges, HostRanges, Implementation, Integrity, Lanes, LimitRange, Link,
     Logs, Milestone, Network, Plan, Profile, Sessions, Settle, SnapshotRanges, Start, StartRanges, Storm,
-    StormRanges, WhenFull,
+    StormRanges, StormTrigger, WhenFull,
 };
 use squall_core::replica::{Changes, Flow, Options, ReadBy, Reads};
 use squall_core::rng::{Distribution, Rate, Stream, below, log_uniform};
@@ -115,18 +115,19 @@ fn draw_everything(implementation: Implementation, profile: &Profile, seed: u64)
         clients,
         names: Vec::new(),
         faults: draws.faults(&profile.faults, voters).into_iter().chain(changes).collect(),
-        storms: draws.storms(&profile.storms, (voters, profile.settle.from)),
+        storms: Vec::new(),
         settle: Some(settle),
         expectations: Vec::new(),
         found: None,
         extras: Default::default(),
         cluster,
     };
+    draws.add_storms(profile, &mut plan);
     if !plan.cluster.cpu.costs() {
         // Nodes can't be slow if messages cost nothing.
         let is_slow = |action: &Action| matches!(action, Action::Slow { .. });
         plan.faults.retain(|fault| !is_slow(&fault.action));
-        plan.storms.retain(|storm| !is_slow(&storm.action));
+        plan.retain_storms(|storm| !is_slow(&storm.action));
     }
     plan
 }
@@ -161,11 +162,8 @@ impl Draws {
         magnitude(self.word(field), u64::from(range.least), u64::from(range.most)) as u32
     }
 
-    /// A uniform distribution between two draws.
     fn distribution(&self, field: &str, range: Between<Duration>) -> Distribution {
-        let mut stream = self.stream(field, 0);
-        let draws = [stream.word(), stream.word()].map(|word| draw_duration(word, range));
-        Distribution::Uniform(draws[0].min(draws[1]), draws[0].max(draws[1]))
+        uniform(&mut self.stream(field, 0), range)
     }
 
     /// When the run settles, and for which nodes. Most runs that settle for a core get the switches that protect it
@@ -406,6 +404,7 @@ impl Draws {
             for _ in 0..u64::from(fault.count.least) + below(count, most) {
                 let [begin, after, long] = std::array::from_fn(|_| stream.word());
                 let start = match fault.start {
+                    StartRanges::On { .. } => continue,
                     StartRanges::At(Between { least, most }) => {
                         let late = below(begin, (most - least).nanos() + 1);
                         Start::At(least + Duration::from_nanos(rounded(late)))
@@ -430,31 +429,39 @@ impl Draws {
         faults
     }
 
-    fn storms(&self, ranges: &[StormRanges], (voters, until): (u32, Time)) -> Vec<Storm> {
+    fn add_storms(&self, profile: &Profile, plan: &mut Plan) {
+        let by_event = profile.faults.iter().filter_map(|fault| {
+            let StartRanges::On { event, every, after } = fault.start else { return None };
+            let FaultRanges { likely, least_voters, length, action, .. } = fault.clone();
+            Some((StormRanges { likely, least_voters, every, length, action }, Some((event, after))))
+        });
         let mut alike = Alike::default();
-        let mut storms = Vec::new();
-        for storm in ranges {
-            let (name, number) = alike.number(format!("storm {}", label(&storm.action)));
+        for (storm, on) in profile.storms.iter().map(|storm| (storm.clone(), None)).chain(by_event) {
+            let event = on.map(|(event, _)| format!(" on {event:?}")).unwrap_or_default();
+            let (name, number) = alike.number(format!("storm {}{event}", label(&storm.action)));
             let mut stream = self.stream(&name, number);
-            let [likely, every, one, other] = std::array::from_fn(|_| stream.word());
-            if !storm.likely.hits(likely) || voters < storm.least_voters {
+            if !storm.likely.hits(stream.word()) || plan.cluster.voters < storm.least_voters {
                 continue;
             }
-            let mean = draw_duration(every, storm.every);
-            let bounds = [one, other].map(|word| draw_duration(word, storm.length));
-            storms.push(Storm {
-                during: (Time::ZERO, until),
-                every: Distribution::Exponential {
-                    min: Duration::ZERO,
-                    mean,
-                    max: mean.saturating_mul(MOST_MEANS).min(LONGEST),
-                },
-                length: Distribution::Uniform(bounds[0].min(bounds[1]), bounds[0].max(bounds[1])),
-                action: storm.action.clone(),
-            });
+            let mean = draw_duration(stream.word(), storm.every);
+            let max = mean.saturating_mul(MOST_MEANS).min(LONGEST);
+            let storm = Storm {
+                during: (Time::ZERO, profile.settle.from),
+                every: Distribution::Exponential { min: Duration::ZERO, mean, max },
+                length: uniform(&mut stream, storm.length),
+                action: storm.action,
+            };
+            let trigger =
+                |(event, after)| StormTrigger { event, node: None, after: uniform(&mut stream, after) };
+            plan.add_storm(storm, on.map(trigger));
         }
-        storms
     }
+}
+
+/// A uniform distribution between two draws.
+fn uniform(stream: &mut Stream, range: Between<Duration>) -> Distribution {
+    let [one, other] = [stream.word(), stream.word()].map(|word| draw_duration(word, range));
+    Distribution::Uniform(one.min(other), one.max(other))
 }
 
 /// Numbers things with the same name, from 0.

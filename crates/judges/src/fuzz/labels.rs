@@ -81,6 +81,8 @@ fn node(target: Target) -> String {
         Target::Random => "Random".to_string(),
         Target::Majority => "Majority".to_string(),
         Target::Minority => "Minority".to_string(),
+        Target::EventNode => "EventNode".to_string(),
+        Target::EventPeer => "EventPeer".to_string(),
         Target::All => "All".to_string(),
         Target::Rest => "Rest".to_string(),
         Target::Named(place) => format!("Named({place})"),

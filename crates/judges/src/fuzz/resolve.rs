@@ -76,8 +76,11 @@ impl Resolver {
         });
         let expectations =
             plan.expectations.iter().filter_map(|expectation| self.with_times(*expectation, plan));
+        let mut extras = plan.extras.clone();
+        extras.storm_triggers.clear();
         Plan {
             seed,
+            extras,
             faults,
             storms: Vec::new(),
             names: Vec::new(),

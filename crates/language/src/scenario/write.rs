@@ -25,9 +25,13 @@ pub fn write(plan: &Plan) -> String {
         refused: refused.contains(&place),
         r#do: fault.action.clone(),
     };
-    let storm = |storm: &plan::Storm| Storm {
+    let trigger = |place| plan.extras.storm_triggers.get(&place);
+    let storm = |(place, storm): (u32, &plan::Storm)| Storm {
         during: Some(storm.during),
-        every: storm.every,
+        on: trigger(place).map(|it| it.event),
+        node: trigger(place).and_then(|it| it.node),
+        after: trigger(place).map(|it| it.after),
+        every: Some(storm.every),
         r#for: storm.length,
         r#do: storm.action.clone(),
     };
@@ -43,7 +47,7 @@ pub fn write(plan: &Plan) -> String {
         clients: plan.clients.as_ref().map(|it| clients(it, &plan.extras)),
         names: Targets(plan.names.iter().map(|it| (it.name.clone(), it.target)).collect()),
         faults: plan.faults.iter().enumerate().map(fault).collect(),
-        storm: plan.storms.iter().map(storm).collect(),
+        storm: (0..).zip(&plan.storms).map(storm).collect(),
         settle: plan.settle,
         expect: plan.expectations.clone(),
         found: plan.found.clone(),

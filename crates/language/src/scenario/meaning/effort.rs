@@ -210,7 +210,12 @@ fn floods(plan: &Plan) -> (f64, f64) {
     let mut add = |action: &Action, seconds: f64| {
         let Action::Flood { target, mean, bytes: value } = action else { return };
         let nodes = match target {
-            Target::Node(_) | Target::Leader | Target::Follower(_) | Target::Random => 1.0,
+            Target::Node(_)
+            | Target::Leader
+            | Target::Follower(_)
+            | Target::Random
+            | Target::EventNode
+            | Target::EventPeer => 1.0,
             Target::Nodes(nodes) => f64::from(nodes.len()),
             _ => f64::from(plan.cluster.nodes()),
         };

@@ -33,6 +33,7 @@ pub(super) fn check(
             ids.insert(id.clone(), place);
         }
         begin(&item, place, fault, setting, notes);
+        super::triggers::check_fault(&item, fault, setting, notes);
         end(&item, fault, setting, notes);
         if !check_action(&item.field("do"), &fault.action, setting, notes)
             && let Hits::Nodes(target) = fault.action.hits_mut()

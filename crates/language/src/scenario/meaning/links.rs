@@ -217,7 +217,7 @@ fn named<'a>(targets: impl Iterator<Item = &'a Target>, setting: &Setting<'_>) -
             Target::Random => drawn += 1,
             Target::Majority => drawn += setting.majority(),
             Target::Minority => drawn += setting.voters - setting.majority(),
-            Target::All | Target::Rest | Target::Named(_) => {}
+            Target::All | Target::Rest | Target::Named(_) | Target::EventNode | Target::EventPeer => {}
         }
     }
     drawn.saturating_add(numbers.len().max(roles.len()) as u32)

@@ -25,6 +25,7 @@ mod setting;
 mod settle;
 mod storms;
 mod targets;
+mod triggers;
 mod waits;
 
 pub(super) use changes::refused;
@@ -63,7 +64,7 @@ pub(super) fn plan(
 ) -> Plan {
     let root = Path::Root;
     about(&scenario.about, notes);
-    let extras = extras::extras(&scenario, notes);
+    let mut extras = extras::extras(&scenario, notes);
     let mut cluster = cluster::cluster(&root.field("cluster"), scenario.cluster, notes);
     cluster.implementation = implementation.unwrap_or(cluster.implementation);
     let network = network::network(&root.field("network"), scenario.network, cluster.nodes(), notes);
@@ -87,7 +88,7 @@ pub(super) fn plan(
     let refused = |place: usize| refused[place];
     let mut faults: Vec<Fault> = scenario.faults.into_iter().map(fault).collect();
     faults::check(&path, &mut faults, may_overlap, &setting, notes);
-    let storms = storms::storms(&root.field("storm"), scenario.storm, &setting, notes);
+    let storms = storms::storms(&root.field("storm"), scenario.storm, &mut extras, &setting, notes);
     if !notes.are_in_part() {
         changes::check(&path, (&cluster, &faults, &storms), refused, &setting, notes);
         waits::changes(&path, (&faults, &storms), refused, notes);

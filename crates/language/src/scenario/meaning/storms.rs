@@ -2,17 +2,20 @@
 
 use super::setting::Setting;
 use super::targets::check_action;
+use super::triggers::storm_trigger;
 use super::{SHORTEST_MEAN, mean};
 use crate::scenario::notes::Notes;
 use crate::scenario::path::Path;
 use crate::scenario::shape;
-use squall_core::plan::Storm;
+use squall_core::plan::{Extras, Storm};
+use squall_core::rng::Distribution;
 use squall_core::time::{Duration, Time};
 
-/// The storms, in the order of the file.
+/// The storms, in the order of the file. Their triggers go into `extras`.
 pub(super) fn storms(
     path: &Path<'_>,
     storms: Vec<shape::Storm>,
+    extras: &mut Extras,
     setting: &Setting<'_>,
     notes: &mut Notes<'_>,
 ) -> Vec<Storm> {
@@ -20,7 +23,13 @@ pub(super) fn storms(
     for (i, storm) in storms.into_iter().enumerate() {
         let path = path.item(i);
         let during = during(&path.field("during"), storm.during, setting, notes);
-        if mean(&storm.every) < SHORTEST_MEAN {
+        extras.storm_triggers.extend(storm_trigger(&path, &storm, setting, notes).map(|it| (i as u32, it)));
+        if storm.every.is_none() && storm.on.is_none() && !notes.are_in_part() {
+            let help = "add `every: Exponential(mean: \"10s\")`, or an event: `on: LeaderElected`";
+            notes.error(&path, "nothing says when the faults of this storm come", help);
+        }
+        let every = storm.every.unwrap_or(Distribution::Constant(SHORTEST_MEAN));
+        if mean(&every) < SHORTEST_MEAN {
             let message = format!("faults can't come more often than once in {SHORTEST_MEAN} on average");
             let help = format!("write `Exponential(mean: \"{SHORTEST_MEAN}\")` or more");
             notes.error(&path.field("every"), message, help);
@@ -30,7 +39,7 @@ pub(super) fn storms(
             notes.error(&path.field("for"), "these faults last no time at all", help);
         }
         check_action(&path.field("do"), &storm.r#do, setting, notes);
-        read.push(Storm { during, every: storm.every, length: storm.r#for, action: storm.r#do });
+        read.push(Storm { during, every, length: storm.r#for, action: storm.r#do });
     }
     read
 }

@@ -98,7 +98,13 @@ pub(super) fn single(path: &Path<'_>, target: Target, setting: &Setting<'_>, not
         Target::Minority => "Minority",
         Target::All => "All",
         Target::Rest => "Rest",
-        Target::Node(_) | Target::Leader | Target::Follower(_) | Target::Random | Target::Named(_) => {
+        Target::Node(_)
+        | Target::Leader
+        | Target::Follower(_)
+        | Target::Random
+        | Target::Named(_)
+        | Target::EventNode
+        | Target::EventPeer => {
             return listed(path, target, setting, notes);
         }
     };
@@ -147,6 +153,8 @@ fn identities(target: Target, setting: &Setting<'_>) -> Vec<(u8, u32)> {
         Target::Follower(k) => (2, k),
         Target::Rest => (3, 0),
         Target::All => (4, 0),
+        Target::EventNode => (6, 0),
+        Target::EventPeer => (6, 1),
         Target::Named(name) => match setting.unnamed(target) {
             same @ (Target::Node(_) | Target::Nodes(_) | Target::All) => return identities(same, setting),
             _ => (5, name),

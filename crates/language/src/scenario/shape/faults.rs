@@ -2,9 +2,9 @@
 
 use super::links::{CutLinks, HitLinks};
 use super::numbers::{PerSecond, Thousandths};
-use super::references::{FaultId, TargetName};
+use super::references::TargetName;
 use crate::scenario::described::{Entry, Fields, Group, Names, Reader, Text};
-use squall_core::ids::{Index, NodeId, NodeSet};
+use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, Corruption, End, Milestone, Start, Target};
 use squall_core::replica;
 use squall_core::rng::{Distribution, Rate};
@@ -134,46 +134,6 @@ impl Group for Ending {
         };
         Group::write(&Ends { until, r#for }, names)
     }
-}
-
-/// What a fault waits for. If that never happens, the fault is skipped.
-#[describe("Milestone", of = Milestone)]
-enum When {
-    /// This node becomes leader, for the first time.
-    #[value(example = Leader(2), limit = "a node of the cluster")]
-    Leader(NodeId),
-    /// A node knows that the entry at this index is committed.
-    #[value(example = Committed(1000), range = 1..=4_294_967_296)]
-    Committed(Index),
-    /// The n-th election of the run is won, by any node.
-    #[value(form = "Elected(n)", example = Elected(2), range = 1..=4_294_967_296)]
-    Elected(u64),
-    /// The n-th change of the members in the run is done.
-    #[value(form = "Changed(n)", example = Changed(1), range = 1..=4_294_967_296)]
-    Changed(u64),
-    /// The fault with this id begins.
-    #[value(example = Fault("split"))]
-    Fault(FaultId),
-    /// The fault with this id ends.
-    #[value(example = End("split"))]
-    End(FaultId),
-}
-
-/// Random faults, with their own stream of random numbers.
-#[describe("storm")]
-pub(in crate::scenario) struct Storm {
-    /// From when to when faults begin.
-    #[value(without = "as long as possible", example = ("5s", "40s"), limit = "within the run, before `settle`")]
-    pub during: Option<(Time, Time)>,
-    /// The time between the beginnings of two faults.
-    #[value(example = Exponential(mean: "10s"), limit = "at least 1ms on average")]
-    pub every: Distribution,
-    /// How long each fault lasts. Some may last longer than the storm.
-    #[value(example = Uniform("75ms", "2s"))]
-    pub r#for: Distribution,
-    /// What each fault does. It is skipped if there are no such nodes at the time.
-    #[value(example = Crash(Random))]
-    pub r#do: Action,
 }
 
 /// What goes wrong.
@@ -477,6 +437,10 @@ enum Whom {
     /// The node or nodes that have this name in `names`.
     #[value(example = Named("slowpoke"))]
     Named(TargetName),
+    /// The node whose event the fault has waited for: the candidate, the sender, the new leader. In a link: `event_node`.
+    EventNode,
+    /// The peer of that event, if it has one: the receiver, the successor. In a link: `event_peer`.
+    EventPeer,
 }
 
 /// By how many nanoseconds wall clocks are ahead.

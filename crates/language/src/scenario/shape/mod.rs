@@ -8,6 +8,7 @@
 
 mod clients;
 mod cluster;
+mod drawn_faults;
 mod expectations;
 mod faults;
 mod links;
@@ -18,18 +19,21 @@ mod profile;
 mod raft;
 mod references;
 mod study;
+mod triggers;
 
 #[cfg(test)]
 pub(super) use clients::shares;
 pub(super) use clients::{Arrival, Clients, mean_between, per_second};
 pub(super) use cluster::{Clock, Cluster, Disk, Integrity, Rpc};
-pub(super) use faults::{Beginning, Ending, Fault, Storm};
+pub(super) use drawn_faults::DrawnStorm;
+pub(super) use faults::{Beginning, Ending, Fault};
 pub(super) use network::{DirectedLink, Link, Network};
 pub(super) use nodes::Node;
 pub(super) use profile::{Other, Profile};
 pub(super) use raft::Raft;
 pub(super) use references::Targets;
 pub(super) use study::{Axis, Measure, Part, Study};
+pub(super) use triggers::Storm;
 
 use squall_core::plan::{self, Expectation, Settle};
 use squall_core::time::{Duration, Time};

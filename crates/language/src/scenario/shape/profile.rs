@@ -1,10 +1,10 @@
 //! Profiles: what random runs are drawn from.
 
-use crate::scenario::described::{Entry, Fields, Group, Names, Reader, Shape, Text, Value};
+use super::DrawnStorm;
+use crate::scenario::described::{Names, Reader, Shape, Text, Value};
 use squall_core::plan::{
-    self, Action, Between, Chance, ChangeRanges, ClientRanges, ClockRanges, ClusterRanges, FaultRanges,
-    FlowRanges, HostRanges, LimitRange, NetworkRanges, ReadRanges, SessionRanges, SnapshotRanges,
-    StartRanges, StormRanges,
+    self, Between, Chance, ChangeRanges, ClientRanges, ClockRanges, ClusterRanges, FaultRanges, FlowRanges,
+    HostRanges, LimitRange, NetworkRanges, ReadRanges, SessionRanges, SnapshotRanges,
 };
 use squall_core::replica::Bug;
 use squall_core::rng::Rate;
@@ -50,7 +50,7 @@ pub(in crate::scenario) struct Profile {
     pub faults: Vec<FaultRanges>,
     /// Faults that come again and again until the run settles.
     #[value(form = "list of storms", default = [], example = [(likely: 0.5, every: ("300ms", "20s"), for: ("30ms", "3s"), do: Crash(Random))])]
-    pub storm: Vec<StormRanges>,
+    pub storm: Vec<DrawnStorm>,
     /// What has to happen in at least one run. `squall fuzz --until-covered` goes on until all of it has.
     #[value(default = [], example = [LeaderElected, TornTailCut])]
     pub sometimes: Vec<plan::Event>,
@@ -335,117 +335,6 @@ struct Sessions {
     /// How likely messages of clients arrive twice.
     #[value(unset = (likely: 0, rate: (0.000000001, 0.000000001)), example = (likely: 0.5, rate: (0.0001, 0.1)))]
     duplicate: Chance,
-}
-
-/// Faults that come a number of times, each with its own draws: either `at` a time or after an election.
-#[describe("faults", of = FaultRanges)]
-struct Fault {
-    /// In what share of the runs.
-    #[value(example = 0.3, limit = "0 to 1")]
-    likely: Rate,
-    /// The smallest cluster in which they come, for faults that need more nodes.
-    #[value(default = 1, example = 4, range = 1..=255)]
-    least_voters: u32,
-    /// How many faults.
-    #[value(default = (1, 1), example = (1, 8), range = 0..=100)]
-    count: Between<u32>,
-    #[value(flat)]
-    start: Beginning,
-    /// How long each fault lasts.
-    #[value(example = ("30ms", "3s"), range = > "0s"..,  is = length)]
-    r#for: Between<Duration>,
-    /// What each fault does.
-    #[value(example = Crash(Leader), is = action)]
-    r#do: Action,
-}
-
-/// When drawn faults begin.
-#[describe]
-struct Begins {
-    /// When each fault begins. Every time is equally likely.
-    #[value(example = ("1s", "15s"), limit = "over by `settle` with the longest `for`")]
-    at: Option<Between<Time>>,
-    /// After which election of the run each fault begins, counted from 1. All are equally likely.
-    #[value(example = (1, 12), range = 1..=4_294_967_296)]
-    elected: Option<Between<u64>>,
-    /// How long after the election it begins.
-    #[value(without = "at once", example = ("100us", "100ms"), range = > "0s"..)]
-    after: Option<Between<Duration>>,
-}
-
-/// When drawn faults begin, which two fields say together.
-#[derive(Clone)]
-struct Beginning(StartRanges);
-
-impl From<Beginning> for StartRanges {
-    fn from(it: Beginning) -> Self {
-        it.0
-    }
-}
-
-impl From<StartRanges> for Beginning {
-    fn from(start: StartRanges) -> Self {
-        Self(start)
-    }
-}
-
-impl Group for Beginning {
-    const ENTRIES: &'static [Entry] = Begins::ENTRIES;
-
-    fn read(fields: Fields<'_, '_>, reader: &mut Reader<'_>) -> Self {
-        let Begins { at, elected, after } = <Begins as Group>::read(fields, reader);
-        if elected.is_none() && after.is_some() {
-            let help = "say after which election: `elected: (1, 10)`";
-            let message = "`after` counts from an election, and this has no `elected`";
-            reader.notes.error_at(fields.place("after"), message, help);
-        }
-        match (at, elected) {
-            (Some(_), Some(_)) => {
-                let message = "faults begin `at` a time or after an election, not both";
-                reader.notes.error_at(fields.place("elected"), message, "remove one of the two");
-            }
-            (None, None) if fields.written().next().is_none() => {
-                let help = "add times, `at: (\"1s\", \"10s\")`, or elections, `elected: (1, 10)`";
-                reader.notes.error_at(fields.around.place.clone(), "these faults have no beginning", help);
-            }
-            _ => {}
-        }
-        let at_once = Between { least: Duration::ZERO, most: Duration::ZERO };
-        Self(match elected {
-            Some(election) => StartRanges::Elected { election, after: after.unwrap_or(at_once) },
-            None => StartRanges::At(at.unwrap_or(Between { least: Time::ZERO, most: Time::ZERO })),
-        })
-    }
-
-    fn write(&self, names: &Names<'_>) -> Vec<(&'static str, Text)> {
-        let begins = match self.0 {
-            StartRanges::At(at) => Begins { at: Some(at), elected: None, after: None },
-            StartRanges::Elected { election, after } => {
-                Begins { at: None, elected: Some(election), after: Some(after) }
-            }
-        };
-        Group::write(&begins, names)
-    }
-}
-
-/// Faults that come at random until the run settles. Not `Wipe` and `Rot`: in time no quorum would be left.
-#[describe("storm", of = StormRanges)]
-struct Storm {
-    /// In what share of the runs.
-    #[value(example = 0.5, limit = "0 to 1")]
-    likely: Rate,
-    /// The smallest cluster in which they come, for faults that need more nodes.
-    #[value(default = 1, example = 4, range = 1..=255)]
-    least_voters: u32,
-    /// The mean time between the beginnings of two faults. It is exponentially distributed.
-    #[value(example = ("300ms", "20s"), range = "1ms"..)]
-    every: Between<Duration>,
-    /// Each fault lasts any time between two draws from this range.
-    #[value(example = ("30ms", "3s"), range = > "0s".., is = length)]
-    r#for: Between<Duration>,
-    /// What each fault does. It is skipped if there are no such nodes at the time.
-    #[value(example = Crash(Random), is = action)]
-    r#do: Action,
 }
 
 /// A range that the plan keeps in smaller units: here how many of them make 1.

@@ -179,6 +179,8 @@ impl Shape for Edge {
             Target::Node(node) => node.0.to_string(),
             Target::Leader => "leader".to_string(),
             Target::Follower(k) => format!("follower{k}"),
+            Target::EventNode => "event_node".to_string(),
+            Target::EventPeer => "event_peer".to_string(),
             Target::Random => "random".to_string(),
             Target::Named(place) => name(TargetName(place), names).to_string(),
             _ => panic!("a link ends at one node, not at {target:?}"),
@@ -208,8 +210,15 @@ fn link_end(text: &str, value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Ta
     if let Some(place) = reader.references().names.get(text) {
         return Some(Target::Named(*place));
     }
+    // A scenario may have these among its own names.
+    match text {
+        "event_node" => return Some(Target::EventNode),
+        "event_peer" => return Some(Target::EventPeer),
+        _ => {}
+    }
     let names = reader.references().names.keys().map(String::as_str).take(MOST_COMPARED);
-    let known: Vec<&str> = ["leader", "follower1", "random"].into_iter().chain(names).collect();
+    let known: Vec<&str> =
+        ["leader", "follower1", "random", "event_node", "event_peer"].into_iter().chain(names).collect();
     let help = match nearest(text, &known) {
         _ if text.contains(' ') => "write the link without blanks: \"leader-2\"".to_string(),
         Some(name) => format!("did you mean `{name}`?"),

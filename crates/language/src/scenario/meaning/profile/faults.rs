@@ -2,9 +2,11 @@
 
 use crate::scenario::meaning::setting::Setting;
 use crate::scenario::meaning::targets::check_action;
+use crate::scenario::meaning::triggers::{STORM_HELP, check_event};
 use crate::scenario::notes::Notes;
 use crate::scenario::path::Path;
-use squall_core::plan::{Action, FaultRanges, Profile, StartRanges, Target};
+use crate::scenario::shape::DrawnStorm;
+use squall_core::plan::{Action, FaultRanges, Profile, StartRanges, Target, Trigger};
 use squall_core::rng::Rate;
 use squall_core::time::Time;
 
@@ -13,6 +15,8 @@ pub(super) fn check_faults(path: &Path<'_>, profile: &Profile, notes: &mut Notes
     for (i, fault) in profile.faults.iter().enumerate() {
         let path = path.item(i);
         begin(&path, fault, profile, notes);
+        let event = matches!(fault.start, StartRanges::Elected { .. }).then_some(Trigger::LeaderElected);
+        check_event((&path, "elected"), event, &fault.action, "put it into a `storm` with `on`", notes);
         possible(&path, (&fault.action, fault.least_voters), profile, notes);
     }
     if notes.is_clean() {
@@ -21,15 +25,35 @@ pub(super) fn check_faults(path: &Path<'_>, profile: &Profile, notes: &mut Notes
 }
 
 /// Checks the storms.
-pub(super) fn check_storms(path: &Path<'_>, profile: &Profile, notes: &mut Notes<'_>) {
+pub(super) fn check_storms(
+    path: &Path<'_>,
+    written: &[DrawnStorm],
+    profile: &Profile,
+    notes: &mut Notes<'_>,
+) {
     let stop = profile.settle.from.since(Time::ZERO);
     for (i, storm) in profile.storms.iter().enumerate() {
         let path = path.item(i);
+        let DrawnStorm { on, after, .. } = written[i];
+        check_event((&path, "on"), on, &storm.action, STORM_HELP, notes);
+        if after.is_some() && on.is_none() && !notes.is_unread(&path) {
+            notes.error(
+                &path.field("after"),
+                "`after` belongs to an event, and this storm has no `on`",
+                STORM_HELP,
+            );
+        } else if after.is_some_and(|after| after.most >= stop) {
+            notes.error(
+                &path.field("after"),
+                format!("this is too long: runs settle at {stop}"),
+                "let them begin sooner",
+            );
+        }
         if storm.length.most > stop {
             let message = format!("a fault may last for {}, but runs settle at {stop}", storm.length.most);
             notes.error(&path.field("for"), message, "make them shorter");
         }
-        if storm.every.least >= stop {
+        if storm.every.least >= stop && on.is_none() {
             let message = format!("on average the first fault comes after runs have settled, at {stop}");
             notes.warn(&path.field("every"), message, "let them come more often, or raise `settle`");
         }
@@ -68,7 +92,7 @@ fn begin(path: &Path<'_>, fault: &FaultRanges, profile: &Profile, notes: &mut No
                 "let them begin sooner",
             );
         }
-        StartRanges::At(_) | StartRanges::Elected { .. } => {}
+        StartRanges::At(_) | StartRanges::Elected { .. } | StartRanges::On { .. } => {}
     }
 }
 
@@ -160,6 +184,12 @@ fn hit(target: Target, voters: u32) -> u32 {
         Target::Majority => voters / 2 + 1,
         Target::Minority => (voters - 1) / 2,
         Target::All | Target::Rest => voters,
-        Target::Node(_) | Target::Leader | Target::Follower(_) | Target::Random | Target::Named(_) => 1,
+        Target::Node(_)
+        | Target::Leader
+        | Target::Follower(_)
+        | Target::Random
+        | Target::Named(_)
+        | Target::EventNode
+        | Target::EventPeer => 1,
     }
 }

@@ -10,7 +10,7 @@ use super::effort;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::Path;
 use crate::scenario::plain::{LONGEST, MOST_NODES};
-use crate::scenario::shape::{self, mean_between};
+use crate::scenario::shape::{self, DrawnStorm, mean_between};
 use squall_core::plan::{ClientRanges, ClusterRanges, Implementation, Profile, Settle};
 use squall_core::rng::Rate;
 use squall_core::time::Time;
@@ -30,7 +30,7 @@ pub(in crate::scenario) fn profile(profile: shape::Profile, notes: &mut Notes<'_
     if let Some(clients) = &profile.clients {
         load(&root.field("clients"), clients, notes);
     }
-    let read = Profile {
+    let mut read = Profile {
         name: profile.name,
         about: profile.about,
         duration: profile.duration,
@@ -42,14 +42,14 @@ pub(in crate::scenario) fn profile(profile: shape::Profile, notes: &mut Notes<'_
         network: profile.network,
         clients: profile.clients,
         faults: profile.faults,
-        storms: profile.storm,
+        storms: profile.storm.iter().map(DrawnStorm::by_time).collect(),
         sometimes: profile.sometimes,
     };
     if notes.is_clean() {
         elections::possible(&read, notes);
     }
     faults::check_faults(&root.field("faults"), &read, notes);
-    faults::check_storms(&root.field("storm"), &read, notes);
+    faults::check_storms(&root.field("storm"), &profile.storm, &read, notes);
     // The first that would take too long says enough.
     for plan in if notes.is_clean() { costliest::plans(&read) } else { Vec::new() } {
         effort::limit_drawn(&plan, notes);
@@ -57,6 +57,9 @@ pub(in crate::scenario) fn profile(profile: shape::Profile, notes: &mut Notes<'_
             break;
         }
     }
+    // Storms with an event were checked as if it came whenever they wait for it.
+    read.storms = profile.storm.iter().filter(|storm| storm.on.is_none()).map(DrawnStorm::by_time).collect();
+    read.faults.extend(profile.storm.iter().filter_map(DrawnStorm::by_event));
     read
 }
 

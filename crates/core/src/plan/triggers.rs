@@ -1,0 +1,77 @@
+//! Triggers: what nodes do that sets faults off.
+
+use crate::ids::NodeId;
+use crate::replica::Traffic;
+use crate::rng::Distribution;
+
+/// Something that a node does, and that a fault or a storm can wait for. The names of variants name random streams.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Trigger {
+    /// A node starts a pre-vote.
+    PreCandidacy,
+    /// A node starts an election.
+    Candidacy,
+    /// A request for a vote leaves a candidate. The peer is its receiver.
+    VoteRequested,
+    /// A vote leaves a node. The peer is the candidate.
+    VoteGranted,
+    /// A node becomes leader.
+    LeaderElected,
+    /// A leader steps down because of a later term.
+    LeaderDeposed,
+    /// A leader steps down within its term.
+    LeaderSteppedDown,
+    /// A leader begins a leadership transfer. The peer is its successor.
+    TransferBegun,
+    /// A leader asks its successor, the peer, to campaign at once.
+    TransferAsked,
+    /// A node boots again.
+    NodeRestarted,
+    /// A node takes a snapshot of its state machine.
+    SnapshotTaken,
+    /// A node installs a snapshot from its leader.
+    SnapshotInstalled,
+    /// A leader begins a membership change.
+    ChangeBegun,
+    /// A leader appends an entry with other members; or applies it, where members count only then.
+    ChangeAppended,
+    /// Any running node takes other members to be in force.
+    MembersChanged,
+    /// A leader finds a membership change committed.
+    ChangeDone,
+    /// A leader commits entries.
+    EntryCommitted,
+    /// A node truncates entries that conflict with the leader's.
+    EntryTruncated,
+    /// A leader asks the other nodes whether it still leads, to answer reads.
+    ReadRound,
+    /// A busy leader refuses a client's request for now.
+    RequestPutOff,
+    /// A message of this kind leaves a node. The peer is its receiver.
+    Sent(Traffic),
+}
+
+impl Trigger {
+    /// Whether it concerns a second node.
+    pub const fn has_peer(self) -> bool {
+        matches!(
+            self,
+            Self::VoteRequested
+                | Self::VoteGranted
+                | Self::TransferBegun
+                | Self::TransferAsked
+                | Self::Sent(_)
+        )
+    }
+}
+
+/// What each fault of a storm waits for. The storm's `every` is then the time for which it ignores further events.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct StormTrigger {
+    /// The event.
+    pub event: Trigger,
+    /// The only node whose events count, if there is one.
+    pub node: Option<NodeId>,
+    /// The time from the event to the fault, which begins one nanosecond later still.
+    pub after: Distribution,
+}

@@ -1,0 +1,122 @@
+//! What faults wait for, and storms.
+
+use super::references::FaultId;
+use squall_core::ids::{Index, NodeId};
+use squall_core::plan::{Action, Milestone, Trigger};
+use squall_core::replica::Traffic;
+use squall_core::rng::Distribution;
+use squall_core::time::Time;
+use squall_describe::describe;
+
+/// What a fault waits for. If that never happens, the fault is skipped.
+#[describe("Milestone", of = Milestone)]
+enum When {
+    /// This node becomes leader, for the first time.
+    #[value(example = Leader(2), limit = "a node of the cluster")]
+    Leader(NodeId),
+    /// A node knows that the entry at this index is committed.
+    #[value(example = Committed(1000), range = 1..=4_294_967_296)]
+    Committed(Index),
+    /// The n-th election of the run is won, by any node.
+    #[value(form = "Elected(n)", example = Elected(2), range = 1..=4_294_967_296)]
+    Elected(u64),
+    /// The n-th change of the members in the run is done.
+    #[value(form = "Changed(n)", example = Changed(1), range = 1..=4_294_967_296)]
+    Changed(u64),
+    /// The fault with this id begins.
+    #[value(example = Fault("split"))]
+    Fault(FaultId),
+    /// The fault with this id ends.
+    #[value(example = End("split"))]
+    End(FaultId),
+    /// A node does something.
+    #[value(example = On(event: Candidacy, from: "2s"))]
+    On {
+        /// What it does.
+        #[value(example = VoteGranted)]
+        event: Trigger,
+        /// Only events of this node count.
+        #[value(without = "any node", example = 2, limit = "a node of the cluster")]
+        node: Option<NodeId>,
+        /// Which of the events that count.
+        #[value(off = 1, example = 3, range = 1..=4_294_967_296)]
+        nth: u64,
+        /// Events count from this time on.
+        #[value(off = "0s", example = "2s", limit = "before the run ends or settles")]
+        from: Time,
+    },
+}
+
+/// Random faults, with their own stream of random numbers.
+#[describe("storm")]
+pub(in crate::scenario) struct Storm {
+    /// From when to when faults begin.
+    #[value(without = "as long as possible", example = ("5s", "40s"), limit = "within the run, before `settle`")]
+    pub during: Option<(Time, Time)>,
+    /// The event that sets each fault off. Without it faults come by time alone.
+    #[value(example = LeaderElected)]
+    pub on: Option<Trigger>,
+    /// Only events of this node count.
+    #[value(without = "any node", example = 2, limit = "a node of the cluster")]
+    pub node: Option<NodeId>,
+    /// How long after its event each fault begins.
+    #[value(without = "at once", example = Uniform("0ms", "5ms"))]
+    pub after: Option<Distribution>,
+    /// The time between the beginnings of two faults. With `on`, how long further events are ignored after one.
+    #[value(without = "1ms with `on`, else required", example = Exponential(mean: "10s"), limit = "at least 1ms on average")]
+    pub every: Option<Distribution>,
+    /// How long each fault lasts. Some may last longer than the storm.
+    #[value(example = Uniform("75ms", "2s"))]
+    pub r#for: Distribution,
+    /// What each fault does. It is skipped if there are no such nodes at the time.
+    #[value(example = Crash(Random))]
+    pub r#do: Action,
+}
+
+/// Something that a node does. A fault can hit that node as `EventNode`, and the peer as `EventPeer`.
+#[describe("Trigger", of = Trigger)]
+enum Deed {
+    /// A node starts a pre-vote.
+    PreCandidacy,
+    /// A node starts an election.
+    Candidacy,
+    /// A request for a vote leaves a candidate. The peer is its receiver.
+    VoteRequested,
+    /// A vote leaves a node. The peer is the candidate.
+    VoteGranted,
+    /// A node becomes leader.
+    LeaderElected,
+    /// A leader steps down because of a later term.
+    LeaderDeposed,
+    /// A leader steps down within its term.
+    LeaderSteppedDown,
+    /// A leader begins a leadership transfer. The peer is its successor.
+    TransferBegun,
+    /// A leader asks its successor, the peer, to campaign at once.
+    TransferAsked,
+    /// A node boots again.
+    NodeRestarted,
+    /// A node takes a snapshot of its state machine.
+    SnapshotTaken,
+    /// A node installs a snapshot from its leader.
+    SnapshotInstalled,
+    /// A leader begins a membership change.
+    ChangeBegun,
+    /// A leader appends an entry with other members; or applies it, where members count only then.
+    ChangeAppended,
+    /// Any running node takes other members to be in force.
+    MembersChanged,
+    /// A leader finds a membership change committed.
+    ChangeDone,
+    /// A leader commits entries.
+    EntryCommitted,
+    /// A node truncates entries that conflict with the leader's.
+    EntryTruncated,
+    /// A leader asks the other nodes whether it still leads, to answer reads.
+    ReadRound,
+    /// A busy leader refuses a client's request for now.
+    RequestPutOff,
+    /// A message of this kind leaves a node. The peer is its receiver.
+    #[value(example = Sent(Snapshots), limit = "not `Requests`")]
+    Sent(Traffic),
+}
