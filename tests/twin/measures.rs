@@ -13,16 +13,16 @@ use std::ops::Range;
 pub fn holds(twin: &Twin<'_>, expectation: Expectation) -> Option<bool> {
     let span = |during| twin.span(during).map(|(from, to)| from..to);
     Some(match expectation {
-        Expectation::Latency { thousandths, at_least, at_most, during } => {
+        Expectation::Latency { clients: None, thousandths, at_least, at_most, during } => {
             fits(latency(twin, thousandths, span(during)?)?, at_least, at_most)
         }
-        Expectation::Downtime { at_least, at_most, during } => {
+        Expectation::Downtime { clients: None, at_least, at_most, during } => {
             fits(downtime(twin, span(during)?)?, at_least, at_most)
         }
         Expectation::Lag { node, at_least, at_most, during } => {
             fits(lag(twin, node, span(during)?)?, at_least, at_most)
         }
-        Expectation::Count { event, at_least, at_most, during } => {
+        Expectation::Count { node: None, event, at_least, at_most, during } => {
             fits(count(twin, event, span(during)?), at_least, at_most)
         }
         _ => unreachable!("it measures nothing"),

@@ -7,7 +7,7 @@
 
 use super::finding::{Findings, Property};
 use crate::ids::{Address, RecordId};
-use crate::trace::{FIRST_CLIENT_KIND, Record};
+use crate::trace::{FIRST_CLIENT_KIND, FORWARDED_REPLY, FORWARDED_REQUEST, Record};
 
 /// Watches for forbidden messages that are accepted.
 #[derive(Clone, Debug, Default)]
@@ -20,6 +20,10 @@ struct Suspicion {
     arrival: Record,
     from: Address,
     kind: u8,
+}
+
+const fn is_between_nodes(kind: u8) -> bool {
+    kind < FIRST_CLIENT_KIND || matches!(kind, FORWARDED_REQUEST | FORWARDED_REPLY)
 }
 
 impl Access {
@@ -35,7 +39,7 @@ impl Access {
     ) {
         let of_node = from.as_node().is_some_and(|node| node.slot() < nodes);
         let of_client = from.asks_as_client();
-        let may_ask = if kind < FIRST_CLIENT_KIND { of_node } else { of_client };
+        let may_ask = if is_between_nodes(kind) { of_node } else { of_client };
         if self.suspicion.is_some() || !may_ask {
             self.suspect(may_ask, from, kind, &record.apart(), findings);
         }
@@ -61,7 +65,7 @@ impl Access {
         let Some(Suspicion { arrival, from, kind }) = self.suspicion.take() else { return };
         findings.accuse(Property::Access, &arrival, || {
             let node = arrival.node;
-            let senders = if kind < FIRST_CLIENT_KIND { "nodes" } else { "clients" };
+            let senders = if is_between_nodes(kind) { "nodes" } else { "clients" };
             format!("{node} accepted a message from {from} of a kind that only {senders} may send")
         });
     }

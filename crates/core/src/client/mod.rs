@@ -16,9 +16,9 @@ mod session;
 pub use errand::Errand;
 pub(crate) use retries::breaker_limits;
 
-use crate::ids::{Address, CallId, ClientId, NodeId, OperationId, RecordId, Term};
+use crate::ids::{Address, CallId, ClientId, NodeId, NodeSet, OperationId, RecordId, Term};
 use crate::net::{Payload, Slot, Wire};
-use crate::plan::{Arrival, Clients};
+use crate::plan::{Arrival, ClientGroup, Clients};
 use crate::rng::{Stream, below, exponential};
 use crate::rpc::frame::{self, CLIENT_REPLY, CLIENT_REQUEST, Header};
 use crate::rpc::store::{Command, Reply, decode_reply, encode_command};
@@ -62,6 +62,7 @@ pub struct Client<'p> {
     frames_repeat: bool,
     /// Nodes 1 to this one may answer reads, and a random one of them is asked first. `None` if only the leader may.
     readable: Option<u32>,
+    group: Option<&'p ClientGroup>,
     stream: Stream,
     /// The node that it takes for the leader.
     leader: NodeId,
@@ -97,6 +98,7 @@ impl<'p> Client<'p> {
             cluster,
             frames_repeat: false,
             readable: None,
+            group: None,
             stream,
             leader,
             silent: None,
@@ -116,6 +118,24 @@ impl<'p> Client<'p> {
     pub(crate) fn starting_at(mut self, start: Time) -> Self {
         self.timers.iter_mut().for_each(|(time, _)| *time = start + time.since(Time::ZERO));
         self
+    }
+
+    /// Makes it a member of a group. The clients of a group begin with its nodes in turn.
+    pub(crate) fn join(&mut self, group: &'p ClientGroup) {
+        self.group = Some(group);
+        if let Some(nodes) = group.nodes {
+            self.leader =
+                nodes.iter().nth(self.id.slot() % nodes.len() as usize).expect("a group has a node");
+        }
+    }
+
+    /// The only nodes that it asks; `None` for all.
+    fn own_nodes(&self) -> Option<NodeSet> {
+        self.group?.nodes
+    }
+
+    fn may_ask(&self, node: NodeId) -> bool {
+        self.own_nodes().is_none_or(|nodes| nodes.contains(node))
     }
 
     /// Says whether messages of this client may be duplicated.
@@ -158,7 +178,10 @@ impl<'p> Client<'p> {
         self.timers.push((wire.now + self.model.timeout, Timer::Deadline(errand)));
         let is_read = matches!(request, Operation::Get { .. });
         let readable = self.readable.filter(|_| is_read);
-        let first = readable.map(|nodes| NodeId(1 + below(first, u64::from(nodes)) as u32));
+        let first = readable.and_then(|nodes| match self.own_nodes() {
+            Some(own) => draw_node(own, first),
+            None => Some(NodeId(1 + below(first, u64::from(nodes)) as u32)),
+        });
         let state = RequestState { first, ..RequestState::default() };
         self.open.push_back(OpenOperation { operation, request, command: None, state });
         if self.model.sessions.is_some() {
@@ -169,7 +192,7 @@ impl<'p> Client<'p> {
     }
 
     fn choose_operation(&self, kind: u64, key: u64, operation: OperationId) -> Operation {
-        let mix = self.model.mix;
+        let mix = self.group.and_then(|group| group.mix).unwrap_or(self.model.mix);
         let key = below(key, u64::from(self.model.keys)) as u32;
         let value = operation.0;
         match below(kind, mix.put + mix.get + mix.cas) {
@@ -316,6 +339,7 @@ impl<'p> Client<'p> {
                 if hint != from
                     && Some(hint) != self.silent
                     && !is_second
+                    && self.may_ask(hint)
                     && self.breaker_allows(hint, wire.now) =>
             {
                 // A corrupted hint may name a node that does not exist.
@@ -380,7 +404,13 @@ impl<'p> Client<'p> {
     /// one in order may be on the wrong side of a partition.
     fn change_leader(&mut self, asked: NodeId) {
         let word = self.stream.word();
-        if asked == self.leader && self.nodes > 1 {
+        if asked != self.leader {
+            return;
+        }
+        if let Some(mut others) = self.own_nodes() {
+            others.remove(asked);
+            self.leader = draw_node(others, word).unwrap_or(asked);
+        } else if self.nodes > 1 {
             let step = 1 + below(word, u64::from(self.nodes) - 1) as u32;
             self.leader = NodeId((self.leader.0 - 1 + step) % self.nodes + 1);
         }
@@ -463,6 +493,11 @@ impl<'p> Client<'p> {
             self.calls.remove(&call);
         }
     }
+}
+
+/// One of these nodes, chosen by a random word.
+fn draw_node(nodes: NodeSet, word: u64) -> Option<NodeId> {
+    nodes.iter().nth(below(word, u64::from(nodes.len().max(1))) as usize)
 }
 
 #[cfg(test)]

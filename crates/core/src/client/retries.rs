@@ -112,6 +112,9 @@ impl Client<'_> {
         let Some(limits) = self.retries.limits else { return Some(wanted) };
         let in_order = (0..self.nodes).map(|step| NodeId((wanted.0 - 1 + step) % self.nodes + 1));
         for node in in_order {
+            if !self.may_ask(node) {
+                continue;
+            }
             let breaker = &mut self.retries.breakers[node.slot()];
             let (may, change) = breaker.may_probe(self.last_call, &limits, wire.now);
             if let Some((was, is)) = change {

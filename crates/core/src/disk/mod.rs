@@ -377,6 +377,13 @@ impl Disk {
         }
     }
 
+    /// Makes all writes durable before a clean stop, unless the disk is stalled.
+    pub(crate) fn sync(&mut self) {
+        if self.faults.stalls == 0 {
+            self.durable = self.image.len();
+        }
+    }
+
     /// Loses all unflushed writes. If `torn` is given, a random first part of them is left, whose length that word
     /// decides.
     pub fn crash(&mut self, torn: Option<u64>) {

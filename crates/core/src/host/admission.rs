@@ -15,9 +15,9 @@ use crate::net::Wire;
 use crate::replica::{Bug, Call, Class, Flaw, Function, Input, ReadBy, Refusal, Status};
 use crate::rpc::Integrity;
 use crate::rpc::access::{self, Known, Right};
-use crate::rpc::frame::{self, CLIENT_REQUEST, FIRST_CLIENT_KIND, Header};
+use crate::rpc::frame::{self, CLIENT_REPLY, CLIENT_REQUEST, FIRST_CLIENT_KIND, Header};
 use crate::rpc::store::{Command, decode_command};
-use crate::trace::{Body, Denial, Observer, Rejection};
+use crate::trace::{Body, Denial, FORWARDED_REPLY, FORWARDED_REQUEST, Observer, Rejection};
 
 /// Why a message is not handed to the replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,6 +30,10 @@ enum NotAdmitted {
     Stale(u8),
     /// Only the leader may serve this client's request.
     Redirected(Asker),
+    /// It is a client's command that can't be stored.
+    Unwritable(Asker),
+    /// It was passed on, to the leader or back to a client.
+    Forwarded,
 }
 
 impl From<Rejection> for NotAdmitted {
@@ -108,7 +112,7 @@ impl Process {
             return Err(Rejection::Address.into());
         }
         if header.kind >= FIRST_CLIENT_KIND {
-            return self.admit_request(from, &header, payload, setup);
+            return self.admit_request(from, &header, payload, setup, wire);
         }
         let Some(peer) = from.as_node().or_else(|| Self::node_of_client(from, setup)) else {
             return Err(NotAdmitted::denied(Denial::Function, &header, payload, setup));
@@ -163,26 +167,40 @@ impl Process {
     }
 
     /// Checks a client's request and returns the input for the replica.
-    fn admit_request<'b>(
+    fn admit_request<'b, O: Observer>(
         &mut self,
         from: Address,
         header: &Header,
         payload: &'b [u8],
         setup: &Setup<'_>,
+        wire: &mut Wire<'_, O>,
     ) -> Result<Input<'b>, NotAdmitted> {
-        if !from.asks_as_client() {
-            return Err(NotAdmitted::denied(Denial::Function, header, payload, setup));
-        }
-        let command = decode_command(payload).filter(|_| header.kind == CLIENT_REQUEST);
-        let (command, _) = command.ok_or(Rejection::Undecodable)?;
+        let payload = match (from.asks_as_client(), header.kind, &mut self.forwarding) {
+            (true, CLIENT_REQUEST, _) => payload,
+            (true, ..) => return Err(Rejection::Undecodable.into()),
+            (false, FORWARDED_REQUEST, Some(forwarding)) => {
+                forwarding.unwrap_request((from, header.call), payload)?
+            }
+            (false, FORWARDED_REPLY, Some(forwarding)) => {
+                let Asker { client, call } = forwarding.take_asker((from, header.call))?;
+                self.send_for_client(CLIENT_REPLY, (client, call), payload, setup, wire);
+                return Err(NotAdmitted::Forwarded);
+            }
+            (false, ..) => return Err(NotAdmitted::denied(Denial::Function, header, payload, setup)),
+        };
+        let (command, _) = decode_command(payload).ok_or(Rejection::Undecodable)?;
         let asker = Asker { client: from, call: header.call };
         if access::right(self.status.role, function_of(&command, setup)) != Right::Allow {
-            return Err(NotAdmitted::Redirected(asker));
+            let is_forwarded = self.forward(asker, payload, setup, wire);
+            return Err(if is_forwarded { NotAdmitted::Forwarded } else { NotAdmitted::Redirected(asker) });
         }
         if setup.options.reads.by != ReadBy::Log
             && let Some(key) = command.reads()
         {
             return Ok(self.take_read(asker, key));
+        }
+        if self.has_write_errors {
+            return Err(NotAdmitted::Unwritable(asker));
         }
         let request = self.number_request(Some(asker));
         Ok(Input::Propose { request, command: payload })
@@ -201,6 +219,11 @@ impl Process {
             NotAdmitted::Rejected(why) => Body::Rejected { from, why },
             NotAdmitted::Denied(why, function) => Body::Denied { from, function, why },
             NotAdmitted::Stale(kind) => Body::Stale { from, kind },
+            NotAdmitted::Forwarded => return,
+            NotAdmitted::Unwritable(asker) => {
+                let request = self.number_request(Some(asker));
+                return self.refuse(request, Refusal::Busy, setup, wire);
+            }
             NotAdmitted::Redirected(asker) => {
                 let request = self.number_request(Some(asker));
                 let reason = Refusal::NotLeader { hint: self.status.leader };

@@ -4,12 +4,12 @@ use super::Setup;
 use super::process::Process;
 use super::requests::{Asker, Pending};
 use super::state_machine::Applied;
-use crate::ids::{Index, RequestId, Term};
+use crate::ids::{Address, CallId, Index, RequestId, Term};
 use crate::net::{Payload, Wire};
 use crate::replica::{Base, Entries, EntryKind, Refusal};
 use crate::rpc::frame::{CLIENT_REPLY, Header};
 use crate::rpc::store::{Reply, encode_reply};
-use crate::trace::{Body, Observer};
+use crate::trace::{Body, FORWARDED_REPLY, Observer};
 
 impl Process {
     /// The replica has appended an entry for a request. The client waits until it is applied.
@@ -91,15 +91,23 @@ impl Process {
     ) {
         let mut bytes = std::mem::take(&mut self.reply);
         encode_reply(reply, &mut bytes);
-        let header = Header {
-            kind: CLIENT_REPLY,
-            cluster: setup.cluster,
-            from: self.id.into(),
-            to: asker.client,
-            call: asker.call,
-        };
-        let frame = wire.frame(&header, &Payload::new(&bytes));
+        let kind = if asker.client.as_node().is_some() { FORWARDED_REPLY } else { CLIENT_REPLY };
+        self.send_for_client(kind, (asker.client, asker.call), &bytes, setup, wire);
         self.reply = bytes;
+    }
+
+    /// Sends a request of a client or a reply to one.
+    #[inline]
+    pub(super) fn send_for_client<O: Observer>(
+        &mut self,
+        kind: u8,
+        (to, call): (Address, CallId),
+        payload: &[u8],
+        setup: &Setup<'_>,
+        wire: &mut Wire<'_, O>,
+    ) {
+        let header = Header { kind, cluster: setup.cluster, from: self.id.into(), to, call };
+        let frame = wire.frame(&header, &Payload::new(payload));
         self.hand_over(frame, None, wire.trace.current(), setup, wire);
     }
 }

@@ -9,9 +9,10 @@ mod answers;
 mod applying;
 mod breakers;
 mod clock;
-
+mod forwarding;
 mod inbox;
 mod log;
+mod maintenance;
 mod members;
 mod process;
 mod reads;
@@ -32,8 +33,9 @@ pub use view::{NodeView, Power, Queues};
 
 use crate::cpu::Cpu;
 use crate::disk::Disk;
-use crate::ids::{Address, Epoch, Index, NodeId, RecordId, Term, WriteId};
+use crate::ids::{Address, Epoch, Index, NodeId, NodeSet, RecordId, Term, WriteId};
 use crate::net::{Slot, Wire};
+use crate::plan::StateCosts;
 use crate::replica::{
     Bug, Change, ChangeStep, Effects, Function, Input, Members, NoChange, NoTransfer, Options, Recovered,
     Role, Software, Status, TransferStep,
@@ -99,6 +101,12 @@ pub struct Host {
     pauses: u32,
     /// Number of active faults that stall its state machine.
     apply_stalls: u32,
+    /// The costs of the active faults that slow its state machine down.
+    state_costs: Vec<StateCosts>,
+    /// Number of active faults that make its writes fail.
+    write_errors: u32,
+    /// The voters that its next process is forced to have, and the term of that entry.
+    forced: Option<(NodeSet, Term)>,
     /// `None` if the shared setup says everything.
     settings: Option<Box<Settings>>,
     backlog: Vec<Slot>,
@@ -134,6 +142,9 @@ impl Host {
             effects: Effects::default(),
             pauses: 0,
             apply_stalls: 0,
+            state_costs: Vec::new(),
+            write_errors: 0,
+            forced: None,
             settings: None,
             backlog: Vec::new(),
             cpu: cpu.map(Box::new),
@@ -249,7 +260,9 @@ impl Host {
         });
         match booted {
             Ok((mut process, record)) => {
-                process.is_stalled = self.apply_stalls > 0;
+                process.is_stalled = self.apply_stalls > 0 || self.has_slow_state();
+                process.has_write_errors = self.write_errors > 0;
+                process.defer_loading();
                 self.settings.iter().for_each(|own| own.apply_to(&mut process));
                 self.deadline_cause = Some(wire.trace.effect(self.address(), record));
                 process.record_start(wire);
@@ -257,6 +270,7 @@ impl Host {
                 if process::has_boot_effects(&self.effects) {
                     self.step_in_place(None, setup, wire);
                 }
+                self.take_forced_voters(setup, wire);
             }
             Err(_) => {
                 wire.trace.effect(self.address(), Body::Stopped { reason: StopReason::Unrecoverable });

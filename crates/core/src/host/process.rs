@@ -7,6 +7,7 @@
 use super::Setup;
 use super::answers::CurrentRequest;
 use super::clock::Clock;
+use super::forwarding::Forwarding;
 use super::log::Log;
 use super::reads::Reads;
 use super::requests::{Asker, Requests};
@@ -42,7 +43,13 @@ pub(super) struct Process {
     pub(super) state: State,
     /// Whether the state machine hangs. Its work waits in `deferred` then.
     pub(super) is_stalled: bool,
-    pub(super) deferred: Vec<Deferred>,
+    pub(super) deferred: VecDeque<Deferred>,
+    /// When a slow state machine will have done the first of this work; `None` if it has not begun.
+    pub(super) busy_until: Option<Time>,
+    /// Whether it refuses commands because it can't store them.
+    pub(super) has_write_errors: bool,
+    /// `None` if a follower only names its leader to clients.
+    pub(super) forwarding: Option<Box<Forwarding>>,
     /// `None` if a leader sends to all followers at once.
     pub(super) serial: Option<Box<SerialSender>>,
     /// A snapshot of the state machine that the replica has asked for and not received yet.
@@ -110,7 +117,10 @@ impl Process {
             log,
             state: State::start(recovered.snapshot.as_ref(), setup),
             is_stalled: false,
-            deferred: Vec::new(),
+            deferred: VecDeque::new(),
+            busy_until: None,
+            has_write_errors: false,
+            forwarding: None,
             serial: None,
             snapshot: None,
             requests: Requests::default(),
@@ -265,7 +275,9 @@ impl Process {
                     self.note_commit(effects.status.commit, wire);
                     self.apply_or_defer(first, effects.get(entries), setup, wire);
                 }
-                Effect::TakeSnapshot { at } if self.is_stalled => self.deferred.push(Deferred::Snapshot(at)),
+                Effect::TakeSnapshot { at } if self.is_stalled => {
+                    self.deferred.push_back(Deferred::Snapshot(at))
+                }
                 Effect::TakeSnapshot { at } => self.take_snapshot(at, wire),
                 Effect::RestoreSnapshot { index, term, data } => {
                     self.restore((index, term), effects.get(data), setup, wire);

@@ -42,6 +42,11 @@ impl Reads {
         self.undecided.remove(&request).map(|read| read.asker)
     }
 
+    /// Whether some read waits for no later entry than this.
+    pub(super) fn has_ready(&self, applied: Index) -> bool {
+        self.waiting.first_key_value().is_some_and(|((at, _), _)| *at <= applied)
+    }
+
     /// Whether some read waits for an entry.
     #[inline]
     pub(super) fn has_waiting(&self) -> bool {

@@ -1,5 +1,6 @@
 //! The settings of a node in a plan that has extras.
 
+use super::forwarding::Forwarding;
 use super::process::Process;
 use super::{Host, Setup};
 use crate::replica::{Options, Variations};
@@ -12,6 +13,7 @@ pub(crate) struct Settings {
     pub(crate) torn: Rate,
     pub(crate) blocking: bool,
     pub(crate) serial_calls: bool,
+    pub(crate) forwards: bool,
 }
 
 impl Settings {
@@ -19,6 +21,7 @@ impl Settings {
     pub(super) fn apply_to(&self, process: &mut Process) {
         process.replica.vary(self.variations);
         process.serial = self.serial_calls.then(Box::default);
+        process.forwarding = self.forwards.then(|| Box::new(Forwarding::new(process.status.term)));
     }
 }
 

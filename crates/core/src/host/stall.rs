@@ -1,18 +1,22 @@
-//! A state machine that hangs while Raft goes on: entries are committed, and wait to be applied.
+//! A state machine that hangs or is slow while Raft goes on: entries are committed, and wait to be applied.
 
 use super::process::Process;
 use super::{Host, Setup};
 use crate::ids::Index;
 use crate::net::Wire;
-use crate::replica::Input;
+use crate::plan::StateCosts;
+use crate::replica::{Entries, Input};
+use crate::time::Time;
 use crate::trace::Observer;
 
 /// Work that waits for a stalled state machine.
 pub(super) enum Deferred {
-    /// Entries to apply, with the index of the first.
+    /// An entry to apply.
     Apply(Index, Vec<u8>),
     /// A snapshot to take.
     Snapshot(Index),
+    /// The time that it takes to load the snapshot which the state machine already holds.
+    Load,
 }
 
 impl Process {
@@ -30,18 +34,41 @@ impl Process {
 
     #[cold]
     fn defer(&mut self, first: Index, entries: &[u8]) {
-        self.deferred.push(Deferred::Apply(first, entries.to_vec()));
+        for (index, entry) in (first.0..).zip(Entries::new(entries)) {
+            let mut bytes = Vec::new();
+            entry.encode(&mut bytes);
+            self.deferred.push_back(Deferred::Apply(Index(index), bytes));
+        }
+    }
+
+    /// Makes a slow state machine take time for the snapshot that it has just been given, if any.
+    pub(super) fn defer_loading(&mut self) {
+        if self.is_stalled && self.applied() > Index::ZERO {
+            self.deferred.push_back(Deferred::Load);
+        }
     }
 
     /// Does the work that has waited. The stall itself goes on.
     #[cold]
     pub(super) fn do_deferred<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
-        for work in std::mem::take(&mut self.deferred) {
-            match work {
-                Deferred::Apply(first, entries) => self.apply(first, &entries, setup, wire),
-                Deferred::Snapshot(at) => self.take_snapshot(at, wire),
-            }
+        while !self.deferred.is_empty() {
+            self.do_next(setup, wire);
         }
+    }
+
+    fn do_next<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
+        self.busy_until = None;
+        match self.deferred.pop_front() {
+            Some(Deferred::Apply(index, entry)) => self.apply(index, &entry, setup, wire),
+            Some(Deferred::Snapshot(at)) => self.take_snapshot(at, wire),
+            Some(Deferred::Load) | None => {}
+        }
+    }
+
+    /// Whether a slow state machine can answer a read. It answers none while it saves or loads.
+    fn can_serve_read(&self) -> bool {
+        matches!(self.deferred.front(), None | Some(Deferred::Apply(..)))
+            && self.reads.has_ready(self.applied())
     }
 }
 
@@ -60,14 +87,81 @@ impl Host {
 
     /// Lets a stalled state machine catch up, if the faults are over and the process runs.
     pub(super) fn catch_up<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
-        let is_free = self.apply_stalls == 0 && !self.is_paused();
+        let is_free = self.can_work() && !self.has_slow_state();
         let Some(process) = self.process.as_mut().filter(|process| is_free && process.is_stalled) else {
             return;
         };
         process.is_stalled = false;
         process.do_deferred(setup, wire);
         process.serve_reads(setup, wire);
-        if let Some((index, data)) = process.snapshot.take() {
+        self.hand_over_snapshot(setup, wire);
+    }
+
+    fn can_work(&self) -> bool {
+        self.apply_stalls == 0 && !self.is_paused()
+    }
+
+    /// Begins a fault that slows the state machine down, also that of a later process.
+    pub(crate) fn slow_state_down(&mut self, costs: StateCosts) {
+        self.state_costs.push(costs);
+        self.process.iter_mut().for_each(|process| process.is_stalled = true);
+    }
+
+    /// Ends one such fault. After the last one the state machine catches up at once.
+    pub(crate) fn speed_state_up<O: Observer>(
+        &mut self,
+        costs: StateCosts,
+        setup: &Setup<'_>,
+        wire: &mut Wire<'_, O>,
+    ) {
+        let at = self.state_costs.iter().position(|it| *it == costs).expect("the fault has begun");
+        self.state_costs.swap_remove(at);
+        self.catch_up(setup, wire);
+    }
+
+    #[inline]
+    pub(crate) fn has_slow_state(&self) -> bool {
+        !self.state_costs.is_empty()
+    }
+
+    /// Whether its state machine is loading a snapshot.
+    pub(crate) fn is_loading(&self) -> bool {
+        self.process.as_ref().is_some_and(|process| matches!(process.deferred.front(), Some(Deferred::Load)))
+    }
+
+    /// Lets a slow state machine begin its next work. Returns when to call [`work`](Self::work), if that is new.
+    pub(crate) fn take_work(&mut self, now: Time) -> Option<Time> {
+        let can_work = self.can_work();
+        let process = self.process.as_mut().filter(|_| can_work)?;
+        if process.can_serve_read() || process.busy_until.is_some_and(|due| due <= now) {
+            return Some(now);
+        }
+        let next = process.deferred.front().filter(|_| process.busy_until.is_none())?;
+        let cost = |costs: &StateCosts| match next {
+            Deferred::Apply(..) => costs.apply,
+            Deferred::Snapshot(_) => costs.save,
+            Deferred::Load => costs.load,
+        };
+        process.busy_until = Some(now + self.state_costs.iter().map(cost).max()?);
+        process.busy_until
+    }
+
+    /// Lets a slow state machine finish the work that is due, and answer reads.
+    pub(crate) fn work<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
+        let can_work = self.can_work();
+        let Some(process) = self.process.as_mut().filter(|_| can_work) else { return };
+        wire.trace.outside(wire.now);
+        if process.busy_until.is_some_and(|due| due <= wire.now) {
+            process.do_next(setup, wire);
+        }
+        if process.can_serve_read() {
+            process.serve_reads(setup, wire);
+        }
+        self.hand_over_snapshot(setup, wire);
+    }
+
+    fn hand_over_snapshot<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
+        if let Some((index, data)) = self.process.as_mut().and_then(|process| process.snapshot.take()) {
             self.step(Input::SnapshotTaken { index, data: &data }, setup, wire);
         }
     }

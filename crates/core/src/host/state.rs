@@ -89,6 +89,7 @@ impl Process {
         self.state = State::read_from(last, data, setup);
         self.status.commit = last.0;
         self.record_restored(false, wire);
+        self.defer_loading();
         while let Some(pending) = self.requests.take_decided_by(last.0) {
             self.answer(pending.asker, &Reply::Unknown, setup, wire);
         }

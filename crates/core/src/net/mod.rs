@@ -90,7 +90,28 @@ impl Network {
             network.links[at].model = u32::try_from(network.models.len()).expect("few models");
             network.models.push(model.clone());
         }
+        if plan.extras.groups.iter().any(|group| group.beside.is_some()) {
+            network.place_clients(plan);
+        }
         network
+    }
+
+    /// Gives clients beside a node the properties of its links. Duplicates remain those of `network.clients`.
+    fn place_clients(&mut self, plan: &plan::Plan) {
+        let first = u32::try_from(self.models.len()).expect("few models");
+        self.models.extend_from_within(..);
+        for model in &mut self.models[first as usize..] {
+            model.duplicate = plan.network.clients.duplicate;
+        }
+        let nodes = || (1..=plan.cluster.nodes()).map(NodeId);
+        for from in nodes() {
+            for to in nodes().filter(|to| *to != from) {
+                let model = first + self.link(from.into(), to.into()).model;
+                for (from, to) in plan.extras.client_links_along(from, to) {
+                    self.link_mut(from, to).model = model;
+                }
+            }
+        }
     }
 
     /// The place of a link: first those between nodes, by sender and receiver, then for each client those to and from

@@ -1,6 +1,6 @@
 //! Expectations of a scenario.
 
-use super::Property;
+use super::{GroupName, Property};
 use crate::ids::NodeId;
 use crate::rng::Rate;
 use crate::time::{Duration, Time};
@@ -83,6 +83,8 @@ pub enum Expectation {
     Violates(Property),
     /// A percentile of the latency of operations begun in the span. One that fails is slower than any limit.
     Latency {
+        /// The group of clients; `None` for all.
+        clients: Option<GroupName>,
         /// The percentile in thousandths: 99,900 for the 99.9th.
         thousandths: u32,
         /// At least this time.
@@ -94,6 +96,8 @@ pub enum Expectation {
     },
     /// The longest time in the span in which clients asked and no operation succeeded.
     Downtime {
+        /// The group of clients; `None` for all.
+        clients: Option<GroupName>,
         /// At least this time.
         at_least: Option<Duration>,
         /// At most this time.
@@ -112,8 +116,21 @@ pub enum Expectation {
         /// The span.
         during: Span,
     },
+    /// Like `Availability`, for one group of clients.
+    AvailabilityFor {
+        /// The group.
+        clients: GroupName,
+        /// At least this share.
+        at_least: Option<Rate>,
+        /// At most this share.
+        at_most: Option<Rate>,
+        /// The span.
+        during: Span,
+    },
     /// How often an event happens in the span.
     Count {
+        /// The node at which it happens; `None` for anywhere.
+        node: Option<NodeId>,
         /// The event.
         event: Event,
         /// At least this number.
@@ -126,6 +143,15 @@ pub enum Expectation {
 }
 
 impl Expectation {
+    /// The group of clients that it is restricted to, if any.
+    pub const fn group(self) -> Option<GroupName> {
+        match self {
+            Self::Latency { clients, .. } | Self::Downtime { clients, .. } => clients,
+            Self::AvailabilityFor { clients, .. } => Some(clients),
+            _ => None,
+        }
+    }
+
     /// The safety property that this expects to hold, if any.
     pub const fn holds(self) -> Option<Property> {
         match self {

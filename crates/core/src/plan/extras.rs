@@ -1,7 +1,7 @@
 //! Settings that most scenarios leave out, and the settings of each single node.
 
-use super::{Cpu, Plan, StormTrigger};
-use crate::ids::NodeId;
+use super::{Cpu, Mix, Plan, StormTrigger};
+use crate::ids::{Address, ClientId, NodeId, NodeSet};
 use crate::replica::{Options, Variations};
 use crate::rng::{Distribution, Rate};
 use crate::time::{Duration, Time};
@@ -21,6 +21,62 @@ pub struct Extras {
     pub serial_calls: bool,
     /// Clients begin no operation before this time.
     pub clients_start: Time,
+    /// Groups of clients. They take the clients in order, from the first; the rest belong to none.
+    pub groups: Vec<ClientGroup>,
+    /// Whether followers forward the requests of clients to their leader.
+    pub forwards: bool,
+}
+
+impl Extras {
+    /// The clients that belong to a group, each with it.
+    pub fn grouped_clients(&self) -> impl Iterator<Item = (ClientId, &ClientGroup)> {
+        let groups = self.groups.iter().flat_map(|group| (0..group.count).map(move |_| group));
+        (1..).map(ClientId).zip(groups)
+    }
+
+    /// The links of clients that run along the link between these nodes.
+    pub(crate) fn client_links_along(
+        &self,
+        from: NodeId,
+        to: NodeId,
+    ) -> impl Iterator<Item = (Address, Address)> {
+        self.grouped_clients().filter_map(move |(client, group)| match group.beside? {
+            site if site == from => Some((client.into(), to.into())),
+            site if site == to => Some((from.into(), client.into())),
+            _ => None,
+        })
+    }
+}
+
+/// Clients that differ from the others.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ClientGroup {
+    /// Its name, for expectations.
+    pub name: GroupName,
+    /// Number of clients.
+    pub count: u32,
+    /// The only nodes that they ask; `None` for all.
+    pub nodes: Option<NodeSet>,
+    /// The node whose links to the other nodes they share, if any.
+    pub beside: Option<NodeId>,
+    /// Their own shares of operations, if any.
+    pub mix: Option<Mix>,
+}
+
+/// The name of a group of clients. It is interned, so that expectations can be copied.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct GroupName(&'static str);
+
+impl GroupName {
+    /// Interns a name.
+    pub fn new(name: &str) -> Self {
+        Self(crate::trace::kept(name.as_bytes()))
+    }
+
+    /// The name.
+    pub const fn as_str(self) -> &'static str {
+        self.0
+    }
 }
 
 /// How one node differs from the cluster. `None` stands for the cluster's value.

@@ -295,6 +295,37 @@ pub enum Action {
     Demote(Target),
     /// Asks the leader to make these nodes the voters, and to remove all other voters.
     SetVoters(Target),
+    /// Nodes flush their disks and shut down. They boot when the fault ends.
+    Stop {
+        /// The nodes.
+        target: Target,
+        /// Whether a leader first transfers its leadership, for at most its minimum election timeout.
+        hand_over: bool,
+    },
+    /// Nodes restart as the only members, without asking a leader. Those that are down do so at their next boot.
+    ForceVoters(Target),
+    /// Nodes keep running, but store no commands of clients, and no entries or snapshots of leaders.
+    WriteErrors(Target),
+    /// Nodes have addresses that the others don't know: they get only answers from them.
+    NewAddress(Target),
+    /// State machines take time for their work. Of several such faults the slowest counts.
+    SlowStateMachine {
+        /// The nodes.
+        target: Target,
+        /// The times.
+        costs: StateCosts,
+    },
+}
+
+/// The times that a state machine takes. It does one thing at a time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct StateCosts {
+    /// To apply one entry.
+    pub apply: Duration,
+    /// To take a snapshot.
+    pub save: Duration,
+    /// To load a snapshot, from a leader or at a boot.
+    pub load: Duration,
 }
 
 /// What an action hits.
@@ -346,6 +377,11 @@ macro_rules! hits {
             | Self::AddVoter(target)
             | Self::Demote(target)
             | Self::SetVoters(target)
+            | Self::Stop { target, .. }
+            | Self::ForceVoters(target)
+            | Self::WriteErrors(target)
+            | Self::NewAddress(target)
+            | Self::SlowStateMachine { target, .. }
             | Self::Replace { old: target, .. } => Hits::Nodes(target),
         }
     };
@@ -367,9 +403,15 @@ impl Action {
         matches!(self, Self::Wipe(_) | Self::Rot(_))
     }
 
+    /// Whether it may ask for a leadership transfer.
+    pub const fn transfers(&self) -> bool {
+        matches!(self, Self::Transfer(_) | Self::Stop { hand_over: true, .. })
+    }
+
     /// Whether it does everything when it begins, so that its length does not matter.
     pub const fn is_done_at_once(&self) -> bool {
-        self.changes_members() || matches!(self, Self::Step { .. } | Self::Rot(_) | Self::Transfer(_))
+        self.changes_members()
+            || matches!(self, Self::Step { .. } | Self::Rot(_) | Self::Transfer(_) | Self::ForceVoters(_))
     }
 
     /// Its links and its effect on single messages, if it has one.

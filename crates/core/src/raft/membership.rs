@@ -22,9 +22,9 @@ use super::change::OpenChange;
 use super::node::Raft;
 use super::progress::{Peers, Progress};
 use super::quorum;
-use crate::ids::{Index, NodeId, NodeSet};
+use crate::ids::{Index, NodeId, NodeSet, Term};
 use crate::replica::{
-    Changes, Effect, Effects, Entries, EntryKind, Members, Membership, Recovered, Role, Unrecoverable,
+    Changes, Effect, Effects, Entries, Entry, EntryKind, Members, Membership, Recovered, Role, Unrecoverable,
 };
 use crate::time::LocalTime;
 
@@ -198,6 +198,18 @@ impl Raft {
         });
         assert!(read.is_ok(), "entries are checked when a message is decoded");
         self.update_members(out);
+    }
+
+    /// Appends an entry of no leader that names these voters, in a new term of at least `term`. They count at once.
+    pub(super) fn append_forced(&mut self, voters: NodeSet, term: Term, out: &mut Effects) {
+        let Some(next) = self.term.0.checked_add(1) else { return };
+        self.enter_term(self.now, term.max(Term(next)));
+        self.save_hard_state(out);
+        let mut data = Vec::new();
+        Members::of_voters(voters.iter()).encode(&mut data);
+        let index = self.append(&Entry { term: self.term, kind: EntryKind::Membership, data: &data }, out);
+        self.memberships.committed = index;
+        self.adopt_members_from(index, out);
     }
 
     /// Returns to the earlier members if the entry that named the latest ones was truncated (4.1).

@@ -12,7 +12,7 @@ use super::snapshot::Snapshots;
 use super::transfer::Transfer;
 use super::window::Limits;
 use super::writes::Writes;
-use crate::ids::{Index, NodeId, RequestId, Term, WriteId};
+use crate::ids::{Index, NodeId, NodeSet, RequestId, Term, WriteId};
 use crate::replica::{
     Boot, Effect, Effects, HardState, Input, Options, Refusal, Replica, Role, Status, Unrecoverable,
     Variations,
@@ -179,6 +179,12 @@ impl Raft {
         if place.is_none() && (!message.is_request() || from == self.id) {
             return;
         }
+        if matches!(message, Message::RequestVote(_) | Message::PreVote(_))
+            && self.variations.ignore_unknown_candidates
+            && !self.members().votes(from)
+        {
+            return;
+        }
         if let Message::RequestVote(request) = &message
             && let Some(why) = self.reason_to_ignore_request(now, request)
         {
@@ -206,7 +212,9 @@ impl Raft {
             Role::Follower | Role::PreCandidate | Role::Candidate => {
                 // A server that only stands in campaigns once.
                 self.memberships.refresh(self.id, self.commit);
-                if self.options.pre_vote {
+                if self.variations.only_voters_campaign && !self.members().votes(self.id) {
+                    self.restart_timer(now);
+                } else if self.options.pre_vote {
                     self.request_pre_votes(now, out);
                 } else {
                     self.campaign(now, false, out);
@@ -363,6 +371,11 @@ impl Replica for Raft {
             self.announce_commit(out);
         }
         self.save_hard_state(out);
+        self.report_status(out);
+    }
+
+    fn force_voters(&mut self, voters: NodeSet, term: Term, out: &mut Effects) {
+        self.append_forced(voters, term, out);
         self.report_status(out);
     }
 

@@ -47,7 +47,9 @@ impl Raft {
         let refusal = if term <= self.term {
             Some(VoteRefusal::TermPast)
         } else {
-            self.log_refusal(&vote).or_else(|| self.reason_to_keep_leader(now))
+            let counts =
+                |why: &VoteRefusal| *why != VoteRefusal::LogBehind || !self.variations.pre_vote_ignores_logs;
+            self.log_refusal(&vote).filter(counts).or_else(|| self.reason_to_keep_leader(now))
         };
         let granted = refusal.is_none();
         if refusal == Some(VoteRefusal::LogBehind) {

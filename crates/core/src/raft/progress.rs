@@ -60,6 +60,8 @@ pub(super) struct SnapshotTransfer {
     pub(super) index: Index,
     /// Where the chunk that was sent last begins.
     pub(super) offset: u32,
+    /// Heartbeat intervals of the transfer in which the follower replied.
+    pub(super) age: u64,
     /// Heartbeats since the chunk was sent.
     waited: u32,
     /// Heartbeats after which it is sent again.
@@ -81,7 +83,7 @@ const GIVEN_UP: u32 = 64;
 impl SnapshotTransfer {
     /// Begins to send this snapshot.
     pub(super) const fn new(index: Index) -> Self {
-        Self { index, offset: 0, waited: 0, patience: PATIENCE.0, repeated: false, silent: 0 }
+        Self { index, age: 0, offset: 0, waited: 0, patience: PATIENCE.0, repeated: false, silent: 0 }
     }
 
     /// Counts a heartbeat interval, in which the follower has replied or not. Returns whether the chunk has to be sent
@@ -92,6 +94,7 @@ impl SnapshotTransfer {
             self.silent += 1;
             return false;
         }
+        self.age += 1;
         let is_back = std::mem::take(&mut self.silent) >= SILENCE;
         if !is_back && self.waited < self.patience {
             return false;

@@ -222,8 +222,8 @@ impl Raft {
         let base = self.log.base();
         for place in 0..self.progress.len() {
             let progress = &mut self.progress[place];
-            if progress.transfer().is_some() {
-                if progress.heartbeat_during_snapshot(base) {
+            if let Some(&SnapshotTransfer { age, .. }) = progress.transfer() {
+                if progress.heartbeat_during_snapshot(base) || self.is_in_transit(age) {
                     self.send_chunk(place, out);
                 }
             } else if progress.next() <= base {
@@ -241,6 +241,13 @@ impl Raft {
         self.send_chunk(place, out);
     }
 
+    /// Whether `snapshot_transfer` still holds back the chunks of a transfer after this many heartbeats.
+    fn is_in_transit(&self, age: u64) -> bool {
+        self.variations
+            .snapshot_transfer
+            .is_some_and(|time| self.options.heartbeat.saturating_mul(age) < time)
+    }
+
     /// Sends the next chunk. If the snapshot was dropped because the follower had not replied for long, it starts over
     /// with the latest one.
     fn send_chunk(&mut self, place: usize, out: &mut Effects) {
@@ -248,7 +255,10 @@ impl Raft {
         if self.snapshots.get(transfer.index).is_none() {
             *transfer = SnapshotTransfer::new(self.snapshots.last());
         }
-        let SnapshotTransfer { index, offset, .. } = *transfer;
+        let SnapshotTransfer { index, offset, age, .. } = *transfer;
+        if self.is_in_transit(age) {
+            return;
+        }
         let snapshot = self.snapshots.get(index).expect("who has cut its log has a snapshot");
         let end = snapshot.data.len().min(offset as usize + self.options.snapshot_chunk.get() as usize);
         let mut membership = Vec::new();

@@ -62,7 +62,8 @@ impl Raft {
     /// likely to win before any other server campaigns.
     pub(super) fn ask_target_if_ready(&mut self, out: &mut Effects) {
         let Some(transfer) = &mut self.transfer else { return };
-        if transfer.asked || self.progress[transfer.target].matched() < self.log.last() {
+        let is_behind = self.progress[transfer.target].matched() < self.log.last();
+        if transfer.asked || is_behind && !self.variations.unchecked_transfers {
             return;
         }
         transfer.asked = true;

@@ -75,7 +75,9 @@ impl Raft {
         now: LocalTime,
         request: &RequestVote,
     ) -> Option<VoteRefusal> {
-        if self.options.sticky && !request.is_transfer { self.reason_to_keep_leader(now) } else { None }
+        let is_chosen =
+            request.is_transfer && (self.role == Role::Leader || !self.variations.sticky_against_transfers);
+        if self.options.sticky && !is_chosen { self.reason_to_keep_leader(now) } else { None }
     }
 
     /// Why this server wants no election now, if it doesn't.
@@ -90,7 +92,7 @@ impl Raft {
     /// Whether this server leads, or has heard from its leader within the minimum election timeout.
     fn has_current_leader(&self, now: LocalTime) -> bool {
         match self.role {
-            Role::Leader => true,
+            Role::Leader => !self.variations.leader_not_sticky,
             Role::PreCandidate | Role::Candidate => false,
             Role::Follower => {
                 self.leader.is_some() && now < self.leader_heard + self.options.election_timeout.0

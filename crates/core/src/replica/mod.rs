@@ -36,7 +36,7 @@ pub use numbers::numbers;
 pub use options::{Bug, Flow, Options, ReadBy, Reads, Variations};
 pub use votes::VoteRefusal;
 
-use crate::ids::{Index, NodeId, RequestId, Term, WriteId};
+use crate::ids::{Index, NodeId, NodeSet, RequestId, Term, WriteId};
 use crate::rng::{Expansion, Stream};
 use crate::time::LocalTime;
 use serde::Serialize;
@@ -133,6 +133,10 @@ pub trait Replica {
 
     /// Sets the variations of the protocol, before the first step. Scenarios ask only Squall's Raft for any.
     fn vary(&mut self, _variations: Variations) {}
+
+    /// Makes these nodes the only members without a leader, by an entry of at least this term, before the first step.
+    /// Scenarios ask only Squall's Raft for it.
+    fn force_voters(&mut self, _voters: NodeSet, _term: Term, _out: &mut Effects) {}
 }
 
 /// What a replica is started with.

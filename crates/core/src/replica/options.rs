@@ -91,6 +91,20 @@ pub struct Variations {
     pub trailing_bytes: Option<u32>,
     /// Whether a leader makes a membership change even if the voters that answer would be no quorum.
     pub unchecked_changes: bool,
+    /// Whether a leader grants votes and pre-votes that its followers refuse for its sake.
+    pub leader_not_sticky: bool,
+    /// Whether sticky followers also ignore the successor that their leader has chosen.
+    pub sticky_against_transfers: bool,
+    /// Whether a node grants a pre-vote to one whose log is behind.
+    pub pre_vote_ignores_logs: bool,
+    /// Whether a node stops campaigning as soon as its removal is in its log, committed or not.
+    pub only_voters_campaign: bool,
+    /// Whether a node ignores candidates that are no voters as far as it knows.
+    pub ignore_unknown_candidates: bool,
+    /// Whether a leader asks its successor to campaign without bringing it up to date.
+    pub unchecked_transfers: bool,
+    /// The time that a snapshot takes to send, besides that of its bytes on the link.
+    pub snapshot_transfer: Option<Duration>,
 }
 
 /// Limits of the messages in flight. `None` means no limit.

@@ -25,7 +25,7 @@ pub use parts::{
     ActionKind, BreakerState, CorruptionKind, Denial, Disowned, FaultSource, Forgery, Forgone, Loss,
     MembersPart, Operation, Outcome, Rejection, StopReason,
 };
-pub use record::{CLIENT_REQUEST, FIRST_CLIENT_KIND, Record};
+pub use record::{CLIENT_REQUEST, FIRST_CLIENT_KIND, FORWARDED_REPLY, FORWARDED_REQUEST, Record};
 pub use story::{Causes, Story};
 pub use trail::{Chain, Trail};
 

@@ -330,6 +330,16 @@ kinds! {
     Demote = 17, "demote", "membership change";
     /// The leader is asked for other voters.
     SetVoters = 18, "set-voters", "membership change";
+    /// Nodes shut down cleanly.
+    Stop = 70, "stop", "stop";
+    /// Nodes restart as the only members.
+    ForceVoters = 71, "force-voters", "forced membership";
+    /// Nodes keep running but store no entries.
+    WriteErrors = 72, "write-errors", "failing disk";
+    /// Nodes have addresses that the others don't know.
+    NewAddress = 73, "new-address", "address change";
+    /// State machines take time for their work.
+    SlowStateMachine = 74, "slow-state-machine", "slow state machine";
 }
 
 /// Some of the members.

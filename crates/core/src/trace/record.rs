@@ -15,6 +15,12 @@ pub const FIRST_CLIENT_KIND: u8 = 128;
 /// The kind of a client's request.
 pub const CLIENT_REQUEST: u8 = FIRST_CLIENT_KIND;
 
+/// The kind of a client's request that a follower forwards to its leader.
+pub const FORWARDED_REQUEST: u8 = 130;
+
+/// The kind of the leader's reply to it.
+pub const FORWARDED_REPLY: u8 = 131;
+
 /// Something that happened.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Record {

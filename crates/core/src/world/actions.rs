@@ -5,10 +5,8 @@ use super::{Event, World};
 use crate::client::Client;
 use crate::host::Host;
 use crate::ids::{Address, Epoch, NodeId, NodeSet};
-use crate::net::Slot;
 use crate::plan::{Action, FrameFault};
-use crate::replica::{Change, Function, Traffic, Voters};
-use crate::rpc::frame::{self, FIRST_CLIENT_KIND};
+use crate::replica::{Change, Voters};
 use crate::trace::{ActionKind, Body, Loss, Observer};
 
 /// The kind of an action, as in records.
@@ -50,6 +48,11 @@ pub const fn kind(action: &Action) -> ActionKind {
         Action::AddVoter(_) => ActionKind::AddVoter,
         Action::Demote(_) => ActionKind::Demote,
         Action::SetVoters(_) => ActionKind::SetVoters,
+        Action::Stop { .. } => ActionKind::Stop,
+        Action::ForceVoters(_) => ActionKind::ForceVoters,
+        Action::WriteErrors(_) => ActionKind::WriteErrors,
+        Action::NewAddress(_) => ActionKind::NewAddress,
+        Action::SlowStateMachine { .. } => ActionKind::SlowStateMachine,
     }
 }
 
@@ -58,8 +61,8 @@ impl<O: Observer> World<'_, O> {
         if let Some((_, fault)) = action.on_frames() {
             return self.add_frame_fault(links, action, fault);
         }
-        for &(from, to) in links {
-            self.hit_link(from.into(), to.into(), matches!(action, Action::Clog(_)));
+        for (from, to) in self.with_clients_beside(links, action) {
+            self.hit_link(from, to, matches!(action, Action::Clog(_)));
         }
     }
 
@@ -77,8 +80,7 @@ impl<O: Observer> World<'_, O> {
         if let Some((_, fault)) = action.on_frames() {
             return self.remove_frame_fault(self.affected_links(links, action), fault);
         }
-        for &(from, to) in links {
-            let (from, to) = (Address::from(from), Address::from(to));
+        for (from, to) in self.with_clients_beside(links, action) {
             if let Action::Clog(_) = action {
                 if let Some(held) = self.network.unclog(from, to) {
                     self.trace.effect(from, Body::Unclogged { to });
@@ -127,10 +129,18 @@ impl<O: Observer> World<'_, O> {
     /// These links between nodes, and all links of clients if the action affects these too, except those to nodes of
     /// the core once the run has settled for it.
     fn affected_links(&self, links: &Links, action: &Action) -> Vec<(Address, Address)> {
-        let mut all: Vec<(Address, Address)> =
-            links.iter().map(|&(from, to)| (from.into(), to.into())).collect();
+        let mut all = self.with_clients_beside(links, action);
         if let Action::Corrupt { clients: true, .. } = action {
             all.extend(self.client_links(|node| !self.faults.core.contains(node)));
+        }
+        all
+    }
+
+    /// These links between nodes. If the action loses or delays messages, also those of the clients beside their ends.
+    pub(super) fn with_clients_beside(&self, links: &Links, action: &Action) -> Vec<(Address, Address)> {
+        let mut all: Vec<_> = links.iter().map(|&(from, to)| (from.into(), to.into())).collect();
+        if matches!(action.on_frames(), None | Some((_, FrameFault::Lose(_) | FrameFault::Delay(_)))) {
+            all.extend(links.iter().flat_map(|&(from, to)| self.plan.extras.client_links_along(from, to)));
         }
         all
     }
@@ -144,6 +154,7 @@ impl<O: Observer> World<'_, O> {
     }
 
     pub(super) fn hit_node(&mut self, node: NodeId, action: &Action) {
+        self.withhold(node, action);
         match action {
             Action::Crash(_) => self.crash(node, false),
             Action::Wipe(_) => self.crash(node, true),
@@ -151,7 +162,6 @@ impl<O: Observer> World<'_, O> {
             Action::Restore { copy_at, .. } => self.restore(node, *copy_at),
             Action::SlowDisk { flush, .. } => self.hosts[node.slot()].disk_mut().slow_down(*flush),
             Action::ApplyStall(_) => {
-                self.withheld.push((node, Traffic::Snapshots));
                 self.hosts[node.slot()].stall_applying();
             }
             Action::Deaf(_) | Action::Mute(_) => {
@@ -164,23 +174,25 @@ impl<O: Observer> World<'_, O> {
             Action::LoseFlush(_) => self.hosts[node.slot()].disk_mut().lie(true),
             Action::Rot(_) => self.with_host(node.slot(), Host::rot),
             Action::Drift { ppm, .. } => self.drift(node, i64::from(*ppm)),
-            Action::Starve { kind, .. } => self.withheld.push((node, *kind)),
+            Action::Starve { .. } | Action::NewAddress(_) => {}
+            Action::WriteErrors(_) => self.hosts[node.slot()].fail_writes(true),
+            Action::SlowStateMachine { costs, .. } => self.hosts[node.slot()].slow_state_down(*costs),
             Action::Skew { ahead_ns, .. } | Action::Step { ahead_ns, .. } => self.step_clock(node, *ahead_ns),
             Action::Pause(_) => self.pause(node),
             Action::Slow { permille, .. } => self.hosts[node.slot()].slow_down(*permille),
-            // Begun by `start_flood` for all its nodes.
-            Action::Flood { .. } => {}
             Action::Transfer(_) => self.transfer(node),
             Action::AddLearner(_) => self.change_members(Change::AddLearner(node)),
             Action::Promote(_) => self.change_members(Change::Promote(node)),
             Action::Remove(_) => self.change_members(Change::Remove(node)),
             Action::AddVoter(_) => self.change_members(Change::AddVoter(node)),
             Action::Demote(_) => self.change_members(Change::Demote(node)),
-            // Begun by `set_voters` for all its nodes.
-            Action::SetVoters(_) => {}
             Action::Replace { new, .. } => self.change_members(Change::Replace { old: node, new: *new }),
-            // Begun by `begin_forging` for all its nodes.
-            Action::Forge { .. } => {}
+            // Begun by `start_fault` for all their nodes together.
+            Action::Flood { .. }
+            | Action::SetVoters(_)
+            | Action::ForceVoters(_)
+            | Action::Stop { .. }
+            | Action::Forge { .. } => {}
             Action::Partition(_)
             | Action::Clog(_)
             | Action::Flap { .. }
@@ -195,6 +207,7 @@ impl<O: Observer> World<'_, O> {
 
     /// Undoes an action on a node, given with its epoch when the fault began.
     pub(super) fn mend_node(&mut self, (node, epoch): (NodeId, Epoch), action: &Action) {
+        self.stop_withholding(node, action);
         match action {
             Action::Pause(_) => self.resume(node, epoch),
             Action::Crash(_) | Action::Wipe(_) | Action::Amnesia(_) | Action::Restore { .. } => {
@@ -202,7 +215,6 @@ impl<O: Observer> World<'_, O> {
             }
             Action::SlowDisk { flush, .. } => self.hosts[node.slot()].disk_mut().speed_up(*flush),
             Action::ApplyStall(_) => {
-                self.stop_withholding(node, Traffic::Snapshots);
                 self.with_host(node.slot(), Host::unstall_applying);
             }
             Action::Slow { permille, .. } => self.hosts[node.slot()].speed_up(*permille),
@@ -219,11 +231,21 @@ impl<O: Observer> World<'_, O> {
             Action::DiskFull(_) => self.make_room_on_disk(node),
             Action::LoseFlush(_) => self.hosts[node.slot()].disk_mut().lie(false),
             Action::Drift { ppm, .. } => self.drift(node, -i64::from(*ppm)),
-            Action::Starve { kind, .. } => self.stop_withholding(node, *kind),
+            Action::Stop { .. } => {
+                self.finish_stopping(node);
+                self.restart(node);
+            }
+            Action::WriteErrors(_) => self.hosts[node.slot()].fail_writes(false),
+            Action::SlowStateMachine { costs, .. } => {
+                self.with_host(node.slot(), |host, setup, wire| host.speed_state_up(*costs, setup, wire));
+            }
             Action::Skew { ahead_ns, .. } => self.step_clock(node, -*ahead_ns),
             Action::Forge { .. }
             | Action::Flood { .. }
             | Action::Step { .. }
+            | Action::Starve { .. }
+            | Action::NewAddress(_)
+            | Action::ForceVoters(_)
             | Action::Rot(_)
             | Action::Transfer(_)
             | Action::AddLearner(_)
@@ -243,27 +265,6 @@ impl<O: Observer> World<'_, O> {
             | Action::Misdirect { .. }
             | Action::Replay { .. } => unreachable!("this action hits links"),
         }
-    }
-
-    fn stop_withholding(&mut self, node: NodeId, kind: Traffic) {
-        if let Some(at) = self.withheld.iter().position(|withheld| *withheld == (node, kind)) {
-            self.withheld.swap_remove(at);
-        }
-    }
-
-    /// Whether a fault withholds this message from its receiver.
-    #[cold]
-    pub(super) fn is_withheld(&self, slot: Slot) -> bool {
-        let frame = self.frames.get(slot);
-        let Some(node) = frame.to.as_node() else { return false };
-        let kind = if frame.kind >= FIRST_CLIENT_KIND {
-            Some(Traffic::Requests)
-        } else {
-            let read = frame::decode(&frame.bytes, frame.intact, &self.frames.integrity).ok();
-            let class = read.and_then(|(header, payload)| self.setup.software.classify(header.kind, payload));
-            class.and_then(|class| class.function).and_then(Function::traffic)
-        };
-        kind.is_some_and(|kind| self.withheld.contains(&(node, kind)))
     }
 
     fn drift(&mut self, node: NodeId, by_ppm: i64) {

@@ -25,6 +25,8 @@ pub(super) enum Step {
     Flap(u32),
     /// The next forged message of this fault reaches this node, if the fault is still active.
     Forge(u32, NodeId),
+    /// A leader that is stopping looks whether it has a successor.
+    Stop(NodeId),
 }
 
 /// Steps by time.

@@ -33,6 +33,8 @@ pub(super) struct Faults<'p> {
     begun: u32,
     /// Number of active crashes of each node. It boots when there is none left.
     pub(super) crashes: Vec<u32>,
+    /// The leaders that hand over before they stop, and when each stops at the latest.
+    pub(super) stopping: Vec<(NodeId, Time)>,
     /// The nodes that the plan's names stand for.
     pub(super) names: Vec<Named>,
     /// Kinds of faults that no longer begin: a counterfactual has removed them.
@@ -132,6 +134,7 @@ impl Faults<'_> {
             crashes: vec![0; plan.cluster.nodes() as usize],
             names: plan.names.iter().map(named).collect(),
             lifted: &[],
+            stopping: Vec::new(),
             forgers: BTreeMap::new(),
             core: NodeSet::EMPTY,
             backups: BTreeMap::new(),
@@ -230,6 +233,7 @@ impl<'p, O: Observer> World<'p, O> {
                 Step::End(number) => self.end_fault(number),
                 Step::GiveUp(place) => self.give_up(place),
                 Step::Settle => self.settle(),
+                Step::Stop(node) => self.poll_stopping(node),
                 Step::Backup => self.back_up(),
                 Step::Start(place) => self.start_scripted(place),
                 Step::Storm(place) => self.start_storm_fault(place),
@@ -309,14 +313,13 @@ impl<'p, O: Observer> World<'p, O> {
             Bound::Links(links) => self.hit_links(links, action),
             Bound::Nodes(nodes) => nodes.iter().for_each(|(node, _)| self.hit_node(*node, action)),
         }
-        if let Action::SetVoters(_) = action {
-            self.set_voters(bound.nodes());
-        }
-        if let Action::Forge { mean, .. } = action {
-            self.begin_forging(fault, *mean, bound.nodes());
-        }
-        if let Action::Flood { mean, bytes, .. } = action {
-            self.start_flood(fault, bound.nodes(), (*mean, *bytes));
+        match *action {
+            Action::SetVoters(_) => self.set_voters(bound.nodes()),
+            Action::ForceVoters(_) => self.force_voters(bound.nodes()),
+            Action::Stop { hand_over, .. } => self.stop(bound.nodes(), hand_over),
+            Action::Forge { mean, .. } => self.begin_forging(fault, mean, bound.nodes()),
+            Action::Flood { mean, bytes, .. } => self.start_flood(fault, bound.nodes(), (mean, bytes)),
+            _ => {}
         }
         self.faults.active.insert(fault, Active { started, source, action, bound, flap });
         if let Some(until) = self.end_before_settling(until) {

@@ -29,6 +29,7 @@ mod floods;
 mod forger;
 mod frame_faults;
 mod genesis;
+mod maintenance;
 mod milestones;
 mod remedies;
 mod settling;
@@ -36,6 +37,7 @@ mod start;
 mod storms;
 mod targets;
 mod view;
+mod withholding;
 
 #[doc(hidden)]
 pub use actions::kind;
@@ -48,12 +50,12 @@ use crate::ids::{Address, ClientId, Epoch, NodeId, OperationId};
 use crate::net::{Frames, Network, Slot, Wire};
 use crate::plan::Plan;
 use crate::queue::Queue;
-use crate::replica::Traffic;
 use crate::time::{Duration, Time};
 use crate::trace::digest::content;
 use crate::trace::{Body, Digest, Observer, Trace};
 use faults::Faults;
 use floods::Floods;
+use withholding::Withheld;
 
 /// The cluster id in every message.
 const CLUSTER: u64 = u64::from_le_bytes(*b"squall\0\x01");
@@ -80,6 +82,8 @@ enum Event {
     Flood(u32),
     /// A leader that serves one follower at a time turns to the next.
     Turn(NodeId),
+    /// A slow state machine has finished some work.
+    Work(NodeId),
 }
 
 impl Event {
@@ -88,7 +92,7 @@ impl Event {
         match self {
             Self::Faults => 0,
             Self::Flush(..) => 1,
-            Self::LateArrival(_) | Self::Backlog(_) | Self::Served(..) => 2,
+            Self::LateArrival(_) | Self::Backlog(_) | Self::Served(..) | Self::Work(_) => 2,
             Self::Arrival(_) => 3,
             Self::Wake(..) | Self::Turn(_) => 4,
             Self::Client(..) | Self::Flood(_) => 5,
@@ -116,7 +120,7 @@ pub struct World<'p, O> {
     livelock: bool,
     most_events: u64,
     /// The traffic withheld from nodes, one item for each active fault that does so.
-    withheld: Vec<(NodeId, Traffic)>,
+    withheld: Vec<(NodeId, Withheld)>,
     /// Whether clients and floods have stopped sending requests for good.
     has_no_load: bool,
     /// Whether only leaders are woken at their deadlines.
@@ -221,6 +225,7 @@ impl<'p, O: Observer> World<'p, O> {
                 }
             }
             Event::Flood(flow) => self.flood(flow),
+            Event::Work(node) => self.with_host(node.slot(), Host::work),
             Event::Turn(node) => self.with_host(node.slot(), Host::next_turn),
         }
     }
@@ -311,14 +316,17 @@ impl<'p, O: Observer> World<'p, O> {
             self.check_milestones(slot, before);
         }
         self.route();
-        if self.plan.extras.serial_calls {
-            self.schedule_turn(slot);
+        if self.plan.extras.serial_calls || self.hosts[slot].has_slow_state() {
+            self.schedule_turn_and_work(slot);
         }
         result
     }
 
     #[cold]
-    fn schedule_turn(&mut self, slot: usize) {
+    fn schedule_turn_and_work(&mut self, slot: usize) {
+        if let Some(due) = self.hosts[slot].take_work(self.now) {
+            self.push(due, Event::Work(self.hosts[slot].id()));
+        }
         if let Some(due) = self.hosts[slot].take_turn(self.now) {
             self.push(due, Event::Turn(self.hosts[slot].id()));
         }

@@ -119,8 +119,7 @@ impl<O: Observer> World<'_, O> {
     /// Undoes an action on these links within the core, and on the links of clients to it.
     fn mend_within(&mut self, links: &Links, action: &Action, core: NodeSet) {
         let Some((_, fault)) = action.on_frames() else { return self.mend_links(links, action) };
-        let mut all: Vec<(Address, Address)> =
-            links.iter().map(|&(from, to)| (from.into(), to.into())).collect();
+        let mut all = self.with_clients_beside(links, action);
         if let Action::Corrupt { clients: true, .. } = action {
             all.extend(self.client_links(|node| core.contains(node)));
         }

@@ -77,6 +77,9 @@ impl<'p, O: Observer> World<'p, O> {
                 host.configure(settings(self.plan, host.id()));
             }
         }
+        for (client, (_, group)) in self.clients.iter_mut().zip(self.plan.extras.grouped_clients()) {
+            client.join(group);
+        }
         self.schedule_faults();
         for slot in 0..self.hosts.len() {
             self.with_host(slot, Host::boot);
@@ -110,7 +113,14 @@ fn setup<'p>(plan: &'p Plan, software: &'p dyn Software, seed: u64) -> Setup<'p>
 /// What one host needs to know besides.
 fn settings(plan: &Plan, id: NodeId) -> Settings {
     let plan::Machine { raft: options, torn, blocking, .. } = plan.machine(id);
-    Settings { options, torn, blocking, variations: plan.extras.raft, serial_calls: plan.extras.serial_calls }
+    Settings {
+        options,
+        torn,
+        blocking,
+        variations: plan.extras.raft,
+        serial_calls: plan.extras.serial_calls,
+        forwards: plan.extras.forwards,
+    }
 }
 
 fn integrity(planned: &plan::Integrity) -> Integrity {

@@ -119,11 +119,22 @@ fn without_last(plan: &Plan) -> Option<Plan> {
     *beside = beside.checked_sub(1)?;
     plan.cluster.priorities.truncate(last.slot());
     plan.cluster.drifts_ppm.truncate(last.slot());
-    plan.extras.nodes.remove(&last);
+    renumber_extras(&mut plan, &|node| (node != last).then_some(node));
     plan.network.links.retain(|(from, to, _)| *from != last && *to != last);
     plan.faults.retain_mut(|fault| renumber(&mut fault.action, &|node| (node != last).then_some(node)));
     renumber_core(&mut plan, &|node| (node != last).then_some(node));
     Some(plan)
+}
+
+/// Renumbers the nodes that differ, and those of groups of clients.
+fn renumber_extras(plan: &mut Plan, number: &impl Fn(NodeId) -> Option<NodeId>) {
+    plan.extras.nodes =
+        plan.extras.nodes.iter().filter_map(|(node, own)| Some((number(*node)?, *own))).collect();
+    for group in &mut plan.extras.groups {
+        let nodes = group.nodes.map(|nodes| nodes.iter().filter_map(number).collect::<NodeSet>());
+        (group.nodes, group.beside) =
+            (nodes.filter(|nodes| !nodes.is_empty()), group.beside.and_then(number));
+    }
 }
 
 /// Reduces the number of voters. Learners and spare nodes are renumbered to follow them.
@@ -136,8 +147,7 @@ pub(super) fn with_voters(plan: &Plan, voters: u32) -> Plan {
         beside => Some(NodeId(beside - (before - voters))),
     };
     plan.cluster.voters = voters;
-    plan.extras.nodes =
-        plan.extras.nodes.iter().filter_map(|(node, own)| Some((number(*node)?, *own))).collect();
+    renumber_extras(&mut plan, &number);
     plan.cluster.first_leader = plan.cluster.first_leader.filter(|node| node.0 <= voters);
     if let Logs::Each(logs) = &mut plan.cluster.logs {
         logs.truncate(voters as usize);

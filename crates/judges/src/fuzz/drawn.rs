@@ -142,15 +142,18 @@ impl Drawn {
 
     const fn from_action(action: &Action) -> Self {
         match action {
-            Action::Crash(_) => Self::Crashes,
+            Action::Crash(_) | Action::Stop { .. } => Self::Crashes,
             Action::Wipe(_) | Action::Amnesia(_) | Action::Restore { .. } => Self::Wipes,
             Action::Deaf(_) | Action::Mute(_) => Self::DeafOrMute,
-            Action::DiskStall(_) | Action::SlowDisk { .. } | Action::ApplyStall(_) => Self::Stalls,
-            Action::DiskFull(_) => Self::FullDisks,
+            Action::DiskStall(_)
+            | Action::SlowDisk { .. }
+            | Action::ApplyStall(_)
+            | Action::SlowStateMachine { .. } => Self::Stalls,
+            Action::DiskFull(_) | Action::WriteErrors(_) => Self::FullDisks,
             Action::LoseFlush(_) => Self::LostFlushes,
             Action::Rot(_) => Self::Rot,
             Action::Drift { .. } => Self::Drift,
-            Action::Starve { .. } => Self::Starved,
+            Action::Starve { .. } | Action::NewAddress(_) => Self::Starved,
             Action::Skew { .. } | Action::Step { .. } => Self::WallClock,
             Action::Pause(_) => Self::Pauses,
             Action::Slow { .. } => Self::Slowness,
@@ -162,7 +165,8 @@ impl Drawn {
             | Action::Replace { .. }
             | Action::AddVoter(_)
             | Action::Demote(_)
-            | Action::SetVoters(_) => Self::Changes,
+            | Action::SetVoters(_)
+            | Action::ForceVoters(_) => Self::Changes,
             Action::Partition(_) => Self::Partitions,
             Action::Clog(_) => Self::Clogs,
             Action::Flap { .. } => Self::Flaps,

@@ -158,6 +158,9 @@ impl Resolver {
             Expectation::Availability { at_least, at_most, during } => {
                 Expectation::Availability { at_least, at_most, during: span(during)? }
             }
+            Expectation::AvailabilityFor { clients, at_least, at_most, during } => {
+                Expectation::AvailabilityFor { clients, at_least, at_most, during: span(during)? }
+            }
             Expectation::LeaderChanges { at_least, at_most, during } => {
                 Expectation::LeaderChanges { at_least, at_most, during: span(during)? }
             }
@@ -167,17 +170,17 @@ impl Resolver {
             | Expectation::Count { event: Event::FaultSkipped, .. } => {
                 return None;
             }
-            Expectation::Latency { thousandths, at_least, at_most, during } => {
-                Expectation::Latency { thousandths, at_least, at_most, during: span(during)? }
+            Expectation::Latency { clients, thousandths, at_least, at_most, during } => {
+                Expectation::Latency { clients, thousandths, at_least, at_most, during: span(during)? }
             }
-            Expectation::Downtime { at_least, at_most, during } => {
-                Expectation::Downtime { at_least, at_most, during: span(during)? }
+            Expectation::Downtime { clients, at_least, at_most, during } => {
+                Expectation::Downtime { clients, at_least, at_most, during: span(during)? }
             }
             Expectation::Lag { node, at_least, at_most, during } => {
                 Expectation::Lag { node, at_least, at_most, during: span(during)? }
             }
-            Expectation::Count { event, at_least, at_most, during } => {
-                Expectation::Count { event, at_least, at_most, during: span(during)? }
+            Expectation::Count { event, node, at_least, at_most, during } => {
+                Expectation::Count { event, node, at_least, at_most, during: span(during)? }
             }
             Expectation::Settled { .. }
             | Expectation::NoLaggards { .. }

@@ -48,7 +48,9 @@ const fn shows_something(expectation: &Expectation) -> bool {
         Expectation::LeaderChanges { at_least, at_most, .. } => {
             matches!(at_least, Some(1..)) || matches!(at_most, Some(0))
         }
-        Expectation::Availability { at_most, .. } => at_most.is_some(),
+        Expectation::Availability { at_most, .. } | Expectation::AvailabilityFor { at_most, .. } => {
+            at_most.is_some()
+        }
         Expectation::Downtime { at_least, .. } => at_least.is_some(),
         Expectation::Latency { at_most, .. } => at_most.is_some(),
         Expectation::Count { at_least, .. } | Expectation::Lag { at_least, .. } => {

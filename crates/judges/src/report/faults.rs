@@ -56,6 +56,7 @@ impl FaultSpan {
                 | ActionKind::AddVoter
                 | ActionKind::Demote
                 | ActionKind::SetVoters
+                | ActionKind::ForceVoters
                 | ActionKind::Rot
                 | ActionKind::Step
         )

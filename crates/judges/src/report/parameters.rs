@@ -4,8 +4,8 @@
 
 use squall_core::ids::Term;
 use squall_core::plan::{
-    Arrival, Breaker, Budget, Clients, Cluster, Core, Cpu, Jitter, Lanes, Link, Logs, Overrides, Plan,
-    WhenFull,
+    Arrival, Breaker, Budget, ClientGroup, Clients, Cluster, Core, Cpu, Jitter, Lanes, Link, Logs, Overrides,
+    Plan, WhenFull,
 };
 use squall_core::replica::{Changes, Flow, ReadBy};
 use squall_core::rng::{Distribution, Rate};
@@ -79,6 +79,13 @@ fn switches(plan: &Plan) -> String {
         (plan.extras.raft.resend_lost_entries, "lost entries are resent"),
         (plan.extras.serial_calls, "serial calls"),
         (plan.extras.raft.unchecked_changes, "unchecked changes"),
+        (plan.extras.raft.leader_not_sticky, "leaders are not sticky"),
+        (plan.extras.raft.sticky_against_transfers, "sticky against transfers"),
+        (plan.extras.raft.pre_vote_ignores_logs, "pre-votes ignore logs"),
+        (plan.extras.raft.only_voters_campaign, "only voters campaign"),
+        (plan.extras.raft.ignore_unknown_candidates, "unknown candidates are ignored"),
+        (plan.extras.raft.unchecked_transfers, "unchecked transfers"),
+        (plan.extras.forwards, "followers forward"),
     ];
     let mut on: Vec<&str> = all.into_iter().filter_map(|(on, name)| on.then_some(name)).collect();
     on.extend(match raft.reads.by {
@@ -94,6 +101,7 @@ fn switches(plan: &Plan) -> String {
 /// Variations of Raft, the nodes that differ, and a late start of the clients.
 fn extras(plan: &Plan) -> impl Iterator<Item = (&'static str, String)> {
     let extras = &plan.extras;
+    let groups: Vec<String> = extras.groups.iter().map(group).collect();
     let nodes: Vec<String> =
         extras.nodes.iter().map(|(node, own)| format!("{node}: {}", overrides(own))).collect();
     let all = [
@@ -103,10 +111,23 @@ fn extras(plan: &Plan) -> impl Iterator<Item = (&'static str, String)> {
             .map(|(least, most)| ("candidate timeout", format!("{least} to {most}"))),
         extras.raft.quorum_timeout.map(|timeout| ("quorum timeout", timeout.to_string())),
         extras.raft.trailing_bytes.map(|bytes| ("trailing log", format!("{bytes} bytes"))),
+        extras.raft.snapshot_transfer.map(|time| ("snapshot transfer", time.to_string())),
+        (!groups.is_empty()).then(|| ("client groups", groups.join("; "))),
         (!nodes.is_empty()).then(|| ("single nodes", nodes.join("; "))),
         (extras.clients_start > Time::ZERO).then(|| ("clients start", extras.clients_start.to_string())),
     ];
     all.into_iter().flatten()
+}
+
+/// How a group differs from other clients.
+fn group(group: &ClientGroup) -> String {
+    let all = [
+        Some(format!("{}: {}", group.name.as_str(), group.count)),
+        group.nodes.map(|nodes| format!("asking {nodes}")),
+        group.beside.map(|node| format!("beside {node}")),
+        group.mix.map(|mix| format!("{} % reads", (mix.get * 100 + (1 << 31)) >> 32)),
+    ];
+    all.into_iter().flatten().collect::<Vec<_>>().join(", ")
 }
 
 /// How a node differs from the cluster.

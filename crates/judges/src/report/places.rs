@@ -185,8 +185,9 @@ impl Places {
 
     /// Whether this node and the nodes linked to it form a quorum, counting only those that can act.
     pub(super) fn reaches_quorum(&self, node: NodeId, members: &Members) -> bool {
-        members
-            .is_quorum(self.able().filter(|other| *other == node || self.is_linked(node, *other)).collect())
+        let reaches =
+            |other: NodeId| self.is_linked(node, other) && self.nodes[other.slot()].withheld.can_be_called();
+        members.is_quorum(self.able().filter(|other| *other == node || reaches(*other)).collect())
     }
 
     fn able(&self) -> impl Iterator<Item = NodeId> {

@@ -68,7 +68,7 @@ pub(super) struct Standstills {
     accepted: Index,
     /// The highest committed entry.
     commit: Index,
-    /// The nodes whose state machines hang, by the number of the fault. Commits under such a leader serve nobody.
+    /// The nodes whose state machines hang or are slow, by the number of the fault. Commits under such a leader serve nobody.
     hung: BTreeMap<u32, NodeSet>,
     /// When a request was last refused because the leader was busy.
     busy: Option<Time>,
@@ -104,7 +104,12 @@ impl Standstills {
     /// Tracks the faults that stall state machines.
     pub(super) fn note_fault(&mut self, body: &Body) {
         match *body {
-            Body::FaultStarted { fault, action: ActionKind::ApplyStall, nodes, .. } => {
+            Body::FaultStarted {
+                fault,
+                action: ActionKind::ApplyStall | ActionKind::SlowStateMachine,
+                nodes,
+                ..
+            } => {
                 self.hung.insert(fault, nodes);
             }
             Body::FaultEnded { fault, .. } => {

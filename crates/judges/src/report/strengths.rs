@@ -55,6 +55,12 @@ fn strength(action: &Action) -> Option<String> {
         Action::Forge { mean, .. } => rate(*mean),
         Action::SlowDisk { flush, .. } => distribution(flush),
         Action::Restore { copy_at, .. } => format!("as of {copy_at}"),
+        Action::Stop { hand_over: true, .. } => "with handover".into(),
+        Action::SlowStateMachine { costs, .. } => {
+            let all = [("apply", costs.apply), ("save", costs.save), ("load", costs.load)];
+            let slow = all.iter().filter(|(_, time)| *time > Duration::ZERO);
+            slow.map(|(work, time)| format!("{work} {time}")).collect::<Vec<_>>().join(", ")
+        }
         Action::Drift { ppm, .. } => format!("{ppm:+} ppm"),
         Action::Starve { kind, .. } => format!("of {}", traffic(*kind)),
         Action::Skew { ahead_ns, .. } | Action::Step { ahead_ns, .. } => {

@@ -13,6 +13,8 @@ pub(super) enum Taking {
     Frames,
     /// A node gets none of this traffic.
     Withheld(Traffic),
+    /// Other nodes can't call a node.
+    Calls,
 }
 
 /// The messages that each fault and storm of a plan blocks, in order; none if it blocks nothing for certain.
@@ -48,6 +50,9 @@ fn taking(action: &Action, is_told: bool) -> Option<Taking> {
     if let Action::Starve { kind, .. } = action {
         return Some(Taking::Withheld(*kind));
     }
+    if let Action::NewAddress(_) = action {
+        return Some(Taking::Calls);
+    }
     match action.on_frames()?.1 {
         FrameFault::Lose(Rate::ONE) | FrameFault::Misdirect(Rate::ONE) => Some(Taking::Frames),
         FrameFault::Corrupt(Rate::ONE, _) if is_told => Some(Taking::Frames),
@@ -60,6 +65,7 @@ fn taking(action: &Action, is_told: bool) -> Option<Taking> {
 pub(super) struct OfNode {
     heartbeats: u32,
     entries: u32,
+    calls: u32,
 }
 
 impl OfNode {
@@ -68,13 +74,19 @@ impl OfNode {
         match taking {
             Taking::Withheld(Traffic::Heartbeats) => step(&mut self.heartbeats, begins),
             Taking::Withheld(Traffic::Entries) => step(&mut self.entries, begins),
+            Taking::Calls => step(&mut self.calls, begins),
             _ => {}
         }
     }
 
     /// Whether it hears from no leader.
     pub(super) const fn is_all(&self) -> bool {
-        self.heartbeats > 0 && self.entries > 0
+        self.heartbeats > 0 && self.entries > 0 || !self.can_be_called()
+    }
+
+    /// Whether other nodes know its address.
+    pub(super) const fn can_be_called(&self) -> bool {
+        self.calls == 0
     }
 }
 

@@ -11,6 +11,7 @@ use squall_language::adapters;
 /// Faults that keep nodes down.
 const DOWN: &[ActionKind] = &[
     ActionKind::Crash,
+    ActionKind::Stop,
     ActionKind::Wipe,
     ActionKind::Amnesia,
     ActionKind::Restore,
@@ -25,6 +26,7 @@ const APART: &[ActionKind] = &[
     ActionKind::Deaf,
     ActionKind::Mute,
     ActionKind::Starve,
+    ActionKind::NewAddress,
     ActionKind::Lose,
     ActionKind::Corrupt,
     ActionKind::Misdirect,

@@ -37,9 +37,12 @@ use squall_language::adapters;
 /// The name of a kind of message, between nodes or between clients and nodes.
 pub fn kind_name(kind: u8) -> &'static str {
     use squall_core::rpc::frame::{CLIENT_REPLY, CLIENT_REQUEST};
+    use squall_core::trace::{FORWARDED_REPLY, FORWARDED_REQUEST};
     match kind {
         CLIENT_REQUEST => "ClientRequest",
         CLIENT_REPLY => "ClientReply",
+        FORWARDED_REQUEST => "ForwardedRequest",
+        FORWARDED_REPLY => "ForwardedReply",
         kind => adapters::kind_name(kind),
     }
 }

@@ -74,7 +74,12 @@ fn cluster(cluster: &plan::Cluster, extras: &Extras) -> Cluster {
         clock: Some(Clock { drift: cluster.drifts_ppm.clone() }).filter(|clock| !clock.drift.is_empty()),
         host: Some(cluster.cpu).filter(|cpu| *cpu != Cpu::FREE),
         disk: Disk { flush: cluster.flush, torn: cluster.torn, blocking: cluster.blocking },
-        rpc: Rpc { timeout: cluster.call_timeout, breaker: cluster.breaker, serial: extras.serial_calls },
+        rpc: Rpc {
+            timeout: cluster.call_timeout,
+            breaker: cluster.breaker,
+            serial: extras.serial_calls,
+            forward: extras.forwards,
+        },
         integrity,
         secret,
         bug: cluster.raft.bug,
@@ -102,6 +107,7 @@ fn clients(clients: &plan::Clients, extras: &Extras) -> Clients {
     Clients {
         count: clients.count,
         start: extras.clients_start,
+        groups: extras.groups.clone(),
         arrival: match clients.arrival {
             plan::Arrival::OpenLoop { mean } => Arrival::OpenLoop { rate: per_second(clients.count, mean) },
             plan::Arrival::ClosedLoop { think } => Arrival::ClosedLoop { think },

@@ -31,6 +31,7 @@ mod progress;
 mod requests;
 mod roster;
 mod settled;
+mod subject;
 #[cfg(test)]
 mod tests;
 mod words;
@@ -54,6 +55,7 @@ use squall_core::plan::{Expectation, Plan, Property};
 use squall_core::replica::ReadBy;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
+use subject::Subject;
 
 /// The result of an expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -117,7 +119,7 @@ type Judged = Result<String, Miss>;
 /// Observes a run to judge its plan's expectations.
 #[derive(Clone, Debug)]
 pub(super) struct Expectations {
-    watches: Vec<(Expectation, String, Watch)>,
+    watches: Vec<(Expectation, String, Subject, Watch)>,
     moments: Moments,
     happenings: Happenings,
     /// The instant whose happenings are still in `pending`.
@@ -160,12 +162,15 @@ struct Run<'a> {
     requests: &'a Requests,
     reigns: &'a [Reign],
     checks: &'a [Check],
+    subject: &'a Subject,
 }
 
 impl Expectations {
     /// The expectations of this plan; none if it has none.
     pub(super) fn new(plan: &Plan) -> Option<Self> {
-        let watch = |it: &Expectation| (*it, words::text(it, &plan.faults), Watch::new(*it, plan));
+        let watch = |it: &Expectation| {
+            (*it, words::text(it, &plan.faults), Subject::new(*it, plan), Watch::new(*it, plan))
+        };
         (!plan.expectations.is_empty()).then(|| Self {
             watches: plan.expectations.iter().map(watch).collect(),
             moments: Moments::new(plan),
@@ -191,8 +196,16 @@ impl Expectations {
         let mut settled = self.clone();
         settled.settle();
         let requests = &settled.happenings.requests;
-        let run = Run { end, patience: self.patience, moments: &settled.moments, requests, reigns, checks };
-        let judged = |(expectation, text, watch): &(Expectation, String, Watch)| {
+        let judged = |(expectation, text, subject, watch): &(Expectation, String, Subject, Watch)| {
+            let run = Run {
+                end,
+                patience: self.patience,
+                moments: &settled.moments,
+                requests,
+                reigns,
+                checks,
+                subject,
+            };
             let (verdict, why) = match watch.judge(&run) {
                 Ok(why) => (Judgement::Held, why),
                 Err(Miss::Failed(why)) => (Judgement::Failed, why),
@@ -225,12 +238,12 @@ impl Expectations {
 
     #[cold]
     fn look_closely(&mut self, record: &Record) {
-        for (_, _, watch) in &mut self.watches {
+        for (_, _, subject, watch) in &mut self.watches {
             match watch {
                 Watch::Settled(it) if Settled::concerns(&record.body) => it.take(record),
                 Watch::NoLaggards(it) => it.take(record),
                 Watch::Lag(it) => it.take(record, &self.moments),
-                Watch::Downtime(it) => it.take(record, &self.moments),
+                Watch::Downtime(it) if subject.includes(record.node) => it.take(record, &self.moments),
                 _ => {}
             }
         }
@@ -239,8 +252,10 @@ impl Expectations {
     /// Counts what happened at the instant that is over.
     fn settle(&mut self) {
         for happening in self.pending.drain(..) {
-            for (_, _, watch) in &mut self.watches {
-                watch.take(&happening, &self.moments);
+            for (_, _, subject, watch) in &mut self.watches {
+                if subject.includes(happening.node) {
+                    watch.take(&happening, &self.moments);
+                }
             }
         }
     }
@@ -271,7 +286,8 @@ impl Watch {
             Expectation::Returns { within, after, to } => {
                 Self::Returns(Returns::new((within, after, to), plan))
             }
-            Expectation::Availability { at_least, at_most, during } => {
+            Expectation::Availability { at_least, at_most, during }
+            | Expectation::AvailabilityFor { at_least, at_most, during, .. } => {
                 Self::Availability(Availability::new((at_least, at_most), during))
             }
             Expectation::LeaderChanges { at_least, at_most, during } => {
@@ -279,16 +295,16 @@ impl Watch {
             }
             Expectation::Settled { within } => Self::Settled(Box::new(Settled::new(within, plan))),
             Expectation::NoLaggards { within } => Self::NoLaggards(Box::new(NoLaggards::new(within, plan))),
-            Expectation::Latency { thousandths, at_least, at_most, during } => {
+            Expectation::Latency { thousandths, at_least, at_most, during, .. } => {
                 Self::Latency(Latency::new(thousandths, Limits { at_least, at_most, during }))
             }
-            Expectation::Downtime { at_least, at_most, during } => {
+            Expectation::Downtime { at_least, at_most, during, .. } => {
                 Self::Downtime(Downtime::new(Limits { at_least, at_most, during }))
             }
             Expectation::Lag { node, at_least, at_most, during } => {
                 Self::Lag(Box::new(Lag::new(node, Limits { at_least, at_most, during }, plan)))
             }
-            Expectation::Count { event, at_least, at_most, during } => {
+            Expectation::Count { event, at_least, at_most, during, .. } => {
                 Self::Count(Count::new(event, Limits { at_least, at_most, during }))
             }
             Expectation::TermAtMost(bound) => Self::Terms(Terms::new(bound)),

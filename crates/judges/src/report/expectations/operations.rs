@@ -56,7 +56,7 @@ impl Tally {
         let counts = move |began: &Happening| {
             let waited = run.end.since(began.time);
             let is_late = || waited > longest || run.requests.none_served_since(began.time, waited);
-            is_counted(began.time) && waited > run.patience && is_late()
+            run.subject.includes(began.node) && is_counted(began.time) && waited > run.patience && is_late()
         };
         run.requests.open().map(ended).filter(counts)
     }

@@ -10,6 +10,7 @@ pub(super) fn text(expectation: &Expectation, faults: &[Fault]) -> String {
     let moment = |it: Moment| moment(it, faults);
     let span = |it: Span| span(it, faults);
     let time = |name, limit: Option<Duration>| bound(name, limit.map(|limit| format!("\"{limit}\"")));
+    let group = bound("clients", expectation.group().map(|name| format!("{:?}", name.as_str())));
     match *expectation {
         Expectation::LeaderWithin { bound, after } => {
             format!("LeaderWithin(bound: \"{bound}\", after: {})", moment(after))
@@ -26,26 +27,31 @@ pub(super) fn text(expectation: &Expectation, faults: &[Fault]) -> String {
             let (least, most) = (bound("at_least", at_least), bound("at_most", at_most));
             format!("Availability({least}{most}during: {})", span(during))
         }
+        Expectation::AvailabilityFor { at_least, at_most, during, .. } => {
+            let (least, most) = (bound("at_least", at_least), bound("at_most", at_most));
+            format!("AvailabilityFor({group}{least}{most}during: {})", span(during))
+        }
         Expectation::LeaderChanges { at_least, at_most, during } => {
             let (least, most) = (bound("at_least", at_least), bound("at_most", at_most));
             format!("LeaderChanges({least}{most}during: {})", span(during))
         }
-        Expectation::Latency { thousandths, at_least, at_most, during } => {
+        Expectation::Latency { thousandths, at_least, at_most, during, .. } => {
             let (least, most) = (time("at_least", at_least), time("at_most", at_most));
             let percentile = f64::from(thousandths) / 1e3;
-            format!("Latency(percentile: {percentile}, {least}{most}during: {})", span(during))
+            format!("Latency({group}percentile: {percentile}, {least}{most}during: {})", span(during))
         }
-        Expectation::Downtime { at_least, at_most, during } => {
+        Expectation::Downtime { at_least, at_most, during, .. } => {
             let (least, most) = (time("at_least", at_least), time("at_most", at_most));
-            format!("Downtime({least}{most}during: {})", span(during))
+            format!("Downtime({group}{least}{most}during: {})", span(during))
         }
         Expectation::Lag { node, at_least, at_most, during } => {
             let (least, most) = (bound("at_least", at_least), bound("at_most", at_most));
             format!("Lag({}{least}{most}during: {})", bound("node", node.map(|node| node.0)), span(during))
         }
-        Expectation::Count { event, at_least, at_most, during } => {
+        Expectation::Count { event, node, at_least, at_most, during } => {
             let (least, most) = (bound("at_least", at_least), bound("at_most", at_most));
-            format!("Count(event: {event:?}, {least}{most}during: {})", span(during))
+            let node = bound("node", node.map(|node| node.0));
+            format!("Count(event: {event:?}, {node}{least}{most}during: {})", span(during))
         }
         Expectation::Settled { within } => format!("Settled(within: \"{within}\")"),
         Expectation::NoLaggards { within } => format!("NoLaggards(within: \"{within}\")"),

@@ -65,7 +65,8 @@ impl Run<'_> {
         match election.why.lost {
             Cause::HandedOver => {
                 let asked = self.responsible((Time::ZERO, at), Duration::ZERO, suspects::asks_to_hand_over);
-                let fault = asked.or_else(|| self.removed(leader, at)).map(|(_, fault)| fault);
+                let stopped = felled().filter(|(_, fault)| fault.action == ActionKind::Stop);
+                let fault = stopped.or(asked).or_else(|| self.removed(leader, at)).map(|(_, fault)| fault);
                 (format!("{leader} handed over"), fault)
             }
             cause @ (Cause::LeaderCutOff | Cause::NoConnectedQuorum) => {
@@ -112,7 +113,9 @@ impl Run<'_> {
         };
         let long_enough = self.responsible(silence, self.least_silence(), silences);
         let blame = long_enough.or_else(|| {
-            let leaves = |fault: &FaultSpan| suspects::removes(fault, by);
+            let leaves = |fault: &FaultSpan| {
+                suspects::removes(fault, by).or_else(|| suspects::splits(fault, by, leader))
+            };
             self.responsible((Time::ZERO, since), Duration::ZERO, leaves)
         });
         if let Some((what, fault)) = blame {

@@ -2,7 +2,7 @@
 
 use super::{Blame, Run, half, suspects};
 use crate::report::{Election, Standstill};
-use squall_core::ids::NodeId;
+use squall_core::ids::{NodeId, NodeSet};
 use squall_core::time::{Duration, Time};
 
 /// The last outage, from which clients may still be recovering.
@@ -22,7 +22,10 @@ impl Run<'_> {
         earlier: &mut Earlier<'a>,
     ) -> Blame<'a> {
         let gap = standstill.from.since(std::mem::replace(&mut earlier.ended, standstill.to));
-        let mut own = self.held_up(leader, standstill).or_else(|| self.after_takeover(elected, standstill));
+        let mut own = self
+            .held_up(leader, standstill)
+            .or_else(|| self.out_of_reach(leader, standstill))
+            .or_else(|| self.after_takeover(elected, standstill));
         if own.is_none() {
             if let Some(blame) = self.after_election(leader, elected, standstill) {
                 return blame;
@@ -74,6 +77,33 @@ impl Run<'_> {
         match culprit.or_else(handover).or_else(|| self.needs_laggards(leader, lasted)) {
             Some((what, fault)) => Some((what, Some(fault))),
             None => Some((self.overloaded(&[leader], lasted)?, None)),
+        }
+    }
+
+    /// Why an idle leader was not asked, if all clients are tied to other nodes.
+    fn out_of_reach(&self, leader: NodeId, standstill: &Standstill) -> Option<Blame<'_>> {
+        let extras = &self.plan.extras;
+        if standstill.is_stuck
+            || extras.grouped_clients().count() < self.plan.clients.as_ref()?.count as usize
+        {
+            return None;
+        }
+        let (mut tied, mut may_ask_leader) = (NodeSet::EMPTY, false);
+        for group in &extras.groups {
+            let others = group.nodes.filter(|nodes| !nodes.contains(leader));
+            may_ask_leader |= others.is_none();
+            let site = group.beside.filter(|site| *site != leader).map(|site| NodeSet::from_iter([site]));
+            tied = tied.union(others.or(site)?);
+        }
+        let lasted = (standstill.from, standstill.to);
+        let parts = self.responsible(lasted, half(standstill.length()), |fault| {
+            let (victims, how) = self.hinders(fault, leader, lasted)?;
+            (!victims.intersection(tied).is_empty()).then_some(how)
+        });
+        match parts {
+            Some((what, fault)) => Some((format!("clients were tied to {tied}: {what}"), Some(fault))),
+            None => (!extras.forwards && !may_ask_leader)
+                .then(|| (format!("clients were tied to {tied}, and followers forward no requests"), None)),
         }
     }
 

@@ -57,6 +57,12 @@ pub(super) fn removes(fault: &FaultSpan, node: NodeId) -> Option<Suspicion> {
     (!is_refused(fault)).then(|| Suspicion::certain(0, format!("{node} was {what}")))
 }
 
+/// Suspects a forced membership that only one of these two nodes has.
+pub(super) fn splits(fault: &FaultSpan, one: NodeId, other: NodeId) -> Option<Suspicion> {
+    (fault.action == ActionKind::ForceVoters && fault.nodes.contains(one) != fault.nodes.contains(other))
+        .then(|| Suspicion::certain(0, format!("a membership was forced on {} alone", fault.nodes)))
+}
+
 /// Suspects a fault that forges, corrupts, misdirects or replays messages.
 pub(super) fn makes_up(fault: &FaultSpan) -> Option<Suspicion> {
     let kinds = [ActionKind::Corrupt, ActionKind::Misdirect, ActionKind::Replay, ActionKind::Forge];
@@ -161,7 +167,8 @@ impl Run<'_> {
             return Some(Suspicion { is_chancy, distance: 1, what: format!("{node} {what}") });
         }
         if fault.nodes.contains(leader) {
-            let hears = matches!(fault.action, ActionKind::Deaf | ActionKind::Starve);
+            let hears =
+                matches!(fault.action, ActionKind::Deaf | ActionKind::Starve | ActionKind::NewAddress);
             let (is_chancy, what) = self.numbs(fault, leader, when).filter(|_| !hears)?;
             return Some(Suspicion { is_chancy, distance: 2, what: format!("{leader} {what}") });
         }
@@ -175,7 +182,11 @@ impl Run<'_> {
     fn numbs(&self, fault: &FaultSpan, node: NodeId, when: (Time, Time)) -> Option<(bool, String)> {
         let what = match fault.action {
             // A server that starts waits for a whole timeout.
-            ActionKind::Crash | ActionKind::Wipe | ActionKind::Amnesia | ActionKind::Restore => {
+            ActionKind::Crash
+            | ActionKind::Stop
+            | ActionKind::Wipe
+            | ActionKind::Amnesia
+            | ActionKind::Restore => {
                 return Some((true, "was down".into()));
             }
             ActionKind::Pause => "was paused",
@@ -183,6 +194,7 @@ impl Run<'_> {
             ActionKind::DiskFull => return Some((true, "had a full disk".into())),
             ActionKind::Slow if self.strained(node, when) || self.crawls(fault) => "was slow",
             ActionKind::Flood if self.strained(node, when) => "was flooded with requests",
+            ActionKind::NewAddress => "had moved to an unknown address",
             ActionKind::Deaf => "received nothing",
             ActionKind::Mute => "could send nothing",
             ActionKind::Drift if self.upsets(fault) => "had a clock that was off",
@@ -337,10 +349,22 @@ impl Run<'_> {
 
     /// The nodes that a fault keeps from acknowledging this leader's messages, and how. All nodes if it hinders the leader
     /// itself.
-    fn hinders(&self, fault: &FaultSpan, leader: NodeId, when: (Time, Time)) -> Option<(NodeSet, Suspicion)> {
+    pub(super) fn hinders(
+        &self,
+        fault: &FaultSpan,
+        leader: NodeId,
+        when: (Time, Time),
+    ) -> Option<(NodeSet, Suspicion)> {
         let everybody = || (1..=self.plan.cluster.nodes()).map(NodeId).collect::<NodeSet>();
         let needs_disk = self.plan.machine(leader).blocking || self.plan.extras.raft.wait_for_own_disk;
         let stalls = self.holds_flushes(fault) && !needs_disk;
+        if fault.action == ActionKind::NewAddress {
+            return self.hinders_nodes(
+                fault,
+                fault.nodes.iter().filter(|node| *node != leader).collect(),
+                when,
+            );
+        }
         if fault.nodes.contains(leader) && !stalls {
             let withheld = match self.action(fault) {
                 Some(Action::Starve { kind, .. }) => Some(*kind),
@@ -356,6 +380,12 @@ impl Run<'_> {
                 None if fault.action == ActionKind::Drift => return None,
                 None if fault.action == ActionKind::ApplyStall => {
                     (false, "could not apply committed entries".into())
+                }
+                None if fault.action == ActionKind::WriteErrors => {
+                    (false, "could not write to its disk".into())
+                }
+                None if fault.action == ActionKind::SlowStateMachine => {
+                    (true, "was held up by a slow state machine".into())
                 }
                 None if self.holds_flushes(fault) => (false, "waited for its disk".into()),
                 None => self.numbs(fault, leader, when)?,
@@ -387,8 +417,16 @@ impl Run<'_> {
         let what = match fault.action {
             ActionKind::Drift => return None,
             _ if self.holds_flushes(fault) => "waited for its disk".into(),
-            ActionKind::Crash | ActionKind::Wipe | ActionKind::Amnesia | ActionKind::Restore => {
-                "was down".into()
+            ActionKind::Crash
+            | ActionKind::Stop
+            | ActionKind::Wipe
+            | ActionKind::Amnesia
+            | ActionKind::Restore => "was down".into(),
+            ActionKind::WriteErrors => "could not write to its disk".into(),
+            _ if matches!(self.action(fault), Some(Action::SlowStateMachine { costs, .. }) if costs.load >= self.slack()) =>
+            {
+                let what = format!("{hit} took long to load a snapshot");
+                return Some((hit, Suspicion { is_chancy: true, distance: 2, what }));
             }
             ActionKind::DiskFull => "had a full disk".into(),
             _ => self.numbs(fault, first, when)?.1,
@@ -412,6 +450,10 @@ impl Run<'_> {
 const fn befell(action: ActionKind) -> Option<(&'static str, &'static str)> {
     Some(match action {
         ActionKind::Crash => ("crashed", "crashed"),
+        ActionKind::Stop => ("was stopped", "were stopped"),
+        ActionKind::ForceVoters => {
+            ("was restarted with a forced membership", "were restarted with a forced membership")
+        }
         ActionKind::Restore => ("went down to be restored", "went down to be restored"),
         ActionKind::Wipe | ActionKind::Amnesia => {
             ("crashed and lost its disk", "crashed and lost their disks")

@@ -3,7 +3,7 @@
 use super::Meaning::{Means, Not, Same};
 use super::{Meaning, Place, Row};
 use squall_core::plan::{Action, Logs, Plan};
-use squall_core::replica::{Changes, ReadBy, Reads, Traffic};
+use squall_core::replica::{Changes, ReadBy, Reads, Traffic, Variations};
 
 const NO_SNAPSHOTS: Meaning =
     Not("its snapshots are made of the log alone, and not of the state machine's contents");
@@ -17,6 +17,18 @@ const NOTHING: fn(&mut Plan) = |_| {};
 /// A row about what is never too much to ask.
 const fn always(switch: &'static str, means: [Meaning; 3]) -> Row {
     Row { switch, asked: NEVER, leave_out: NOTHING, means }
+}
+
+/// The row of a field of [`Variations`].
+macro_rules! variation {
+    ($field:ident $(: $on:literal)?, $means:literal) => {
+        Row {
+            switch: concat!(stringify!($field) $(, ": ", $on)?),
+            asked: |plan| raft(plan.extras.raft.$field != Variations::default().$field, stringify!($field)),
+            leave_out: |plan| plan.extras.raft.$field = Variations::default().$field,
+            means: [Means($means), ONLY_SQUALL, ONLY_SQUALL],
+        }
+    };
 }
 
 /// This place, if something is asked for there.
@@ -47,8 +59,8 @@ fn does(plan: &Plan, is_it: fn(&Action) -> bool) -> Vec<Place> {
     faults.map(|(i, _)| Place::Fault(i)).chain(storms.map(|(i, _)| Place::Storm(i))).collect()
 }
 
-const fn is_transfer(action: &Action) -> bool {
-    matches!(action, Action::Transfer(_))
+const fn is_forced(action: &Action) -> bool {
+    matches!(action, Action::ForceVoters(_))
 }
 
 /// Whether it is a membership change that only Squall's Raft is asked for.
@@ -329,8 +341,8 @@ pub(super) const ROWS: &[Row] = &[
     },
     Row {
         switch: "Transfer",
-        asked: |plan| does(plan, is_transfer),
-        leave_out: |plan| leave_out_actions(plan, is_transfer),
+        asked: |plan| does(plan, Action::transfers),
+        leave_out: |plan| leave_out_actions(plan, Action::transfers),
         means: [
             Means("the leader brings its successor up to date and asks it to campaign"),
             Means("the same; given up at the next look at the quorum that finds it still leading"),
@@ -390,41 +402,24 @@ pub(super) const ROWS: &[Row] = &[
         ],
     },
     Row {
-        switch: "candidate_timeout",
-        asked: |plan| raft(plan.extras.raft.candidate_timeout.is_some(), "candidate_timeout"),
-        leave_out: |plan| plan.extras.raft.candidate_timeout = None,
-        means: [Means("candidates have a timer of their own"), ONLY_SQUALL, ONLY_SQUALL],
+        switch: "ForceVoters",
+        asked: |plan| does(plan, is_forced),
+        leave_out: |plan| leave_out_actions(plan, is_forced),
+        means: [Means("nodes restart as the only members"), ONLY_SQUALL, ONLY_SQUALL],
     },
-    Row {
-        switch: "wait_for_own_disk: true",
-        asked: |plan| raft(plan.extras.raft.wait_for_own_disk, "wait_for_own_disk"),
-        leave_out: |plan| plan.extras.raft.wait_for_own_disk = false,
-        means: [Means("a leader commits only entries that are on its own disk"), ONLY_SQUALL, ONLY_SQUALL],
-    },
-    Row {
-        switch: "resend_lost_entries: true",
-        asked: |plan| raft(plan.extras.raft.resend_lost_entries, "resend_lost_entries"),
-        leave_out: |plan| plan.extras.raft.resend_lost_entries = false,
-        means: [Means("a leader sends entries again that a follower has lost"), ONLY_SQUALL, ONLY_SQUALL],
-    },
-    Row {
-        switch: "quorum_timeout",
-        asked: |plan| raft(plan.extras.raft.quorum_timeout.is_some(), "quorum_timeout"),
-        leave_out: |plan| plan.extras.raft.quorum_timeout = None,
-        means: [Means("how long a leader goes on without a majority"), ONLY_SQUALL, ONLY_SQUALL],
-    },
-    Row {
-        switch: "trailing_bytes",
-        asked: |plan| raft(plan.extras.raft.trailing_bytes.is_some(), "trailing_bytes"),
-        leave_out: |plan| plan.extras.raft.trailing_bytes = None,
-        means: [Means("how much of the log stays behind a snapshot"), ONLY_SQUALL, ONLY_SQUALL],
-    },
-    Row {
-        switch: "unchecked_changes: true",
-        asked: |plan| raft(plan.extras.raft.unchecked_changes, "unchecked_changes"),
-        leave_out: |plan| plan.extras.raft.unchecked_changes = false,
-        means: [Means("a change may leave no quorum of reachable voters"), ONLY_SQUALL, ONLY_SQUALL],
-    },
+    variation!(candidate_timeout, "candidates have a timer of their own"),
+    variation!(wait_for_own_disk: true, "a leader commits only entries that are on its own disk"),
+    variation!(resend_lost_entries: true, "a leader sends entries again that a follower has lost"),
+    variation!(quorum_timeout, "how long a leader goes on without a majority"),
+    variation!(trailing_bytes, "how much of the log stays behind a snapshot"),
+    variation!(snapshot_transfer, "how long a snapshot takes to send"),
+    variation!(unchecked_changes: true, "a change may leave no quorum of reachable voters"),
+    variation!(leader_not_sticky: true, "a leader grants votes and pre-votes that its followers refuse for its sake"),
+    variation!(sticky_against_transfers: true, "sticky followers also ignore the successor that their leader has chosen"),
+    variation!(pre_vote_ignores_logs: true, "a node grants a pre-vote to one whose log is behind"),
+    variation!(only_voters_campaign: true, "a node stops campaigning as soon as its removal is in its log, committed or not"),
+    variation!(ignore_unknown_candidates: true, "a node ignores candidates that are no voters as far as it knows"),
+    variation!(unchecked_transfers: true, "a leader asks its successor to campaign without bringing it up to date"),
     Row {
         switch: "rpc.serial",
         asked: |plan| at(plan.extras.serial_calls, Place::Rpc("serial")),

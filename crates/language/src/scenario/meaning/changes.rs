@@ -72,6 +72,10 @@ fn find(
 ) -> Vec<(usize, String, String)> {
     let actions = faults.iter().map(|fault| &fault.action).chain(storms.iter().map(|storm| &storm.action));
     let changes = Changes { cluster, setting, actions: actions.collect() };
+    // After a forced membership, nodes may disagree about who is a member.
+    if changes.actions.iter().any(|action| matches!(action, Action::ForceVoters(_))) {
+        return Vec::new();
+    }
     let problem = |(place, fault): (usize, &Fault)| {
         let (message, help) = changes.problem(&fault.action)?;
         Some((place, message, help))

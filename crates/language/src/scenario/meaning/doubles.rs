@@ -64,6 +64,8 @@ const fn lasts(action: &Action) -> bool {
         Action::Crash(_)
             | Action::Wipe(_)
             | Action::Amnesia(_)
+            | Action::Stop { .. }
+            | Action::ForceVoters(_)
             | Action::Restore { .. }
             | Action::Pause(_)
             | Action::Drift { .. }

@@ -57,6 +57,9 @@ pub(super) fn warn(
 /// The changes and transfers in the order of their times; nothing unless all have times, since otherwise the members aren't known.
 fn in_order(faults: &[Fault]) -> Vec<(Time, usize)> {
     let mut ordered = Vec::new();
+    if faults.iter().any(|fault| matches!(fault.action, Action::ForceVoters(_))) {
+        return ordered;
+    }
     for (place, fault) in faults.iter().enumerate() {
         match (&fault.action, fault.start) {
             (action, Start::At(at)) if target(action).is_some() && fault.spread == Duration::ZERO => {

@@ -63,9 +63,6 @@ impl Check<'_> {
             Expectation::NoLaggards { within } => {
                 self.ends_in_time(&self.path.field("within"), Some(Time::ZERO + within), notes);
             }
-            Expectation::Lag { node: Some(node), .. } => {
-                super::node(&self.path.field("node"), node, self.setting.nodes, notes);
-            }
             Expectation::TermAtMost(term) => self.first_terms(term, notes),
             Expectation::Sometimes(event) | Expectation::Count { event, at_least: Some(1..), .. }
                 if !notes.are_in_part() =>
@@ -76,13 +73,34 @@ impl Check<'_> {
             }
             _ => {}
         }
+        self.subject(expectation, notes);
         self.measure(expectation, notes);
+    }
+
+    /// Checks that the node or group of clients exists that an expectation is about.
+    fn subject(&self, expectation: Expectation, notes: &mut Notes<'_>) {
+        if let Expectation::Lag { node: Some(node), .. } | Expectation::Count { node: Some(node), .. } =
+            expectation
+        {
+            super::node(&self.path.field("node"), node, self.setting.nodes, notes);
+        }
+        let groups = &self.plan.extras.groups;
+        if expectation.group().is_some_and(|name| groups.iter().all(|it| it.name != name))
+            && !notes.are_in_part()
+        {
+            let help = match groups.first() {
+                Some(group) => format!("name one of `clients.groups`, such as {:?}", group.name.as_str()),
+                None => "define it in `clients`: `groups: [(name: \"east\", nodes: [1])]`".into(),
+            };
+            notes.error(&self.path.field("clients"), "no group of clients has this name", help);
+        }
     }
 
     /// Checks the limits and the span of an expectation that measures something.
     fn measure(&self, expectation: Expectation, notes: &mut Notes<'_>) {
         match expectation {
-            Expectation::Availability { at_least, at_most, during } => {
+            Expectation::Availability { at_least, at_most, during }
+            | Expectation::AvailabilityFor { at_least, at_most, during, .. } => {
                 if at_least == Some(Rate::ZERO) {
                     let help = "ask for some share, such as 0.95";
                     notes.warn(&self.path.field("at_least"), "a share of 0 is always reached", help);
@@ -103,7 +121,7 @@ impl Check<'_> {
                 self.span(during, notes);
             }
             Expectation::Latency { at_least, at_most, during, .. }
-            | Expectation::Downtime { at_least, at_most, during } => {
+            | Expectation::Downtime { at_least, at_most, during, .. } => {
                 let nanos = |limit: Duration| u128::from(limit.nanos());
                 self.limits(
                     (at_least.map(nanos), at_most.map(nanos)),

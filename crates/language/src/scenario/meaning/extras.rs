@@ -9,7 +9,7 @@ use squall_core::ids::NodeId;
 use squall_core::plan::{Extras, Overrides};
 use squall_core::replica::{Options, Variations};
 use squall_core::time::{Duration, Time};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The extras of a scenario.
 pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
@@ -18,6 +18,11 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
     extras.nodes = overrides(&path.field("nodes"), cluster, notes);
     extras.raft = cluster.raft.variations();
     extras.serial_calls = cluster.rpc.serial;
+    extras.forwards = cluster.rpc.forward;
+    if let Some(clients) = &scenario.clients {
+        check_groups(clients, cluster.voters + cluster.learners + cluster.spares, notes);
+        extras.groups.clone_from(&clients.groups);
+    }
     extras.clients_start = scenario.clients.as_ref().map_or(Time::ZERO, |clients| clients.start);
     check_variations(&path.field("raft"), &extras.raft, &cluster.raft.options, notes);
     let (start, run) = (extras.clients_start, scenario.duration);
@@ -50,9 +55,42 @@ fn check_variations(path: &Path<'_>, variations: &Variations, raft: &Options, no
             notes.warn(&path, "leaders don't check their quorum", "add `check_quorum: true`, or remove it");
         }
     }
-    if variations.trailing_bytes.is_some() && raft.snapshot_every.is_none() {
-        let help = "add `snapshot_every: 1000000`, or remove it";
-        notes.warn(&path.field("trailing_bytes"), "nodes take no snapshots", help);
+    let snapshots = (raft.snapshot_every.is_some(), "nodes take no snapshots", "snapshot_every: 1000000");
+    let sticky = (raft.sticky, "nodes are not sticky", "sticky: true");
+    for (field, is_set, (has_effect, message, needed)) in [
+        ("trailing_bytes", variations.trailing_bytes.is_some(), snapshots),
+        ("snapshot_transfer", variations.snapshot_transfer.is_some(), snapshots),
+        ("sticky_against_transfers", variations.sticky_against_transfers, sticky),
+    ] {
+        if is_set && !has_effect {
+            notes.warn(&path.field(field), message, format!("add `{needed}`, or remove it"));
+        }
+    }
+}
+
+fn check_groups(clients: &shape::Clients, nodes: u32, notes: &mut Notes<'_>) {
+    let path = Path::Root.field("clients");
+    let grouped: u64 = clients.groups.iter().map(|group| u64::from(group.count)).sum();
+    if grouped > u64::from(clients.count) {
+        let message = format!("the groups have {grouped} clients, but `count` is {}", clients.count);
+        notes.error(
+            &path.field("count"),
+            message,
+            format!("it counts all clients: write `count: {grouped}`"),
+        );
+    }
+    let (path, mut names) = (path.field("groups"), BTreeSet::new());
+    for (place, group) in clients.groups.iter().enumerate() {
+        let path = path.item(place);
+        if !names.insert(group.name.as_str()) {
+            notes.error(&path.field("name"), "another group has this name", "give each group its own");
+        }
+        let highest = group.nodes.and_then(|nodes| nodes.iter().last());
+        for (field, named) in [("nodes", highest), ("beside", group.beside)] {
+            if let Some(named) = named {
+                node(&path.field(field), named, nodes, notes);
+            }
+        }
     }
 }
 

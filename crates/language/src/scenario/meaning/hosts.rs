@@ -3,8 +3,8 @@
 use super::setting::Setting;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::Path;
-use squall_core::plan::{Action, Cluster, Plan, Start, Target};
-use squall_core::time::Time;
+use squall_core::plan::{Action, Cluster, Plan, Start, StateCosts, Target};
+use squall_core::time::{Duration, Time};
 
 /// Warns of settings for waiting messages where none waits, and of costs that leave no time for Raft itself.
 /// `some_wait` says that messages wait at single nodes.
@@ -54,6 +54,16 @@ pub(super) fn check_faults(plan: &Plan, setting: &Setting<'_>, notes: &mut Notes
             };
             let help = "let them cost something: `cluster: (host: (cost_per_frame: \"20us\"))`";
             notes.error(&path.field("do"), message, help);
+        }
+        Action::SlowStateMachine { costs, .. } if costs == StateCosts::default() => {
+            let help = "say what takes time: `apply: \"20ms\"`, `save: \"2s\"` or `load: \"5s\"`";
+            notes.error(&path.field("do"), "nothing is slow here", help);
+        }
+        Action::SlowStateMachine { costs, .. }
+            if costs.save.max(costs.load) > Duration::ZERO && plan.cluster.raft.snapshot_every.is_none() =>
+        {
+            let help = "let them take some: `raft: (snapshot_every: 10000)`";
+            notes.warn(&path.field("do"), "nodes take no snapshots, so none is saved or loaded", help);
         }
         Action::Restore { copy_at, .. } if copy_at > latest => {
             let message = format!("the copy is made at {copy_at}, but the fault needs it by {latest}");

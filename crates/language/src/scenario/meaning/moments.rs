@@ -55,6 +55,7 @@ fn never_waits(action: &Action, setting: &Setting<'_>) -> bool {
     let (Action::Crash(target)
     | Action::Wipe(target)
     | Action::Amnesia(target)
+    | Action::Stop { target, .. }
     | Action::Restore { target, .. }
     | Action::Pause(target)
     | Action::DiskFull(target)) = action

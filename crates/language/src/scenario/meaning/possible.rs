@@ -14,8 +14,12 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
     let has = |is_it: fn(&Clients) -> bool| clients.is_some_and(is_it);
     let load = unless(clients.is_some(), "there are no clients", "add a load: `clients: (count: 4)`");
     let others = unless(cluster.nodes() > 1, "a single node sends no messages", "ask for more `voters`");
-    let reads =
-        load.or(unless(has(|it| it.mix.get > 0), "clients read nothing", "give `get` a weight in `mix`"));
+    let group_reads = plan.extras.groups.iter().filter_map(|it| it.mix).any(|mix| mix.get > 0);
+    let reads = load.or(unless(
+        has(|it| it.mix.get > 0) || group_reads,
+        "clients read nothing",
+        "give `get` a weight in `mix`",
+    ));
     let asks = matches!(raft.reads.by, ReadBy::Index | ReadBy::Lease);
     match event {
         Event::Candidacy
@@ -42,11 +46,12 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
         ),
         Event::TransferBegun | Event::TransferAsked | Event::TransferAborted | Event::TransferRefused => {
             unless(
-                some(|it| matches!(it, Action::Transfer(_))),
+                some(Action::transfers),
                 "nobody asks for a transfer",
                 "add a `Transfer` to `faults` or `storm`",
             )
         }
+        Event::MembersChanged if some(|it| matches!(it, Action::ForceVoters(_))) => None,
         Event::MembersChanged
         | Event::ChangeBegun
         | Event::LearnerCaughtUp
@@ -88,7 +93,8 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
         Event::RequestRefused if some(|it| matches!(it, Action::Flood { .. })) => None,
         Event::OperationDone | Event::OperationUnknown | Event::RequestRefused | Event::ReplyLate => load,
         Event::RequestPutOff => load.or(unless(
-            raft.flow.max_uncommitted_bytes.is_some() || some(|it| matches!(it, Action::Transfer(_))),
+            raft.flow.max_uncommitted_bytes.is_some()
+                || some(|it| it.transfers() || matches!(it, Action::WriteErrors(_))),
             "leaders accept every request",
             "limit what they accept: `raft: (max_uncommitted_bytes: 1000000)`",
         )),
@@ -120,6 +126,8 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
                         | Action::Wipe(_)
                         | Action::DiskFull(_)
                         | Action::Amnesia(_)
+                        | Action::Stop { .. }
+                        | Action::ForceVoters(_)
                         | Action::Restore { .. }
                 )
             }),

@@ -2,7 +2,8 @@
 
 use super::numbers::shortest;
 use crate::scenario::described::{Names, Reader, Section, Shape, Text, Value};
-use squall_core::plan::{self, Breaker};
+use squall_core::ids::{NodeId, NodeSet};
+use squall_core::plan::{self, Breaker, ClientGroup, GroupName};
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
 use squall_describe::describe;
@@ -46,6 +47,46 @@ pub(in crate::scenario) struct Clients {
     /// When a client stops asking a node that doesn't answer, for a while.
     #[value(without = "never", example = (window: 20))]
     pub breaker: Option<Breaker>,
+    /// Some of the `count` clients, which ask only certain nodes or run beside one.
+    #[value(off = [], example = [(name: "east", nodes: [1])])]
+    pub groups: Vec<ClientGroup>,
+}
+
+/// Clients that differ from the others.
+#[describe("groups", of = ClientGroup)]
+struct SomeClients {
+    /// A name, for expectations.
+    #[value(example = "east", range = 1..=40, limit = "1 to 40 characters on one line")]
+    name: GroupName,
+    /// How many of the clients belong to it.
+    #[value(default = 1, range = 1..=10_000)]
+    count: u32,
+    /// The only nodes that they ask. Followers serve them only with `rpc.forward` or `follower_reads`.
+    #[value(without = "all", example = [1], limit = "nodes of the cluster")]
+    nodes: Option<NodeSet>,
+    /// The node at whose site they run. They share its latencies, losses and partitions towards the other nodes.
+    #[value(example = 1, limit = "a node of the cluster")]
+    beside: Option<NodeId>,
+    /// How often each kind of operation comes.
+    #[value(without = "as for the other clients", example = (get: 1.0))]
+    mix: Option<plan::Mix>,
+}
+
+impl Shape for GroupName {
+    const FORM: &'static str = String::FORM;
+    const LIST: &'static str = String::LIST;
+
+    fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
+        String::read(value, reader).map(|name| Self::new(&name))
+    }
+
+    fn stand_in() -> Self {
+        Self::new("")
+    }
+
+    fn write(&self, _: &Names<'_>) -> Text {
+        Text::quoted(self.as_str())
+    }
 }
 
 /// When operations begin.

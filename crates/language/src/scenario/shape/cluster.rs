@@ -127,6 +127,8 @@ pub(in crate::scenario) struct Rpc {
     pub breaker: Option<Breaker>,
     /// Whether a leader serves one follower at a time, and waits for its answer or the `timeout` before the next.
     pub serial: bool,
+    /// Whether a follower forwards the requests of clients to its leader. Otherwise it tells them who leads.
+    pub forward: bool,
 }
 
 /// How a receiver checks that a message is what its sender wrote.

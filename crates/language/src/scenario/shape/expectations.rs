@@ -4,7 +4,7 @@ use super::numbers::Thousandths;
 use super::references::FaultId;
 use crate::scenario::described::{Entry, Fields, Group, Names, Reader, Shape, Text};
 use squall_core::ids::NodeId;
-use squall_core::plan::{self, Expectation, Goodput};
+use squall_core::plan::{self, Expectation, Goodput, GroupName};
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
 use squall_describe::describe;
@@ -61,6 +61,22 @@ enum Expected {
         #[value(example = Settle)]
         during: plan::Span,
     },
+    /// As `Availability`, for one group of clients.
+    #[value(example = AvailabilityFor(clients: "east", at_least: 0.95))]
+    AvailabilityFor {
+        /// For which group.
+        #[value(example = "east")]
+        clients: GroupName,
+        /// The smallest share.
+        #[value(example = 0.95, limit = "0 to 1")]
+        at_least: Option<Rate>,
+        /// The largest share.
+        #[value(example = 0.5, limit = "0 to 1")]
+        at_most: Option<Rate>,
+        /// In which span.
+        #[value(default = Run, example = Settle)]
+        during: plan::Span,
+    },
     /// How often another node becomes leader in a span of time, or the same one in a later term. Needs one limit or both.
     #[value(example = LeaderChanges(at_most: 2))]
     LeaderChanges {
@@ -77,6 +93,9 @@ enum Expected {
     /// A percentile of the latency of operations that begin in a span of time. Needs one limit or both.
     #[value(example = Latency(percentile: 99, at_most: "50ms"))]
     Latency {
+        /// For which group of clients.
+        #[value(without = "all clients", example = "east")]
+        clients: Option<GroupName>,
         /// Which percentile: 50 is the median, 100 the slowest operation.
         #[value(example = 99, range = 0.001..=100, is = thousandths)]
         percentile: Thousandths,
@@ -93,6 +112,9 @@ enum Expected {
     /// The longest time within a span in which clients ask and no operation succeeds. Needs one limit or both.
     #[value(example = Downtime(at_most: "2s"))]
     Downtime {
+        /// For which group of clients.
+        #[value(without = "all clients", example = "east")]
+        clients: Option<GroupName>,
         /// At least this long.
         #[value(example = "1s")]
         at_least: Option<Duration>,
@@ -125,6 +147,9 @@ enum Expected {
         /// Which event.
         #[value(example = SnapshotInstalled)]
         event: plan::Event,
+        /// At which node.
+        #[value(without = "anywhere", example = 3, limit = "a node of the cluster")]
+        node: Option<NodeId>,
         /// At least this often.
         #[value(example = 1, range = 0..=4_294_967_296)]
         at_least: Option<u64>,
@@ -359,7 +384,7 @@ enum Event {
     ReadRound,
     /// A message finds a node's inbox full, and it or another one is dropped.
     InboxOverflowed,
-    /// A node crashes.
+    /// A node crashes or is stopped.
     NodeCrashed,
     /// A node starts again after a crash.
     NodeRestarted,

@@ -5,7 +5,7 @@ use super::numbers::{PerSecond, Thousandths};
 use super::references::TargetName;
 use crate::scenario::described::{Entry, Fields, Group, Names, Reader, Text};
 use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::{Action, Corruption, End, Milestone, Start, Target};
+use squall_core::plan::{Action, Corruption, End, Milestone, Start, StateCosts, Target};
 use squall_core::replica;
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::{Duration, Time};
@@ -187,6 +187,18 @@ enum Kind {
     /// Machines lose power, and with it their memory and everything that was not flushed. At the end of the fault they start again.
     #[value(example = Crash(Leader))]
     Crash(Target),
+    /// Nodes shut down cleanly, and lose no write. At the end of the fault they start again.
+    #[value(example = Stop(target: Leader, hand_over: true))]
+    Stop {
+        /// Which nodes.
+        #[value(example = Leader)]
+        target: Target,
+        /// Whether a leader first transfers its leadership. It waits for at most its shortest election timeout.
+        hand_over: bool,
+    },
+    /// Nodes have new addresses, which the others learn at the end of the fault. Until then only answers and clients reach them.
+    #[value(example = NewAddress(Node(1)))]
+    NewAddress(Target),
     /// Machines lose power and their disks. At the end of the fault they start with an empty disk, and take no part.
     #[value(example = Wipe(Node(1)))]
     Wipe(Target),
@@ -225,6 +237,18 @@ enum Kind {
     /// State machines hang: they apply nothing, answer no read and receive no snapshot. Heartbeats, votes and commits go on.
     #[value(example = ApplyStall(Leader))]
     ApplyStall(Target),
+    /// State machines take time for their work, one thing after the other. Heartbeats, votes and commits go on.
+    #[value(form = "SlowStateMachine(target, apply, save, load)", example = SlowStateMachine(target: All, apply: "20ms"))]
+    SlowStateMachine {
+        /// Whose state machines.
+        #[value(example = All)]
+        target: Target,
+        #[value(flat)]
+        costs: StateCosts,
+    },
+    /// Logs can't grow, but the nodes keep running: a leader refuses commands, a follower drops entries and snapshots. Heartbeats and elections go on.
+    #[value(example = WriteErrors(Leader))]
+    WriteErrors(Target),
     /// Disks accept no more writes: the next one stops the node. At the end of the fault it starts again.
     #[value(example = DiskFull(Follower(1)))]
     DiskFull(Target),
@@ -316,6 +340,9 @@ enum Kind {
     /// The leader is asked to make these nodes the voters, once they have caught up, and to remove all other voters.
     #[value(example = SetVoters(Nodes([1, 2, 3])), limit = "nodes by number, up to node 63")]
     SetVoters(Target),
+    /// These nodes restart as the only members, with the logs that they have. No leader is asked. Safety is not required then.
+    #[value(example = ForceVoters(Node(1)))]
+    ForceVoters(Target),
     /// The leader is asked to remove this member.
     #[value(example = Remove(Leader))]
     Remove(Target),
@@ -371,6 +398,20 @@ enum Kind {
         #[value(example = 20.0, range = 0.001..=10_000, is = mean)]
         rate: PerSecond,
     },
+}
+
+/// The times that a state machine takes.
+#[describe("costs", of = StateCosts)]
+struct Costs {
+    /// How long it takes to apply one entry, also when the log is replayed after a start.
+    #[value(off = "0s", example = "20ms")]
+    apply: Duration,
+    /// How long it takes to make a snapshot. It answers no read meanwhile.
+    #[value(off = "0s", example = "2s")]
+    save: Duration,
+    /// How long it takes to load a snapshot, from the leader or at a start. The node answers no read and accepts no entries meanwhile.
+    #[value(off = "0s", example = "5s")]
+    load: Duration,
 }
 
 /// Kinds of message.

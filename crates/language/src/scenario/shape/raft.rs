@@ -25,31 +25,44 @@ pub(in crate::scenario) struct Raft {
     trailing_bytes: Option<u32>,
     /// Whether a leader changes the members even if the voters that answer would be no quorum.
     unchecked_changes: bool,
+    /// Whether a leader grants votes and pre-votes that its followers refuse for its sake.
+    leader_not_sticky: bool,
+    /// Whether sticky followers also ignore the successor that their leader has chosen.
+    sticky_against_transfers: bool,
+    /// Whether a node grants a pre-vote to one whose log is behind.
+    pre_vote_ignores_logs: bool,
+    /// Whether a node stops campaigning as soon as its removal is in its log, committed or not.
+    only_voters_campaign: bool,
+    /// Whether a node ignores candidates that are no voters as far as it knows.
+    ignore_unknown_candidates: bool,
+    /// Whether a leader asks its successor to campaign without bringing it up to date.
+    unchecked_transfers: bool,
+    /// How long a snapshot takes to send, besides the time of its bytes on the link. Heartbeats go on.
+    #[value(example = "20s", range = > "0s"..)]
+    snapshot_transfer: Option<Duration>,
 }
 
-impl Raft {
-    pub(in crate::scenario) fn new(options: Options, variations: Variations) -> Self {
-        Self {
-            options,
-            candidate_timeout: variations.candidate_timeout,
-            wait_for_own_disk: variations.wait_for_own_disk,
-            resend_lost_entries: variations.resend_lost_entries,
-            quorum_timeout: variations.quorum_timeout,
-            trailing_bytes: variations.trailing_bytes,
-            unchecked_changes: variations.unchecked_changes,
-        }
-    }
+/// Copies these fields from and to [`Variations`], which can't be built field by field outside its crate.
+macro_rules! variations {
+    ($($field:ident),*) => {
+        impl Raft {
+            pub(in crate::scenario) fn new(options: Options, variations: Variations) -> Self {
+                Self { options, $($field: variations.$field),* }
+            }
 
-    pub(in crate::scenario) fn variations(&self) -> Variations {
-        let mut variations = Variations::default();
-        variations.candidate_timeout = self.candidate_timeout;
-        variations.wait_for_own_disk = self.wait_for_own_disk;
-        variations.resend_lost_entries = self.resend_lost_entries;
-        variations.quorum_timeout = self.quorum_timeout;
-        variations.trailing_bytes = self.trailing_bytes;
-        variations.unchecked_changes = self.unchecked_changes;
-        variations
-    }
+            pub(in crate::scenario) fn variations(&self) -> Variations {
+                let mut variations = Variations::default();
+                $(variations.$field = self.$field;)*
+                variations
+            }
+        }
+    };
+}
+
+variations! {
+    candidate_timeout, wait_for_own_disk, resend_lost_entries, quorum_timeout, trailing_bytes, unchecked_changes,
+    leader_not_sticky, sticky_against_transfers, pre_vote_ignores_logs, only_voters_campaign,
+    ignore_unknown_candidates, unchecked_transfers, snapshot_transfer
 }
 
 /// The parameters that every implementation is given.
@@ -113,7 +126,7 @@ struct Reading {
     /// How reads are answered.
     #[value(off = Log, example = Index, is = by)]
     read: ReadBy,
-    /// Whether followers answer reads, too. Clients then ask the initial members in turn.
+    /// Whether followers answer reads, too. Clients then ask any initial member, or any node of their group.
     #[value(is = at_followers)]
     follower_reads: bool,
     /// By how many parts per million any clock may be fast or slow. Leases are shorter by that.

@@ -116,6 +116,11 @@ fn possible(
         Action::SlowDisk { .. }
             | Action::ApplyStall(_)
             | Action::Amnesia(_)
+            | Action::Stop { .. }
+            | Action::ForceVoters(_)
+            | Action::WriteErrors(_)
+            | Action::NewAddress(_)
+            | Action::SlowStateMachine { .. }
             | Action::Restore { .. }
             | Action::AddVoter(_)
             | Action::Demote(_)

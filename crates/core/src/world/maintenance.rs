@@ -1,0 +1,86 @@
+//! What operators do without a leader's consent: they stop nodes, and force a membership on them.
+
+use super::World;
+use super::agenda::Step;
+use crate::host::{Host, NodeView};
+use crate::ids::{NodeId, NodeSet, Term};
+use crate::replica::HardState;
+use crate::time::Duration;
+use crate::trace::Observer;
+use std::cmp::Reverse;
+
+/// How often a leader that is stopping looks whether it has a successor.
+const POLL: Duration = Duration::from_millis(1);
+
+impl<O: Observer> World<'_, O> {
+    /// Stops nodes. With `hand_over` a leader first transfers its leadership to a node that stays.
+    pub(super) fn stop(&mut self, nodes: NodeSet, hand_over: bool) {
+        for node in nodes.iter() {
+            let Some(successor) = self.successor(node, nodes).filter(|_| hand_over) else {
+                self.shut_down(node);
+                continue;
+            };
+            self.with_host(node.slot(), |host, setup, wire| host.transfer(successor, setup, wire));
+            let deadline = self.now + self.plan.machine(node).raft.election_timeout.0;
+            self.faults.stopping.push((node, deadline));
+            self.schedule_step(self.now + POLL, Step::Stop(node));
+        }
+    }
+
+    /// If this node leads: the voter with the best log, among those that it reaches and that are not `leaving`.
+    fn successor(&self, node: NodeId, leaving: NodeSet) -> Option<NodeId> {
+        let leader = &self.hosts[node.slot()];
+        let voters = leader.leads_in().and(leader.members())?.voters;
+        let is_fit = |host: &&Host| host.is_running() && self.network.is_linked(node.into(), host.address());
+        let staying = voters.iter().filter(|voter| !leaving.contains(*voter));
+        let fit = staying.filter_map(|voter| self.hosts.get(voter.slot())).filter(is_fit);
+        fit.max_by_key(|host| (host.last_entry(), Reverse(host.id()))).map(Host::id)
+    }
+
+    /// Shuts a stopping leader down once it knows its successor, or has waited long enough.
+    pub(super) fn poll_stopping(&mut self, node: NodeId) {
+        let status = self.hosts[node.slot()].status();
+        let is_relieved = status.is_none_or(|status| status.leader.is_some_and(|leader| leader != node));
+        while let Some(&(_, deadline)) = self.faults.stopping.iter().find(|(it, _)| *it == node) {
+            if !is_relieved && self.now < deadline {
+                return self.schedule_step(self.now + POLL, Step::Stop(node));
+            }
+            self.trace.outside(self.now);
+            self.finish_stopping(node);
+        }
+    }
+
+    /// Shuts a node down if it still waits for a successor.
+    pub(super) fn finish_stopping(&mut self, node: NodeId) {
+        if let Some(at) = self.faults.stopping.iter().position(|(it, _)| *it == node) {
+            self.faults.stopping.remove(at);
+            self.shut_down(node);
+        }
+    }
+
+    fn shut_down(&mut self, node: NodeId) {
+        if self.hosts[node.slot()].is_up() {
+            self.hosts[node.slot()].disk_mut().sync();
+        }
+        self.crash(node, false);
+    }
+
+    /// Restarts these nodes as the only members.
+    ///
+    /// Each appends an entry that says so. Their logs may differ, so each entry gets a term of its own. A better log gets a
+    /// later term, and so remains the better one.
+    pub(super) fn force_voters(&mut self, voters: NodeSet) {
+        let mut views: Vec<NodeView> = voters.iter().map(|node| self.hosts[node.slot()].view()).collect();
+        views.sort_by_key(|view| (view.last.1, view.last.0));
+        let highest = views.iter().map(|view| view.term.0).max().unwrap_or(0);
+        for (rank, view) in (1..).zip(views) {
+            self.shut_down(view.id);
+            let host = &mut self.hosts[view.id.slot()];
+            if host.disk_mut().bytes() == 0 {
+                host.disk_mut().format(&self.plan.cluster.members(), HardState::default(), &[]);
+            }
+            host.force_voters(voters, Term(highest.saturating_add(rank)));
+            self.restart(view.id);
+        }
+    }
+}

@@ -1,0 +1,25 @@
+//! The clients or the node that an expectation is about.
+
+use squall_core::ids::Address;
+use squall_core::plan::{Expectation, Plan};
+use std::collections::BTreeSet;
+
+/// The addresses whose records count; `None` for all.
+#[derive(Clone, Debug)]
+pub(super) struct Subject(Option<BTreeSet<Address>>);
+
+impl Subject {
+    pub(super) fn new(expectation: Expectation, plan: &Plan) -> Self {
+        if let Expectation::Count { node: Some(node), .. } = expectation {
+            return Self(Some([node.into()].into()));
+        }
+        Self(expectation.group().map(|name| {
+            let clients = plan.extras.grouped_clients().filter(|(_, group)| group.name == name);
+            clients.map(|(client, _)| client.into()).collect()
+        }))
+    }
+
+    pub(super) fn includes(&self, address: Address) -> bool {
+        self.0.as_ref().is_none_or(|all| all.contains(&address))
+    }
+}
