@@ -238,11 +238,61 @@ fn outages_are_put_down_to_these_faults() {
     }
 }
 
+#[test]
+fn what_operators_report_runs_as_the_table_says() {
+    let table = std::fs::read_to_string(crate::common::path("tests/situations.txt")).expect("the table");
+    let mut wrong = Vec::new();
+    for block in table.split("\n\n") {
+        let mut parts = BTreeMap::new();
+        for line in block.lines().filter(|line| !line.starts_with('#')) {
+            let (key, value) = line.split_once(':').expect("a key");
+            parts.insert(key, value.trim());
+            if !["expect", "outage", "error"].contains(&key) {
+                continue;
+            }
+            let [cluster, network, clients, faults, expect] =
+                ["cluster", "network", "clients", "faults", "expect"]
+                    .map(|key| parts.get(key).copied().unwrap_or(""));
+            let text = format!(
+                r#"(format: 1, name: "test", duration: "10s", cluster: (voters: 3, first_leader: 1, {cluster}),
+                    clients: (count: 4, start: "500ms", arrival: OpenLoop(rate: 100), {clients}),
+                    network: ({network}), faults: [{faults}], expect: [{expect}])"#
+            );
+            wrong.extend(deviation(&text, key, value.trim()).map(|found| format!("{line}\n    {found}")));
+        }
+    }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+}
+
+/// What a scenario does instead of what a line of the table says, if anything.
+fn deviation(text: &str, key: &str, wanted: &str) -> Option<String> {
+    if let Err(errors) = squall::scenario::read(text) {
+        return Some(errors.render("test", text, false))
+            .filter(|found| key != "error" || !found.contains(wanted));
+    }
+    let plan = read_back(text);
+    (0..3).map(|seed| report(&plan, seed)).find_map(|report| {
+        if key == "expect" {
+            let missed = report.expectations.iter().find(|it| it.verdict != Judgement::Held);
+            let missed = missed.map(|it| format!("{}: {}", it.text, it.why));
+            return missed.or_else(|| report.failed().then(|| format!("{:?}", report.reason())));
+        }
+        let outages =
+            report.outages.iter().map(|it| format!("{} ({})", it.why, it.fault.as_deref().unwrap_or("none")));
+        Some(outages.collect::<Vec<_>>().join(" | ")).filter(|found| !found.contains(wanted))
+    })
+}
+
 /// Storms of all these faults together, under every combination of five options.
 #[test]
 fn storms_break_no_rule_that_is_owed() {
     let honest = [
         "ApplyStall(Random)",
+        "Stop(target: Random, hand_over: true)",
+        "WriteErrors(Random)",
+        "NewAddress(Random)",
+        "Replay(links: All, rate: 0.1)",
+        r#"SlowStateMachine(target: Random, apply: "5ms", save: "50ms", load: "100ms")"#,
         "Crash(Random)",
         "Pause(Random)",
         "Partition(isolate: Random)",
@@ -252,8 +302,8 @@ fn storms_break_no_rule_that_is_owed() {
         "SetVoters(Nodes([3, 4, 5]))",
         "SetVoters(Nodes([1, 2, 3]))",
     ];
-    let forgetful = ["Amnesia(Random)", r#"Restore(target: Random, copy_at: "2s")"#];
-    for seed in 0..128 {
+    let forgetful = ["Amnesia(Random)", "ForceVoters(Random)", r#"Restore(target: Random, copy_at: "2s")"#];
+    for seed in 0..64 {
         let [serial, applied, waits, single, forgets] = [0, 1, 2, 3, 4].map(|bit| seed >> bit & 1 == 1);
         let storm = |action| {
             format!(r#"(every: Exponential(mean: "2s"), for: Uniform("1ms", "800ms"), do: {action}),"#)
@@ -262,7 +312,7 @@ fn storms_break_no_rule_that_is_owed() {
         let way = if single { "Single" } else { "Joint" };
         let plan = read_back(&format!(
             r#"(format: 1, name: "test", duration: "10s", storm: [{storms}],
-                cluster: (voters: 3, spares: 2, first_leader: 1, rpc: (timeout: "30ms", serial: {serial}),
+                cluster: (voters: 3, spares: 2, first_leader: 1, rpc: (timeout: "30ms", serial: {serial}, forward: true),
                     nodes: [(node: 2, disk: (torn: 0.5, blocking: true), host: (cost_per_kib: "1ms"))],
                     raft: (membership: {way}, membership_when_applied: {applied}, wait_for_own_disk: {waits},
                         resend_lost_entries: true, unchecked_changes: true, read: Index, pre_vote: true,

@@ -2,6 +2,8 @@
 //!
 //! Sets of nodes are bit sets of up to 255 nodes, so that quorums take a few bit operations.
 
+pub(crate) mod kept;
+
 use serde::Serialize;
 use std::fmt;
 use std::num::NonZeroU64;

@@ -35,10 +35,9 @@ use crate::cpu::Cpu;
 use crate::disk::Disk;
 use crate::ids::{Address, Epoch, Index, NodeId, NodeSet, RecordId, Term, WriteId};
 use crate::net::{Slot, Wire};
-use crate::plan::StateCosts;
 use crate::replica::{
     Bug, Change, ChangeStep, Effects, Function, Input, Members, NoChange, NoTransfer, Options, Recovered,
-    Role, Software, Status, TransferStep,
+    Role, Software, StateCosts, Status, TransferStep,
 };
 use crate::rng::{Rate, Stream};
 use crate::rpc::access::{self, Right};

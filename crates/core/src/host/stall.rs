@@ -4,8 +4,7 @@ use super::process::Process;
 use super::{Host, Setup};
 use crate::ids::Index;
 use crate::net::Wire;
-use crate::plan::StateCosts;
-use crate::replica::{Entries, Input};
+use crate::replica::{Entries, Input, StateCosts};
 use crate::time::Time;
 use crate::trace::Observer;
 

@@ -3,7 +3,7 @@
 use super::frame_faults::{Corruption, FrameFault};
 use super::triggers::Trigger;
 use crate::ids::{Index, NodeId, NodeSet};
-use crate::replica::Traffic;
+use crate::replica::{StateCosts, Traffic};
 use crate::rng::{Distribution, Rate};
 use crate::time::{Duration, Time};
 
@@ -315,17 +315,6 @@ pub enum Action {
         /// The times.
         costs: StateCosts,
     },
-}
-
-/// The times that a state machine takes. It does one thing at a time.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct StateCosts {
-    /// To apply one entry.
-    pub apply: Duration,
-    /// To take a snapshot.
-    pub save: Duration,
-    /// To load a snapshot, from a leader or at a boot.
-    pub load: Duration,
 }
 
 /// What an action hits.

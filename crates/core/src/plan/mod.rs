@@ -13,12 +13,11 @@ mod study;
 mod triggers;
 
 pub use crate::property::Property;
+pub use crate::replica::StateCosts;
 pub use cpu::{Cpu, Lanes, WhenFull};
 pub use expectations::{Event, Expectation, Goodput, Moment, Span};
 pub use extras::{ClientGroup, Extras, GroupName, Machine, Overrides};
-pub use faults::{
-    Action, Core, Edge, End, Fault, Hits, Milestone, Settle, Shape, Start, StateCosts, Storm, Target,
-};
+pub use faults::{Action, Core, Edge, End, Fault, Hits, Milestone, Settle, Shape, Start, Storm, Target};
 pub use frame_faults::{Corruption, FrameFault, Integrity};
 pub use implementation::Implementation;
 pub use profile::{

@@ -210,6 +210,10 @@ impl Raft {
         let index = self.append(&Entry { term: self.term, kind: EntryKind::Membership, data: &data }, out);
         self.memberships.committed = index;
         self.adopt_members_from(index, out);
+        // An only voter has no leader to wait for.
+        if voters.len() == 1 {
+            self.election_due = self.now;
+        }
     }
 
     /// Returns to the earlier members if the entry that named the latest ones was truncated (4.1).

@@ -33,7 +33,7 @@ pub use guarded::{Silent, guarded};
 pub use journal::Journal;
 pub use members::{Abort, Change, ChangeStep, Changes, Members, Membership, NoChange, Voters};
 pub use numbers::numbers;
-pub use options::{Bug, Flow, Options, ReadBy, Reads, Variations};
+pub use options::{Bug, Flow, Options, ReadBy, Reads, StateCosts, Variations};
 pub use votes::VoteRefusal;
 
 use crate::ids::{Index, NodeId, NodeSet, RequestId, Term, WriteId};

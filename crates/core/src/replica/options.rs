@@ -107,6 +107,17 @@ pub struct Variations {
     pub snapshot_transfer: Option<Duration>,
 }
 
+/// The times that a state machine takes. It does one thing at a time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct StateCosts {
+    /// To apply one entry.
+    pub apply: Duration,
+    /// To take a snapshot.
+    pub save: Duration,
+    /// To load a snapshot, from a leader or at a boot.
+    pub load: Duration,
+}
+
 /// Limits of the messages in flight. `None` means no limit.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Flow {

@@ -8,7 +8,6 @@ mod body;
 pub mod digest;
 mod excerpt;
 mod focus;
-mod kept;
 mod parts;
 mod record;
 mod story;
@@ -16,11 +15,11 @@ mod text;
 mod trail;
 mod words;
 
+pub use crate::ids::kept::kept;
 pub use body::Body;
 pub use digest::Digest;
 pub use excerpt::{Excerpt, Stretch};
 pub use focus::{Condition, Focus, Focused};
-pub use kept::kept;
 pub use parts::{
     ActionKind, BreakerState, CorruptionKind, Denial, Disowned, FaultSource, Forgery, Forgone, Loss,
     MembersPart, Operation, Outcome, Rejection, StopReason,

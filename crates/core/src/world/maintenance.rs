@@ -67,12 +67,12 @@ impl<O: Observer> World<'_, O> {
 
     /// Restarts these nodes as the only members.
     ///
-    /// Each appends an entry that says so. Their logs may differ, so each entry gets a term of its own. A better log gets a
-    /// later term, and so remains the better one.
+    /// Each appends an entry that says so. Their logs may differ, so each entry gets a term that no node has seen. A
+    /// better log gets a later term, and so remains the better one.
     pub(super) fn force_voters(&mut self, voters: NodeSet) {
         let mut views: Vec<NodeView> = voters.iter().map(|node| self.hosts[node.slot()].view()).collect();
         views.sort_by_key(|view| (view.last.1, view.last.0));
-        let highest = views.iter().map(|view| view.term.0).max().unwrap_or(0);
+        let highest = self.hosts.iter().map(|host| host.view().term.0).max().unwrap_or(0);
         for (rank, view) in (1..).zip(views) {
             self.shut_down(view.id);
             let host = &mut self.hosts[view.id.slot()];

@@ -126,6 +126,13 @@ fn without_last(plan: &Plan) -> Option<Plan> {
     Some(plan)
 }
 
+/// Dissolves the groups of clients, and drops the expectations about them.
+pub(super) fn without_groups(mut plan: Plan) -> Plan {
+    plan.extras.groups.clear();
+    plan.expectations.retain(|it| it.group().is_none());
+    plan
+}
+
 /// Renumbers the nodes that differ, and those of groups of clients.
 fn renumber_extras(plan: &mut Plan, number: &impl Fn(NodeId) -> Option<NodeId>) {
     plan.extras.nodes =
@@ -248,10 +255,10 @@ fn less_load(plan: &Plan, _: Time) -> Vec<Plan> {
     let mut plain = load(&|clients| (clients.retry_after, clients.sessions) = (None, None));
     plain.network.clients.duplicate = Rate::ZERO;
     let proposals = [
-        Plan { clients: None, ..plan.clone() },
+        Plan { clients: None, ..without_groups(plan.clone()) },
         plain,
         load(&|clients| clients.retry_after = None),
-        load(&one),
+        without_groups(load(&one)),
         load(&slower),
         load(&|clients| clients.keys = 1),
         load(&|clients| clients.value_bytes = 8),

@@ -46,7 +46,7 @@ pub(super) fn leap(plan: &Plan, at: Time, keep: usize, number: u64) -> Plan {
     match load {
         0 | 1 => {}
         2 => lighten_load(&mut smaller),
-        _ => smaller.clients = None,
+        _ => smaller = Plan { clients: None, ..super::cuts::without_groups(smaller) },
     }
     smaller.faults = choose_faults(plan, at, keep, &mut stream);
     let (mut last, mut before, mut elections) = (Time::ZERO, Time::ZERO, 0);

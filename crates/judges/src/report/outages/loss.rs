@@ -99,6 +99,7 @@ impl Run<'_> {
             }
             lost => match (election.why.deposed_by, felled()) {
                 (None, Some((what, fault))) => (what, Some(fault)),
+                (_, Some((what, fault))) if fault.action == ActionKind::ForceVoters => (what, Some(fault)),
                 (Some((by, since)), _) => self.deposed(leader, by, (since, at), lost),
                 (None, None) => self.gave_up(leader, at),
             },

@@ -1,4 +1,4 @@
-//! Texts in records. Records are copied, so their texts have to live as long as the process.
+//! Texts in records and expectations. These are copied, so their texts have to live as long as the process.
 
 use std::collections::BTreeSet;
 use std::sync::Mutex;
