@@ -275,10 +275,7 @@ impl Process {
                     self.note_commit(effects.status.commit, wire);
                     self.apply_or_defer(first, effects.get(entries), setup, wire);
                 }
-                Effect::TakeSnapshot { at } if self.is_stalled => {
-                    self.deferred.push_back(Deferred::Snapshot(at))
-                }
-                Effect::TakeSnapshot { at } => self.take_snapshot(at, wire),
+                Effect::TakeSnapshot { at } => self.take_or_defer_snapshot(at, wire),
                 Effect::RestoreSnapshot { index, term, data } => {
                     self.restore((index, term), effects.get(data), setup, wire);
                 }

@@ -31,6 +31,16 @@ impl Process {
         if self.is_stalled { self.defer(first, entries) } else { self.apply(first, entries, setup, wire) }
     }
 
+    /// Takes a snapshot, or does so after the work that waits.
+    #[cold]
+    pub(super) fn take_or_defer_snapshot<O: Observer>(&mut self, at: Index, wire: &mut Wire<'_, O>) {
+        if self.is_stalled {
+            self.deferred.push_back(Deferred::Snapshot(at));
+        } else {
+            self.take_snapshot(at, wire);
+        }
+    }
+
     #[cold]
     fn defer(&mut self, first: Index, entries: &[u8]) {
         for (index, entry) in (first.0..).zip(Entries::new(entries)) {
