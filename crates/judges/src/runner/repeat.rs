@@ -4,7 +4,7 @@ use super::determinism::{ADVICE, Difference};
 use super::run::{Options, judge, watch};
 use crate::fuzz::Failure;
 use crate::report::{Judges, Report, RunVerdict};
-use squall_core::plan::Plan;
+use squall_core::plan::{Implementation, Plan};
 use squall_core::trace::{Observer, Record};
 use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
 
@@ -24,6 +24,8 @@ pub const fn is_repeated(number: u64, seed: u64) -> bool {
 
 /// Repeats a run if it has failed, or if `is_chosen`. If the second run differs, the verdict is nondeterminism, because
 /// no other verdict is reliable then. `options` is called for each run.
+///
+/// A run of Squall's own Raft that passes is not repeated: Squall's tests show that it is deterministic.
 pub fn repeat(
     mut report: Report,
     plan: &Plan,
@@ -31,7 +33,7 @@ pub fn repeat(
     options: &(dyn Fn() -> Options + Sync),
 ) -> Report {
     let has_failed = Failure::of(&report).is_some();
-    if !has_failed && !is_chosen {
+    if !has_failed && (!is_chosen || is_deterministic(plan, &options())) {
         return report;
     }
     let judges = || Judges::new(plan).stopping_at_violation(fail_fast);
@@ -50,6 +52,12 @@ pub fn repeat(
         report.verdict = RunVerdict::Nondeterminism;
     }
     report
+}
+
+fn is_deterministic(plan: &Plan, options: &Options) -> bool {
+    plan.cluster.implementation == Implementation::Squall
+        && options.software.is_none()
+        && options.disturbance.is_none()
 }
 
 /// The first difference of two new runs within `most` records; `None` if there is none.
