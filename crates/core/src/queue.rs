@@ -26,20 +26,19 @@ const CLASS_SHIFT: u32 = 60;
 
 /// Events of type `E`, earliest first.
 ///
-/// - `current` holds the sorted events of the moment before `next_moment`; those before `taken` are gone. `late` holds
+/// - `current` holds the remaining events of the moment before `next_moment`, the earliest last. `late` holds
 ///   events that were added to that moment, or to an earlier one, after it was sorted.
 /// - `moments` holds the events of the open page from `next_moment` on, `pages` those of the pages after it, and `far`
 ///   all later ones.
 #[derive(Debug)]
 pub struct Queue<E> {
     current: Vec<Entry<E>>,
-    taken: usize,
     late: BinaryHeap<Reverse<Entry<E>>>,
     next_moment: u64,
     page: u64,
     moments: Places,
     pages: Places,
-    files: Files<E>,
+    lists: Lists<E>,
     far: BinaryHeap<Reverse<Entry<E>>>,
     sequence: u64,
 }
@@ -81,28 +80,28 @@ impl<E> Ord for Entry<E> {
     }
 }
 
-/// A ring of places, some of which have a file.
+/// A ring of places, some of which have a list of entries.
 #[derive(Debug)]
 struct Places {
-    /// Boxed, because the queue is moved.
-    files: Box<[Option<FileId>; PLACES as usize]>,
+    /// The first link of each list. Boxed, because the queue is moved.
+    heads: Box<[Option<LinkId>; PLACES as usize]>,
     /// A bit for each place that has one.
     occupied: [u64; WORDS],
     /// A bit for each nonzero word of `occupied`.
     words: u64,
 }
 
-/// The number of a file, from 1.
-type FileId = std::num::NonZeroU32;
+/// The number of a link, from 1.
+type LinkId = std::num::NonZeroU32;
 
 impl Default for Places {
     fn default() -> Self {
-        Self { files: Box::new([None; PLACES as usize]), occupied: [0; WORDS], words: 0 }
+        Self { heads: Box::new([None; PLACES as usize]), occupied: [0; WORDS], words: 0 }
     }
 }
 
 impl Places {
-    /// The distance around the ring from `start` to the first place with a file.
+    /// The distance around the ring from `start` to the first place with a list.
     #[inline]
     fn ahead(&self, start: u64) -> Option<u64> {
         let start = start % PLACES;
@@ -121,58 +120,70 @@ impl Places {
         Some((place + PLACES - start) % PLACES)
     }
 
-    /// Puts a file in an empty place.
-    fn put(&mut self, place: usize, file: FileId) {
-        self.files[place] = Some(file);
+    /// Makes a link the first of this place. Returns the one that was first.
+    #[inline]
+    fn put(&mut self, place: u64, link: LinkId) -> Option<LinkId> {
+        let place = (place % PLACES) as usize;
         self.occupied[place / 64] |= 1 << (place % 64);
         self.words |= 1 << (place / 64);
+        self.heads[place].replace(link)
     }
 
-    /// Removes the file from this place.
-    fn take(&mut self, place: u64) -> Option<FileId> {
+    /// Removes the list from this place.
+    #[inline]
+    fn take(&mut self, place: u64) -> Option<LinkId> {
         let place = (place % PLACES) as usize;
         let word = &mut self.occupied[place / 64];
         *word &= !(1 << (place % 64));
         if *word == 0 {
             self.words &= !(1 << (place / 64));
         }
-        self.files[place].take()
+        self.heads[place].take()
     }
 }
 
-/// The entries of all places, with one file for each place, in the order of insertion. The file that was emptied last
-/// is reused first, since it is still in the cache.
+/// The entries of all places, as one linked list for each place, with the last insertion first. The link that was freed
+/// last is reused first, since it is still in the cache.
 #[derive(Debug)]
-struct Files<E> {
-    files: Vec<Vec<Entry<E>>>,
-    empty: Vec<FileId>,
+struct Lists<E> {
+    links: Vec<Link<E>>,
+    free: Option<LinkId>,
+    len: usize,
 }
 
-impl<E: Copy> Files<E> {
-    #[inline]
+#[derive(Debug)]
+struct Link<E> {
+    entry: Entry<E>,
+    next: Option<LinkId>,
+}
+
+impl<E: Copy> Lists<E> {
+    #[inline(always)]
     fn add(&mut self, entry: Entry<E>, places: &mut Places, place: u64) {
-        let place = (place % PLACES) as usize;
-        let file = places.files[place].unwrap_or_else(|| self.begin(places, place));
-        self.get_mut(file).push(entry);
+        let id = self.free.unwrap_or_else(|| self.grow(entry));
+        let link = Link { entry, next: places.put(place, id) };
+        self.free = std::mem::replace(self.get_mut(id), link).next;
+        self.len += 1;
     }
 
-    /// Gives an empty place a file.
-    #[inline]
-    fn begin(&mut self, places: &mut Places, place: usize) -> FileId {
-        let file = self.empty.pop().unwrap_or_else(|| self.grow());
-        places.put(place, file);
-        file
+    /// Frees a link, and returns what it held.
+    #[inline(always)]
+    fn remove(&mut self, id: LinkId) -> Link<E> {
+        self.len -= 1;
+        let free = self.free.replace(id);
+        let link = self.get_mut(id);
+        Link { entry: link.entry, next: std::mem::replace(&mut link.next, free) }
     }
 
     #[cold]
-    fn grow(&mut self) -> FileId {
-        self.files.push(Vec::new());
-        FileId::new(self.files.len() as u32).expect("as many files as places at most")
+    fn grow(&mut self, entry: Entry<E>) -> LinkId {
+        self.links.push(Link { entry, next: None });
+        u32::try_from(self.links.len()).ok().and_then(LinkId::new).expect("fewer than 2^32 events wait")
     }
 
     #[inline]
-    fn get_mut(&mut self, file: FileId) -> &mut Vec<Entry<E>> {
-        &mut self.files[file.get() as usize - 1]
+    fn get_mut(&mut self, id: LinkId) -> &mut Link<E> {
+        &mut self.links[id.get() as usize - 1]
     }
 }
 
@@ -180,13 +191,12 @@ impl<E> Default for Queue<E> {
     fn default() -> Self {
         Self {
             current: Vec::new(),
-            taken: 0,
             late: BinaryHeap::new(),
             next_moment: 0,
             page: 0,
             moments: Places::default(),
             pages: Places::default(),
-            files: Files { files: Vec::new(), empty: Vec::new() },
+            lists: Lists { links: Vec::new(), free: None, len: 0 },
             far: BinaryHeap::new(),
             sequence: 0,
         }
@@ -211,7 +221,7 @@ impl<E: Copy> Queue<E> {
     fn store(&mut self, entry: Entry<E>) {
         let moment = entry.moment();
         if moment >= self.next_moment && moment >> PAGE_SHIFT == self.page {
-            self.files.add(entry, &mut self.moments, moment);
+            self.lists.add(entry, &mut self.moments, moment);
         } else {
             self.store_elsewhere(entry);
         }
@@ -223,7 +233,7 @@ impl<E: Copy> Queue<E> {
         if entry.moment() < self.next_moment {
             self.late.push(Reverse(entry));
         } else if page - self.page < PLACES {
-            self.files.add(entry, &mut self.pages, page);
+            self.lists.add(entry, &mut self.pages, page);
         } else {
             self.far.push(Reverse(entry));
         }
@@ -232,79 +242,70 @@ impl<E: Copy> Queue<E> {
     /// Removes and returns the earliest event if it is due before `end`.
     #[inline(always)]
     pub fn pop_before(&mut self, end: Time) -> Option<(Time, E)> {
-        if self.late.is_empty()
-            && let Some(first) = self.current.get(self.taken)
-        {
-            let (time, event) = (first.time(), first.event);
-            if time >= end {
-                return None;
+        if self.current.is_empty() && self.late.is_empty() {
+            let link = self.open_next_moment()?;
+            let Link { entry, next } = self.lists.remove(link);
+            if next.is_none() && entry.time() < end {
+                return Some((entry.time(), entry.event));
             }
-            self.taken += 1;
-            return Some((time, event));
+            self.current.push(entry);
+            self.sort_moment(next);
         }
-        self.pop_late_or_open(end)
-    }
-
-    #[inline(never)]
-    fn pop_late_or_open(&mut self, end: Time) -> Option<(Time, E)> {
-        if self.taken == self.current.len() && self.late.is_empty() && !self.open_next_moment() {
-            return None;
-        }
-        let first = self.current.get(self.taken);
         let entry = match self.late.peek() {
-            Some(Reverse(late)) if first.is_none_or(|first| late < first) => self.pop_late_before(end)?,
-            _ => {
-                let entry = *first.filter(|entry| entry.time() < end)?;
-                self.taken += 1;
-                entry
+            Some(Reverse(late)) if self.current.last().is_none_or(|first| late < first) => {
+                self.pop_late_before(end)
             }
-        };
+            _ => self.current.pop_if(|first| first.time() < end),
+        }?;
         Some((entry.time(), entry.event))
     }
 
+    #[inline(never)]
     fn pop_late_before(&mut self, end: Time) -> Option<Entry<E>> {
         self.late.peek().filter(|Reverse(entry)| entry.time() < end)?;
         self.late.pop().map(|Reverse(entry)| entry)
     }
 
-    /// Makes the next moment with events the current one. Returns whether there is one.
-    fn open_next_moment(&mut self) -> bool {
+    /// Makes the next moment with events the current one. Returns its list.
+    #[inline(always)]
+    fn open_next_moment(&mut self) -> Option<LinkId> {
         let ahead = loop {
             match self.moments.ahead(self.next_moment) {
                 Some(ahead) => break ahead,
                 None if self.turn_page() => {}
-                None => return false,
+                None => return None,
             }
         };
         let moment = self.next_moment + ahead;
         self.next_moment = moment + 1;
-        self.current.clear();
-        self.taken = 0;
-        let file = self.moments.take(moment).expect("it has events");
-        std::mem::swap(&mut self.current, self.files.get_mut(file));
-        self.files.empty.push(file);
-        // Most events were added in their order.
-        if !self.current.is_sorted_by_key(|entry| entry.key) {
-            self.current.sort_unstable_by_key(|entry| entry.key);
+        self.moments.take(moment)
+    }
+
+    /// Moves a list to `current`, and sorts that.
+    #[inline(never)]
+    fn sort_moment(&mut self, mut list: Option<LinkId>) {
+        while let Some(link) = list {
+            let Link { entry, next } = self.lists.remove(link);
+            self.current.push(entry);
+            list = next;
         }
-        true
+        // Most events were added in their order.
+        if !self.current.is_sorted_by_key(|entry| Reverse(entry.key)) {
+            self.current.sort_unstable_by_key(|entry| Reverse(entry.key));
+        }
     }
 
     /// Opens the next page with events, and sorts these into its moments. Returns whether there is one.
+    #[cold]
     fn turn_page(&mut self) -> bool {
         let near = self.pages.ahead(self.page + 1).map(|ahead| self.page + 1 + ahead);
         let far = self.far.peek().map(|Reverse(entry)| entry.page());
         let Some(page) = near.into_iter().chain(far).min() else { return false };
         (self.page, self.next_moment) = (page, page << PAGE_SHIFT);
-        if near == Some(page)
-            && let Some(file) = self.pages.take(page)
-        {
-            let mut turned = std::mem::take(self.files.get_mut(file));
-            for entry in turned.drain(..) {
-                self.files.add(entry, &mut self.moments, entry.moment());
-            }
-            *self.files.get_mut(file) = turned;
-            self.files.empty.push(file);
+        let mut list = if near == Some(page) { self.pages.take(page) } else { None };
+        while let Some(id) = list {
+            let link = self.lists.get_mut(id);
+            list = std::mem::replace(&mut link.next, self.moments.put(link.entry.moment(), id));
         }
         // Events that were beyond the calendar may now be within it.
         while let Some(Reverse(entry)) = self.far.peek()
@@ -318,8 +319,7 @@ impl<E: Copy> Queue<E> {
 
     /// The number of events.
     pub fn len(&self) -> usize {
-        let filed: usize = self.files.files.iter().map(Vec::len).sum();
-        self.current.len() - self.taken + self.late.len() + filed + self.far.len()
+        self.current.len() + self.late.len() + self.lists.len + self.far.len()
     }
 
     /// Whether there are no events.
