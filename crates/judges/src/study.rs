@@ -65,7 +65,7 @@ impl Watch {
             candidacy: None,
             terms: Vec::new(),
             leader: None,
-            metrics: (!is_first).then(|| Box::new(Metrics::new(plan))),
+            metrics: (!is_first).then(|| Box::new(Metrics::new(plan).without_causes())),
             is_done: false,
             panicked: false,
         }

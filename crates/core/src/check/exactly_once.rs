@@ -2,7 +2,7 @@
 //! thesis, section 6.3).
 
 use super::finding::{Findings, Property};
-use crate::ids::{Index, NodeId, OperationId};
+use crate::ids::{IdMap, Index, NodeId, OperationId};
 use crate::trace::Record;
 use std::collections::BTreeMap;
 
@@ -16,14 +16,14 @@ pub(super) struct ExactlyOnce {
     /// Entries below this one can't be executed again.
     lowest: Index,
     fates: BTreeMap<Index, (Fate, NodeId)>,
-    effects: BTreeMap<OperationId, Index>,
+    effects: IdMap<OperationId, Index>,
     /// Operations that took effect by an entry below `lowest`.
     settled: Numbers,
 }
 
 /// A set of numbers that lie close together, with one bit for each.
 #[derive(Clone, Debug, Default)]
-struct Numbers(BTreeMap<u64, u64>);
+struct Numbers(IdMap<u64, u64>);
 
 impl Numbers {
     fn insert(&mut self, number: u64) {

@@ -24,9 +24,8 @@ use super::operations::Key;
 use crate::history::picture::rows;
 use crate::history::window::shortest;
 use crate::history::{self, Answer, Judgement, Request, State};
-use crate::ids::{Index, OperationId};
+use crate::ids::{IdMap, Index, OperationId, RecordId};
 use crate::trace::{Operation, Outcome, Record};
-use std::collections::BTreeMap;
 
 /// The maximum number of steps of a search.
 const BUDGET: u64 = 1_000_000;
@@ -34,8 +33,8 @@ const BUDGET: u64 = 1_000_000;
 /// What operations have shown about each key, and the operations under way.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Linearizability {
-    keys: BTreeMap<u32, Key>,
-    under_way: BTreeMap<OperationId, UnderWay>,
+    keys: IdMap<u32, Key>,
+    under_way: IdMap<OperationId, UnderWay>,
 }
 
 /// An operation that has not ended.
@@ -64,7 +63,7 @@ const fn state(value: Option<u64>) -> State {
 
 impl Linearizability {
     /// An operation begins.
-    pub(super) fn invoked(&mut self, operation: OperationId, asked: Operation, record: &Record) {
+    pub(super) fn invoked(&mut self, operation: OperationId, asked: Operation, record: RecordId) {
         let (key, request) = match asked {
             Operation::Get { key } => (key, Request::Read),
             Operation::Put { key, value } => (key, Request::Write(value as i64)),
@@ -76,7 +75,7 @@ impl Linearizability {
         let as_open = history::Operation {
             process: operation.0,
             request,
-            invoked: record.id.0.get(),
+            invoked: record.0.get(),
             returned: u64::MAX,
             outcome: history::Outcome::Open,
         };
@@ -126,7 +125,7 @@ impl Linearizability {
         let key = self.keys.entry(ended.key).or_default();
         let raise_least = if written { version.next() } else { version };
         key.raise_least(Least { version: raise_least, shown_by: operation });
-        let is_under_way = |value: i64| self.under_way.contains_key(&OperationId(value as u64));
+        let is_under_way = |value: i64| self.under_way.get(&OperationId(value as u64)).is_some();
         key.drop_oldest(is_under_way);
     }
 
@@ -142,7 +141,7 @@ impl Linearizability {
         findings: &mut Findings,
     ) {
         let Some(key) = self.keys.get(&name) else { return };
-        let others = self.under_way.values().filter(|it| it.key == name).map(|it| it.operation);
+        let others = self.under_way.sorted().filter(|(_, it)| it.key == name).map(|(_, it)| it.operation);
         let operations = key.window(others);
         let state = key.state();
         let judgement = history::search::search(&operations, state, BUDGET);

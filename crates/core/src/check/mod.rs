@@ -189,6 +189,7 @@ impl Checkers {
     }
 
     /// Handles records of clients, and of faults that make disks lie.
+    #[inline(always)]
     fn observe_others(&mut self, record: &Record) {
         match record.body {
             Body::FaultStarted { action: ActionKind::LoseFlush, nodes, .. } => {
@@ -198,10 +199,12 @@ impl Checkers {
                 self.disks(nodes).for_each(|disk| disk.lie(false));
             }
             Body::SettledFor { nodes } => self.disks(nodes).for_each(Disk::stop_lying),
-            Body::Invoked { operation, request } => self.linearizability.invoked(operation, request, record),
+            Body::Invoked { operation, request } => {
+                self.linearizability.invoked(operation, request, record.id)
+            }
             Body::Returned { operation, outcome } => {
                 let findings = &mut self.findings;
-                self.linearizability.returned(operation, outcome, &self.chain, record, findings);
+                self.linearizability.returned(operation, outcome, &self.chain, &record.apart(), findings);
             }
             _ => {}
         }
@@ -258,7 +261,7 @@ impl Observer for Checkers {
         if self.append_only.suspects() {
             self.append_only.settle(&record.apart(), &mut self.findings);
         }
-        let Some(id) = record.node.as_node() else { return self.observe_others(&record.apart()) };
+        let Some(id) = record.node.as_node() else { return self.observe_others(record) };
         let (slot, nodes) = (id.slot(), self.nodes.len());
         let Some(node) = self.nodes.get_mut(slot) else { return };
         let findings = &mut self.findings;

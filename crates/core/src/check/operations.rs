@@ -3,7 +3,7 @@
 use super::linearizability::Least;
 use crate::history::{Operation, State};
 use crate::ids::Index;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// The maximum number of completed operations kept for a key, and of open ones.
 const KEPT: usize = 64;
@@ -18,16 +18,23 @@ pub(super) struct Key {
     done: Vec<(Index, Operation)>,
     /// The last operations with an unknown outcome.
     open: Vec<Operation>,
-    /// The value found at each version.
-    values: BTreeMap<Index, State>,
-    /// The write that replaced each version.
-    writers: BTreeMap<Index, Operation>,
-    /// The version that each written value replaced.
-    replaced: BTreeMap<State, Index>,
+    /// The versions that operations have found, in order.
+    versions: Vec<Version>,
+    /// Each written value and the version that it replaced, the latest last.
+    replaced: Vec<(State, Index)>,
     /// The values of operations under way whose effect is older than what is kept. They explain nothing later.
     settled: BTreeSet<i64>,
     /// Whether an open operation was dropped whose value may still be found.
     has_dropped_open: bool,
+}
+
+/// What operations have shown about a version.
+#[derive(Clone, Copy, Debug)]
+struct Version {
+    index: Index,
+    value: State,
+    /// The operation that replaced it.
+    replaced_by: Option<u64>,
 }
 
 impl Key {
@@ -81,41 +88,52 @@ impl Key {
         if found.is_none() != (version == Index::ZERO) {
             return Some(format!("it held {}", held(found)));
         }
-        if let Some(known) = self.values.get(&version).filter(|known| **known != found) {
+        let (lower, rest) = self.versions.split_at(self.place(version));
+        let known = rest.first().filter(|it| it.index == version);
+        let higher = &rest[usize::from(known.is_some())..];
+        if let Some(known) = known.filter(|known| known.value != found) {
             return Some(format!(
                 "it found {}, and another operation found {} there",
                 held(found),
-                held(*known)
+                held(known.value)
             ));
         }
         let written = done.answer().is_some_and(|answer| answer.written);
-        if let Some(other) = self.writers.get(&version).filter(|_| written) {
-            return Some(format!("operation {} replaced the same version", other.process));
+        if let Some(other) = known.and_then(|known| known.replaced_by).filter(|_| written) {
+            return Some(format!("operation {other} replaced the same version"));
         }
         // This operation may reveal a version between another one and the version which that one replaced.
-        let below = self.values.range(..version).next_back().map(|(below, _)| *below);
-        let above = self.values.range(version.next()..).next();
-        let skips =
-            |value: State, below: Index| self.replaced.get(&value).is_some_and(|replaced| *replaced < below);
-        let own = self.values.iter().find(|(_, value)| written && **value == done.request.writes());
-        if below.is_some_and(|below| skips(found, below)) {
-            return Some(format!("its writer had missed entry {}", below.unwrap_or_default()));
+        let skips = |value: State, below: Index| {
+            self.replaced.iter().rfind(|(it, _)| *it == value).is_some_and(|(_, replaced)| *replaced < below)
+        };
+        if let Some(below) = lower.last().filter(|below| skips(found, below.index)) {
+            return Some(format!("its writer had missed entry {}", below.index));
         }
-        if let Some((above, _)) = above.filter(|(_, value)| skips(**value, version)) {
-            return Some(format!("the writer of entry {above} had missed that one"));
+        let above = higher.first()?;
+        if skips(above.value, version) {
+            return Some(format!("the writer of entry {} had missed that one", above.index));
         }
-        let (own, _) = own.filter(|(own, _)| **own > version)?;
-        let (missed, _) = self.values.range(version.next()..*own).next_back()?;
+        let own = self.versions.iter().find(|it| written && it.value == done.request.writes())?.index;
+        let missed = higher.iter().rfind(|it| it.index < own)?.index;
         Some(format!("it replaced that by entry {own}, and so missed entry {missed}"))
+    }
+
+    /// The number of versions below this one. Most operations find one of the latest.
+    fn place(&self, version: Index) -> usize {
+        self.versions.iter().rposition(|it| it.index < version).map_or(0, |below| below + 1)
     }
 
     /// Adds a completed operation.
     pub(super) fn add_done(&mut self, done: Operation, version: Index) {
         let Some(answer) = done.answer() else { return };
-        self.values.entry(version).or_insert(answer.found.unwrap_or_default());
+        let place = self.place(version);
+        if self.versions.get(place).is_none_or(|it| it.index != version) {
+            let value = answer.found.unwrap_or_default();
+            self.versions.insert(place, Version { index: version, value, replaced_by: None });
+        }
         if answer.written {
-            self.writers.entry(version).or_insert(done);
-            self.replaced.insert(done.request.writes(), version);
+            self.versions[place].replaced_by.get_or_insert(done.process);
+            self.replaced.push((done.request.writes(), version));
         }
         self.settled.remove(&done.request.writes().unwrap_or_default());
         self.done.push((version, done));
@@ -130,8 +148,9 @@ impl Key {
         let mut versions: Vec<Index> = self.done.iter().map(|(version, _)| *version).collect();
         versions.sort_unstable();
         let first = versions[KEPT / 2].max(self.first.0);
-        let Some(value) = self.values.get(&first) else { return };
-        self.first = (first, *value);
+        let place = self.place(first);
+        let Some(known) = self.versions.get(place).filter(|it| it.index == first) else { return };
+        self.first = (first, known.value);
         self.done.retain(|(version, _)| *version >= first);
         // Operations that only found the first version are explained by it.
         let mut excess = self.done.len().saturating_sub(KEPT / 2);
@@ -145,12 +164,11 @@ impl Key {
             self.has_dropped_open = true;
         }
         // Operations that wrote the first version or an earlier one have taken effect.
-        for (_, value) in self.values.range(..=first) {
+        for Version { value, .. } in &self.versions[..=place] {
             self.open.retain(|it| it.request.writes() != *value);
             self.settled.extend(value.filter(|value| is_under_way(*value)));
         }
-        self.values = self.values.split_off(&first);
-        self.writers = self.writers.split_off(&first);
-        self.replaced.retain(|_, replaced| *replaced >= first);
+        self.versions.drain(..place);
+        self.replaced.retain(|(_, replaced)| *replaced >= first);
     }
 }

@@ -16,7 +16,7 @@ mod session;
 pub use errand::Errand;
 pub(crate) use retries::breaker_limits;
 
-use crate::ids::{Address, CallId, ClientId, NodeId, NodeSet, OperationId, RecordId, Term};
+use crate::ids::{Address, CallId, ClientId, IdMap, NodeId, NodeSet, OperationId, RecordId, Term};
 use crate::net::{Payload, Slot, Wire};
 use crate::plan::{Arrival, ClientGroup, Clients};
 use crate::rng::{Stream, below, exponential};
@@ -27,7 +27,7 @@ use crate::trace::{Body, Observer, Operation, Outcome, Rejection};
 use errand::{OpenOperation, RequestState};
 use retries::RetryPolicy;
 use session::SessionState;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 /// The reason to wake a client.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -71,10 +71,10 @@ pub struct Client<'p> {
     silent: Option<NodeId>,
     last_call: CallId,
     open: VecDeque<OpenOperation>,
-    calls: BTreeMap<CallId, (Errand, NodeId)>,
+    calls: IdMap<CallId, (Errand, NodeId)>,
     session: SessionState,
     /// The last value seen of each key, to expect in a compare-and-set.
-    seen: BTreeMap<u32, u64>,
+    seen: IdMap<u32, u64>,
     timers: Vec<(Time, Timer)>,
     retries: RetryPolicy,
     /// The cause of its next operation: in a closed loop the end of the last one.
@@ -104,9 +104,9 @@ impl<'p> Client<'p> {
             silent: None,
             last_call: CallId::ZERO,
             open: VecDeque::new(),
-            calls: BTreeMap::new(),
+            calls: IdMap::default(),
             session: SessionState::default(),
-            seen: BTreeMap::new(),
+            seen: IdMap::default(),
             timers: vec![(Time::ZERO + first, Timer::Arrival)],
             retries: RetryPolicy::new(model, nodes),
             last_return: None,
@@ -172,7 +172,7 @@ impl<'p> Client<'p> {
         }
         let request = self.choose_operation(kind, key, operation);
         let cause = self.last_return.take();
-        wire.trace.event(wire.now, self.address(), cause, Body::Invoked { operation, request });
+        wire.trace.event_in_place(wire.now, self.address(), cause, Body::Invoked { operation, request });
         let errand = Errand::Operation(operation);
         self.retries.refill();
         self.timers.push((wire.now + self.model.timeout, Timer::Deadline(errand)));
@@ -213,7 +213,7 @@ impl<'p> Client<'p> {
             Header { kind: CLIENT_REQUEST, cluster: self.cluster, from: self.address(), to: to.into(), call };
         encode_command(&command, self.model.value_bytes as usize, &mut self.request);
         let frame = wire.frame(&header, &Payload::new(&self.request));
-        let sent = wire.trace.effect(self.address(), frame.sent(Term::ZERO, false));
+        let sent = wire.trace.effect_in_place(self.address(), frame.sent(Term::ZERO, false));
         wire.frames.get_mut(frame.slot).sent = Some(sent);
         wire.out.push(frame.slot);
         self.calls.insert(call, (errand, to));
@@ -362,6 +362,7 @@ impl<'p> Client<'p> {
     }
 
     /// The state of a request; `None` if it has ended.
+    #[inline]
     fn state(&mut self, errand: Errand) -> Option<&mut RequestState> {
         match errand {
             Errand::Operation(operation) => {
@@ -473,14 +474,23 @@ impl<'p> Client<'p> {
         }
     }
 
+    #[inline]
     fn position(&self, operation: OperationId) -> Option<usize> {
+        // Mostly it is the oldest, one that has ended before that, or the newest.
+        let oldest = self.open.front()?.operation;
+        if operation <= oldest {
+            return (operation == oldest).then_some(0);
+        }
+        if self.open.back()?.operation == operation {
+            return Some(self.open.len() - 1);
+        }
         self.open.binary_search_by_key(&operation, |open| open.operation).ok()
     }
 
     fn end<O: Observer>(&mut self, operation: OperationId, outcome: Outcome, wire: &mut Wire<'_, O>) {
         let Some(open) = self.position(operation).and_then(|at| self.open.remove(at)) else { return };
         self.forget_calls(&open.state);
-        let returned = wire.trace.effect(self.address(), Body::Returned { operation, outcome });
+        let returned = wire.trace.effect_in_place(self.address(), Body::Returned { operation, outcome });
         if let Arrival::ClosedLoop { think } = self.model.arrival {
             self.last_return = Some(returned);
             self.timers.push((wire.now + think, Timer::Arrival));

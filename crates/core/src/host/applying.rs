@@ -56,7 +56,7 @@ impl Process {
                 let reply = if stands { applied.reply() } else { Reply::Unknown };
                 if stands && applied.is_done() {
                     let body = Body::Acknowledged { request: pending.request, index, term };
-                    wire.trace.effect(self.id.into(), body);
+                    wire.trace.effect_in_place(self.id.into(), body);
                 }
                 self.answer(pending.asker, &reply, setup, wire);
             }

@@ -212,6 +212,7 @@ impl Host {
         self.armed.is_some_and(|armed| self.due().is_none_or(|due| due >= armed))
     }
 
+    #[inline]
     fn due(&self) -> Option<Time> {
         self.effects.deadline.map(|deadline| self.clock.world_time(deadline))
     }

@@ -30,6 +30,7 @@ pub(super) struct Requests {
 
 impl Requests {
     /// Numbers a request. `asker` will be answered, if there is one.
+    #[inline]
     pub(super) fn number(&mut self, asker: Option<Asker>) -> RequestId {
         self.last = self.last.next();
         self.undecided.extend(asker.map(|asker| (self.last, asker)));
@@ -37,6 +38,7 @@ impl Requests {
     }
 
     /// Removes a request that the replica has decided on, and returns who asked.
+    #[inline]
     pub(super) fn take_asker(&mut self, request: RequestId) -> Option<Asker> {
         let at = self.undecided.iter().position(|(undecided, _)| *undecided == request)?;
         Some(self.undecided.swap_remove(at).1)
@@ -45,11 +47,15 @@ impl Requests {
     /// Keeps a request until its entry is applied.
     pub(super) fn wait_for_entry(&mut self, pending: Pending) {
         let key = |pending: &Pending| (pending.index, pending.term);
+        if self.waiting.back().is_none_or(|last| key(last) < key(&pending)) {
+            return self.waiting.push_back(pending);
+        }
         let at = self.waiting.partition_point(|other| key(other) < key(&pending));
         self.waiting.insert(at, pending);
     }
 
     /// Removes the next request whose entry has an index up to `applied`. Another entry may have taken its place.
+    #[inline]
     pub(super) fn take_decided_by(&mut self, applied: Index) -> Option<Pending> {
         self.waiting.pop_front_if(|pending| pending.index <= applied)
     }

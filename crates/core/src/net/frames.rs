@@ -132,16 +132,19 @@ impl Frames {
     }
 
     /// The frame at this place.
+    #[inline]
     pub fn get(&self, slot: Slot) -> &Frame {
         &self.frames[slot.0 as usize]
     }
 
     /// The frame at this place.
+    #[inline]
     pub fn get_mut(&mut self, slot: Slot) -> &mut Frame {
         &mut self.frames[slot.0 as usize]
     }
 
     /// Frees the place of a frame.
+    #[inline]
     pub fn release(&mut self, slot: Slot) {
         self.free.push(slot);
     }

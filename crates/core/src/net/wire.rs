@@ -28,6 +28,7 @@ pub struct Payload<'p> {
 
 impl<'p> Payload<'p> {
     /// Hashes a payload.
+    #[inline]
     pub fn new(bytes: &'p [u8]) -> Self {
         Self { bytes, hash: digest::content(bytes) }
     }

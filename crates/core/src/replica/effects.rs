@@ -224,11 +224,13 @@ pub struct Effects {
 
 impl Effects {
     /// Adds an effect.
+    #[inline]
     pub fn push(&mut self, effect: Effect) {
         self.list.push(effect);
     }
 
     /// Copies `content` into the buffer, for use in an effect.
+    #[inline]
     pub fn bytes(&mut self, content: &[u8]) -> Bytes {
         self.write(|buffer| buffer.extend_from_slice(content))
     }
@@ -237,6 +239,7 @@ impl Effects {
     ///
     /// # Panics
     /// If the effects of one step exceed 4 GiB.
+    #[inline]
     pub fn write(&mut self, fill: impl FnOnce(&mut Vec<u8>)) -> Bytes {
         let start = u32::try_from(self.bytes.len()).expect("the effects of a step stay below 4 GiB");
         fill(&mut self.bytes);
@@ -245,6 +248,7 @@ impl Effects {
     }
 
     /// The bytes that an effect refers to.
+    #[inline]
     pub fn get(&self, bytes: Bytes) -> &[u8] {
         &self.bytes[bytes.start as usize..bytes.end as usize]
     }
@@ -266,6 +270,7 @@ impl Effects {
     }
 
     /// Removes the effects and their bytes. Keeps the deadline, the status and the allocated memory.
+    #[inline]
     pub fn clear(&mut self) {
         self.list.clear();
         self.bytes.clear();

@@ -109,6 +109,7 @@ fn append_operation(operation: Operation, value_bytes: usize, buffer: &mut Vec<u
 }
 
 /// Decodes an operation and the whole value that it writes, without allocating. `None` if the bytes are invalid.
+#[inline]
 pub fn decode_operation(bytes: &[u8]) -> Option<(Operation, &[u8])> {
     let (head, value) = bytes.split_first_chunk::<HEADER>()?;
     let key = u32::from_le_bytes(head[1..5].try_into().ok()?);

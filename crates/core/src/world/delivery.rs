@@ -126,7 +126,7 @@ impl<O: Observer> World<'_, O> {
     fn deliver_to_client(&mut self, slot: Slot) {
         let frame = self.frames.get(slot);
         let client = frame.to.as_client().expect("frames go to nodes and clients");
-        self.trace.event(self.now, frame.to, frame.sent, frame.delivered());
+        self.trace.event_in_place(self.now, frame.to, frame.sent, frame.delivered());
         self.with_client(client.slot(), |client, wire| client.receive(slot, wire));
     }
 }

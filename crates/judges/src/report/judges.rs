@@ -94,7 +94,7 @@ impl Observer for Judges {
         self.checkers.observe(record);
         if let Some(expectations) = &mut self.expectations {
             expectations.led(self.metrics.is_led());
-            expectations.observe(&record.apart());
+            expectations.observe(record);
         }
     }
 

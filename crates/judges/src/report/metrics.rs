@@ -95,6 +95,12 @@ impl Metrics {
         }
     }
 
+    /// Leaves out why elections fail, for callers that only need times and counts.
+    pub(crate) fn without_causes(mut self) -> Self {
+        self.elections.causes.follows_candidacies = false;
+        self
+    }
+
     /// The counts so far.
     pub fn counters(&self) -> Counters {
         Counters {
@@ -447,6 +453,7 @@ impl Observer for Metrics {
             | Body::Appended { .. }
             | Body::Truncated { .. }
             | Body::HardStateWritten { .. }
+            | Body::Executed { .. }
             | Body::Applied { .. } => {}
             Body::Sent { to, .. } => self.sent(record, to),
             Body::Delivered { from, .. } => self.delivered(record, from),

@@ -1,10 +1,9 @@
 //! The service as clients saw it.
 
 use super::statistics::{Samples, Summary};
-use squall_core::ids::OperationId;
+use squall_core::ids::{IdMap, OperationId};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Outcome;
-use std::collections::BTreeMap;
 
 /// A span in which clients asked and nobody was served.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -26,7 +25,7 @@ impl Window {
 #[derive(Clone, Debug)]
 pub(super) struct Service {
     threshold: Duration,
-    open: BTreeMap<OperationId, Time>,
+    open: IdMap<OperationId, Time>,
     /// Since when somebody asks and nobody is served.
     waiting: Option<Time>,
     windows: Vec<Window>,
@@ -61,7 +60,7 @@ impl Service {
     pub(super) fn new(threshold: Duration) -> Self {
         Self {
             threshold,
-            open: BTreeMap::new(),
+            open: IdMap::default(),
             waiting: None,
             windows: Vec::new(),
             latencies: Samples::default(),

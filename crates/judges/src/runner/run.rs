@@ -66,7 +66,7 @@ pub fn simulate<O: Observer>(
     })
 }
 
-/// [`simulate`] for observers that are used rarely: they share one compiled copy of the world.
+/// [`simulate`] for all observers but the judges: they share one compiled copy of the world.
 ///
 /// # Errors
 /// If the run panicked.
@@ -187,7 +187,7 @@ pub fn excerpt(plan: &Plan, stretch: Stretch, focus: Focus, most: usize, options
 /// # Errors
 /// If the run panicked.
 pub fn trial(cell: &Cell, seed: u64) -> Result<Trial, Panicked> {
-    let mut watch = Watch::new(&cell.plan, cell.measure);
-    let end = simulate(&cell.plan, seed, &mut watch, &Options::default())?;
-    Ok(watch.trial(end.time))
+    let mut observer = Watch::new(&cell.plan, cell.measure);
+    let end = watch(&cell.plan, seed, &mut observer, &Options::default())?;
+    Ok(observer.trial(end.time))
 }

@@ -77,6 +77,8 @@ enum Obstacle {
 /// Tracks the obstacles to having a leader.
 #[derive(Clone, Debug)]
 pub(super) struct Causes {
+    /// Whether candidacies are followed, which takes a sixth of the time of an election.
+    pub(super) follows_candidacies: bool,
     /// The candidacies under way, by node.
     campaigns: BTreeMap<NodeId, Campaign>,
     /// The node whose candidacy began last.
@@ -169,6 +171,7 @@ impl Span {
 impl Causes {
     pub(super) fn new(plan: &Plan) -> Self {
         Self {
+            follows_candidacies: true,
             campaigns: BTreeMap::new(),
             latest: None,
             woke: None,
@@ -285,7 +288,7 @@ impl Causes {
     pub(super) fn place(&mut self, record: &Record, places: &Places) {
         let Some(node) = record.node.as_node() else { return };
         match record.body {
-            Body::RoleChanged { role, term, .. } => {
+            Body::RoleChanged { role, term, .. } if self.follows_candidacies => {
                 self.reaches(term, record);
                 self.role(node, role, term, record, places);
             }

@@ -170,6 +170,12 @@ impl Happenings {
         }
     }
 
+    /// Whether this is the commit of an entry that another node has committed before.
+    #[inline(always)]
+    pub(super) fn knows(&self, body: &Body) -> bool {
+        matches!(*body, Body::Committed { index, .. } if index <= self.committed)
+    }
+
     /// Adds this record's happenings to `found`.
     pub(in crate::report) fn take(&mut self, record: &Record, found: &mut Vec<Happening>) {
         let at = |time, what| Happening { time, record: record.id, node: record.node, what };

@@ -217,8 +217,7 @@ impl Expectations {
         settled.watches.iter().map(judged).collect()
     }
 
-    // Cold although it is called often: few runs have expectations, so this stays off the hot path.
-    #[cold]
+    #[inline(never)]
     fn take(&mut self, record: &Record) {
         if record.time > self.instant {
             self.settle();
@@ -266,13 +265,10 @@ impl Observer for Expectations {
     fn observe(&mut self, record: &Record) {
         let is_operation = matches!(record.body, Body::Invoked { .. } | Body::Returned { .. });
         if (is_operation || Settled::concerns(&record.body)) && self.looks_closely {
-            let copy = *record;
-            self.look_closely(&copy);
+            self.look_closely(&record.apart());
         }
-        if Happenings::concern(&record.body) {
-            // A copy, so that the compiler still knows the record's kind after this call.
-            let copy = *record;
-            self.take(&copy);
+        if Happenings::concern(&record.body) && !self.happenings.knows(&record.body) {
+            self.take(&record.apart());
         }
     }
 }

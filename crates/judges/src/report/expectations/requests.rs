@@ -4,25 +4,24 @@
 //! cause. A retry counts as a command's if its client waits only for commands.
 
 use super::happenings::Happening;
-use squall_core::ids::{Address, OperationId, RecordId};
+use squall_core::ids::{Address, IdMap, OperationId, RecordId};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, CLIENT_REQUEST, Operation, Record};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// Tracks the operations of clients, and their requests.
 #[derive(Clone, Debug)]
 pub(super) struct Requests {
     /// Whether reads take an entry of the log.
     logs_reads: bool,
-    open: BTreeMap<OperationId, Open>,
+    open: IdMap<OperationId, Open>,
     /// For how many commands each client waits, and for how many other operations.
-    waiting: BTreeMap<Address, (u64, u64)>,
+    waiting: IdMap<Address, (u64, u64)>,
     /// The operation that began last.
     latest: Option<(RecordId, bool)>,
     /// The end and the latency of the last operation that was done.
     served: Option<(Time, Duration)>,
     /// Requests for commands that have not arrived. Empty if every request is for a command.
-    on_their_way: BTreeSet<RecordId>,
+    on_their_way: IdMap<RecordId, ()>,
 }
 
 /// An operation that has not ended.
@@ -48,11 +47,11 @@ impl Requests {
     pub(super) fn new(logs_reads: bool) -> Self {
         Self {
             logs_reads,
-            open: BTreeMap::new(),
-            waiting: BTreeMap::new(),
+            open: IdMap::default(),
+            waiting: IdMap::default(),
             latest: None,
             served: None,
-            on_their_way: BTreeSet::new(),
+            on_their_way: IdMap::default(),
         }
     }
 
@@ -93,7 +92,7 @@ impl Requests {
 
     /// Operations that have not ended, in the order in which they began.
     pub(super) fn open(&self) -> impl Iterator<Item = (OperationId, Happening)> {
-        self.open.iter().map(|(operation, open)| (*operation, open.began))
+        self.open.sorted().map(|(operation, open)| (operation, open.began))
     }
 
     /// Handles a sent request. Returns its kind if it is for a command.
@@ -105,14 +104,14 @@ impl Requests {
             None => (Request::Again, self.waits_for_commands_only(record.node)),
         };
         if is_command && !self.logs_reads {
-            self.on_their_way.insert(record.id);
+            self.on_their_way.insert(record.id, ());
         }
         is_command.then_some(request)
     }
 
     /// Handles an arriving request. Returns whether it is for a command.
     pub(super) fn arrives(&mut self, record: &Record) -> bool {
-        self.logs_reads || record.cause.is_some_and(|sent| self.on_their_way.remove(&sent))
+        self.logs_reads || record.cause.is_some_and(|sent| self.on_their_way.remove(&sent).is_some())
     }
 
     fn waits_for_commands_only(&self, client: Address) -> bool {

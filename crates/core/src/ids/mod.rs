@@ -4,6 +4,11 @@
 
 pub(crate) mod kept;
 
+mod map;
+
+#[doc(hidden)]
+pub use map::IdMap;
+
 use serde::Serialize;
 use std::fmt;
 use std::num::NonZeroU64;
