@@ -50,7 +50,7 @@ fn storm(seed: u64) -> Plan {
         plan.faults.push(Fault { id: Some(format!("fault {place}")), start, spread, end, action });
     }
     let at_least = Rate::new(0.9).expect("a rate");
-    let bound = ms(300);
+    let (bound, clients) = (ms(300), None);
     let goodput = Goodput { share: at_least, before: Moment::At(Time::ZERO + ms(2500)) };
     for span in (0..8).map(Span::Fault).chain([Span::Run, Span::Settle]) {
         plan.expectations.extend([
@@ -60,18 +60,13 @@ fn storm(seed: u64) -> Plan {
             Expectation::Availability { at_least: None, at_most: Some(at_least), during: span },
             Expectation::LeaderChanges { at_least: Some(1), at_most: Some(2), during: span },
             Expectation::Latency {
-                clients: None,
+                clients,
                 thousandths: 90_000,
                 at_least: None,
                 at_most: Some(ms(9)),
                 during: span,
             },
-            Expectation::Downtime {
-                clients: None,
-                at_least: Some(ms(10)),
-                at_most: Some(bound),
-                during: span,
-            },
+            Expectation::Downtime { clients, at_least: Some(ms(10)), at_most: Some(bound), during: span },
             Expectation::Lag { node: None, at_least: Some(5), at_most: Some(draw(100)), during: span },
             Expectation::Count {
                 node: None,
