@@ -9,6 +9,7 @@ mod cluster;
 mod common;
 mod corruption;
 mod determinism;
+mod duties;
 mod expectations;
 mod explain;
 mod faults;

@@ -179,6 +179,7 @@ impl Recorder {
                     Operation::Get { .. } => 0,
                     Operation::Put { .. } => 1,
                     Operation::Cas { .. } => 2,
+                    Operation::Delete { .. } => 3,
                 };
                 (Kind::Invoked, [operation.0, kind, request.key().into(), 0])
             }

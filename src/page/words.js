@@ -188,7 +188,7 @@ function sayService(run, at) {
     case K.voters: return `${who} counts ${counted(a[at], 'voter')}`;
     case K.readRound: return `${who} asks the others whether it still leads, for ${counted(a[at], 'read')}`;
     case K.served: return `${who} answers a read with its state after entry ${a[at]}`;
-    case K.invoked: return `${capital(who)} wants to ${['read', 'write', 'change'][b[at]]} key ${c[at]}`;
+    case K.invoked: return `${capital(who)} wants to ${['read', 'write', 'change', 'delete'][b[at]]} key ${c[at]}`;
     case K.returned: return `${capital(who)} ${['has its answer', 'was refused', 'had no answer in time'][b[at]]}`;
     case K.accepted: return `${who} takes a client's command as entry ${a[at]}`;
     case K.acknowledged: return `${who} tells a client that entry ${a[at]} is done`;

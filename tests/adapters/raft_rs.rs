@@ -54,6 +54,7 @@ fn what_was_found_is_there_still() {
     for (name, property, verdict) in [
         ("raft-rs-pre-vote-in-term-0", Property::SoundImplementation, RunVerdict::Panicked),
         ("raft-rs-lease-outlived", Property::Linearizability, RunVerdict::Safety),
+        ("raft-rs-lease-in-transfer", Property::Linearizability, RunVerdict::Safety),
         ("raft-rs-lease-paused", Property::Linearizability, RunVerdict::Safety),
     ] {
         let report = runner::report(&shipped(&format!("findings/{name}")));

@@ -7,7 +7,7 @@ fn the_scripts_catch_every_bug() {
     let output = squall(["gallery", "--starts", "0"]);
     exits(&output, 0);
     let text = stdout(&output);
-    for line in ["  CommitOldTermByCount ", "  RetryWithoutBackoff ", "verdict: all of 28 bugs caught\n"] {
+    for line in ["  CommitOldTermByCount ", "  RetryWithoutBackoff ", "verdict: all of 47 bugs caught\n"] {
         assert!(text.contains(line), "{text}");
     }
     assert!(!text.contains("seeds"), "nothing was looked for in random runs: {text}");

@@ -38,6 +38,23 @@ pub fn planted(bug: Bug) -> Profile {
         Bug::RoleUnchecked => "hostile",
         Bug::BreakerShedsHeartbeats => "breakers",
         Bug::RetryWithoutBackoff => "retries",
+        Bug::LeadsBeforeVoteDurable
+        | Bug::VoteRequestBeforeEntries
+        | Bug::VoteSentBeforeFlush
+        | Bug::VoteSavedOnlyWithTerm => "candidacies",
+        Bug::StaleAckCounted
+        | Bug::ReadIndexFromBeforeRestart
+        | Bug::ReadJoinsRound
+        | Bug::FollowerReadJoinsQuestion => "late-answers",
+        Bug::LeaseKeptInTransfer | Bug::TransferForgotten | Bug::QuorumNeverExpires => "handovers",
+        Bug::CompactedEntriesConflict
+        | Bug::SnapshotIgnoredInVotes
+        | Bug::SnapshotMerged
+        | Bug::ChunkNeverResent => "compaction",
+        Bug::MembersKeptAfterTruncation
+        | Bug::SnapshotMembersIgnored
+        | Bug::SnapshotNamesLatestMembers
+        | Bug::JointCommitByNewVoters => "new-voters",
         _ => "default",
     });
     profile.cluster.bug = Some(bug);

@@ -164,6 +164,9 @@ impl<'a> Twin<'a> {
             }
             Expectation::Settled { within } => settled::judge(self, within),
             Expectation::NoLaggards { within } => is(settled::nobody_lags(self, within)?),
+            Expectation::NoFailedTransfer { .. } | Expectation::NoLeaderWithoutQuorum { .. } => {
+                unreachable!("tests/duties.rs has these")
+            }
             Expectation::TermAtMost(bound) => {
                 let terms = self.records.iter().filter_map(|record| match record.body {
                     Body::Booted { term, .. } | Body::RoleChanged { term, .. } => Some(term),

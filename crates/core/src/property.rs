@@ -37,11 +37,14 @@ pub enum Property {
     Access,
     /// A guest implementation does not panic. Reported only if it does. A panic of Squall's own Raft ends the run.
     SoundImplementation,
+    /// A node goes by the members that its log and its snapshot name, and a snapshot names those as of its last entry
+    /// (thesis, section 4.1). Reported only where members change.
+    Members,
 }
 
 impl Property {
     /// All properties, in the order of reports.
-    pub const ALL: [Self; 15] = [
+    pub const ALL: [Self; 16] = [
         Self::ElectionSafety,
         Self::OneVote,
         Self::LeaderAppendOnly,
@@ -57,6 +60,7 @@ impl Property {
         Self::Linearizability,
         Self::Access,
         Self::SoundImplementation,
+        Self::Members,
     ];
 
     /// Its name in reports.
@@ -77,6 +81,7 @@ impl Property {
             Self::Linearizability => "linearizability",
             Self::Access => "access",
             Self::SoundImplementation => "sound implementation",
+            Self::Members => "members",
         }
     }
 
@@ -98,6 +103,7 @@ impl Property {
             Self::Linearizability => "operations on a key have an order",
             Self::Access => "forbidden messages are rejected",
             Self::SoundImplementation => "the software under test does not panic",
+            Self::Members => "members follow log and snapshot",
         }
     }
 }

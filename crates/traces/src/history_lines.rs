@@ -24,6 +24,7 @@ impl HistoryLines {
         self.under_way.insert(operation, (process, request));
         let arguments = match request {
             Operation::Get { .. } => json!({}),
+            Operation::Delete { .. } => json!({"value": null}),
             Operation::Put { value, .. } => json!({"value": value}),
             Operation::Cas { expected, value, .. } => json!({"expected": expected, "value": value}),
         };
@@ -53,7 +54,7 @@ impl Format for HistoryLines {
         };
         let (kind, key) = match request {
             Operation::Get { key } => ("read", key),
-            Operation::Put { key, .. } => ("write", key),
+            Operation::Put { key, .. } | Operation::Delete { key } => ("write", key),
             Operation::Cas { key, .. } => ("cas", key),
         };
         let mut line = json!({

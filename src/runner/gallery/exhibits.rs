@@ -12,6 +12,12 @@ pub enum Breaks {
     Progress,
     /// No leader is elected, despite a majority.
     Leadership,
+    /// A leadership transfer is given up although nothing disturbs it.
+    Transfer,
+    /// A leader without a quorum never steps down.
+    StepDown,
+    /// A follower never gets the snapshot that it needs.
+    CatchUp,
 }
 
 /// A planted bug.
@@ -83,4 +89,39 @@ pub const GALLERY: [Exhibit; Bug::ALL.len()] = [
     exhibit!(TimersByWallClock, Breaks::Safety(Property::Linearizability), "timers-by-wall-clock"),
     exhibit!(ChecksumIgnored, Breaks::Safety(Property::CommittedChain), "checksum-ignored"),
     exhibit!(RetryWithoutBackoff, Breaks::Progress, "retry-without-backoff"),
+    exhibit!(LeadsBeforeVoteDurable, Breaks::Safety(Property::LogMatching), "leads-before-vote-durable"),
+    exhibit!(
+        VoteRequestBeforeEntries,
+        Breaks::Safety(Property::LeaderCompleteness),
+        "vote-request-before-entries"
+    ),
+    exhibit!(VoteSentBeforeFlush, Breaks::Safety(Property::TermAndVote), "vote-sent-before-flush"),
+    exhibit!(VoteSavedOnlyWithTerm, Breaks::Safety(Property::TermAndVote), "vote-saved-only-with-term"),
+    exhibit!(StaleAckCounted, Breaks::Safety(Property::DurableCommit), "stale-ack-counted"),
+    exhibit!(
+        ReadIndexFromBeforeRestart,
+        Breaks::Safety(Property::Linearizability),
+        "read-index-from-before-restart"
+    ),
+    exhibit!(ReadJoinsRound, Breaks::Safety(Property::Linearizability), "read-joins-round"),
+    exhibit!(
+        FollowerReadJoinsQuestion,
+        Breaks::Safety(Property::Linearizability),
+        "follower-read-joins-question"
+    ),
+    exhibit!(LeaseKeptInTransfer, Breaks::Safety(Property::Linearizability), "lease-kept-in-transfer"),
+    exhibit!(TransferForgotten, Breaks::Transfer, "transfer-forgotten"),
+    exhibit!(QuorumNeverExpires, Breaks::StepDown, "quorum-never-expires"),
+    exhibit!(CompactedEntriesConflict, Breaks::Safety(Property::DurableCommit), "compacted-entries-conflict"),
+    exhibit!(
+        SnapshotIgnoredInVotes,
+        Breaks::Safety(Property::LeaderCompleteness),
+        "snapshot-ignored-in-votes"
+    ),
+    exhibit!(SnapshotMerged, Breaks::Safety(Property::CommittedChain), "snapshot-merged"),
+    exhibit!(ChunkNeverResent, Breaks::CatchUp, "chunk-never-resent"),
+    exhibit!(MembersKeptAfterTruncation, Breaks::Safety(Property::Members), "members-kept-after-truncation"),
+    exhibit!(SnapshotMembersIgnored, Breaks::Safety(Property::Members), "snapshot-members-ignored"),
+    exhibit!(SnapshotNamesLatestMembers, Breaks::Safety(Property::Members), "snapshot-names-latest-members"),
+    exhibit!(JointCommitByNewVoters, Breaks::Safety(Property::DurableCommit), "joint-commit-by-new-voters"),
 ];

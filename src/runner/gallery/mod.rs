@@ -107,6 +107,9 @@ impl Breaks {
             Self::Safety(property) => property.name(),
             Self::Progress => "progress",
             Self::Leadership => "a leader",
+            Self::Transfer => "a transfer",
+            Self::StepDown => "stepping down",
+            Self::CatchUp => "catching up",
         }
     }
 
@@ -124,6 +127,9 @@ impl Breaks {
             Self::Safety(property) => violated(report, property),
             Self::Progress => missed(|expected| matches!(expected, Expectation::NoProgress { .. })),
             Self::Leadership => missed(|expected| *expected == Expectation::Never(Event::LeaderElected)),
+            Self::Transfer => missed(|expected| *expected == Expectation::Sometimes(Event::TransferAborted)),
+            Self::StepDown => missed(|expected| *expected == Expectation::Never(Event::LeaderSteppedDown)),
+            Self::CatchUp => missed(|expected| *expected == Expectation::Never(Event::SnapshotInstalled)),
         }
     }
 }

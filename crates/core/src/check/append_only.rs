@@ -86,6 +86,7 @@ impl LeaderAppendOnly {
             | Body::Served { .. }
             | Body::Transfer { .. }
             | Body::Membership { .. }
+            | Body::MembersWritten { .. }
             | Body::Change { .. }
             | Body::Committed { .. }
             | Body::Applied { .. }

@@ -22,6 +22,8 @@ pub(super) struct Node {
     pub(super) commit: Index,
     /// The last entry that it has applied since it started.
     pub(super) applied: Index,
+    /// Whether its members have yet to be compared with its log and snapshot.
+    pub(super) has_unchecked_members: bool,
 }
 
 impl Node {
@@ -35,6 +37,7 @@ impl Node {
             disk: Disk::default(),
             commit: Index::ZERO,
             applied: Index::ZERO,
+            has_unchecked_members: false,
         }
     }
 
@@ -45,6 +48,7 @@ impl Node {
 
     /// The node crashed or was stopped.
     pub(super) fn crashed(&mut self) {
+        self.has_unchecked_members = false;
         self.role = Role::Follower;
     }
 
@@ -164,6 +168,11 @@ impl Disk {
         }
         let change = Change::Append { first: index, last: index, term: entry_term };
         self.pending.push_back(Pending { write, change });
+    }
+
+    /// Whether no write is under way.
+    pub(super) fn is_idle(&self) -> bool {
+        self.pending.is_empty()
     }
 
     /// What would survive a crash.

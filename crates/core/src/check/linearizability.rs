@@ -17,6 +17,8 @@
 //! those on higher ones.
 //!
 //! Operations with an unknown outcome have nothing to prove, and may explain what others find.
+//!
+//! **A delete** is a write of [`ABSENT`]. The version of an absent key is the last entry that deleted any key.
 
 use super::committed::CommittedChain;
 use super::finding::{Findings, Property};
@@ -30,11 +32,16 @@ use crate::trace::{Operation, Outcome, Record};
 /// The maximum number of steps of a search.
 const BUDGET: u64 = 1_000_000;
 
+/// The value that a delete writes. No put has it.
+const ABSENT: i64 = -1;
+
 /// What operations have shown about each key, and the operations under way.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Linearizability {
     keys: IdMap<u32, Key>,
     under_way: IdMap<OperationId, UnderWay>,
+    /// Whether any delete has begun.
+    has_deletes: bool,
 }
 
 /// An operation that has not ended.
@@ -66,6 +73,10 @@ impl Linearizability {
     pub(super) fn invoked(&mut self, operation: OperationId, asked: Operation, record: RecordId) {
         let (key, request) = match asked {
             Operation::Get { key } => (key, Request::Read),
+            Operation::Delete { key } => {
+                self.has_deletes = true;
+                (key, Request::Write(ABSENT))
+            }
             Operation::Put { key, value } => (key, Request::Write(value as i64)),
             Operation::Cas { key, expected, value } => {
                 (key, Request::Cas { expected: state(expected), value: value as i64 })
@@ -113,6 +124,8 @@ impl Linearizability {
             ))
         } else if version > chain.last() {
             Some("no node had committed that entry".into())
+        } else if previous.is_none() && version > Index::ZERO && !self.has_deletes {
+            Some("it held nothing".into())
         } else {
             key.contradiction(&done, version)
         };
@@ -142,8 +155,13 @@ impl Linearizability {
     ) {
         let Some(key) = self.keys.get(&name) else { return };
         let others = self.under_way.sorted().filter(|(_, it)| it.key == name).map(|(_, it)| it.operation);
-        let operations = key.window(others);
-        let state = key.state();
+        let (mut operations, mut state) = (key.window(others), key.state());
+        let mut legend = String::new();
+        if operations.iter().any(|it| it.request == Request::Write(ABSENT)) {
+            operations.iter_mut().for_each(name_absence);
+            state.get_or_insert(ABSENT);
+            legend = format!(" ({ABSENT} stands for an absent key)");
+        }
         let judgement = history::search::search(&operations, state, BUDGET);
         match judgement {
             Judgement::Linearizable => return,
@@ -153,10 +171,20 @@ impl Linearizability {
         findings.accuse(Property::Linearizability, record, || {
             let drawn = shortest(&operations, state, BUDGET).map(|it| rows(&it.operations, "operation"));
             format!(
-                "operation {} found k{name} as written by entry {version}, but {why}. These operations have no order:\n{}",
+                "operation {} found k{name} as written by entry {version}, but {why}. These operations have no order{legend}:\n{}",
                 done.process,
                 drawn.unwrap_or_default().trim_end()
             )
         });
+    }
+}
+
+/// Lets an operation expect and find [`ABSENT`] instead of nothing.
+fn name_absence(operation: &mut history::Operation) {
+    if let Request::Cas { expected, .. } = &mut operation.request {
+        expected.get_or_insert(ABSENT);
+    }
+    if let history::Outcome::Done(Answer { found: Some(found), .. }) = &mut operation.outcome {
+        found.get_or_insert(ABSENT);
     }
 }

@@ -184,3 +184,24 @@ fn too_many_open_operations_leave_the_key_undecided() {
     in_turn(&mut s, &[(400, (101, 9), false), (401, (102, 9), false)]);
     assert!(matches!(s.verdict(Linearizability), Verdict::Undecided(4)), "{:?}", s.verdict(Linearizability));
 }
+
+#[test]
+fn a_deleted_key_is_absent_and_its_old_value_stale() {
+    let mut s = written();
+    let request = crate::trace::Operation::Delete { key: KEY };
+    s.event(
+        crate::ids::ClientId(1),
+        crate::trace::Body::Invoked { operation: crate::ids::OperationId(3), request },
+    );
+    ends(&mut s, 3, (2, 8), true);
+    s.turns_to(1, 4, KEY, false).returns(
+        1,
+        4,
+        Outcome::Done { previous: None, previous_index: Index(9), written: false },
+    );
+    // The version is wrong, but the key is absent all the same.
+    in_turn(&mut s, &[(5, (0, 0), false)]);
+    s.is_innocent(Linearizability);
+    in_turn(&mut s, &[(6, (2, 8), false)]);
+    s.is_guilty_of(&[Linearizability]);
+}

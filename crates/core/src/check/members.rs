@@ -55,18 +55,12 @@ impl NamedMembers {
 
     /// A node reports its members, part by part.
     pub(super) fn report(&mut self, node: &Node, part: MembersPart, index: Index, nodes: NodeSet) {
-        match part {
-            MembersPart::Learners => self.reported.learners = nodes,
-            MembersPart::Outgoing => self.reported.outgoing = nodes,
-            MembersPart::Voters => {
-                let members = Members { voters: nodes, ..std::mem::take(&mut self.reported) };
-                self.latest[node.id.slot()] = index;
-                if let Some(term) = node.memory.log.term_at(index).filter(|_| index > Index::ZERO) {
-                    let committed = index <= node.commit;
-                    let named = Named { members, committed, once_applied: committed };
-                    self.named.entry((index, term)).or_insert(named);
-                }
-            }
+        let Some(members) = gather(&mut self.reported, part, nodes) else { return };
+        self.latest[node.id.slot()] = index;
+        if let Some(term) = node.memory.log.term_at(index).filter(|_| index > Index::ZERO) {
+            let committed = index <= node.commit;
+            let named = Named { members, committed, once_applied: committed };
+            self.named.entry((index, term)).or_insert(named);
         }
     }
 
@@ -83,6 +77,11 @@ impl NamedMembers {
     /// A node starts.
     pub(super) fn booted(&mut self, node: NodeId) {
         self.latest[node.slot()] = Index::ZERO;
+    }
+
+    /// Whether some node went by the members of this entry before it knew it to be committed.
+    pub(super) fn counts_at_once(&self, entry: (Index, Term)) -> bool {
+        self.named.get(&entry).is_some_and(|named| !named.once_applied)
     }
 
     /// The members in force for a running node.
@@ -112,4 +111,14 @@ impl NamedMembers {
             has.then_some((index, named))
         })
     }
+}
+
+/// Adds a part to those recorded before it. Returns the members with the last part.
+pub(super) fn gather(parts: &mut Members, part: MembersPart, nodes: NodeSet) -> Option<Members> {
+    match part {
+        MembersPart::Learners => parts.learners = nodes,
+        MembersPart::Outgoing => parts.outgoing = nodes,
+        MembersPart::Voters => return Some(Members { voters: nodes, ..std::mem::take(parts) }),
+    }
+    None
 }

@@ -13,7 +13,7 @@
 //! | committed chain (State Machine Safety) | an entry is committed or applied |
 //! | commit order | an entry is committed or applied |
 //! | leader completeness | a node becomes leader; an entry is committed first |
-//! | term and vote | a node starts; its term changes |
+//! | term and vote | a node starts; its term changes; it sends or writes a vote |
 //! | recovery | a node starts |
 //! | durable commit | an entry is committed first |
 //! | acknowledged writes | a client is answered; an entry is committed or applied; at the end |
@@ -21,6 +21,7 @@
 //! | linearizability | an operation of a client is done |
 //! | access | a message arrives that its sender may never send |
 //! | sound implementation | a guest implementation panics |
+//! | members | a snapshot is written; the members of a node, or those in its log, may have changed |
 //!
 //! The cost of a record depends neither on the number of nodes nor on the length of the run, except for the first
 //! commit of an index, which looks at every disk. A violation does not end a run: the first of each kind is kept in
@@ -51,6 +52,7 @@ mod snapshots;
 mod term_and_vote;
 #[cfg(test)]
 mod tests;
+mod written_members;
 
 pub use finding::{Check, Property, Verdict, Violation};
 
@@ -70,12 +72,14 @@ use log_matching::LogMatching;
 use members::NamedMembers;
 use one_vote::OneVote;
 use term_and_vote::TermAndVote;
+use written_members::WrittenMembers;
 
 /// All safety checkers, and the state of the nodes that they judge.
 #[derive(Clone, Debug)]
 pub struct Checkers {
     nodes: Vec<Node>,
     members: NamedMembers,
+    written_members: WrittenMembers,
     election_safety: ElectionSafety,
     one_vote: OneVote,
     append_only: LeaderAppendOnly,
@@ -102,6 +106,7 @@ impl Checkers {
         Self {
             nodes: (1..=nodes).map(|id| Node::new(NodeId(id))).collect(),
             members: NamedMembers::new(nodes, members),
+            written_members: WrittenMembers::new(nodes, members),
             election_safety: ElectionSafety::default(),
             one_vote: OneVote::new(nodes as usize),
             append_only: LeaderAppendOnly::default(),
@@ -122,15 +127,17 @@ impl Checkers {
         self.binding = [false; 256];
     }
 
-    /// The verdicts on the records up to here, in the order of [`Property::ALL`]. The soundness of the implementation,
-    /// the last one, is included only if it is violated.
+    /// The verdicts on the records up to here, in the order of [`Property::ALL`]. The soundness of the implementation
+    /// is included only if it is violated, and members only if they have changed.
     pub fn verdicts(&self) -> Vec<Check> {
         let mut findings = self.findings.clone();
         self.access.clone().settle(&mut findings);
         durable::at_the_end(&self.nodes, &self.members, &self.chain, &mut findings);
         let checks = Property::ALL.into_iter().map(|property| findings.check(property));
-        let sound = Property::SoundImplementation.name();
-        checks.filter(|check| check.name != sound || matches!(check.verdict, Verdict::Violated(_))).collect()
+        let rare = [Property::SoundImplementation, Property::Members].map(Property::name);
+        checks
+            .filter(|check| !rare.contains(&check.name) || !matches!(check.verdict, Verdict::Vacuous))
+            .collect()
     }
 
     /// The number of violations of all properties.
@@ -244,6 +251,7 @@ impl Checkers {
         if self.chain.committed(node.id, entry, record, &mut self.findings) {
             self.completeness.committed(node.term, (index, term), record, &mut self.findings);
             self.members.committed(index, term);
+            self.written_members.committed(index, term);
             let record = &record.apart();
             durable::committed((&self.nodes, slot), &self.members, (index, term), record, &mut self.findings);
         }
@@ -266,14 +274,24 @@ impl Observer for Checkers {
         let Some(node) = self.nodes.get_mut(slot) else { return };
         let findings = &mut self.findings;
         match record.body {
-            Body::Delivered { from, kind, .. } => self.access.arrives(nodes, from, kind, record, findings),
+            Body::Delivered { from, kind, .. } => {
+                self.access.arrives(nodes, from, kind, record, findings);
+                if node.has_unchecked_members {
+                    self.written_members.check(node, &self.members, &record.apart(), findings);
+                }
+            }
+            Body::Woke if node.has_unchecked_members => {
+                self.written_members.check(node, &self.members, &record.apart(), findings);
+            }
             Body::Denied { .. } | Body::Rejected { .. } => self.access.rejected(record.cause),
             Body::Sent { to, kind, term, grants_vote, .. } => {
                 if grants_vote || self.binding[usize::from(kind)] {
                     self.term_and_vote.sent(id, term);
                 }
                 if grants_vote && let Some(candidate) = to.as_node() {
-                    self.term_and_vote.granted(id, term, candidate);
+                    if !node.disk.blank {
+                        self.term_and_vote.granted(id, term, candidate, &record.apart(), findings);
+                    }
                     self.one_vote.given(id, term, candidate, &record.apart(), findings);
                 }
             }
@@ -291,14 +309,22 @@ impl Observer for Checkers {
                 self.append_only.truncated(node, from, &record.apart(), findings);
                 node.memory.log.truncate(from);
                 node.disk.write_truncation(write, from);
+                self.written_members.take(node, &record.apart(), findings);
             }
             Body::SnapshotTaken { .. }
             | Body::SnapshotWritten { .. }
             | Body::Compacted { .. }
             | Body::Restored { .. } => self.snapshot(slot, &record.apart()),
-            Body::Membership { part, index, nodes } => self.members.report(node, part, index, nodes),
+            Body::Membership { part, index, nodes } => {
+                self.members.report(node, part, index, nodes);
+                self.written_members.take(node, &record.apart(), findings);
+            }
+            Body::MembersWritten { .. } => self.written_members.take(node, &record.apart(), findings),
             Body::HardStateWritten { write, term, vote } => {
                 node.disk.write_hard_state(write, HardState { term, vote });
+                if !node.disk.blank {
+                    self.term_and_vote.writes(id, HardState { term, vote }, &record.apart(), findings);
+                }
             }
             Body::Flushed { write } => {
                 node.disk.flushed();
@@ -329,6 +355,7 @@ impl Observer for Checkers {
             Body::RoleChanged { role, term, .. } => self.role_changed(slot, role, term, &record.apart()),
             Body::Booted { epoch, blank, term, vote, last, hash } => {
                 let recovered = Recovered { hard_state: HardState { term, vote }, last, hash };
+                self.written_members.take(node, &record.apart(), findings);
                 self.booted(slot, epoch, blank, recovered, &record.apart());
             }
             Body::Crashed | Body::Stopped { .. } => node.crashed(),

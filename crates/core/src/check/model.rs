@@ -383,10 +383,10 @@ fn a_correct_cluster_is_never_accused() {
             }
         }
     }
-    // Nobody sends forbidden messages in this model, and nothing panics.
+    // Nobody sends forbidden messages in this model, nothing panics, and members stay.
     let (others, rare) = examined.split_at(Property::Access as usize);
     assert!(others.iter().all(|times| *times > 1000), "{examined:?}");
-    assert_eq!(rare, [0, 0], "{examined:?}");
+    assert_eq!(rare, [0, 0, 0], "{examined:?}");
 }
 
 #[test]

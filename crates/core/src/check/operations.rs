@@ -85,7 +85,7 @@ impl Key {
     pub(super) fn contradiction(&self, done: &Operation, version: Index) -> Option<String> {
         let found = done.answer().and_then(|answer| answer.found)?;
         let held = |state: State| state.map_or("nothing".to_string(), |value| value.to_string());
-        if found.is_none() != (version == Index::ZERO) {
+        if found.is_some() && version == Index::ZERO {
             return Some(format!("it held {}", held(found)));
         }
         let (lower, rest) = self.versions.split_at(self.place(version));

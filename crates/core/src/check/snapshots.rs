@@ -26,6 +26,7 @@ impl Checkers {
                 chain.covered(node.id, "wrote a snapshot up to", (index, term, hash), None, record, findings);
                 node.memory.take_snapshot(index, term);
                 node.disk.write_snapshot(write, index, term);
+                self.written_members.take(node, record, findings);
             }
             Body::Compacted { write, index, term, hash } => {
                 chain.covered(node.id, "cut its log up to", (index, term, hash), None, record, findings);

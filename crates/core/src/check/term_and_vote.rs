@@ -1,5 +1,7 @@
 //! Term and vote: a node does not forget a term or vote that it has sent, and its term never decreases. Messages that
 //! promise nothing, such as requests for votes, may show a term that a crash takes away.
+//!
+//! A vote is compared with the node's writes at once. Whether those were flushed in time shows at a restart.
 
 use super::cluster::Node;
 use super::finding::{Findings, Property};
@@ -12,6 +14,8 @@ use crate::trace::Record;
 #[derive(Clone, Debug)]
 pub(super) struct TermAndVote {
     released: Vec<Released>,
+    /// What each node has last written or recovered. `None` until its first write: some software has no disk.
+    written: Vec<Option<HardState>>,
 }
 
 /// The latest term that a node has sent in a binding message, and the vote that it sent in that term.
@@ -23,7 +27,7 @@ struct Released {
 
 impl TermAndVote {
     pub(super) fn new(voters: usize) -> Self {
-        Self { released: vec![Released::default(); voters] }
+        Self { released: vec![Released::default(); voters], written: vec![None; voters] }
     }
 
     /// A node has sent a message that commits it to this term.
@@ -36,17 +40,60 @@ impl TermAndVote {
     }
 
     /// A node has sent a vote, after [`Self::sent`].
-    pub(super) fn granted(&mut self, node: NodeId, term: Term, candidate: NodeId) {
+    pub(super) fn granted(
+        &mut self,
+        node: NodeId,
+        term: Term,
+        candidate: NodeId,
+        record: &Record,
+        findings: &mut Findings,
+    ) {
         let released = &mut self.released[node.slot()];
         if term == released.term {
             released.vote = Some(candidate);
         }
+        if let Some(written) = self.written[node.slot()]
+            && (written.term < term || written.term == term && written.vote != Some(candidate))
+        {
+            findings.accuse(Property::TermAndVote, record, || {
+                format!(
+                    "{node} voted for {candidate} in term {term}, but has written {} in term {} to its disk",
+                    vote_in(written),
+                    written.term
+                )
+            });
+        }
+    }
+
+    /// A node writes its term and vote. A second vote counts only once it is given (`one_vote`).
+    pub(super) fn writes(
+        &mut self,
+        node: NodeId,
+        state: HardState,
+        record: &Record,
+        findings: &mut Findings,
+    ) {
+        self.written[node.slot()] = Some(state);
+        if let Released { term, vote: Some(vote) } = self.released[node.slot()]
+            && state == (HardState { term, vote: None })
+        {
+            findings.accuse(Property::TermAndVote, record, || {
+                format!("{node} erased its vote for {vote} in term {term} from its disk")
+            });
+        }
     }
 
     /// A node restarts with what its disk holds.
-    pub(super) fn booted(&self, node: NodeId, found: HardState, record: &Record, findings: &mut Findings) {
+    pub(super) fn booted(
+        &mut self,
+        node: NodeId,
+        found: HardState,
+        record: &Record,
+        findings: &mut Findings,
+    ) {
         findings.examined(Property::TermAndVote);
         let released = self.released[node.slot()];
+        self.written[node.slot()].iter_mut().for_each(|written| *written = found);
         if found.term < released.term {
             findings.accuse(Property::TermAndVote, record, || {
                 format!(
@@ -58,7 +105,7 @@ impl TermAndVote {
             && found.term == released.term
             && found.vote != Some(vote)
         {
-            let now = found.vote.map_or("no vote".into(), |vote| format!("a vote for {vote}"));
+            let now = vote_in(found);
             findings.accuse(Property::TermAndVote, record, || {
                 format!(
                     "{node} restarted with {now} in term {}, in which it had voted for {vote}",
@@ -77,4 +124,8 @@ impl TermAndVote {
             });
         }
     }
+}
+
+fn vote_in(state: HardState) -> String {
+    state.vote.map_or("no vote".into(), |vote| format!("a vote for {vote}"))
 }

@@ -9,6 +9,7 @@ mod exactly_once;
 mod leader_append_only;
 mod leader_completeness;
 mod log_matching;
+mod members;
 mod one_vote;
 mod recovery;
 mod snapshots;
@@ -52,7 +53,7 @@ fn a_settled_cluster_is_innocent() {
                 assert_eq!(settled().verdict(property), Verdict::Vacuous)
             }
             // Reported only if there was a panic.
-            SoundImplementation => {}
+            SoundImplementation | Members => {}
             _ => settled().is_innocent(property),
         }
     }

@@ -19,7 +19,7 @@ pub(crate) use retries::breaker_limits;
 use crate::ids::{Address, CallId, ClientId, IdMap, NodeId, NodeSet, OperationId, RecordId, Term};
 use crate::net::{Payload, Slot, Wire};
 use crate::plan::{Arrival, ClientGroup, Clients};
-use crate::rng::{Stream, below, exponential};
+use crate::rng::{Rate, Stream, below, exponential};
 use crate::rpc::frame::{self, CLIENT_REPLY, CLIENT_REQUEST, Header};
 use crate::rpc::store::{Command, Reply, decode_reply, encode_command};
 use crate::time::Time;
@@ -63,6 +63,10 @@ pub struct Client<'p> {
     /// Nodes 1 to this one may answer reads, and a random one of them is asked first. `None` if only the leader may.
     readable: Option<u32>,
     group: Option<&'p ClientGroup>,
+    /// The share of its puts that delete their key instead.
+    deletes: Rate,
+    /// Whether it asks another node when the leader is busy.
+    leaves_busy: bool,
     stream: Stream,
     /// The node that it takes for the leader.
     leader: NodeId,
@@ -99,6 +103,8 @@ impl<'p> Client<'p> {
             frames_repeat: false,
             readable: None,
             group: None,
+            deletes: Rate::ZERO,
+            leaves_busy: false,
             stream,
             leader,
             silent: None,
@@ -136,6 +142,11 @@ impl<'p> Client<'p> {
 
     fn may_ask(&self, node: NodeId) -> bool {
         self.own_nodes().is_none_or(|nodes| nodes.contains(node))
+    }
+
+    /// Says which share of its puts are deletes, and whether it leaves a busy leader.
+    pub(crate) fn with_habits(self, deletes: Rate, leaves_busy: bool) -> Self {
+        Self { deletes, leaves_busy, ..self }
     }
 
     /// Says whether messages of this client may be duplicated.
@@ -195,7 +206,10 @@ impl<'p> Client<'p> {
         let mix = self.group.and_then(|group| group.mix).unwrap_or(self.model.mix);
         let key = below(key, u64::from(self.model.keys)) as u32;
         let value = operation.0;
+        // The high half of the word decides the kind.
+        let deletes = self.deletes.hits(kind.rotate_left(32));
         match below(kind, mix.put + mix.get + mix.cas) {
+            kind if kind < mix.put && deletes => Operation::Delete { key },
             kind if kind < mix.put => Operation::Put { key, value },
             kind if kind < mix.put + mix.get => Operation::Get { key },
             _ => Operation::Cas { key, expected: self.seen.get(&key).copied(), value },
@@ -311,6 +325,7 @@ impl<'p> Client<'p> {
                 self.end(operation, Outcome::Unknown, wire);
             }
             (_, Reply::NotLeader { hint }) => self.follow_hint(errand, from, hint, wire),
+            (_, Reply::Busy) if self.leaves_busy => self.follow_hint(errand, from, None, wire),
             (_, Reply::Busy) => self.retry_same_node(errand, wire),
             // In a session it is safe to send the operation again.
             _ => {
@@ -386,6 +401,7 @@ impl<'p> Client<'p> {
         let Some(at) = self.position(operation) else { return };
         let (key, holds) = match self.open[at].request {
             Operation::Get { key } => (key, previous),
+            Operation::Delete { key } => (key, None),
             Operation::Put { key, value } => (key, Some(value)),
             Operation::Cas { key, value, .. } => (key, if written { Some(value) } else { previous }),
         };

@@ -1,7 +1,7 @@
-//! The membership that a replica reports.
+//! The membership that a replica reports, and those that it writes.
 
 use super::process::Process;
-use crate::ids::Index;
+use crate::ids::{Index, NodeSet};
 use crate::net::Wire;
 use crate::replica::{Change, ChangeStep, Members, Membership};
 use crate::trace::{Body, MembersPart, Observer};
@@ -28,16 +28,29 @@ impl Process {
 
     #[cold]
     pub(super) fn record_members<O: Observer>(&self, wire: &mut Wire<'_, O>) {
-        let Membership { index, members: Members { voters, outgoing, learners } } = self.membership;
-        let parts = [
-            (MembersPart::Learners, learners),
-            (MembersPart::Outgoing, outgoing),
-            (MembersPart::Voters, voters),
-        ];
-        for (part, nodes) in parts {
-            if part == MembersPart::Voters || !nodes.is_empty() {
-                wire.trace.effect(self.id.into(), Body::Membership { part, index, nodes });
-            }
+        let Membership { index, members } = self.membership;
+        for (part, nodes) in parts(members) {
+            wire.trace.effect(self.id.into(), Body::Membership { part, index, nodes });
         }
     }
+
+    /// Records the members that an entry or a snapshot names, if they could be read.
+    #[cold]
+    pub(super) fn record_written<O: Observer>(
+        &self,
+        members: Option<Members>,
+        index: Index,
+        in_snapshot: bool,
+        wire: &mut Wire<'_, O>,
+    ) {
+        for (part, nodes) in members.into_iter().flat_map(parts) {
+            wire.trace.effect(self.id.into(), Body::MembersWritten { part, index, nodes, in_snapshot });
+        }
+    }
+}
+
+/// The parts that records have, in their order.
+fn parts(Members { voters, outgoing, learners }: Members) -> impl Iterator<Item = (MembersPart, NodeSet)> {
+    let others = [(MembersPart::Learners, learners), (MembersPart::Outgoing, outgoing)];
+    others.into_iter().filter(|(_, nodes)| !nodes.is_empty()).chain([(MembersPart::Voters, voters)])
 }

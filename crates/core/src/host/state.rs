@@ -23,17 +23,17 @@ pub(super) struct State {
 impl State {
     /// The state in the latest snapshot, or the state before the first entry.
     pub(super) fn start(snapshot: Option<&Snapshot>, setup: &Setup<'_>) -> Self {
-        match snapshot {
-            Some(snapshot) => Self::read_from((snapshot.index, snapshot.term), &snapshot.data, setup),
-            None => Self { last: Base::default(), machine: StateMachine::new(setup) },
+        let mut state = Self { last: Base::default(), machine: StateMachine::new(setup) };
+        if let Some(snapshot) = snapshot {
+            state.read_from((snapshot.index, snapshot.term), &snapshot.data);
         }
+        state
     }
 
-    /// Reads a snapshot's data, which may be any bytes.
-    fn read_from((index, term): (Index, Term), data: &[u8], setup: &Setup<'_>) -> Self {
-        let mut machine = StateMachine::new(setup);
-        machine.read_from(data.get(HASH..).unwrap_or_default());
-        Self { last: Base { index, term, hash: hash_in(data) }, machine }
+    /// Replaces the state by a snapshot's data, which may be any bytes.
+    fn read_from(&mut self, (index, term): (Index, Term), data: &[u8]) {
+        self.machine.read_from(data.get(HASH..).unwrap_or_default());
+        self.last = Base { index, term, hash: hash_in(data) };
     }
 
     fn encode(&self) -> Vec<u8> {
@@ -86,7 +86,7 @@ impl Process {
     ) {
         // A snapshot that arrived just before a stall must not overtake earlier entries.
         self.do_deferred(setup, wire);
-        self.state = State::read_from(last, data, setup);
+        self.state.read_from(last, data);
         self.status.commit = last.0;
         self.record_restored(false, wire);
         self.defer_loading();

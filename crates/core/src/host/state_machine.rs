@@ -53,9 +53,14 @@ impl StateMachine {
     }
 
     /// Replaces the state by an encoded one. Invalid parts are left out.
+    /// [`Bug::SnapshotMerged`]: keys that it lacks stay.
     pub(super) fn read_from(&mut self, bytes: &[u8]) {
         let (sessions, rest) = Sessions::decode(bytes).unwrap_or_default();
-        (self.sessions, self.store) = (sessions, Store::read_from(rest));
+        self.sessions = sessions;
+        let older = std::mem::replace(&mut self.store, Store::read_from(rest));
+        if self.bug == Some(Bug::SnapshotMerged) {
+            self.store.merge(older);
+        }
     }
 
     /// Applies the entry at `index`.
@@ -143,7 +148,7 @@ impl Applied {
             Self::Opened { session, dropped } => Body::SessionOpened { session, dropped },
             Self::Executed { operation, command, .. } => {
                 let operation = match operation {
-                    Operation::Get { .. } => None,
+                    Operation::Get { .. } | Operation::Delete { .. } => None,
                     Operation::Put { value, .. } | Operation::Cas { value, .. } => Some(OperationId(value)),
                 };
                 Body::Executed { index, operation, command }

@@ -5,10 +5,13 @@ use crate::rpc::store::value_id;
 use crate::trace::{Digest, Operation, Outcome, digest};
 use std::collections::BTreeMap;
 
-/// The keys that were ever written, with their values.
+/// The keys with their values.
 #[derive(Debug, Default)]
 pub(super) struct Store {
     values: BTreeMap<u32, Value>,
+    /// The last entry that deleted any key. It stands for the writer of all absent keys, so that the version of a key never
+    /// goes back although a deleted one leaves no trace.
+    last_delete: Index,
 }
 
 #[derive(Debug, Default)]
@@ -21,14 +24,19 @@ impl Store {
     /// Executes the operation of the entry at `index`. `value` is what it writes, if it writes.
     #[inline(always)]
     pub(super) fn apply(&mut self, index: Index, operation: Operation, value: &[u8]) -> Outcome {
-        let (Operation::Get { key } | Operation::Put { key, .. } | Operation::Cas { key, .. }) = operation;
+        let key = operation.key();
         let held = self.values.get_mut(&key);
         let previous = held.as_ref().and_then(|held| value_id(&held.bytes));
-        let previous_index = held.as_ref().map_or(Index::ZERO, |held| held.written_by);
+        let previous_index = held.as_ref().map_or(self.last_delete, |held| held.written_by);
         let written = match operation {
             Operation::Get { .. } => false,
             Operation::Put { .. } => true,
             Operation::Cas { expected, .. } => expected == previous,
+            Operation::Delete { .. } => {
+                self.values.remove(&key);
+                self.last_delete = index;
+                return Outcome::Done { previous, previous_index, written: true };
+            }
         };
         if written {
             let held = match held {
@@ -47,12 +55,12 @@ impl Store {
         let held = self.values.get(&key);
         Outcome::Done {
             previous: held.and_then(|held| value_id(&held.bytes)),
-            previous_index: held.map_or(Index::ZERO, |held| held.written_by),
+            previous_index: held.map_or(self.last_delete, |held| held.written_by),
             written: false,
         }
     }
 
-    /// Appends the encoded values to `buffer`, ordered by key.
+    /// Appends the encoded values to `buffer`, ordered by key, and the index of the last delete if there was one.
     pub(super) fn write_to(&self, buffer: &mut Vec<u8>) {
         for (key, value) in &self.values {
             let length = u32::try_from(value.bytes.len()).expect("a value fits into a frame");
@@ -60,6 +68,9 @@ impl Store {
             buffer.extend_from_slice(&value.written_by.0.to_le_bytes());
             buffer.extend_from_slice(&length.to_le_bytes());
             buffer.extend_from_slice(&value.bytes);
+        }
+        if self.last_delete > Index::ZERO {
+            buffer.extend_from_slice(&self.last_delete.0.to_le_bytes());
         }
     }
 
@@ -70,7 +81,14 @@ impl Store {
             store.values.insert(key, value);
             bytes = rest;
         }
+        store.last_delete = Index(bytes.try_into().map_or(0, u64::from_le_bytes));
         store
+    }
+
+    /// Adds the keys of another store that this one lacks.
+    pub(super) fn merge(&mut self, mut older: Self) {
+        older.values.append(&mut self.values);
+        self.values = older.values;
     }
 
     /// The hash of all keys and values.
@@ -78,6 +96,9 @@ impl Store {
         let mut all = Digest::default();
         for (key, value) in &self.values {
             all.fold(&[u64::from(*key), value.written_by.0, digest::content(&value.bytes)]);
+        }
+        if self.last_delete > Index::ZERO {
+            all.fold(&[self.last_delete.0]);
         }
         all.value() as u64
     }
@@ -126,6 +147,9 @@ mod tests {
         );
         assert_eq!(apply(5, Operation::Get { key }), done(Some((11, 4)), false));
         assert_eq!(apply(6, Operation::Cas { key: 8, expected: None, value: 12 }), done(None, true));
+        assert_eq!(apply(7, Operation::Delete { key }), done(Some((11, 4)), true));
+        let absent = Outcome::Done { previous: None, previous_index: Index(7), written: false };
+        assert_eq!(apply(8, Operation::Get { key }), absent);
     }
 
     #[test]
@@ -135,6 +159,7 @@ mod tests {
             let operation = Operation::Put { key: key * 7 % 50, value: key.into() };
             apply(&mut store, u64::from(key) + 1, operation, 8 + key as usize);
         }
+        apply(&mut store, 51, Operation::Delete { key: 3 }, 8);
         let mut bytes = Vec::new();
         store.write_to(&mut bytes);
         assert_eq!(Store::read_from(&bytes).hash(), store.hash());

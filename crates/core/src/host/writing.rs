@@ -5,7 +5,7 @@ use super::state::hash_in;
 use crate::disk::Disk;
 use crate::ids::{Index, Term, WriteId};
 use crate::net::Wire;
-use crate::replica::{Base, Effects, Entries, Write};
+use crate::replica::{Base, Effects, Entries, EntryKind, Members, Membership, Write};
 use crate::trace::{Body, Observer};
 
 impl Process {
@@ -34,6 +34,9 @@ impl Process {
                     let index = self.log.last();
                     wire.trace
                         .effect_in_place(node, Body::Appended { write: id, index, term: entry.term, hash });
+                    if entry.kind == EntryKind::Membership {
+                        self.record_written(Members::decode(entry.data), index, false, wire);
+                    }
                 }
             }
             Write::Snapshot { index, term, membership, data } => {
@@ -64,6 +67,7 @@ impl Process {
         if self.log.get(index).is_none_or(|(own, _)| own != term) {
             self.log.reset(last);
         }
+        self.record_written(Membership::decode(membership).flatten().map(|it| it.members), index, true, wire);
         let bytes = data.len() as u32;
         let body = Body::SnapshotWritten { write: id, index, term, hash: last.hash, bytes };
         wire.trace.effect(self.id.into(), body);

@@ -63,6 +63,16 @@ pub enum Expectation {
         /// The maximum time for each.
         within: Duration,
     },
+    /// Every leadership transfer that nothing disturbs makes its target the leader in time.
+    NoFailedTransfer {
+        /// The time for a transfer, and for which the cluster has to be calm before it.
+        within: Duration,
+    },
+    /// A leader that hears from no quorum steps down in time.
+    NoLeaderWithoutQuorum {
+        /// The maximum time without messages of a quorum.
+        within: Duration,
+    },
     /// At the end of the run every member has applied what was committed longer ago than this.
     NoLaggards {
         /// The maximum lag.

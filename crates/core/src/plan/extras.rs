@@ -15,6 +15,10 @@ pub struct Extras {
     pub nodes: BTreeMap<NodeId, Overrides>,
     /// What storms wait for, by their places in the plan. [`Plan::retain_storms`] keeps the two in step.
     pub storm_triggers: BTreeMap<u32, StormTrigger>,
+    /// The share of clients' puts that delete their key instead.
+    pub deletes: Rate,
+    /// Whether a client asks another node when the leader is busy.
+    pub leave_busy: bool,
     /// Ways in which Squall's Raft imitates other implementations.
     pub raft: Variations,
     /// Whether a leader serves one follower at a time, and waits for its answer or the call timeout.

@@ -6,7 +6,7 @@ use super::message::{RequestVote, RequestVoteReply};
 use super::node::Raft;
 use super::reads::lease_within;
 use crate::ids::{Index, NodeId, Term, WriteId};
-use crate::replica::{Bug, Effects};
+use crate::replica::{Bug, Effects, Role};
 use crate::time::Duration;
 
 impl Raft {
@@ -46,10 +46,13 @@ impl Raft {
 
     /// Whether a candidate's log is at least as up to date as this server's: the term of the last entry decides, then
     /// the length (5.4.1).
-    /// [`Bug::LongerLogWins`]: the length alone.
+    /// [`Bug::LongerLogWins`]: the length alone. [`Bug::SnapshotIgnoredInVotes`]: any log, if all its own entries are cut off.
     pub(super) fn is_up_to_date(&self, request: &RequestVote) -> bool {
         if self.has(Bug::LongerLogWins) {
             return request.last_index >= self.log.last();
+        }
+        if self.has(Bug::SnapshotIgnoredInVotes) && self.log.last() == self.log.base() {
+            return true;
         }
         (request.last_term, request.last_index) >= (self.log.last_term(), self.log.last())
     }
@@ -133,9 +136,12 @@ impl Raft {
 
     /// Entries beyond those of a message stay: nothing says that they conflict (figure 2).
     /// [`Bug::TruncateAlways`]: they are truncated, down to the commit index.
+    /// [`Bug::CompactedEntriesConflict`]: likewise, if the entries of the message are cut off here.
     #[inline]
     pub(super) fn keep_later_entries(&mut self, matched: Index, out: &mut Effects) {
-        if self.has(Bug::TruncateAlways) {
+        if self.has(Bug::TruncateAlways)
+            || self.has(Bug::CompactedEntriesConflict) && matched < self.log.base()
+        {
             self.drop_after(matched, out);
         }
     }
@@ -187,6 +193,110 @@ impl Raft {
     /// [`Bug::TimeoutDrawnOnce`]: always.
     pub(super) fn keeps_first_timeout(&self) -> bool {
         self.has(Bug::TimeoutDrawnOnce) && self.timeout > Duration::ZERO
+    }
+
+    /// Whether a server leads before its own term and vote are durable: never, or it could lead the term twice (5.2).
+    /// [`Bug::LeadsBeforeVoteDurable`]: always.
+    #[inline]
+    pub(super) fn leads_before_durable(&self) -> bool {
+        self.has(Bug::LeadsBeforeVoteDurable)
+    }
+
+    /// Whether a request for votes claims entries that a crash could take: never (5.4.1).
+    /// [`Bug::VoteRequestBeforeEntries`]: always.
+    #[inline]
+    pub(super) fn claims_unflushed_log(&self) -> bool {
+        self.has(Bug::VoteRequestBeforeEntries)
+    }
+
+    /// Whether a vote leaves before it is durable: never (figure 2).
+    /// [`Bug::VoteSentBeforeFlush`]: always.
+    #[inline]
+    pub(super) fn votes_before_flush(&self) -> bool {
+        self.has(Bug::VoteSentBeforeFlush)
+    }
+
+    /// Whether a vote is left unwritten if the term has not changed with it: never (figure 2).
+    /// [`Bug::VoteSavedOnlyWithTerm`]: always.
+    #[inline]
+    pub(super) fn saves_vote_only_with_term(&self) -> bool {
+        self.has(Bug::VoteSavedOnlyWithTerm)
+    }
+
+    /// Whether a leader counts acknowledgements of earlier terms: never, since its log may have changed (5.3).
+    /// [`Bug::StaleAckCounted`]: always.
+    #[inline]
+    pub(super) fn counts_stale_acks(&self) -> bool {
+        self.has(Bug::StaleAckCounted)
+    }
+
+    /// Whether a follower takes a read index that it asked for before a restart: never (thesis 6.4).
+    /// [`Bug::ReadIndexFromBeforeRestart`]: always.
+    #[inline]
+    pub(super) fn takes_answers_of_earlier_lives(&self) -> bool {
+        self.has(Bug::ReadIndexFromBeforeRestart)
+    }
+
+    /// Whether a lease holds although a successor may be elected: never (thesis 6.4.1).
+    /// [`Bug::LeaseKeptInTransfer`]: always.
+    #[inline]
+    pub(super) fn keeps_lease_in_transfer(&self) -> bool {
+        self.has(Bug::LeaseKeptInTransfer)
+    }
+
+    /// Whether members stay in force after their entry is truncated: never (thesis 4.1).
+    /// [`Bug::MembersKeptAfterTruncation`]: always.
+    #[inline]
+    pub(super) fn keeps_truncated_members(&self) -> bool {
+        self.has(Bug::MembersKeptAfterTruncation)
+    }
+
+    /// Whether a server keeps its members when a snapshot replaces its log: never (figure 13).
+    /// [`Bug::SnapshotMembersIgnored`]: always.
+    #[inline]
+    pub(super) fn ignores_snapshot_members(&self) -> bool {
+        self.has(Bug::SnapshotMembersIgnored)
+    }
+
+    /// Whether a snapshot names members from beyond its last entry: never (7).
+    /// [`Bug::SnapshotNamesLatestMembers`]: always.
+    #[inline]
+    pub(super) fn snapshots_latest_members(&self) -> bool {
+        self.has(Bug::SnapshotNamesLatestMembers)
+    }
+
+    /// Whether the new voters alone commit in a joint configuration: never (thesis 4.3).
+    /// [`Bug::JointCommitByNewVoters`]: always.
+    #[inline]
+    pub(super) fn commits_without_outgoing(&self) -> bool {
+        self.has(Bug::JointCommitByNewVoters)
+    }
+
+    /// Whether a successor that had to catch up is left unasked: never (thesis 3.10).
+    /// [`Bug::TransferForgotten`]: always.
+    #[inline]
+    pub(super) fn forgets_successor(&self) -> bool {
+        self.has(Bug::TransferForgotten)
+    }
+
+    /// Whether a peer that has replied once counts as heard for good: never (thesis 6.2).
+    /// [`Bug::QuorumNeverExpires`]: always.
+    #[inline]
+    pub(super) fn trusts_old_contact(&self) -> bool {
+        self.has(Bug::QuorumNeverExpires)
+    }
+
+    /// Whether a chunk of a snapshot without a reply is given up: never (7).
+    /// [`Bug::ChunkNeverResent`]: always.
+    #[inline]
+    pub(super) fn sends_chunks_once(&self) -> bool {
+        self.has(Bug::ChunkNeverResent)
+    }
+
+    /// Whether a read joins a round or a question that was sent before it arrived: never (thesis 6.4).
+    /// [`Bug::ReadJoinsRound`]: on a leader. [`Bug::FollowerReadJoinsQuestion`]: on a follower.
+    pub(super) fn joins_round(&self) -> bool {
+        self.has(if self.role == Role::Leader { Bug::ReadJoinsRound } else { Bug::FollowerReadJoinsQuestion })
     }
 
     /// Truncates the entries after `index`, but none that is known to be committed.

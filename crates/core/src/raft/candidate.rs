@@ -42,8 +42,12 @@ impl Raft {
             is_transfer,
         };
         let hard_state = self.writes.hard_state_write();
-        let needed =
-            if self.options.eager_votes { self.writes.write_with_entry(self.log.last()) } else { hard_state };
+        let claimed = if self.claims_unflushed_log() {
+            WriteId::ZERO
+        } else {
+            self.writes.write_with_entry(self.log.last())
+        };
+        let needed = if self.options.eager_votes { claimed } else { hard_state };
         self.send_to_all_after(needed, Message::RequestVote(request), out);
     }
 
@@ -87,7 +91,7 @@ impl Raft {
     /// Becomes leader if a majority has voted for this server and its own term and vote are durable.
     fn lead_if_won(&mut self, now: LocalTime, out: &mut Effects) {
         let is_durable = self.writes.pending(self.writes.hard_state_write()).is_none();
-        if is_durable && self.votes.won(&self.members()) {
+        if (is_durable || self.leads_before_durable()) && self.votes.won(&self.members()) {
             self.become_leader(now, out);
         }
     }

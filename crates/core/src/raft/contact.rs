@@ -62,10 +62,15 @@ impl Raft {
 
     /// The time since which a majority of these voters has been heard. The leader hears itself now, if it is a voter.
     fn heard_from_majority(&mut self, voters: NodeSet, now: LocalTime) -> LocalTime {
+        let lasts = self.trusts_old_contact();
         let QuorumContact { elected, heard, .. } = &mut self.contact;
         let peers = self.peers.ids().iter().zip(&self.progress).filter(|(id, _)| voters.contains(**id));
         heard.clear();
-        heard.extend(peers.map(|(_, progress)| progress.last_heard().unwrap_or(*elected)));
+        heard.extend(
+            peers.map(|(_, progress)| {
+                progress.last_heard().map_or(*elected, |at| if lasts { now } else { at })
+            }),
+        );
         if voters.contains(self.id) {
             heard.push(now);
         }

@@ -59,7 +59,7 @@ impl Raft {
                 self.refuse_chunk(from, &request, out);
             }
             // Commit what a majority has, and send what the follower lacks (5.3).
-            Message::AppendEntriesReply(reply) if reply.term == self.term => {
+            Message::AppendEntriesReply(reply) if reply.term == self.term || self.counts_stale_acks() => {
                 let Some(place) = place else { return };
                 self.progress[place].heard(now);
                 match reply.outcome {
@@ -168,7 +168,7 @@ impl Raft {
             self.commit_own_term(reached, out);
         }
         self.send_more(place, out);
-        if self.transfer.is_some() {
+        if self.transfer.is_some() && !self.forgets_successor() {
             self.ask_target_if_ready(out);
         }
     }
@@ -306,7 +306,7 @@ impl Raft {
     /// (thesis 10.2.1); the leader counts itself only once they are durable.
     #[inline]
     pub(super) fn term_after(&self) -> Option<WriteId> {
-        self.writes.pending(self.writes.hard_state_write())
+        self.writes.pending(self.writes.hard_state_write()).filter(|_| !self.leads_before_durable())
     }
 }
 

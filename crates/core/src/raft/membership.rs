@@ -218,7 +218,7 @@ impl Raft {
 
     /// Returns to the earlier members if the entry that named the latest ones was truncated (4.1).
     pub(super) fn roll_back_members(&mut self, from: Index, out: &mut Effects) {
-        if self.memberships.latest().index >= from {
+        if self.memberships.latest().index >= from && !self.keeps_truncated_members() {
             self.memberships.named.retain(|membership| membership.index < from);
             self.update_members(out);
         }
@@ -226,6 +226,9 @@ impl Raft {
 
     /// Takes over the members of a snapshot that has replaced the log.
     pub(super) fn restore_members(&mut self, membership: Option<Membership>, out: &mut Effects) {
+        if self.ignores_snapshot_members() {
+            return;
+        }
         let membership = membership.unwrap_or(Membership::initial(self.memberships.initial));
         self.memberships.named = vec![membership];
         self.update_members(out);
@@ -278,7 +281,7 @@ impl Raft {
         self.memberships.due |= self.memberships.open.is_some();
         let members = self.members();
         let by_voters = self.reached_by_majority_of(members.voters);
-        if members.is_joint() {
+        if members.is_joint() && !self.commits_without_outgoing() {
             by_voters.min(self.reached_by_majority_of(members.outgoing))
         } else {
             by_voters

@@ -255,6 +255,8 @@ impl Raft {
     pub(super) fn reply(&mut self, to: NodeId, message: Message<'_>, needed: WriteId, out: &mut Effects) {
         self.save_hard_state(out);
         let after = self.reply_after(needed.max(self.writes.hard_state_write()));
+        let after =
+            after.filter(|_| !(matches!(message, Message::RequestVoteReply(_)) && self.votes_before_flush()));
         let payload = out.write(|buffer| message.encode(buffer));
         out.push(Effect::Send { to, kind: message.kind(), payload, after });
     }

@@ -179,7 +179,8 @@ impl Raft {
             // A reply to a question asked under another leader is no longer needed.
             (self.reads.asked_under, self.reads.confirmed) = (asked_under, self.reads.round);
         }
-        self.reads.queue.push_back(Waiting { round: self.reads.round + 1, reader, at });
+        let past = if self.joins_round() { self.reads.confirmed } else { self.reads.round };
+        self.reads.queue.push_back(Waiting { round: past + 1, reader, at });
         if !self.reads.is_asking() {
             self.begin_round(now, out);
         }
@@ -308,8 +309,8 @@ impl Raft {
     fn note_read_index(&mut self, now: LocalTime, from: NodeId, reply: ReadIndexReply, out: &mut Effects) {
         let ReadIndexReply { term, life, number, index } = reply;
         let is_asked = self.role == Role::Follower && (term, Some(from)) == (self.term, self.leader);
-        let is_own =
-            life == self.reads.life && (self.reads.confirmed + 1..=self.reads.round).contains(&number);
+        let is_own = (life == self.reads.life || self.takes_answers_of_earlier_lives())
+            && (self.reads.confirmed + 1..=self.reads.round).contains(&number);
         if !is_asked || !is_own || self.reads.asked_under != (self.term, self.leader) {
             return;
         }
@@ -363,7 +364,7 @@ impl Raft {
     /// Whether this leader knows that nobody else has been elected (6.4.1).
     fn holds_lease(&self, now: LocalTime) -> bool {
         let reads = &self.reads;
-        let is_sole = self.transfer.is_none() && !reads.handed_over;
+        let is_sole = self.transfer.is_none() && !reads.handed_over || self.keeps_lease_in_transfer();
         let holds = |from: LocalTime| now < from + self.lease_length();
         self.options.reads.by == ReadBy::Lease && is_sole && reads.lease_from.is_some_and(holds)
     }

@@ -145,7 +145,10 @@ impl Raft {
             return;
         }
         let term = self.log.term_at(index).expect("the log is not cut beyond the latest snapshot");
-        let membership = self.memberships.as_of(index);
+        let mut membership = self.memberships.as_of(index);
+        if self.snapshots_latest_members() {
+            membership.members = self.memberships.latest().members;
+        }
         self.keep_latest_if_sent();
         let named = Some(membership).filter(|membership| membership.index > Index::ZERO);
         self.snapshots.latest = Some(Snapshot { index, term, membership: named, data: data.to_vec() });
@@ -223,7 +226,9 @@ impl Raft {
         for place in 0..self.progress.len() {
             let progress = &mut self.progress[place];
             if let Some(&SnapshotTransfer { age, .. }) = progress.transfer() {
-                if progress.heartbeat_during_snapshot(base) || self.is_in_transit(age) {
+                if progress.heartbeat_during_snapshot(base) && !self.sends_chunks_once()
+                    || self.is_in_transit(age)
+                {
                     self.send_chunk(place, out);
                 }
             } else if progress.next() <= base {

@@ -19,7 +19,7 @@ impl Raft {
     /// Gives this term's vote to `candidate`.
     pub(super) fn vote_for(&mut self, candidate: NodeId) {
         assert!(self.vote.is_none_or(|voted| voted == candidate), "a server votes once in a term");
-        self.unsaved |= self.vote.is_none();
+        self.unsaved |= self.vote.is_none() && !self.saves_vote_only_with_term();
         self.vote = Some(candidate);
     }
 

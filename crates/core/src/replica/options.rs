@@ -247,11 +247,49 @@ pub enum Bug {
     /// A client retries every millisecond, without growing intervals, limit of attempts, retry budget or circuit
     /// breaker. This bug is in clients.
     RetryWithoutBackoff,
+    /// With `eager_votes`, a candidate leads by the votes of others before its own term is durable.
+    LeadsBeforeVoteDurable,
+    /// With `eager_votes`, a request for votes claims entries that are not durable yet.
+    VoteRequestBeforeEntries,
+    /// A vote is sent before it is durable.
+    VoteSentBeforeFlush,
+    /// A vote is written to disk only if the term changes with it.
+    VoteSavedOnlyWithTerm,
+    /// A leader counts acknowledgements that it was sent in an earlier term.
+    StaleAckCounted,
+    /// A follower takes the answer to a question from before its restart as its read index.
+    ReadIndexFromBeforeRestart,
+    /// A read at the leader joins a round of contact that is already under way.
+    ReadJoinsRound,
+    /// A read at a follower joins a question for the read index that is already under way.
+    FollowerReadJoinsQuestion,
+    /// A leader answers reads by its lease after it has asked a successor to campaign.
+    LeaseKeptInTransfer,
+    /// A leader never asks a successor to campaign that had to catch up first.
+    TransferForgotten,
+    /// A leader that checks its quorum counts every follower that has ever answered.
+    QuorumNeverExpires,
+    /// A follower takes late entries from before its snapshot for a conflict, and truncates its log.
+    CompactedEntriesConflict,
+    /// A server whose log ends with its snapshot votes as if it had no entries at all.
+    SnapshotIgnoredInVotes,
+    /// The state machine merges a snapshot into what it has, so that deleted keys stay.
+    SnapshotMerged,
+    /// A leader never sends a lost chunk of a snapshot again.
+    ChunkNeverResent,
+    /// A server keeps the members of an entry that it has truncated.
+    MembersKeptAfterTruncation,
+    /// A follower installs a snapshot without the members in it.
+    SnapshotMembersIgnored,
+    /// A snapshot names the latest members in the log, instead of those as of its last entry.
+    SnapshotNamesLatestMembers,
+    /// In a joint configuration a majority of the new voters alone commits entries.
+    JointCommitByNewVoters,
 }
 
 impl Bug {
     /// All bugs.
-    pub const ALL: [Self; 28] = [
+    pub const ALL: [Self; 47] = [
         Self::AckBeforeFlush,
         Self::VoteNotPersisted,
         Self::VoteNotTiedToTerm,
@@ -280,5 +318,24 @@ impl Bug {
         Self::TimersByWallClock,
         Self::ChecksumIgnored,
         Self::RetryWithoutBackoff,
+        Self::LeadsBeforeVoteDurable,
+        Self::VoteRequestBeforeEntries,
+        Self::VoteSentBeforeFlush,
+        Self::VoteSavedOnlyWithTerm,
+        Self::StaleAckCounted,
+        Self::ReadIndexFromBeforeRestart,
+        Self::ReadJoinsRound,
+        Self::FollowerReadJoinsQuestion,
+        Self::LeaseKeptInTransfer,
+        Self::TransferForgotten,
+        Self::QuorumNeverExpires,
+        Self::CompactedEntriesConflict,
+        Self::SnapshotIgnoredInVotes,
+        Self::SnapshotMerged,
+        Self::ChunkNeverResent,
+        Self::MembersKeptAfterTruncation,
+        Self::SnapshotMembersIgnored,
+        Self::SnapshotNamesLatestMembers,
+        Self::JointCommitByNewVoters,
     ];
 }

@@ -94,6 +94,7 @@ pub fn encode_operation(operation: Operation, value_bytes: usize, buffer: &mut V
 fn append_operation(operation: Operation, value_bytes: usize, buffer: &mut Vec<u8>) {
     let (number, key, expected, value) = match operation {
         Operation::Get { key } => (0, key, None, None),
+        Operation::Delete { key } => (5, key, None, None),
         Operation::Put { key, value } => (1, key, None, Some(value)),
         Operation::Cas { key, expected, value } => (2, key, expected, Some(value)),
     };
@@ -123,6 +124,7 @@ pub fn decode_operation(bytes: &[u8]) -> Option<(Operation, &[u8])> {
         0 if value.is_empty() => Operation::Get { key },
         1 => Operation::Put { key, value: value_id(value)? },
         2 => Operation::Cas { key, expected, value: value_id(value)? },
+        5 if value.is_empty() => Operation::Delete { key },
         _ => return None,
     };
     Some((operation, value))
@@ -221,6 +223,7 @@ mod tests {
     fn operation() -> impl Strategy<Value = Operation> {
         prop_oneof![
             any::<u32>().prop_map(|key| Operation::Get { key }),
+            any::<u32>().prop_map(|key| Operation::Delete { key }),
             any::<(u32, u64)>().prop_map(|(key, value)| Operation::Put { key, value }),
             any::<(u32, Option<u64>, u64)>().prop_map(|(key, expected, value)| Operation::Cas {
                 key,

@@ -535,6 +535,18 @@ pub enum Body {
         /// The nodes.
         nodes: NodeSet,
     },
+    /// The members that an entry or a snapshot names, in parts like `Membership`. These records follow `Appended`, and come
+    /// before `SnapshotWritten` unless that has the initial members. Not part of the digest.
+    MembersWritten {
+        /// The part of the members.
+        part: MembersPart,
+        /// The index of the entry, or the last one in the snapshot.
+        index: Index,
+        /// The nodes.
+        nodes: NodeSet,
+        /// Whether it is a snapshot.
+        in_snapshot: bool,
+    },
     /// A step of a membership change.
     Change {
         /// The change.

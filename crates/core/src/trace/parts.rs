@@ -28,13 +28,18 @@ pub enum Operation {
         /// The new value, unique in the run.
         value: u64,
     },
+    /// Delete a key.
+    Delete {
+        /// The key.
+        key: u32,
+    },
 }
 
 impl Operation {
     /// Its key.
     pub const fn key(self) -> u32 {
         match self {
-            Self::Get { key } | Self::Put { key, .. } | Self::Cas { key, .. } => key,
+            Self::Get { key } | Self::Delete { key } | Self::Put { key, .. } | Self::Cas { key, .. } => key,
         }
     }
 }

@@ -85,7 +85,13 @@ impl Record {
     /// without them gives the same run, and stale replies and refused votes, which follow from the other records.
     #[inline(always)]
     pub fn fold_into(&self, digest: &mut Digest) {
-        if !matches!(self.body, Body::FaultSkipped { .. } | Body::Stale { .. } | Body::VoteRefused { .. }) {
+        if !matches!(
+            self.body,
+            Body::FaultSkipped { .. }
+                | Body::Stale { .. }
+                | Body::VoteRefused { .. }
+                | Body::MembersWritten { .. }
+        ) {
             let (words, count) = Words::encode(&self.body);
             digest.fold(&[self.time.nanos(), u64::from(self.node.to_wire())]);
             digest.fold(&words[..count]);

@@ -182,12 +182,12 @@ impl Body {
             Self::Served { request, at, applied, right } => {
                 format!("served request {request} {right}: applied up to {applied}, needed {at}")
             }
+            Self::MembersWritten { part, index, nodes, in_snapshot } => {
+                let place = if in_snapshot { "the snapshot up to" } else { "entry" };
+                format!("{place} {index} names the {} {nodes}", part_name(part))
+            }
             Self::Membership { part, index, nodes } => {
-                let part = match part {
-                    MembersPart::Learners => "learners",
-                    MembersPart::Outgoing => "outgoing voters",
-                    MembersPart::Voters => "voters",
-                };
+                let part = part_name(part);
                 let by = if index == Index::ZERO {
                     "from the beginning".into()
                 } else {
@@ -361,11 +361,20 @@ impl fmt::Display for ActionKind {
     }
 }
 
+const fn part_name(part: MembersPart) -> &'static str {
+    match part {
+        MembersPart::Learners => "learners",
+        MembersPart::Outgoing => "outgoing voters",
+        MembersPart::Voters => "voters",
+    }
+}
+
 impl fmt::Display for Operation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match *self {
             Self::Get { key } => write!(f, "get k{key}"),
             Self::Put { key, value } => write!(f, "put k{key} := {value:x}"),
+            Self::Delete { key } => write!(f, "delete k{key}"),
             Self::Cas { key, expected: Some(expected), value } => {
                 write!(f, "cas k{key} {expected:x} -> {value:x}")
             }

@@ -45,6 +45,7 @@ impl Words {
                 let (small, value, expected) = match request {
                     Operation::Get { key } => (u64::from(key), 0, None),
                     Operation::Put { key, value } => (1 << 32 | u64::from(key), value, None),
+                    Operation::Delete { key } => (3 << 32 | u64::from(key), 0, None),
                     Operation::Cas { key, expected, value } => (2 << 32 | u64::from(key), value, expected),
                 };
                 Self::new(4, small)
@@ -204,6 +205,15 @@ impl Words {
             Body::Membership { part, index, nodes } => {
                 let [a, b, c, d] = nodes.words();
                 Self::new(64 + part as u8, 0).and(index.0).and(a).and(b).and(c).and(d)
+            }
+            Body::MembersWritten { part, index, nodes, in_snapshot } => {
+                let [a, b, c, d] = nodes.words();
+                Self::new(190, (part as u64) << 1 | u64::from(in_snapshot))
+                    .and(index.0)
+                    .and(a)
+                    .and(b)
+                    .and(c)
+                    .and(d)
             }
             Body::Change { change, step } => Self::change(change, step),
             Body::Denied { from, function, why } => {

@@ -39,6 +39,7 @@ impl<'p, O: Observer> World<'p, O> {
         let client = |id, model| {
             Client::new(ClientId(id), model, plan.cluster.nodes(), CLUSTER, seed)
                 .starting_at(plan.extras.clients_start)
+                .with_habits(plan.extras.deletes, plan.extras.leave_busy)
                 .whose_frames_repeat(repeats)
                 .who_reads_at(readable)
                 .with_bug(plan.cluster.raft.bug)

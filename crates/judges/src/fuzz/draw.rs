@@ -123,6 +123,7 @@ fn draw_everything(implementation: Implementation, profile: &Profile, seed: u64)
         cluster,
     };
     draws.add_storms(profile, &mut plan);
+    draws.sharpen(&mut plan);
     if !plan.cluster.cpu.costs() {
         // Nodes can't be slow if messages cost nothing.
         let is_slow = |action: &Action| matches!(action, Action::Slow { .. });
@@ -427,6 +428,17 @@ impl Draws {
             }
         }
         faults
+    }
+
+    /// Draws what makes the moments after events more delicate, each in half of the runs whose storms wait for events.
+    fn sharpen(&self, plan: &mut Plan) {
+        let has_triggers = !plan.extras.storm_triggers.is_empty();
+        let is_drawn = |field| has_triggers && below(self.word(field), 2) == 0;
+        plan.cluster.raft.eager_votes = is_drawn("eager votes");
+        plan.extras.leave_busy = plan.clients.is_some() && is_drawn("clients leave busy");
+        if plan.clients.is_some() && is_drawn("clients deletes") {
+            plan.extras.deletes = Rate::new(0.25).expect("a share");
+        }
     }
 
     fn add_storms(&self, profile: &Profile, plan: &mut Plan) {

@@ -10,6 +10,7 @@ mod changes;
 mod cuts;
 mod draw;
 mod drawn;
+mod duties;
 mod labels;
 mod leap;
 mod overload;

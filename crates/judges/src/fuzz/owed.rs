@@ -32,6 +32,7 @@
 //! because all voters are up once the faults are over. They are not expected if a quorum of wiped disks may be left, or
 //! if removed servers may disturb the others for ever.
 
+use super::duties;
 use super::overload::{Serving, flooded};
 use super::retries::USUAL_BACKOFF;
 use squall_core::plan::{
@@ -58,6 +59,10 @@ const ENTRY_OVERHEAD: u32 = 64;
 
 /// What can be expected of a run of this plan, the most important first.
 pub(super) fn expectations(plan: &Plan) -> Vec<Expectation> {
+    [once_settled(plan), duties::throughout(plan)].concat()
+}
+
+fn once_settled(plan: &Plan) -> Vec<Expectation> {
     let Some(settle) = plan.settle.filter(|settle| settle.core == Core::All) else { return Vec::new() };
     if may_end_without_quorum(plan) || may_accept_forgeries(plan) {
         return Vec::new();
@@ -66,7 +71,7 @@ pub(super) fn expectations(plan: &Plan) -> Vec<Expectation> {
     let times = Times::new(plan, &serving);
     let left = plan.duration.as_secs_f64() - seconds(settle.from.since(squall_core::time::Time::ZERO));
     let mut owed = Vec::new();
-    let late = late_messages(plan) + serving.drain;
+    let late = late_messages(plan) + serving.drain + duties::slow_flush(plan);
     let bound = times.elected_usually().map(|bound| bound + late);
     let Some(bound) = bound.filter(|bound| *bound <= left) else {
         return owed;
@@ -92,9 +97,13 @@ pub(super) fn expectations(plan: &Plan) -> Vec<Expectation> {
     let patient = are_clients_patient(clients, &times, plan) && is_leader_rarely_busy(&load, &times, plan);
     let enough = (left - served) * load.served_per_second >= ENOUGH_OPERATIONS;
     let any = |is: fn(&Action) -> bool| plan.faults.iter().any(|fault| is(&fault.action));
-    if patient && enough && !any(Action::takes_disks) && !any(Action::changes_members) {
+    let voters_leave =
+        plan.actions().any(|it| matches!(it, Action::SetVoters(_) | Action::Demote(_) | Action::AddVoter(_)))
+            || plan.members_vary() && !plan.extras.storm_triggers.is_empty();
+    if patient && enough && !voters_leave && !any(Action::takes_disks) && !any(Action::changes_members) {
         owed.push(Expectation::Returns { within: duration(served), after: Moment::Settle, to: None });
     }
+    owed.extend(duties::catching_up(plan, &times, served, left));
     owed
 }
 
@@ -183,8 +192,8 @@ fn entries_per_request(clients: &Clients, plan: &Plan) -> f64 {
 /// The times on which elections depend, in seconds.
 pub(super) struct Times {
     nodes: u32,
-    heartbeat: f64,
-    timeout: (f64, f64),
+    pub(super) heartbeat: f64,
+    pub(super) timeout: (f64, f64),
     /// Difference between the maximum and minimum timeout of a node.
     spread: f64,
     latency: (f64, f64),

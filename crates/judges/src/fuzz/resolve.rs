@@ -185,6 +185,8 @@ impl Resolver {
             Expectation::Settled { .. }
             | Expectation::NoLaggards { .. }
             | Expectation::TermAtMost(_)
+            | Expectation::NoFailedTransfer { .. }
+            | Expectation::NoLeaderWithoutQuorum { .. }
             | Expectation::Sometimes(_)
             | Expectation::Never(_)
             | Expectation::Linearizable

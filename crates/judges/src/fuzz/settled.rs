@@ -24,7 +24,9 @@ pub(super) fn add_expectations(plan: &mut Plan) {
     let Some(settle) = plan.settle.filter(|settle| settle.core != Core::All) else { return };
     let raft = &plan.cluster.raft;
     let is_protected = raft.pre_vote && raft.check_quorum && raft.sticky && !plan.members_vary();
-    if !is_protected || may_end_without_quorum(plan) || may_accept_forgeries(plan) {
+    // A node outside the core that keeps one of these can win elections, and then serve nobody.
+    let limps = plan.actions().any(|it| matches!(it, Action::SlowDisk { .. } | Action::ApplyStall(_)));
+    if !is_protected || limps || may_end_without_quorum(plan) || may_accept_forgeries(plan) {
         return;
     }
     let Some(serving) = Serving::new(plan) else { return };

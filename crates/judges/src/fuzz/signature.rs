@@ -120,11 +120,12 @@ impl Failure {
 
 /// The first violation. If there are several at one record, the first in the order of properties.
 fn first_violation(report: &Report) -> Option<(&Violation, Property)> {
-    let violated =
-        report.checks.iter().zip(Property::ALL).filter_map(|(check, property)| match &check.verdict {
-            Verdict::Violated(violation) if report.excuse(check).is_none() => Some((violation, property)),
-            _ => None,
-        });
+    let violated = report.checks.iter().filter_map(|check| match &check.verdict {
+        Verdict::Violated(violation) if report.excuse(check).is_none() => {
+            Some((violation, Property::ALL.into_iter().find(|it| it.name() == check.name)?))
+        }
+        _ => None,
+    });
     violated.min_by_key(|(violation, property)| (violation.record, *property))
 }
 

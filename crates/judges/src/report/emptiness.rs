@@ -43,7 +43,9 @@ pub(super) fn lacking(
 /// Whether this holds only if something happens, or says that nothing does. The others hold in a cluster that never starts.
 const fn shows_something(expectation: &Expectation) -> bool {
     match expectation {
-        Expectation::TermAtMost(_) => false,
+        Expectation::TermAtMost(_)
+        | Expectation::NoFailedTransfer { .. }
+        | Expectation::NoLeaderWithoutQuorum { .. } => false,
         Expectation::Never(event) => matches!(event, Event::LeaderElected | Event::OperationDone),
         Expectation::LeaderChanges { at_least, at_most, .. } => {
             matches!(at_least, Some(1..)) || matches!(at_most, Some(0))

@@ -113,6 +113,9 @@ fn extras(plan: &Plan) -> impl Iterator<Item = (&'static str, String)> {
         extras.raft.trailing_bytes.map(|bytes| ("trailing log", format!("{bytes} bytes"))),
         extras.raft.snapshot_transfer.map(|time| ("snapshot transfer", time.to_string())),
         (!groups.is_empty()).then(|| ("client groups", groups.join("; "))),
+        (extras.deletes.parts() > 0)
+            .then(|| ("deletes", format!("{:.1} % of the puts", 100.0 * extras.deletes.as_f64()))),
+        extras.leave_busy.then(|| ("busy leaders", "clients ask another node".to_string())),
         (!nodes.is_empty()).then(|| ("single nodes", nodes.join("; "))),
         (extras.clients_start > Time::ZERO).then(|| ("clients start", extras.clients_start.to_string())),
     ];

@@ -113,6 +113,8 @@ fn clients(clients: &plan::Clients, extras: &Extras) -> Clients {
             plan::Arrival::ClosedLoop { think } => Arrival::ClosedLoop { think },
         },
         mix: clients.mix,
+        deletes: extras.deletes,
+        leave_busy: extras.leave_busy,
         keys: clients.keys,
         value_bytes: clients.value_bytes,
         timeout: clients.timeout,

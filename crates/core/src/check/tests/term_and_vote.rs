@@ -54,3 +54,27 @@ fn a_term_in_which_nothing_was_promised_may_be_forgotten() {
     s.wakes(1).writes(1, 7, Some(1)).campaigns(1, 7).asks(1, 2, 7).crashes(1).restarts(1);
     s.is_innocent(TermAndVote);
 }
+
+#[test]
+fn a_vote_that_was_never_written_needs_no_restart() {
+    let mut s = Script::of(3);
+    s.wakes(1).writes(1, 3, None).flushes(1).grants(1, 2, 3);
+    assert_eq!(
+        s.is_guilty_of(&[TermAndVote]),
+        "n1 voted for n2 in term 3, but has written no vote in term 3 to its disk"
+    );
+}
+
+#[test]
+fn a_vote_that_is_erased_needs_no_restart() {
+    let mut s = settled();
+    s.wakes(2).writes(2, 1, None);
+    assert_eq!(s.is_guilty_of(&[TermAndVote]), "n2 erased its vote for n1 in term 1 from its disk");
+}
+
+#[test]
+fn a_vote_may_leave_after_a_later_term_was_written() {
+    let mut s = settled();
+    s.wakes(2).writes(2, 3, Some(3)).writes(2, 4, None).flushes(2).grants(2, 3, 3);
+    s.is_innocent(TermAndVote);
+}

@@ -160,6 +160,7 @@ impl Happenings {
             | Body::Appended { .. }
             | Body::SnapshotWritten { .. }
             | Body::Compacted { .. }
+            | Body::MembersWritten { .. }
             | Body::HardStateWritten { .. }
             | Body::Applied { .. }
             | Body::Executed { .. }

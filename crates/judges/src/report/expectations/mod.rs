@@ -12,6 +12,8 @@
 //! | `Downtime` | beginnings and successes of operations |
 //! | `Settled` | effective leaders, requests, and what each node of the core commits and applies |
 //! | `NoLaggards`, `Lag` | what each member applies |
+//! | `NoFailedTransfer` | transfers, roles, the ends of logs, and whatever disturbs a cluster |
+//! | `NoLeaderWithoutQuorum` | the messages that reach leaders |
 //! | `TermAtMost`, `Sometimes`, `Never`, `Count` | events |
 //! | `Linearizable`, `ExactlyOnce`, `Violates` | the checkers' verdicts |
 //!
@@ -28,12 +30,14 @@ mod limits;
 mod moments;
 mod operations;
 mod progress;
+mod quorums;
 mod requests;
 mod roster;
 mod settled;
 mod subject;
 #[cfg(test)]
 mod tests;
+mod transfers;
 mod words;
 
 use super::elections::Reign;
@@ -47,6 +51,7 @@ use limits::Limits;
 use moments::Moments;
 use operations::{Availability, Latency, Returns};
 use progress::Progress;
+use quorums::Quorums;
 use requests::Requests;
 use serde::Serialize;
 use settled::Settled;
@@ -56,6 +61,7 @@ use squall_core::replica::ReadBy;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
 use subject::Subject;
+use transfers::Transfers;
 
 /// The result of an expectation.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -127,6 +133,8 @@ pub(super) struct Expectations {
     pending: Vec<Happening>,
     /// Whether an expectation needs the records themselves.
     looks_closely: bool,
+    /// Whether one is about transfers or quorums, and needs further records.
+    watches_leaders: bool,
     /// Whether there is an effective leader.
     is_led: bool,
     /// The time within which a healthy cluster answers.
@@ -144,6 +152,8 @@ enum Watch {
     Availability(Availability),
     LeaderChanges(LeaderChanges),
     Terms(Terms),
+    Transfers(Transfers),
+    Quorums(Box<Quorums>),
     Latency(Latency),
     Downtime(Downtime),
     Lag(Box<Lag>),
@@ -178,6 +188,9 @@ impl Expectations {
             instant: Time::ZERO,
             pending: Vec::new(),
             is_led: false,
+            watches_leaders: plan.expectations.iter().any(|it| {
+                matches!(it, Expectation::NoFailedTransfer { .. } | Expectation::NoLeaderWithoutQuorum { .. })
+            }),
             looks_closely: plan.expectations.iter().any(|it| {
                 matches!(
                     it,
@@ -248,6 +261,17 @@ impl Expectations {
         }
     }
 
+    #[cold]
+    fn watch_leaders(&mut self, record: &Record) {
+        for (.., watch) in &mut self.watches {
+            match watch {
+                Watch::Transfers(it) => it.take(record),
+                Watch::Quorums(it) => it.take(record),
+                _ => {}
+            }
+        }
+    }
+
     /// Counts what happened at the instant that is over.
     fn settle(&mut self) {
         for happening in self.pending.drain(..) {
@@ -266,6 +290,9 @@ impl Observer for Expectations {
         let is_operation = matches!(record.body, Body::Invoked { .. } | Body::Returned { .. });
         if (is_operation || Settled::concerns(&record.body)) && self.looks_closely {
             self.look_closely(&record.apart());
+        }
+        if (Transfers::concern(&record.body) || Quorums::concern(&record.body)) && self.watches_leaders {
+            self.watch_leaders(&record.apart());
         }
         if Happenings::concern(&record.body) && !self.happenings.knows(&record.body) {
             self.take(&record.apart());
@@ -303,6 +330,10 @@ impl Watch {
             Expectation::Count { event, at_least, at_most, during, .. } => {
                 Self::Count(Count::new(event, Limits { at_least, at_most, during }))
             }
+            Expectation::NoFailedTransfer { within } => Self::Transfers(Transfers::new(within, plan)),
+            Expectation::NoLeaderWithoutQuorum { within } => {
+                Self::Quorums(Box::new(Quorums::new(within, plan)))
+            }
             Expectation::TermAtMost(bound) => Self::Terms(Terms::new(bound)),
             Expectation::Sometimes(event) => Self::Sighted(Sighted::new(true, event)),
             Expectation::Never(event) => Self::Sighted(Sighted::new(false, event)),
@@ -325,6 +356,8 @@ impl Watch {
             Self::LeaderWithin(_)
             | Self::LeaderChanges(_)
             | Self::NoLaggards(_)
+            | Self::Transfers(_)
+            | Self::Quorums(_)
             | Self::Lag(_)
             | Self::Downtime(_)
             | Self::Holds(_)
@@ -346,6 +379,8 @@ impl Watch {
             Self::Lag(it) => it.judge(run),
             Self::Count(it) => it.judge(run),
             Self::Terms(it) => it.judge(),
+            Self::Transfers(it) => it.judge(run),
+            Self::Quorums(it) => it.judge(),
             Self::Sighted(it) => it.judge(),
             Self::Holds(property) => match held(*property, run.checks)? {
                 (true, why) => Ok(why),

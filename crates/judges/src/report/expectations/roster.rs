@@ -41,6 +41,16 @@ impl Roster {
         }
     }
 
+    /// The members according to this node.
+    pub(super) fn members_for(&self, node: NodeId) -> Members {
+        *self.told.get(&node).unwrap_or(&self.initial)
+    }
+
+    /// Forgets what a node has reported. After a start it reports its members, unless they are the initial ones.
+    pub(super) fn forget(&mut self, node: NodeId) {
+        self.told.remove(&node);
+    }
+
     /// The members.
     pub(super) fn members(&self) -> Members {
         let told = self.leader.and_then(|(_, leader)| self.told.get(&leader));

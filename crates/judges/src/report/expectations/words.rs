@@ -55,6 +55,10 @@ pub(super) fn text(expectation: &Expectation, faults: &[Fault]) -> String {
         }
         Expectation::Settled { within } => format!("Settled(within: \"{within}\")"),
         Expectation::NoLaggards { within } => format!("NoLaggards(within: \"{within}\")"),
+        Expectation::NoFailedTransfer { within } => format!("NoFailedTransfer(within: \"{within}\")"),
+        Expectation::NoLeaderWithoutQuorum { within } => {
+            format!("NoLeaderWithoutQuorum(within: \"{within}\")")
+        }
         Expectation::TermAtMost(bound) => format!("TermAtMost({bound})"),
         Expectation::Sometimes(event) => format!("Sometimes({event:?})"),
         Expectation::Never(event) => format!("Never({event:?})"),

@@ -30,6 +30,8 @@ impl Check<'_> {
             Expectation::LeaderWithin { .. }
             | Expectation::LeaderChanges { .. }
             | Expectation::TermAtMost(_)
+            | Expectation::NoFailedTransfer { .. }
+            | Expectation::NoLeaderWithoutQuorum { .. }
             | Expectation::Sometimes(_)
             | Expectation::Never(_)
             | Expectation::Count { .. }
@@ -60,7 +62,9 @@ impl Check<'_> {
                 let ends = self.plan.settle.map(|settle| settle.loaded() + within);
                 self.ends_in_time(&self.path.field("within"), ends, notes);
             }
-            Expectation::NoLaggards { within } => {
+            Expectation::NoLaggards { within }
+            | Expectation::NoFailedTransfer { within }
+            | Expectation::NoLeaderWithoutQuorum { within } => {
                 self.ends_in_time(&self.path.field("within"), Some(Time::ZERO + within), notes);
             }
             Expectation::TermAtMost(term) => self.first_terms(term, notes),

@@ -24,6 +24,9 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
         extras.groups.clone_from(&clients.groups);
     }
     extras.clients_start = scenario.clients.as_ref().map_or(Time::ZERO, |clients| clients.start);
+    if let Some(clients) = &scenario.clients {
+        (extras.deletes, extras.leave_busy) = (clients.deletes, clients.leave_busy);
+    }
     check_variations(&path.field("raft"), &extras.raft, &cluster.raft.options, notes);
     let (start, run) = (extras.clients_start, scenario.duration);
     if start > Time::ZERO && start >= Time::ZERO + run {

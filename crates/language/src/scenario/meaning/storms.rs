@@ -24,7 +24,8 @@ pub(super) fn storms(
         let path = path.item(i);
         let during = during(&path.field("during"), storm.during, setting, notes);
         extras.storm_triggers.extend(storm_trigger(&path, &storm, setting, notes).map(|it| (i as u32, it)));
-        if storm.every.is_none() && storm.on.is_none() && !notes.are_in_part() {
+        let is_read = notes.is_clean() || !(notes.is_unread(&path) || notes.is_written(&path.field("every")));
+        if storm.every.is_none() && storm.on.is_none() && is_read {
             let help = "add `every: Exponential(mean: \"10s\")`, or an event: `on: LeaderElected`";
             notes.error(&path, "nothing says when the faults of this storm come", help);
         }

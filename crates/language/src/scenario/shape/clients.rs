@@ -24,6 +24,9 @@ pub(in crate::scenario) struct Clients {
     /// How often each kind of operation comes.
     #[value(default = (put: 0.5, get: 0.4, cas: 0.1))]
     pub mix: plan::Mix,
+    /// The share of the puts that delete their key instead.
+    #[value(off = 0, example = 0.3, limit = "0 to 1")]
+    pub deletes: Rate,
     /// How many keys the clients share.
     #[value(default = 16, range = 1..=1_000_000)]
     pub keys: u32,
@@ -39,6 +42,8 @@ pub(in crate::scenario) struct Clients {
     /// How long a client waits for an answer before it asks the next node. Without `sessions` an operation may then take effect twice.
     #[value(without = "for the whole `timeout`", example = "150ms", range = "100us"..)]
     pub retry_after: Option<Duration>,
+    /// Whether a client that finds the leader busy asks another node next, instead of the same one.
+    pub leave_busy: bool,
     /// Whether clients open sessions and number their operations, so that none takes effect twice.
     pub sessions: bool,
     /// How many sessions are kept. Beyond that, the one that was unused for longest is dropped.

@@ -167,6 +167,20 @@ enum Expected {
         #[value(example = "2s", range = > "0s"..)]
         within: Duration,
     },
+    /// Every leadership transfer that could succeed does: its target lacks at most three entries, and no fault, lost message or election disturbs it.
+    #[value(example = NoFailedTransfer(within: "300ms"))]
+    NoFailedTransfer {
+        /// How soon the target leads. The cluster has to be calm for as long before the transfer.
+        #[value(example = "300ms", range = > "0s"..)]
+        within: Duration,
+    },
+    /// A running leader that gets no messages from a quorum steps down, as `check_quorum` promises.
+    #[value(example = NoLeaderWithoutQuorum(within: "700ms"))]
+    NoLeaderWithoutQuorum {
+        /// How soon.
+        #[value(example = "700ms", range = > "0s"..)]
+        within: Duration,
+    },
     /// At the end every member, up or not, has applied what was committed some time before.
     #[value(example = NoLaggards(within: "2s"))]
     NoLaggards {
@@ -445,4 +459,6 @@ enum Property {
     Access,
     /// The software under test doesn't panic.
     SoundImplementation,
+    /// A node goes by the members that its log and its snapshot name.
+    Members,
 }

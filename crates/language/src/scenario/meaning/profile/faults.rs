@@ -113,18 +113,13 @@ fn possible(
     check_action(&path, action, &setting(*largest, profile), notes);
     if matches!(
         action,
-        Action::SlowDisk { .. }
-            | Action::ApplyStall(_)
-            | Action::Amnesia(_)
+        Action::Amnesia(_)
             | Action::Stop { .. }
             | Action::ForceVoters(_)
             | Action::WriteErrors(_)
             | Action::NewAddress(_)
             | Action::SlowStateMachine { .. }
             | Action::Restore { .. }
-            | Action::AddVoter(_)
-            | Action::Demote(_)
-            | Action::SetVoters(_)
     ) {
         let help = "put it into the `storm` of a scenario, and run that with `--seeds`";
         notes.error(&path, "random runs can't tell how soon a cluster has to recover from this", help);

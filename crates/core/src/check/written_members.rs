@@ -1,0 +1,131 @@
+//! Members: a node goes by the members that its log and its snapshot name, and a snapshot names those as of its last entry.
+//!
+//! A node is judged after each truncation, snapshot, start, entry with members and report of members. The judgement waits
+//! until a step begins while its disk is idle, because some implementations change their members only after the write.
+//! Where members count once they are applied, a node may go by any from the last applied ones on.
+
+use super::cluster::Node;
+use super::finding::{Findings, Property};
+use super::members::{NamedMembers, gather};
+use crate::ids::{Index, NodeSet, Term};
+use crate::replica::Members;
+use crate::trace::{Body, Record};
+use std::collections::BTreeMap;
+
+/// The members in the bytes of entries, and those that nodes report.
+#[derive(Clone, Debug)]
+pub(super) struct WrittenMembers {
+    initial: Members,
+    /// The members of each entry that names any, and whether it is committed.
+    entries: BTreeMap<(Index, Term), (Members, bool)>,
+    parts: Members,
+    /// The members of the snapshot that is recorded next.
+    in_snapshot: Option<Members>,
+    /// What each node has last reported since it started.
+    reported: Vec<Members>,
+}
+
+impl WrittenMembers {
+    pub(super) fn new(nodes: u32, initial: Members) -> Self {
+        let reported = vec![initial; nodes as usize];
+        Self { initial, entries: BTreeMap::new(), parts: Members::default(), in_snapshot: None, reported }
+    }
+
+    /// Takes a record after which the node may have other members.
+    #[cold]
+    pub(super) fn take(&mut self, node: &mut Node, record: &Record, findings: &mut Findings) {
+        match record.body {
+            Body::Booted { .. } => self.reported[node.id.slot()] = self.initial,
+            Body::Membership { part, nodes, .. } => {
+                if let Some(members) = gather(&mut self.parts, part, nodes) {
+                    self.reported[node.id.slot()] = members;
+                }
+            }
+            Body::MembersWritten { part, index, nodes, in_snapshot } => {
+                let members = gather(&mut self.parts, part, nodes);
+                if in_snapshot {
+                    self.in_snapshot = members;
+                } else if let (Some(members), Some(term)) = (members, node.memory.log.term_at(index)) {
+                    self.entries.entry((index, term)).or_insert((members, false));
+                }
+            }
+            Body::SnapshotWritten { index, .. } => self.check_snapshot(index, record, findings),
+            _ => {}
+        }
+        node.has_unchecked_members = !self.entries.is_empty() && !node.disk.blank;
+    }
+
+    /// An entry is committed for the first time.
+    #[inline]
+    pub(super) fn committed(&mut self, index: Index, term: Term) {
+        if !self.entries.is_empty()
+            && let Some((_, is_committed)) = self.entries.get_mut(&(index, term))
+        {
+            *is_committed = true;
+        }
+    }
+
+    fn check_snapshot(&mut self, last: Index, record: &Record, findings: &mut Findings) {
+        let named = self.in_snapshot.take().unwrap_or(self.initial);
+        if self.entries.is_empty() {
+            return;
+        }
+        findings.examined(Property::Members);
+        let mut covered = self.entries.range(..=(last, Term(u64::MAX))).map(|(_, entry)| *entry);
+        let due = covered.rfind(|(_, is_committed)| *is_committed).map_or(self.initial, |entry| entry.0);
+        if named != due {
+            findings.accuse(Property::Members, record, || {
+                format!(
+                    "{} wrote a snapshot up to entry {last} with {}, but up to there the log names {}",
+                    record.node,
+                    listed(named),
+                    listed(due)
+                )
+            });
+        }
+    }
+
+    /// A step of a node begins whose members may have changed.
+    #[cold]
+    pub(super) fn check(
+        &self,
+        node: &mut Node,
+        named: &NamedMembers,
+        record: &Record,
+        findings: &mut Findings,
+    ) {
+        if !node.disk.is_idle() {
+            return;
+        }
+        node.has_unchecked_members = false;
+        findings.examined(Property::Members);
+        let (reported, log) = (self.reported[node.id.slot()], &node.memory.log);
+        let mut held = self.entries.iter().rev().filter(|&(&(index, term), &(_, is_committed))| {
+            log.term_at(index) == Some(term) || is_committed && index <= log.base().max(node.memory.snapshot)
+        });
+        let due = held.find(|&(&entry, &(members, _))| {
+            members == reported || entry.0 <= node.applied || named.counts_at_once(entry)
+        });
+        // A node that has yet to be added may know of no members at all.
+        let is_new = due.is_none() && reported.voters.is_empty() && !self.initial.contains(node.id);
+        let members = due.map_or(self.initial, |(_, entry)| entry.0);
+        if members != reported && !is_new {
+            findings.accuse(Property::Members, record, || {
+                let source =
+                    due.map_or("the initial ones".into(), |((index, _), _)| format!("entry {index}"));
+                format!(
+                    "{} goes by {}, but its log and snapshot name {} ({source})",
+                    node.id,
+                    listed(reported),
+                    listed(members)
+                )
+            });
+        }
+    }
+}
+
+fn listed(Members { voters, outgoing, learners }: Members) -> String {
+    let part =
+        |name, nodes: NodeSet| if nodes.is_empty() { String::new() } else { format!(" and {name} {nodes}") };
+    format!("voters {voters}{}{}", part("outgoing voters", outgoing), part("learners", learners))
+}
