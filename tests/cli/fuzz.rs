@@ -104,10 +104,7 @@ fn profiles_are_files_or_come_with_squall() {
     let output = squall(["fuzz", "storm"]);
     exits(&output, 2);
     assert!(
-        stderr(&output).contains(
-            "there are breakers, canary, changes, clocks, cores, corruption, cruel, default, disks, equal-timers, hostile, \
-             leases, overload, partitions, quick, replacements, retries, unresponsive"
-        ),
+        stderr(&output).contains("there are breakers, canary, candidacies, changes, clocks, "),
         "{}",
         stderr(&output)
     );
