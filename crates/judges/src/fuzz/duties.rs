@@ -15,10 +15,12 @@ const ROUND_TRIPS: f64 = 6.0;
 
 fn are_owed(plan: &Plan) -> bool {
     let cluster = &plan.cluster;
-    !plan.extras.storm_triggers.is_empty()
-        && matches!(cluster.implementation, Implementation::Squall | Implementation::RaftRs)
-        && !(cluster.cpu.costs() || cluster.blocking || may_accept_forgeries(plan))
-        && !plan.actions().any(|action| matches!(action, Action::Drift { .. } | Action::LoseFlush(_)))
+    let promises = matches!(cluster.implementation, Implementation::Squall | Implementation::RaftRs);
+    let is_excused = cluster.cpu.costs()
+        || cluster.blocking
+        || may_accept_forgeries(plan)
+        || plan.actions().any(|action| matches!(action, Action::Drift { .. } | Action::LoseFlush(_)));
+    promises && !is_excused && !plan.extras.storm_triggers.is_empty()
 }
 
 /// What is owed throughout a run: leaders without a quorum step down, and undisturbed transfers succeed.

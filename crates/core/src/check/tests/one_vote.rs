@@ -14,7 +14,7 @@ fn votes_for_two_candidates() {
 fn a_vote_for_another_after_a_durable_vote_for_oneself() {
     let mut s = Script::of(3);
     s.wakes(1).writes(1, 5, Some(1)).flushes(1).grants(1, 3, 5);
-    s.is_guilty_of(&[OneVote]);
+    s.is_guilty_of(&[OneVote, TermAndVote]);
 }
 
 #[test]
