@@ -25,7 +25,10 @@ pub(super) fn implementation(name: &str) -> Result<Implementation, String> {
 
 /// Whether a name is that of software which does not come with Squall.
 fn is_guest(name: &str) -> bool {
-    name.ends_with(".wasm") || adapters::usual() == Some(name) || Path::new(name).is_file()
+    name.ends_with(".wasm")
+        || name.to_ascii_lowercase().starts_with("openraft")
+        || adapters::usual() == Some(name)
+        || Path::new(name).is_file()
 }
 
 /// The same for one of several names separated by commas.
@@ -49,8 +52,8 @@ fn unknown(name: &str) -> String {
 /// The option `--implementation`, for commands that run or check scenarios.
 #[derive(Clone, Copy, Debug, Default, clap::Args)]
 pub(super) struct Whose {
-    /// Raft implementation, instead of the one named in the file: Squall, RaftRs or OmniPaxos, if this build has it, or a WebAssembly module
-    /// (see docs/guests.md).
+    /// Raft implementation, instead of the one named in the file: Squall, RaftRs or OmniPaxos, if this build has it, or with squall-guests OpenRaft
+    /// or a WebAssembly module (see docs/guests.md).
     #[arg(long, value_name = "NAME", value_parser = implementation, default_value = adapters::usual())]
     pub(super) implementation: Option<Implementation>,
 }

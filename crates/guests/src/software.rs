@@ -145,12 +145,28 @@ impl Software for Guest {
     }
 }
 
-/// Guests by the names of their files.
+/// Guests by the names of their files, and openraft.
 #[derive(Clone, Copy, Debug)]
 pub struct Files;
 
 impl Guests for Files {
     fn find(&self, name: &str) -> Result<Own, (String, String)> {
-        Ok(Box::leak(Box::new(Guest::read(name)?)))
+        match name.to_ascii_lowercase().as_str() {
+            #[cfg(feature = "openraft")]
+            "openraft" => Ok(&squall_openraft::OpenRaftSoftware::DEFAULT),
+            #[cfg(feature = "openraft")]
+            "openraftnorestore" => Ok(&squall_openraft::OpenRaftSoftware::NO_RESTORE),
+            other
+                if other.starts_with("openraft")
+                    && !other.ends_with(".wasm")
+                    && !Path::new(name).is_file() =>
+            {
+                Err((
+                    format!("this build has no adapter for `{name}`"),
+                    "a build with `--features openraft` has OpenRaft and OpenRaftNoRestore".into(),
+                ))
+            }
+            _ => Ok(Box::leak(Box::new(Guest::read(name)?))),
+        }
     }
 }

@@ -104,6 +104,11 @@ pub trait Software {
         &[]
     }
 
+    /// The switches that this software has although other software is taken to lack them, such as `AddVoter, Demote, SetVoters`.
+    fn offers(&self) -> &[&'static str] {
+        &[]
+    }
+
     /// The package that it comes from, with its version, for reports; empty if it has none.
     fn package(&self) -> &str {
         ""

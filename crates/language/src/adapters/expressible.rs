@@ -51,6 +51,7 @@ impl Row {
         let lacks = software.lacks().iter().find(|(switch, _)| *switch == self.switch);
         match lacks {
             Some(&(_, why)) => Meaning::Not(why),
+            None if software.offers().contains(&self.switch) => Meaning::Same,
             None if self.switch == "bug" => Meaning::Not("bugs are planted in Squall's own only"),
             None if self.means[1] == rows::ONLY_SQUALL => rows::ONLY_SQUALL,
             None => Meaning::Same,
