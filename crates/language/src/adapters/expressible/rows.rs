@@ -235,16 +235,18 @@ pub(super) const ROWS: &[Row] = &[
             Not("accepts are sent as they come"),
         ],
     },
-    always(
-        "max_uncommitted_bytes",
-        [
+    Row {
+        switch: "max_uncommitted_bytes",
+        asked: |plan| raft(plan.cluster.raft.flow.max_uncommitted_bytes.is_some(), "max_uncommitted_bytes"),
+        leave_out: |plan| plan.cluster.raft.flow.max_uncommitted_bytes = None,
+        means: [
             Means(
                 "the most bytes of commands that a leader has taken and not committed yet; beyond, it is busy",
             ),
             Same,
             Same,
         ],
-    ),
+    },
     Row {
         switch: "max_early_bytes",
         asked: |plan| raft(plan.cluster.raft.flow.max_early_bytes.is_some(), "max_early_bytes"),
