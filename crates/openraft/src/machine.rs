@@ -1,6 +1,7 @@
 //! The crate's state machine: passes entries and snapshots on to Squall's, and writes snapshots to the disk.
 //!
-//! A snapshot on disk is Squall's data, followed by the term of the entry that names its members.
+//! A snapshot on disk is Squall's data, followed by the term of the entry that names its members. Squall's state
+//! machine ignores these eight bytes, which are too few for a value.
 
 use crate::runtime::Runtime;
 use crate::server::Server;

@@ -98,6 +98,10 @@ impl Service {
     }
 
     async fn reply(&self, from: NodeId, request: Body, data: &[u8]) -> Option<Body> {
+        // The crate believes a forged vote that names the receiver itself as leader.
+        if request.vote().is_some_and(|vote| vote.leader_id.voted_for != from.0) {
+            return None;
+        }
         Some(match request {
             Body::Vote(request) => Body::VoteReply(self.vote(from, request, false).await?),
             Body::PreVote(request) => Body::PreVoteReply(self.vote(from, request, true).await?),

@@ -173,7 +173,7 @@ impl Body {
     }
 
     /// The sender's vote, if the message shows it.
-    fn vote(&self) -> Option<&Vote> {
+    pub(crate) fn vote(&self) -> Option<&Vote> {
         match self {
             Self::Vote(request) | Self::PreVote(request) => Some(&request.vote),
             Self::VoteReply(reply) | Self::PreVoteReply(reply) => Some(&reply.vote),

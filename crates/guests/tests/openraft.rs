@@ -1,0 +1,51 @@
+//! The crate `openraft`, run by the program.
+#![cfg(feature = "openraft")]
+
+use std::process::Command;
+
+/// Runs the program, which has to exit with this code. Returns what it has printed.
+fn squall(code: i32, implementation: &str, arguments: &str) -> String {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
+    command.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../..")).env_remove("GITHUB_ACTIONS");
+    command.args(arguments.split(' ')).args(["--implementation", implementation]);
+    let output = command.output().expect("it runs");
+    let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+    assert_eq!(output.status.code(), Some(code), "{text}");
+    text
+}
+
+#[test]
+fn snapshots_reads_transfers_and_changes_work() {
+    let scenarios = "by-snapshot at-followers drift-within handed-over-first grow rolled-back voters-exchanged figure-7 mangled";
+    squall(0, "OpenRaft", &format!("run {scenarios}"));
+}
+
+#[test]
+fn random_runs_pass_and_do_not_depend_on_process_or_thread() {
+    let [one, two] = [1, 2].map(|jobs| {
+        let text = squall(0, "OpenRaftNoRestore", &format!("fuzz quick --seeds 0..10 --quiet --jobs {jobs}"));
+        text.lines().find(|line| line.starts_with("digest: ")).expect("a digest").to_owned()
+    });
+    assert_eq!(one, two);
+}
+
+#[test]
+fn it_has_the_faults_that_the_docs_name() {
+    for (name, code, words, without_it) in [
+        ("leader-restore", 1, "Violation of acknowledged writes", "OpenRaftNoRestore"),
+        ("lease-forgotten", 1, "Violation of linearizability", "Squall"),
+        ("late-heartbeats", 3, "expectation failed: Progress", "Squall"),
+    ] {
+        let run = format!("run crates/openraft/findings/{name}.ron");
+        let text = squall(code, "OpenRaft", &run);
+        assert!(text.contains(words), "{text}");
+        squall(0, without_it, &run);
+    }
+}
+
+#[test]
+fn what_it_lacks_is_refused() {
+    assert!(squall(2, "OpenRaft", "run near-nodes-first").contains("it has no priorities"));
+    assert!(squall(2, "OpenRaft", "run back-pressure-on").contains("no limit for uncommitted commands"));
+    assert!(squall(2, "OpenRafts", "run cold-start").contains("has OpenRaft and OpenRaftNoRestore"));
+}
