@@ -89,6 +89,24 @@ fn etcd_reads_by_a_lease_that_has_run_out() {
 }
 
 #[test]
+fn etcd_3_5_has_the_faults_that_3_7_has_not() {
+    let (Some(old), Some(new)) = (module("etcd35", "etcd35", &[]), etcd()) else { return };
+    let (code, text) =
+        squall(&["run", "one-at-a-time", "successor-away", "figure-7", "deposed-leader-index"], &old);
+    assert_eq!(code, Some(0), "{text}");
+    for (name, rule) in [
+        ("commit-before-write", "durable commit"),
+        ("removed-leader-reads", "linearizability"),
+        ("repeated-read-index", "linearizability"),
+    ] {
+        let scenario = format!("go/etcd35/{name}.ron");
+        assert_finds(&scenario, &old, &format!("Violation of {rule}"));
+        let (code, text) = squall(&["run", &scenario], new);
+        assert_eq!(code, Some(0), "{text}");
+    }
+}
+
+#[test]
 fn etcd_traces_its_events_for_its_model() {
     let (Some(plain), Some(traced)) = (etcd(), module("etcd", "etcd-tla", &["-tags=with_tla"])) else {
         return;
