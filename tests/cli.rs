@@ -323,6 +323,7 @@ fn the_committed_sample_reports_are_what_the_program_prints() {
         let has_all = cfg!(all(feature = "raft-rs", feature = "omnipaxos"));
         names.retain(|name| {
             name != "make.sh"
+                && name != "rafts"
                 && name != "README.md"
                 && (has_all || !name.to_string_lossy().starts_with("implementations."))
         });

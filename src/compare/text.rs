@@ -71,6 +71,7 @@ impl Page<'_> {
             return;
         }
         self.overview(of);
+        self.service(of);
         for scenario in &of.scenarios {
             self.one_scenario(of, scenario);
         }
@@ -89,6 +90,25 @@ impl Page<'_> {
                 row.push(text);
             }
             grid.rows.push(row);
+        }
+        self.grid(&grid);
+    }
+
+    /// A leader is of no use if it serves nobody, so several scenarios with clients get a second overview.
+    fn service(&mut self, of: &Comparison) {
+        let share = |cell: &Cell| match cell {
+            Cell::Runs(runs) => runs.figure(Figure::ClientAvailability).map(|it| it.figure.text(it.mean)),
+            Cell::CannotExpress(_) => None,
+        };
+        let served = of.scenarios.iter().filter(|it| it.cells.iter().any(|cell| share(cell).is_some()));
+        if served.clone().count() < 2 {
+            return;
+        }
+        self.heading("Clients", "the share of operations done");
+        let mut grid = of.head("scenario");
+        for scenario in served {
+            let cells = scenario.cells.iter().map(|cell| share(cell).unwrap_or_else(|| "-".into()));
+            grid.rows.push(std::iter::once(scenario.scenario.clone()).chain(cells).collect());
         }
         self.grid(&grid);
     }

@@ -173,6 +173,17 @@ mod with_all {
     }
 
     #[test]
+    fn scenarios_with_clients_have_an_overview_of_operations_done() {
+        let scenarios = ["cold-start", "two-node-cluster", "defragmented-leader"];
+        let printed = compared(
+            &[&scenarios[..], &["--implementations", "Squall,OmniPaxos", "--form", "markdown"]].concat(),
+        );
+        let table = printed.split("## ").find(|part| part.starts_with("Clients")).expect("an overview");
+        assert!(table.contains("| two-node-cluster | ") && table.contains(" % | - |"), "{table}");
+        assert!(!table.contains("cold-start"), "{table}");
+    }
+
+    #[test]
     fn nothing_to_run_and_the_same_twice_are_mistakes() {
         let bug = "scenarios/bugs/local-read.ron";
         let output = squall(["compare", bug, "--implementations", "RaftRs,OmniPaxos", "--quiet"]);
