@@ -104,7 +104,7 @@ fn a_lag_that_ends_is_reported_with_its_snapshots() {
         assert_eq!(run("", all_pause, "", seed).lags, [], "nobody lags while nothing is committed");
         let report =
             run("raft: (snapshot_every: 2000)", r#"(at: "2s", for: "3s", do: Crash(Node(3)))"#, "", seed);
-        let [lag] = report.lags[..] else { panic!("{:?}", report.lags) };
+        let [lag] = &report.lags[..] else { panic!("{:?}", report.lags) };
         let [from, to] = [lag.from, lag.to.expect("it catches up")].map(|time| time.nanos() / 1_000_000);
         assert!((1_950..2_200).contains(&from) && (5_000..5_200).contains(&to), "{lag:?}");
         assert!(lag.node == NodeId(3) && lag.entries > 100 && lag.snapshots > 0, "{lag:?}");

@@ -247,7 +247,7 @@ fn what_operators_report_runs_as_the_table_says() {
         for line in block.lines().filter(|line| !line.starts_with('#')) {
             let (key, value) = line.split_once(':').expect("a key");
             parts.insert(key, value.trim());
-            if !["expect", "outage", "error"].contains(&key) {
+            if !["expect", "outage", "report", "error"].contains(&key) {
                 continue;
             }
             let [cluster, network, clients, faults, expect] =
@@ -277,6 +277,13 @@ fn deviation(text: &str, key: &str, wanted: &str) -> Option<String> {
             let missed = missed.map(|it| format!("{}: {}", it.text, it.why));
             return missed.or_else(|| report.failed().then(|| format!("{:?}", report.reason())));
         }
+        if key == "report" {
+            let form =
+                squall::report::text::Form { width: 80, colour: false, kind: &|kind| kind.to_string() };
+            let text = squall::report::text::render_brief(&report, &form);
+            return Some(text.split_whitespace().collect::<Vec<_>>().join(" "))
+                .filter(|found| !found.contains(wanted));
+        }
         let outages =
             report.outages.iter().map(|it| format!("{} ({})", it.why, it.fault.as_deref().unwrap_or("none")));
         Some(outages.collect::<Vec<_>>().join(" | ")).filter(|found| !found.contains(wanted))
@@ -291,6 +298,9 @@ fn storms_break_no_rule_that_is_owed() {
         "Stop(target: Random, hand_over: true)",
         "WriteErrors(Random)",
         "NewAddress(Random)",
+        "NewClusterId(Minority)",
+        "QuotaAlarm(All)",
+        "OperatorAt(Random)",
         "Replay(links: All, rate: 0.1)",
         r#"SlowStateMachine(target: Random, apply: "5ms", save: "50ms", load: "100ms")"#,
         "Crash(Random)",
@@ -316,7 +326,7 @@ fn storms_break_no_rule_that_is_owed() {
                     nodes: [(node: 2, disk: (torn: 0.5, blocking: true), host: (cost_per_kib: "1ms"))],
                     raft: (membership: {way}, membership_when_applied: {applied}, wait_for_own_disk: {waits},
                         resend_lost_entries: true, unchecked_changes: true, read: Index, pre_vote: true,
-                        snapshot_every: 2000, trailing_bytes: 0)),
+                        snapshot_every: 2000, trailing_bytes: 0, snapshot_chunk: 64, snapshot_timeout: "100ms")),
                 clients: (count: 4, arrival: OpenLoop(rate: 100), sessions: true, retry_after: "200ms"))"#
         ));
         let report = report(&plan, seed);

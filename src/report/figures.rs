@@ -70,7 +70,13 @@ pub(super) fn lagging(report: &Report) -> Vec<String> {
             snapshots => format!(", got {}", counted(snapshots, "snapshot")),
         };
         let never = if lags().any(|lag| lag.to.is_none()) { ", still behind at the end" } else { "" };
-        (Reverse(time), format!("{node} for {} by up to {entries}{snapshots}{never}", short(time)))
+        // A fault that caused an outage is explained there.
+        let longest = lags().max_by_key(|lag| lag.to.unwrap_or(end).since(lag.from));
+        let cause = longest
+            .filter(|lag| report.outages.iter().all(|outage| outage.fault != lag.fault))
+            .and_then(|lag| lag.why.as_ref().zip(lag.fault.as_ref()))
+            .map_or(String::new(), |(why, fault)| format!(": {why} (fault: {fault})"));
+        (Reverse(time), format!("{node} for {} by up to {entries}{snapshots}{never}{cause}", short(time)))
     };
     let sorted: BTreeSet<_> = nodes.into_iter().map(describe).collect();
     sorted.into_iter().map(|(_, text)| text).collect()

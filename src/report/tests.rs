@@ -100,10 +100,7 @@ fn faults_are_told_with_whom_they_hit() {
     assert_eq!(rows[3], "storm[0] partition n1-n2 0.400s the end");
     assert_eq!(rows[4], "faults[2] pause skipped: what it waited for never came - -");
     assert_eq!(rows[5], "storm[0] transfer skipped: its targets could not be named - -");
-    assert!(
-        text.contains("note: skipped 1 fault: the event that should start them never happened\n"),
-        "{text}"
-    );
+    assert!(text.contains("note: skipped faults[2]: "), "{text}");
     assert!(text.contains("note: skipped 1 fault: their targets did not exist at that moment"), "{text}");
 }
 

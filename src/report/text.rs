@@ -18,6 +18,7 @@ pub(crate) use brief::render_brief_among_others;
 use squall_core::check::{Check, Verdict, Violation};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Digest, FaultSource};
+use std::collections::BTreeSet;
 
 /// Maximum number of rows in the tables of faults and elections.
 const SPANS: usize = 20;
@@ -298,25 +299,30 @@ impl Page<'_> {
         if let Some(lacking) = &report.lacking {
             self.note(&format!("too little happened for a verdict: {lacking}"));
         }
-        match report.waived().count() {
-            0 => {}
-            broken => {
-                let rules = counted(broken as u64, "rule");
-                self.note(&format!("{rules} broken, but waived; see Safety for the reason"));
-            }
+        let waivers = report.waived().filter_map(|check| report.waiver(check));
+        for why in waivers.map(|waiver| waiver.why).collect::<BTreeSet<_>>() {
+            self.wrapped_note(&format!("rules are waived because {why}"));
         }
-        let skipped = report.faults.iter().filter(|fault| fault.from_ns.is_none());
-        let (of_storms, scripted): (Vec<_>, Vec<_>) =
-            skipped.partition(|fault| matches!(fault.source, FaultSource::Storm(_)));
-        for (skipped, why) in [
-            (scripted, "the event that should start them never happened"),
-            (of_storms, "their targets did not exist at that moment"),
-        ] {
-            if !skipped.is_empty() {
-                let faults = counted(skipped.len() as u64, "fault");
-                self.note(&format!("skipped {faults}: {why}"));
-            }
+        for why in report.skipped.iter().map(|(_, why)| *why).collect::<BTreeSet<_>>() {
+            let mut names = report.skipped.iter().filter(|it| it.1 == why).map(|(name, _)| name.as_str());
+            let first = names.by_ref().take(3).collect::<Vec<_>>().join(", ");
+            let more = match names.count() {
+                0 => String::new(),
+                more => format!(" and {more} more"),
+            };
+            self.wrapped_note(&format!("skipped {first}{more}: {why}"));
         }
+        let of_storms = report.faults.iter().filter(|fault| matches!(fault.source, FaultSource::Storm(_)));
+        let skipped = of_storms.filter(|fault| fault.from_ns.is_none()).count() as u64;
+        if skipped > 0 {
+            let faults = counted(skipped, "fault");
+            self.note(&format!("skipped {faults}: their targets did not exist at that moment"));
+        }
+    }
+
+    fn wrapped_note(&mut self, text: &str) {
+        self.text += &format!("note: {}\n", wrap(text, self.room() - 4).replace('\n', "\n      "));
+        self.blocks.push(Block::Paragraph(format!("note: {text}"), Style::new()));
     }
 
     fn note(&mut self, text: &str) {

@@ -199,6 +199,7 @@ fn a_scenario_may_come_through_a_pipe() {
     for command in [&["check"][..], &["explain"], &["resolve"], &["run", "--seeds", "0..2"]] {
         exits(&piped(&[command, &["-"]].concat(), &text), 0);
     }
+    assert!(!stdout(&piped(&["run", "-"], &text)).contains(" - --seed"), "the input is used up");
     exits(&piped(&["run", "-", "-"], &text), 2);
 }
 

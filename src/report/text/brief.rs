@@ -121,14 +121,12 @@ impl Page<'_> {
             report.checks.iter().filter(|check| wanted(&check.verdict)).count() as u64
         };
         let held = counted(number(|verdict| matches!(verdict, Verdict::Held(_))), "rule");
-        let broken = match number(|verdict| matches!(verdict, Verdict::Violated(_))) {
-            0 => String::new(),
-            broken if report.verdict == RunVerdict::Pass => {
-                format!(", {} broken as the scenario allows", count(broken))
-            }
-            broken => format!(", {} broken", count(broken)),
+        let allowed = report.checks.iter().filter(|check| report.excuse(check).is_some()).count() as u64;
+        let part = |rules: u64, how: &str| {
+            if rules == 0 { String::new() } else { format!(", {} broken{how}", count(rules)) }
         };
-        row("safety", format!("{held} of Raft held{broken}"));
+        let broken = part(number(|verdict| matches!(verdict, Verdict::Violated(_))) - allowed, "");
+        row("safety", format!("{held} of Raft held{broken}{}", part(allowed, " as the scenario allows")));
         if !report.expectations.is_empty() {
             let held = report.expectations.iter().filter(|it| it.verdict == Judgement::Held).count();
             row("expected", format!("{held} of {} met", report.expectations.len()));
@@ -183,6 +181,10 @@ impl Page<'_> {
     /// The commands that lead on from here.
     fn next(&mut self, report: &Report) {
         let Some(run) = report.replay() else { return };
+        if report.file.as_deref() == Some("-") {
+            self.text += "  For causes, save the scenario to a file and give that to `squall explain`.\n";
+            return;
+        }
         let explain = run.replacen("squall run", "squall explain", 1);
         let has_outage = report.failed() || report.outages.iter().any(|outage| outage.from > Time::ZERO);
         let next = match report.verdict {

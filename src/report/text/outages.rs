@@ -12,7 +12,7 @@ impl Page<'_> {
             return;
         }
         let all = counted(report.outages.len() as u64, "period");
-        self.heading("Outages", &format!("{all} in which no client was served, and why"));
+        self.heading("Outages", &format!("{all} in which no write was served, and why"));
         let mut shown: Vec<&Outage> = report.outages.iter().collect();
         shown.sort_by_key(|outage| Reverse(outage.length));
         shown.truncate(SPANS);

@@ -1,7 +1,7 @@
 //! Expectations of a scenario.
 
 use super::{GroupName, Property};
-use crate::ids::NodeId;
+use crate::ids::{NodeId, NodeSet};
 use crate::rng::Rate;
 use crate::time::{Duration, Time};
 
@@ -149,6 +149,13 @@ pub enum Expectation {
         at_most: Option<u64>,
         /// The span.
         during: Span,
+    },
+    /// At the end exactly these are the members, according to the latest leader.
+    Members {
+        /// The voters.
+        voters: NodeSet,
+        /// The learners, if there are any.
+        learners: Option<NodeSet>,
     },
 }
 

@@ -315,6 +315,12 @@ pub enum Action {
         /// The times.
         costs: StateCosts,
     },
+    /// Nodes refuse the commands of clients. Replication goes on.
+    QuotaAlarm(Target),
+    /// Nodes share another cluster id: no message passes between them and the other nodes.
+    NewClusterId(Target),
+    /// Membership changes and transfers are asked of this node instead of the leader, and wait for no leader.
+    OperatorAt(Target),
 }
 
 /// What an action hits.
@@ -370,6 +376,9 @@ macro_rules! hits {
             | Self::ForceVoters(target)
             | Self::WriteErrors(target)
             | Self::NewAddress(target)
+            | Self::QuotaAlarm(target)
+            | Self::NewClusterId(target)
+            | Self::OperatorAt(target)
             | Self::SlowStateMachine { target, .. }
             | Self::Replace { old: target, .. } => Hits::Nodes(target),
         }

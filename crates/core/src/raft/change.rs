@@ -89,6 +89,12 @@ impl Raft {
             return Err(NoChange::NoOwnCommit);
         }
         let after = members_after(members, change)?;
+        let learners = peak_learners(members, change, after);
+        if learners > members.learners.len()
+            && self.variations.max_learners.is_some_and(|most| learners > most)
+        {
+            return Err(NoChange::TooManyLearners);
+        }
         self.check_live_quorum(now, change, after)
     }
 
@@ -169,6 +175,12 @@ impl Raft {
 
     fn take_next_step(&mut self, now: LocalTime, open: OpenChange, members: Members, out: &mut Effects) {
         let OpenChange { change, .. } = open;
+        if let Change::AddVoter(node) = change {
+            // It votes from this step on: when its entry is appended, or else when that is applied.
+            if members.votes(node) == self.memberships.changes.count_once_applied() {
+                self.contact.added(node, now);
+            }
+        }
         match next_step(open, members, self.options.changes.are_single(), self.skips_joint()) {
             NextStep::Append(members) => self.append_members(members, out),
             NextStep::Done => self.end_change(change, ChangeStep::Done, out),
@@ -288,6 +300,13 @@ fn members_after(members: Members, change: Change) -> Result<Members, NoChange> 
         Change::SetVoters(voters) => after = with_voters(members, voters.into()),
     }
     if after.voters.is_empty() { Err(NoChange::NobodyLeft) } else { Ok(after) }
+}
+
+/// The greatest number of learners during a change. New voters are learners first, except with `AddVoter`.
+fn peak_learners(members: Members, change: Change, after: Members) -> u32 {
+    let joining =
+        after.voters.iter().filter(|node| !members.votes(*node) && change != Change::AddVoter(*node));
+    after.learners.union(joining.collect()).len()
 }
 
 /// The next step of a change once `members` are committed.

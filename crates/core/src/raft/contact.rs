@@ -6,15 +6,18 @@
 
 use super::node::Raft;
 use super::quorum;
-use crate::ids::NodeSet;
+use crate::ids::{NodeId, NodeSet};
 use crate::replica::Role;
 use crate::time::{Duration, LocalTime};
+use std::collections::BTreeMap;
 
 /// When a leader last heard from a majority.
 #[derive(Debug, Default)]
 pub(super) struct QuorumContact {
     /// When it was elected. A peer that has not replied since counts as heard then.
     elected: LocalTime,
+    /// When it added voters that it had not waited for. Until its first reply each counts as heard then.
+    added: BTreeMap<NodeId, LocalTime>,
     /// The earliest time at which the quorum can be lost, as of the last check.
     due: LocalTime,
     /// A buffer for the times at which peers were heard.
@@ -25,6 +28,12 @@ impl QuorumContact {
     /// Starts the watch of a new leader, which may go without a reply for `quorum_timeout`.
     pub(super) fn elected(&mut self, now: LocalTime, quorum_timeout: Duration) {
         (self.elected, self.due) = (now, now + quorum_timeout);
+        self.added.clear();
+    }
+
+    /// Gives a new voter a whole quorum timeout for its first reply.
+    pub(super) fn added(&mut self, voter: NodeId, now: LocalTime) {
+        self.added.insert(voter, now);
     }
 
     /// When it was elected.
@@ -63,14 +72,13 @@ impl Raft {
     /// The time since which a majority of these voters has been heard. The leader hears itself now, if it is a voter.
     fn heard_from_majority(&mut self, voters: NodeSet, now: LocalTime) -> LocalTime {
         let lasts = self.trusts_old_contact();
-        let QuorumContact { elected, heard, .. } = &mut self.contact;
+        let QuorumContact { elected, added, heard, .. } = &mut self.contact;
         let peers = self.peers.ids().iter().zip(&self.progress).filter(|(id, _)| voters.contains(**id));
         heard.clear();
-        heard.extend(
-            peers.map(|(_, progress)| {
-                progress.last_heard().map_or(*elected, |at| if lasts { now } else { at })
-            }),
-        );
+        heard.extend(peers.map(|(id, progress)| {
+            let since = added.get(id).copied().unwrap_or(*elected);
+            progress.last_heard().map_or(since, |at| if lasts { now } else { at })
+        }));
         if voters.contains(self.id) {
             heard.push(now);
         }

@@ -62,6 +62,8 @@ pub(super) struct SnapshotTransfer {
     pub(super) offset: u32,
     /// Heartbeat intervals of the transfer in which the follower replied.
     pub(super) age: u64,
+    /// All heartbeat intervals of the transfer.
+    pub(super) elapsed: u64,
     /// Heartbeats since the chunk was sent.
     waited: u32,
     /// Heartbeats after which it is sent again.
@@ -83,13 +85,23 @@ const GIVEN_UP: u32 = 64;
 impl SnapshotTransfer {
     /// Begins to send this snapshot.
     pub(super) const fn new(index: Index) -> Self {
-        Self { index, age: 0, offset: 0, waited: 0, patience: PATIENCE.0, repeated: false, silent: 0 }
+        Self {
+            index,
+            age: 0,
+            elapsed: 0,
+            offset: 0,
+            waited: 0,
+            patience: PATIENCE.0,
+            repeated: false,
+            silent: 0,
+        }
     }
 
     /// Counts a heartbeat interval, in which the follower has replied or not. Returns whether the chunk has to be sent
     /// again.
     pub(super) fn heartbeat(&mut self, heard: bool) -> bool {
         self.waited += 1;
+        self.elapsed += 1;
         if !heard {
             self.silent += 1;
             return false;

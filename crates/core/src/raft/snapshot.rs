@@ -220,13 +220,18 @@ impl Raft {
     // ---- the leader ----
 
     /// With each heartbeat: starts to send a snapshot to followers that need one, and repeats chunks without a reply.
+    /// A transfer that has timed out begins anew.
     #[cold]
     pub(super) fn resend_chunks(&mut self, out: &mut Effects) {
         let base = self.log.base();
         for place in 0..self.progress.len() {
             let progress = &mut self.progress[place];
-            if let Some(&SnapshotTransfer { age, .. }) = progress.transfer() {
-                if progress.heartbeat_during_snapshot(base) && !self.sends_chunks_once()
+            if let Some(&SnapshotTransfer { age, elapsed, .. }) = progress.transfer() {
+                let lasted = self.options.heartbeat.saturating_mul(elapsed);
+                if self.variations.snapshot_timeout.is_some_and(|timeout| lasted >= timeout) {
+                    progress.begin_snapshot(self.snapshots.last(), base);
+                    self.send_chunk(place, out);
+                } else if progress.heartbeat_during_snapshot(base) && !self.sends_chunks_once()
                     || self.is_in_transit(age)
                 {
                     self.send_chunk(place, out);
@@ -291,6 +296,10 @@ impl Raft {
         if progress.transfer().is_none_or(|transfer| transfer.index != last_index) {
             return; // It has what it needs by now, or gets another one.
         }
+        let sent = progress.transfer_mut().offset.saturating_add(self.options.snapshot_chunk.get());
+        if !done && next > sent && self.variations.snapshot_timeout.is_some() {
+            return; // It answers a transfer that was given up.
+        }
         let size = self.snapshots.get(last_index).map_or(0, |snapshot| snapshot.data.len());
         if done {
             progress.end_snapshot();
@@ -317,7 +326,11 @@ impl Raft {
             let needed = self.writes.write_with_entry(request.last_index);
             return self.answer_chunk(from, request, (request.size, true), needed, out);
         }
+        let begins_anew = request.offset == 0 && self.variations.snapshot_timeout.is_some();
         let Some(incoming) = self.incoming(request) else { return };
+        if begins_anew {
+            incoming.data.clear();
+        }
         if incoming.data.len() == request.offset as usize {
             incoming.data.extend_from_slice(request.chunk);
         }

@@ -302,6 +302,8 @@ pub enum NoChange {
     NobodyLeft,
     /// Too few of the remaining voters have replied recently to be a quorum.
     NoQuorum,
+    /// There would be more learners than allowed.
+    TooManyLearners,
 }
 
 #[cfg(test)]

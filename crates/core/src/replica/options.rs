@@ -105,6 +105,10 @@ pub struct Variations {
     pub unchecked_transfers: bool,
     /// The time that a snapshot takes to send, besides that of its bytes on the link.
     pub snapshot_transfer: Option<Duration>,
+    /// The time after which a leader gives a snapshot transfer up, and begins anew.
+    pub snapshot_timeout: Option<Duration>,
+    /// The number of learners beyond which a leader refuses to add one.
+    pub max_learners: Option<u32>,
 }
 
 /// The times that a state machine takes. It does one thing at a time.

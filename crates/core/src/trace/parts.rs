@@ -345,6 +345,12 @@ kinds! {
     NewAddress = 73, "new-address", "address change";
     /// State machines take time for their work.
     SlowStateMachine = 74, "slow-state-machine", "slow state machine";
+    /// Nodes refuse the commands of clients.
+    QuotaAlarm = 75, "quota-alarm", "quota alarm";
+    /// Nodes have another cluster id than their peers.
+    NewClusterId = 76, "new-cluster-id", "cluster id mismatch";
+    /// The operator's requests go to one node.
+    OperatorAt = 77, "operator-at", "operator's endpoint";
 }
 
 /// Some of the members.

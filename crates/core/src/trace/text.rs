@@ -337,6 +337,7 @@ impl fmt::Display for NoChange {
             Self::NoVoter => "the node is no voter",
             Self::NobodyLeft => "no voter would be left",
             Self::NoQuorum => "the voters that are left and answer make no quorum",
+            Self::TooManyLearners => "there would be too many learners",
         })
     }
 }

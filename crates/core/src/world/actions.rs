@@ -52,6 +52,9 @@ pub const fn kind(action: &Action) -> ActionKind {
         Action::ForceVoters(_) => ActionKind::ForceVoters,
         Action::WriteErrors(_) => ActionKind::WriteErrors,
         Action::NewAddress(_) => ActionKind::NewAddress,
+        Action::QuotaAlarm(_) => ActionKind::QuotaAlarm,
+        Action::NewClusterId(_) => ActionKind::NewClusterId,
+        Action::OperatorAt(_) => ActionKind::OperatorAt,
         Action::SlowStateMachine { .. } => ActionKind::SlowStateMachine,
     }
 }
@@ -66,7 +69,7 @@ impl<O: Observer> World<'_, O> {
         }
     }
 
-    fn hit_link(&mut self, from: Address, to: Address, clogs: bool) {
+    pub(super) fn hit_link(&mut self, from: Address, to: Address, clogs: bool) {
         let was_whole = if clogs { self.network.clog(from, to) } else { self.network.cut(from, to) };
         let body = match (was_whole, clogs) {
             (false, _) => Body::HitAlready { to },
@@ -94,7 +97,7 @@ impl<O: Observer> World<'_, O> {
         }
     }
 
-    fn heal_link(&mut self, from: Address, to: Address) {
+    pub(super) fn heal_link(&mut self, from: Address, to: Address) {
         if self.network.heal(from, to) {
             self.trace.effect(from, Body::Healed { to });
         }
@@ -174,8 +177,8 @@ impl<O: Observer> World<'_, O> {
             Action::LoseFlush(_) => self.hosts[node.slot()].disk_mut().lie(true),
             Action::Rot(_) => self.with_host(node.slot(), Host::rot),
             Action::Drift { ppm, .. } => self.drift(node, i64::from(*ppm)),
-            Action::Starve { .. } | Action::NewAddress(_) => {}
-            Action::WriteErrors(_) => self.hosts[node.slot()].fail_writes(true),
+            Action::Starve { .. } | Action::NewAddress(_) | Action::OperatorAt(_) => {}
+            Action::WriteErrors(_) | Action::QuotaAlarm(_) => self.hosts[node.slot()].fail_writes(true),
             Action::SlowStateMachine { costs, .. } => self.hosts[node.slot()].slow_state_down(*costs),
             Action::Skew { ahead_ns, .. } | Action::Step { ahead_ns, .. } => self.step_clock(node, *ahead_ns),
             Action::Pause(_) => self.pause(node),
@@ -191,6 +194,7 @@ impl<O: Observer> World<'_, O> {
             Action::Flood { .. }
             | Action::SetVoters(_)
             | Action::ForceVoters(_)
+            | Action::NewClusterId(_)
             | Action::Stop { .. }
             | Action::Forge { .. } => {}
             Action::Partition(_)
@@ -228,6 +232,7 @@ impl<O: Observer> World<'_, O> {
                     self.with_host(node.slot(), Host::end_flush);
                 }
             }
+            Action::NewClusterId(target) => self.restore_cluster_id(node, *target),
             Action::DiskFull(_) => self.make_room_on_disk(node),
             Action::LoseFlush(_) => self.hosts[node.slot()].disk_mut().lie(false),
             Action::Drift { ppm, .. } => self.drift(node, -i64::from(*ppm)),
@@ -235,7 +240,7 @@ impl<O: Observer> World<'_, O> {
                 self.finish_stopping(node);
                 self.restart(node);
             }
-            Action::WriteErrors(_) => self.hosts[node.slot()].fail_writes(false),
+            Action::WriteErrors(_) | Action::QuotaAlarm(_) => self.hosts[node.slot()].fail_writes(false),
             Action::SlowStateMachine { costs, .. } => {
                 self.with_host(node.slot(), |host, setup, wire| host.speed_state_up(*costs, setup, wire));
             }
@@ -245,6 +250,7 @@ impl<O: Observer> World<'_, O> {
             | Action::Step { .. }
             | Action::Starve { .. }
             | Action::NewAddress(_)
+            | Action::OperatorAt(_)
             | Action::ForceVoters(_)
             | Action::Rot(_)
             | Action::Transfer(_)
@@ -312,8 +318,8 @@ impl<O: Observer> World<'_, O> {
 
     /// Asks the leader to transfer leadership to this node.
     fn transfer(&mut self, to: NodeId) {
-        let leader = self.highest_leader().expect("bound only if there is a leader");
-        self.with_host(leader.slot(), |host, setup, wire| host.transfer(to, setup, wire));
+        let asked = self.operator_endpoint().expect("bound only if there is a node to ask");
+        self.with_host(asked.slot(), |host, setup, wire| host.transfer(to, setup, wire));
     }
 
     /// Asks the leader to make these nodes the voters.
@@ -323,8 +329,8 @@ impl<O: Observer> World<'_, O> {
 
     /// Asks the leader to change the membership.
     fn change_members(&mut self, change: Change) {
-        let leader = self.highest_leader().expect("bound only if there is a leader");
-        self.with_host(leader.slot(), |host, setup, wire| host.change(change, setup, wire));
+        let asked = self.operator_endpoint().expect("bound only if there is a node to ask");
+        self.with_host(asked.slot(), |host, setup, wire| host.change(change, setup, wire));
     }
 
     fn pause(&mut self, node: NodeId) {

@@ -8,7 +8,7 @@ use super::targets::{Choice, Hit, Links};
 use super::{Event, World};
 use crate::disk::Backup;
 use crate::ids::{Address, Epoch, NodeId, NodeSet, RecordId};
-use crate::plan::{Action, Core, End, Fault, Milestone, Plan, Start};
+use crate::plan::{Action, Core, End, Fault, Milestone, Plan, Start, Target};
 use crate::rng::{Stream, below};
 use crate::time::{Duration, Time};
 use crate::trace::{ActionKind, Body, FaultSource, Observer};
@@ -35,6 +35,8 @@ pub(super) struct Faults<'p> {
     pub(super) crashes: Vec<u32>,
     /// The leaders that hand over before they stop, and when each stops at the latest.
     pub(super) stopping: Vec<(NodeId, Time)>,
+    /// Each node with another cluster id: the target of its fault, and the nodes that share the id.
+    pub(super) cluster_ids: Vec<(NodeId, Target, NodeSet)>,
     /// The nodes that the plan's names stand for.
     pub(super) names: Vec<Named>,
     /// Kinds of faults that no longer begin: a counterfactual has removed them.
@@ -135,6 +137,7 @@ impl Faults<'_> {
             names: plan.names.iter().map(named).collect(),
             lifted: &[],
             stopping: Vec::new(),
+            cluster_ids: Vec::new(),
             forgers: BTreeMap::new(),
             core: NodeSet::EMPTY,
             backups: BTreeMap::new(),
@@ -315,6 +318,7 @@ impl<'p, O: Observer> World<'p, O> {
         }
         match *action {
             Action::SetVoters(_) => self.set_voters(bound.nodes()),
+            Action::NewClusterId(target) => self.change_cluster_id(bound.nodes(), target),
             Action::ForceVoters(_) => self.force_voters(bound.nodes()),
             Action::Stop { hand_over, .. } => self.stop(bound.nodes(), hand_over),
             Action::Forge { mean, .. } => self.begin_forging(fault, mean, bound.nodes()),

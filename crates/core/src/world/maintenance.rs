@@ -1,9 +1,11 @@
-//! What operators do without a leader's consent: they stop nodes, and force a membership on them.
+//! What operators do without a leader's consent: they choose whom to ask, stop nodes, and force a membership or a
+//! cluster id on them.
 
 use super::World;
 use super::agenda::Step;
 use crate::host::{Host, NodeView};
-use crate::ids::{NodeId, NodeSet, Term};
+use crate::ids::{Address, NodeId, NodeSet, Term};
+use crate::plan::{Action, Target};
 use crate::replica::HardState;
 use crate::time::Duration;
 use crate::trace::Observer;
@@ -13,6 +15,37 @@ use std::cmp::Reverse;
 const POLL: Duration = Duration::from_millis(1);
 
 impl<O: Observer> World<'_, O> {
+    /// The node that is asked for membership changes and transfers: that of the latest `OperatorAt`, or the leader.
+    pub(super) fn operator_endpoint(&self) -> Option<NodeId> {
+        let chosen = self.faults.active.values().rfind(|fault| matches!(fault.action, Action::OperatorAt(_)));
+        chosen.and_then(|fault| fault.affected_nodes().pop()).or_else(|| self.highest_leader())
+    }
+
+    /// Gives these nodes a cluster id of their own. A rejected message has no effect, so their links count as cut.
+    pub(super) fn change_cluster_id(&mut self, nodes: NodeSet, target: Target) {
+        for node in nodes.iter() {
+            self.faults.cluster_ids.push((node, target, nodes));
+            for (from, to) in self.links_out_of(nodes, node) {
+                self.hit_link(from, to, false);
+            }
+        }
+    }
+
+    pub(super) fn restore_cluster_id(&mut self, node: NodeId, target: Target) {
+        let ids = &mut self.faults.cluster_ids;
+        let at = ids.iter().position(|it| (it.0, it.1) == (node, target)).expect("the fault has begun");
+        let (.., nodes) = ids.remove(at);
+        for (from, to) in self.links_out_of(nodes, node) {
+            self.heal_link(from, to);
+        }
+    }
+
+    /// The links between a node and all nodes outside its group, both ways.
+    fn links_out_of(&self, group: NodeSet, node: NodeId) -> Vec<(Address, Address)> {
+        let others = self.hosts.iter().filter(|host| !group.contains(host.id())).map(Host::address);
+        others.flat_map(|other| [(node.into(), other), (other, node.into())]).collect()
+    }
+
     /// Stops nodes. With `hand_over` a leader first transfers its leadership to a node that stays.
     pub(super) fn stop(&mut self, nodes: NodeSet, hand_over: bool) {
         for node in nodes.iter() {

@@ -72,12 +72,12 @@ impl<O: Observer> World<'_, O> {
         let hit = match action.hits() {
             Hits::Links(shape) => Hit::Links(binder.links(shape)?),
             Hits::Nodes(target) if matches!(action, Action::SetVoters(_)) => {
-                self.highest_leader()?;
+                self.operator_endpoint()?;
                 Hit::Nodes(binder.nodes(*target).filter(|nodes| Voters::new(*nodes).is_some())?)
             }
             // These need a leader to ask, and one node to ask for.
             Hits::Nodes(target) if action.changes_members() || matches!(action, Action::Transfer(_)) => {
-                self.highest_leader()?;
+                self.operator_endpoint()?;
                 Hit::Nodes(NodeSet::from_iter([binder.node(*target)?]))
             }
             Hits::Nodes(target) => Hit::Nodes(binder.nodes(*target)?),

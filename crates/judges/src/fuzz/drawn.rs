@@ -149,7 +149,7 @@ impl Drawn {
             | Action::SlowDisk { .. }
             | Action::ApplyStall(_)
             | Action::SlowStateMachine { .. } => Self::Stalls,
-            Action::DiskFull(_) | Action::WriteErrors(_) => Self::FullDisks,
+            Action::DiskFull(_) | Action::WriteErrors(_) | Action::QuotaAlarm(_) => Self::FullDisks,
             Action::LoseFlush(_) => Self::LostFlushes,
             Action::Rot(_) => Self::Rot,
             Action::Drift { .. } => Self::Drift,
@@ -166,8 +166,9 @@ impl Drawn {
             | Action::AddVoter(_)
             | Action::Demote(_)
             | Action::SetVoters(_)
+            | Action::OperatorAt(_)
             | Action::ForceVoters(_) => Self::Changes,
-            Action::Partition(_) => Self::Partitions,
+            Action::Partition(_) | Action::NewClusterId(_) => Self::Partitions,
             Action::Clog(_) => Self::Clogs,
             Action::Flap { .. } => Self::Flaps,
             Action::Lose { .. }

@@ -184,6 +184,7 @@ impl Resolver {
             }
             Expectation::Settled { .. }
             | Expectation::NoLaggards { .. }
+            | Expectation::Members { .. }
             | Expectation::TermAtMost(_)
             | Expectation::NoFailedTransfer { .. }
             | Expectation::NoLeaderWithoutQuorum { .. }

@@ -111,7 +111,7 @@ const TRANSFERS: [NoTransfer; 5] = [
     NoTransfer::NoVoter,
 ];
 
-const CHANGES: [NoChange; 12] = [
+const CHANGES: [NoChange; 13] = [
     NoChange::NotLeader,
     NoChange::Down,
     NoChange::AnotherOpen,
@@ -124,6 +124,7 @@ const CHANGES: [NoChange; 12] = [
     NoChange::NoVoter,
     NoChange::NobodyLeft,
     NoChange::NoQuorum,
+    NoChange::TooManyLearners,
 ];
 
 const ABORTS: [Abort; 4] = [Abort::TooSlow, Abort::Silent, Abort::Deposed, Abort::Overtaken];

@@ -44,6 +44,7 @@ pub(super) fn lacking(
 const fn shows_something(expectation: &Expectation) -> bool {
     match expectation {
         Expectation::TermAtMost(_)
+        | Expectation::Members { .. }
         | Expectation::NoFailedTransfer { .. }
         | Expectation::NoLeaderWithoutQuorum { .. } => false,
         Expectation::Never(event) => matches!(event, Event::LeaderElected | Event::OperationDone),

@@ -4,7 +4,7 @@ use super::links::{Links, words};
 use super::strengths::Strengths;
 use serde::Serialize;
 use squall_core::ids::{NodeId, NodeSet, RecordId, Term};
-use squall_core::plan::{Action, Plan};
+use squall_core::plan::{Action, Fault, Hits, Plan, Start, Target};
 use squall_core::replica::{Change, ChangeStep, Role, TransferStep};
 use squall_core::time::Time;
 use squall_core::trace::{ActionKind, Body, FaultSource, Record};
@@ -83,6 +83,35 @@ impl FaultSpan {
             from_ns,
             to_ns,
         }
+    }
+}
+
+/// The names of the scripted faults that never began, each with the reason.
+pub(super) fn skipped(faults: &[FaultSpan], plan: &Plan) -> Vec<(String, &'static str)> {
+    let named = |span: &FaultSpan| {
+        let (FaultSource::Fault(place), None) = (span.source, span.from_ns) else { return None };
+        Some((
+            span.name.clone(),
+            plan.faults.get(place as usize).map_or(span.source.why_skipped(), why_skipped),
+        ))
+    };
+    faults.iter().filter_map(named).collect()
+}
+
+/// What a fault can have waited for in vain.
+fn why_skipped(fault: &Fault) -> &'static str {
+    let asks = fault.action.changes_members() || matches!(fault.action, Action::Transfer(_));
+    let hits = fault.action.hits();
+    let exists =
+        matches!(hits, Hits::Nodes(Target::Node(_) | Target::Nodes(_) | Target::All | Target::EventNode));
+    match (fault.start, asks, exists) {
+        (Start::At(_), true, true) => "there was no leader to ask; `OperatorAt` asks another node",
+        (Start::At(_), ..) if matches!(hits, Hits::Nodes(Target::Leader)) => "there was no leader",
+        (Start::At(_), true, false) => "there was no leader to ask, or no such target",
+        (Start::At(_), false, _) => "there was no such target",
+        (Start::When { .. }, true, _) => "`when` never came, or there was no leader to ask after it",
+        (Start::When { .. }, false, true) => "`when` never came",
+        (Start::When { .. }, false, false) => "`when` never came, or there was no such target after it",
     }
 }
 

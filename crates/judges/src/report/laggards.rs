@@ -1,4 +1,4 @@
-//! Members that, at the end of a run, lack entries committed long before.
+//! Members that, at the end of a run, have not applied entries committed long before.
 
 use serde::Serialize;
 use squall_core::ids::{Address, Index, NodeId, NodeSet};
@@ -13,31 +13,31 @@ const MOMENTS: usize = 256;
 pub struct Laggard {
     /// The member.
     pub node: NodeId,
-    /// How many committed entries it does not know to be committed.
+    /// How many committed entries it has not applied.
     pub entries: u64,
     /// A time by which the first of these was committed.
     #[serde(rename = "since_ns")]
     pub since: Time,
 }
 
-/// Tracks how far each node knows the log to be committed.
+/// Tracks how far each node has applied the log.
 #[derive(Clone, Debug)]
 pub(super) struct Laggards {
-    /// The highest entry that each node knows to be committed.
-    known: Vec<Index>,
-    /// The highest of all nodes.
+    /// The highest entry that each node has applied.
+    applied: Vec<Index>,
+    /// The highest committed entry.
     highest: Index,
     /// Samples of the commit index, at least `apart` from one another. When there are too many, every second one is dropped.
     moments: Vec<(Time, Index)>,
     apart: Duration,
-    /// A member lags if it has not learnt of a commit within this time.
+    /// A member lags if it has not applied a committed entry within this time.
     patience: Duration,
 }
 
 impl Laggards {
     pub(super) fn new(plan: &Plan) -> Self {
         Self {
-            known: vec![Index::ZERO; plan.cluster.nodes() as usize],
+            applied: vec![Index::ZERO; plan.cluster.nodes() as usize],
             highest: Index::ZERO,
             moments: Vec::new(),
             apart: Duration::from_millis(1),
@@ -45,12 +45,18 @@ impl Laggards {
         }
     }
 
-    /// A node knows this entry to be committed.
+    /// A node has applied this entry.
     #[inline]
-    pub(super) fn committed(&mut self, now: Time, node: NodeId, index: Index) {
-        if let Some(known) = self.known.get_mut(node.slot()) {
-            *known = index;
+    pub(super) fn applied(&mut self, now: Time, node: NodeId, index: Index) {
+        if let Some(applied) = self.applied.get_mut(node.slot()) {
+            *applied = index;
         }
+        self.committed(now, index);
+    }
+
+    /// This entry is committed.
+    #[inline]
+    pub(super) fn committed(&mut self, now: Time, index: Index) {
         if index > self.highest {
             self.highest = index;
             if self.moments.last().is_none_or(|(last, _)| now.since(*last) >= self.apart) {
@@ -72,19 +78,19 @@ impl Laggards {
         self.moments.push((now, self.highest));
     }
 
-    /// Forgets the commit index of a node that booted: it has to learn it again.
+    /// Forgets what a node that booted had applied.
     pub(super) fn booted(&mut self, node: Address) {
-        if let Some(known) = node.as_node().and_then(|node| self.known.get_mut(node.slot())) {
-            *known = Index::ZERO;
+        if let Some(applied) = node.as_node().and_then(|node| self.applied.get_mut(node.slot())) {
+            *applied = Index::ZERO;
         }
     }
 
     /// Those of these members that lag in a run that ended at `end`.
     pub(super) fn all(&self, members: NodeSet, end: Time) -> Vec<Laggard> {
         let lag = |node: NodeId| {
-            let known = *self.known.get(node.slot())?;
-            let (since, _) = *self.moments.iter().find(|(_, committed)| *committed > known)?;
-            let entries = self.highest.0 - known.0;
+            let applied = *self.applied.get(node.slot())?;
+            let (since, _) = *self.moments.iter().find(|(_, committed)| *committed > applied)?;
+            let entries = self.highest.0 - applied.0;
             (end.since(since) > self.patience).then_some(Laggard { node, entries, since })
         };
         members.iter().filter_map(lag).collect()
@@ -105,7 +111,7 @@ mod tests {
         let mut laggards = Laggards::new(&plan(3));
         for now in 1..=millis {
             for node in [1, 2, 3].into_iter().filter(|node| *node != 3 || now <= 700) {
-                laggards.committed(at(now), NodeId(node), Index(now));
+                laggards.applied(at(now), NodeId(node), Index(now));
             }
         }
         laggards
@@ -129,7 +135,7 @@ mod tests {
     #[test]
     fn who_starts_anew_has_to_learn_it_all_again() {
         let mut laggards = followed(5_000);
-        laggards.committed(at(5_000), NodeId(3), Index(5_000));
+        laggards.applied(at(5_000), NodeId(3), Index(5_000));
         assert_eq!(laggards.all(all(), at(5_000)), []);
         laggards.booted(NodeId(3).into());
         assert_eq!(laggards.all(all(), at(5_000)).len(), 1);

@@ -1,4 +1,4 @@
-//! Periods in which a member lagged: it did not know of entries that had been committed an election timeout before.
+//! Periods in which a member lagged: it had not applied entries that had been committed an election timeout before.
 //!
 //! To keep runs fast, members are compared with the commit index only at *marks*, about half an election timeout apart.
 
@@ -8,7 +8,7 @@ use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 
 /// A period in which a member lagged.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Lag {
     /// The member.
     pub node: NodeId,
@@ -22,6 +22,10 @@ pub struct Lag {
     pub entries: u64,
     /// Number of snapshots that it installed meanwhile.
     pub snapshots: u64,
+    /// The reason, if a fault explains it.
+    pub why: Option<String>,
+    /// That fault, by its id or its place in the scenario.
+    pub fault: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -33,8 +37,8 @@ struct Mark {
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Member {
-    /// The highest entry that it has known to be committed.
-    known: Index,
+    /// The highest entry that it has applied.
+    applied: Index,
     /// The place of its last lag.
     last: Option<usize>,
     is_lagging: bool,
@@ -65,11 +69,11 @@ impl Lags {
         }
     }
 
-    /// A node knows this entry to be committed.
+    /// A node has applied this entry.
     #[inline]
-    pub(super) fn known(&mut self, now: Time, node: NodeId, index: Index) {
+    pub(super) fn applied(&mut self, now: Time, node: NodeId, index: Index) {
         let Some(member) = self.nodes.get_mut(node.slot()) else { return };
-        member.known = member.known.max(index);
+        member.applied = member.applied.max(index);
         if member.is_lagging && index >= self.marks[0].commit {
             self.end(now, node);
         }
@@ -88,7 +92,7 @@ impl Lags {
         if let Some(Member { last: Some(place), is_lagging: true, .. }) = self.nodes.get(node.slot()) {
             self.all[*place].snapshots += 1;
         }
-        self.known(now, node, index);
+        self.applied(now, node, index);
     }
 
     /// These are the members from now on.
@@ -110,16 +114,24 @@ impl Lags {
     fn mark(&mut self, now: Time, commit: Index) {
         let due = self.marks[0];
         for (node, member) in (1..).map(NodeId).zip(&mut self.nodes) {
-            if member.known >= due.commit || !due.members.contains(node) || !self.members.contains(node) {
+            if member.applied >= due.commit || !due.members.contains(node) || !self.members.contains(node) {
                 continue;
             }
             let goes_on = member.last.filter(|place| self.all[*place].to.is_none_or(|to| to >= due.at));
             let place = goes_on.unwrap_or_else(|| {
-                self.all.push(Lag { node, from: due.at, to: None, entries: 0, snapshots: 0 });
+                self.all.push(Lag {
+                    node,
+                    from: due.at,
+                    to: None,
+                    entries: 0,
+                    snapshots: 0,
+                    why: None,
+                    fault: None,
+                });
                 self.all.len() - 1
             });
             let lag = &mut self.all[place];
-            (lag.to, lag.entries) = (None, lag.entries.max(commit.0 - member.known.0));
+            (lag.to, lag.entries) = (None, lag.entries.max(commit.0 - member.applied.0));
             (member.last, member.is_lagging) = (Some(place), true);
         }
         self.marks = [self.marks[1], Mark { at: now, commit, members: self.members }];
@@ -133,9 +145,17 @@ impl Lags {
             match all.iter_mut().rfind(|lag| lag.node == node) {
                 Some(lag) if lag.to.is_none() => lag.entries = lag.entries.max(entries),
                 // After the last commit there is no mark. A node that has restarted may only have forgotten what is committed.
-                _ if self.nodes[node.slot()].known < self.highest() => {
-                    let (from, known) = (since.max(self.marks[0].at), self.nodes[node.slot()].known);
-                    all.push(Lag { node, from, to: None, entries: self.highest().0 - known.0, snapshots: 0 });
+                _ if self.nodes[node.slot()].applied < self.highest() => {
+                    let (from, applied) = (since.max(self.marks[0].at), self.nodes[node.slot()].applied);
+                    all.push(Lag {
+                        node,
+                        from,
+                        to: None,
+                        entries: self.highest().0 - applied.0,
+                        snapshots: 0,
+                        why: None,
+                        fault: None,
+                    });
                 }
                 _ => {}
             }
@@ -144,6 +164,6 @@ impl Lags {
     }
 
     fn highest(&self) -> Index {
-        self.nodes.iter().map(|member| member.known).max().unwrap_or_default()
+        self.nodes.iter().map(|member| member.applied).max().unwrap_or_default()
     }
 }

@@ -277,13 +277,12 @@ impl Metrics {
             self.counters.entries_committed = index.0;
             self.standstills.committed(now, index);
             self.lags.committed(now, index);
+            self.laggards.committed(now, index);
         }
-        if let Some(node) = node.as_node() {
-            self.laggards.committed(now, node, index);
-            self.lags.known(now, node, index);
-            if self.elections.watches() {
-                self.elections.committed(now, node, index);
-            }
+        if let Some(node) = node.as_node()
+            && self.elections.watches()
+        {
+            self.elections.committed(now, node, index);
         }
     }
 
@@ -378,13 +377,21 @@ impl Metrics {
         self.weigh(record);
     }
 
+    #[inline]
+    fn applied(&mut self, now: Time, node: Address, index: Index) {
+        if let Some(node) = node.as_node() {
+            self.laggards.applied(now, node, index);
+            self.lags.applied(now, node, index);
+        }
+    }
+
     /// Handles the rare records that bear on lags and standstills.
     fn note_progress(&mut self, record: &Record) {
         match (record.body, record.node.as_node()) {
             (Body::Booted { .. }, _) => self.laggards.booted(record.node),
             (Body::Refused { reason: Refusal::Busy, .. }, _) => self.standstills.refused(record.time),
             (Body::Restored { at_start: false, index, .. }, Some(node)) => {
-                self.laggards.committed(record.time, node, index);
+                self.laggards.applied(record.time, node, index);
                 self.lags.installed(record.time, node, index);
             }
             (_, None) => self.standstills.note_fault(&record.body),
@@ -453,8 +460,8 @@ impl Observer for Metrics {
             | Body::Appended { .. }
             | Body::Truncated { .. }
             | Body::HardStateWritten { .. }
-            | Body::Executed { .. }
-            | Body::Applied { .. } => {}
+            | Body::Executed { .. } => {}
+            Body::Applied { index, .. } => self.applied(record.time, record.node, index),
             Body::Sent { to, .. } => self.sent(record, to),
             Body::Delivered { from, .. } => self.delivered(record, from),
             Body::Waited { .. } => {

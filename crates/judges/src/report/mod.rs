@@ -120,6 +120,8 @@ pub struct Report {
     pub laggards: Vec<Laggard>,
     /// The periods in which members lagged.
     pub lags: Vec<Lag>,
+    /// The names of the scripted faults that never began, each with the reason.
+    pub skipped: Vec<(String, &'static str)>,
     /// The service as clients saw it.
     pub service: Served,
     /// Spans with an effective leader in which clients waited for longer than the threshold of the service, and nothing was
@@ -286,7 +288,7 @@ impl Report {
             strains: judges.metrics().strains(),
             is_deceived: believed != Believed::default(),
         };
-        let outages = run.outages();
+        let (outages, lags) = (run.outages(), run.explained_lags());
         Self {
             scenario: plan.name.clone(),
             about: plan.about.clone(),
@@ -305,6 +307,7 @@ impl Report {
             panicked: outcome.panicked,
             livelock: outcome.livelock,
             nondeterminism: outcome.nondeterminism,
+            skipped: faults::skipped(&faults, plan),
             faults,
             cut: outcome.cut,
             elections,

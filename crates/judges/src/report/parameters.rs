@@ -112,6 +112,8 @@ fn extras(plan: &Plan) -> impl Iterator<Item = (&'static str, String)> {
         extras.raft.quorum_timeout.map(|timeout| ("quorum timeout", timeout.to_string())),
         extras.raft.trailing_bytes.map(|bytes| ("trailing log", format!("{bytes} bytes"))),
         extras.raft.snapshot_transfer.map(|time| ("snapshot transfer", time.to_string())),
+        extras.raft.snapshot_timeout.map(|time| ("snapshot timeout", time.to_string())),
+        extras.raft.max_learners.map(|most| ("learner limit", most.to_string())),
         (!groups.is_empty()).then(|| ("client groups", groups.join("; "))),
         (extras.deletes.parts() > 0)
             .then(|| ("deletes", format!("{:.1} % of the puts", 100.0 * extras.deletes.as_f64()))),

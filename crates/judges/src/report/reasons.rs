@@ -88,7 +88,8 @@ impl NoChanges {
         *match why {
             NoChange::NotLeader => &mut self.not_leader,
             NoChange::Down => &mut self.down,
-            NoChange::AnotherOpen => &mut self.another_open,
+            // A learner is a join that is still open.
+            NoChange::AnotherOpen | NoChange::TooManyLearners => &mut self.another_open,
             NoChange::NoOwnCommit => &mut self.no_own_commit,
             NoChange::HandingOver => &mut self.handing_over,
             NoChange::Unknown => &mut self.unknown,

@@ -7,6 +7,7 @@ use squall_core::trace::{ActionKind, Body};
 use std::collections::BTreeMap;
 
 /// A span in which there was an effective leader and clients waited, but no entry was committed and no operation done.
+/// Reads that are done don't end it while the leader can't commit its commands, or refuses them for a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Standstill {
     /// The latest of: a new commit, an operation done, the leader's arrival, an operation begun while none was open.
@@ -70,6 +71,8 @@ pub(super) struct Standstills {
     commit: Index,
     /// The nodes whose state machines hang or are slow, by the number of the fault. Commits under such a leader serve nobody.
     hung: BTreeMap<u32, NodeSet>,
+    /// The nodes that refuse commands, by the number of the fault.
+    read_only: BTreeMap<u32, NodeSet>,
     /// When a request was last refused because the leader was busy.
     busy: Option<Time>,
     /// Since when the leader's commands have waited to be committed; none if none wait.
@@ -92,6 +95,7 @@ impl Standstills {
             accepted: Index::ZERO,
             commit: Index::ZERO,
             hung: BTreeMap::new(),
+            read_only: BTreeMap::new(),
             busy: None,
             stuck: None,
             open: 0,
@@ -101,7 +105,7 @@ impl Standstills {
         }
     }
 
-    /// Tracks the faults that stall state machines.
+    /// Tracks the faults that stall state machines, or make nodes refuse commands.
     pub(super) fn note_fault(&mut self, body: &Body) {
         match *body {
             Body::FaultStarted {
@@ -112,11 +116,21 @@ impl Standstills {
             } => {
                 self.hung.insert(fault, nodes);
             }
+            Body::FaultStarted {
+                fault,
+                action: ActionKind::WriteErrors | ActionKind::QuotaAlarm,
+                nodes,
+                ..
+            } => {
+                self.read_only.insert(fault, nodes);
+            }
             Body::FaultEnded { fault, .. } => {
                 self.hung.remove(&fault);
+                self.read_only.remove(&fault);
             }
             Body::SettledFor { nodes: core } => {
-                self.hung.values_mut().for_each(|nodes| core.iter().for_each(|node| nodes.remove(node)))
+                let hit = self.hung.values_mut().chain(self.read_only.values_mut());
+                hit.for_each(|nodes| core.iter().for_each(|node| nodes.remove(node)))
             }
             _ => {}
         }
@@ -125,6 +139,15 @@ impl Standstills {
     #[cold]
     fn leader_hangs(&self) -> bool {
         self.leader.is_some_and(|leader| self.hung.values().any(|nodes| nodes.contains(leader)))
+    }
+
+    /// Whether the leader holds or refuses commands, so that only a commit is progress.
+    #[inline]
+    fn writes_wait(&self) -> bool {
+        let has_leader = |nodes: &NodeSet| self.leader.is_some_and(|leader| nodes.contains(leader));
+        let refuses = || self.busy >= self.since && self.read_only.values().any(has_leader);
+        // A leader from an old copy commits indexes for a second time, and those commits are not noted here.
+        (self.accepted > self.commit || refuses()) && (self.hung.is_empty() || !self.leader_hangs())
     }
 
     /// Notes that a node appended a command to its log.
@@ -191,6 +214,7 @@ impl Standstills {
 
     /// An operation is over: done, or without success.
     pub(super) fn returned(&mut self, now: Time, done: bool) {
+        let done = done && !self.writes_wait();
         if done {
             self.progress(now);
         }

@@ -27,6 +27,7 @@ const APART: &[ActionKind] = &[
     ActionKind::Mute,
     ActionKind::Starve,
     ActionKind::NewAddress,
+    ActionKind::NewClusterId,
     ActionKind::Lose,
     ActionKind::Corrupt,
     ActionKind::Misdirect,

@@ -2,7 +2,7 @@
 
 use crate::report::Point;
 use squall_core::plan::{Action, Event, Plan};
-use squall_core::replica::{ReadBy, Role, VoteRefusal};
+use squall_core::replica::{NoChange, ReadBy, Role, VoteRefusal};
 use squall_core::trace::Rejection;
 use squall_core::world::kind;
 use squall_language::scenario::is_possible;
@@ -30,6 +30,7 @@ fn is_reachable(point: Point, plan: &Plan) -> bool {
         Point::Frame(Rejection::Cluster) => is_possible(Event::ClusterWrong, plan),
         Point::Frame(_) | Point::Right(_) => tampered(),
         Point::Transfer(_) => any(|it| matches!(it, Action::Transfer(_))),
+        Point::Change(NoChange::TooManyLearners) if plan.extras.raft.max_learners.is_none() => false,
         Point::Change(_) | Point::Aborted(_) => any(Action::changes_members),
         Point::Turn(..) | Point::Vote(_) => true,
     }

@@ -108,6 +108,8 @@ pub(super) const ELSEWHERE: &[(&str, &str)] = &[
     ("ForceNewCluster", "ForceVoters"),
     ("Bootstrap", "ForceVoters"),
     ("ChangeAddress", "NewAddress"),
+    ("ClusterIdMismatch", "NewClusterId"),
+    ("NoSpace", "QuotaAlarm"),
     ("ReadOnly", "WriteErrors"),
     ("NoSpace", "WriteErrors"),
     ("StepDown", "Transfer"),

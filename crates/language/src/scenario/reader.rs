@@ -239,7 +239,7 @@ impl<'t> Reader<'t> {
             return None;
         };
         let (place, message) = if let Some(named) = items.iter().find(|item| item.key.is_some()) {
-            (named.key_place.clone(), "this value has no name".to_string())
+            (named.key_place.clone(), "values are written without names here".to_string())
         } else if items.len() != count {
             let values = if count == 1 { "1 value has" } else { &format!("{count} values have") };
             (value.place.clone(), format!("{values} to stand here, not {}", items.len()))

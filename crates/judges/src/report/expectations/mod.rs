@@ -14,6 +14,7 @@
 //! | `NoLaggards`, `Lag` | what each member applies |
 //! | `NoFailedTransfer` | transfers, roles, the ends of logs, and whatever disturbs a cluster |
 //! | `NoLeaderWithoutQuorum` | the messages that reach leaders |
+//! | `Members` | the membership of the latest leader |
 //! | `TermAtMost`, `Sometimes`, `Never`, `Count` | events |
 //! | `Linearizable`, `ExactlyOnce`, `Violates` | the checkers' verdicts |
 //!
@@ -53,11 +54,12 @@ use operations::{Availability, Latency, Returns};
 use progress::Progress;
 use quorums::Quorums;
 use requests::Requests;
+use roster::Roster;
 use serde::Serialize;
 use settled::Settled;
 use squall_core::check::{Check, Verdict};
 use squall_core::plan::{Expectation, Plan, Property};
-use squall_core::replica::ReadBy;
+use squall_core::replica::{Members, ReadBy};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
 use subject::Subject;
@@ -157,6 +159,7 @@ enum Watch {
     Latency(Latency),
     Downtime(Downtime),
     Lag(Box<Lag>),
+    Members(Box<Roster>, Members),
     Count(Count),
     Sighted(Sighted),
     Holds(Property),
@@ -197,6 +200,7 @@ impl Expectations {
                     Expectation::Settled { .. }
                         | Expectation::NoLaggards { .. }
                         | Expectation::Lag { .. }
+                        | Expectation::Members { .. }
                         | Expectation::Downtime { .. }
                 )
             }),
@@ -254,6 +258,7 @@ impl Expectations {
             match watch {
                 Watch::Settled(it) if Settled::concerns(&record.body) => it.take(record),
                 Watch::NoLaggards(it) => it.take(record),
+                Watch::Members(roster, _) => roster.take(record),
                 Watch::Lag(it) => it.take(record, &self.moments),
                 Watch::Downtime(it) if subject.includes(record.node) => it.take(record, &self.moments),
                 _ => {}
@@ -334,6 +339,10 @@ impl Watch {
             Expectation::NoLeaderWithoutQuorum { within } => {
                 Self::Quorums(Box::new(Quorums::new(within, plan)))
             }
+            Expectation::Members { voters, learners } => {
+                let wanted = Members { voters, learners: learners.unwrap_or_default(), ..Members::default() };
+                Self::Members(Box::new(Roster::new(plan)), wanted)
+            }
             Expectation::TermAtMost(bound) => Self::Terms(Terms::new(bound)),
             Expectation::Sometimes(event) => Self::Sighted(Sighted::new(true, event)),
             Expectation::Never(event) => Self::Sighted(Sighted::new(false, event)),
@@ -359,6 +368,7 @@ impl Watch {
             | Self::Transfers(_)
             | Self::Quorums(_)
             | Self::Lag(_)
+            | Self::Members(..)
             | Self::Downtime(_)
             | Self::Holds(_)
             | Self::Violates(_) => {}
@@ -377,6 +387,7 @@ impl Watch {
             Self::Latency(it) => it.judge(run),
             Self::Downtime(it) => it.judge(run),
             Self::Lag(it) => it.judge(run),
+            Self::Members(roster, wanted) => roster.judge(*wanted),
             Self::Count(it) => it.judge(run),
             Self::Terms(it) => it.judge(),
             Self::Transfers(it) => it.judge(run),

@@ -1,5 +1,6 @@
 //! The members according to the latest leader.
 
+use super::{Judged, Miss};
 use squall_core::ids::{NodeId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::{Members, Role};
@@ -49,6 +50,21 @@ impl Roster {
     /// Forgets what a node has reported. After a start it reports its members, unless they are the initial ones.
     pub(super) fn forget(&mut self, node: NodeId) {
         self.told.remove(&node);
+    }
+
+    /// Whether these are the members.
+    pub(super) fn judge(&self, wanted: Members) -> Judged {
+        let (_, leader) = self.leader.ok_or_else(|| Miss::Vacuous("no node ever led".into()))?;
+        let members = self.members();
+        let parts = [
+            ("voters", members.voters),
+            ("outgoing voters", members.outgoing),
+            ("learners", members.learners),
+        ];
+        let parts = parts.iter().filter(|(_, nodes)| !nodes.is_empty());
+        let parts: Vec<_> = parts.map(|(name, nodes)| format!("{name} {nodes}")).collect();
+        let why = format!("{leader}, the latest leader, had {}", parts.join(", "));
+        if members == wanted { Ok(why) } else { Err(Miss::Failed(why)) }
     }
 
     /// The members.

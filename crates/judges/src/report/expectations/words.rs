@@ -1,6 +1,7 @@
 //! Expectations as scenarios write them.
 
 use crate::report::format::count;
+use squall_core::ids::NodeSet;
 use squall_core::plan::{Expectation, Fault, Goodput, Moment, Span};
 use squall_core::time::Duration;
 use squall_core::trace::FaultSource;
@@ -58,6 +59,11 @@ pub(super) fn text(expectation: &Expectation, faults: &[Fault]) -> String {
         Expectation::NoFailedTransfer { within } => format!("NoFailedTransfer(within: \"{within}\")"),
         Expectation::NoLeaderWithoutQuorum { within } => {
             format!("NoLeaderWithoutQuorum(within: \"{within}\")")
+        }
+        Expectation::Members { voters, learners } => {
+            let list = |nodes: NodeSet| nodes.iter().map(|node| node.0).collect::<Vec<_>>();
+            let learners = learners.map_or(String::new(), |nodes| format!(", learners: {:?}", list(nodes)));
+            format!("Members(voters: {:?}{learners})", list(voters))
         }
         Expectation::TermAtMost(bound) => format!("TermAtMost({bound})"),
         Expectation::Sometimes(event) => format!("Sometimes({event:?})"),

@@ -70,7 +70,7 @@ impl Run<'_> {
         );
         match (obstacle, fault.action) {
             (Cause::NoQuorumUp, _) => self.fells(fault),
-            (Cause::NoConnectedQuorum, Deaf | Mute | ActionKind::NewAddress)
+            (Cause::NoConnectedQuorum, Deaf | Mute | ActionKind::NewAddress | ActionKind::NewClusterId)
             | (Cause::Overload, Slow | Flood)
             | (Cause::DiskStalled, DiskStall | ActionKind::SlowDisk) => {
                 self.hinders_nodes(fault, fault.nodes, when).map(|(_, how)| how)

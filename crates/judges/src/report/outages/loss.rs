@@ -159,9 +159,24 @@ impl Run<'_> {
             Some((what, fault)) => (format!("{why}, since {what}"), Some(fault)),
             None => match self.overloaded(&[leader], (self.before(at), at)).or_else(|| self.short_timers()) {
                 Some(what) => (format!("{why}: {what}"), None),
-                None => (why, None),
+                None => match self.recent_voter(at) {
+                    Some((what, fault)) => (format!("{why}, since {what}"), Some(fault)),
+                    None => (why, None),
+                },
             },
         }
+    }
+
+    /// The fault that added a voter within the time for which a leader waits for a quorum.
+    fn recent_voter(&self, at: Time) -> Option<(String, &FaultSpan)> {
+        let usual = self.plan.cluster.raft.election_timeout.0.saturating_mul(2);
+        let timeout = self.plan.extras.raft.quorum_timeout.unwrap_or(usual);
+        let since = self.before(Time::from_nanos(at.nanos().saturating_sub(timeout.nanos())));
+        self.responsible((since, at), Duration::ZERO, |fault| {
+            let what = format!("the new voter {} had yet to answer", fault.nodes);
+            (fault.action == ActionKind::AddVoter && self.changes_members(fault))
+                .then(|| suspects::Suspicion::certain(0, what))
+        })
     }
 
     /// The fault that asked for this node to be removed, if it was.

@@ -11,6 +11,7 @@
 
 mod circumstances;
 mod delay;
+mod lag;
 mod loss;
 mod stall;
 mod suspects;

@@ -195,6 +195,7 @@ impl Run<'_> {
             ActionKind::Slow if self.strained(node, when) || self.crawls(fault) => "was slow",
             ActionKind::Flood if self.strained(node, when) => "was flooded with requests",
             ActionKind::NewAddress => "had moved to an unknown address",
+            ActionKind::NewClusterId => "had another cluster id",
             ActionKind::Deaf => "received nothing",
             ActionKind::Mute => "could send nothing",
             ActionKind::Drift if self.upsets(fault) => "had a clock that was off",
@@ -358,6 +359,11 @@ impl Run<'_> {
         let everybody = || (1..=self.plan.cluster.nodes()).map(NodeId).collect::<NodeSet>();
         let needs_disk = self.plan.machine(leader).blocking || self.plan.extras.raft.wait_for_own_disk;
         let stalls = self.holds_flushes(fault) && !needs_disk;
+        if fault.action == ActionKind::NewClusterId {
+            let is_foreign = |node: &NodeId| fault.nodes.contains(*node) != fault.nodes.contains(leader);
+            let (_, how) = self.hinders_nodes(fault, fault.nodes, when)?;
+            return Some((everybody().iter().filter(is_foreign).collect(), how));
+        }
         if fault.action == ActionKind::NewAddress {
             return self.hinders_nodes(
                 fault,
@@ -380,6 +386,9 @@ impl Run<'_> {
                 None if fault.action == ActionKind::Drift => return None,
                 None if fault.action == ActionKind::ApplyStall => {
                     (false, "could not apply committed entries".into())
+                }
+                None if fault.action == ActionKind::QuotaAlarm => {
+                    (false, "refused writes under a quota alarm".into())
                 }
                 None if fault.action == ActionKind::WriteErrors => {
                     (false, "could not write to its disk".into())

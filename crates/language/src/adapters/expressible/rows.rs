@@ -415,6 +415,8 @@ pub(super) const ROWS: &[Row] = &[
     variation!(quorum_timeout, "how long a leader goes on without a majority"),
     variation!(trailing_bytes, "how much of the log stays behind a snapshot"),
     variation!(snapshot_transfer, "how long a snapshot takes to send"),
+    variation!(snapshot_timeout, "when a snapshot transfer begins anew"),
+    variation!(max_learners, "a leader refuses to add more learners"),
     variation!(unchecked_changes: true, "a change may leave no quorum of reachable voters"),
     variation!(leader_not_sticky: true, "a leader grants votes and pre-votes that its followers refuse for its sake"),
     variation!(sticky_against_transfers: true, "sticky followers also ignore the successor that their leader has chosen"),

@@ -45,11 +45,13 @@ fn not_known(action: &Action) -> (&'static str, &'static str) {
     match action {
         Action::Transfer(_) => (
             "this transfer is not certain to be refused",
-            "remove it, and expect it: `Sometimes(TransferRefused)`",
+            "remove `refused`, and expect `Sometimes(TransferRefused)`. Without a leader the request waits, \
+             unless `OperatorAt` sends it to a node",
         ),
         action if action.changes_members() => (
             "this change is not certain to be refused",
-            "remove it, and expect it: `Sometimes(ChangeRefused)`",
+            "remove `refused`, and expect `Sometimes(ChangeRefused)`. Without a leader the request waits, \
+             unless `OperatorAt` sends it to a node",
         ),
         _ => {
             ("nobody can refuse this", "remove it; only changes of the members and transfers can be refused")

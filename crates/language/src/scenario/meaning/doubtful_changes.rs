@@ -57,7 +57,7 @@ pub(super) fn warn(
 /// The changes and transfers in the order of their times; nothing unless all have times, since otherwise the members aren't known.
 fn in_order(faults: &[Fault]) -> Vec<(Time, usize)> {
     let mut ordered = Vec::new();
-    if faults.iter().any(|fault| matches!(fault.action, Action::ForceVoters(_))) {
+    if faults.iter().any(|fault| matches!(fault.action, Action::ForceVoters(_) | Action::OperatorAt(_))) {
         return ordered;
     }
     for (place, fault) in faults.iter().enumerate() {

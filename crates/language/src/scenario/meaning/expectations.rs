@@ -36,6 +36,7 @@ impl Check<'_> {
             | Expectation::Never(_)
             | Expectation::Count { .. }
             | Expectation::Lag { .. }
+            | Expectation::Members { .. }
             | Expectation::Violates(_) => {}
             _ if self.plan.clients.is_none() => {
                 let message = "without clients nothing can show this";
@@ -87,6 +88,18 @@ impl Check<'_> {
             expectation
         {
             super::node(&self.path.field("node"), node, self.setting.nodes, notes);
+        }
+        if let Expectation::Members { voters, learners } = expectation {
+            let learners = learners.unwrap_or_default();
+            for (field, nodes) in [("voters", voters), ("learners", learners)] {
+                if let Some(highest) = nodes.iter().max() {
+                    super::node(&self.path.field(field), highest, self.setting.nodes, notes);
+                }
+            }
+            if let Some(node) = voters.intersection(learners).iter().next() {
+                let message = format!("node {} can't be both a voter and a learner", node.0);
+                notes.error(&self.path.field("learners"), message, "remove it from one of the lists");
+            }
         }
         let groups = &self.plan.extras.groups;
         if expectation.group().is_some_and(|name| groups.iter().all(|it| it.name != name))

@@ -63,6 +63,7 @@ fn check_variations(path: &Path<'_>, variations: &Variations, raft: &Options, no
     for (field, is_set, (has_effect, message, needed)) in [
         ("trailing_bytes", variations.trailing_bytes.is_some(), snapshots),
         ("snapshot_transfer", variations.snapshot_transfer.is_some(), snapshots),
+        ("snapshot_timeout", variations.snapshot_timeout.is_some(), snapshots),
         ("sticky_against_transfers", variations.sticky_against_transfers, sticky),
     ] {
         if is_set && !has_effect {

@@ -94,7 +94,7 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
         Event::OperationDone | Event::OperationUnknown | Event::RequestRefused | Event::ReplyLate => load,
         Event::RequestPutOff => load.or(unless(
             raft.flow.max_uncommitted_bytes.is_some()
-                || some(|it| it.transfers() || matches!(it, Action::WriteErrors(_))),
+                || some(|it| it.transfers() || matches!(it, Action::WriteErrors(_) | Action::QuotaAlarm(_))),
             "leaders accept every request",
             "limit what they accept: `raft: (max_uncommitted_bytes: 1000000)`",
         )),

@@ -41,7 +41,9 @@ pub(super) fn check_action(
         Hits::Nodes(target) if matches!(action, Action::SetVoters(_)) => {
             voters(path, *target, setting, notes)
         }
-        Hits::Nodes(target) if action.changes_members() || matches!(action, Action::Transfer(_)) => {
+        Hits::Nodes(target)
+            if action.changes_members() || matches!(action, Action::Transfer(_) | Action::OperatorAt(_)) =>
+        {
             single(path, *target, setting, notes)
         }
         Hits::Nodes(target) => several(path, *target, setting, notes),

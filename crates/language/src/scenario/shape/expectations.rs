@@ -3,7 +3,7 @@
 use super::numbers::Thousandths;
 use super::references::FaultId;
 use crate::scenario::described::{Entry, Fields, Group, Names, Reader, Shape, Text};
-use squall_core::ids::NodeId;
+use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{self, Expectation, Goodput, GroupName};
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
@@ -187,6 +187,16 @@ enum Expected {
         /// How long before the end.
         #[value(example = "2s", range = > "0s"..)]
         within: Duration,
+    },
+    /// At the end exactly these nodes are the members, according to the latest leader.
+    #[value(example = Members(voters: [1, 2, 3]))]
+    Members {
+        /// The voters.
+        #[value(example = [1, 2, 3], limit = "nodes of the cluster")]
+        voters: NodeSet,
+        /// The learners.
+        #[value(without = "there are none", example = [4], limit = "other nodes of the cluster")]
+        learners: Option<NodeSet>,
     },
     /// No node ever reaches a higher term.
     #[value(example = TermAtMost(5), range = 1..=4_294_967_296)]

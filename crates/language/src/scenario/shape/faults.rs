@@ -199,6 +199,9 @@ enum Kind {
     /// Nodes have new addresses, which the others learn at the end of the fault. Until then only answers and clients reach them.
     #[value(example = NewAddress(Node(1)))]
     NewAddress(Target),
+    /// Nodes share another cluster id: they and the other nodes reject each other's messages. Clients reach both.
+    #[value(example = NewClusterId(Node(1)))]
+    NewClusterId(Target),
     /// Machines lose power and their disks. At the end of the fault they start with an empty disk, and take no part.
     #[value(example = Wipe(Node(1)))]
     Wipe(Target),
@@ -249,6 +252,9 @@ enum Kind {
     /// Logs can't grow, but the nodes keep running: a leader refuses commands, a follower drops entries and snapshots. Heartbeats and elections go on.
     #[value(example = WriteErrors(Leader))]
     WriteErrors(Target),
+    /// Nodes refuse the commands of clients. Replication, elections and reads that need no entry go on.
+    #[value(example = QuotaAlarm(All))]
+    QuotaAlarm(Target),
     /// Disks accept no more writes: the next one stops the node. At the end of the fault it starts again.
     #[value(example = DiskFull(Follower(1)))]
     DiskFull(Target),
@@ -322,6 +328,9 @@ enum Kind {
         #[value(default = 64, range = 8..=65_536)]
         bytes: u32,
     },
+    /// While it lasts, membership changes and transfers are asked of this node, which refuses them unless it leads.
+    #[value(example = OperatorAt(Follower(1)))]
+    OperatorAt(Target),
     /// The leader is asked to transfer its leadership to this node.
     #[value(example = Transfer(Follower(1)))]
     Transfer(Target),

@@ -40,6 +40,12 @@ pub(in crate::scenario) struct Raft {
     /// How long a snapshot takes to send, besides the time of its bytes on the link. Heartbeats go on.
     #[value(example = "20s", range = > "0s"..)]
     snapshot_transfer: Option<Duration>,
+    /// After this time a leader gives a snapshot transfer up, and begins anew. Chunks on their way still arrive.
+    #[value(example = "10s", range = > "0s"..)]
+    snapshot_timeout: Option<Duration>,
+    /// A leader refuses a change that needs more learners than this, also for the time of catching up.
+    #[value(example = 1, range = 0..=255)]
+    max_learners: Option<u32>,
 }
 
 /// Copies these fields from and to [`Variations`], which can't be built field by field outside its crate.
@@ -62,7 +68,7 @@ macro_rules! variations {
 variations! {
     candidate_timeout, wait_for_own_disk, resend_lost_entries, quorum_timeout, trailing_bytes, unchecked_changes,
     leader_not_sticky, sticky_against_transfers, pre_vote_ignores_logs, only_voters_campaign,
-    ignore_unknown_candidates, unchecked_transfers, snapshot_transfer
+    ignore_unknown_candidates, unchecked_transfers, snapshot_transfer, snapshot_timeout, max_learners
 }
 
 /// The parameters that every implementation is given.

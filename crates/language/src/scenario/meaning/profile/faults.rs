@@ -118,6 +118,9 @@ fn possible(
             | Action::ForceVoters(_)
             | Action::WriteErrors(_)
             | Action::NewAddress(_)
+            | Action::QuotaAlarm(_)
+            | Action::NewClusterId(_)
+            | Action::OperatorAt(_)
             | Action::SlowStateMachine { .. }
             | Action::Restore { .. }
     ) {
