@@ -262,3 +262,12 @@ fn of_each_way_of_failing_the_smallest_run_is_kept() {
         assert_eq!(of(group.seed), Some((group.faults, group.at)));
     }
 }
+
+#[test]
+fn changes_drawn_for_a_short_run_are_over_when_it_settles() {
+    let mut profile = shipped("new-voters");
+    profile.cluster.changes = shipped("replacements").cluster.changes;
+    for seed in 0..50 {
+        reads_back(&draw(&profile, seed));
+    }
+}

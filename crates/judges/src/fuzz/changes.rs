@@ -192,7 +192,7 @@ impl Episode<'_> {
                 let at = at.min(latest);
                 (Start::At(at), self.until.since(at))
             }
-            start => (start, long),
+            start => (start, self.until.since(Time::ZERO)),
         };
         let (spread, end) = (Duration::ZERO, End::For(long.min(left)));
         self.faults.push(Fault { id: None, start, spread, end, action });
