@@ -108,6 +108,7 @@ impl<'a> Twin<'a> {
     }
 
     /// None if nothing happened that could have shown it.
+    #[expect(clippy::too_many_lines, reason = "one flat match over all expectations")]
     fn judged(&self, expectation: Expectation, report: &Report) -> Option<Judgement> {
         let is = |held| Some(if held { Judgement::Held } else { Judgement::Failed });
         let inside = |(from, to): (Time, Time)| move |time: &Time| from <= *time && *time < to;
