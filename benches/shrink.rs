@@ -24,10 +24,14 @@ fn main() {
         let profile = planted(bug);
         for start in (0..STARTS).map(|start| 10_000 * start) {
             let seed = start + found(&profile, start);
-            let script = find(&draw(&profile, seed)).script;
+            let drawn = draw(&profile, seed);
+            let script = find(&drawn).script;
             let failure = fails(&script).expect("a script fails like its run");
             let begun = now();
-            let shrunk = Shrink::new(script.clone(), failure, &mut attempt, &mut |_| ()).finish();
+            let shrunk = Shrink::new(script.clone(), failure, &mut attempt, &mut |_| ())
+                .resolved_from(&drawn)
+                .within(Shrink::USUAL_EVENTS)
+                .finish();
             let plan = &shrunk.plan;
             println!(
                 "| `{bug:?}` | {seed} | {} | {} -> {} | {} -> {} | {} -> {} | {} | {} | {:.1} |",

@@ -4,6 +4,8 @@
 mod extremes;
 #[path = "fuzz/golden.rs"]
 mod golden;
+#[path = "fuzz/learning.rs"]
+mod learning;
 #[path = "fuzz/scripted.rs"]
 mod scripted;
 

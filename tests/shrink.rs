@@ -132,6 +132,47 @@ fn planted_bugs_shrink_to_a_few_faults() {
 }
 
 #[test]
+fn a_small_limit_of_events_is_kept_and_already_gives_a_smaller_scenario() {
+    let (script, failure) = finding(&stormy("LongerLogWins"));
+    let (limit, longest_run) = (300_000, find(&script).report.events);
+    let early = Shrink::new(script.clone(), failure, &mut attempt, &mut |_| ())
+        .resolved_from(&script)
+        .within(limit)
+        .finish();
+    assert!(early.unfinished && early.events < limit + 2 * longest_run, "{} events", early.events);
+    assert!(early.plan.faults.len() < script.faults.len(), "{}", write(&early.plan));
+    assert_eq!(fails(&early.plan), Some(early.failure));
+}
+
+#[test]
+fn a_run_shrinks_although_it_names_another_rule_when_it_ends_at_its_violation() {
+    let whole = find(&plan(include_str!("fixtures/rule-depends-on-the-end.ron")));
+    let failure = whole.failure.expect("it fails");
+    assert_ne!(fails(&whole.script).expect("it fails").signature, failure.signature);
+    let shrunk = Shrink::new(whole.script.clone(), failure, &mut attempt, &mut |_| ())
+        .resolved_from(&whole.script)
+        .at_most(20)
+        .finish();
+    assert!(shrunk.plan.duration.as_secs_f64() < 2.0, "{}", write(&shrunk.plan));
+}
+
+#[test]
+fn a_late_failure_is_found_again_sooner_with_other_luck() {
+    let origin = stormy("LongerLogWins");
+    let (script, failure) = finding(&origin);
+    let mut rerolled = Vec::new();
+    let mut run = |plan: &Plan| {
+        let trial = attempt(plan);
+        rerolled.extend(trial.failed.clone().filter(|_| !plan.storms.is_empty()).map(|(_, script)| script));
+        trial
+    };
+    let mut kept = Vec::new();
+    let mut keep = |smaller: &Plan| kept.push(smaller.clone());
+    Shrink::new(script, failure, &mut run, &mut keep).resolved_from(&origin).at_most(200).finish();
+    assert!(kept.iter().any(|smaller| rerolled.contains(smaller)));
+}
+
+#[test]
 fn an_interrupted_shrink_goes_on_from_what_it_kept() {
     let (script, failure) = finding(&stormy("LongerLogWins"));
     let mut keep = |_: &Plan| ();

@@ -2,10 +2,10 @@
 
 use super::files::Files;
 use super::run::{FILED, begin_reports, page};
-use crate::fuzz::{Campaign, Group, Signature, draw};
+use crate::fuzz::{Campaign, Group, Signature};
 use crate::report::text::Form;
 use crate::report::{Host, Report, json, shell_word, text};
-use crate::runner::{self, NewFile};
+use crate::runner::{self, Hunt, NewFile};
 use anyhow::Context;
 use squall_core::check::Verdict;
 use squall_core::plan::{Found, Implementation, Plan, Profile};
@@ -15,21 +15,25 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 use std::path::Path;
 
-/// The plan of a group's smallest run.
-fn plan_of(campaign: &Campaign, profile: &Profile, group: &Group) -> Plan {
-    Plan { events: campaign.events, ..draw(profile, group.seed) }
-}
+/// The plans of the smallest runs, by seed.
+pub(super) type Plans = BTreeMap<u64, Plan>;
 
-/// The report on a group's smallest run, which is repeated for it.
-fn report_of(campaign: &Campaign, profile: &Profile, group: &Group) -> Report {
-    runner::report(&plan_of(campaign, profile, group))
+/// The plan of each group's smallest run. Those not `known` are made again, which takes a while if they were learned.
+pub(super) fn plans(campaign: &Campaign, profile: &Profile, mut known: Plans) -> Plans {
+    let mut hunt = Hunt::new(profile, campaign.strategy);
+    hunt.events = campaign.events;
+    let mut hunter = hunt.hunter();
+    for seed in campaign.groups.values().map(|group| group.seed).collect::<BTreeSet<_>>() {
+        known.entry(seed).or_insert_with(|| hunter.plan(seed));
+    }
+    known
 }
 
 /// The campaign's result as text: the smallest run of the first way of failing, the files written, and the summary. Without that run if
 /// `brief`.
 pub(super) fn render(
     campaign: &Campaign,
-    profile: &Profile,
+    plans: &Plans,
     files: &BTreeMap<Signature, String>,
     brief: bool,
     form: &Form<'_>,
@@ -38,7 +42,7 @@ pub(super) fn render(
     for group in campaign.groups.values().take(1).filter(|_| !brief) {
         let head = format!("{}, seed {}", campaign.profile, group.seed);
         text += &format!("{head}: the smallest run of the first finding\n");
-        text += &text::render_brief_among_others(&report_of(campaign, profile, group), form);
+        text += &text::render_brief_among_others(&runner::report(&plans[&group.seed]), form);
         text += &format!("replay: {}\n\n", campaign.replay(group.seed));
     }
     let mut written = files.values().map(|file| format!("written: {file}\n")).collect::<String>();
@@ -73,7 +77,7 @@ fn version(implementation: Implementation) -> String {
 /// the command has read are never replaced.
 pub(super) fn write_findings(
     campaign: &Campaign,
-    profile: &Profile,
+    plans: &Plans,
     (folder, known): (&Path, &Files),
     limit: u64,
 ) -> anyhow::Result<(BTreeMap<Signature, String>, u64)> {
@@ -99,10 +103,10 @@ pub(super) fn write_findings(
         let mut names = numbered.into_iter().filter(|name| !is_known(name));
         let name = names.find(|name| taken.insert(name.clone())).unwrap_or(base);
         let file = folder.join(&name).with_added_extension("ron");
-        let report = Report { file: Some(file.display().to_string()), ..report_of(campaign, profile, group) };
-        let mut plan = plan_of(campaign, profile, group);
+        let report = Report { file: Some(file.display().to_string()), ..runner::report(&plans[&group.seed]) };
+        let mut plan = plans[&group.seed].clone();
         plan.found = Some(Found {
-            version: version(profile.implementation),
+            version: version(campaign.implementation),
             seed: group.seed,
             digest: report.digest.value(),
         });
@@ -131,8 +135,9 @@ pub(super) fn write_findings(
 
 /// The comment above a scenario that was found.
 fn head(campaign: &Campaign, signature: &Signature, group: &Group, report: &Report) -> String {
+    let made = if campaign.learns() { "Learned" } else { "Drawn" };
     let mut lines = vec![
-        format!("Drawn from the profile {} with seed {}.", campaign.profile, group.seed),
+        format!("{made} from the profile {} with seed {}.", campaign.profile, group.seed),
         format!("It fails by: {signature}."),
     ];
     for check in &report.checks {

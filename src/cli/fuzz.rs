@@ -1,7 +1,7 @@
 //! `squall fuzz`: hunts for failures with random runs of a profile.
 
 use super::cases::{Cases, Times};
-use super::findings::{render, write_findings};
+use super::findings::{Plans, plans, render, write_findings};
 use super::implementation::Whose;
 use super::inputs::{Scenario, profile_and_text};
 use super::numbers::{positive, whole};
@@ -9,10 +9,10 @@ use super::options::Jobs;
 use super::run::{begin_reports, printed, seeds, settle, status, timed};
 use super::shard::{self, Share};
 use super::{Failure, Output, Status};
-use crate::fuzz::{Campaign, Covered, Header, Regression, Sample, Seeds, Shard, draw, left_out};
+use crate::fuzz::{Campaign, Covered, Header, Regression, Sample, Seeds, Shard, Strategy};
 use crate::report::format::{count, counted};
-use crate::report::{Coverage, Host, Interruption, Judges, Report, option_of_other, shell_word, with_other};
-use crate::runner::{self, Options, Progress, ResultsFile};
+use crate::report::{Coverage, Host, Interruption, option_of_other, shell_word, with_other};
+use crate::runner::{self, Hunt, Hunter, Progress, RandomRun, ResultsFile};
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_core::time::Duration;
 use std::collections::BTreeMap;
@@ -29,9 +29,13 @@ pub(super) struct Arguments {
     /// Profile from which runs are drawn: a file, or a name such as quick, default or cruel; `squall list` shows all.
     #[arg(value_name = "PROFILE", default_value = "default")]
     profile: String,
-    /// Seeds from A to B, B excluded; by default 0..1000, or endless with --for.
+    /// Seeds from A to B, B excluded; by default 0..1000, 0..10000 with --learn, or endless with --for.
     #[arg(long, value_name = "A..B", value_parser = seeds)]
     seeds: Option<Range<u64>>,
+    /// Vary the runs that reached rare situations, which finds most bugs sooner. A run then builds on the earlier ones in its series of
+    /// 1,000 seeds; threads and shards take whole series.
+    #[arg(long)]
+    learn: bool,
     #[command(flatten)]
     whose: Whose,
     /// Use fresh seeds for each commit: those of --seeds, counted from a number derived from this hash. The same commit always gets the same
@@ -83,6 +87,7 @@ pub(super) struct Arguments {
 const EXAMPLES: &str = "\
 Examples:
   squall fuzz
+  squall fuzz --learn --for 1m
   squall fuzz cruel --for 10m
   squall fuzz mine.ron --seeds 0..20000 --max-failures 1
   squall fuzz --until-covered
@@ -94,7 +99,7 @@ that pass, but no longer simulate the run that was found, are reported as stale.
 
 After an interrupt the report covers the runs made so far. The exit code is then 6 unless a run failed; for an unfinished shard it is always 6. \
 The `replay` line repeats a failing run. `squall run` shows its file in --out, `squall shrink` makes it smaller, and `squall resolve` \
-writes any run down as a script, by its profile and seed.";
+writes it down as a script.";
 
 /// Folder of regression scenarios, relative to the working directory.
 const REGRESSIONS: &str = "scenarios/regressions";
@@ -112,13 +117,8 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let seeds = arguments.chosen_seeds()?;
     let jobs = arguments.jobs.threads();
     // Shards leave regressions out: running them on one machine is enough.
-    let mut regressions = if arguments.is_shard() { Vec::new() } else { regressions(output)? };
-    let all = regressions.len();
-    regressions.retain(|it| it.plan.cluster.implementation == profile.implementation);
-    if regressions.len() < all {
-        let others = counted((all - regressions.len()) as u64, "scenario");
-        output.diagnose(&format!("{others} in {REGRESSIONS} of other implementations not run"));
-    }
+    let regressions =
+        if arguments.is_shard() { Vec::new() } else { regressions(profile.implementation, output)? };
     // A folder that can't be written is reported before the hunt, not after hours.
     runner::writable_folder(&arguments.out).map_err(|error| {
         Failure::BadInput(format!("error: {error}\nhelp: name a folder that can be written with `--out DIR`"))
@@ -128,11 +128,12 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let looks = arguments.coverage || arguments.until_covered;
     let mut header = Header::new(&profile.name, &arguments.profile, &text, &seeds, looks, arguments.events);
     header.implementation = (profile.implementation != own).then(|| profile.implementation.name().to_owned());
+    header.learning = arguments.learn;
     let (results, held) = arguments.results(&header, &seeds, output)?;
     runner::report_when_interrupted();
     output.diagnose(&arguments.beginning(&profile, &seeds, held.len()));
     let command = command(&arguments.profile, profile.implementation);
-    let mut hunt = Hunt {
+    let mut hunt = Tally {
         campaign: Campaign::new(&profile.name, command, seeds.range.start, seeds.shard),
         begun: now(),
         held: held.len() as u64,
@@ -140,6 +141,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         arguments,
         output,
         results,
+        plans: Plans::new(),
         times: Times::default(),
         is_enough: false,
         trouble: None,
@@ -155,18 +157,24 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     };
     runner::in_order(jobs, regressions.len() as u64, again, |_, regression| hunt.take_again(regression));
     hunt.campaign.implementation = profile.implementation;
+    hunt.campaign.strategy = arguments.strategy();
     hunt.campaign.events = arguments.events;
     hunt.campaign.until_covered = arguments.until_covered;
     hunt.campaign.covered = looks.then(|| Covered::new(&profile.sometimes));
     let done = held.len() as u64;
     let enough = held.into_iter().any(|sample| hunt.take(sample).is_break());
-    let piece = |number: u64| timed(|| sample(&profile, seeds.nth(done + number), looks, arguments.events));
+    let mut runs = Hunt::new(&profile, arguments.strategy());
+    (runs.events, runs.has_coverage) = (arguments.events, looks);
     let left = if enough { 0 } else { seeds.count() - done };
-    runner::in_order(jobs, left, piece, |_, sample| hunt.take_new(sample));
+    runs.for_seeds(jobs, (left, |number| seeds.nth(done + number)), make_run, |run| hunt.take_new(run));
     hunt.end(&profile)
 }
 
 impl Arguments {
+    const fn strategy(&self) -> Strategy {
+        if self.learn { Strategy::Learning } else { Strategy::Blind }
+    }
+
     const fn is_shard(&self) -> bool {
         self.shard.is_some() || self.shards.is_some()
     }
@@ -178,14 +186,15 @@ impl Arguments {
 
     /// The seeds to run.
     fn chosen_seeds(&self) -> Result<Seeds, Failure> {
-        let usual = if self.time.is_some() || self.until_covered { 0..ENDLESS } else { 0..1000 };
+        let few = if self.learn { 10_000 } else { 1000 };
+        let usual = 0..if self.has_end() { few } else { ENDLESS };
         let range = self.seeds.clone().unwrap_or(usual);
         let bad = |why: String| Failure::BadInput(format!("error: {why}"));
         let moved = |start: u64| Some(start.checked_add(range.start)?..start.checked_add(range.end)?);
         let range = moved(self.commit.unwrap_or(0))
             .ok_or_else(|| bad("`--commit` counts these seeds beyond 2^64; write smaller ones".into()))?;
         let shard = shard::shard(self.shard, self.shards, shard::variable).map_err(bad)?;
-        Ok(Seeds { range, shard: shard.unwrap_or(Shard::WHOLE) })
+        Ok(Seeds { range, shard: shard.unwrap_or(Shard::WHOLE).for_strategy(self.strategy()) })
     }
 
     /// The results file of a shard, and the runs already in it.
@@ -216,7 +225,8 @@ impl Arguments {
         let seeds = if seeds.shard.is_whole() { String::new() } else { format!(", shard {}", seeds.shard) };
         let held = if held == 0 { String::new() } else { format!("; {held} of them are there already") };
         let version = env!("CARGO_PKG_VERSION");
-        let profile = format!("profile {}{}", profile.name, with_other(profile.implementation));
+        let learning = if self.learn { ", learning" } else { "" };
+        let profile = format!("profile {}{}{learning}", profile.name, with_other(profile.implementation));
         match self.has_end() {
             true => format!("squall {version}, {profile}, seeds {start}..{end}{seeds}{held}"),
             false => format!("squall {version}, {profile}, seeds from {start} on"),
@@ -238,25 +248,23 @@ fn block(hash: &str) -> Result<u64, String> {
     Ok(number * SEEDS_OF_COMMIT)
 }
 
-/// Runs a seed.
-fn sample(profile: &Profile, seed: u64, looks: bool, events: Option<NonZeroU64>) -> Sample {
-    let plan = Plan { events, ..draw(profile, seed) };
-    let options = Options::default();
-    let mut judges = Judges::new(&plan);
-    let of = |judges: &Judges, outcome| {
-        Sample::of(&plan, &Report::new(&plan, judges, outcome)).without(&left_out(profile, seed))
-    };
-    if !looks {
-        let outcome = runner::judge(&plan, &mut judges, &mut [], &options);
-        return of(&judges, outcome);
-    }
-    let mut coverage = Coverage::new(plan.cluster.nodes());
-    let outcome = runner::judge(&plan, &mut judges, &mut [&mut coverage], &options);
-    of(&judges, outcome).reaching(coverage.into_reached())
+/// A run that was just made.
+struct NewRun {
+    sample: Sample,
+    /// Its plan, if it failed.
+    plan: Option<Box<Plan>>,
+    wall_ns: u64,
 }
 
-/// The regression scenarios, if there is a folder of them.
-fn regressions(output: &Output) -> Result<Vec<Scenario>, Failure> {
+fn make_run(hunter: &mut Hunter<'_>, seed: u64) -> NewRun {
+    let (RandomRun { plan, report, left_out, coverage, .. }, wall_ns) = timed(|| hunter.run(seed));
+    let reached = coverage.map(Coverage::into_reached).unwrap_or_default();
+    let sample = Sample { seed, ..Sample::of(&plan, &report) }.without(&left_out).reaching(reached);
+    NewRun { plan: sample.failed().then(|| Box::new(plan)), sample, wall_ns }
+}
+
+/// The regression scenarios of an implementation, if there is a folder of them.
+fn regressions(implementation: Implementation, output: &Output) -> Result<Vec<Scenario>, Failure> {
     let unreadable = |error: &io::Error| {
         let help = "this folder is for regression scenarios; move away what is in its place";
         Failure::BadInput(format!("error: {REGRESSIONS} can't be read: {error}\nhelp: {help}"))
@@ -271,11 +279,18 @@ fn regressions(output: &Output) -> Result<Vec<Scenario>, Failure> {
     }
     files.retain(|file| file.extension().is_some_and(|extension| extension == "ron"));
     files.sort();
-    Scenario::read_all(&files, output)
+    let mut regressions = Scenario::read_all(&files, output)?;
+    let all = regressions.len();
+    regressions.retain(|it| it.plan.cluster.implementation == implementation);
+    if regressions.len() < all {
+        let others = counted((all - regressions.len()) as u64, "scenario");
+        output.diagnose(&format!("{others} in {REGRESSIONS} of other implementations not run"));
+    }
+    Ok(regressions)
 }
 
-/// A hunt under way.
-struct Hunt<'a> {
+/// The results of a hunt under way.
+struct Tally<'a> {
     campaign: Campaign,
     begun: Instant,
     /// Number of runs taken from an earlier results file.
@@ -285,6 +300,7 @@ struct Hunt<'a> {
     arguments: &'a Arguments,
     output: &'a Output,
     results: Option<ResultsFile>,
+    plans: Plans,
     times: Times,
     /// Whether enough runs failed or everything is covered, so that the remaining seeds are not needed.
     is_enough: bool,
@@ -293,7 +309,7 @@ struct Hunt<'a> {
     progress: Option<Progress>,
 }
 
-impl Hunt<'_> {
+impl Tally<'_> {
     /// Takes the run of a regression scenario.
     fn take_again(&mut self, (regression, wall_ns): (Regression, u64)) -> ControlFlow<()> {
         self.campaign.regressions.push(regression);
@@ -302,7 +318,7 @@ impl Hunt<'_> {
     }
 
     /// Takes the next run, and keeps its results.
-    fn take_new(&mut self, (sample, wall_ns): (Sample, u64)) -> ControlFlow<()> {
+    fn take_new(&mut self, NewRun { sample, plan, wall_ns }: NewRun) -> ControlFlow<()> {
         *self.times.total_for(&sample) += std::time::Duration::from_nanos(wall_ns);
         if let Some(results) = &mut self.results
             && let Err(error) = results.add(&sample)
@@ -314,7 +330,10 @@ impl Hunt<'_> {
         if let Some(progress) = &self.progress {
             progress.step();
         }
-        self.take(sample)
+        self.plans.extend(plan.map(|plan| (sample.seed, *plan)));
+        let next = self.take(sample);
+        self.plans.retain(|seed, _| self.campaign.groups.values().any(|group| group.seed == *seed));
+        next
     }
 
     /// Takes the next run. Breaks if enough have failed, the time is over, or the user interrupts.
@@ -344,7 +363,8 @@ impl Hunt<'_> {
         let wall_ns = self.wall_ns();
         let (mut troubles, mut files) = (Vec::from_iter(self.trouble.take()), BTreeMap::new());
         let place = (self.arguments.out.as_path(), self.output.files());
-        match write_findings(&self.campaign, profile, place, self.arguments.out_limit << 20) {
+        let plans = plans(&self.campaign, profile, std::mem::take(&mut self.plans));
+        match write_findings(&self.campaign, &plans, place, self.arguments.out_limit << 20) {
             Ok((written, left_out)) => {
                 files = written;
                 if left_out > 0 {
@@ -362,7 +382,7 @@ impl Hunt<'_> {
         } else {
             self.output.print(render(
                 &self.campaign,
-                profile,
+                &plans,
                 &files,
                 self.arguments.quiet,
                 &printed(self.output),

@@ -1,6 +1,7 @@
 //! `squall gallery`: plants bugs and reports which check catches each, and how soon; or runs outages whose cause is known.
 
 mod outages;
+mod race;
 
 use super::inputs::profile;
 use super::numbers::between;
@@ -29,12 +30,18 @@ pub(super) struct Arguments {
     /// Profile of the random runs: a name, or a file.
     #[arg(long, value_name = "PROFILE", default_value = "default")]
     profile: String,
-    /// Number of hunts for each bug, with seeds 10,000 apart; 0 runs only the scripts.
+    /// Number of hunts for each bug, each with other seeds; 0 runs only the scripts.
     #[arg(long, value_name = "N", default_value = "20", value_parser = between(0, 1000))]
     starts: u64,
     /// Maximum number of seeds in a hunt.
     #[arg(long, value_name = "N", default_value = "5000", value_parser = between(1, APART))]
     within: u64,
+    /// Measure instead the processor time until each bug is caught, by blind hunts and by hunts that learn.
+    #[arg(long, conflicts_with_all = ["within", "outages"])]
+    race: bool,
+    /// Processor time after which a hunt of --race is given up.
+    #[arg(long, value_name = "TIME", default_value = "10s", requires = "race")]
+    limit: Duration,
     /// Run outages whose cause is known instead, and count how often it is named.
     #[arg(long, conflicts_with_all = ["bugs", "profile", "starts", "within"])]
     outages: bool,
@@ -53,6 +60,7 @@ Examples:
   squall gallery
   squall gallery --starts 1 --within 1000
   squall gallery CommitOldTermByCount --json
+  squall gallery --race LongerLogWins
   squall gallery --outages
 
 Each bug has a script in scenarios/bugs. With the bug, the run has to break the rule that the bug is known to break; without it, the rule \
@@ -80,6 +88,9 @@ pub(super) fn gallery(arguments: &Arguments, output: &Output) -> Result<Status, 
     };
     let exhibits: Vec<Exhibit> = GALLERY.into_iter().filter(asked).collect();
     let profile = profile(&arguments.profile, output)?;
+    if arguments.race {
+        return race::gallery(&exhibits, &profile, arguments, output);
+    }
     let gallery = look(&exhibits, &profile, arguments).map_err(|errors| anyhow::anyhow!("{errors}"))?;
     if arguments.json {
         output.print(versioned(&Document::new(arguments, profile.name, &gallery)) + "\n")?;

@@ -1,6 +1,6 @@
 //! `squall merge`: combines the results of shards into one report.
 
-use super::findings::{render, write_findings};
+use super::findings::{Plans, plans, render, write_findings};
 use super::fuzz::command;
 use super::implementation::implementation;
 use super::run::{begin_reports, printed, settle, status};
@@ -173,6 +173,7 @@ impl Merged {
         let command = command(&header.named, profile.implementation);
         let mut campaign = Campaign::new(&header.profile, command, first, Shard::WHOLE);
         campaign.implementation = profile.implementation;
+        campaign.strategy = header.strategy();
         campaign.events = header.events;
         campaign.covered = header.coverage.then(|| Covered::new(&profile.sometimes));
         Self { campaign, missing: Missing::of(ranges), differing: Vec::new() }
@@ -193,16 +194,17 @@ impl Merged {
     fn end(self, profile: &Profile, arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
         let Self { mut campaign, missing, .. } = self;
         campaign.missing = missing.end();
+        let plans = plans(&campaign, profile, Plans::new());
         let mut written = BTreeMap::new();
         if let Some(out) = &arguments.out {
-            (written, _) = write_findings(&campaign, profile, (out, output.files()), u64::MAX)?;
+            (written, _) = write_findings(&campaign, &plans, (out, output.files()), u64::MAX)?;
             write_page(&campaign, &written, &out.join(PAGE))?;
         }
         if arguments.json {
             let document = campaign.document(&written, &Host::default());
             output.print(document + "\n")?;
         } else {
-            output.print(render(&campaign, profile, &written, arguments.quiet, &printed(output)))?;
+            output.print(render(&campaign, &plans, &written, arguments.quiet, &printed(output)))?;
         }
         if let Some(lacking) = lacking(&campaign.missing) {
             output.diagnose(&lacking);

@@ -70,9 +70,9 @@ pub(super) struct ShrinkArguments {
     /// shrink that file.
     #[arg(long, short, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// Maximum number of runs.
-    #[arg(long, value_name = "N", value_parser = whole, default_value_t = 200_000)]
-    runs: u64,
+    /// Maximum number of runs. Without it shrinking stops after 40 million events, which take Squall's Raft less than a minute.
+    #[arg(long, value_name = "N", value_parser = whole)]
+    runs: Option<u64>,
 }
 
 pub(super) fn resolve(arguments: &ResolveArguments, output: &Output) -> Result<Status, Failure> {
@@ -102,31 +102,7 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
     {
         output.files().writes("--out", out)?;
     }
-    let Finding { report, failure, script } = runner::find(&plan);
-    let Some(failure) = failure else {
-        let text = format!(
-            "error: {} does not fail with seed {}: its verdict is {}\nhelp: only failures can be shrunk; find a failing seed \
-             with `{}`",
-            arguments.given.file.display(),
-            plan.seed,
-            report.verdict,
-            arguments.given.search(output)
-        );
-        return Err(Failure::BadInput(text));
-    };
-    let script = runner::statable(script).map_err(unstatable)?;
-    let scripted = runner::find(&script);
-    // With a limit on events the script may end at another time: its faults are other events.
-    let is_same = scripted.report.digest == report.digest;
-    assert!(is_same || plan.events.is_some(), "a script gives the same run");
-    let Some(failure) = scripted.failure.filter(|scripted| scripted.is_alike(&failure)) else {
-        let text = format!(
-            "error: {} fails by {}, which a script of its run can't state",
-            arguments.given.file.display(),
-            failure.signature
-        );
-        return Err(Failure::BadInput(text));
-    };
+    let (script, failure) = failing_script(&plan, &arguments.given, output)?;
     let mut trouble = None;
     let Shrunk { plan: smallest, failure, runs, unfinished, .. } = {
         let mut kept = |smaller: &Plan| {
@@ -142,11 +118,17 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
         };
         // The first smaller scenario may take long to find.
         kept(&script);
-        Shrink::new(script.clone(), failure, &mut runner::attempt, &mut kept).at_most(arguments.runs).finish()
+        let mut attempt = runner::attempt;
+        let shrink = Shrink::new(script.clone(), failure, &mut attempt, &mut kept).resolved_from(&plan);
+        match arguments.runs {
+            Some(runs) => shrink.at_most(runs).finish(),
+            None => shrink.within(Shrink::USUAL_EVENTS).finish(),
+        }
     };
     if let Some(trouble) = trouble {
         return Err(trouble.into());
     }
+    let failure = runner::find(&smallest).failure.unwrap_or(failure);
     let mut smallest = shrunk::named(smallest, &failure.signature);
     let shown = runner::find(&smallest).report;
     if let Some(found) = &mut smallest.found {
@@ -162,6 +144,36 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
     let runs = if runs == 1 { "1 run".to_owned() } else { format!("{runs} runs") };
     output.diagnose(&format_args!("shrunk in {runs}{more}"));
     Ok(Status::Held)
+}
+
+/// The run of a plan as a script, with its failure.
+fn failing_script(plan: &Plan, given: &Given, output: &Output) -> Result<(Plan, fuzz::Failure), Failure> {
+    let Finding { report, failure, script } = runner::find(plan);
+    let Some(failure) = failure else {
+        let text = format!(
+            "error: {} does not fail with seed {}: its verdict is {}\nhelp: only failures can be shrunk; find a failing seed \
+             with `{}`",
+            given.file.display(),
+            plan.seed,
+            report.verdict,
+            given.search(output)
+        );
+        return Err(Failure::BadInput(text));
+    };
+    let script = runner::statable(script).map_err(unstatable)?;
+    let scripted = runner::find(&script);
+    // With a limit on events the script may end at another time: its faults are other events.
+    let is_same = scripted.report.digest == report.digest;
+    assert!(is_same || plan.events.is_some(), "a script gives the same run");
+    let Some(failure) = scripted.failure.filter(|scripted| scripted.is_alike(&failure)) else {
+        let text = format!(
+            "error: {} fails by {}, which a script of its run can't state",
+            given.file.display(),
+            failure.signature
+        );
+        return Err(Failure::BadInput(text));
+    };
+    Ok((script, failure))
 }
 
 /// The error for a run that can't be written as a scenario.

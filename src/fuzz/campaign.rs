@@ -4,7 +4,7 @@ use super::Drawn;
 use super::covered::Covered;
 use super::sample::Sample;
 use super::seeds::Shard;
-use super::{Failure, Signature, slug_of};
+use super::{Failure, Signature, Strategy, slug_of};
 use crate::report::batch::{Figures, Total};
 use crate::report::{Interruption, Report, RunVerdict, with_other};
 use squall_core::plan::{Implementation, Plan};
@@ -106,6 +106,8 @@ pub struct Campaign {
     pub until_covered: bool,
     /// How far the campaign came, if it was interrupted.
     pub interrupted: Option<Interruption>,
+    /// How the plans were chosen.
+    pub strategy: Strategy,
     pub(super) verdicts: BTreeMap<RunVerdict, u64>,
     pub(super) simulated: Duration,
     pub(super) faults: u64,
@@ -133,6 +135,7 @@ impl Campaign {
             covered: None,
             until_covered: false,
             interrupted: None,
+            strategy: Strategy::Blind,
             verdicts: BTreeMap::new(),
             simulated: Duration::ZERO,
             faults: 0,
@@ -203,15 +206,21 @@ impl Campaign {
         self.covered.as_ref().filter(|covered| self.until_covered && !covered.is_complete())
     }
 
-    /// The implementation as an addition to a name; empty for Squall's own.
+    /// Whether the runs learn from each other.
+    pub fn learns(&self) -> bool {
+        self.strategy == Strategy::Learning
+    }
+
+    /// The implementation and the strategy as an addition to a name; empty for a blind hunt in Squall's own.
     pub fn with(&self) -> String {
-        with_other(self.implementation)
+        with_other(self.implementation) + if self.learns() { ", learning" } else { "" }
     }
 
     /// The command that repeats this run.
     pub fn replay(&self, seed: u64) -> String {
         let events = self.events.map_or(String::new(), |events| format!(" --events {events}"));
-        format!("{} --seeds {seed}..{}{events}", self.command, seed + 1)
+        let learn = if self.learns() { " --learn" } else { "" };
+        format!("{}{learn} --seeds {seed}..{}{events}", self.command, seed + 1)
     }
 }
 

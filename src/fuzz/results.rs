@@ -6,6 +6,7 @@
 //! **Ranges of seeds that partly overlap are refused**, since the result would depend on the order of the files. Everything else about a run can
 //! be recomputed from its seed.
 
+use super::Strategy;
 use super::sample::{Sample, number};
 use super::seeds::{Seeds, Shard};
 use serde::{Deserialize, Serialize};
@@ -41,6 +42,9 @@ pub struct Header {
     /// The implementation, if named in the command.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub implementation: Option<String>,
+    /// Whether the runs learned from each other.
+    #[serde(skip_serializing_if = "std::ops::Not::not", default)]
+    pub learning: bool,
     /// The ranges of seeds, in order.
     ranges: Vec<Asked>,
     /// The shard of these seeds; none if the file is for all.
@@ -64,7 +68,7 @@ pub enum Mismatch {
     /// They were made by different versions.
     #[error("one was made by Squall {0}, the other by {1}")]
     Version(String, String),
-    /// They have different profiles.
+    /// They have different profiles, or only one of them learned.
     #[error("one has the profile {0}, the other {1}")]
     Profile(String, String),
     /// The profile was edited between them.
@@ -110,6 +114,7 @@ impl Header {
             coverage,
             events,
             implementation: None,
+            learning: false,
             ranges: vec![Asked { from: seeds.range.start, to: seeds.range.end }],
             shard: (!seeds.shard.is_whole()).then(|| seeds.shard.to_string()),
         }
@@ -151,7 +156,12 @@ impl Header {
     /// # Errors
     /// If it is invalid.
     fn shard(&self) -> Result<Shard, String> {
-        self.shard.as_deref().map_or(Ok(Shard::WHOLE), str::parse)
+        Ok(self.shard.as_deref().map_or(Ok(Shard::WHOLE), str::parse)?.for_strategy(self.strategy()))
+    }
+
+    /// How the plans were chosen.
+    pub const fn strategy(&self) -> Strategy {
+        if self.learning { Strategy::Learning } else { Strategy::Blind }
     }
 
     /// The ranges of seeds, in order.
@@ -213,8 +223,10 @@ impl Header {
         if self.version != other.version {
             return Err(Mismatch::Version(self.version.clone(), other.version.clone()));
         }
-        if self.profile != other.profile {
-            return Err(Mismatch::Profile(self.profile.clone(), other.profile.clone()));
+        if (&self.profile, self.learning) != (&other.profile, other.learning) {
+            let name =
+                |it: &Self| format!("{}{}", it.profile, if it.learning { " with `--learn`" } else { "" });
+            return Err(Mismatch::Profile(name(self), name(other)));
         }
         if self.text != other.text {
             return Err(Mismatch::ProfileText(self.profile.clone()));

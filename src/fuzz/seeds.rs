@@ -1,5 +1,6 @@
 //! The seeds of a campaign: a range, or one shard of it.
 
+use super::{SERIES, Strategy};
 use std::fmt;
 use std::num::NonZeroU64;
 use std::ops::Range;
@@ -10,11 +11,13 @@ use std::str::FromStr;
 pub struct Shard {
     number: u64,
     of: NonZeroU64,
+    /// Number of consecutive seeds that are dealt out together.
+    together: u64,
 }
 
 impl Shard {
     /// All seeds.
-    pub const WHOLE: Self = Self { number: 1, of: NonZeroU64::MIN };
+    pub const WHOLE: Self = Self { number: 1, of: NonZeroU64::MIN, together: 1 };
 
     /// Shard `number`, from 1 to `of`.
     ///
@@ -22,15 +25,27 @@ impl Shard {
     /// If there is no such shard.
     pub fn new(number: u64, of: u64) -> Result<Self, String> {
         match NonZeroU64::new(of) {
-            Some(of) if (1..=of.get()).contains(&number) => Ok(Self { number, of }),
+            Some(of) if (1..=of.get()).contains(&number) => Ok(Self { number, of, together: 1 }),
             Some(of) => Err(format!("{of} shards have the numbers 1 to {of}: there is no {number}")),
             None => Err("there must be at least one shard".into()),
         }
     }
 
+    /// The shard in a hunt with this strategy. A hunt that learns deals out whole series.
+    #[must_use]
+    pub const fn for_strategy(self, strategy: Strategy) -> Self {
+        Self { together: if matches!(strategy, Strategy::Learning) { SERIES } else { 1 }, ..self }
+    }
+
+    /// Number of its seeds below this one.
+    fn count_below(self, seed: u64) -> u64 {
+        let whole = (seed / self.together).saturating_sub(self.number - 1).div_ceil(self.of.get());
+        whole * self.together + if self.has(seed) { seed % self.together } else { 0 }
+    }
+
     /// Whether a seed belongs to the shard.
     pub const fn has(self, seed: u64) -> bool {
-        seed % self.of.get() == self.number - 1
+        seed / self.together % self.of.get() == self.number - 1
     }
 
     /// Whether the shard has all seeds.
@@ -71,16 +86,9 @@ impl Seeds {
         Self { range, shard: Shard::WHOLE }
     }
 
-    /// The first seed from the beginning of the range on; it may be after the end.
-    fn first(&self) -> u64 {
-        let of = self.shard.of.get();
-        let ahead = (self.shard.number - 1 + of - self.range.start % of) % of;
-        self.range.start.saturating_add(ahead)
-    }
-
     /// Number of seeds.
     pub fn count(&self) -> u64 {
-        self.range.end.saturating_sub(self.first()).div_ceil(self.shard.of.get())
+        self.shard.count_below(self.range.end).saturating_sub(self.shard.count_below(self.range.start))
     }
 
     /// The seed at this index.
@@ -89,7 +97,9 @@ impl Seeds {
     /// If the index is too large.
     pub fn nth(&self, number: u64) -> u64 {
         assert!(number < self.count(), "there are {} seeds", self.count());
-        self.first() + number * self.shard.of.get()
+        let place = self.shard.count_below(self.range.start) + number;
+        let Shard { number, of, together } = self.shard;
+        (place / together * of.get() + (number - 1)) * together + place % together
     }
 }
 
@@ -99,9 +109,10 @@ mod tests {
 
     #[test]
     fn shards_divide_a_range() {
-        for of in 1..=9 {
-            let shards: Vec<Shard> = (1..=of).map(|number| Shard::new(number, of).unwrap()).collect();
-            for range in [0..0, 0..1, 0..30, 7..8, 13..64, 5..5, u64::MAX - 20..u64::MAX] {
+        for (of, strategy) in (1..=9).flat_map(|of| [(of, Strategy::Blind), (of, Strategy::Learning)]) {
+            let shards: Vec<Shard> =
+                (1..=of).map(|number| Shard::new(number, of).unwrap().for_strategy(strategy)).collect();
+            for range in [0..0, 0..1, 0..30, 7..8, 13..64, 990..4_001, 5..5, u64::MAX - 20..u64::MAX] {
                 let mut seeds = Vec::new();
                 for shard in &shards {
                     let of_shard = Seeds { range: range.clone(), shard: *shard };

@@ -153,7 +153,10 @@ impl Campaign {
         let shown = match (self.total.failed, self.telling()) {
             _ if self.total.runs == 0 => "no runs".to_owned(),
             (_, 0) => self.emptiness(),
-            (0, 1..=3) => format!("no failure in {}", counted(self.telling(), "seed")),
+            // The rule needs independent runs.
+            (0, telling) if telling <= 3 || self.learns() => {
+                format!("no failure in {}", counted(telling, "seed"))
+            }
             (0, telling) => format!(
                 "no failure in {}: at most {} of seeds fail (95 % confidence)",
                 counted(telling, "seed"),
@@ -237,6 +240,7 @@ impl Campaign {
         json::versioned(&Document {
             profile: &self.profile,
             implementation: self.implementation.name(),
+            learning: self.learns(),
             seeds: [self.first.to_string(), self.end.to_string()],
             shard: (!self.shard.is_whole()).then(|| self.shard.to_string()),
             missing: self
@@ -268,6 +272,8 @@ impl Campaign {
 struct Document<'a> {
     profile: &'a str,
     implementation: &'static str,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    learning: bool,
     seeds: [String; 2],
     #[serde(skip_serializing_if = "Option::is_none")]
     shard: Option<String>,

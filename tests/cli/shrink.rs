@@ -134,3 +134,18 @@ fn a_profile_needs_a_seed_and_a_name_that_exists() {
     let says = "with `squall fuzz quick --seeds 0..1000`";
     assert!(stderr(&output).contains(says), "{}", stderr(&output));
 }
+
+#[test]
+fn a_shrink_that_is_killed_at_once_leaves_a_scenario_that_fails() {
+    let (folder, name) = written(STORMY.replace("voters: 5", "voters: 5, bug: VoteNotPersisted"));
+    let out = folder.path().join("small.ron").display().to_string();
+    let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_squall"));
+    let mut child = command.args(["shrink", &name, "--out", &out]).spawn().expect("started");
+    while fs::metadata(&out).is_err() && child.try_wait().expect("a child").is_none() {
+        std::thread::yield_now();
+    }
+    child.kill().and_then(|()| child.wait()).expect("killed");
+    let text = fs::read_to_string(&out).expect("written");
+    assert!(text.contains(", on its way."), "{text}");
+    exits(&squall(["run", &out]), 1);
+}

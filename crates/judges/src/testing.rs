@@ -7,6 +7,7 @@
 //! // In a `#[test]` each:
 //! Storm::squall().scenarios("scenarios");
 //! Storm::squall().fuzz("default", 0..100);
+//! Storm::squall().learning().fuzz("default", 0..2000);
 //! ```
 //!
 //! Failed runs are repeated, and so are some that pass: software that is not deterministic fails too, because its
@@ -15,9 +16,9 @@
 //! A failed test panics with the verdict, its evidence and the command that runs it again. The environment variable
 //! `SQUALL_SEEDS=17..18` replaces the seeds of all random runs.
 
-use crate::fuzz::{Failure, Shrink, Shrunk, draw, slug_of};
+use crate::fuzz::{Failure, Shrink, Shrunk, Strategy, slug_of};
 use crate::report::{Judges, Report, RunVerdict};
-use crate::runner::{self, Finding, Options, Own, shrunk};
+use crate::runner::{self, Finding, Hunt, Hunter, Options, Own, RandomRun, shrunk};
 use squall_core::plan::{Plan, Profile};
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{self, Meant};
@@ -31,10 +32,14 @@ const FOLDER: &str = "target/squall/testing";
 /// Maximum number of runs while shrinking; takes a few seconds.
 const MOST_RUNS: u64 = 20_000;
 
+/// Learned runs that pass are repeated if their seed is a multiple of this, or if they are the first of a call.
+const LEARNED_REPEATED: u64 = 250;
+
 /// Runs scenarios and random runs with one implementation.
 #[derive(Clone, Copy)]
 pub struct Storm {
     software: Option<Own>,
+    strategy: Strategy,
 }
 
 /// A random run that failed, with the smallest scenario that fails in the same way.
@@ -55,12 +60,19 @@ pub struct Found {
 impl Storm {
     /// Nodes run the implementation that a scenario names, or else Squall's Raft.
     pub const fn squall() -> Self {
-        Self { software: None }
+        Self { software: None, strategy: Strategy::Blind }
     }
 
     /// Nodes run this implementation, whatever a scenario names.
     pub const fn over(software: Own) -> Self {
-        Self { software: Some(software) }
+        Self { software: Some(software), strategy: Strategy::Blind }
+    }
+
+    /// Random runs learn from each other, like those of `squall fuzz --learn`. They are shorter, so give them more
+    /// seeds. Each series of 1,000 seeds runs on one thread.
+    #[must_use]
+    pub const fn learning(self) -> Self {
+        Self { strategy: Strategy::Learning, ..self }
     }
 
     /// Runs a scenario, or all in a folder and its subfolders, each with its own seed. With an implementation of your
@@ -114,14 +126,16 @@ impl Storm {
         let seeds = chosen_seeds().unwrap_or(seeds);
         let jobs = std::thread::available_parallelism().map_or(1, std::num::NonZeroUsize::get);
         let (mut failing, mut telling, mut empty) = (None, 0, None);
-        let run = |number: u64| {
-            let seed = seeds.start + number;
-            let report = self.report(&draw(&ranges, seed), runner::is_repeated(number, seed));
+        let run = |hunter: &mut Hunter<'_>, seed: u64| {
+            let RandomRun { plan, report, .. } = hunter.run(seed);
+            let report = self.repeat(report, &plan, seed - seeds.start, seed);
             let lacking = report.reason().filter(|_| report.verdict == RunVerdict::Vacuous);
             let has_failed = report.nondeterminism.is_some() || Failure::of(&report).is_some();
-            (has_failed.then_some((seed, report.nondeterminism)), lacking)
+            (has_failed.then_some((seed, plan, report.nondeterminism)), lacking)
         };
-        runner::in_order(jobs, seeds.end.saturating_sub(seeds.start), run, |_, (failed, lacking)| {
+        let hunt = Hunt { software: self.software, ..Hunt::new(&ranges, self.strategy) };
+        let all = (seeds.end.saturating_sub(seeds.start), |number| seeds.start + number);
+        hunt.for_seeds(jobs, all, run, |(failed, lacking)| {
             failing = failed;
             telling += u64::from(lacking.is_none());
             empty = empty.take().or(lacking);
@@ -130,18 +144,29 @@ impl Storm {
         if let (0, Some(lacking)) = (telling, empty) {
             panic!("no run of {profile} showed anything: {lacking}\nreplay: {}", replay(Some(seeds.start)));
         }
-        let (seed, nondeterminism) = failing?;
+        let (seed, plan, nondeterminism) = failing?;
         if let Some(difference) = nondeterminism {
             panic!(
                 "seed {seed} of {profile} is not deterministic: {difference}\nreplay: {}",
                 replay(Some(seed))
             );
         }
-        Some(self.shrink(profile, draw(&ranges, seed)))
+        Some(self.shrink(profile, seed, plan))
+    }
+
+    /// Repeats a random run that failed, and some that passed. `number` is its place in the hunt.
+    fn repeat(&self, report: Report, plan: &Plan, number: u64, seed: u64) -> Report {
+        if self.strategy == Strategy::Blind || Failure::of(&report).is_some() {
+            return runner::repeat(report, plan, (runner::is_repeated(number, seed), false), &|| {
+                self.options()
+            });
+        }
+        // The run may have ended early, so two whole runs are compared.
+        if number == 0 || seed.is_multiple_of(LEARNED_REPEATED) { self.report(plan, true) } else { report }
     }
 
     /// Shrinks a run that fails.
-    fn shrink(&self, profile: &str, plan: Plan) -> Found {
+    fn shrink(&self, profile: &str, seed: u64, plan: Plan) -> Found {
         let options = self.options();
         let Finding { failure, script, .. } = runner::find_with(&plan, &options);
         let original = failure.expect("the same run fails again");
@@ -156,15 +181,21 @@ impl Storm {
             Some((script, failure)) => {
                 let mut run = |plan: &Plan| runner::attempt_with(plan, &options);
                 let mut kept = |_: &Plan| {};
-                let shrink = Shrink::new(script, failure, &mut run, &mut kept).at_most(MOST_RUNS);
+                let shrink = Shrink::new(script, failure, &mut run, &mut kept)
+                    .resolved_from(&plan)
+                    .at_most(MOST_RUNS)
+                    .within(Shrink::USUAL_EVENTS);
                 let Shrunk { plan, failure, .. } = shrink.finish();
+                let failure = runner::find_with(&plan, &options).failure.unwrap_or(failure);
                 (shrunk::named(plan, &failure.signature), failure)
             }
         };
         let report = runner::find_with(&smallest, &options).report;
-        let head = shrunk::head(profile, &plan, &failure.signature, &report, &|kind| self.kind_name(kind));
+        let head = shrunk::head(profile, &Plan { seed, ..plan }, &failure.signature, &report, &|kind| {
+            self.kind_name(kind)
+        });
         let text = head + &scenario::write(&smallest);
-        Found { profile: profile.to_owned(), seed: plan.seed, failure, plan: smallest, text }
+        Found { profile: profile.to_owned(), seed, failure, plan: smallest, text }
     }
 
     fn options(&self) -> Options {

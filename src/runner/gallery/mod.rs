@@ -8,10 +8,12 @@
 mod exhibits;
 mod hunt;
 mod outages;
+mod race;
 
 pub use exhibits::{Breaks, Exhibit, GALLERY};
 pub use hunt::{Found, hunt};
 pub use outages::{Situation, Told};
+pub use race::{Medians, race};
 
 use super::report;
 use crate::report::{Judgement, Report};

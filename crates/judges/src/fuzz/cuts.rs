@@ -15,6 +15,9 @@ use std::num::NonZeroU32;
 /// Proposes smaller plans than this one, which fails at this time. All faults of the plan are scripted.
 pub(super) type Pass = fn(&Plan, Time) -> Vec<Plan>;
 
+/// Passes that make a file much shorter with few runs.
+pub(super) const QUICK: [Pass; 2] = [to_the_failure, fewer_faults];
+
 /// Passes that remove much, in the order in which they are tried. The load comes early, because runs without it cost
 /// little.
 pub(super) const COARSE: [Pass; 5] = [to_the_failure, less_load, fewer_faults, fewer_nodes, earlier_faults];

@@ -22,6 +22,7 @@ use squall_core::plan::{
 use squall_core::replica::{Changes, Flow, Options, ReadBy, Reads};
 use squall_core::rng::{Distribution, Rate, Stream, below, log_uniform};
 use squall_core::time::{Duration, Time};
+use squall_core::trace::digest::content;
 use squall_language::adapters::{self, Unexpressed};
 use std::collections::BTreeMap;
 use std::num::NonZeroU32;
@@ -36,7 +37,7 @@ const SECRET: &str = "storm";
 const MOST_MEANS: u64 = 20;
 
 /// The longest time that a scenario allows.
-const LONGEST: Duration = Duration::from_secs(30 * 24 * 60 * 60);
+pub(super) const LONGEST: Duration = Duration::from_secs(30 * 24 * 60 * 60);
 
 /// Longer runs are not extended any further.
 const LONGEST_MADE_LONGER: Duration = Duration::from_secs(60);
@@ -48,7 +49,11 @@ const SAMPLE: u64 = 100;
 /// long as the profile says if more can be expected then. What the profile's implementation does not support is [left
 /// out](left_out).
 pub fn draw(profile: &Profile, seed: u64) -> Plan {
-    let mut plan = draw_everything(profile.implementation, profile, seed);
+    complete(draw_everything(profile.implementation, profile, seed))
+}
+
+/// Removes from a drawn plan what its implementation does not support, and adds what the run owes.
+pub(super) fn complete(mut plan: Plan) -> Plan {
     adapters::restrict(&mut plan);
     let lasting = |duration: Duration| {
         let mut plan = Plan { duration, ..plan.clone() };
@@ -75,7 +80,12 @@ pub fn left_out(profile: &Profile, seed: u64) -> Vec<Unexpressed> {
     if profile.implementation == Implementation::Squall {
         return Vec::new();
     }
-    let mut found = adapters::unexpressed(&draw_everything(profile.implementation, profile, seed));
+    unsupported(&draw_everything(profile.implementation, profile, seed))
+}
+
+/// What a plan has but its implementation does not support, each switch once.
+pub(super) fn unsupported(plan: &Plan) -> Vec<Unexpressed> {
+    let mut found = adapters::unexpressed(plan);
     found.dedup_by_key(|it| it.switch);
     found
 }
@@ -94,10 +104,20 @@ pub fn always_left_out(profile: &Profile) -> Vec<Unexpressed> {
 
 /// The plan of a seed without expectations, including what the implementation does not support.
 fn draw_everything(implementation: Implementation, profile: &Profile, seed: u64) -> Plan {
-    let draws = Draws { seed };
-    if let Some(other) = draws.mixed_in(profile) {
-        return draw_everything(implementation, other, seed);
+    match (Draws { seeds: &[seed] }).mixed_in(profile) {
+        Some(other) => draw_everything(implementation, other, seed),
+        None => draw_unmixed(implementation, profile, seed, &[seed]),
     }
+}
+
+/// The same from the profile's own ranges. `seed` is that of the run; each field is drawn from one of `seeds`.
+pub(super) fn draw_unmixed(
+    implementation: Implementation,
+    profile: &Profile,
+    seed: u64,
+    seeds: &[u64],
+) -> Plan {
+    let draws = Draws { seeds };
     let mut cluster = draws.cluster(profile);
     cluster.implementation = implementation;
     let changes = draws.changes(profile, &mut cluster);
@@ -133,14 +153,16 @@ fn draw_everything(implementation: Implementation, profile: &Profile, seed: u64)
     plan
 }
 
-/// Draws the fields of a plan for one seed.
-struct Draws {
-    seed: u64,
+/// Draws the fields of a plan.
+struct Draws<'s> {
+    /// The name of a field decides from which of these it is drawn.
+    seeds: &'s [u64],
 }
 
-impl Draws {
+impl Draws<'_> {
     fn stream(&self, field: &str, number: u64) -> Stream {
-        Stream::new(self.seed, &format!("draw {field}"), number, 0)
+        let seed = self.seeds[below(content(field.as_bytes()), self.seeds.len() as u64) as usize];
+        Stream::new(seed, &format!("draw {field}"), number, 0)
     }
 
     fn word(&self, field: &str) -> u64 {
@@ -490,15 +512,18 @@ impl Alike {
 
 /// One of the choices, drawn by weight.
 fn weighted(word: u64, choices: &[(u32, u32)]) -> u32 {
-    let sum = choices.iter().map(|(_, weight)| u64::from(*weight)).sum();
-    let mut left = below(word, sum);
-    for &(choice, weight) in choices {
-        match left.checked_sub(u64::from(weight)) {
-            Some(rest) => left = rest,
-            None => return choice,
-        }
-    }
-    unreachable!("the weights add up to their sum")
+    choose(word, choices.iter().map(|&(choice, weight)| (choice, u64::from(weight))))
+        .expect("one has a weight")
+}
+
+/// One of any choices, drawn by weight; `None` if none has a weight.
+pub(super) fn choose<T>(word: u64, mut choices: impl Iterator<Item = (T, u64)> + Clone) -> Option<T> {
+    let drawn = below(word, choices.clone().map(|(_, weight)| weight).sum::<u64>().max(1));
+    let mut sum = 0;
+    choices.find_map(|(choice, weight)| {
+        sum += weight;
+        (drawn < sum).then_some(choice)
+    })
 }
 
 /// A duration from a range, with equally likely orders of magnitude.

@@ -75,7 +75,7 @@ pub(super) fn leap(plan: &Plan, at: Time, keep: usize, number: u64) -> Plan {
     }
 }
 
-fn lighten_load(plan: &mut Plan) {
+pub(super) fn lighten_load(plan: &mut Plan) {
     if let Some(Clients { count, arrival: Arrival::OpenLoop { mean }, .. }) = &mut plan.clients {
         (*count, *mean) = (1, LIGHT_LOAD);
     }

@@ -1,5 +1,8 @@
 //! Shrinks a plan that fails to the smallest one that fails in the same way.
 //!
+//! The script of a random run gets a few quick cuts first, so that a smaller plan is there at once. If many faults are
+//! left, [rerolls](super::reroll) look for a run that fails sooner.
+//!
 //! Two steps alternate until neither finds a smaller plan:
 //!
 //! - [Leaps](super::leap) try much smaller plans, with no fault at all, then with one, with two, and so on. A single
@@ -11,12 +14,13 @@
 //! limited by the events they cost: short runs are tried often. At the end numbers are rounded. The result depends on
 //! nothing but the plan.
 
-use super::cuts::{COARSE, FINE, Pass};
+use super::cuts::{COARSE, FINE, Pass, QUICK};
 use super::leap::leap;
+use super::reroll::{can_reroll, reroll};
 use super::rounded::rounded;
 use super::{Failure, Signature};
 use squall_core::plan::Plan;
-use squall_core::time::Duration;
+use squall_core::time::{Duration, Time};
 
 /// Numbers of faults that leaps keep.
 const KEPT: [usize; 9] = [0, 1, 2, 3, 4, 5, 8, 13, 21];
@@ -24,8 +28,20 @@ const KEPT: [usize; 9] = [0, 1, 2, 3, 4, 5, 8, 13, 21];
 /// Maximum number of events for all leaps with the same number of faults.
 const LEAP_EVENTS: u64 = 2_000_000;
 
+/// They also get at most one in this many of the events that are left.
+const LEAP_SHARE: u64 = 20;
+
 /// Maximum number of events for all seeds of a cut.
 const CUT_EVENTS: u64 = 20_000;
+
+/// Maximum number of events for the quick cuts at the beginning.
+const QUICK_EVENTS: u64 = 500_000;
+
+/// Rerolls end after this many events without success.
+const REROLL_EVENTS: u64 = 5_000_000;
+
+/// A plan with at most this many faults needs no rerolls.
+const FEW: usize = 6;
 
 /// The fixed cost of a run, in events.
 const RUN_EVENTS: u64 = 100;
@@ -46,9 +62,12 @@ pub struct Shrink<'a> {
     run: &'a mut dyn FnMut(&Plan) -> Trial,
     /// Called with each smaller plan that is kept.
     kept: &'a mut dyn FnMut(&Plan),
+    /// The plan whose run was written down as the script, if known.
+    origin: Option<Plan>,
     runs: u64,
     events: u64,
     most_runs: u64,
+    most_events: u64,
     /// The size of the last plan from which no leap found a smaller one.
     leapt: Option<Size>,
 }
@@ -67,11 +86,14 @@ pub struct Shrunk {
     pub runs: u64,
     /// The total cost in events, including a fixed cost for each run.
     pub events: u64,
-    /// Whether the limit of runs was reached, so that more may be cut.
+    /// Whether a limit was reached, so that more may be cut.
     pub unfinished: bool,
 }
 
 impl<'a> Shrink<'a> {
+    /// A limit for [`within`](Self::within) with which Squall's Raft takes less than a minute.
+    pub const USUAL_EVENTS: u64 = 40_000_000;
+
     /// Prepares shrinking a plan with this failure. `run` runs a plan with its seed; `kept` is called with each smaller
     /// plan that is found.
     pub fn new(
@@ -80,7 +102,18 @@ impl<'a> Shrink<'a> {
         run: &'a mut dyn FnMut(&Plan) -> Trial,
         kept: &'a mut dyn FnMut(&Plan),
     ) -> Self {
-        Self { plan, failure, run, kept, runs: 0, events: 0, most_runs: u64::MAX, leapt: None }
+        Self {
+            plan,
+            failure,
+            run,
+            kept,
+            origin: None,
+            runs: 0,
+            events: 0,
+            most_runs: u64::MAX,
+            most_events: u64::MAX,
+            leapt: None,
+        }
     }
 
     /// Limits the number of runs.
@@ -89,29 +122,92 @@ impl<'a> Shrink<'a> {
         Self { most_runs: runs, ..self }
     }
 
-    /// Shrinks until nothing more can be removed.
-    pub fn finish(mut self) -> Shrunk {
-        while self.leap() | self.cut(&COARSE) || self.cut(&FINE) {}
-        self.round();
-        let Self { plan, failure, runs, events, most_runs, .. } = self;
-        Shrunk { plan, failure, runs, events, unfinished: runs >= most_runs }
+    /// Limits the number of events of all runs, and with it the time. Rerolls and leaps leave some for cuts.
+    #[must_use]
+    pub fn within(self, events: u64) -> Self {
+        Self { most_events: events, ..self }
     }
 
-    /// Tries leaps, those with the fewest faults first. Returns whether one was kept.
-    fn leap(&mut self) -> bool {
-        // Expectations refer to times, which leaps change.
-        let is_timeless = !matches!(self.failure.signature, Signature::Expectation(_));
-        let size = size(&self.plan);
-        if !is_timeless || self.leapt == Some(size) {
+    /// Names the plan whose run was written down as the script. Shrinking then begins with quick cuts, and with
+    /// other seeds for its random faults.
+    #[must_use]
+    pub fn resolved_from(self, origin: &Plan) -> Self {
+        Self { origin: Some(origin.clone()), ..self }
+    }
+
+    /// Shrinks until nothing more can be removed.
+    pub fn finish(mut self) -> Shrunk {
+        // The first leaps choose from all faults of the run.
+        let mut from = (self.plan.clone(), self.failure.at);
+        if let Some(origin) = self.origin.take() {
+            self.cut_quickly();
+            if self.is_timeless() && can_reroll(&origin) && self.reroll(origin) {
+                from = (self.plan.clone(), self.failure.at);
+            }
+        }
+        while self.leap(&from.0, from.1) | self.cut(&COARSE) || self.cut(&FINE) {
+            from = (self.plan.clone(), self.failure.at);
+        }
+        self.round();
+        let unfinished = self.is_exhausted();
+        let Self { plan, failure, runs, events, .. } = self;
+        Shrunk { plan, failure, runs, events, unfinished }
+    }
+
+    const fn is_exhausted(&self) -> bool {
+        self.runs >= self.most_runs || self.events >= self.most_events
+    }
+
+    fn cut_quickly(&mut self) {
+        if self.is_timeless()
+            && let Some((failure, _)) = (self.run)(&self.plan).failed
+        {
+            // Trials end at the first violation. The checks at the end of a run may then name another rule first.
+            self.failure = failure;
+        }
+        let most_events = self.most_events;
+        self.most_events = most_events.min(QUICK_EVENTS);
+        self.cut(&QUICK);
+        self.most_events = most_events;
+    }
+
+    /// Tries rerolls, each from the last that failed with fewer faults. Returns whether any was kept.
+    fn reroll(&mut self, mut origin: Plan) -> bool {
+        let (mut end, mut any) = (self.events + REROLL_EVENTS, false);
+        while self.plan.faults.len() > FEW
+            && self.events < end.min(self.most_events / 3)
+            && !self.is_exhausted()
+        {
+            let other = reroll(&origin, self.failure.at, self.runs);
+            if let Some((_, script)) = self.run_if_alike(&other)
+                && script.faults.len() < self.plan.faults.len()
+                && self.keep_if_alike(&script)
+            {
+                (origin, end, any) = (other, self.events + REROLL_EVENTS, true);
+            }
+        }
+        any
+    }
+
+    /// Whether the failure may move to another time. Expectations refer to times.
+    const fn is_timeless(&self) -> bool {
+        !matches!(self.failure.signature, Signature::Expectation(_))
+    }
+
+    /// Tries leaps from a plan that fails at this time, those with the fewest faults first. Returns whether one was kept.
+    fn leap(&mut self, from: &Plan, at: Time) -> bool {
+        let (size, faults) = (size(from), self.plan.faults.len());
+        if !self.is_timeless() || self.leapt == Some(size) {
             return false;
         }
-        for keep in KEPT.into_iter().filter(|keep| *keep <= size.0) {
-            let end = self.events + LEAP_EVENTS;
+        for keep in KEPT.into_iter().filter(|keep| *keep <= faults) {
+            let end =
+                self.events + LEAP_EVENTS.min(self.most_events.saturating_sub(self.events) / LEAP_SHARE);
             for number in 0.. {
-                if self.events >= end || self.runs >= self.most_runs {
+                if self.events >= end || self.is_exhausted() {
                     break;
                 }
-                let smaller = leap(&self.plan, self.failure.at, keep, number);
+                let smaller = leap(from, at, keep, number);
                 // A leap that is no smaller costs time too.
                 self.events += RUN_EVENTS;
                 if is_smaller(&smaller, &self.plan)
@@ -153,7 +249,7 @@ impl<'a> Shrink<'a> {
                 return true;
             }
             for seed in (1..).filter(|seed| *seed != own) {
-                if self.events >= end || self.runs >= self.most_runs {
+                if self.events >= end || self.is_exhausted() {
                     break;
                 }
                 smaller.seed = seed;
@@ -173,10 +269,10 @@ impl<'a> Shrink<'a> {
         true
     }
 
-    /// Runs a plan, unless the limit of runs is reached. If it fails in the same way, returns the failure and the
+    /// Runs a plan, unless a limit is reached. If it fails in the same way, returns the failure and the
     /// script.
     fn run_if_alike(&mut self, smaller: &Plan) -> Option<(Failure, Plan)> {
-        if self.runs >= self.most_runs {
+        if self.is_exhausted() {
             return None;
         }
         self.runs += 1;

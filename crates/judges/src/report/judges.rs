@@ -1,6 +1,6 @@
 //! Checkers and metrics as one observer.
 
-use super::expectations::{Expectations, Expected};
+use super::expectations::{Expectations, Expected, Judgement};
 use super::metrics::Metrics;
 use super::owed;
 use squall_core::check::{Check, Checkers};
@@ -75,6 +75,16 @@ impl Judges {
     pub(super) fn expected(&self, end: Time, checks: &[Check]) -> Vec<Expected> {
         let judged = |it: &Expectations| it.judged(end, &self.metrics.reigns(), checks);
         self.expectations.as_deref().map(judged).unwrap_or_default()
+    }
+
+    /// Whether nothing has failed, and a quorum has recovered as far as the plan expects.
+    pub(crate) fn have_seen_recovery(&self, now: Time) -> bool {
+        use Expectation::{LeaderWithin, Progress, Settled};
+        let is_met = |it: &Expected| match it.expectation {
+            LeaderWithin { .. } | Progress { .. } | Settled { .. } => it.verdict == Judgement::Held,
+            _ => it.verdict != Judgement::Failed,
+        };
+        !self.accuse() && self.expected(now, &[]).iter().all(is_met)
     }
 
     /// The record that showed the first violation of safety, if there was one.

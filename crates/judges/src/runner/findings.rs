@@ -5,6 +5,7 @@ use super::run::{Options, judge};
 use crate::fuzz::{Failure, Resolver, Trial};
 use crate::report::{Judges, Report};
 use squall_core::plan::Plan;
+use squall_core::trace::Observer;
 use squall_language::scenario;
 
 /// A judged run with its script.
@@ -42,10 +43,15 @@ pub fn attempt(plan: &Plan) -> Trial {
 /// [`attempt`] with options.
 pub fn attempt_with(plan: &Plan, options: &Options) -> Trial {
     let mut judges = Judges::new(plan).stopping_at_violation(true);
-    let outcome = judge(plan, &mut judges, &mut [], options);
+    // A run with expectations is long, and likely to fail again: a second run would cost more than observing the first.
+    let mut resolver = (!plan.expectations.is_empty()).then(Resolver::default);
+    let mut others = resolver.as_mut().map(|resolver| resolver as &mut dyn Observer);
+    let outcome = judge(plan, &mut judges, others.as_mut_slice(), options);
     let report = Report::new(plan, &judges, outcome);
     let failed = Failure::of(&report).filter(|_| is_scenario(plan));
-    let failed = failed.map(|failure| (failure, script(plan, options)));
+    let failed = failed.map(|failure| {
+        (failure, resolver.map_or_else(|| script(plan, options), |it| it.script(plan, plan.seed)))
+    });
     Trial { failed, events: report.events }
 }
 

@@ -5,6 +5,7 @@ mod determinism;
 mod evidence;
 mod explain;
 mod findings;
+mod hunter;
 mod panics;
 mod pool;
 #[cfg_attr(not(feature = "progress"), path = "no_progress.rs")]
@@ -21,6 +22,7 @@ pub use determinism::{ADVICE, Checkpoints, Difference, Window, compare, parse_ch
 pub use evidence::evidence;
 pub use explain::{Tried, remedy, without_cause};
 pub use findings::{Finding, attempt, attempt_with, fails, find, find_with, statable};
+pub use hunter::{Hunt, Hunter, RandomRun};
 pub use panics::Panicked;
 pub use pool::in_order;
 pub use progress::Progress;

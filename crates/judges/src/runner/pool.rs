@@ -78,6 +78,38 @@ pub fn in_order<R: Send>(
     });
 }
 
+/// Like [`in_order`], for long pieces with many results each. Results are passed on while their piece is still under
+/// way. Threads take the pieces in turn, and each keeps at most `ahead` results waiting.
+pub(super) fn in_turns<I: Iterator<Item: Send>>(
+    threads: usize,
+    count: u64,
+    ahead: usize,
+    work: impl Fn(u64) -> I + Sync,
+    mut take: impl FnMut(I::Item) -> ControlFlow<()>,
+) {
+    let threads = threads.min(usize::try_from(count).unwrap_or(usize::MAX)).max(1);
+    std::thread::scope(|scope| {
+        let spawn = |first: u64| {
+            let ((sender, receiver), work) = (mpsc::sync_channel(ahead), &work);
+            scope.spawn(move || {
+                // `None` ends a piece. Sending fails once nobody takes results.
+                let pieces = (first..count).step_by(threads);
+                pieces.flat_map(|piece| work(piece).map(Some).chain([None])).all(|it| sender.send(it).is_ok())
+            });
+            receiver
+        };
+        let receivers: Vec<_> = (0..threads as u64).map(spawn).collect();
+        let mut turn = 0;
+        while let Ok(result) = receivers[turn].recv() {
+            match result.map(&mut take) {
+                None => turn = (turn + 1) % threads,
+                Some(ControlFlow::Break(())) => break,
+                Some(ControlFlow::Continue(())) => {}
+            }
+        }
+    });
+}
+
 /// Stops all threads when dropped: at the end, or when a worker panics.
 struct Stop<'a> {
     stop: &'a AtomicBool,

@@ -92,6 +92,11 @@ pub fn judge(
     } else {
         watch(plan, plan.seed, &mut Both(&mut *judges, others), options)
     };
+    outcome(plan, ended, options)
+}
+
+/// What a report needs to know about the end of a run.
+pub(super) fn outcome(plan: &Plan, ended: Result<End, Panicked>, options: &Options) -> Outcome {
     let cut = options.until.is_some_and(|until| until < Time::ZERO + plan.duration);
     match ended {
         Ok(End { digest, events, time, livelock, waiting, .. }) => {

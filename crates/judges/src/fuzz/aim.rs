@@ -1,0 +1,113 @@
+//! Aims faults at delicate moments: at each event of a kind, or at one situation of an earlier run.
+//!
+//! Actions and lengths are those of the profile's storms, which may strike at any time. So an aimed fault is one that
+//! a blind run could have had by luck.
+
+use super::draw::{choose, draw_duration, magnitude};
+use super::situations::Situation;
+use squall_core::plan::{
+    Action, End, Fault, Hits, Plan, Profile, Shape, Start, Storm, StormRanges, StormTrigger, Target, Trigger,
+};
+use squall_core::replica::ReadBy;
+use squall_core::rng::{Distribution, Expansion, below};
+use squall_core::time::{Duration, Time};
+
+/// A fault that is aimed at a situation of an earlier run.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Aimed {
+    pub(super) situation: Situation,
+    /// Words for the choice of the storm, the delay, the length and the target.
+    pub(super) words: [u64; 4],
+}
+
+impl Aimed {
+    /// The fault; `None` if the profile has no storm for this plan.
+    pub(super) fn fault(&self, profile: &Profile, plan: &Plan) -> Option<Fault> {
+        let [storm, delay, length, target] = self.words;
+        let storm = choose_storm(storm, profile, plan)?;
+        Some(Fault {
+            id: None,
+            start: Start::At(self.situation.time + draw_delay(delay, plan)),
+            spread: Duration::ZERO,
+            end: End::For(draw_duration(length, storm.length)),
+            action: aimed_action(target, storm, Target::Node(self.situation.node)),
+        })
+    }
+}
+
+/// For two in five words, adds a storm that strikes soon after each event of a kind.
+pub(super) fn add_storm(word: u64, profile: &Profile, plan: &mut Plan) {
+    let mut words = Expansion::new(word);
+    let [likely, storm, event, delay, length, target] = std::array::from_fn(|_| words.word());
+    let storm = choose_storm(storm, profile, plan).filter(|_| below(likely, 100) < 40);
+    let Some((storm, event)) = storm.zip(choose_event(event, plan)) else { return };
+    let trigger = StormTrigger {
+        event,
+        node: None,
+        after: Distribution::Uniform(Duration::ZERO, draw_delay(delay, plan)),
+    };
+    let storm = Storm {
+        during: (Time::ZERO, profile.settle.from),
+        // On average it strikes no more often than the profile allows.
+        every: Distribution::Uniform(
+            Duration::ZERO,
+            storm.every.least.saturating_mul(2).min(super::draw::LONGEST),
+        ),
+        length: Distribution::Uniform(storm.length.least, draw_duration(length, storm.length)),
+        action: aimed_action(target, storm, Target::EventNode),
+    };
+    plan.add_storm(storm, Some(trigger));
+}
+
+/// One of the profile's storms that suit the plan, mostly a likely one.
+fn choose_storm<'p>(word: u64, profile: &'p Profile, plan: &Plan) -> Option<&'p StormRanges> {
+    let suits = |storm: &&StormRanges| {
+        let has_effect = plan.cluster.cpu.costs() || !matches!(storm.action, Action::Slow { .. });
+        // What a run owes rests on how many disks it loses.
+        storm.least_voters <= plan.cluster.voters && has_effect && !storm.action.takes_disks()
+    };
+    choose(
+        word,
+        profile.storms.iter().filter(suits).map(|it| (it, ((it.likely.parts() >> 48) as u64).pow(2))),
+    )
+}
+
+/// One of the events that may happen in a run of the plan.
+fn choose_event(word: u64, plan: &Plan) -> Option<Trigger> {
+    let raft = &plan.cluster.raft;
+    let snapshots = u64::from(raft.snapshot_every.is_some());
+    let changes = u64::from(plan.members_vary());
+    let transfers = u64::from(plan.actions().any(|action| matches!(action, Action::Transfer(_))));
+    let events = [
+        (Trigger::LeaderElected, 6),
+        (Trigger::Candidacy, 1),
+        (Trigger::VoteGranted, 1),
+        (Trigger::NodeRestarted, 1),
+        (Trigger::EntryCommitted, 1),
+        (Trigger::EntryTruncated, 1),
+        (Trigger::SnapshotTaken, snapshots),
+        (Trigger::SnapshotInstalled, snapshots),
+        (Trigger::ChangeAppended, 4 * changes),
+        (Trigger::TransferAsked, 2 * transfers),
+        (Trigger::ReadRound, u64::from(raft.reads.by == ReadBy::Index)),
+    ];
+    choose(word, events.into_iter())
+}
+
+/// The storm's action. If that hits a random node, it mostly hits this one.
+fn aimed_action(word: u64, storm: &StormRanges, node: Target) -> Action {
+    let mut action = storm.action.clone();
+    if let Hits::Nodes(any @ Target::Random) | Hits::Links(Shape::Isolate(any @ Target::Random)) =
+        action.hits_mut()
+        && below(word, 3) > 0
+    {
+        *any = node;
+    }
+    action
+}
+
+/// A time from a fraction of one message and one flush to a few round trips.
+fn draw_delay(word: u64, plan: &Plan) -> Duration {
+    let step = plan.network.default.latency.max().saturating_add(plan.cluster.flush.max());
+    Duration::from_nanos(magnitude(word, step.nanos() / 8, step.nanos() * 8)).min(plan.duration)
+}

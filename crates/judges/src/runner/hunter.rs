@@ -1,0 +1,230 @@
+//! Makes the random run of a seed, blindly or with what earlier runs have shown.
+//!
+//! **A run depends only on profile, strategy and seed.** A hunt that learns begins anew at each multiple of [`SERIES`],
+//! and a run builds on those before it in its series. Series are independent, so threads and shards take whole series,
+//! and any run can be made again from the beginning of its series.
+
+use super::pool::{in_order, in_turns};
+use super::run::{Options, judge, outcome, watch};
+use crate::fuzz::{Failure, Learner, SERIES, Situations, Strategy, draw, left_out};
+use crate::report::{Coverage, Judges, Outcome, Report};
+use squall_core::ids::Index;
+use squall_core::plan::{Expectation, Plan, Profile};
+use squall_core::replica::Software;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, Observer, Record};
+use squall_language::adapters::{Own, Unexpressed};
+use std::num::NonZeroU64;
+use std::ops::ControlFlow;
+
+/// Of this many learned runs that owe service, one is checked for it. That takes the whole run.
+const SERVICE_EVERY: u64 = 8;
+
+/// The settings of random runs.
+#[derive(Clone, Copy)]
+#[non_exhaustive]
+pub struct Hunt<'a> {
+    /// What may happen.
+    pub profile: &'a Profile,
+    /// How plans are chosen.
+    pub strategy: Strategy,
+    /// Maximum number of events in a run, if limited.
+    pub events: Option<NonZeroU64>,
+    /// The software of the nodes, instead of the one that the profile names.
+    pub software: Option<Own>,
+    /// Whether coverage is recorded.
+    pub has_coverage: bool,
+}
+
+/// Makes the runs of a hunt on one thread.
+pub struct Hunter<'a> {
+    hunt: Hunt<'a>,
+    /// What was learned in the current series, and the last seed that it includes.
+    learned: Option<(Learner, u64)>,
+}
+
+/// A random run.
+#[non_exhaustive]
+pub struct RandomRun {
+    /// Its plan. If it was learned, it may have the seed of the run that it varies.
+    pub plan: Plan,
+    /// Its report. If the run failed, the plan as a scenario gives the same run.
+    pub report: Report,
+    /// What was drawn, but the implementation does not support.
+    pub left_out: Vec<Unexpressed>,
+    /// Its coverage, if recorded.
+    pub coverage: Option<Coverage>,
+}
+
+impl<'a> Hunt<'a> {
+    /// A hunt in the profile's implementation, without limits and coverage.
+    pub const fn new(profile: &'a Profile, strategy: Strategy) -> Self {
+        Self { profile, strategy, events: None, software: None, has_coverage: false }
+    }
+
+    /// A hunter that has learned nothing yet.
+    pub const fn hunter(self) -> Hunter<'a> {
+        Hunter { hunt: self, learned: None }
+    }
+
+    /// Calls `work` for `count` seeds on `threads` threads, and passes the results to `take` in order, until it breaks.
+    /// `nth` gives the seeds in rising order. For learning it should leave out only whole series, or runs are made twice.
+    pub fn for_seeds<R: Send>(
+        self,
+        threads: usize,
+        (count, nth): (u64, impl Fn(u64) -> u64 + Sync),
+        work: impl Fn(&mut Hunter<'a>, u64) -> R + Sync,
+        mut take: impl FnMut(R) -> ControlFlow<()>,
+    ) {
+        if self.strategy == Strategy::Blind || count == 0 {
+            return in_order(
+                threads,
+                count,
+                |number| work(&mut self.hunter(), nth(number)),
+                |_, it| take(it),
+            );
+        }
+        let (skipped, nth, work) = (nth(0) % SERIES, &nth, &work);
+        let first = |series: u64| series.saturating_mul(SERIES).saturating_sub(skipped).min(count);
+        let series = |series: u64| {
+            let mut hunter = self.hunter();
+            (first(series)..first(series + 1)).map(move |number| work(&mut hunter, nth(number)))
+        };
+        in_turns(threads, count.saturating_add(skipped).div_ceil(SERIES), 2 * SERIES as usize, series, take);
+    }
+
+    fn options(&self) -> Options {
+        Options { software: self.software, ..Options::default() }
+    }
+
+    fn coverage(&self, plan: &Plan) -> Option<Coverage> {
+        self.has_coverage.then(|| Coverage::new(plan.cluster.nodes()))
+    }
+
+    /// Runs a plan to its end.
+    fn run_whole(&self, plan: Plan, left_out: Vec<Unexpressed>) -> RandomRun {
+        let (mut judges, mut coverage) = (Judges::new(&plan), self.coverage(&plan));
+        let mut others = coverage.as_mut().map(|coverage| coverage as &mut dyn Observer);
+        let outcome = judge(&plan, &mut judges, others.as_mut_slice(), &self.options());
+        RandomRun { report: Report::new(&plan, &judges, outcome), plan, left_out, coverage }
+    }
+
+    /// Runs the plan that the learner chooses, and lets it learn from the run.
+    fn run_learned(&self, learner: &mut Learner, seed: u64) -> RandomRun {
+        let (choice, mut plan, left_out) = learner.choose(seed);
+        plan.events = self.events;
+        if seed % SERVICE_EVERY != SERVICE_EVERY - 1 {
+            plan.expectations.retain(|it| !is_service(it));
+        }
+        let mut scout = Scout::new(&plan, self.coverage(&plan));
+        let ended = watch(&plan, plan.seed, &mut scout, &self.options());
+        // Expectations about the end of the run can't be judged early. The scout has seen that the others hold.
+        let cut = scout.has_recovered
+            && plan.expectations.iter().any(|it| matches!(it, Expectation::LeaderWithin { .. }));
+        let report =
+            Report::new(&plan, &scout.judges, Outcome { cut, ..outcome(&plan, ended, &self.options()) });
+        learner.learn(choice, scout.situations, &report);
+        if scout.has_recovered && Failure::of(&report).is_some() {
+            // Some rules are checked at the end. A finding has to fail as a scenario, which does not end early.
+            return self.run_whole(plan, left_out);
+        }
+        RandomRun { plan, report, left_out, coverage: scout.coverage }
+    }
+}
+
+impl Hunter<'_> {
+    /// Makes the run of a seed. For learning it first makes the earlier runs of the series, unless it just has.
+    pub fn run(&mut self, seed: u64) -> RandomRun {
+        let hunt = self.hunt;
+        if hunt.strategy == Strategy::Blind {
+            return hunt.run_whole(self.plan(seed), left_out(hunt.profile, seed));
+        }
+        let first = seed - seed % SERIES;
+        let (mut learner, next) = match self.learned.take() {
+            Some((learner, last)) if (first..seed).contains(&last) => (learner, last + 1),
+            _ => (Learner::new(hunt.profile), first),
+        };
+        for earlier in next..seed {
+            hunt.run_learned(&mut learner, earlier);
+        }
+        let run = hunt.run_learned(&mut learner, seed);
+        self.learned = Some((learner, seed));
+        run
+    }
+
+    /// The plan of a seed. For learning this takes as long as [`run`](Self::run).
+    pub fn plan(&mut self, seed: u64) -> Plan {
+        match self.hunt.strategy {
+            Strategy::Blind => Plan { events: self.hunt.events, ..draw(self.hunt.profile, seed) },
+            Strategy::Learning => self.run(seed).plan,
+        }
+    }
+}
+
+const fn is_service(expectation: &Expectation) -> bool {
+    matches!(expectation, Expectation::Returns { .. })
+}
+
+/// Observes a learned run, and ends it once the faults are over and all that it owes has held.
+struct Scout {
+    judges: Judges,
+    situations: Situations,
+    coverage: Option<Coverage>,
+    /// When to look next whether the run may end; `None` if it may not.
+    next_look: Option<Time>,
+    /// The time until the look after that.
+    wait: Duration,
+    /// The index that each node has applied, if all have to catch up.
+    applied: Vec<Index>,
+    /// The highest of these at the last look.
+    goal: Option<Index>,
+    has_recovered: bool,
+}
+
+impl Scout {
+    fn new(plan: &Plan, coverage: Option<Coverage>) -> Self {
+        let wait = plan.cluster.raft.election_timeout.1;
+        let all_catch_up = plan.expectations.iter().any(|it| matches!(it, Expectation::NoLaggards { .. }));
+        let may_end = !plan.expectations.iter().any(is_service);
+        let next_look = plan.settle.filter(|_| may_end).map(|settle| settle.loaded() + wait);
+        Self {
+            judges: Judges::new(plan),
+            situations: Situations::new(plan),
+            coverage,
+            next_look,
+            wait,
+            applied: vec![Index::ZERO; if all_catch_up { plan.cluster.nodes() as usize } else { 0 }],
+            goal: None,
+            has_recovered: false,
+        }
+    }
+}
+
+impl Observer for Scout {
+    fn begins(&mut self, software: &dyn Software) {
+        self.judges.begins(software);
+        self.coverage.iter_mut().for_each(|coverage| coverage.begins(software));
+    }
+
+    fn observe(&mut self, record: &Record) {
+        self.judges.observe(record);
+        self.situations.observe(record);
+        self.coverage.iter_mut().for_each(|coverage| coverage.observe(record));
+        if let Body::Applied { index, .. } | Body::Restored { index, .. } = record.body
+            && let Some(applied) = record.node.as_node().and_then(|node| self.applied.get_mut(node.slot()))
+        {
+            *applied = index;
+        }
+        if self.next_look.is_some_and(|look| look <= record.time) {
+            let have_caught_up = self.applied.iter().all(|index| self.goal.is_some_and(|goal| *index > goal));
+            self.goal = self.applied.iter().copied().max();
+            self.has_recovered = have_caught_up && self.judges.have_seen_recovery(record.time);
+            self.next_look = Some(record.time + self.wait);
+            self.wait = self.wait.saturating_mul(2);
+        }
+    }
+
+    fn is_done(&self) -> bool {
+        self.has_recovered
+    }
+}

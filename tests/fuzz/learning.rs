@@ -1,0 +1,85 @@
+//! Hunts that learn: their plans are valid and within the profile, and they find bugs sooner.
+
+use super::reads_back;
+use crate::hunt::{profile, shipped};
+use squall::fuzz::{SERIES, Sample, Strategy};
+use squall::plan::{Action, Target};
+use squall::replica::Bug;
+use squall::runner::gallery::race;
+use squall::runner::{Hunt, RandomRun};
+use squall::scenario::shipped::profiles;
+use squall::testing::Storm;
+use squall::time::Duration;
+
+#[test]
+fn learned_plans_are_scenarios_and_accuse_nobody() {
+    for name in profiles().into_iter().filter(|name| *name != "canary") {
+        let profile = shipped(name);
+        let mut hunter = Hunt::new(&profile, Strategy::Learning).hunter();
+        for seed in 0..if name == "default" { 150 } else { 5 } {
+            let RandomRun { plan, report, .. } = hunter.run(seed);
+            reads_back(&plan);
+            assert!(!Sample::of(&plan, &report).failed(), "{name}, seed {seed}: {:?}", report.reason());
+        }
+    }
+}
+
+#[test]
+fn learned_plans_stay_within_the_profile() {
+    let profile = profile(
+        r#"(format: 1, name: "narrow", duration: "9s", settle: "5s",
+            cluster: (voters: [(3, 1)], heartbeat: ("40ms", "90ms"), pre_vote: 1, sticky: 0),
+            network: (latency: ("1ms", "7ms")),
+            storm: [
+                (likely: 0.5, every: ("300ms", "2s"), for: ("30ms", "400ms"), do: Pause(Leader)),
+                (likely: 0, every: ("300ms", "2s"), for: ("30ms", "400ms"), do: Crash(Random)),
+            ])"#,
+    );
+    let mut hunter = Hunt::new(&profile, Strategy::Learning).hunter();
+    let is_within =
+        |time, least, most| (Duration::from_millis(least)..=Duration::from_millis(most)).contains(&time);
+    let (mut branches, mut aimed_storms) = (0, 0);
+    for seed in 0..300 {
+        let plan = hunter.plan(seed);
+        reads_back(&plan);
+        let (raft, latency) = (&plan.cluster.raft, plan.network.default.latency);
+        assert!(raft.pre_vote && !raft.sticky && is_within(raft.heartbeat, 40, 90), "{raft:?}");
+        assert!(is_within(latency.min(), 1, 7) && is_within(latency.max(), 1, 7), "{latency:?}");
+        assert!(plan.actions().all(|action| *action == Action::Pause(Target::Leader)), "{plan:?}");
+        assert!(plan.storms.iter().all(|storm| is_within(storm.length.max(), 30, 400)), "{plan:?}");
+        branches += usize::from(plan.seed != seed && !plan.faults.is_empty());
+        aimed_storms += plan.extras.storm_triggers.len();
+    }
+    assert!(branches > 0 && aimed_storms > 0, "{branches} branches, {aimed_storms} aimed storms");
+}
+
+#[test]
+fn learning_catches_bugs_of_safety_and_liveness_with_fewer_events() {
+    let (profile, starts) = (shipped("default"), [0, SERIES, 2 * SERIES]);
+    for bug in [Bug::LongerLogWins, Bug::NextIndexStuck] {
+        let events = |strategy| {
+            race(&profile, bug, strategy, &starts, Duration::from_secs(60)).events.expect("caught")
+        };
+        let (blind, learning) = (events(Strategy::Blind), events(Strategy::Learning));
+        assert!(learning < blind, "{bug:?}: {learning} events against {blind}");
+    }
+}
+
+#[test]
+fn a_race_gives_the_median_of_hunts_that_run_to_their_end() {
+    let (profile, starts) = (shipped("quick"), [0, 100, 200, 300, 400]);
+    let events = |starts: &[u64]| {
+        race(&profile, Bug::VoteNotPersisted, Strategy::Blind, starts, Duration::from_secs(60)).events
+    };
+    let mut each = starts.map(|start| events(&[start]).expect("caught"));
+    each.sort_unstable();
+    assert_eq!(events(&starts), Some(each[2]));
+}
+
+#[test]
+fn a_test_can_learn_and_replay_its_finding() {
+    let storm = Storm::squall().learning();
+    assert!(storm.hunt("quick", 0..20).is_none());
+    let found = storm.hunt("canary", 12..40).expect("the canary's bug");
+    assert_eq!(storm.hunt("canary", found.seed..found.seed + 1).map(|again| again.text), Some(found.text));
+}
