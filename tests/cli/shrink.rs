@@ -36,9 +36,9 @@ fn what_fails_is_shrunk_to_a_scenario_that_fails() {
     assert!(stderr(&output).contains("shrunk in "), "{}", stderr(&output));
     let text = fs::read_to_string(&out).expect("written");
     assert!(text.contains("// It fails by: term and vote."), "{text}");
-    assert!(text.contains("had voted for"), "the story is told: {text}");
+    assert!(text.contains("has written no vote"), "the story is told: {text}");
     assert!(text.contains("// Chain of causes") && !text.contains(", call "), "{text}");
-    assert!(text.contains("name: \"term-and-vote-1-") && !text.contains("name: \"stormy\""), "{text}");
+    assert!(text.contains("name: \"term-and-vote-calm") && !text.contains("name: \"stormy\""), "{text}");
     assert!(text.contains("about: \"Breaks the rule of term and vote: "), "{text}");
     let output = squall(["run", &out]);
     exits(&output, 1);
