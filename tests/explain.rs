@@ -207,7 +207,6 @@ fn the_chain_begins_with_the_fault_that_the_bug_needs() {
         ("ack-before-flush", None),
         ("own-vote-not-recorded", None),
         ("checksum-ignored", Some(ActionKind::Corrupt)),
-        ("vote-not-persisted", Some(ActionKind::Crash)),
         ("old-snapshot-accepted", Some(ActionKind::Crash)),
         ("role-unchecked", Some(ActionKind::Forge)),
         ("commit-beyond-matched", Some(ActionKind::Partition)),
@@ -217,6 +216,13 @@ fn the_chain_begins_with_the_fault_that_the_bug_needs() {
         assert_eq!(action(&broken), expected, "{name}: {:?}", broken.chain);
         assert_eq!(broken.linked, expected.is_some(), "{name}");
     }
+}
+
+#[test]
+fn an_unwritten_vote_needs_no_fault_but_the_second_vote_needs_the_crash() {
+    let rules = all_broken("vote-not-persisted").told;
+    assert!(!rules[0].linked, "{:?}", rules[0].chain);
+    assert_eq!((action(&rules[1]), rules[1].linked), (Some(ActionKind::Crash), true));
 }
 
 #[test]

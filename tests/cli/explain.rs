@@ -14,7 +14,7 @@ fn the_example_of_the_guide_is_what_is_printed() {
     let guide = path("docs/causes.md");
     let text = fs::read_to_string(&guide).expect("the guide");
     let broken = stdout(&squall(["explain", FORGETFUL]));
-    let broken = &broken[broken.find("Broken rule").expect("a heading")..];
+    let broken = &broken[broken.find("Broken rule  one vote").expect("a heading")..];
     let (broken, _) = broken.split_once("\n\n").expect("spans follow");
     let helped = stdout(&squall(["explain", REJOINING]));
     let helped = &helped[helped.find("What would have helped").expect("a heading")..];
@@ -69,9 +69,9 @@ fn programs_get_the_chain_from_the_fault_to_the_broken_rule() {
     let of = |file: &str| -> serde_json::Value {
         serde_json::from_str(&stdout(&squall(["explain", file, "--json", "--trials", "0"]))).expect("JSON")
     };
-    let violation = &of(FORGETFUL)["violations"][0];
+    let violation = &of(FORGETFUL)["violations"][1];
     let chain = violation["chain"].as_array().expect("a chain");
-    assert_eq!((&violation["check"], &violation["linked"]), (&"term and vote".into(), &true.into()));
+    assert_eq!((&violation["check"], &violation["linked"]), (&"one vote".into(), &true.into()));
     let fault = chain.iter().find(|record| record["id"] == violation["fault"]).expect("it is in the chain");
     assert_eq!((&fault["what"], &fault["action"]), (&"fault_started".into(), &"crash".into()));
     let last = chain.last().expect("it has an end");

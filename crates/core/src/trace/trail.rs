@@ -312,6 +312,10 @@ impl Trail {
 
     /// Links an expired timer to what isolated the node's leader, or the node itself.
     fn link_timer(&mut self, record: &Record) {
+        // The first leader campaigns after a nanosecond, whatever faults there are.
+        if record.time.nanos() == 1 {
+            return;
+        }
         let leader = self.past.leaders.get(&record.node).map(|leader| Address::from(*leader));
         let gone = leader.and_then(|leader| self.past.isolated.get(&leader)).copied();
         self.link(record, gone.or_else(|| self.past.isolated.get(&record.node).copied()));
