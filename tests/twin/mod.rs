@@ -340,6 +340,10 @@ fn expectations(plan: &Plan) -> Vec<Expectation> {
     all.extend(Event::ALL.iter().map(|event| Expectation::Sometimes(*event)));
     all.extend(Property::ALL.map(Expectation::Violates));
     all.extend([Expectation::Linearizable, Expectation::ExactlyOnce]);
+    // The twin knows nothing of the duties of leaders: `duties.rs` tests them.
+    all.retain(|it| {
+        !matches!(it, Expectation::NoFailedTransfer { .. } | Expectation::NoLeaderWithoutQuorum { .. })
+    });
     all
 }
 
