@@ -75,7 +75,7 @@ pub(super) fn lagging(report: &Report) -> Vec<String> {
         let cause = longest
             .filter(|lag| report.outages.iter().all(|outage| outage.fault != lag.fault))
             .and_then(|lag| lag.why.as_ref().zip(lag.fault.as_ref()))
-            .map_or(String::new(), |(why, fault)| format!(": {why} (fault: {fault})"));
+            .map_or(String::new(), |(why, fault)| format!("; it fell behind when {why} (fault: {fault})"));
         (Reverse(time), format!("{node} for {} by up to {entries}{snapshots}{never}{cause}", short(time)))
     };
     let sorted: BTreeSet<_> = nodes.into_iter().map(describe).collect();

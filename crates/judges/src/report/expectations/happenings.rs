@@ -57,7 +57,8 @@ pub(in crate::report) enum Ending {
 pub(in crate::report) struct Happenings {
     nodes: Vec<Standing>,
     highest: Term,
-    /// Entries that were accepted as requests, above the last one committed.
+    /// Entries that were accepted as requests, and are neither committed nor overtaken. A cluster that has lost its
+    /// disks uses indexes again, so they may lie below `committed`.
     accepted: BTreeSet<(Index, Term)>,
     committed: Index,
     /// The clients' operations and requests.
@@ -174,7 +175,8 @@ impl Happenings {
     /// Whether this is the commit of an entry that another node has committed before.
     #[inline(always)]
     pub(super) fn knows(&self, body: &Body) -> bool {
-        matches!(*body, Body::Committed { index, .. } if index <= self.committed)
+        let is_awaited = |index| self.accepted.first().is_some_and(|(first, _)| *first <= index);
+        matches!(*body, Body::Committed { index, .. } if index <= self.committed && !is_awaited(index))
     }
 
     /// Adds this record's happenings to `found`.
@@ -209,11 +211,14 @@ impl Happenings {
             Body::Lost { why: Loss::InboxFull, .. } => found.push(event(Event::InboxOverflowed)),
             Body::Refused { reason: Refusal::Busy, .. } => found.push(event(Event::RequestPutOff)),
             Body::Rejected { why, .. } => found.push(event(rejected(why))),
-            Body::Accepted { index, term, .. } if index > self.committed => {
+            Body::Accepted { index, term, .. } => {
                 self.accepted.insert((index, term));
             }
             Body::Committed { index, term, .. } if index > self.committed => {
                 found.extend(self.commits(index, term).map(now));
+            }
+            Body::Committed { index, term, .. } => {
+                found.extend(self.accepted.remove(&(index, term)).then(|| now(What::Committed(index))));
             }
             Body::Booted { blank, term, .. } => {
                 if let Some(standing) = self.standing(record.node) {

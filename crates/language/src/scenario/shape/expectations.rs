@@ -306,7 +306,7 @@ enum Span {
 /// Something that can happen in a run.
 #[describe(of = plan::Event)]
 enum Event {
-    /// A node asks for pre-votes.
+    /// A node begins to ask for pre-votes. It counts once, however often the node repeats its question.
     PreCandidacy,
     /// A node asks for votes.
     Candidacy,
