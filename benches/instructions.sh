@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Counts instructions of fixed runs, by valgrind's callgrind: for each delivered message, and for each cold start until there is
 # a leader. Unlike times, these repeat. The difference of a long and a short run leaves out what starting the program takes;
-# that to a bare run is what judging takes.
+# that to a bare run is what judging takes. The program itself is counted for each operation of `whole.ron`, and for each seed of
+# a hunt.
 #
 #   benches/instructions.sh            of the program as it is released
-#   benches/instructions.sh --check    of a build that takes half the time to make, against the figures in
+#   benches/instructions.sh --check    of the build that the tests use, against the figures in
 #                                      benches/instructions.txt: fails where one is more than 5 % off
 #   benches/instructions.sh --write    writes these figures
 set -euo pipefail
@@ -16,22 +17,33 @@ if ! command -v valgrind >/dev/null; then
     [ "$mode" = --check ] && exit 0 || exit 1
 fi
 build=(--profile bench)
-[ -z "$mode" ] || build=(--profile counts --no-default-features)
+[ -z "$mode" ] || build=(--profile test --all-features)
 
-program() { # BENCH: its file
-    cargo bench --no-run --bench "$1" --locked "${build[@]}" 2>&1 | sed -n 's/.*(\(.*target[^)]*\)).*/\1/p'
+executable() { sed -n 's/.*"executable":"\([^"]*\/'"$1"'[^"\/]*\)".*/\1/p'; }
+bench() { # NAME: Cargo's messages. A benchmark has a copy of the world of its own, so it is optimised in any profile.
+    cargo rustc --bench "$1" --locked --quiet --message-format json-render-diagnostics "${build[@]}" -- -C opt-level=3 -C codegen-units=1
 }
-cluster=$(program cluster)
-[ -n "$mode" ] || bare=$(program bare)
+built=$(bench cluster)
+cluster=$(executable cluster <<<"$built")
+squall=$(executable squall <<<"$built")
+[ -n "$mode" ] || bare=$(bench bare | executable bare)
 
+folder=$(mktemp -d)
+trap 'rm -rf "$folder"' EXIT
+cp benches/whole.ron "$folder"
+
+instructions() { # COMMAND..
+    (cd "$folder" && valgrind --tool=callgrind --callgrind-out-file=/dev/null --log-file=log "$@" >output) &&
+        sed -n 's/.*Collected : //p' "$folder/log"
+}
 count() { # PROGRAM CASE NODES AMOUNT: instructions and messages
-    local log
-    log=$(mktemp)
-    local messages
-    messages=$(valgrind --tool=callgrind --callgrind-out-file=/dev/null --log-file="$log" "$@" |
-        grep -o 'messages=[0-9]*' | cut -d= -f2)
-    echo "$(sed -n 's/.*Collected : //p' "$log") $messages"
-    rm -f "$log"
+    echo "$(instructions "$@") $(grep -o 'messages=[0-9]*' "$folder/output" | cut -d= -f2)"
+}
+program() { # TITLE UNIT UNITS SHORT LONG ARGUMENTS..
+    local few many
+    few=$(instructions "$squall" "${@:6}" "$4")
+    many=$(instructions "$squall" "${@:6}" "$5")
+    printf '%-27s: %6d instructions per %s\n' "$1" $(((many - few) / $3)) "$2"
 }
 
 runs=("cluster loaded 5 1 3" "cluster announced 5 1 3" "cluster idle 5 20 60" "cluster elect 5 500 1500" "cluster served 5 1 3")
@@ -47,6 +59,8 @@ counted() {
             -v m="$((many_messages - few_messages))" -v of="$([ "$case" = elect ] && echo election || echo message)" \
             'BEGIN { printf "%-17s %3d nodes: %6.0f instructions per %s\n", name, nodes, i / m, of }'
     done
+    program "squall run whole.ron" operation 5000 1s 6s run whole.ron --until
+    program "squall fuzz default" seed 10 0..2 0..12 fuzz default --jobs 1 --quiet --seeds
 }
 
 case $mode in
