@@ -1,0 +1,42 @@
+#!/usr/bin/env bash
+# Whole runs and hunts of the program as users install it, in turn with a peer: medians of processor time.
+#
+#   benches/whole.sh PEER [ROUNDS]
+#
+# PEER is the same program as for compare.sh. SQUALL names another build of Squall than the release of this tree.
+set -euo pipefail
+peer=$(realpath "${1:?usage: benches/whole.sh PEER [ROUNDS]}")
+rounds=${2:-9}
+root=$(realpath "$(dirname "$0")/..")
+[ -n "${SQUALL:-}" ] || cargo build --release --locked --quiet --manifest-path "$root/Cargo.toml"
+squall=$(realpath "${SQUALL:-$root/target/release/squall}")
+# A hunt replays the regressions of the folder in which it runs; this one has none.
+folder=$(mktemp -d)
+trap 'rm -rf "$folder"' EXIT
+cd "$folder"
+sed 's/"60s"/"1s"/' "$root/benches/whole.ron" >short.ron
+
+operations=60000 seeds=300
+TIMEFORMAT='%U %S'
+measure() { # NAME COMMAND..
+    { time "${@:2}" >>"$1.out" 2>&1; } 2>>"$1" || { tail "$1.out" >&2; exit 1; }
+}
+for _ in $(seq "$rounds"); do
+    measure peer "$peer" 5 1000 60
+    measure run "$squall" run "$root/benches/whole.ron"
+    measure short "$squall" run short.ron --seeds 0..60 --jobs 1
+    measure hunt "$squall" fuzz default --seeds "0..$seeds" --jobs 1
+done
+
+median() { awk '{ print $1 + $2 }' "$@" | sort -g | sed -n "$((rounds / 2 + 1))p"; }
+row() { # TITLE NAME
+    awk -v title="$1" -v ours="$(median "$2")" -v peer="$(median peer)" -v count=$operations \
+        'BEGIN { printf "| %s | %.1f | %.2f |\n", title, ours * 1e6 / count, ours / peer }'
+}
+echo "| work | µs an operation | ratio |"
+echo "|---|---|---|"
+row "the peer" peer
+row "one run of a minute" run
+row "sixty runs of a second" short
+awk -v seconds="$(median hunt)" -v seeds=$seeds -v message="$(sed 's/.*ns_per_msg=\([0-9]*\).*/\1/' peer.out | median)" \
+    'BEGIN { printf "\nfuzz default: %.0f seeds a second and core, where the peer takes %d ns a message\n", seeds / seconds, message }'
