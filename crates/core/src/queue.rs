@@ -6,8 +6,8 @@
 //! The queue is a calendar of pages, each divided into moments. Most events are due within a few milliseconds, and go
 //! unsorted to their moment on the open page. A moment is sorted when its turn comes. Events on later pages wait, also
 //! unsorted, until their page is opened. Events beyond the last page wait in a heap, and so do those added to the
-//! current moment. So an event costs about the same however many there are, while in a single heap the cost grows with
-//! each doubling.
+//! current moment. So an event costs about the same as long as all fit the cache, while in a single heap the cost grows
+//! with each doubling.
 
 use crate::time::Time;
 use std::cmp::Reverse;
