@@ -247,16 +247,17 @@ fn what_operators_report_runs_as_the_table_says() {
         for line in block.lines().filter(|line| !line.starts_with('#')) {
             let (key, value) = line.split_once(':').expect("a key");
             parts.insert(key, value.trim());
-            if !["expect", "outage", "report", "error"].contains(&key) {
+            if !["expect", "fails", "outage", "report", "error"].contains(&key) {
                 continue;
             }
-            let [cluster, network, clients, faults, expect] =
-                ["cluster", "network", "clients", "faults", "expect"]
+            let [cluster, network, clients, faults, storm, expect] =
+                ["cluster", "network", "clients", "faults", "storm", "expect"]
                     .map(|key| parts.get(key).copied().unwrap_or(""));
+            let expect = if key == "fails" { value } else { expect };
             let text = format!(
                 r#"(format: 1, name: "test", duration: "10s", cluster: (voters: 3, first_leader: 1, {cluster}),
                     clients: (count: 4, start: "500ms", arrival: OpenLoop(rate: 100), {clients}),
-                    network: ({network}), faults: [{faults}], expect: [{expect}])"#
+                    network: ({network}), faults: [{faults}], storm: [{storm}], expect: [{expect}])"#
             );
             wrong.extend(deviation(&text, key, value.trim()).map(|found| format!("{line}\n    {found}")));
         }
@@ -276,6 +277,13 @@ fn deviation(text: &str, key: &str, wanted: &str) -> Option<String> {
             let missed = report.expectations.iter().find(|it| it.verdict != Judgement::Held);
             let missed = missed.map(|it| format!("{}: {}", it.text, it.why));
             return missed.or_else(|| report.failed().then(|| format!("{:?}", report.reason())));
+        }
+        if key == "fails" {
+            return report
+                .expectations
+                .iter()
+                .find(|it| it.verdict != Judgement::Failed)
+                .map(|it| format!("{}: {}", it.text, it.why));
         }
         if key == "report" {
             let form =
@@ -300,6 +308,7 @@ fn storms_break_no_rule_that_is_owed() {
         "NewAddress(Random)",
         "NewClusterId(Minority)",
         "QuotaAlarm(All)",
+        "SizeLimit(to: Random, bytes: 200)",
         "OperatorAt(Random)",
         "Replay(links: All, rate: 0.1)",
         r#"SlowStateMachine(target: Random, apply: "5ms", save: "50ms", load: "100ms")"#,
@@ -312,7 +321,13 @@ fn storms_break_no_rule_that_is_owed() {
         "SetVoters(Nodes([3, 4, 5]))",
         "SetVoters(Nodes([1, 2, 3]))",
     ];
-    let forgetful = ["Amnesia(Random)", "ForceVoters(Random)", r#"Restore(target: Random, copy_at: "2s")"#];
+    let forgetful = [
+        "Amnesia(Random)",
+        "Reinstall(Random)",
+        "CopyDisk(from: 1, to: Random)",
+        "ForceVoters(Random)",
+        r#"Restore(target: Random, copy_at: "2s")"#,
+    ];
     for seed in 0..64 {
         let [serial, applied, waits, single, forgets] = [0, 1, 2, 3, 4].map(|bit| seed >> bit & 1 == 1);
         let storm = |action| {
@@ -322,7 +337,8 @@ fn storms_break_no_rule_that_is_owed() {
         let way = if single { "Single" } else { "Joint" };
         let plan = read_back(&format!(
             r#"(format: 1, name: "test", duration: "10s", storm: [{storms}],
-                cluster: (voters: 3, spares: 2, first_leader: 1, rpc: (timeout: "30ms", serial: {serial}, forward: true),
+                cluster: (voters: 3, spares: 2, first_leader: 1, rpc: (timeout: "30ms", serial: {serial}, forward: true,
+                    send_queue: 8, refuse_when_down: {waits}),
                     nodes: [(node: 2, disk: (torn: 0.5, blocking: true), host: (cost_per_kib: "1ms"))],
                     raft: (membership: {way}, membership_when_applied: {applied}, wait_for_own_disk: {waits},
                         resend_lost_entries: true, unchecked_changes: true, read: Index, pre_vote: true,

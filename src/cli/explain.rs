@@ -16,6 +16,7 @@ use crate::report::{Answer, Candidacy, Cause, Election, FaultSpan, Outage, Repor
 use crate::runner::{self, BrokenRules, Tried};
 use anstyle::Style;
 use serde::Serialize;
+use squall_core::check::Verdict;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::ActionKind;
@@ -111,6 +112,25 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
         page.paragraph(&format!("The run broke off at {}: {why}", report.simulated), BAD);
     }
     page.broken_rules(&broken);
+    for waiver in &report.waivers {
+        let rules: Vec<_> = report
+            .checks
+            .iter()
+            .filter(|it| matches!(it.verdict, Verdict::Violated(_)) && report.waiver(it) == Some(waiver))
+            .map(|it| it.name)
+            .collect();
+        if !rules.is_empty() {
+            page.heading("Waived", &format!("from {} on", moment(waiver.since)));
+            page.paragraph(
+                &format!(
+                    "These rules broke, but Raft does not promise them once {}: {}.",
+                    waiver.why,
+                    rules.join(", ")
+                ),
+                Style::new(),
+            );
+        }
+    }
     page.each_outage(&report, &all, chosen);
     // The trials take seconds, in which the causes can be read.
     output.print(std::mem::take(&mut page.text))?;

@@ -104,6 +104,7 @@ fn is_outline(body: &Body) -> bool {
             | Body::FaultEnded { .. }
             | Body::Crashed
             | Body::Wiped
+            | Body::DiskReplaced { .. }
             | Body::Stopped { .. }
             | Body::Panicked { .. }
             | Body::Paused

@@ -217,9 +217,11 @@ impl Recorder {
                 let why = self.text(reason.to_string());
                 (Kind::Stopped, [why, 0, 0, 0])
             }
-            Body::Transfer { .. } | Body::Change { .. } | Body::Panicked { .. } | Body::Wiped => {
-                self.as_text(record, Kind::Notable)
-            }
+            Body::Transfer { .. }
+            | Body::Change { .. }
+            | Body::Panicked { .. }
+            | Body::Wiped
+            | Body::DiskReplaced { .. } => self.as_text(record, Kind::Notable),
             _ => Self::state_numbers(record).unwrap_or_else(|| self.as_text(record, Kind::Other)),
         }
     }

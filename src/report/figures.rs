@@ -73,9 +73,13 @@ pub(super) fn lagging(report: &Report) -> Vec<String> {
         // A fault that caused an outage is explained there.
         let longest = lags().max_by_key(|lag| lag.to.unwrap_or(end).since(lag.from));
         let cause = longest
-            .filter(|lag| report.outages.iter().all(|outage| outage.fault != lag.fault))
-            .and_then(|lag| lag.why.as_ref().zip(lag.fault.as_ref()))
-            .map_or(String::new(), |(why, fault)| format!("; it fell behind when {why} (fault: {fault})"));
+            .filter(|lag| {
+                lag.fault.is_none() || report.outages.iter().all(|outage| outage.fault != lag.fault)
+            })
+            .and_then(|lag| Some((lag.why.as_ref()?, lag.fault.as_ref().map(|it| format!(" (fault: {it})")))))
+            .map_or(String::new(), |(why, fault)| {
+                format!("; it fell behind when {why}{}", fault.unwrap_or_default())
+            });
         (Reverse(time), format!("{node} for {} by up to {entries}{snapshots}{never}{cause}", short(time)))
     };
     let sorted: BTreeSet<_> = nodes.into_iter().map(describe).collect();
@@ -343,7 +347,7 @@ fn breakers(counters: &Counters) -> Vec<Figure> {
                 count(probes_failed)
             ),
         ),
-        figure("messages shed", count(counters.frames_shed), "not sent because a breaker was open"),
+        figure("messages shed", count(counters.frames_shed), "not sent: open breaker or full queue"),
     ]
 }
 

@@ -321,6 +321,7 @@ impl Cluster {
                 let what = if pre_vote { "a pre-vote" } else { "a vote" };
                 self.note(format_args!("  {id} refuses {candidate} {what}: {why}"));
             }
+            Effect::SnapshotSent { .. } => unreachable!("no script asks for it"),
             Effect::ReadRound { round, reads } => {
                 self.note(format_args!("  {id} begins round {round} for {reads} reads"));
             }

@@ -94,6 +94,7 @@ pub fn tells(event: Event, record: &Record) -> bool {
         Event::BreakerOpened => matches!(body, Body::Breaker { was: BreakerState::Closed, .. }),
         Event::ProbeFailed => breaker(BreakerState::HalfOpen, BreakerState::Open),
         Event::ProbeSucceeded => breaker(BreakerState::HalfOpen, BreakerState::Closed),
+        Event::SnapshotSent => matches!(body, Body::SnapshotSent { .. }),
         Event::FrameShed => matches!(body, Body::Shed { .. }),
         Event::RetryBudgetSpent => matches!(body, Body::Forgone { why: Forgone::Budget, .. }),
         Event::TornTailCut => matches!(body, Body::TailCut { .. }),

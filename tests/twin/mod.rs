@@ -179,6 +179,9 @@ impl<'a> Twin<'a> {
             Expectation::Never(event) => is(!events::happened(event, self.records, &self.turns)),
             Expectation::Linearizable => is(!is_violated(Property::Linearizability, report)?),
             Expectation::ExactlyOnce => is(!is_violated(Property::ExactlyOnce, report)?),
+            Expectation::Violates(Property::SoundImplementation) => {
+                is(self.records.iter().any(|it| matches!(it.body, squall::trace::Body::Panicked { .. })))
+            }
             Expectation::Violates(property) => is(is_violated(property, report)?),
             _ => is(measures::holds(self, expectation)?),
         }

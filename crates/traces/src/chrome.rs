@@ -286,6 +286,7 @@ impl Format for ChromeTrace {
             | Body::Resumed
             | Body::Crashed
             | Body::Wiped
+            | Body::DiskReplaced { .. }
             | Body::Rotted { .. }
             | Body::TailCut { .. }
             | Body::ClockRate { .. }

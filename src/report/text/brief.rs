@@ -103,8 +103,11 @@ impl Page<'_> {
         let service = &report.service;
         if let Some(share) = report.client_availability() {
             let latency = service.latency.map_or(String::new(), |latency| {
-                let time = |nanos| short(Duration::from_nanos(nanos));
-                format!("; half within {}, 99 % within {}", time(latency.p50), time(latency.p99))
+                let time = |nanos| match nanos {
+                    0 => "at once".into(),
+                    _ => format!("within {}", short(Duration::from_nanos(nanos))),
+                };
+                format!("; half {}, 99 % {}", time(latency.p50), time(latency.p99))
             });
             let all = counted(service.invoked, "operation");
             row("clients", format!("{} of {all} done{latency}", percent(share)));

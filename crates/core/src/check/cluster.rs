@@ -225,6 +225,12 @@ impl Disk {
         self.blank = true;
     }
 
+    /// The disk gets the content of another.
+    pub(super) fn replace(&mut self, source: Self) {
+        self.wipe();
+        *self = Self { lies: self.lies, lost: std::mem::take(&mut self.lost), ..source };
+    }
+
     /// Finds out how much of the writes under way had reached the disk when power was lost: all flushed ones, and as
     /// many of the others as recovery has found, down to part of an append. `agrees` tells whether a log that ends with
     /// an entry can have this hash. Returns false if recovery found something that can't have been on the disk.

@@ -217,6 +217,14 @@ impl Checkers {
         }
     }
 
+    /// A node gets an empty disk or a copy of another, and is not asked for what it had before.
+    #[cold]
+    fn replace_disk(&mut self, id: NodeId, copy_of: Option<NodeId>) {
+        let source = copy_of.and_then(|node| self.nodes.get(node.slot())).map(|node| node.disk.clone());
+        self.nodes[id.slot()].disk.replace(source.unwrap_or_default());
+        self.term_and_vote.forget(id);
+    }
+
     /// The disks of these nodes.
     fn disks(&mut self, nodes: NodeSet) -> impl Iterator<Item = &mut Disk> {
         self.nodes.iter_mut().filter(move |node| nodes.contains(node.id)).map(|node| &mut node.disk)
@@ -365,6 +373,7 @@ impl Observer for Checkers {
                 });
             }
             Body::Wiped => node.disk.wipe(),
+            Body::DiskReplaced { copy_of } => self.replace_disk(id, copy_of),
             // Other records say nothing about safety.
             _ => {}
         }

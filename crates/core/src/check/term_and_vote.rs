@@ -30,6 +30,11 @@ impl TermAndVote {
         Self { released: vec![Released::default(); voters], written: vec![None; voters] }
     }
 
+    /// Releases a node from its promises.
+    pub(super) fn forget(&mut self, node: NodeId) {
+        (self.released[node.slot()], self.written[node.slot()]) = (Released::default(), None);
+    }
+
     /// A node has sent a message that commits it to this term.
     #[inline(always)]
     pub(super) fn sent(&mut self, node: NodeId, term: Term) {

@@ -63,6 +63,8 @@ pub struct Client<'p> {
     /// Nodes 1 to this one may answer reads, and a random one of them is asked first. `None` if only the leader may.
     readable: Option<u32>,
     group: Option<&'p ClientGroup>,
+    /// The current members, if it discovers them.
+    pub(crate) members: Option<NodeSet>,
     /// The share of its puts that delete their key instead.
     deletes: Rate,
     /// Whether it asks another node when the leader is busy.
@@ -103,6 +105,7 @@ impl<'p> Client<'p> {
             frames_repeat: false,
             readable: None,
             group: None,
+            members: None,
             deletes: Rate::ZERO,
             leaves_busy: false,
             stream,
@@ -137,7 +140,7 @@ impl<'p> Client<'p> {
 
     /// The only nodes that it asks; `None` for all.
     fn own_nodes(&self) -> Option<NodeSet> {
-        self.group?.nodes
+        self.group.and_then(|group| group.nodes).or(self.members)
     }
 
     fn may_ask(&self, node: NodeId) -> bool {
@@ -335,6 +338,20 @@ impl<'p> Client<'p> {
                 }
                 self.retry_elsewhere(errand, from, wire);
             }
+        }
+    }
+
+    /// Handles a refused connection like a refusal without a hint.
+    pub(crate) fn connection_refused<O: Observer>(
+        &mut self,
+        node: NodeId,
+        call: CallId,
+        wire: &mut Wire<'_, O>,
+    ) {
+        let Some(&(errand, _)) = self.calls.get(&call) else { return };
+        if self.state(errand).and_then(|state| state.call).is_some_and(|it| (it.0, it.1) == (call, node)) {
+            self.note_call_result(node, call, false, wire);
+            self.follow_hint(errand, node, None, wire);
         }
     }
 

@@ -21,6 +21,11 @@ impl Log {
         log
     }
 
+    /// Number of entries after the base.
+    pub(super) fn length(&self) -> u64 {
+        self.entries.len() as u64
+    }
+
     /// The last index, which is that of the base if no entry follows.
     #[inline]
     pub(super) fn last(&self) -> Index {

@@ -1,7 +1,7 @@
-//! A node whose writes fail, and one whose members an operator has set by hand.
+//! A node whose writes fail, one that waits to join, and one whose members an operator has set by hand.
 
 use super::{Host, Setup};
-use crate::ids::{NodeSet, Term};
+use crate::ids::{Index, NodeSet, Term};
 use crate::net::Wire;
 use crate::trace::Observer;
 
@@ -10,6 +10,16 @@ impl Host {
     pub(crate) fn fail_writes(&mut self, more: bool) {
         self.write_errors = if more { self.write_errors + 1 } else { self.write_errors - 1 };
         self.process.iter_mut().for_each(|process| process.has_write_errors = self.write_errors > 0);
+    }
+
+    /// Keeps it from campaigning whenever its log is empty.
+    pub(crate) fn make_joiner(&mut self) {
+        self.is_joiner = true;
+    }
+
+    #[inline]
+    pub(super) fn waits_to_join(&self) -> bool {
+        self.is_joiner && self.process.as_ref().is_some_and(|process| process.log.last() == Index::ZERO)
     }
 
     /// Has its next process start with these voters, named by an entry of at least this term.

@@ -9,6 +9,7 @@ mod answers;
 mod applying;
 mod breakers;
 mod clock;
+mod connections;
 mod forwarding;
 mod inbox;
 mod log;
@@ -106,6 +107,8 @@ pub struct Host {
     write_errors: u32,
     /// The voters that its next process is forced to have, and the term of that entry.
     forced: Option<(NodeSet, Term)>,
+    /// Whether it is not woken while its log is empty.
+    is_joiner: bool,
     /// `None` if the shared setup says everything.
     settings: Option<Box<Settings>>,
     backlog: Vec<Slot>,
@@ -144,6 +147,7 @@ impl Host {
             state_costs: Vec::new(),
             write_errors: 0,
             forced: None,
+            is_joiner: false,
             settings: None,
             backlog: Vec::new(),
             cpu: cpu.map(Box::new),
@@ -201,9 +205,9 @@ impl Host {
         self.process.is_some() && !self.is_paused()
     }
 
-    /// When to wake its replica; `None` while it is down, paused or busy.
+    /// When to wake its replica; `None` while it is down, paused or busy, or waits to join.
     pub fn deadline(&self) -> Option<Time> {
-        if self.is_running() && !self.is_busy() { self.due() } else { None }
+        if self.is_running() && !self.is_busy() && !self.waits_to_join() { self.due() } else { None }
     }
 
     /// Whether a wake is pending at the replica's deadline or before.

@@ -52,6 +52,8 @@ pub(super) struct Process {
     pub(super) forwarding: Option<Box<Forwarding>>,
     /// `None` if a leader sends to all followers at once.
     pub(super) serial: Option<Box<SerialSender>>,
+    /// The most open calls to one peer; `None` for any number.
+    pub(super) send_queue: Option<u32>,
     /// A snapshot of the state machine that the replica has asked for and not received yet.
     pub(super) snapshot: Option<(Index, Vec<u8>)>,
     pub(super) requests: Requests,
@@ -122,6 +124,7 @@ impl Process {
             has_write_errors: false,
             forwarding: None,
             serial: None,
+            send_queue: None,
             snapshot: None,
             requests: Requests::default(),
             reads: Reads::default(),
@@ -218,6 +221,7 @@ impl Process {
         setup: &Setup<'_>,
         wire: &mut Wire<'_, O>,
     ) {
+        let address = self.id.into();
         let has_new_status = effects.status != self.status;
         if has_new_status {
             self.note_role(effects.status, wire);
@@ -251,15 +255,14 @@ impl Process {
                 Effect::Accepted { request, index, term } => self.note_accepted(request, index, term, wire),
                 Effect::Refuse { request, reason } => self.refuse(request, reason, setup, wire),
                 Effect::Serve { request, at, right } => self.reads.wait_for_entry(request, at, right),
+                Effect::SnapshotSent { to } => _ = wire.trace.effect(address, Body::SnapshotSent { to }),
                 Effect::ReadRound { round, reads } => {
                     wire.trace.effect(self.id.into(), Body::ReadRound { round, reads });
                 }
                 Effect::VoteRefused { candidate, pre_vote, why } => {
                     wire.trace.effect(self.id.into(), Body::VoteRefused { candidate, pre_vote, why });
                 }
-                Effect::Transfer { to, step } => {
-                    wire.trace.effect(self.id.into(), Body::Transfer { to, step });
-                }
+                Effect::Transfer { to, step } => _ = wire.trace.effect(address, Body::Transfer { to, step }),
                 Effect::Membership { index, members } => {
                     self.note_members(index, effects.get(members));
                     self.record_members(wire);

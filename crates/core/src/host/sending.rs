@@ -130,6 +130,9 @@ impl Process {
         if self.serial.is_some() && self.waits_for_turn(&frame, class, cause) {
             return;
         }
+        if self.send_queue.is_some() && self.send_queue_drops(&frame, class, cause, setup, wire) {
+            return;
+        }
         if !self.breakers.is_empty() && self.breaker_drops(&frame, class, cause, setup, wire) {
             return;
         }

@@ -14,12 +14,14 @@ pub(crate) struct Settings {
     pub(crate) blocking: bool,
     pub(crate) serial_calls: bool,
     pub(crate) forwards: bool,
+    pub(crate) send_queue: Option<u32>,
 }
 
 impl Settings {
     /// Sets up a process that has just booted.
     pub(super) fn apply_to(&self, process: &mut Process) {
         process.replica.vary(self.variations);
+        process.send_queue = self.send_queue;
         process.serial = self.serial_calls.then(Box::default);
         process.forwarding = self.forwards.then(|| Box::new(Forwarding::new(process.status.term)));
     }

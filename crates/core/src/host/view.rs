@@ -58,6 +58,16 @@ pub struct Queues {
 }
 
 impl Host {
+    /// The last entry that it has applied; `None` if it is down.
+    pub(crate) fn applied(&self) -> Option<Index> {
+        self.process.as_ref().map(|process| process.applied())
+    }
+
+    /// Number of entries in its log that are not compacted; 0 if it is down.
+    pub(crate) fn log_length(&self) -> u64 {
+        self.process.as_ref().map_or(0, |process| process.log.length())
+    }
+
     /// The current state of this node.
     pub fn view(&self) -> NodeView {
         let recovered = self.disk.recover().unwrap_or_default();

@@ -1,6 +1,6 @@
 //! Expectations of a scenario.
 
-use super::{GroupName, Property};
+use super::{GroupName, NodeState, Property};
 use crate::ids::{NodeId, NodeSet};
 use crate::rng::Rate;
 use crate::time::{Duration, Time};
@@ -157,6 +157,21 @@ pub enum Expectation {
         /// The learners, if there are any.
         learners: Option<NodeSet>,
     },
+    /// The number of nodes that are in a state at the same time. Without a limit all of them have to be.
+    InState {
+        /// The state.
+        state: NodeState,
+        /// The nodes that count; `None` for all.
+        nodes: Option<NodeSet>,
+        /// At least this number.
+        at_least: Option<u64>,
+        /// At most this number.
+        at_most: Option<u64>,
+        /// For at least this long without a break; `None` for the whole span.
+        lasting: Option<Duration>,
+        /// The span.
+        during: Span,
+    },
 }
 
 impl Expectation {
@@ -165,6 +180,14 @@ impl Expectation {
         match self {
             Self::Latency { clients, .. } | Self::Downtime { clients, .. } => clients,
             Self::AvailabilityFor { clients, .. } => Some(clients),
+            _ => None,
+        }
+    }
+
+    /// The event that it is about, if any.
+    pub const fn event(self) -> Option<Event> {
+        match self {
+            Self::Sometimes(event) | Self::Never(event) | Self::Count { event, .. } => Some(event),
             _ => None,
         }
     }
@@ -350,7 +373,7 @@ listed! {
         ProbeFailed,
         /// A half-open circuit breaker closes.
         ProbeSucceeded,
-        /// A message is not sent because a circuit breaker is open.
+        /// A message is not sent because a circuit breaker is open, or a send queue is full.
         FrameShed,
         /// A client gives an operation up because it may not retry it.
         RetryBudgetSpent,
@@ -360,5 +383,7 @@ listed! {
         DiskFilled,
         /// A fault is skipped because its milestone or target never came.
         FaultSkipped,
+        /// A leader begins to send a snapshot, or begins anew.
+        SnapshotSent,
     }
 }

@@ -29,6 +29,14 @@ pub struct Extras {
     pub groups: Vec<ClientGroup>,
     /// Whether followers forward the requests of clients to their leader.
     pub forwards: bool,
+    /// The nodes that don't campaign while their logs are empty.
+    pub joiners: NodeSet,
+    /// The number of open calls to one peer at which a node drops further requests to it.
+    pub send_queue: Option<u32>,
+    /// Whether a call to a node that is down fails when it arrives, instead of timing out.
+    pub refuse_when_down: bool,
+    /// Whether clients ask the current members, unless their group names nodes.
+    pub discover_members: bool,
 }
 
 impl Extras {
@@ -151,6 +159,11 @@ impl Plan {
             torn: own.torn.unwrap_or(cluster.torn),
             blocking: own.blocking.unwrap_or(cluster.blocking),
         }
+    }
+
+    /// Whether an expectation counts the snapshots that are sent. Only then are they recorded.
+    pub fn counts_sent_snapshots(&self) -> bool {
+        self.expectations.iter().any(|it| it.event() == Some(super::Event::SnapshotSent))
     }
 
     /// The settings of all nodes, by number.

@@ -321,6 +321,22 @@ pub enum Action {
     NewClusterId(Target),
     /// Membership changes and transfers are asked of this node instead of the leader, and wait for no leader.
     OperatorAt(Target),
+    /// Like `Amnesia`, but the nodes don't campaign until they have been sent entries.
+    Reinstall(Target),
+    /// Like `Crash`, and the nodes boot from a copy of another node's disk.
+    CopyDisk {
+        /// The node whose disk is copied when the fault begins.
+        from: NodeId,
+        /// The nodes that get the copy.
+        to: Target,
+    },
+    /// Nodes receive no long messages.
+    SizeLimit {
+        /// The nodes.
+        to: Target,
+        /// The greatest length that arrives.
+        bytes: u32,
+    },
 }
 
 /// What an action hits.
@@ -379,6 +395,9 @@ macro_rules! hits {
             | Self::QuotaAlarm(target)
             | Self::NewClusterId(target)
             | Self::OperatorAt(target)
+            | Self::Reinstall(target)
+            | Self::CopyDisk { to: target, .. }
+            | Self::SizeLimit { to: target, .. }
             | Self::SlowStateMachine { target, .. }
             | Self::Replace { old: target, .. } => Hits::Nodes(target),
         }

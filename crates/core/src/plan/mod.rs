@@ -13,7 +13,7 @@ mod study;
 mod triggers;
 
 pub use crate::property::Property;
-pub use crate::replica::StateCosts;
+pub use crate::replica::{NodeState, StateCosts};
 pub use cpu::{Cpu, Lanes, WhenFull};
 pub use expectations::{Event, Expectation, Goodput, Moment, Span};
 pub use extras::{ClientGroup, Extras, GroupName, Machine, Overrides};

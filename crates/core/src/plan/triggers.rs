@@ -1,8 +1,9 @@
 //! Triggers: what nodes do that sets faults off.
 
 use crate::ids::NodeId;
-use crate::replica::Traffic;
+use crate::replica::{NodeState, Traffic};
 use crate::rng::Distribution;
+use crate::time::Duration;
 
 /// Something that a node does, and that a fault or a storm can wait for. The names of variants name random streams.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,6 +50,8 @@ pub enum Trigger {
     RequestPutOff,
     /// A message of this kind leaves a node. The peer is its receiver.
     Sent(Traffic),
+    /// A node has been in a state for this long. It happens again each time that as long has passed.
+    Stays(NodeState, Duration),
 }
 
 impl Trigger {

@@ -213,6 +213,9 @@ impl Raft {
         {
             to = sent;
         }
+        if self.variations.keep_log_for_followers && self.role == Role::Leader {
+            to = self.progress.iter().map(Progress::matched).fold(to, Index::min).max(self.log.base());
+        }
         self.log.cut(to);
         self.writes.compact_to(to, out);
     }
@@ -230,6 +233,7 @@ impl Raft {
                 let lasted = self.options.heartbeat.saturating_mul(elapsed);
                 if self.variations.snapshot_timeout.is_some_and(|timeout| lasted >= timeout) {
                     progress.begin_snapshot(self.snapshots.last(), base);
+                    self.report_snapshot(place, out);
                     self.send_chunk(place, out);
                 } else if progress.heartbeat_during_snapshot(base) && !self.sends_chunks_once()
                     || self.is_in_transit(age)
@@ -248,7 +252,14 @@ impl Raft {
     pub(super) fn begin_snapshot(&mut self, place: usize, out: &mut Effects) {
         let index = self.sent_index().unwrap_or(self.snapshots.last());
         self.progress[place].begin_snapshot(index, self.log.base());
+        self.report_snapshot(place, out);
         self.send_chunk(place, out);
+    }
+
+    fn report_snapshot(&self, place: usize, out: &mut Effects) {
+        if self.variations.reports_snapshots {
+            out.push(Effect::SnapshotSent { to: self.peers.ids()[place] });
+        }
     }
 
     /// Whether `snapshot_transfer` still holds back the chunks of a transfer after this many heartbeats.

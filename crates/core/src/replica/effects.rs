@@ -92,6 +92,11 @@ pub enum Effect {
         /// Why the answer is up to date.
         right: ReadRight,
     },
+    /// For information: a leader begins to send a snapshot.
+    SnapshotSent {
+        /// The follower.
+        to: NodeId,
+    },
     /// For information: a leader asks all others whether it still leads, for the sake of reads.
     ReadRound {
         /// The number of the round, which rises until the server restarts.

@@ -109,6 +109,10 @@ pub struct Variations {
     pub snapshot_timeout: Option<Duration>,
     /// The number of learners beyond which a leader refuses to add one.
     pub max_learners: Option<u32>,
+    /// Whether a leader compacts no entry that a member still lacks.
+    pub keep_log_for_followers: bool,
+    /// Whether a leader reports each snapshot that it begins to send.
+    pub(crate) reports_snapshots: bool,
 }
 
 /// The times that a state machine takes. It does one thing at a time.

@@ -9,7 +9,9 @@ use crate::ids::{
     Address, CallId, CommandId, Epoch, Index, NodeId, NodeSet, OperationId, RequestId, SessionId, Term,
     WriteId,
 };
-use crate::replica::{Change, ChangeStep, Function, ReadRight, Refusal, Role, TransferStep, VoteRefusal};
+use crate::replica::{
+    Change, ChangeStep, Function, NodeState, ReadRight, Refusal, Role, TransferStep, VoteRefusal,
+};
 use crate::time::Duration;
 use serde::Serialize;
 
@@ -591,7 +593,7 @@ pub enum Body {
         why: VoteRefusal,
     },
 
-    /// A message was not sent because the sender's circuit breaker is not closed.
+    /// A message was not sent because the sender's circuit breaker is not closed, or its send queue is full.
     Shed {
         /// The receiver.
         to: Address,
@@ -613,6 +615,26 @@ pub enum Body {
         operation: OperationId,
         /// Why.
         why: Forgone,
+    },
+
+    /// The disk of a node that is down was replaced on purpose, so the node starts a new life.
+    DiskReplaced {
+        /// The node whose disk was copied; `None` for an empty one.
+        copy_of: Option<NodeId>,
+    },
+
+    // ---- only if the plan asks about them, and not part of the digest ----
+    /// A node entered a state, or left it.
+    StateChanged {
+        /// The state.
+        state: NodeState,
+        /// Whether the node is in it.
+        holds: bool,
+    },
+    /// A leader began to send a snapshot.
+    SnapshotSent {
+        /// The follower.
+        to: NodeId,
     },
 
     // ---- end of the run ----

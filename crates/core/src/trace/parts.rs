@@ -351,6 +351,12 @@ kinds! {
     NewClusterId = 76, "new-cluster-id", "cluster id mismatch";
     /// The operator's requests go to one node.
     OperatorAt = 77, "operator-at", "operator's endpoint";
+    /// Nodes lose their disks and wait to join.
+    Reinstall = 78, "reinstall", "reinstalled node";
+    /// Nodes boot from a copy of another node's disk.
+    CopyDisk = 79, "copy-disk", "copied disk";
+    /// Nodes receive no long messages.
+    SizeLimit = 80, "size-limit", "size limit";
 }
 
 /// Some of the members.

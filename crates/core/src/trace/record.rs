@@ -81,8 +81,8 @@ impl Record {
         }
     }
 
-    /// Adds time, node and body to a digest. Three kinds of records are left out: skipped faults, because a plan
-    /// without them gives the same run, and stale replies and refused votes, which follow from the other records.
+    /// Adds time, node and body to a digest. Some kinds of records are left out: skipped faults, because a plan
+    /// without them gives the same run, and those that follow from the other records.
     #[inline(always)]
     pub fn fold_into(&self, digest: &mut Digest) {
         if !matches!(
@@ -91,6 +91,8 @@ impl Record {
                 | Body::Stale { .. }
                 | Body::VoteRefused { .. }
                 | Body::MembersWritten { .. }
+                | Body::StateChanged { .. }
+                | Body::SnapshotSent { .. }
         ) {
             let (words, count) = Words::encode(&self.body);
             digest.fold(&[self.time.nanos(), u64::from(self.node.to_wire())]);

@@ -77,6 +77,11 @@ impl Body {
             Self::Clogged { to } => format!("link to {to} is clogged"),
             Self::Unclogged { to } => format!("link to {to} is no longer clogged"),
             Self::Crashed => "crashed".into(),
+            Self::DiskReplaced { copy_of: None } => "got an empty disk".into(),
+            Self::DiskReplaced { copy_of: Some(node) } => format!("got a copy of the disk of {node}"),
+            Self::StateChanged { state, holds: true } => format!("entered the state {state}"),
+            Self::StateChanged { state, holds: false } => format!("left the state {state}"),
+            Self::SnapshotSent { to } => format!("began to send a snapshot to {to}"),
             Self::Wiped => "lost its disk".into(),
             Self::Rotted { at, bit } => format!("bit {bit} of byte {at} on its disk flipped"),
             Self::TailCut { bytes } => format!("removed a torn write of {bytes} bytes from its disk"),
@@ -245,7 +250,7 @@ impl Body {
                 format!("refused {candidate} {what}: {why}")
             }
             Self::Shed { to, kind } => {
-                format!("did not send {} to {to}: the circuit breaker is not closed", name(kind))
+                format!("did not send {} to {to}: open circuit breaker or full send queue", name(kind))
             }
             Self::Breaker { to, was, is } => {
                 format!("circuit breaker for {to} changes from {was} to {is}")

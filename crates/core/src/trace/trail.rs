@@ -290,7 +290,11 @@ impl Trail {
     fn link_losses(&mut self, record: &Record) {
         let node = record.node;
         match record.body {
-            Body::Crashed | Body::Wiped | Body::Rotted { .. } | Body::Stopped { .. } => {
+            Body::Crashed
+            | Body::Wiped
+            | Body::DiskReplaced { .. }
+            | Body::Rotted { .. }
+            | Body::Stopped { .. } => {
                 self.link(record, self.past.disks.get(&node).copied());
                 self.past.lost.insert(node, record.id);
                 self.past.booted.remove(&node);
@@ -491,6 +495,7 @@ impl Observer for Trail {
             }
             Body::Crashed
             | Body::Wiped
+            | Body::DiskReplaced { .. }
             | Body::Rotted { .. }
             | Body::Stopped { .. }
             | Body::Flushed { .. } => self.link_losses(record),

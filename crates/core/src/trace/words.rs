@@ -224,6 +224,9 @@ impl Words {
             Body::VoteRefused { candidate, pre_vote, why } => {
                 Self::new(160, (why as u64) << 48 | u64::from(pre_vote) << 40 | u64::from(candidate.0))
             }
+            Body::DiskReplaced { copy_of } => Self::new(200, copy_of.map_or(0, |node| node.0.into())),
+            Body::StateChanged { holds, .. } => Self::new(201, holds.into()),
+            Body::SnapshotSent { to } => Self::new(202, to.0.into()),
             Body::Shed { to, kind } => Self::new(132, 0).address(to, kind),
             Body::Breaker { to, was, is } => {
                 Self::new(133, (was as u64) << 48 | (is as u64) << 40).address(to, 0)

@@ -55,6 +55,9 @@ pub const fn kind(action: &Action) -> ActionKind {
         Action::QuotaAlarm(_) => ActionKind::QuotaAlarm,
         Action::NewClusterId(_) => ActionKind::NewClusterId,
         Action::OperatorAt(_) => ActionKind::OperatorAt,
+        Action::Reinstall(_) => ActionKind::Reinstall,
+        Action::CopyDisk { .. } => ActionKind::CopyDisk,
+        Action::SizeLimit { .. } => ActionKind::SizeLimit,
         Action::SlowStateMachine { .. } => ActionKind::SlowStateMachine,
     }
 }
@@ -162,6 +165,8 @@ impl<O: Observer> World<'_, O> {
             Action::Crash(_) => self.crash(node, false),
             Action::Wipe(_) => self.crash(node, true),
             Action::Amnesia(_) => self.reformat(node),
+            Action::Reinstall(_) => self.reinstall(node),
+            Action::CopyDisk { from, .. } => self.copy_disk(*from, node),
             Action::Restore { copy_at, .. } => self.restore(node, *copy_at),
             Action::SlowDisk { flush, .. } => self.hosts[node.slot()].disk_mut().slow_down(*flush),
             Action::ApplyStall(_) => {
@@ -177,7 +182,10 @@ impl<O: Observer> World<'_, O> {
             Action::LoseFlush(_) => self.hosts[node.slot()].disk_mut().lie(true),
             Action::Rot(_) => self.with_host(node.slot(), Host::rot),
             Action::Drift { ppm, .. } => self.drift(node, i64::from(*ppm)),
-            Action::Starve { .. } | Action::NewAddress(_) | Action::OperatorAt(_) => {}
+            Action::Starve { .. }
+            | Action::NewAddress(_)
+            | Action::SizeLimit { .. }
+            | Action::OperatorAt(_) => {}
             Action::WriteErrors(_) | Action::QuotaAlarm(_) => self.hosts[node.slot()].fail_writes(true),
             Action::SlowStateMachine { costs, .. } => self.hosts[node.slot()].slow_state_down(*costs),
             Action::Skew { ahead_ns, .. } | Action::Step { ahead_ns, .. } => self.step_clock(node, *ahead_ns),
@@ -214,9 +222,12 @@ impl<O: Observer> World<'_, O> {
         self.stop_withholding(node, action);
         match action {
             Action::Pause(_) => self.resume(node, epoch),
-            Action::Crash(_) | Action::Wipe(_) | Action::Amnesia(_) | Action::Restore { .. } => {
-                self.restart(node)
-            }
+            Action::Crash(_)
+            | Action::Wipe(_)
+            | Action::Amnesia(_)
+            | Action::Reinstall(_)
+            | Action::CopyDisk { .. }
+            | Action::Restore { .. } => self.restart(node),
             Action::SlowDisk { flush, .. } => self.hosts[node.slot()].disk_mut().speed_up(*flush),
             Action::ApplyStall(_) => {
                 self.with_host(node.slot(), Host::unstall_applying);
@@ -250,6 +261,7 @@ impl<O: Observer> World<'_, O> {
             | Action::Step { .. }
             | Action::Starve { .. }
             | Action::NewAddress(_)
+            | Action::SizeLimit { .. }
             | Action::OperatorAt(_)
             | Action::ForceVoters(_)
             | Action::Rot(_)

@@ -1,4 +1,4 @@
-//! Nodes that come back with less than they had promised: an old copy of their disk, or an empty one.
+//! Nodes that come back with less than they had promised: an old copy of their disk, another's, or an empty one.
 
 use super::World;
 use super::agenda::Step;
@@ -6,7 +6,7 @@ use crate::ids::NodeId;
 use crate::plan::Action;
 use crate::replica::HardState;
 use crate::time::Time;
-use crate::trace::Observer;
+use crate::trace::{Body, Observer};
 
 impl<O: Observer> World<'_, O> {
     /// Schedules the copies that faults will restore.
@@ -28,6 +28,21 @@ impl<O: Observer> World<'_, O> {
     pub(super) fn restore(&mut self, node: NodeId, copy_at: Time) {
         self.crash(node, false);
         self.hosts[node.slot()].disk_mut().restore(&self.faults.backups[&copy_at][node.slot()]);
+    }
+
+    /// Crashes a node and replaces its disk by a copy of another node's.
+    pub(super) fn copy_disk(&mut self, from: NodeId, node: NodeId) {
+        self.crash(node, false);
+        let copy = self.hosts[from.slot()].disk_mut().backup();
+        self.hosts[node.slot()].disk_mut().restore(&copy);
+        self.trace.effect(node.into(), Body::DiskReplaced { copy_of: Some(from) });
+    }
+
+    /// Crashes a node and empties its disk. It will wait for a leader to send it entries.
+    pub(super) fn reinstall(&mut self, node: NodeId) {
+        self.reformat(node);
+        self.hosts[node.slot()].make_joiner();
+        self.trace.effect(node.into(), Body::DiskReplaced { copy_of: None });
     }
 
     /// Crashes a node and leaves only the initial membership on its disk.

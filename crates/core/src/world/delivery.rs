@@ -2,8 +2,9 @@
 //! the receiver.
 
 use super::{Event, World};
-use crate::ids::Address;
+use crate::ids::{Address, NodeId};
 use crate::net::{Fate, Slot};
+use crate::replica::Call;
 use crate::time::Duration;
 use crate::trace::{Body, Loss, Observer};
 
@@ -110,7 +111,7 @@ impl<O: Observer> World<'_, O> {
         let Some(node) = frame.to.as_node() else { return self.deliver_to_client(slot) };
         let host = &mut self.hosts[node.slot()];
         if !host.is_up() {
-            return self.lose_on_arrival(slot, Loss::ReceiverDown);
+            return self.find_down(slot, node);
         }
         if host.has_inbox() {
             return self.with_host(node.slot(), |host, setup, wire| host.enqueue(slot, setup, wire));
@@ -120,6 +121,25 @@ impl<O: Observer> World<'_, O> {
         }
         self.trace.event_in_place(self.now, node.into(), frame.sent, frame.delivered());
         self.with_host(node.slot(), |host, setup, wire| host.receive(slot, setup, wire));
+    }
+
+    /// Loses a message for a node that is down. If that refuses connections, a caller learns of it at once.
+    #[inline(never)]
+    fn find_down(&mut self, slot: Slot, node: NodeId) {
+        let frame = self.frames.get(slot);
+        let (from, call, kind) = (frame.from, frame.call, frame.kind);
+        let is_request = frame.class.is_some_and(|class| class.call == Call::Request);
+        self.lose_on_arrival(slot, Loss::ReceiverDown);
+        if !self.plan.extras.refuse_when_down {
+            return;
+        }
+        if let Some(client) = from.as_client().filter(|it| it.slot() < self.clients.len()) {
+            self.with_client(client.slot(), |client, wire| client.connection_refused(node, call, wire));
+        } else if let Some(caller) = from.as_node().filter(|it| is_request && it.slot() < self.hosts.len()) {
+            self.with_host(caller.slot(), |host, setup, wire| {
+                host.connection_refused((node, call, kind), setup, wire)
+            });
+        }
     }
 
     #[inline(never)]

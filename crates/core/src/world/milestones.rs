@@ -102,7 +102,7 @@ impl<O: Observer> World<'_, O> {
     }
 
     /// Sets off the faults and storms that wait for this event.
-    fn trigger(&mut self, event: Trigger, node: NodeId, peer: Option<NodeId>) {
+    pub(super) fn trigger(&mut self, event: Trigger, node: NodeId, peer: Option<NodeId>) {
         let (now, nodes) = (self.now, EventNodes { node: Some(node), peer });
         let count_down = |left: &mut u64| {
             *left = left.saturating_sub(1);

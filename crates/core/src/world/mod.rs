@@ -34,6 +34,7 @@ mod milestones;
 mod remedies;
 mod settling;
 mod start;
+mod states;
 mod storms;
 mod targets;
 mod view;
@@ -128,6 +129,8 @@ pub struct World<'p, O> {
     /// Clients start and retry nothing before this time.
     quiet_until: Time,
     disturbance: Option<Duration>,
+    /// `None` if nothing in the plan depends on the states of nodes.
+    states: Option<Box<states::States>>,
 }
 
 /// The result of a run.
@@ -178,6 +181,9 @@ impl<'p, O: Observer> World<'p, O> {
             // Delayed messages were sent before this instant; however many there are, time still passes.
             self.at_this_instant += u32::from(!matches!(event, Event::LateArrival(_)));
             self.handle(event);
+            if self.states.is_some() {
+                self.update_states();
+            }
             self.start_waiting_faults();
             self.livelock = self.at_this_instant >= LIVELOCK || self.events >= self.most_events;
         }

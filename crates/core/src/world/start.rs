@@ -3,6 +3,7 @@
 use super::faults::Faults;
 use super::floods::Floods;
 use super::genesis::Genesis;
+use super::states::States;
 use super::{CLUSTER, World};
 use crate::client::{Client, breaker_limits};
 use crate::cpu::Cpu;
@@ -12,7 +13,7 @@ use crate::ids::{ClientId, NodeId, OperationId};
 use crate::net::{Frames, Network};
 use crate::plan::{self, Clients, Plan};
 use crate::queue::Queue;
-use crate::replica::Software;
+use crate::replica::{Software, Variations};
 use crate::rng::{Rate, Stream};
 use crate::rpc::Integrity;
 use crate::time::Time;
@@ -67,19 +68,23 @@ impl<'p, O: Observer> World<'p, O> {
             wakes_only_leaders: false,
             quiet_until: Time::ZERO,
             disturbance: None,
+            states: States::new(plan),
         };
         world.start();
         world
     }
 
     fn start(&mut self) {
-        if self.plan.extras != plan::Extras::default() {
+        if self.plan.extras != plan::Extras::default() || self.plan.counts_sent_snapshots() {
             for host in &mut self.hosts {
                 host.configure(settings(self.plan, host.id()));
             }
         }
         for (client, (_, group)) in self.clients.iter_mut().zip(self.plan.extras.grouped_clients()) {
             client.join(group);
+        }
+        for node in self.plan.extras.joiners.iter() {
+            self.hosts[node.slot()].make_joiner();
         }
         self.schedule_faults();
         for slot in 0..self.hosts.len() {
@@ -88,6 +93,7 @@ impl<'p, O: Observer> World<'p, O> {
         for slot in 0..self.clients.len() {
             self.with_client(slot, |_, _| ());
         }
+        self.update_states();
     }
 }
 
@@ -118,7 +124,8 @@ fn settings(plan: &Plan, id: NodeId) -> Settings {
         options,
         torn,
         blocking,
-        variations: plan.extras.raft,
+        variations: Variations { reports_snapshots: plan.counts_sent_snapshots(), ..plan.extras.raft },
+        send_queue: plan.extras.send_queue,
         serial_calls: plan.extras.serial_calls,
         forwards: plan.extras.forwards,
     }

@@ -18,6 +18,8 @@ pub(super) enum Withheld {
     DataWhileLoading,
     /// Everything from other nodes, except answers.
     Calls,
+    /// Messages of more than this many bytes.
+    Longer(u32),
 }
 
 impl Withheld {
@@ -28,6 +30,7 @@ impl Withheld {
             Action::WriteErrors(_) => Self::Data,
             Action::SlowStateMachine { .. } => Self::DataWhileLoading,
             Action::NewAddress(_) => Self::Calls,
+            Action::SizeLimit { bytes, .. } => Self::Longer(*bytes),
             _ => return None,
         })
     }
@@ -65,6 +68,7 @@ impl<O: Observer> World<'_, O> {
             Withheld::Data => is_data,
             Withheld::DataWhileLoading => is_data && self.hosts[node.slot()].is_loading(),
             Withheld::Calls => is_call,
+            Withheld::Longer(bytes) => frame.bytes.len() > bytes as usize,
         })
     }
 }

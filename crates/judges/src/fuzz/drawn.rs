@@ -143,7 +143,11 @@ impl Drawn {
     const fn from_action(action: &Action) -> Self {
         match action {
             Action::Crash(_) | Action::Stop { .. } => Self::Crashes,
-            Action::Wipe(_) | Action::Amnesia(_) | Action::Restore { .. } => Self::Wipes,
+            Action::Wipe(_)
+            | Action::Amnesia(_)
+            | Action::Reinstall(_)
+            | Action::CopyDisk { .. }
+            | Action::Restore { .. } => Self::Wipes,
             Action::Deaf(_) | Action::Mute(_) => Self::DeafOrMute,
             Action::DiskStall(_)
             | Action::SlowDisk { .. }
@@ -153,7 +157,7 @@ impl Drawn {
             Action::LoseFlush(_) => Self::LostFlushes,
             Action::Rot(_) => Self::Rot,
             Action::Drift { .. } => Self::Drift,
-            Action::Starve { .. } | Action::NewAddress(_) => Self::Starved,
+            Action::Starve { .. } | Action::NewAddress(_) | Action::SizeLimit { .. } => Self::Starved,
             Action::Skew { .. } | Action::Step { .. } => Self::WallClock,
             Action::Pause(_) => Self::Pauses,
             Action::Slow { .. } => Self::Slowness,

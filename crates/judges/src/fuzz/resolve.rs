@@ -182,6 +182,9 @@ impl Resolver {
             Expectation::Count { event, node, at_least, at_most, during } => {
                 Expectation::Count { event, node, at_least, at_most, during: span(during)? }
             }
+            Expectation::InState { state, nodes, at_least, at_most, lasting, during } => {
+                Expectation::InState { state, nodes, at_least, at_most, lasting, during: span(during)? }
+            }
             Expectation::Settled { .. }
             | Expectation::NoLaggards { .. }
             | Expectation::Members { .. }

@@ -54,6 +54,9 @@ const fn shows_something(expectation: &Expectation) -> bool {
         Expectation::Availability { at_most, .. } | Expectation::AvailabilityFor { at_most, .. } => {
             at_most.is_some()
         }
+        Expectation::InState { at_least, at_most, .. } => {
+            matches!((at_least, at_most), (Some(1..), _) | (None, None | Some(0)))
+        }
         Expectation::Downtime { at_least, .. } => at_least.is_some(),
         Expectation::Latency { at_most, .. } => at_most.is_some(),
         Expectation::Count { at_least, .. } | Expectation::Lag { at_least, .. } => {

@@ -22,7 +22,7 @@ pub struct Lag {
     pub entries: u64,
     /// Number of snapshots that it installed meanwhile.
     pub snapshots: u64,
-    /// The reason, if a fault explains it.
+    /// The reason, if a fault or overload explains it.
     pub why: Option<String>,
     /// That fault, by its id or its place in the scenario.
     pub fault: Option<String>,

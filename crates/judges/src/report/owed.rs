@@ -14,7 +14,7 @@
 //! | wall clocks that are put ahead or back | always |
 //! | disks that are slow; state machines that hang | always |
 //! | election timeouts that differ between nodes | always, but for reads by lease |
-//! | a flush that is lost; a node that takes part with an empty or old disk; a forced membership | never, from then on |
+//! | a flush that is lost; a node that takes part with an empty, old or copied disk; a forced membership | never, from then on |
 //! | messages misdirected or replayed, late or lost by faults | always: addresses reveal misdirection, Raft tolerates the rest |
 //! | messages that are changed | with `Crc32c` and `Keyed`; else never, once one was believed, but that processes stay alive |
 //! | messages of a stranger | with `Keyed`; else as with messages that are changed |
@@ -179,6 +179,10 @@ fn by_fault(action: &Action, plan: &Plan) -> Option<(Waived, &'static str)> {
         Action::Amnesia(_) => {
             Some((Waived::SafetyAndEarlierWrites, "a node lost its disk and kept its vote"))
         }
+        Action::Reinstall(_) => {
+            Some((Waived::SafetyAndEarlierWrites, "a node lost its disk and kept its id"))
+        }
+        Action::CopyDisk { .. } => Some((Waived::SafetyAndEarlierWrites, "a node got the disk of another")),
         Action::Restore { .. } => {
             Some((Waived::SafetyAndEarlierWrites, "a node's disk was replaced by an old copy"))
         }

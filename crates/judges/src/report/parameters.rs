@@ -86,6 +86,9 @@ fn switches(plan: &Plan) -> String {
         (plan.extras.raft.ignore_unknown_candidates, "unknown candidates are ignored"),
         (plan.extras.raft.unchecked_transfers, "unchecked transfers"),
         (plan.extras.forwards, "followers forward"),
+        (plan.extras.raft.keep_log_for_followers, "logs are kept for followers"),
+        (plan.extras.refuse_when_down, "refused connections"),
+        (plan.extras.discover_members, "clients discover members"),
     ];
     let mut on: Vec<&str> = all.into_iter().filter_map(|(on, name)| on.then_some(name)).collect();
     on.extend(match raft.reads.by {
@@ -114,6 +117,8 @@ fn extras(plan: &Plan) -> impl Iterator<Item = (&'static str, String)> {
         extras.raft.snapshot_transfer.map(|time| ("snapshot transfer", time.to_string())),
         extras.raft.snapshot_timeout.map(|time| ("snapshot timeout", time.to_string())),
         extras.raft.max_learners.map(|most| ("learner limit", most.to_string())),
+        extras.send_queue.map(|most| ("send queue", most.to_string())),
+        (!extras.joiners.is_empty()).then(|| ("joiners", extras.joiners.to_string())),
         (!groups.is_empty()).then(|| ("client groups", groups.join("; "))),
         (extras.deletes.parts() > 0)
             .then(|| ("deletes", format!("{:.1} % of the puts", 100.0 * extras.deletes.as_f64()))),

@@ -62,6 +62,8 @@ fn strength(action: &Action) -> Option<String> {
             slow.map(|(work, time)| format!("{work} {time}")).collect::<Vec<_>>().join(", ")
         }
         Action::Drift { ppm, .. } => format!("{ppm:+} ppm"),
+        Action::SizeLimit { bytes, .. } => format!("of {bytes} bytes"),
+        Action::CopyDisk { from, .. } => format!("of {from}"),
         Action::Starve { kind, .. } => format!("of {}", traffic(*kind)),
         Action::Skew { ahead_ns, .. } | Action::Step { ahead_ns, .. } => {
             let way = if *ahead_ns < 0 { "back" } else { "ahead" };

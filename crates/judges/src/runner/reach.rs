@@ -20,6 +20,7 @@ fn is_reachable(point: Point, plan: &Plan) -> bool {
         || any(|it| matches!(it, Action::Corrupt { .. } | Action::Misdirect { .. } | Action::Forge { .. }));
     match point {
         Point::Event(event) if needs_tampering(event) => tampered() && is_possible(event, plan),
+        Point::Event(Event::SnapshotSent) => plan.counts_sent_snapshots(),
         Point::Event(Event::FrameRejected) => tampered() || plan.clients.is_some(),
         Point::Event(Event::NodeStopped) => any(|it| matches!(it, Action::Rot(_) | Action::LoseFlush(_))),
         Point::Event(event) => is_possible(event, plan),

@@ -32,7 +32,7 @@ pub fn write(plan: &Plan) -> String {
         node: trigger(place).and_then(|it| it.node),
         after: trigger(place).map(|it| it.after),
         every: Some(storm.every),
-        r#for: storm.length,
+        r#for: Some(storm.length),
         r#do: storm.action.clone(),
     };
     let scenario = Scenario {
@@ -65,6 +65,7 @@ fn cluster(cluster: &plan::Cluster, extras: &Extras) -> Cluster {
         voters: cluster.voters,
         learners: cluster.learners,
         spares: cluster.spares,
+        joiners: Some(extras.joiners).filter(|nodes| !nodes.is_empty()),
         implementation: cluster.implementation,
         first_leader: cluster.first_leader,
         priorities: cluster.priorities.clone(),
@@ -79,6 +80,8 @@ fn cluster(cluster: &plan::Cluster, extras: &Extras) -> Cluster {
             breaker: cluster.breaker,
             serial: extras.serial_calls,
             forward: extras.forwards,
+            send_queue: extras.send_queue,
+            refuse_when_down: extras.refuse_when_down,
         },
         integrity,
         secret,
@@ -115,6 +118,7 @@ fn clients(clients: &plan::Clients, extras: &Extras) -> Clients {
         mix: clients.mix,
         deletes: extras.deletes,
         leave_busy: extras.leave_busy,
+        discover_members: extras.discover_members,
         keys: clients.keys,
         value_bytes: clients.value_bytes,
         timeout: clients.timeout,

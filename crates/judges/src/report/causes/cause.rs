@@ -89,7 +89,7 @@ impl Cause {
             Self::Overload => "overload",
             Self::SlowLink => "slow link",
             Self::BreakerOpen => "breaker open",
-            Self::DiskStalled => "disk stalled",
+            Self::DiskStalled => "disk wait",
             Self::NoConnectedQuorum => "no connected quorum",
             Self::NoQuorumUp => "no quorum up",
             Self::Unexplained => "unexplained",

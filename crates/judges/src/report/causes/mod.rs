@@ -91,6 +91,8 @@ pub(super) struct Causes {
     slow_links: SlowLinks,
     /// The leader that kept messages back last, and when.
     shed: Option<(NodeId, Time)>,
+    /// Why leaders keep messages back: for a breaker, or else for a full send queue.
+    sheds_for: Cause,
     /// The nodes whose disks are stalled, for each fault that does so.
     stalls: Vec<NodeSet>,
     /// Whether the leader has asked another server to succeed it.
@@ -179,6 +181,7 @@ impl Causes {
             overloads: Overloads::new(plan),
             slow_links: SlowLinks::new(plan),
             shed: None,
+            sheds_for: if plan.cluster.breaker.is_some() { Cause::BreakerOpen } else { Cause::Overload },
             stalls: Vec::new(),
             is_handing_over: false,
             believed: None,
@@ -446,7 +449,7 @@ impl Causes {
         if self.made_up > term {
             Cause::FrameBelieved
         } else if shed {
-            Cause::BreakerOpen
+            self.sheds_for
         } else if places.term(leader) > term {
             // A follower that doesn't hear from the leader in time campaigns.
             let is_late = |(node, _)| self.slow_links.keep_from(node, now);

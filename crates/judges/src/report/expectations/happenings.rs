@@ -120,6 +120,7 @@ impl Happenings {
             | Body::Believed { .. }
             | Body::Truncated { .. }
             | Body::SnapshotTaken { .. }
+            | Body::SnapshotSent { .. }
             | Body::Restored { .. }
             | Body::Accepted { .. }
             | Body::Refused { .. }
@@ -148,6 +149,8 @@ impl Happenings {
             | Body::Afflicted { .. }
             | Body::Relieved { .. }
             | Body::Wiped
+            | Body::DiskReplaced { .. }
+            | Body::StateChanged { .. }
             | Body::Panicked { .. }
             | Body::Rotted { .. }
             | Body::ClockRate { .. }
@@ -292,6 +295,7 @@ fn plain(record: &Record) -> Option<Event> {
     match record.body {
         Body::Truncated { .. } => Some(Event::EntryTruncated),
         Body::SnapshotTaken { .. } => Some(Event::SnapshotTaken),
+        Body::SnapshotSent { .. } => Some(Event::SnapshotSent),
         Body::Restored { at_start: false, .. } => Some(Event::SnapshotInstalled),
         Body::Lost { to, .. } => with(to).map(|_| Event::FrameLost),
         Body::Duplicated { to, .. } => with(to).map(|_| Event::FrameDuplicated),

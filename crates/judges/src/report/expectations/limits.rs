@@ -14,8 +14,10 @@ pub(super) struct Limits<T> {
 impl<T: Copy + Ord> Limits<T> {
     /// Judges a measured value, which `why` describes.
     pub(super) fn judge(&self, value: T, why: String) -> Judged {
-        let fits =
-            self.at_least.is_none_or(|least| value >= least) && self.at_most.is_none_or(|most| value <= most);
-        if fits { Ok(why) } else { Err(Miss::Failed(why)) }
+        if self.allow(value) { Ok(why) } else { Err(Miss::Failed(why)) }
+    }
+
+    pub(super) fn allow(&self, value: T) -> bool {
+        self.at_least.is_none_or(|least| value >= least) && self.at_most.is_none_or(|most| value <= most)
     }
 }

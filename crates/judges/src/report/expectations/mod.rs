@@ -14,6 +14,7 @@
 //! | `NoLaggards`, `Lag` | what each member applies |
 //! | `NoFailedTransfer` | transfers, roles, the ends of logs, and whatever disturbs a cluster |
 //! | `NoLeaderWithoutQuorum` | the messages that reach leaders |
+//! | `InState` | the states that nodes enter and leave |
 //! | `Members` | the membership of the latest leader |
 //! | `TermAtMost`, `Sometimes`, `Never`, `Count` | events |
 //! | `Linearizable`, `ExactlyOnce`, `Violates` | the checkers' verdicts |
@@ -35,6 +36,7 @@ mod quorums;
 mod requests;
 mod roster;
 mod settled;
+mod states;
 mod subject;
 #[cfg(test)]
 mod tests;
@@ -62,6 +64,7 @@ use squall_core::plan::{Expectation, Plan, Property};
 use squall_core::replica::{Members, ReadBy};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
+use states::InState;
 use subject::Subject;
 use transfers::Transfers;
 
@@ -159,6 +162,7 @@ enum Watch {
     Latency(Latency),
     Downtime(Downtime),
     Lag(Box<Lag>),
+    InState(Box<InState>),
     Members(Box<Roster>, Members),
     Count(Count),
     Sighted(Sighted),
@@ -201,6 +205,7 @@ impl Expectations {
                         | Expectation::NoLaggards { .. }
                         | Expectation::Lag { .. }
                         | Expectation::Members { .. }
+                        | Expectation::InState { .. }
                         | Expectation::Downtime { .. }
                 )
             }),
@@ -259,6 +264,7 @@ impl Expectations {
                 Watch::Settled(it) if Settled::concerns(&record.body) => it.take(record),
                 Watch::NoLaggards(it) => it.take(record),
                 Watch::Members(roster, _) => roster.take(record),
+                Watch::InState(it) => it.take(record, &self.moments),
                 Watch::Lag(it) => it.take(record, &self.moments),
                 Watch::Downtime(it) if subject.includes(record.node) => it.take(record, &self.moments),
                 _ => {}
@@ -292,8 +298,9 @@ impl Expectations {
 impl Observer for Expectations {
     #[inline(always)]
     fn observe(&mut self, record: &Record) {
-        let is_operation = matches!(record.body, Body::Invoked { .. } | Body::Returned { .. });
-        if (is_operation || Settled::concerns(&record.body)) && self.looks_closely {
+        let is_measured =
+            matches!(record.body, Body::Invoked { .. } | Body::Returned { .. } | Body::StateChanged { .. });
+        if (is_measured || Settled::concerns(&record.body)) && self.looks_closely {
             self.look_closely(&record.apart());
         }
         if (Transfers::concern(&record.body) || Quorums::concern(&record.body)) && self.watches_leaders {
@@ -343,6 +350,10 @@ impl Watch {
                 let wanted = Members { voters, learners: learners.unwrap_or_default(), ..Members::default() };
                 Self::Members(Box::new(Roster::new(plan)), wanted)
             }
+            Expectation::InState { state, nodes, at_least, at_most, lasting, during } => {
+                let limits = Limits { at_least, at_most, during };
+                Self::InState(Box::new(InState::new((state, nodes), limits, lasting, plan)))
+            }
             Expectation::TermAtMost(bound) => Self::Terms(Terms::new(bound)),
             Expectation::Sometimes(event) => Self::Sighted(Sighted::new(true, event)),
             Expectation::Never(event) => Self::Sighted(Sighted::new(false, event)),
@@ -368,6 +379,7 @@ impl Watch {
             | Self::Transfers(_)
             | Self::Quorums(_)
             | Self::Lag(_)
+            | Self::InState(_)
             | Self::Members(..)
             | Self::Downtime(_)
             | Self::Holds(_)
@@ -386,6 +398,7 @@ impl Watch {
             Self::LeaderChanges(it) => it.judge(run),
             Self::Latency(it) => it.judge(run),
             Self::Downtime(it) => it.judge(run),
+            Self::InState(it) => it.judge(run),
             Self::Lag(it) => it.judge(run),
             Self::Members(roster, wanted) => roster.judge(*wanted),
             Self::Count(it) => it.judge(run),
@@ -417,6 +430,7 @@ fn held(property: Property, checks: &[Check]) -> Result<(bool, String), Miss> {
             Ok((true, format!("it held each time that it was examined: {}", words::times(*examined))))
         }
         Some(Verdict::Undecided(_)) => Err(Miss::Vacuous("it could not be decided whether it held".into())),
+        None if property == Property::SoundImplementation => Ok((true, "no process panicked".into())),
         Some(Verdict::Vacuous) | None => Err(Miss::Vacuous("it was never examined".into())),
     }
 }

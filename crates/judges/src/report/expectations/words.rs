@@ -61,9 +61,13 @@ pub(super) fn text(expectation: &Expectation, faults: &[Fault]) -> String {
             format!("NoLeaderWithoutQuorum(within: \"{within}\")")
         }
         Expectation::Members { voters, learners } => {
-            let list = |nodes: NodeSet| nodes.iter().map(|node| node.0).collect::<Vec<_>>();
-            let learners = learners.map_or(String::new(), |nodes| format!(", learners: {:?}", list(nodes)));
-            format!("Members(voters: {:?}{learners})", list(voters))
+            let learners = learners.map_or(String::new(), |nodes| format!(", learners: {}", list(nodes)));
+            format!("Members(voters: {}{learners})", list(voters))
+        }
+        Expectation::InState { state, nodes, at_least, at_most, lasting, during } => {
+            let (least, most) = (bound("at_least", at_least), bound("at_most", at_most));
+            let (nodes, lasting) = (bound("nodes", nodes.map(list)), time("lasting", lasting));
+            format!("InState(state: {state}, {nodes}{least}{most}{lasting}during: {})", span(during))
         }
         Expectation::TermAtMost(bound) => format!("TermAtMost({bound})"),
         Expectation::Sometimes(event) => format!("Sometimes({event:?})"),
@@ -72,6 +76,10 @@ pub(super) fn text(expectation: &Expectation, faults: &[Fault]) -> String {
         Expectation::ExactlyOnce => "ExactlyOnce".into(),
         Expectation::Violates(property) => format!("Violates({property:?})"),
     }
+}
+
+fn list(nodes: NodeSet) -> String {
+    format!("{:?}", nodes.iter().map(|node| node.0).collect::<Vec<_>>())
 }
 
 /// A bound of this name, if there is one.

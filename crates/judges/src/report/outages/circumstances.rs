@@ -27,16 +27,19 @@ pub(super) const fn obstacle(cause: Cause) -> &'static str {
     }
 }
 
-/// Why another server could depose this leader, if the records show it.
-pub(super) fn that_deposed(lost: Cause, leader: NodeId) -> Option<String> {
-    match lost {
-        Cause::BreakerOpen => Some(format!("the circuit breaker of {leader} held messages back")),
-        Cause::SlowLink => Some(format!("messages of {leader} waited for a slow link")),
-        _ => None,
-    }
-}
-
 impl Run<'_> {
+    /// Why another server could depose this leader, if the records show it.
+    pub(super) fn that_deposed(&self, lost: Cause, leader: NodeId) -> Option<String> {
+        match lost {
+            Cause::Overload if self.plan.extras.send_queue.is_some() => {
+                Some(format!("{leader} was overloaded, or its send queue was full"))
+            }
+            Cause::BreakerOpen => Some(format!("the circuit breaker of {leader} held messages back")),
+            Cause::SlowLink => Some(format!("messages of {leader} waited for a slow link")),
+            _ => None,
+        }
+    }
+
     /// Describes the first of these nodes that was overloaded for at least half of this period.
     pub(super) fn overloaded(&self, nodes: &[NodeId], (from, to): (Time, Time)) -> Option<String> {
         let half = to.since(from).nanos() / 2;

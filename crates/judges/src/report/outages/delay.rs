@@ -34,7 +34,7 @@ impl Run<'_> {
         let is_long = election.vacant > self.plan.cluster.raft.election_timeout.1;
         match is_long.then(|| self.delayed_by(election, first)).flatten() {
             Some((what, second)) if lasts => {
-                (format!("{why}; {obstacle}, since {what} in fault {}", second.name), first)
+                (format!("{what} ({}), so {obstacle} after {why}", second.name), first)
             }
             Some((what, second)) => (format!("{why}; then {obstacle}: {what}"), Some(second)),
             None => (why, first),

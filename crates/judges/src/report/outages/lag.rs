@@ -1,29 +1,67 @@
 //! Why a member lagged.
 
-use super::Run;
 use super::suspects::Suspicion;
+use super::{Blame, Run, half};
 use crate::report::{FaultSpan, Lag};
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::ActionKind;
 
 impl Run<'_> {
-    /// The lags, each with the fault that held its member back when it began.
+    /// The lags, each with the fault that held its member back when it began, and one that kept it back.
     pub(in crate::report) fn explained_lags(&self) -> Vec<Lag> {
         let explained = |lag: &Lag| {
             let suspect = |fault: &FaultSpan| self.holds_back(fault, lag.node, lag.from);
             let during = |from| self.responsible((from, lag.from), Duration::ZERO, suspect);
             let blame = during(lag.from).or_else(|| during(self.before(lag.from)));
-            let (why, fault) = blame
-                .map(|(what, fault)| (self.with_tied_clients(what, lag.node), fault.name.clone()))
-                .unzip();
-            Lag { why, fault, ..*lag }
+            let (why, fault) = match (self.prolongs(lag, blame.as_ref().map(|it| it.1)), blame) {
+                (Some((then, next)), Some((what, first))) if then != what => {
+                    (Some(format!("{what} ({}), and stayed behind because {then}", first.name)), Some(next))
+                }
+                (_, Some((what, fault))) => (Some(what), Some(fault)),
+                (next, None) => self
+                    .outpaced(lag)
+                    .or(next.map(|(what, fault)| (what, Some(fault))))
+                    .map_or((None, None), |(what, fault)| (Some(what), fault)),
+            };
+            let why = why.map(|what| self.with_tied_clients(what, lag.node));
+            Lag { why, fault: fault.map(|fault| fault.name.clone()), ..*lag }
         };
         self.lags.iter().map(explained).collect()
     }
 
+    /// The fault that held a member back for most of the time after the `first` was over.
+    fn prolongs(&self, lag: &Lag, first: Option<&FaultSpan>) -> Option<(String, &FaultSpan)> {
+        let from = first.map_or(Some(lag.from), |first| first.to_ns.map(Time::from_nanos))?;
+        let to =
+            Some(lag.to.unwrap_or(Time::ZERO + self.plan.duration)).filter(|to| self.before(*to) > from)?;
+        let has_restarted = first.is_some_and(|it| matches!(it.action, ActionKind::Crash | ActionKind::Stop));
+        let rot = self.responsible((Time::ZERO, from), Duration::ZERO, |fault| {
+            (fault.action == ActionKind::Rot
+                && fault.nodes.contains(lag.node)
+                && has_restarted
+                && lag.to.is_none())
+            .then(|| Suspicion::certain(0, "its disk had rotted"))
+        });
+        rot.or_else(|| {
+            self.responsible((from, to), half(to.since(from)), |fault| self.holds_back(fault, lag.node, from))
+        })
+    }
+
+    /// Describes a lag of a member that was overloaded, or that began under a flood.
+    fn outpaced(&self, lag: &Lag) -> Option<Blame<'_>> {
+        let flood = self.responsible((self.before(lag.from), lag.from), Duration::ZERO, |fault| {
+            (fault.action == ActionKind::Flood).then(|| {
+                Suspicion::certain(0, format!("{} did not keep up with a flood of requests", lag.node))
+            })
+        });
+        let (what, fault) = flood.unzip();
+        let lasted = (lag.from, lag.to.unwrap_or(Time::ZERO + self.plan.duration));
+        Some((self.overloaded(&[lag.node], lasted).or(what)?, fault))
+    }
+
     /// How a fault keeps a node from getting or applying entries.
-    fn holds_back(&self, fault: &FaultSpan, node: NodeId, at: Time) -> Option<Suspicion> {
+    pub(super) fn holds_back(&self, fault: &FaultSpan, node: NodeId, at: Time) -> Option<Suspicion> {
         let own = |distance, what: &str| {
             fault.nodes.contains(node).then(|| Suspicion::certain(distance, format!("{node} {what}")))
         };

@@ -22,6 +22,9 @@ impl Run<'_> {
         if election.vacant <= most + most {
             return (why.into(), None);
         }
+        if self.plan.cluster.members().voters.iter().all(|node| self.plan.extras.joiners.contains(node)) {
+            return (format!("{why}: all voters waited to join, and none was bootstrapped"), None);
+        }
         let lasted = (election.from, election.from + election.vacant);
         let culprit = || self.without_quorum(election.why.cause, NodeId(1), lasted);
         match self.delayed_by(election, None).or_else(culprit) {
@@ -125,9 +128,17 @@ impl Run<'_> {
             let back = if is_back { " came back with a higher term and" } else { "" };
             return (format!("{by}{back} deposed {leader}: {what}"), Some(fault));
         }
+        if lost == Cause::SlowLink
+            && let Some((what, fault)) = self.filled_link((leader, by), silence)
+        {
+            return (
+                format!("{by} deposed {leader}: messages of {leader} waited for a slow link, after {what}"),
+                Some(fault),
+            );
+        }
         let circumstance = self
             .overloaded(&[by, leader], silence)
-            .or_else(|| circumstances::that_deposed(lost, leader))
+            .or_else(|| self.that_deposed(lost, leader))
             .or_else(|| self.short_timers());
         if let Some(what) = circumstance {
             return (format!("{by} deposed {leader}: {what}"), None);
@@ -147,6 +158,25 @@ impl Run<'_> {
                 None,
             ),
         }
+    }
+
+    /// The fault that gave a leader much to send to a follower: a flood, or one after which the follower had to catch up.
+    fn filled_link(
+        &self,
+        (leader, node): (NodeId, NodeId),
+        (from, to): (Time, Time),
+    ) -> Option<(String, &FaultSpan)> {
+        let lag = self
+            .lags
+            .iter()
+            .rfind(|it| it.node == node && it.from <= to && it.to.is_none_or(|end| end >= from));
+        let from = lag.map_or(from, |lag| self.before(lag.from).min(from));
+        self.responsible((from, to), Duration::ZERO, |fault| {
+            let floods = fault.action == ActionKind::Flood && fault.nodes.contains(leader);
+            let flood = floods
+                .then(|| suspects::Suspicion::certain(3, format!("{leader} was flooded with requests")));
+            flood.or_else(|| self.holds_back(fault, node, lag?.from))
+        })
     }
 
     /// A leader that steps down by itself was removed, or has heard from no quorum.

@@ -72,8 +72,15 @@ pub(super) fn makes_up(fault: &FaultSpan) -> Option<Suspicion> {
 /// Suspects a fault after which nodes may lack entries that they have acknowledged.
 pub(super) fn loses_entries(fault: &FaultSpan) -> Option<Suspicion> {
     let what = || format!("{} had acknowledged entries that were not on disk", fault.nodes);
-    matches!(fault.action, ActionKind::LoseFlush | ActionKind::Amnesia | ActionKind::Restore)
-        .then(|| Suspicion::certain(0, what()))
+    matches!(
+        fault.action,
+        ActionKind::LoseFlush
+            | ActionKind::Amnesia
+            | ActionKind::Restore
+            | ActionKind::Reinstall
+            | ActionKind::CopyDisk
+    )
+    .then(|| Suspicion::certain(0, what()))
 }
 
 fn is_refused(fault: &FaultSpan) -> bool {
@@ -167,8 +174,10 @@ impl Run<'_> {
             return Some(Suspicion { is_chancy, distance: 1, what: format!("{node} {what}") });
         }
         if fault.nodes.contains(leader) {
-            let hears =
-                matches!(fault.action, ActionKind::Deaf | ActionKind::Starve | ActionKind::NewAddress);
+            let hears = matches!(
+                fault.action,
+                ActionKind::Deaf | ActionKind::Starve | ActionKind::NewAddress | ActionKind::SizeLimit
+            );
             let (is_chancy, what) = self.numbs(fault, leader, when).filter(|_| !hears)?;
             return Some(Suspicion { is_chancy, distance: 2, what: format!("{leader} {what}") });
         }
@@ -186,7 +195,9 @@ impl Run<'_> {
             | ActionKind::Stop
             | ActionKind::Wipe
             | ActionKind::Amnesia
-            | ActionKind::Restore => {
+            | ActionKind::Restore
+            | ActionKind::Reinstall
+            | ActionKind::CopyDisk => {
                 return Some((true, "was down".into()));
             }
             ActionKind::Pause => "was paused",
@@ -196,6 +207,7 @@ impl Run<'_> {
             ActionKind::Flood if self.strained(node, when) => "was flooded with requests",
             ActionKind::NewAddress => "had moved to an unknown address",
             ActionKind::NewClusterId => "had another cluster id",
+            ActionKind::SizeLimit => return Some((true, "received no long messages".into())),
             ActionKind::Deaf => "received nothing",
             ActionKind::Mute => "could send nothing",
             ActionKind::Drift if self.upsets(fault) => "had a clock that was off",
@@ -364,7 +376,8 @@ impl Run<'_> {
             let (_, how) = self.hinders_nodes(fault, fault.nodes, when)?;
             return Some((everybody().iter().filter(is_foreign).collect(), how));
         }
-        if fault.action == ActionKind::NewAddress {
+        let limits_followers = fault.action == ActionKind::SizeLimit && fault.nodes.len() > 1;
+        if fault.action == ActionKind::NewAddress || limits_followers {
             return self.hinders_nodes(
                 fault,
                 fault.nodes.iter().filter(|node| *node != leader).collect(),
@@ -430,7 +443,9 @@ impl Run<'_> {
             | ActionKind::Stop
             | ActionKind::Wipe
             | ActionKind::Amnesia
-            | ActionKind::Restore => "was down".into(),
+            | ActionKind::Restore
+            | ActionKind::Reinstall
+            | ActionKind::CopyDisk => "was down".into(),
             ActionKind::WriteErrors => "could not write to its disk".into(),
             _ if matches!(self.action(fault), Some(Action::SlowStateMachine { costs, .. }) if costs.load >= self.slack()) =>
             {
@@ -463,6 +478,8 @@ const fn befell(action: ActionKind) -> Option<(&'static str, &'static str)> {
         ActionKind::ForceVoters => {
             ("was restarted with a forced membership", "were restarted with a forced membership")
         }
+        ActionKind::Reinstall => ("was reinstalled", "were reinstalled"),
+        ActionKind::CopyDisk => ("went down to get another disk", "went down to get other disks"),
         ActionKind::Restore => ("went down to be restored", "went down to be restored"),
         ActionKind::Wipe | ActionKind::Amnesia => {
             ("crashed and lost its disk", "crashed and lost their disks")

@@ -417,6 +417,7 @@ pub(super) const ROWS: &[Row] = &[
     variation!(snapshot_transfer, "how long a snapshot takes to send"),
     variation!(snapshot_timeout, "when a snapshot transfer begins anew"),
     variation!(max_learners, "a leader refuses to add more learners"),
+    variation!(keep_log_for_followers: true, "a leader compacts no entry that a member lacks"),
     variation!(unchecked_changes: true, "a change may leave no quorum of reachable voters"),
     variation!(leader_not_sticky: true, "a leader grants votes and pre-votes that its followers refuse for its sake"),
     variation!(sticky_against_transfers: true, "sticky followers also ignore the successor that their leader has chosen"),
@@ -432,6 +433,16 @@ pub(super) const ROWS: &[Row] = &[
             Means("a leader waits for each follower before it serves the next"),
             Same,
             Not("its links keep the order of all messages, not only of requests"),
+        ],
+    },
+    Row {
+        switch: "rpc.send_queue",
+        asked: |plan| at(plan.extras.send_queue.is_some(), Place::Rpc("send_queue")),
+        leave_out: |plan| plan.extras.send_queue = None,
+        means: [
+            Means("requests to a peer are dropped while too many are open"),
+            Same,
+            Not("it relies on reliable connections"),
         ],
     },
     Row {

@@ -64,6 +64,8 @@ const fn lasts(action: &Action) -> bool {
         Action::Crash(_)
             | Action::Wipe(_)
             | Action::Amnesia(_)
+            | Action::Reinstall(_)
+            | Action::CopyDisk { .. }
             | Action::Stop { .. }
             | Action::ForceVoters(_)
             | Action::Restore { .. }

@@ -4,7 +4,7 @@ use super::possible::impossible;
 use super::setting::Setting;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::Path;
-use squall_core::plan::{End, Event, Expectation, Goodput, Logs, Moment, Plan, Span, Start};
+use squall_core::plan::{End, Event, Expectation, Goodput, Implementation, Logs, Moment, Plan, Span, Start};
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
 
@@ -37,6 +37,7 @@ impl Check<'_> {
             | Expectation::Count { .. }
             | Expectation::Lag { .. }
             | Expectation::Members { .. }
+            | Expectation::InState { .. }
             | Expectation::Violates(_) => {}
             _ if self.plan.clients.is_none() => {
                 let message = "without clients nothing can show this";
@@ -101,6 +102,15 @@ impl Check<'_> {
                 notes.error(&self.path.field("learners"), message, "remove it from one of the lists");
             }
         }
+        if expectation.event() == Some(Event::SnapshotSent)
+            && self.plan.cluster.implementation != Implementation::Squall
+        {
+            notes.error(
+                &self.path,
+                "only Squall's Raft reports the snapshots that it sends",
+                "count `SnapshotInstalled`",
+            );
+        }
         let groups = &self.plan.extras.groups;
         if expectation.group().is_some_and(|name| groups.iter().all(|it| it.name != name))
             && !notes.are_in_part()
@@ -135,6 +145,23 @@ impl Check<'_> {
             | Expectation::Count { at_least, at_most, during, .. } => {
                 let limits = (at_least.map(u128::from), at_most.map(u128::from));
                 self.limits(limits, "`at_least: 1`, `at_most: 2`", notes);
+                self.span(during, notes);
+            }
+            Expectation::InState { state, nodes, at_least, at_most, lasting, during } => {
+                super::triggers::check_state(&self.path.field("state"), state, self.setting, notes);
+                if let Some(highest) = nodes.and_then(|nodes| nodes.iter().last()) {
+                    super::node(&self.path.field("nodes"), highest, self.setting.nodes, notes);
+                }
+                let count = nodes.map_or(self.setting.nodes, |nodes| nodes.len());
+                if at_least > Some(count.into()) {
+                    notes.error(
+                        &self.path.field("at_least"),
+                        "there are not that many nodes",
+                        format!("write at most {count}"),
+                    );
+                }
+                self.limits((Some(at_least.unwrap_or(0).into()), at_most.map(u128::from)), "", notes);
+                self.ends_in_time(&self.path.field("lasting"), lasting.map(|it| Time::ZERO + it), notes);
                 self.span(during, notes);
             }
             Expectation::Latency { at_least, at_most, during, .. }

@@ -19,6 +19,18 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
     extras.raft = cluster.raft.variations();
     extras.serial_calls = cluster.rpc.serial;
     extras.forwards = cluster.rpc.forward;
+    (extras.send_queue, extras.refuse_when_down) = (cluster.rpc.send_queue, cluster.rpc.refuse_when_down);
+    extras.joiners = cluster.joiners.unwrap_or_default();
+    if let Some(highest) = extras.joiners.iter().last() {
+        node(&path.field("joiners"), highest, cluster.voters + cluster.learners + cluster.spares, notes);
+    }
+    if cluster.first_leader.is_some_and(|first| extras.joiners.contains(first)) {
+        notes.error(
+            &path.field("joiners"),
+            "the `first_leader` can't wait to join",
+            "take it out of this list",
+        );
+    }
     if let Some(clients) = &scenario.clients {
         check_groups(clients, cluster.voters + cluster.learners + cluster.spares, notes);
         extras.groups.clone_from(&clients.groups);
@@ -26,6 +38,7 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
     extras.clients_start = scenario.clients.as_ref().map_or(Time::ZERO, |clients| clients.start);
     if let Some(clients) = &scenario.clients {
         (extras.deletes, extras.leave_busy) = (clients.deletes, clients.leave_busy);
+        extras.discover_members = clients.discover_members;
     }
     check_variations(&path.field("raft"), &extras.raft, &cluster.raft.options, notes);
     let (start, run) = (extras.clients_start, scenario.duration);
@@ -64,6 +77,7 @@ fn check_variations(path: &Path<'_>, variations: &Variations, raft: &Options, no
         ("trailing_bytes", variations.trailing_bytes.is_some(), snapshots),
         ("snapshot_transfer", variations.snapshot_transfer.is_some(), snapshots),
         ("snapshot_timeout", variations.snapshot_timeout.is_some(), snapshots),
+        ("keep_log_for_followers", variations.keep_log_for_followers, snapshots),
         ("sticky_against_transfers", variations.sticky_against_transfers, sticky),
     ] {
         if is_set && !has_effect {

@@ -39,7 +39,7 @@ pub(super) fn doubtful(path: &Path<'_>, cluster: &Cluster, some_wait: bool, note
     notes.warn(&path.field("cost_per_frame"), message, help);
 }
 
-/// Notes faults that make nodes slow for which messages cost nothing, and copies that are made too late to be restored.
+/// Notes faults that can have no effect, and copies that are made too late to be restored.
 pub(super) fn check_faults(plan: &Plan, setting: &Setting<'_>, notes: &mut Notes<'_>) {
     let costs = |target| match setting.unnamed(target) {
         Target::Node(node) => plan.machine(node).cpu.costs(),
@@ -64,6 +64,14 @@ pub(super) fn check_faults(plan: &Plan, setting: &Setting<'_>, notes: &mut Notes
         {
             let help = "let them take some: `raft: (snapshot_every: 10000)`";
             notes.warn(&path.field("do"), "nodes take no snapshots, so none is saved or loaded", help);
+        }
+        Action::NewAddress(_) | Action::NewClusterId(_) if setting.nodes == 1 => {
+            let help = "if the address is the node's identity, `Stop` it and give its disk to a spare: `CopyDisk(from: 1, to: Node(2))`";
+            notes.warn(&path.field("do"), "this has no effect: no other node calls this one", help);
+        }
+        Action::CopyDisk { from, to } if setting.unnamed(to) == Target::Node(from) => {
+            let help = "name another node, or go back to an older copy with `Restore`";
+            notes.warn(&path.field("do"), "the node gets its own disk, so it only crashes", help);
         }
         Action::Restore { copy_at, .. } if copy_at > latest => {
             let message = format!("the copy is made at {copy_at}, but the fault needs it by {latest}");

@@ -55,6 +55,8 @@ fn never_waits(action: &Action, setting: &Setting<'_>) -> bool {
     let (Action::Crash(target)
     | Action::Wipe(target)
     | Action::Amnesia(target)
+    | Action::Reinstall(target)
+    | Action::CopyDisk { to: target, .. }
     | Action::Stop { target, .. }
     | Action::Restore { target, .. }
     | Action::Pause(target)

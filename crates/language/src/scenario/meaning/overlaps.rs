@@ -255,6 +255,8 @@ fn exclusive(action: &Action, setting: &Setting<'_>) -> Option<(Kind, Whom)> {
         Action::Crash(target)
         | Action::Wipe(target)
         | Action::Amnesia(target)
+        | Action::Reinstall(target)
+        | Action::CopyDisk { to: target, .. }
         | Action::Stop { target, .. }
         | Action::Restore { target, .. } => (Kind::Down, *target),
         Action::Pause(target) => (Kind::Paused, *target),

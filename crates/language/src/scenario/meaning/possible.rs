@@ -62,7 +62,7 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
             "nobody changes the members",
             "add a change to `faults`: `Remove(Node(1))`",
         ),
-        Event::SnapshotTaken | Event::SnapshotInstalled => unless(
+        Event::SnapshotTaken | Event::SnapshotInstalled | Event::SnapshotSent => unless(
             raft.snapshot_every.is_some(),
             "nodes take no snapshots",
             "let them take some: `raft: (snapshot_every: 1000000)`",
@@ -103,6 +103,7 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
             "clients may retry without end",
             "give them a budget: `clients: (backoff: (budget: ()))`",
         )),
+        Event::FrameShed if plan.extras.send_queue.is_some() => None,
         Event::BreakerOpened | Event::ProbeFailed | Event::ProbeSucceeded | Event::FrameShed => unless(
             cluster.breaker.is_some() || has(|it| it.breaker.is_some()),
             "there are no circuit breakers",
@@ -126,6 +127,8 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
                         | Action::Wipe(_)
                         | Action::DiskFull(_)
                         | Action::Amnesia(_)
+                        | Action::Reinstall(_)
+                        | Action::CopyDisk { .. }
                         | Action::Stop { .. }
                         | Action::ForceVoters(_)
                         | Action::Restore { .. }

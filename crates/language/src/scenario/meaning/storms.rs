@@ -35,12 +35,21 @@ pub(super) fn storms(
             let help = format!("write `Exponential(mean: \"{SHORTEST_MEAN}\")` or more");
             notes.error(&path.field("every"), message, help);
         }
-        if storm.r#for.max() == Duration::ZERO {
+        let is_read = notes.is_clean() || !(notes.is_unread(&path) || notes.is_written(&path.field("for")));
+        if storm.r#for.is_none() && !storm.r#do.is_done_at_once() && is_read {
+            notes.error(
+                &path,
+                "nothing says how long the faults of this storm last",
+                "add `for: Constant(\"1s\")`",
+            );
+        }
+        let length = storm.r#for.unwrap_or(Distribution::Constant(SHORTEST_MEAN));
+        if length.max() == Duration::ZERO {
             let help = "write `Constant(\"100ms\")` or more";
             notes.error(&path.field("for"), "these faults last no time at all", help);
         }
         check_action(&path.field("do"), &storm.r#do, setting, notes);
-        read.push(Storm { during, every, length: storm.r#for, action: storm.r#do });
+        read.push(Storm { during, every, length, action: storm.r#do });
     }
     read
 }

@@ -33,6 +33,11 @@ pub(super) fn check_action(
     {
         return false;
     }
+    if let Action::CopyDisk { from, .. } = action
+        && !node(&path.field("from"), *from, setting.nodes, notes)
+    {
+        return false;
+    }
     match action.hits() {
         Hits::Links(links) => {
             check_links(path, links, setting, notes);

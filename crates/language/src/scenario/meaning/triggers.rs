@@ -5,7 +5,7 @@ use super::setting::Setting;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::Path;
 use crate::scenario::shape;
-use squall_core::plan::{Action, Fault, Milestone, Start, StormTrigger, Target, Trigger};
+use squall_core::plan::{Action, Fault, Milestone, NodeState, Start, StormTrigger, Target, Trigger};
 use squall_core::replica::Traffic;
 use squall_core::rng::Distribution;
 use squall_core::time::{Duration, Time};
@@ -21,6 +21,9 @@ pub(super) fn check_fault(path: &Path<'_>, fault: &Fault, setting: &Setting<'_>,
             Milestone::Changed(_) => Some(Trigger::ChangeDone),
             Milestone::Fault(_) | Milestone::End(_) => None,
             Milestone::On { event, node, from, .. } => {
+                if let Trigger::Stays(state, _) = event {
+                    check_state(&when.field("event"), state, setting, notes);
+                }
                 if let Some(node) = node {
                     super::node(&when.field("node"), node, setting.nodes, notes);
                 }
@@ -58,6 +61,9 @@ pub(super) fn storm_trigger(
         }
     }
     let (event, node) = (storm.on?, storm.node);
+    if let Trigger::Stays(state, _) = event {
+        check_state(&path.field("on"), state, setting, notes);
+    }
     if let Some(node) = node {
         super::node(&path.field("node"), node, setting.nodes, notes);
     }
@@ -97,6 +103,9 @@ pub(super) fn check_event(
                 "wait for the entries that they become: `Sent(Entries)`",
             );
         }
+        Some(Trigger::Stays(_, length)) if length < super::SHORTEST_MEAN => {
+            notes.error(&path.field(field), "this stay is too short", "write \"1ms\" or more");
+        }
         Some(event) if needs_peer && !event.has_peer() => {
             notes.error(
                 &path.field("do"),
@@ -105,5 +114,12 @@ pub(super) fn check_event(
             );
         }
         _ => {}
+    }
+}
+
+/// Checks that the node exists that a state names.
+pub(super) fn check_state(path: &Path<'_>, state: NodeState, setting: &Setting<'_>, notes: &mut Notes<'_>) {
+    if let NodeState::LedBy(node) | NodeState::Lists(node) = state {
+        super::node(path, node, setting.nodes, notes);
     }
 }

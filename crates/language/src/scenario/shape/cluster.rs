@@ -1,7 +1,7 @@
 //! The nodes: how many, and what machines they are.
 
 use super::{Node, Raft};
-use squall_core::ids::{NodeId, Term};
+use squall_core::ids::{NodeId, NodeSet, Term};
 use squall_core::plan::{self, Breaker, Cpu, Implementation, Logs};
 use squall_core::replica::Bug;
 use squall_core::rng::{Distribution, Rate};
@@ -21,6 +21,9 @@ pub(in crate::scenario) struct Cluster {
     /// How many machines wait to be added as members. They are numbered after the learners.
     #[value(off = 0, example = 2, range = 0..=254)]
     pub spares: u32,
+    /// Nodes that are not bootstrapped: they vote, but don't campaign until a leader has sent them entries.
+    #[value(example = [3], limit = "nodes of the cluster")]
+    pub joiners: Option<NodeSet>,
     /// Whose Raft the nodes run. It is an error to ask one of the others for what it can't do.
     #[value(off = Squall)]
     pub implementation: Implementation,
@@ -129,6 +132,11 @@ pub(in crate::scenario) struct Rpc {
     pub serial: bool,
     /// Whether a follower forwards the requests of clients to its leader. Otherwise it tells them who leads.
     pub forward: bool,
+    /// How many requests to one peer may wait for their answer or `timeout`. Further ones are dropped, also heartbeats.
+    #[value(without = "any number", example = 64, range = 1..=1_000_000)]
+    pub send_queue: Option<u32>,
+    /// Whether a node that is down refuses connections, so that calls of nodes and clients fail at once. Otherwise they time out.
+    pub refuse_when_down: bool,
 }
 
 /// How a receiver checks that a message is what its sender wrote.

@@ -141,6 +141,28 @@ enum Expected {
         #[value(default = Run, example = Settle)]
         during: plan::Span,
     },
+    /// How many nodes are in a state at the same time, throughout a span or for a while. Without a limit, all of `nodes` are.
+    #[value(example = InState(state: Leading, at_least: 2, lasting: "1s"))]
+    InState {
+        /// Which state.
+        #[value(example = Leading)]
+        state: plan::NodeState,
+        /// Which nodes count.
+        #[value(without = "all, also spares", example = [2, 3], limit = "nodes of the cluster")]
+        nodes: Option<NodeSet>,
+        /// At least this many of them.
+        #[value(example = 1, range = 0..=255)]
+        at_least: Option<u64>,
+        /// At most this many of them.
+        #[value(example = 2, range = 0..=255)]
+        at_most: Option<u64>,
+        /// For at least this long without a break, at any time in the span.
+        #[value(without = "the whole span", example = "1s", range = > "0s"..)]
+        lasting: Option<Duration>,
+        /// In which span.
+        #[value(default = Run, example = Settle)]
+        during: plan::Span,
+    },
     /// How often an event happens in a span of time. Needs one limit or both.
     #[value(example = Count(event: SnapshotInstalled, at_most: 2))]
     Count {
@@ -424,7 +446,7 @@ enum Event {
     ProbeFailed,
     /// A half-open circuit breaker closes.
     ProbeSucceeded,
-    /// A message or request is not sent because of a circuit breaker.
+    /// A message or request is not sent because of a circuit breaker or a full `send_queue`.
     FrameShed,
     /// A client gives up an operation because its retry budget is spent.
     RetryBudgetSpent,
@@ -434,6 +456,8 @@ enum Event {
     DiskFilled,
     /// A fault is skipped, because what it waited for never came.
     FaultSkipped,
+    /// A leader begins to send a snapshot, or begins anew after `snapshot_timeout`. Only with Squall's Raft.
+    SnapshotSent,
 }
 
 /// The safety properties, which are checked in every run.

@@ -208,6 +208,29 @@ enum Kind {
     /// As `Wipe`, but the nodes vote and accept entries again. Safety is not required then.
     #[value(example = Amnesia(Node(1)))]
     Amnesia(Target),
+    /// Nodes go down and their data is deleted. At the end of the fault they start as `joiners`. Safety is not required then.
+    #[value(example = Reinstall(Node(1)))]
+    Reinstall(Target),
+    /// Nodes go down. At the end of the fault they start, under their own ids, from a copy of another node's disk. Safety is not required then.
+    #[value(example = CopyDisk(from: 1, to: Node(2)))]
+    CopyDisk {
+        /// Whose disk is copied, when the fault begins.
+        #[value(example = 1, limit = "a node of the cluster")]
+        from: NodeId,
+        /// Which nodes get the copy.
+        #[value(example = Node(2))]
+        to: Target,
+    },
+    /// Long messages don't arrive at these nodes, neither from nodes nor from clients.
+    #[value(example = SizeLimit(to: All, bytes: 1500))]
+    SizeLimit {
+        /// Which nodes.
+        #[value(example = All)]
+        to: Target,
+        /// The greatest length that arrives.
+        #[value(example = 1500, range = 128..=1_000_000_000)]
+        bytes: u32,
+    },
     /// Machines lose power. At the end of the fault they start from an old copy of their disks. Safety is not required then.
     #[value(example = Restore(target: Node(1), copy_at: "1s"))]
     Restore {

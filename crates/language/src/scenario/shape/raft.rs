@@ -46,6 +46,8 @@ pub(in crate::scenario) struct Raft {
     /// A leader refuses a change that needs more learners than this, also for the time of catching up.
     #[value(example = 1, range = 0..=255)]
     max_learners: Option<u32>,
+    /// Whether a leader compacts no entry that a member still lacks, even one that is down.
+    keep_log_for_followers: bool,
 }
 
 /// Copies these fields from and to [`Variations`], which can't be built field by field outside its crate.
@@ -68,7 +70,8 @@ macro_rules! variations {
 variations! {
     candidate_timeout, wait_for_own_disk, resend_lost_entries, quorum_timeout, trailing_bytes, unchecked_changes,
     leader_not_sticky, sticky_against_transfers, pre_vote_ignores_logs, only_voters_campaign,
-    ignore_unknown_candidates, unchecked_transfers, snapshot_transfer, snapshot_timeout, max_learners
+    ignore_unknown_candidates, unchecked_transfers, snapshot_transfer, snapshot_timeout, max_learners,
+    keep_log_for_followers
 }
 
 /// The parameters that every implementation is given.

@@ -2,10 +2,10 @@
 
 use super::references::FaultId;
 use squall_core::ids::{Index, NodeId};
-use squall_core::plan::{Action, Milestone, Trigger};
+use squall_core::plan::{Action, Milestone, NodeState, Trigger};
 use squall_core::replica::Traffic;
 use squall_core::rng::Distribution;
-use squall_core::time::Time;
+use squall_core::time::{Duration, Time};
 use squall_describe::describe;
 
 /// What a fault waits for. If that never happens, the fault is skipped.
@@ -66,8 +66,8 @@ pub(in crate::scenario) struct Storm {
     #[value(without = "1ms with `on`, else required", example = Exponential(mean: "10s"), limit = "at least 1ms on average")]
     pub every: Option<Distribution>,
     /// How long each fault lasts. Some may last longer than the storm.
-    #[value(example = Uniform("75ms", "2s"))]
-    pub r#for: Distribution,
+    #[value(without = "required, unless it is done at once", example = Uniform("75ms", "2s"))]
+    pub r#for: Option<Distribution>,
     /// What each fault does. It is skipped if there are no such nodes at the time.
     #[value(example = Crash(Random))]
     pub r#do: Action,
@@ -119,4 +119,49 @@ enum Deed {
     /// A message of this kind leaves a node. The peer is its receiver.
     #[value(example = Sent(Snapshots), limit = "not `Requests`")]
     Sent(Traffic),
+    /// A node has been in a state for this long. It happens again each time that as long has passed.
+    #[value(form = "Stays(state, time)", example = Stays(Leaderless, "2s"), limit = "at least 1ms; not in profiles")]
+    Stays(NodeState, Duration),
+}
+
+/// Something that is true of a node for a while.
+#[describe("State", of = NodeState)]
+enum State {
+    /// Its process exists, paused or not.
+    Up,
+    /// It has no process. Of the other states it can then be only `Behind`, `Voter`, `Learner` or `NoMember`.
+    Down,
+    /// Its process is paused.
+    Paused,
+    /// Since its start it has yet to load its snapshot, or to apply what was committed before: at least one entry.
+    Starting,
+    /// It takes itself for the leader, rightly or not.
+    Leading,
+    /// It asks for votes or pre-votes.
+    Campaigning,
+    /// It knows no leader.
+    Leaderless,
+    /// It takes this node for the leader, rightly or not. A leader names itself.
+    #[value(example = LedBy(1), limit = "a node of the cluster")]
+    LedBy(NodeId),
+    /// It is a voter, according to the latest leader.
+    Voter,
+    /// It is a learner, according to the latest leader.
+    Learner,
+    /// It is no member, according to the latest leader.
+    NoMember,
+    /// Its own list of members has this node.
+    #[value(example = Lists(1), limit = "a node of the cluster")]
+    Lists(NodeId),
+    /// Its own members are a joint configuration.
+    Joint,
+    /// It is a member, and has yet to apply at least this many committed entries.
+    #[value(example = Behind(100), range = 1..=1_000_000_000)]
+    Behind(u32),
+    /// Its log has at least this many entries that it has not applied, committed or not.
+    #[value(example = Backlog(100), range = 1..=1_000_000_000)]
+    Backlog(u32),
+    /// Its log has at least this many entries that are not compacted.
+    #[value(example = LogLength(5000), range = 1..=1_000_000_000)]
+    LogLength(u32),
 }

@@ -36,6 +36,10 @@ pub(super) fn check_storms(
         let path = path.item(i);
         let DrawnStorm { on, after, .. } = written[i];
         check_event((&path, "on"), on, &storm.action, STORM_HELP, notes);
+        if matches!(on, Some(Trigger::Stays(..))) {
+            let help = "put it into the `storm` of a scenario, and run that with `--seeds`";
+            notes.error(&path.field("on"), "random runs wait for no state of a node", help);
+        }
         if after.is_some() && on.is_none() && !notes.is_unread(&path) {
             notes.error(
                 &path.field("after"),
@@ -114,6 +118,9 @@ fn possible(
     if matches!(
         action,
         Action::Amnesia(_)
+            | Action::Reinstall(_)
+            | Action::CopyDisk { .. }
+            | Action::SizeLimit { .. }
             | Action::Stop { .. }
             | Action::ForceVoters(_)
             | Action::WriteErrors(_)

@@ -1,0 +1,87 @@
+//! How many nodes are in a state at the same time, and for how long.
+
+use super::limits::Limits;
+use super::moments::Moments;
+use super::{Judged, Miss, Run};
+use crate::report::format::{moment, short};
+use squall_core::ids::{NodeId, NodeSet};
+use squall_core::plan::{NodeState, Plan};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, Record};
+
+#[derive(Clone, Debug)]
+pub(super) struct InState {
+    state: NodeState,
+    nodes: NodeSet,
+    limits: Limits<u64>,
+    lasting: Option<Duration>,
+    /// The nodes in the state, and since when.
+    current: (NodeSet, Time),
+    /// Since when their number has been within the limits, if it is.
+    fits_since: Option<Time>,
+    /// The length and the beginning of the longest such period.
+    longest: Option<(Duration, Time)>,
+    /// The nodes in the state when their number was first outside the limits.
+    first_miss: Option<(NodeSet, Time)>,
+}
+
+impl InState {
+    pub(super) fn new(
+        (state, nodes): (NodeState, Option<NodeSet>),
+        mut limits: Limits<u64>,
+        lasting: Option<Duration>,
+        plan: &Plan,
+    ) -> Self {
+        let nodes = nodes.unwrap_or_else(|| (1..=plan.cluster.nodes()).map(NodeId).collect());
+        if limits.at_most.is_none() {
+            limits.at_least.get_or_insert(nodes.len().into());
+        }
+        let current = (NodeSet::EMPTY, Time::ZERO);
+        Self { state, nodes, limits, lasting, current, fits_since: None, longest: None, first_miss: None }
+    }
+
+    pub(super) fn take(&mut self, record: &Record, moments: &Moments) {
+        if let (Body::StateChanged { state, holds }, Some(node)) = (record.body, record.node.as_node())
+            && state == self.state
+            && self.nodes.contains(node)
+        {
+            self.pass(record.time, moments);
+            if holds { self.current.0.insert(node) } else { self.current.0.remove(node) }
+        }
+    }
+
+    /// Counts the time since the last change. States that last no time don't count.
+    fn pass(&mut self, now: Time, moments: &Moments) {
+        let since = std::mem::replace(&mut self.current.1, now);
+        let Some((from, to)) = moments.overlap(self.limits.during, (since, now)).filter(|it| it.0 < it.1)
+        else {
+            return;
+        };
+        if self.limits.allow(self.current.0.len().into()) {
+            let from = *self.fits_since.get_or_insert(from);
+            self.longest = self.longest.max(Some((to.since(from), from)));
+        } else {
+            self.fits_since = None;
+            self.first_miss.get_or_insert((self.current.0, from));
+        }
+    }
+
+    pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
+        let span = run.moments.lasted(self.limits.during, run.end)?;
+        let mut ended = self.clone();
+        ended.pass(run.end, run.moments);
+        let why = ended.longest.map_or(format!("it was never so {span}"), |(length, from)| {
+            format!("it was so for {} from {} on", short(length), moment(from))
+        });
+        match (self.lasting, ended.longest, ended.first_miss) {
+            (_, None, None) => Err(Miss::Vacuous(format!("no time passed {span}"))),
+            (None, _, None) => Ok(why),
+            (None, _, Some((nodes, at))) => {
+                let nodes = if nodes.is_empty() { "none of the nodes".into() } else { nodes.to_string() };
+                Err(Miss::Failed(format!("at {} the state held for {nodes}; {why}", moment(at))))
+            }
+            (Some(least), Some((length, _)), _) if length >= least => Ok(why),
+            (Some(_), ..) => Err(Miss::Failed(why)),
+        }
+    }
+}
