@@ -5,6 +5,7 @@ use super::cluster::Node;
 use super::committed::CommittedChain;
 use super::finding::{Findings, Property};
 use super::members::NamedMembers;
+use super::written_members::WrittenMembers;
 use crate::ids::{Index, NodeSet, Term};
 use crate::replica::Members;
 use crate::trace::Record;
@@ -15,10 +16,11 @@ use crate::trace::Record;
 /// held then, since it may have acknowledged it.
 ///
 /// The quorum is one of the members in force for the node that committed the entry. That is a leader: only leaders
-/// learn of a commit first.
+/// learn of a commit first. A leader may also apply new members and commit more by their quorum in one step. All commits
+/// of a step are recorded before such members, so these count as well.
 pub(super) fn committed(
     (nodes, slot): (&[Node], usize),
-    members: &NamedMembers,
+    (members, written): (&NamedMembers, &WrittenMembers),
     (index, term): (Index, Term),
     record: &Record,
     findings: &mut Findings,
@@ -29,10 +31,16 @@ pub(super) fn committed(
         let disk = &node.disk;
         disk.durable().holds(index, term) || disk.blank && disk.lost.holds(index, term)
     };
+    let is_quorum_of_next_members = || {
+        let (leader, holders) = (&nodes[slot], nodes.iter().filter(holds).map(|node| node.id).collect());
+        written
+            .unapplied(leader, index)
+            .any(|(at, next)| at > members.latest(leader.id) && next.is_quorum(holders))
+    };
     if !members.all_nodes_vote() {
         let members = members.in_force(&nodes[slot]);
         let holders: NodeSet = nodes.iter().filter(holds).map(|node| node.id).collect();
-        if !members.is_quorum(holders) {
+        if !members.is_quorum(holders) && !is_quorum_of_next_members() {
             findings.accuse(Property::DurableCommit, record, || {
                 let holders = if holders.is_empty() { "no node".into() } else { holders.to_string() };
                 format!(
@@ -44,7 +52,7 @@ pub(super) fn committed(
         return;
     }
     let quorum = quorum(nodes);
-    if nodes.iter().filter(holds).take(quorum).count() < quorum {
+    if nodes.iter().filter(holds).take(quorum).count() < quorum && !is_quorum_of_next_members() {
         let names: Vec<String> = nodes.iter().filter(holds).map(|node| node.id.to_string()).collect();
         let names = if names.is_empty() { "no node".into() } else { names.join(", ") };
         findings.accuse(Property::DurableCommit, record, || {

@@ -84,6 +84,11 @@ impl NamedMembers {
         self.named.get(&entry).is_some_and(|named| !named.once_applied)
     }
 
+    /// The entry of the members that a node has reported last.
+    pub(super) fn latest(&self, node: NodeId) -> Index {
+        self.latest[node.slot()]
+    }
+
     /// The members in force for a running node.
     pub(super) fn in_force(&self, node: &Node) -> Members {
         let latest = self.latest[node.id.slot()];

@@ -261,7 +261,8 @@ impl Checkers {
             self.members.committed(index, term);
             self.written_members.committed(index, term);
             let record = &record.apart();
-            durable::committed((&self.nodes, slot), &self.members, (index, term), record, &mut self.findings);
+            let members = (&self.members, &self.written_members);
+            durable::committed((&self.nodes, slot), members, (index, term), record, &mut self.findings);
         }
     }
 }

@@ -65,6 +65,14 @@ impl WrittenMembers {
         }
     }
 
+    /// The members that committed entries before `index` name, as far as this node has yet to apply them.
+    pub(super) fn unapplied(&self, node: &Node, index: Index) -> impl Iterator<Item = (Index, Members)> {
+        let before = self.entries.range(..(index, Term::ZERO));
+        before
+            .filter(|(entry, named)| named.1 && entry.0 > node.applied)
+            .map(|(entry, named)| (entry.0, named.0))
+    }
+
     fn check_snapshot(&mut self, last: Index, record: &Record, findings: &mut Findings) {
         let named = self.in_snapshot.take().unwrap_or(self.initial);
         if self.entries.is_empty() {
