@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/binary"
+	"slices"
 	"time"
 
 	"example.org/squall/go"
@@ -62,6 +63,21 @@ func size(entry *pb.Entry) int {
 
 func (all *snapshots) ask(at uint64, members squall.Members) {
 	all.asked, all.members, all.bytes = at, members, 0
+}
+
+// Whether a server is among the members of a snapshot.
+func names(snapshot *pb.Snapshot, id squall.ID) bool {
+	state := snapshot.GetMetadata().GetConfState()
+	return slices.Contains(slices.Concat(state.GetVoters(), state.GetVotersOutgoing(), state.GetLearners()), uint64(id))
+}
+
+// Takes a snapshot for a new member, which would ignore one from before it was added. The library tries again after the next heartbeat.
+func (node *node) renewSnapshot(to squall.ID, out *squall.Effects) {
+	node.raw.ReportSnapshot(uint64(to), raft.SnapshotFailure)
+	if all := &node.snapshots; all.asked == 0 && all.write == 0 {
+		out.TakeSnapshot(node.applied)
+		all.ask(node.applied, node.members)
+	}
 }
 
 // The state machine's contents have come.

@@ -199,6 +199,11 @@ func (node *node) send(message *pb.Message, after squall.Write, now time.Duratio
 		}
 	case pb.MsgVoteResp:
 		frame.GrantsVote = !message.GetReject()
+	case pb.MsgSnap:
+		if !names(message.GetSnapshot(), to) {
+			node.renewSnapshot(to, out)
+			return
+		}
 	case pb.MsgTimeoutNow:
 		out.Transferred(to, squall.Asked)
 	case pb.MsgReadIndex, pb.MsgReadIndexResp:
