@@ -53,6 +53,7 @@ const (
 	tagVoteRefused
 	tagFailed
 	tagReadRound
+	tagSync
 )
 
 func (out *Effects) u8(value uint8)   { out.bytes = append(out.bytes, value) }

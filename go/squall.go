@@ -126,8 +126,8 @@ type About struct {
 	// Goroutines says that it has goroutines of its own. A step then ends when all of them are blocked, and timers of package time wake
 	// them. Each of them may use the [Effects] that its server was booted with, at any time.
 	Goroutines bool
-	// Files gives each server the folder [Folder] for its snapshots. What is synced there goes to the disk with [Effects.WriteSnapshot],
-	// and a restart finds the files of the last such write that became durable.
+	// Files gives each server the folder [Folder] for its snapshots. Each Sync there is a write, and blocks a goroutine of your own
+	// until it is durable. In Step and in a boot it returns at once, and [Effects.Written] names the write.
 	Files FileSystem
 }
 

@@ -294,3 +294,35 @@ fn the_chain_to_a_panic_names_the_node_and_the_message() {
     let last = broken.chain.last().expect("a record").body;
     assert!(matches!(last, Body::Delivered { kind: squall::raft::message::REQUEST_VOTE, .. }), "{last:?}");
 }
+
+/// Software that refuses to start.
+struct Refuses;
+
+impl Software for Refuses {
+    fn boot(&self, _: Boot<'_>, _: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
+        Err(Unrecoverable("no licence".into()))
+    }
+
+    fn classify(&self, _: u8, _: &[u8]) -> Option<Class> {
+        None
+    }
+
+    fn kind_name(&self, _: u8) -> &'static str {
+        "unknown"
+    }
+}
+
+#[test]
+fn common_mistakes_are_named() {
+    let plan = plan(r#"(format: 1, name: "test", duration: "2s", cluster: (voters: 2))"#);
+    assert_eq!(report(&plan, &Refuses).mistakes, ["n1 refused to start: no licence"]);
+    let mistakes = report(&plan, &DoesAllAtBoot).mistakes.join("\n");
+    assert!(mistakes.contains("can't decode") && mistakes.contains("set a deadline"), "{mistakes}");
+    assert!(report(&plan, &RaftSoftware).mistakes.is_empty());
+}
+
+#[test]
+fn a_hunt_ends_when_its_time_is_up() {
+    let storm = Storm::squall().jobs(1).within(std::time::Duration::from_millis(50));
+    assert!(storm.hunt("quick", 0..1 << 40).is_none());
+}

@@ -30,17 +30,18 @@ type snapshots struct {
 func newSnapshots(boot *squall.Boot, store *store, logger hclog.Logger) *snapshots {
 	files, err := raft.NewFileSnapshotStoreWithLogger(squall.Folder, retained, logger)
 	check(err)
-	// The store's own folder is durable, as on a server that was set up long ago.
-	folder, err := os.Open(squall.Folder)
-	check(err)
-	check(folder.Sync())
-	check(folder.Close())
 	all := &snapshots{files: files, store: store, initial: raft.SnapshotMeta{
 		Version:            raft.SnapshotVersionMax,
 		Configuration:      toConfiguration(squall.Members{Voters: boot.Voters, Learners: boot.Learners}),
 		ConfigurationIndex: initialMembersIndex,
 	}}
-	if found := all.latest(); found.Index != boot.Snapshot.Index || !bytes.Equal(found.Data, boot.Snapshot.Data) {
+	if found := all.latest(); found.Index > boot.Snapshot.Index {
+		// The power failed between the library's last sync and the report to Squall.
+		store.writeSnapshot(found)
+		if store.writtenBase == found.Index {
+			store.logs = nil
+		}
+	} else if found.Index < boot.Snapshot.Index || !bytes.Equal(found.Data, boot.Snapshot.Data) {
 		panic(fmt.Sprintf("FileSnapshotStore has lost the snapshot up to entry %d", boot.Snapshot.Index))
 	}
 	return all
@@ -67,6 +68,13 @@ func (all *snapshots) Open(id string) (meta *raft.SnapshotMeta, data io.ReadClos
 func (all *snapshots) Create(
 	version raft.SnapshotVersion, index, term uint64, members raft.Configuration, membersIndex uint64, transport raft.Transport,
 ) (raft.SnapshotSink, error) {
+	if all.store.writtenSnapshot == 0 {
+		// The store's own folder is durable, as on a server that was set up long ago.
+		folder, err := os.Open(squall.Folder)
+		check(err)
+		check(folder.Sync())
+		check(folder.Close())
+	}
 	file, err := all.files.Create(version, index, term, members, membersIndex, transport)
 	check(err)
 	return sink{file, all}, nil
@@ -96,11 +104,12 @@ type sink struct {
 	all *snapshots
 }
 
-// Close returns when all that the library has synced is durable.
+// Close reports the snapshot to Squall's checkers, once the library has synced it.
 func (sink sink) Close() error {
 	if err := sink.SnapshotSink.Close(); err != nil {
 		return err
 	}
-	sink.all.store.writeSnapshot(sink.all.latest())
+	store := sink.all.store
+	store.out.Wait(store.writeSnapshot(sink.all.latest()))
 	return nil
 }

@@ -126,15 +126,15 @@ func (store *store) DeleteRange(from, to uint64) error {
 	return nil
 }
 
-// Writes a snapshot, and with it the files. The disk drops a log that lacks the snapshot's last entry.
-func (store *store) writeSnapshot(snapshot squall.Snapshot) {
+// Writes a snapshot. The disk drops a log that lacks the snapshot's last entry.
+func (store *store) writeSnapshot(snapshot squall.Snapshot) squall.Write {
 	var last raft.Log
 	if snapshot.Index != store.writtenBase && (store.GetLog(snapshot.Index, &last) != nil || last.Term != snapshot.Term) {
 		store.writtenBase, store.writtenLast = snapshot.Index, snapshot.Index
 		store.named = []*squall.Members{&snapshot.Members}
 	}
 	store.writtenSnapshot = snapshot.Index
-	store.out.Wait(store.out.WriteSnapshot(snapshot))
+	return store.out.WriteSnapshot(snapshot)
 }
 
 func (store *store) keep(log *raft.Log) {

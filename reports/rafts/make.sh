@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes faults.md and incidents.md anew: `sh reports/rafts/make.sh` in the root of the repository. Needs Go, and a squall-guests
+# Makes faults.md, incidents.md and defaults.md anew: `sh reports/rafts/make.sh` in the root of the repository. Needs Go, and a squall-guests
 # built with --all-features: the one on your PATH, or the one whose full path is in SQUALL.
 set -eu
 root=$PWD
@@ -51,3 +51,26 @@ compare() {
 }
 compare faults 0..10
 compare incidents 0..5
+
+# Prints the share of operations done under each fault, for this implementation with these settings.
+column() {
+    mkdir -p "defaults/$1"
+    printf ' %s \n --- \n' "$1"
+    for file in faults/*.ron; do
+        own=defaults/$1/${file#*/}
+        sed "s/raft: .*/raft: ($2),/" "$file" > "$own"
+        "${SQUALL:-squall-guests}" run "$own" --seeds 0..10 --implementation "$1" > "$own.txt"
+        awk '/client availability/ { print " " $3 " % " }' "$own.txt"
+    done
+}
+protected='pre_vote: true, check_quorum: true, sticky: true'
+{ printf '| scenario \n| --- \n'; for file in faults/*.ron; do echo "| $(basename "$file" .ron) "; done; } > column-0
+column Squall 'heartbeat: "50ms", election_timeout: ("150ms", "300ms")' > column-1
+column etcd.wasm 'heartbeat: "100ms", election_timeout: ("1s", "2s"), '"$protected" > column-2
+column RaftRs 'heartbeat: "200ms", election_timeout: ("2s", "4s")' > column-3
+column hashicorp.wasm 'heartbeat: "50ms", election_timeout: ("1s", "2s"), '"$protected" > column-4
+column OpenRaft 'heartbeat: "50ms", election_timeout: ("150ms", "300ms")' > column-5
+{
+    printf '# Each with its own settings\n\nThe share of operations done in 10 seeds. [README.md](README.md#own-settings) has the settings.\n\n'
+    paste -d '|' column-? /dev/null
+} > "$root/reports/rafts/defaults.md"

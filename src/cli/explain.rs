@@ -97,7 +97,9 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let is_sound = broken.told.is_empty()
         && report.panicked.is_none()
         && (chosen.is_none() || arguments.trials.is_some());
-    let help = || is_sound.then(|| help::tried(&plan, &report, (arguments.trials, arguments.jobs))).flatten();
+    let help = || {
+        is_sound.then(|| help::tried(&plan, &report, (arguments.trials, arguments.jobs), output)).flatten()
+    };
     if arguments.json {
         output.print(document(&plan, &report, (&broken, help().as_ref()), &all)?)?;
         return Ok(Status::Held);
@@ -287,7 +289,8 @@ fn candidacy_line(candidacy: &Candidacy) -> String {
         _ => format!("{}: {answer}", voters.join(" ")),
     });
     let replies = replies.collect::<Vec<_>>().join("; ");
-    format!("{} {} {asked}: {replies}.", moment(candidacy.at), candidacy.node)
+    let colon = if replies.is_empty() { "" } else { ": " };
+    format!("{} {} {asked}{colon}{replies}.", moment(candidacy.at), candidacy.node)
 }
 
 fn overlaps(fault: &FaultSpan, span: &Election) -> bool {

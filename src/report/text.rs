@@ -296,6 +296,7 @@ impl Page<'_> {
             let at = moment(Time::ZERO + report.simulated);
             self.note(&format!("stopped at {at}, so expectations were not judged"));
         }
+        report.mistakes.iter().for_each(|mistake| self.wrapped_note(mistake));
         if let Some(lacking) = &report.lacking {
             self.note(&format!("too little happened for a verdict: {lacking}"));
         }

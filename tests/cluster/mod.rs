@@ -426,6 +426,7 @@ impl Unflushed {
                 let text = format!("snapshot to {index}@{term}, {} bytes{members}", data.len());
                 (Self::Snapshot(Snapshot { index, term, membership, data }), text)
             }
+            Write::Files(_) => unreachable!("these Rafts have no files"),
             Write::CompactTo(index) => (Self::CompactTo(index), format!("cut up to {index}")),
         }
     }

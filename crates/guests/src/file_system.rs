@@ -1,15 +1,14 @@
 //! The files of one server. Each file and folder has two contents: the current one, and the one that was synced.
 //!
-//! The synced contents go to the server's disk as part of each snapshot that it writes, after the state machine's data:
+//! Each sync is a write of all synced contents to the server's disk:
 //!
 //! ```text
-//! data | separator | inodes | length of the data u64
 //! inode: number u64 | 0 u64 | length u64, bytes      or      number u64 | 1 u64 | count u64, (length u64, name, inode u64) each
 //! ```
 //!
 //! So they stall, tear and rot with that write, and a restart finds nothing that was not synced.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 /// The number of a file or folder.
 pub(super) type Inode = u64;
@@ -19,9 +18,6 @@ pub(super) const ROOT: Inode = 1;
 
 /// Maximum size of all files together, in bytes.
 const CAPACITY: usize = 1 << 28;
-
-/// Ends the state machine's data: the state machine takes it for a value longer than any snapshot, and reads no further.
-const SEPARATOR: [u8; 16] = [0xff; 16];
 
 /// What makes the name of a file durable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -74,21 +70,15 @@ pub(super) struct FileSystem {
     current: BTreeMap<Inode, Content>,
     synced: BTreeMap<Inode, Content>,
     pub(super) open: BTreeMap<u32, Descriptor>,
+    /// What each sync of this step has to write.
+    pub(super) writes: VecDeque<Vec<u8>>,
 }
 
 impl FileSystem {
-    /// An empty folder.
-    pub(super) fn new(naming: Naming) -> Self {
-        let synced = BTreeMap::from([(ROOT, Content::Folder(BTreeMap::new()))]);
-        Self { naming, current: synced.clone(), synced, open: BTreeMap::new() }
-    }
-
-    /// Splits what [`Self::encode`] wrote into the files and the state machine's data.
-    pub(super) fn decode(naming: Naming, bytes: &[u8]) -> Option<(Self, &[u8])> {
-        let (bytes, length) = bytes.split_last_chunk()?;
-        let (data, rest) = bytes.split_at_checked(u64::from_le_bytes(*length) as usize)?;
-        let rest = &mut rest.strip_prefix(&SEPARATOR)?;
-        let mut synced = BTreeMap::new();
+    /// The files that [`Self::encode`] wrote; an empty folder for no bytes.
+    pub(super) fn decode(naming: Naming, mut bytes: &[u8]) -> Option<Self> {
+        let rest = &mut bytes;
+        let mut synced = BTreeMap::from([(ROOT, Content::Folder(BTreeMap::new()))]);
         while let Some(inode) = take_number(rest) {
             let content = if take_number(rest)? == 0 {
                 Content::File(take_bytes(rest)?)
@@ -99,17 +89,15 @@ impl FileSystem {
             };
             synced.insert(inode, content);
         }
-        Some((Self { naming, current: synced.clone(), synced, open: BTreeMap::new() }, data))
+        Some(Self { naming, current: synced.clone(), synced, open: BTreeMap::new(), writes: VecDeque::new() })
     }
 
-    /// Appends the state machine's data, and all that was synced.
-    pub(super) fn encode(&self, data: &[u8], out: &mut Vec<u8>) {
+    /// Appends all that was synced.
+    fn encode(&self, out: &mut Vec<u8>) {
         let put = |numbers: &[u64], bytes: &[u8], out: &mut Vec<u8>| {
             out.extend(numbers.iter().flat_map(|number| number.to_le_bytes()));
             out.extend_from_slice(bytes);
         };
-        out.extend_from_slice(data);
-        out.extend(SEPARATOR);
         for inode in reachable(&[&self.synced], vec![ROOT]) {
             match &self.synced[&inode] {
                 Content::File(bytes) => put(&[inode, 0, bytes.len() as u64], bytes, out),
@@ -122,7 +110,6 @@ impl FileSystem {
                 }
             }
         }
-        put(&[data.len() as u64], &[], out);
     }
 
     pub(super) fn content(&self, inode: Inode) -> &Content {
@@ -216,6 +203,9 @@ impl FileSystem {
                 self.synced.insert(*other, content.clone());
             }
         }
+        let mut write = Vec::new();
+        self.encode(&mut write);
+        self.writes.push_back(write);
     }
 
     /// The folder in which a path ends, and its last name.
@@ -278,16 +268,13 @@ mod tests {
     }
 
     fn after_a_restart(files: &FileSystem, path: &str) -> Result<Vec<u8>, Errno> {
-        let mut bytes = Vec::new();
-        files.encode(b"state", &mut bytes);
-        let (files, data) = FileSystem::decode(files.naming, &bytes).unwrap();
-        assert_eq!(data, b"state");
+        let files = FileSystem::decode(files.naming, files.writes.back().map_or(&[], Vec::as_slice)).unwrap();
         files.read(files.find((ROOT, path))?).map(<[u8]>::to_vec)
     }
 
     #[test]
     fn a_journal_keeps_all_names_and_only_synced_bytes() {
-        let mut files = FileSystem::new(Naming::Journaled);
+        let mut files = FileSystem::decode(Naming::Journaled, &[]).unwrap();
         let inode = write(&mut files, "a", b"synced");
         write(&mut files, "b", b"lost");
         assert_eq!(after_a_restart(&files, "a"), Err(Errno::NotFound));
@@ -299,7 +286,7 @@ mod tests {
 
     #[test]
     fn by_posix_a_name_is_durable_once_its_folder_is_synced() {
-        let mut files = FileSystem::new(Naming::Posix);
+        let mut files = FileSystem::decode(Naming::Posix, &[]).unwrap();
         let mut before = Err(Errno::NotFound);
         for bytes in [b"old", b"new"] {
             let inode = write(&mut files, "a.tmp", bytes);
@@ -317,7 +304,7 @@ mod tests {
 
     #[test]
     fn wrong_operations_fail_and_change_nothing() {
-        let mut files = FileSystem::new(Naming::Posix);
+        let mut files = FileSystem::decode(Naming::Posix, &[]).unwrap();
         files.create((ROOT, "d"), Content::Folder(BTreeMap::new())).unwrap();
         let inode = write(&mut files, "d/a", b"x");
         let before = files.current.clone();

@@ -2,9 +2,16 @@
 //!
 //! Globals can be read and set only if they are exported, so the module gets exports for all that change.
 
-use wasm_encoder::{ExportKind, ExportSection, Module, RawSection};
-use wasmparser::{ExternalKind, Parser, Payload};
+use super::code::Rewriter;
+use super::limits::FUEL;
+use wasm_encoder::{
+    CodeSection, ConstExpr, ExportKind, ExportSection, GlobalSection, GlobalType, Module, RawSection, ValType,
+};
+use wasmparser::{ExternalKind, Import, ImportSectionReader, Parser, Payload, TypeRef};
 use wasmtime::{Error, Global, Instance, Memory, Result, Store, Val};
+
+/// The name under which a module exports its fuel.
+pub(super) const FUEL_EXPORT: &str = "squall_fuel";
 
 /// The pieces in which a memory is compared: pages of the machine.
 const PIECE: usize = 1 << 12;
@@ -70,35 +77,63 @@ fn exposed_globals<T>(store: &mut Store<T>, instance: &Instance) -> Vec<Global> 
     (0..).map_while(|number| instance.get_global(&mut *store, &name_of(number))).collect()
 }
 
-/// The module with exports for all its globals that change.
+/// The module with fuel, rewritten functions, and exports for all its globals that change.
 ///
 /// # Errors
 /// If it is no module.
-pub(super) fn exposed(bytes: &[u8]) -> Result<Vec<u8>> {
-    let mut changing = Vec::new();
-    let mut module = Module::new();
+pub(super) fn prepared(bytes: &[u8]) -> Result<Vec<u8>> {
+    let (mut module, mut globals, mut code) = (Module::new(), GlobalSection::new(), CodeSection::new());
+    let (mut changing, mut imported, mut functions, mut rewriter) = (Vec::new(), 0, 0, None);
     for payload in Parser::new(0).parse_all(bytes) {
-        let payload = payload.map_err(|error| Error::msg(error.to_string()))?;
-        if let Payload::GlobalSection(all) = &payload {
-            let all = all.clone().into_iter().zip(0..);
-            let mutable = all.filter(|(global, _)| global.as_ref().is_ok_and(|global| global.ty.mutable));
-            changing = mutable.map(|(_, number)| number).collect();
-        }
-        if let Payload::ExportSection(all) = payload {
-            let mut exports = ExportSection::new();
-            for export in all {
-                let export = export.map_err(|error| Error::msg(error.to_string()))?;
-                exports.export(export.name, kind(export.kind)?, export.index);
+        match payload? {
+            Payload::GlobalSection(all) => {
+                for global in all.into_iter_with_offsets() {
+                    let (start, global) = global?;
+                    changing.extend(global.ty.mutable.then_some(globals.len()));
+                    globals.raw(&bytes[start..global.init_expr.get_binary_reader().range().end]);
+                }
             }
-            for (number, global) in changing.iter().enumerate() {
-                exports.export(&name_of(number), ExportKind::Global, *global);
+            Payload::ExportSection(all) => {
+                let mut exports = ExportSection::new();
+                for export in all {
+                    let export = export?;
+                    exports.export(export.name, kind(export.kind)?, export.index);
+                }
+                for (number, global) in changing.iter().enumerate() {
+                    exports.export(&name_of(number), ExportKind::Global, *global);
+                }
+                exports.export(FUEL_EXPORT, ExportKind::Global, globals.len());
+                rewriter = Some(Rewriter::new(bytes, globals.len())?);
+                let fuel = GlobalType { val_type: ValType::I32, mutable: true, shared: false };
+                module.section(globals.global(fuel, &ConstExpr::i32_const(FUEL))).section(&exports);
             }
-            module.section(&exports);
-        } else if let Some((id, range)) = payload.as_section() {
-            module.section(&RawSection { id, data: &bytes[range] });
+            Payload::CodeSectionStart { count, .. } => functions = count,
+            Payload::CodeSectionEntry(body) => {
+                let rewriter = rewriter.as_ref().ok_or_else(|| Error::msg("it exports nothing"))?;
+                code.raw(&rewriter.rewrite(bytes, imported + code.len(), &body)?);
+                if code.len() == functions {
+                    module.section(&code);
+                }
+            }
+            other => {
+                if let Payload::ImportSection(all) = &other {
+                    imported = count_functions(all.clone())?;
+                }
+                if let Some((id, range)) = other.as_section() {
+                    module.section(&RawSection { id, data: &bytes[range] });
+                }
+            }
         }
     }
     Ok(module.finish())
+}
+
+/// The number of imports, which all have to be functions.
+fn count_functions(imports: ImportSectionReader<'_>) -> Result<u32> {
+    imports.into_imports().try_fold(0, |count, import| match import? {
+        Import { ty: TypeRef::Func(_), .. } => Ok(count + 1),
+        Import { name, .. } => Err(Error::msg(format!("it imports `{name}`, which is no function"))),
+    })
 }
 
 fn kind(of: ExternalKind) -> Result<ExportKind> {

@@ -14,10 +14,10 @@
 //!   the seed, text for people, and files on the simulated disk (`wasi`, `file_system`).
 //! - **A guest can't harm a run.** A trap, an endless loop, too much memory or an effect that makes no sense ends its server with a message,
 //!   and the run with a verdict (`node`).
-//! - **An endless loop is told by the clock on the wall**, after 10 seconds for a step that takes microseconds: counting instructions would
-//!   be exact, and cost a quarter of the speed.
+//! - **An endless loop is found by counting**, so the verdict does not depend on the machine (`code`).
 
 mod about;
+mod code;
 mod file_system;
 mod image;
 mod input;

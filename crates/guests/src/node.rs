@@ -2,7 +2,6 @@
 
 use super::file_system::FileSystem;
 use super::input;
-use super::limits::{EPOCHS, LONGEST_STEP};
 use super::module::{Loaded, Parts, at};
 use super::output::{Wrong, output};
 use super::shape::Shape;
@@ -10,8 +9,7 @@ use super::wasi::Host;
 use squall::ids::{Index, WriteId};
 use squall::replica::{Boot, Effect, Effects, Input, Members, Replica, Unrecoverable};
 use squall::time::LocalTime;
-use std::borrow::Cow;
-use wasmtime::{Result, Trap, TypedFunc};
+use wasmtime::{Result, TypedFunc};
 
 /// A server.
 pub(super) struct Node {
@@ -34,19 +32,13 @@ impl Node {
     pub(super) fn boot(
         loaded: &Loaded,
         boot: Boot<'_>,
-        (commit, members): (Index, &Members),
+        (commit, members, files): (Index, &Members, &[u8]),
         out: &mut Effects,
     ) -> std::result::Result<Self, Unrecoverable> {
-        let mut recovered = Cow::Borrowed(boot.recovered);
-        let mut files = loaded.about.files.map(FileSystem::new);
-        if let Some(naming) = loaded.about.files
-            && let Some(snapshot) = &mut recovered.to_mut().snapshot
-        {
-            let decoded = FileSystem::decode(naming, &snapshot.data);
-            let (found, data) = decoded.ok_or_else(|| Unrecoverable("its files can't be read".into()))?;
-            (files, snapshot.data) = (Some(found), data.to_vec());
-        }
-        let boot = Boot { recovered: &recovered, ..boot };
+        let decode = |naming| {
+            FileSystem::decode(naming, files).ok_or_else(|| Unrecoverable("its files can't be read".into()))
+        };
+        let files = loaded.about.files.map(decode).transpose()?;
         let mut laid_out = Vec::new();
         let mut chance = boot.stream.clone();
         input::boot(&boot, chance.word(), commit, members, &mut laid_out);
@@ -74,18 +66,18 @@ impl Node {
     /// Lets the guest take the input that is laid out, and reads what it wants done.
     fn take(&mut self, out: &mut Effects) -> std::result::Result<(), Wrong> {
         let place = self.call().map_err(|error| Wrong::Senseless(self.last_words(&error)))?;
-        let memory = self.parts.memory.data(&self.parts.store);
+        let (memory, host) = self.parts.memory.data_and_store_mut(&mut self.parts.store);
         let outside = || Wrong::Senseless("it pointed outside of its memory".into());
-        let files = self.parts.store.data().files.as_ref();
+        let files = host.files.as_mut();
         output(at(memory, place).ok_or_else(outside)?, &mut self.shape, &mut self.written, files, out)?;
-        let timer = self.parts.store.data_mut().timer.take().map(LocalTime::from_nanos);
+        let timer = host.timer.take().map(LocalTime::from_nanos);
         out.deadline = out.deadline.into_iter().chain(timer).min();
         Ok(())
     }
 
     fn call(&mut self) -> Result<u64> {
+        self.parts.refuel()?;
         let Parts { store, memory, .. } = &mut self.parts;
-        store.set_epoch_deadline(EPOCHS);
         store.data_mut().words.clear();
         let length = self.input.len();
         if length > self.room.1 {
@@ -107,11 +99,11 @@ impl Node {
     }
 
     /// What the guest said before it ended, or else why it did.
-    fn last_words(&self, error: &wasmtime::Error) -> String {
-        let host = self.parts.store.data();
-        if let Some(Trap::Interrupt) = error.downcast_ref() {
-            return format!("a step did not end within {} seconds", LONGEST_STEP.as_secs());
+    fn last_words(&mut self, error: &wasmtime::Error) -> String {
+        if let Some(why) = self.parts.endless_loop() {
+            return why;
         }
+        let host = self.parts.store.data();
         let words = String::from_utf8_lossy(&host.words);
         let is_last = |line: &&str| line.starts_with("panic: ") || line.starts_with("fatal error: ");
         let Some(message) = words.lines().find(is_last) else {

@@ -18,6 +18,9 @@ const FAILED: u8 = 17;
 /// A leader asks whether it still leads.
 const READ_ROUND: u8 = 18;
 
+/// The next call of `fd_sync` in this step takes its place among the writes.
+const SYNC: u8 = 19;
+
 /// Why what a guest returned can't be done.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Wrong {
@@ -102,7 +105,7 @@ pub(super) fn output(
     bytes: &[u8],
     shape: &mut Shape,
     written: &mut WriteId,
-    files: Option<&FileSystem>,
+    mut files: Option<&mut FileSystem>,
     out: &mut Effects,
 ) -> Read<()> {
     let mut from = Reader(bytes);
@@ -123,14 +126,19 @@ pub(super) fn output(
     while !from.0.is_empty() {
         let effect = match from.u8()? {
             1 => send(&mut from, &mut last_sent, out)?,
-            tag @ 2..=6 => {
-                let write = write(tag, &mut from, shape, files, out)?;
+            tag @ (2..=6 | SYNC) => {
+                let write = write(tag, &mut from, shape, files.as_deref_mut(), out)?;
                 *written = written.next();
                 Effect::Persist { id: *written, write }
             }
             tag => other(tag, &mut from, shape, out)?,
         };
         out.push(effect);
+    }
+    if files.is_some_and(|files| !files.writes.is_empty()) {
+        return Err(Wrong::Senseless(
+            "it synced a file without reporting the write; build Go modules without `-ldflags=-s`".into(),
+        ));
     }
     Ok(())
 }
@@ -151,7 +159,7 @@ fn write(
     tag: u8,
     from: &mut Reader<'_>,
     shape: &mut Shape,
-    files: Option<&FileSystem>,
+    files: Option<&mut FileSystem>,
     out: &mut Effects,
 ) -> Read<Write> {
     Ok(match tag {
@@ -173,11 +181,13 @@ fn write(
                 return Err(Wrong::Senseless("the members of its snapshot are none".into()));
             }
             shape.snapshot(index, term);
-            let data = match files {
-                Some(files) => out.write(|bytes| files.encode(data, bytes)),
-                None => out.bytes(data),
-            };
-            Write::Snapshot { index, term, membership: out.bytes(membership), data }
+            Write::Snapshot { index, term, membership: out.bytes(membership), data: out.bytes(data) }
+        }
+        SYNC => {
+            let synced = files.and_then(|files| files.writes.pop_front());
+            Write::Files(
+                out.bytes(&synced.ok_or_else(|| "it reports a sync that it has not made".to_owned())?),
+            )
         }
         _ => {
             let index = from.index()?;

@@ -69,13 +69,6 @@ impl Guest {
         Self::new(&bytes).map_err(|why| (format!("`{name}` can't be run: {why}"), help))
     }
 
-    /// Collects what its servers write to standard output from here on, in order.
-    pub fn capture_output(&mut self) -> Receiver<Vec<u8>> {
-        let (sender, receiver) = channel();
-        self.loaded.output = Some(sender);
-        receiver
-    }
-
     fn kind(&self, kind: u8) -> Option<&'static Kind> {
         self.kinds[usize::from(kind)]
     }
@@ -83,18 +76,19 @@ impl Guest {
 
 impl Software for Guest {
     fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
-        self.boot_with_commit(boot, Index::ZERO, out)
+        self.boot_with_files(boot, Index::ZERO, &[], out)
     }
 
-    fn boot_with_commit(
+    fn boot_with_files(
         &self,
         boot: Boot<'_>,
         commit: Index,
+        files: &[u8],
         out: &mut Effects,
     ) -> Result<Box<dyn Replica>, Unrecoverable> {
         // A server whose disk is blank may have forgotten what it promised.
         let Some(members) = boot.recovered.genesis else { return Ok(Box::new(Silent)) };
-        Ok(Box::new(Node::boot(&self.loaded, boot, (commit, &members), out)?))
+        Ok(Box::new(Node::boot(&self.loaded, boot, (commit, &members, files), out)?))
     }
 
     fn classify(&self, kind: u8, payload: &[u8]) -> Option<Class> {
@@ -138,6 +132,12 @@ impl Software for Guest {
 
     fn lacks(&self) -> &[(&'static str, &'static str)] {
         &self.lacks
+    }
+
+    fn capture_output(&self) -> Option<Receiver<Vec<u8>>> {
+        let (sender, receiver) = channel();
+        *self.loaded.output.lock().ok()? = Some(sender);
+        Some(receiver)
     }
 
     fn package(&self) -> &str {

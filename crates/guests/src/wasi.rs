@@ -55,9 +55,7 @@ impl Host {
 pub(super) fn offer(linker: &mut Linker<Host>, module: &Module) -> Result<()> {
     linker.allow_shadowing(true);
     for import in module.imports() {
-        let ExternType::Func(kind) = import.ty() else {
-            return Err(Error::msg(format!("it imports `{}`, which is no function", import.name())));
-        };
+        let ExternType::Func(kind) = import.ty() else { continue };
         if import.module() != WASI {
             let name = format!("{}.{}", import.module(), import.name());
             return Err(Error::msg(format!("it imports `{name}`, and Squall offers `{WASI}` alone")));

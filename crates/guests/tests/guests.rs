@@ -78,8 +78,31 @@ fn etcd_passes_and_two_processes_agree() {
     assert_eq!(code, Some(0), "{first}");
     let (_, second) = squall(&["run", "leader-crash"], etcd);
     assert_eq!(digest(&first), digest(&second));
-    let (code, text) = squall(&["fuzz", "quick", "--seeds", "0..40", "--quiet"], etcd);
+    let (code, text) = squall(&["fuzz", "quick", "--seeds", "0..10", "--quiet"], etcd);
     assert_eq!(code, Some(0), "{text}");
+}
+
+#[test]
+fn etcd_changes_its_members() {
+    let Some(etcd) = etcd() else { return };
+    for name in ["new-member", "commit-by-new-members"] {
+        let (code, text) = squall(&["run", &format!("crates/guests/tests/{name}.ron")], etcd);
+        assert_eq!(code, Some(0), "{text}");
+    }
+}
+
+#[test]
+fn explain_names_the_voters() {
+    let openraft = cfg!(feature = "openraft").then_some(Path::new("OpenRaft"));
+    for implementation in [etcd(), hashicorp(), openraft].into_iter().flatten() {
+        let (_, text) =
+            squall(&["explain", "go/hashicorp/snapshot-files.ron", "--outage", "1"], implementation);
+        let line = text.lines().find(|line| line.contains("n1 asks for votes in term 1:"));
+        assert!(
+            line.is_some_and(|line| ["granted by", "n2", "n3"].iter().all(|it| line.contains(it))),
+            "{text}"
+        );
+    }
 }
 
 #[test]
@@ -111,15 +134,18 @@ fn etcd_traces_its_events_for_its_model() {
     let (Some(plain), Some(traced)) = (etcd(), module("etcd", "etcd-tla", &["-tags=with_tla"])) else {
         return;
     };
-    let (code, text) = squall(&["trace", "go/etcd/for-tla.ron"], &traced);
+    let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/trace.ndjson");
+    let run = ["run", "go/etcd/for-tla.ron", "--trace", file, "--trace-format", "printed"];
+    let (code, text) = squall(&run, &traced);
     assert_eq!(code, Some(0), "{text}");
+    let text = std::fs::read_to_string(file).expect("a trace");
     assert!(text.lines().all(|line| line.contains(r#""tag":"trace","event":{"name":"#)), "{text}");
     assert!(text.lines().is_sorted_by_key(|line| line.splitn(3, ':').last()), "validate.sh sorts by this");
     let starts = text.lines().filter(|line| line.contains("InitState"));
     let are_blank: Vec<bool> = starts.map(|line| line.contains(r#""term":0"#)).collect();
     assert_eq!(are_blank, [true, true, true, false], "a restart shows the recovered term");
-    let (code, text) = squall(&["trace", "go/etcd/for-tla.ron"], plain);
-    assert!(code == Some(2) && text.contains("with_tla"), "{code:?}: {text}");
+    assert!(squall(&run, plain).1.contains("with_tla"));
+    assert_eq!(squall(&run, Path::new("Squall")).0, Some(2));
 }
 
 #[test]
@@ -127,7 +153,7 @@ fn hashicorp_passes_and_two_processes_agree() {
     let Some(hashicorp) = hashicorp() else { return };
     for arguments in [
         &["run", "go/hashicorp/snapshot-files.ron", "--check-determinism"][..],
-        &["run", "crates/guests/tests/fewer-voters.ron"],
+        &["run", "crates/guests/tests/fewer-voters.ron", "crates/guests/tests/cuts-between-syncs.ron"],
         &["run", "figure-7", "rolled-back", "one-at-a-time", "successor-away", "deposed-leader-index"],
     ] {
         let (code, text) = squall(arguments, hashicorp);

@@ -14,7 +14,7 @@
 //! failures can't be reproduced.
 //!
 //! A failed test panics with the verdict, its evidence and the command that runs it again. The environment variable
-//! `SQUALL_SEEDS=17..18` replaces the seeds of all random runs.
+//! `SQUALL_SEEDS=17..18` replaces the seeds of all random runs; `fuzz` does not shrink a single seed again.
 
 use crate::fuzz::{Failure, Shrink, Shrunk, Strategy, slug_of};
 use crate::report::{Judges, Report, RunVerdict};
@@ -24,6 +24,7 @@ use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{self, Meant};
 use std::ops::{ControlFlow, Range};
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 use std::{fmt, fs, io};
 
 /// The folder for findings of `fuzz`, relative to the working directory, which is the package's folder in a test.
@@ -31,6 +32,9 @@ const FOLDER: &str = "target/squall/testing";
 
 /// Maximum number of runs while shrinking; takes a few seconds.
 const MOST_RUNS: u64 = 20_000;
+
+/// The time between two lines about the progress of a hunt.
+const PROGRESS_EVERY: Duration = Duration::from_secs(30);
 
 /// Learned runs that pass are repeated if their seed is a multiple of this, or if they are the first of a call.
 const LEARNED_REPEATED: u64 = 250;
@@ -40,6 +44,8 @@ const LEARNED_REPEATED: u64 = 250;
 pub struct Storm {
     software: Option<Own>,
     strategy: Strategy,
+    jobs: usize,
+    budget: Duration,
 }
 
 /// A random run that failed, with the smallest scenario that fails in the same way.
@@ -60,12 +66,12 @@ pub struct Found {
 impl Storm {
     /// Nodes run the implementation that a scenario names, or else Squall's Raft.
     pub const fn squall() -> Self {
-        Self { software: None, strategy: Strategy::Blind }
+        Self { software: None, strategy: Strategy::Blind, jobs: 0, budget: Duration::MAX }
     }
 
     /// Nodes run this implementation, whatever a scenario names.
     pub const fn over(software: Own) -> Self {
-        Self { software: Some(software), strategy: Strategy::Blind }
+        Self { software: Some(software), ..Self::squall() }
     }
 
     /// Random runs learn from each other, like those of `squall fuzz --learn`. They are shorter, so give them more
@@ -73,6 +79,18 @@ impl Storm {
     #[must_use]
     pub const fn learning(self) -> Self {
         Self { strategy: Strategy::Learning, ..self }
+    }
+
+    /// Makes this many random runs at a time. The default, 0, is one for each core.
+    #[must_use]
+    pub const fn jobs(self, jobs: usize) -> Self {
+        Self { jobs, ..self }
+    }
+
+    /// Ends a hunt after this much real time, even if seeds are left. Shrinking a failure takes extra time.
+    #[must_use]
+    pub const fn within(self, budget: Duration) -> Self {
+        Self { budget, ..self }
     }
 
     /// Runs a scenario, or all in a folder and its subfolders, each with its own seed. With an implementation of your
@@ -89,7 +107,11 @@ impl Storm {
             let is_repeated = self.software.is_some() || runner::is_repeated(number, plan.seed);
             let report = self.report(plan, is_repeated);
             if report.failed() {
-                failed.push(self.describe_failure(path, plan, &report));
+                let again = match self.software {
+                    None => format!("squall run {} --seed {}", path.display(), plan.seed),
+                    Some(_) => replay(None),
+                };
+                failed.push(format!("{}replay: {again}\n", self.describe_failure(path, plan, &report)));
             }
         }
         assert!(
@@ -107,7 +129,12 @@ impl Storm {
     /// If a run fails, with the smallest scenario that fails in the same way. That is also written to a file in
     /// `target/squall/testing`. Also panics like [`hunt`](Self::hunt).
     pub fn fuzz(&self, profile: &str, seeds: Range<u64>) {
-        if let Some(found) = self.hunt(profile, seeds) {
+        if let Some((seed, plan)) = self.first_failure(profile, seeds) {
+            if chosen_seeds() == Some(seed..seed + 1) {
+                let story = self.describe_failure(Path::new(profile), &plan, &self.report(&plan, false));
+                panic!("{story}replay: {}", replay(Some(seed)));
+            }
+            let found = self.shrink(profile, seed, plan);
             let kept = match found.keep(Path::new(FOLDER)) {
                 Ok(path) => format!("kept in: {}", path.display()),
                 Err(error) => format!("not kept: {error}"),
@@ -122,14 +149,23 @@ impl Storm {
     /// # Panics
     /// If the profile does not exist, if no run had a leader or served a client, or if a repeated run differed.
     pub fn hunt(&self, profile: &str, seeds: Range<u64>) -> Option<Found> {
+        self.first_failure(profile, seeds).map(|(seed, plan)| self.shrink(profile, seed, plan))
+    }
+
+    /// The seed and plan of the first random run that fails.
+    #[expect(clippy::disallowed_methods, reason = "the clock decides only how many runs are made")]
+    fn first_failure(&self, profile: &str, seeds: Range<u64>) -> Option<(u64, Plan)> {
+        let (began, mut runs, mut next_line) = (std::time::Instant::now(), 0_u64, PROGRESS_EVERY);
         let ranges = read_profile(profile);
         let seeds = chosen_seeds().unwrap_or(seeds);
-        let jobs = std::thread::available_parallelism().map_or(1, std::num::NonZeroUsize::get);
+        let cores = std::thread::available_parallelism().map_or(1, std::num::NonZeroUsize::get);
+        let jobs = if self.jobs == 0 { cores } else { self.jobs };
         let (mut failing, mut telling, mut empty) = (None, 0, None);
         let run = |hunter: &mut Hunter<'_>, seed: u64| {
             let RandomRun { plan, report, .. } = hunter.run(seed);
             let report = self.repeat(report, &plan, seed - seeds.start, seed);
             let lacking = report.reason().filter(|_| report.verdict == RunVerdict::Vacuous);
+            let lacking = lacking.map(|reason| reason + &notes(&report));
             let has_failed = report.nondeterminism.is_some() || Failure::of(&report).is_some();
             (has_failed.then_some((seed, plan, report.nondeterminism)), lacking)
         };
@@ -139,7 +175,17 @@ impl Storm {
             failing = failed;
             telling += u64::from(lacking.is_none());
             empty = empty.take().or(lacking);
-            if failing.is_some() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+            runs += 1;
+            let spent = began.elapsed();
+            if spent >= next_line.min(self.budget) {
+                eprintln!("{profile}: {runs} runs in {spent:.0?}");
+                next_line = spent + PROGRESS_EVERY;
+            }
+            if failing.is_some() || spent >= self.budget {
+                ControlFlow::Break(())
+            } else {
+                ControlFlow::Continue(())
+            }
         });
         if let (0, Some(lacking)) = (telling, empty) {
             panic!("no run of {profile} showed anything: {lacking}\nreplay: {}", replay(Some(seeds.start)));
@@ -151,7 +197,7 @@ impl Storm {
                 replay(Some(seed))
             );
         }
-        Some(self.shrink(profile, seed, plan))
+        Some((seed, plan))
     }
 
     /// Repeats a random run that failed, and some that passed. `number` is its place in the hunt.
@@ -219,11 +265,7 @@ impl Storm {
         let reason = report.reason().map_or(String::new(), |reason| format!(": {reason}"));
         let story = story.lines().skip(1).map(|line| line.trim_start_matches("//")).collect::<Vec<_>>();
         let story = report.nondeterminism.clone().unwrap_or_else(|| story.join("\n"));
-        let again = match self.software {
-            None => format!("squall run {name} --seed {}", plan.seed),
-            Some(_) => replay(None),
-        };
-        format!("{name}: {}{reason}\n{}\nreplay: {again}\n", report.verdict, story)
+        format!("{name}: {}{reason}{}\n{story}\n", report.verdict, notes(report))
     }
 
     fn kind_name(&self, kind: u8) -> String {
@@ -250,6 +292,11 @@ impl fmt::Display for Found {
             failure.signature
         )
     }
+}
+
+/// The mistakes that a run shows, each on a new line.
+fn notes(report: &Report) -> String {
+    report.mistakes.iter().map(|mistake| format!("\nnote: {mistake}")).collect()
 }
 
 /// All files in a folder and its subfolders, sorted by name.

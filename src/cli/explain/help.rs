@@ -1,20 +1,25 @@
 //! Measures that an operator can take, tried over the same seeds and ranked by effect.
 
 use crate::advise::{Measure, Runs, measures};
+use crate::cli::Output;
 use crate::cli::options::Jobs;
 use crate::report::Report;
 use crate::report::format::{counted, percent, short};
 use crate::report::page::{FAINT, GOOD, ODD, Page};
 use crate::runner::paired_runs;
 use serde_json::{Value, json};
-use squall_core::plan::Plan;
+use squall_core::plan::{Implementation, Plan};
 use squall_core::time::{Duration, Time};
+use squall_language::adapters;
 
 /// Minimum and default number of seeds for each measure.
 const SEEDS: (u64, u64) = (10, 20);
 
 /// The usual and the maximum number of events of all trials together: a few seconds, and half a minute.
 const EVENTS: (u64, u64) = (40_000_000, 150_000_000);
+
+/// An event takes about this many times as long with a module or openraft as with Squall's Raft.
+const GUEST_COST: u64 = 30;
 
 /// How many of the measures that help are shown.
 const SHOWN: usize = 5;
@@ -31,17 +36,32 @@ pub(super) struct Help {
 }
 
 /// Tries each measure, starting at the plan's seed. None if there is no outage to help against, or the runs would take too long.
-pub(super) fn tried(plan: &Plan, report: &Report, (seeds, jobs): (Option<u64>, Jobs)) -> Option<Help> {
+pub(super) fn tried(
+    plan: &Plan,
+    report: &Report,
+    (seeds, jobs): (Option<u64>, Jobs),
+    output: &Output,
+) -> Option<Help> {
     let usual_start = plan.cluster.raft.election_timeout.1.saturating_mul(2);
     let is_outage =
         report.outages.iter().any(|outage| outage.from > Time::ZERO || outage.length > usual_start);
     let all = if is_outage && seeds != Some(0) { measures(plan, report) } else { Vec::new() };
-    let each = report.events.max(1).saturating_mul(all.len() as u64 + 1);
-    let affordable = (EVENTS.0 / each).clamp(SEEDS.0, SEEDS.1);
-    let seeds = seeds.or_else(|| (each.saturating_mul(affordable) <= EVENTS.1).then_some(affordable))?;
     if all.is_empty() {
         return None;
     }
+    let is_slow =
+        matches!(plan.cluster.implementation, Implementation::Guest(name) if adapters::usual() != Some(name));
+    let runs = all.len() as u64 + 1;
+    let each = report.events.max(1).saturating_mul(runs * if is_slow { GUEST_COST } else { 1 });
+    let affordable = (EVENTS.0 / each).clamp(SEEDS.0, SEEDS.1);
+    if seeds.is_none() && each.saturating_mul(affordable) > EVENTS.1 {
+        let runs = runs * affordable;
+        output.diagnose(&format_args!(
+            "help: --trials {affordable} finds out what would have helped, in {runs} more runs"
+        ));
+        return None;
+    }
+    let seeds = seeds.unwrap_or(affordable);
     let plans: Vec<&Plan> = [plan].into_iter().chain(all.iter().map(|measure| &measure.plan)).collect();
     let mut came_to = paired_runs(plan, &plans, (plan.seed, seeds), jobs.threads(), true)?;
     let present = came_to.remove(0);

@@ -29,7 +29,7 @@ pub(super) fn run(
             "error: --focus prints records, which can't be part of a JSON document\nhelp: add --trace FILE";
         return Err(Failure::BadInput(text.into()));
     }
-    let trace = closer.trace.as_deref().map(|path| trace::Target::begin(path, closer.trace_format));
+    let trace = closer.trace.as_deref().map(|path| trace::Target::begin(path, closer.trace_format, plan));
     let mut trace = trace.transpose()?.map(|target| Focused::new(focus.clone(), target));
     let history = closer.history.as_deref().map(trace::Target::history);
     let mut history = history.transpose()?;
@@ -62,6 +62,7 @@ pub(super) fn run(
         others.extend(arguments.check_determinism.then_some(&mut checkpoints as &mut dyn Observer));
         timed(|| runner::judge(plan, &mut judges, &mut others, &options))
     };
+    let trace = trace.map(|trace| trace.into_observer().take_printed(plan.seed, output));
     let evidence = runner::evidence(plan, &judges, &options);
     drop(options);
     outcome.file = Some(scenario.name());
@@ -82,8 +83,7 @@ pub(super) fn run(
     }
     // Files that can't be written must not hide the verdict.
     troubles.extend(print(&report, &Host { wall_ns }, arguments, output).err());
-    if let Some(trace) = trace {
-        let mut trace = trace.into_observer();
+    if let Some(mut trace) = trace {
         trace.write_excerpt((plan, &judges, &report), focus, again().until, output);
         troubles.extend(trace.end().err());
     }

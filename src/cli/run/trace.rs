@@ -10,7 +10,10 @@ use crate::trace::{
 use anyhow::Context;
 use squall_core::plan::Plan;
 use squall_core::time::Time;
+use squall_language::adapters;
+use std::io::Write;
 use std::path::{Path, PathBuf};
+use std::sync::mpsc::Receiver;
 
 /// The format of a trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
@@ -23,6 +26,8 @@ pub(super) enum Format {
     Chrome,
     /// A log with vector clocks, for bestchai.bitbucket.io/shiviz.
     Shiviz,
+    /// What the servers of a WebAssembly module print, such as the events for etcd's TLA+ model.
+    Printed,
 }
 
 impl Format {
@@ -39,7 +44,7 @@ impl Format {
     fn make(self) -> Box<dyn trace::Format> {
         match self {
             Self::Jsonl => Box::new(JsonLines::new(runner::kind_name)),
-            Self::Text => Box::new(TextLines::new(runner::kind_name)),
+            Self::Text | Self::Printed => Box::new(TextLines::new(runner::kind_name)),
             Self::Chrome => Box::new(ChromeTrace::new(runner::kind_name)),
             Self::Shiviz => Box::new(ShiViz::new(runner::kind_name)),
         }
@@ -53,16 +58,51 @@ const DRAWN: usize = 3_000;
 pub(super) struct Target {
     path: PathBuf,
     scribe: Scribe<NewFile>,
-    /// Whether only an excerpt is written, after the run.
-    is_excerpt: bool,
+    content: Content,
+}
+
+/// What a trace contains.
+enum Content {
+    Records,
+    /// Some of the records, written after the run.
+    Excerpt,
+    /// What the servers print, while they run.
+    Printing(Receiver<Vec<u8>>),
+    /// The lines that they have printed.
+    Printed(String),
 }
 
 impl Target {
     /// Begins a trace. Fails before the run if the file can't be written.
-    pub(super) fn begin(path: &Path, format: Option<Format>) -> Result<Self, Failure> {
+    pub(super) fn begin(path: &Path, format: Option<Format>, plan: &Plan) -> Result<Self, Failure> {
         let format = format.unwrap_or_else(|| Format::new(path));
-        let target = Self::new(path, format.make())?;
-        Ok(Self { is_excerpt: format == Format::Shiviz, ..target })
+        let content = match format {
+            Format::Shiviz => Content::Excerpt,
+            Format::Printed => {
+                let printed = adapters::of(plan.cluster.implementation).capture_output();
+                let text = "error: --trace-format printed needs a WebAssembly module\nhelp: name one with --implementation (see docs/guests.md)";
+                Content::Printing(printed.ok_or_else(|| Failure::BadInput(text.into()))?)
+            }
+            _ => Content::Records,
+        };
+        Ok(Self { content, ..Self::new(path, format.make())? })
+    }
+
+    /// Takes what the servers have printed, before the run is repeated. Lines that are JSON objects get `seed` and `sequence`.
+    /// The sequence comes second and has a fixed width, because etcd's `validate.sh` sorts lines as text by that value.
+    pub(super) fn take_printed(mut self, seed: u64, output: &Output) -> Self {
+        let Content::Printing(printed) = &self.content else { return self };
+        let bytes: Vec<u8> = printed.try_iter().flatten().collect();
+        if bytes.is_empty() {
+            output.diagnose(&"warning: the servers printed nothing, so the trace is empty\nhelp: build the module with tracing; etcd's Raft needs `-tags with_tla`");
+        }
+        let number = |(sequence, line): (usize, &str)| match line.strip_prefix("{\"") {
+            Some(rest) => format!(r#"{{"seed":"{seed}","sequence":"{sequence:010}","{rest}"#) + "\n",
+            None => format!("{line}\n"),
+        };
+        self.content =
+            Content::Printed(String::from_utf8_lossy(&bytes).lines().enumerate().map(number).collect());
+        self
     }
 
     /// Writes as many records as ShiViz can draw: the last before the first broken rule, or the first after the first fault.
@@ -73,7 +113,7 @@ impl Target {
         until: Option<Time>,
         output: &Output,
     ) {
-        if !self.is_excerpt {
+        if !matches!(self.content, Content::Excerpt) {
             return;
         }
         let first_fault = report.faults.iter().filter_map(|fault| fault.from_ns).min();
@@ -104,12 +144,15 @@ impl Target {
 
     fn new(path: &Path, format: Box<dyn trace::Format>) -> Result<Self, Failure> {
         let file = NewFile::create(path).map_err(anyhow::Error::from)?;
-        Ok(Self { path: path.to_owned(), scribe: Scribe::new(file, format), is_excerpt: false })
+        Ok(Self { path: path.to_owned(), scribe: Scribe::new(file, format), content: Content::Records })
     }
 
     /// Finishes the file.
     pub(super) fn end(self) -> anyhow::Result<()> {
-        let file = self.scribe.finish();
+        let file = self.scribe.finish().and_then(|mut file| match &self.content {
+            Content::Printed(lines) => file.write_all(lines.as_bytes()).map(|()| file),
+            _ => Ok(file),
+        });
         file.with_context(|| format!("{}: can't be written", self.path.display()))?.commit()?;
         Ok(())
     }
@@ -117,7 +160,7 @@ impl Target {
 
 impl Observer for Target {
     fn observe(&mut self, record: &Record) {
-        if !self.is_excerpt {
+        if matches!(self.content, Content::Records) {
             self.scribe.observe(record);
         }
     }

@@ -6,7 +6,7 @@
 //! append 3: first u64, entries       truncate 4: from u64
 //! snapshot 5: base, data             compact 6: to u64, hash u64             base 7: base
 //! genesis 8: members                 snapshot 9: base, membership's length u32, membership, data
-//! commit 10: index u64
+//! commit 10: index u64               files 11: bytes
 //! base: index u64, term u64, hash u64
 //! ```
 //!
@@ -52,6 +52,7 @@ const BASE: u8 = 7;
 const MEMBERS: u8 = 8;
 const SNAPSHOT_WITH_MEMBERS: u8 = 9;
 const COMMIT: u8 = 10;
+const FILES: u8 = 11;
 /// Length of the checksum at the beginning of a record.
 const TAG: usize = 4;
 /// Length of the checksum and both lengths before a record's kind. The inverted length tells a rotten length from a
@@ -70,6 +71,8 @@ pub struct Disk {
     durable: usize,
     /// The commit index read by the last start.
     commit: Index,
+    /// The files read by the last start.
+    files: Vec<u8>,
     waiting: VecDeque<Waiting>,
     /// Whether a snapshot or a compaction may be among the waiting writes.
     special: bool,
@@ -110,9 +113,9 @@ struct Waiting {
     id: WriteId,
     /// Its end in the image.
     end: usize,
-    /// Whether it needs a flush of its own: a snapshot or a compaction.
+    /// Whether it needs a flush of its own: a snapshot, a compaction or files.
     alone: bool,
-    /// Whether it is a compaction, after which the image is rewritten.
+    /// Whether the image is rewritten after it: a compaction or files.
     compacts: bool,
 }
 
@@ -124,6 +127,7 @@ impl Disk {
             intact: true,
             durable: 0,
             commit: Index::ZERO,
+            files: Vec::new(),
             waiting: VecDeque::new(),
             special: false,
             flushing: None,
@@ -177,6 +181,11 @@ impl Disk {
         });
     }
 
+    /// Writes the software's own files in place of the previous ones.
+    pub(crate) fn write_files(&mut self, id: WriteId, files: &[u8]) {
+        self.write(id, FILES, |image| image.extend_from_slice(files));
+    }
+
     /// Writes the commit index. This causes no flush, because nobody waits for it: it becomes durable with another
     /// write.
     pub fn write_commit(&mut self, commit: Index) {
@@ -191,7 +200,8 @@ impl Disk {
 
     fn write(&mut self, id: WriteId, kind: u8, body: impl FnOnce(&mut Vec<u8>)) {
         self.record(kind, body);
-        let (alone, compacts) = (matches!(kind, SNAPSHOT | SNAPSHOT_WITH_MEMBERS | COMPACT), kind == COMPACT);
+        let compacts = matches!(kind, COMPACT | FILES);
+        let alone = compacts || matches!(kind, SNAPSHOT | SNAPSHOT_WITH_MEMBERS);
         if self.instant {
             if self.faults.lies == 0 {
                 self.durable = self.image.len();
@@ -357,6 +367,9 @@ impl Disk {
         if read.commit > Index::ZERO {
             put_record(COMMIT, |image| image.extend_from_slice(&read.commit.0.to_le_bytes()), &mut image);
         }
+        if !read.files.is_empty() {
+            put_record(FILES, |image| image.extend_from_slice(read.files), &mut image);
+        }
         put_record(BASE, |image| put_base(read.base, image), &mut image);
         let entries = |image: &mut Vec<u8>| {
             image.extend_from_slice(&(read.base.index.0 + 1).to_le_bytes());
@@ -423,8 +436,8 @@ impl Disk {
     /// As [`recover`](Self::recover).
     pub fn start(&mut self) -> Result<(Recovered, u64), Unrecoverable> {
         let (log, sound) = recovery::replay(&self.image, self.durable, self.intact)?;
-        let (commit, recovered) = (log.commit, log.into_recovered());
-        self.commit = commit;
+        (self.commit, self.files) = (log.commit, log.files.to_vec());
+        let recovered = log.into_recovered();
         let torn = self.image.len() - sound;
         self.image.truncate(sound);
         self.durable = sound;
@@ -434,6 +447,11 @@ impl Disk {
     /// The commit index that the last start has read; 0 if there was none.
     pub fn commit(&self) -> Index {
         self.commit
+    }
+
+    /// The files that the last start has read.
+    pub(crate) fn files(&self) -> &[u8] {
+        &self.files
     }
 
     /// Begins a stall: no flush ends.

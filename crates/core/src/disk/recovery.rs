@@ -1,8 +1,8 @@
 //! Reads a disk's image at a start.
 
 use super::{
-    APPEND, BASE, COMMIT, COMPACT, GENESIS, HARD_STATE, MEMBERS, PREFIX, SNAPSHOT, SNAPSHOT_WITH_MEMBERS,
-    TAG, TRUNCATE,
+    APPEND, BASE, COMMIT, COMPACT, FILES, GENESIS, HARD_STATE, MEMBERS, PREFIX, SNAPSHOT,
+    SNAPSHOT_WITH_MEMBERS, TAG, TRUNCATE,
 };
 use crate::ids::{Index, NodeId, Term};
 use crate::replica::{Base, Entries, HardState, Members, Membership, Recovered, Snapshot, Unrecoverable};
@@ -125,6 +125,7 @@ pub(super) struct Replayed<'a> {
     pub(super) hard_state: HardState,
     pub(super) base: Base,
     pub(super) commit: Index,
+    pub(super) files: &'a [u8],
     /// The last snapshot: its base, membership and data.
     pub(super) snapshot: Option<(Base, &'a [u8], &'a [u8])>,
     /// The entries after the base, without gaps.
@@ -190,6 +191,7 @@ impl<'a> Replayed<'a> {
                 self.compact(Index(u64::from_le_bytes(*to)), hash)?;
             }
             COMMIT => self.commit = Index(u64::from_le_bytes(body.try_into().ok()?)),
+            FILES => self.files = body,
             BASE => {
                 let (base, []) = base(body)? else { return None };
                 self.begin_after(base);

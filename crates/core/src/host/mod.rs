@@ -254,11 +254,11 @@ impl Host {
             let process = Process::boot(
                 self.id,
                 self.epoch,
-                (&recovered, self.disk.commit()),
+                (&recovered, &self.disk),
                 log,
                 &mut self.effects,
                 &Setup { options, ..*setup },
-                (self.clock, wire.now),
+                (self.clock, wire),
             )?;
             Ok((process, record))
         });

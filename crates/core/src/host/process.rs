@@ -83,14 +83,14 @@ pub(super) fn has_boot_effects(effects: &Effects) -> bool {
 }
 
 impl Process {
-    pub(super) fn boot(
+    pub(super) fn boot<O: Observer>(
         id: NodeId,
         epoch: Epoch,
-        (recovered, commit): (&Recovered, Index),
+        (recovered, disk): (&Recovered, &Disk),
         log: Log,
         effects: &mut Effects,
         setup: &Setup<'_>,
-        (clock, now): (Clock, Time),
+        (clock, wire): (Clock, &mut Wire<'_, O>),
     ) -> Result<Self, Unrecoverable> {
         *effects = Effects::default();
         let stream = Stream::new(setup.seed, "replica", u64::from(id.0), epoch.0);
@@ -101,11 +101,14 @@ impl Process {
             options: setup.options,
             recovered,
             stream,
-            now: clock.local_time(now),
+            now: clock.local_time(wire.now),
             is_first,
             priority,
         };
-        let replica = setup.software.boot_with_commit(boot, commit, effects)?;
+        let replica = setup.software.boot_with_files(boot, disk.commit(), disk.files(), effects);
+        let replica = replica.inspect_err(|why| {
+            wire.trace.effect(id.into(), Body::BootRefused { message: kept(why.0.as_bytes()) });
+        })?;
         let initial = Membership::initial(recovered.genesis.unwrap_or_default());
         let mut calls = Vec::new();
         calls.resize_with(setup.nodes, Calls::default);

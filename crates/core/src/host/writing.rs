@@ -43,6 +43,7 @@ impl Process {
                 let content = (effects.get(membership), effects.get(data));
                 self.persist_snapshot(id, (index, term), content, disk, wire);
             }
+            Write::Files(files) => self.persist_files(id, effects.get(files), disk, wire),
             Write::CompactTo(to) => self.persist_compaction(id, to, disk, wire),
             Write::TruncateFrom(from) => {
                 disk.write_truncation(id, from.0);
@@ -71,6 +72,12 @@ impl Process {
         let bytes = data.len() as u32;
         let body = Body::SnapshotWritten { write: id, index, term, hash: last.hash, bytes };
         wire.trace.effect(self.id.into(), body);
+    }
+
+    #[cold]
+    fn persist_files<O: Observer>(&self, id: WriteId, files: &[u8], disk: &mut Disk, wire: &mut Wire<'_, O>) {
+        disk.write_files(id, files);
+        wire.trace.effect(self.id.into(), Body::FilesSynced { write: id, bytes: files.len() as u32 });
     }
 
     #[cold]

@@ -213,6 +213,9 @@ pub enum Write {
     },
     /// Remove the entries up to and including this one, which becomes the log's base.
     CompactTo(Index),
+    /// The software's own files, in a form of its choice. They replace the previous ones, and come back with
+    /// [`Software::boot_with_files`](super::Software::boot_with_files).
+    Files(Bytes),
 }
 
 /// The buffer that a step fills. It is reused, so that steps allocate nothing in the long run.

@@ -53,7 +53,7 @@ pub trait Software {
     fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable>;
 
     /// Like [`boot`](Self::boot), for software that has its disk keep the commit index ([`Effects::keep_commit`]):
-    /// `commit` is the last durable one, or 0. Hosts call this; by default it calls `boot`.
+    /// `commit` is the last durable one, or 0. By default it calls `boot`.
     ///
     /// # Errors
     /// [`Unrecoverable`] if no replica can be started from this. The node then stays down.
@@ -64,6 +64,21 @@ pub trait Software {
         out: &mut Effects,
     ) -> Result<Box<dyn Replica>, Unrecoverable> {
         self.boot(boot, out)
+    }
+
+    /// Like [`boot_with_commit`](Self::boot_with_commit), for software with files of its own: `files` is the last
+    /// [`Write::Files`] on the disk, or empty. Hosts call this; by default it calls `boot_with_commit`.
+    ///
+    /// # Errors
+    /// [`Unrecoverable`] if no replica can be started from this. The node then stays down.
+    fn boot_with_files(
+        &self,
+        boot: Boot<'_>,
+        commit: Index,
+        _files: &[u8],
+        out: &mut Effects,
+    ) -> Result<Box<dyn Replica>, Unrecoverable> {
+        self.boot_with_commit(boot, commit, out)
     }
 
     /// What a message of this kind and payload is; `None` if that can't be told. Must not panic, whatever the bytes.
@@ -109,6 +124,11 @@ pub trait Software {
     /// The switches that this software has although other software is taken to lack them, such as `AddVoter, Demote, SetVoters`.
     fn offers(&self) -> &[&'static str] {
         &[]
+    }
+
+    /// Collects what its replicas write to standard output, until the receiver is dropped. `None` if it can't.
+    fn capture_output(&self) -> Option<std::sync::mpsc::Receiver<Vec<u8>>> {
+        None
     }
 
     /// The package that it comes from, with its version, for reports; empty if it has none.

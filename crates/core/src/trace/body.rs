@@ -537,6 +537,18 @@ pub enum Body {
         /// The nodes.
         nodes: NodeSet,
     },
+    /// The software refused to start from its disk. `Stopped` follows. Not part of the digest.
+    BootRefused {
+        /// The beginning of its reason.
+        message: &'static str,
+    },
+    /// The software synced one of its own files or folders.
+    FilesSynced {
+        /// The write.
+        write: WriteId,
+        /// The size of all that it has synced.
+        bytes: u32,
+    },
     /// The members that an entry or a snapshot names, in parts like `Membership`. These records follow `Appended`, and come
     /// before `SnapshotWritten` unless that has the initial members. Not part of the digest.
     MembersWritten {

@@ -89,6 +89,7 @@ impl Record {
             self.body,
             Body::FaultSkipped { .. }
                 | Body::Stale { .. }
+                | Body::BootRefused { .. }
                 | Body::VoteRefused { .. }
                 | Body::MembersWritten { .. }
                 | Body::StateChanged { .. }

@@ -152,6 +152,10 @@ impl Body {
                     "wrote a snapshot up to entry {index} of term {term}, {bytes} bytes, in write {write}, hash {hash:016x}"
                 )
             }
+            Self::BootRefused { message } => format!("refused to start: {message}"),
+            Self::FilesSynced { write, bytes } => {
+                format!("synced files in write {write}, {bytes} bytes in all")
+            }
             Self::Compacted { write, index, term, hash } => {
                 format!(
                     "compacted its log up to entry {index} of term {term} in write {write}, hash {hash:016x}"

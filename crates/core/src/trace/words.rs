@@ -144,6 +144,8 @@ impl Words {
             Body::SnapshotWritten { write, index, term, hash, bytes } => {
                 Self::new(41, u64::from(bytes)).and(write.0).and(index.0).and(term.0).and(hash)
             }
+            Body::BootRefused { .. } => Self::new(211, 0),
+            Body::FilesSynced { write, bytes } => Self::new(210, u64::from(bytes)).and(write.0),
             Body::Compacted { write, index, term, hash } => {
                 Self::new(42, 0).and(write.0).and(index.0).and(term.0).and(hash)
             }

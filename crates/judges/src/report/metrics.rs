@@ -9,6 +9,7 @@ use super::faults::{FaultSpan, Faults};
 use super::inboxes::{Inbox, Inboxes};
 use super::laggards::{Laggard, Laggards};
 use super::lags::{Lag, Lags};
+use super::mistakes::Mistakes;
 use super::outsiders::{Floods, Forgeries};
 use super::places::{Change, Places};
 use super::service::{Served, Service};
@@ -41,6 +42,7 @@ impl Believed {
 #[derive(Clone, Debug)]
 pub struct Metrics {
     counters: Counters,
+    pub(super) mistakes: Mistakes,
     places: Places,
     elections: Elections,
     faults: Faults,
@@ -90,6 +92,7 @@ impl Metrics {
             clocks: Clocks::new(plan),
             stopped: BTreeSet::new(),
             forged: None,
+            mistakes: Mistakes::default(),
             told: Index::ZERO,
             unsettled: None,
         }
@@ -452,15 +455,14 @@ impl Observer for Metrics {
         let counters = &mut self.counters;
         match record.body {
             Body::Woke => {
+                self.mistakes.woke(record.node);
                 if self.elections.causes.watches() {
                     self.elections.causes.woken(&record.apart());
                 }
             }
-            Body::Flushed { .. }
-            | Body::Appended { .. }
-            | Body::Truncated { .. }
-            | Body::HardStateWritten { .. }
-            | Body::Executed { .. } => {}
+            Body::Flushed { .. } | Body::Appended { .. } | Body::Truncated { .. } | Body::Executed { .. } => {
+            }
+            Body::HardStateWritten { .. } => self.elections.causes.written(&record.apart()),
             Body::Applied { index, .. } => self.applied(record.time, record.node, index),
             Body::Sent { to, .. } => self.sent(record, to),
             Body::Delivered { from, .. } => self.delivered(record, from),
@@ -501,7 +503,11 @@ impl Observer for Metrics {
                 self.service.returned(record.time, operation, outcome);
                 self.standstills.returned(record.time, matches!(outcome, Outcome::Done { .. }));
             }
-            _ => self.rare(&record.apart()),
+            _ => {
+                let record = &record.apart();
+                self.mistakes.take(record);
+                self.rare(record);
+            }
         }
     }
 }

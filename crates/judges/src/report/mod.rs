@@ -22,6 +22,7 @@ mod laggards;
 mod lags;
 mod links;
 mod metrics;
+mod mistakes;
 mod outages;
 mod outsiders;
 mod owed;
@@ -100,6 +101,8 @@ pub struct Report {
     pub evidence: Option<Evidence>,
     /// Why the run shows nothing, such as "no node ever led"; none if it shows something.
     pub lacking: Option<String>,
+    /// Common mistakes of a new implementation that the run shows, such as a refused start.
+    pub mistakes: Vec<String>,
     /// Why the run broke off, if it did.
     pub panicked: Option<String>,
     /// Why it broke off without a panic, if it did.
@@ -290,6 +293,7 @@ impl Report {
         };
         let (outages, lags) = (run.outages(), run.explained_lags());
         Self {
+            mistakes: judges.metrics().mistakes.sentences(plan, &counters, end),
             scenario: plan.name.clone(),
             about: plan.about.clone(),
             file: outcome.file,

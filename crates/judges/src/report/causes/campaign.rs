@@ -66,6 +66,13 @@ struct Request {
     waited: Duration,
 }
 
+impl Request {
+    /// Whether the voter has begun a write for it, and has not made its answer yet.
+    fn is_writing(&self) -> bool {
+        self.answer == Answer::Held && self.held_back.is_empty()
+    }
+}
+
 /// A candidacy or a pre-vote.
 #[derive(Clone, Debug)]
 pub(super) struct Campaign {
@@ -79,9 +86,11 @@ pub(super) struct Campaign {
     idle: Duration,
     /// When something last happened to one of its requests.
     news: Time,
-    /// The event that began it: its requests name this as their cause.
+    /// The event that began it: its requests name this as their cause, unless they are made after a write.
     event: Option<RecordId>,
     requests: BTreeMap<NodeId, Request>,
+    /// Calls from nodes that it has not asked yet. Its answers to these are no requests.
+    received: Vec<(NodeId, CallId)>,
 }
 
 /// How a candidacy ended.
@@ -124,6 +133,7 @@ impl Campaign {
             news: record.time,
             event: record.cause,
             requests: BTreeMap::new(),
+            received: Vec::new(),
         }
     }
 
@@ -161,14 +171,18 @@ impl Campaign {
     pub(super) fn frame(&mut self, voter: NodeId, record: &Record) -> bool {
         let by_candidate = record.node.as_node() == Some(self.node);
         let Some(request) = self.requests.get_mut(&voter) else {
-            if by_candidate && record.cause.is_some() && record.cause == self.event {
+            if by_candidate {
                 self.begin(voter, record);
             }
             return false;
         };
         let follows = |cause: RecordId| cause == request.last || request.held_back.contains(&cause);
+        // A voter that waits for its write by itself answers in a later step.
+        let is_late_vote = !by_candidate
+            && request.is_writing()
+            && matches!(record.body, Body::Sent { grants_vote: true, term, .. } if Some(term) == self.term);
         // A request is finished once its vote has arrived.
-        if request.answer == Answer::Granted || !record.cause.is_some_and(follows) {
+        if request.answer == Answer::Granted || !(is_late_vote || record.cause.is_some_and(follows)) {
             return false;
         }
         let refuses = matches!(request.answer, Answer::Refused(_));
@@ -185,7 +199,9 @@ impl Campaign {
                 request.answer = Answer::Unsent;
             }
             // The request may also cause messages other than the answer.
-            Body::Sent { call, .. } if !by_candidate && request.call != Some(call) => return false,
+            Body::Sent { call, .. } if !by_candidate && !is_late_vote && request.call != Some(call) => {
+                return false;
+            }
             Body::Sent { grants_vote, call, .. } => {
                 if let Some(since) = request.held_since.take() {
                     request.held = request.held + record.time.since(since);
@@ -211,12 +227,16 @@ impl Campaign {
     }
 
     fn begin(&mut self, voter: NodeId, record: &Record) {
+        let is_first_step = record.cause.is_some() && record.cause == self.event;
+        let is_request = |call, term| Some(term) == self.term && !self.received.contains(&(voter, call));
         let (answer, held_since, call) = match record.body {
-            Body::Held { .. } => (Answer::Unsent, Some(record.time), None),
-            Body::Sent { call, .. } => (Answer::Awaited, None, Some(call)),
+            Body::Held { .. } if is_first_step => (Answer::Unsent, Some(record.time), None),
+            Body::Sent { call, term, .. } if is_first_step || is_request(call, term) => {
+                (Answer::Awaited, None, Some(call))
+            }
+            Body::Delivered { call, .. } => return self.received.push((voter, call)),
             _ => return,
         };
-        let none = Duration::ZERO;
         let request = Request {
             answer,
             grants: false,
@@ -224,8 +244,8 @@ impl Campaign {
             last: record.id,
             held_back: Vec::new(),
             held_since,
-            held: none,
-            waited: none,
+            held: record.time.since(self.from),
+            waited: Duration::ZERO,
         };
         self.requests.insert(voter, request);
     }
@@ -237,10 +257,20 @@ impl Campaign {
         }
     }
 
+    /// A voter writes its term or its vote.
+    pub(super) fn written(&mut self, voter: NodeId, record: &Record) {
+        if let Some(request) = self.requests.get_mut(&voter)
+            && request.answer == Answer::Awaited
+            && record.cause == Some(request.last)
+        {
+            (request.answer, request.held_since) = (Answer::Held, Some(record.time));
+        }
+    }
+
     /// A voter refuses.
     pub(super) fn refused(&mut self, voter: NodeId, why: VoteRefusal, record: &Record) {
         if let Some(request) = self.requests.get_mut(&voter)
-            && record.cause == Some(request.last)
+            && (record.cause == Some(request.last) || request.is_writing())
         {
             request.answer = Answer::Refused(Some(why));
         }

@@ -281,6 +281,14 @@ impl Causes {
         }
     }
 
+    /// A node writes its term or its vote.
+    #[cold]
+    pub(super) fn written(&mut self, record: &Record) {
+        if let Some(voter) = record.node.as_node() {
+            self.campaigns.values_mut().for_each(|campaign| campaign.written(voter, record));
+        }
+    }
+
     fn panicked(&mut self, record: &Record) {
         if let Some(voter) = record.node.as_node() {
             self.campaigns.values_mut().for_each(|campaign| campaign.panicked(voter, record));

@@ -164,6 +164,8 @@ impl Happenings {
             | Body::Appended { .. }
             | Body::SnapshotWritten { .. }
             | Body::Compacted { .. }
+            | Body::FilesSynced { .. }
+            | Body::BootRefused { .. }
             | Body::MembersWritten { .. }
             | Body::HardStateWritten { .. }
             | Body::Applied { .. }
