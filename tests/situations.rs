@@ -239,6 +239,13 @@ fn outages_are_put_down_to_these_faults() {
 }
 
 #[test]
+fn a_state_that_must_not_hold_is_not_said_to_have_held_before() {
+    let plan = situation("", r#"(at: "2s", do: Crash(Node(3)))"#, "InState(state: Down, at_most: 0)");
+    let why = "at 2.000s the state held for n3; the expectation was met for 2.00s from 0.000s on";
+    assert_eq!(report(&plan, 0).expectations[0].why, why);
+}
+
+#[test]
 fn what_operators_report_runs_as_the_table_says() {
     let table = std::fs::read_to_string(crate::common::path("tests/situations.txt")).expect("the table");
     let mut wrong = Vec::new();
@@ -347,5 +354,14 @@ fn storms_break_no_rule_that_is_owed() {
         ));
         let report = report(&plan, seed);
         assert!(!report.failed(), "seed {seed}: {:?}", report.reason());
+    }
+}
+
+#[test]
+fn local_reads_are_warned_of_only_with_clients() {
+    for (clients, warnings) in [("", 0), ("clients: (count: 1)", 1)] {
+        let cluster = "cluster: (voters: 3, raft: (read: Local))";
+        let text = format!(r#"(format: 1, name: "test", duration: "10s", {cluster}, {clients})"#);
+        assert_eq!(squall::scenario::read(&text).expect("a scenario").1.len(), warnings);
     }
 }

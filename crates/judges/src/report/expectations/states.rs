@@ -70,8 +70,8 @@ impl InState {
         let span = run.moments.lasted(self.limits.during, run.end)?;
         let mut ended = self.clone();
         ended.pass(run.end, run.moments);
-        let why = ended.longest.map_or(format!("it was never so {span}"), |(length, from)| {
-            format!("it was so for {} from {} on", short(length), moment(from))
+        let why = ended.longest.map_or(format!("the expectation was never met {span}"), |(length, from)| {
+            format!("the expectation was met for {} from {} on", short(length), moment(from))
         });
         match (self.lasting, ended.longest, ended.first_miss) {
             (_, None, None) => Err(Miss::Vacuous(format!("no time passed {span}"))),

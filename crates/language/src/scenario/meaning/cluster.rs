@@ -169,7 +169,7 @@ pub(super) fn doubtful_reads(plan: &Plan, notes: &mut Notes<'_>) {
     let cluster = Path::Root.field("cluster");
     let reads = plan.cluster.raft.reads;
     let expect = "expect it: `Violates(Linearizability)`";
-    if reads.by == ReadBy::Local {
+    if reads.by == ReadBy::Local && plan.clients.is_some() {
         let message = "a node that answers reads without asking anybody may miss what was written";
         let help = format!("write `read: Index`, or {expect}");
         notes.warn(&cluster.field("raft").field("read"), message, help);

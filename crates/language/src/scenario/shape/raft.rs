@@ -166,13 +166,13 @@ pub(super) struct Membership {
     membership: Way,
 }
 
-/// How voters are changed. Adding or removing one voter is always a single step.
+/// How `Replace` and `SetVoters` change voters. Every other change is a single step.
 #[describe("Changes")]
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Way {
     /// One voter at a time: a voter is replaced by adding the new one and then removing the old one.
     Single,
-    /// A voter is replaced by a joint configuration, in which both majorities are needed.
+    /// Through a joint configuration, which needs both majorities, even if only one voter changes.
     Joint,
 }
 
