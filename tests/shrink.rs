@@ -109,6 +109,10 @@ fn planted_bugs_shrink_to_a_few_faults() {
         (Bug::RoleUnchecked, 0),
         (Bug::TimersByWallClock, 0),
         (Bug::ChecksumIgnored, 0),
+        (Bug::VoteSentBeforeFlush, 0),
+        (Bug::FollowerReadJoinsQuestion, 0),
+        (Bug::SnapshotMerged, 0),
+        (Bug::JointCommitByNewVoters, 0),
     ];
     // Expectations refer to times that must stay fixed, so their findings shrink less.
     assert!(!starts.iter().any(|(bug, _)| is_of_liveness(*bug)));

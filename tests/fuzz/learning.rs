@@ -3,13 +3,13 @@
 use super::reads_back;
 use crate::hunt::{profile, shipped};
 use squall::fuzz::{SERIES, Sample, Strategy};
-use squall::plan::{Action, Target};
+use squall::plan::{Action, Plan, Target};
 use squall::replica::Bug;
 use squall::runner::gallery::race;
 use squall::runner::{Hunt, RandomRun};
 use squall::scenario::shipped::profiles;
 use squall::testing::Storm;
-use squall::time::Duration;
+use squall::time::{Duration, Time};
 
 #[test]
 fn learned_plans_are_scenarios_and_accuse_nobody() {
@@ -45,9 +45,15 @@ fn learned_plans_stay_within_the_profile() {
         let (raft, latency) = (&plan.cluster.raft, plan.network.default.latency);
         assert!(raft.pre_vote && !raft.sticky && is_within(raft.heartbeat, 40, 90), "{raft:?}");
         assert!(is_within(latency.min(), 1, 7) && is_within(latency.max(), 1, 7), "{latency:?}");
-        assert!(plan.actions().all(|action| *action == Action::Pause(Target::Leader)), "{plan:?}");
+        // Before a branch, faults name the node that led.
+        let is_branch = plan.storms.iter().any(|storm| storm.during.0 > Time::ZERO);
+        let is_allowed = |action: &Action| match action {
+            Action::Pause(Target::Node(_)) => is_branch,
+            other => *other == Action::Pause(Target::Leader),
+        };
+        assert!(plan.actions().all(is_allowed), "{plan:?}");
         assert!(plan.storms.iter().all(|storm| is_within(storm.length.max(), 30, 400)), "{plan:?}");
-        branches += usize::from(plan.seed != seed && !plan.faults.is_empty());
+        branches += usize::from(is_branch);
         aimed_storms += plan.extras.storm_triggers.len();
     }
     assert!(branches > 0 && aimed_storms > 0, "{branches} branches, {aimed_storms} aimed storms");
@@ -56,7 +62,7 @@ fn learned_plans_stay_within_the_profile() {
 #[test]
 fn learning_catches_bugs_of_safety_and_liveness_with_fewer_events() {
     let (profile, starts) = (shipped("default"), [0, SERIES, 2 * SERIES]);
-    for bug in [Bug::LongerLogWins, Bug::NextIndexStuck] {
+    for bug in [Bug::LongerLogWins, Bug::QuorumNeverExpires] {
         let events = |strategy| {
             race(&profile, bug, strategy, &starts, Duration::from_secs(60)).events.expect("caught")
         };
@@ -82,4 +88,30 @@ fn a_test_can_learn_and_replay_its_finding() {
     assert!(storm.hunt("quick", 0..20).is_none());
     let found = storm.hunt("canary", 12..40).expect("the canary's bug");
     assert_eq!(storm.hunt("canary", found.seed..found.seed + 1).map(|again| again.text), Some(found.text));
+}
+
+#[test]
+fn a_read_at_a_rival_leader_is_followed_up_with_watchful_clients() {
+    let follow_ups = |bug| {
+        let mut profile = shipped("leases");
+        profile.cluster.bug = bug;
+        let mut hunter = Hunt::new(&profile, Strategy::Learning).hunter();
+        let plans: Vec<Plan> = (0..60).map(|seed| hunter.plan(seed)).collect();
+        let follows = |pair: &&[Plan]| pair[0].seed == pair[1].seed && pair[0].clients != pair[1].clients;
+        let clients = plans.windows(2).filter(follows).filter_map(|pair| pair[1].clients.as_ref());
+        clients.map(|clients| (clients.count, clients.keys)).collect::<Vec<_>>()
+    };
+    assert_eq!(follow_ups(Some(Bug::LeaseIgnoresDrift)).first(), Some(&(8, 1)));
+    assert_eq!(follow_ups(None), []);
+}
+
+#[test]
+fn a_finding_of_safety_has_no_time_for_recovery_and_fails_as_a_scenario() {
+    let mut profile = shipped("partitions");
+    profile.cluster.bug = Some(Bug::AckBeforeFlush);
+    let RandomRun { plan, report, .. } = Hunt::new(&profile, Strategy::Learning).hunter().run(0);
+    reads_back(&plan);
+    assert!(Time::ZERO + plan.duration <= plan.settle.expect("it settles").loaded() + Duration::from_secs(1));
+    let again = crate::hunt::report(&plan);
+    assert!(report.failed() && (again.verdict, again.digest) == (report.verdict, report.digest));
 }

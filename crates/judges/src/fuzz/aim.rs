@@ -1,4 +1,4 @@
-//! Aims faults at delicate moments: at each event of a kind, or at one situation of an earlier run.
+//! Aims faults at delicate moments: at each event of a kind, at other faults, or at one situation of an earlier run.
 //!
 //! Actions and lengths are those of the profile's storms, which may strike at any time. So an aimed fault is one that
 //! a blind run could have had by luck.
@@ -12,6 +12,9 @@ use squall_core::replica::ReadBy;
 use squall_core::rng::{Distribution, Expansion, below};
 use squall_core::time::{Duration, Time};
 
+/// Maximum number of times that two storms strike together.
+const MOST_PAIRS: u32 = 20;
+
 /// A fault that is aimed at a situation of an earlier run.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Aimed {
@@ -24,7 +27,7 @@ impl Aimed {
     /// The fault; `None` if the profile has no storm for this plan.
     pub(super) fn fault(&self, profile: &Profile, plan: &Plan) -> Option<Fault> {
         let [storm, delay, length, target] = self.words;
-        let storm = choose_storm(storm, profile, plan)?;
+        let storm = choose_storm(storm, 2, profile, plan)?;
         Some(Fault {
             id: None,
             start: Start::At(self.situation.time + draw_delay(delay, plan)),
@@ -39,7 +42,7 @@ impl Aimed {
 pub(super) fn add_storm(word: u64, profile: &Profile, plan: &mut Plan) {
     let mut words = Expansion::new(word);
     let [likely, storm, event, delay, length, target] = std::array::from_fn(|_| words.word());
-    let storm = choose_storm(storm, profile, plan).filter(|_| below(likely, 100) < 40);
+    let storm = choose_storm(storm, 2, profile, plan).filter(|_| below(likely, 100) < 40);
     let Some((storm, event)) = storm.zip(choose_event(event, plan)) else { return };
     let trigger = StormTrigger {
         event,
@@ -48,19 +51,45 @@ pub(super) fn add_storm(word: u64, profile: &Profile, plan: &mut Plan) {
     };
     let storm = Storm {
         during: (Time::ZERO, profile.settle.from),
-        // On average it strikes no more often than the profile allows.
-        every: Distribution::Uniform(
-            Duration::ZERO,
-            storm.every.least.saturating_mul(2).min(super::draw::LONGEST),
-        ),
+        every: interval(storm.every.least),
         length: Distribution::Uniform(storm.length.least, draw_duration(length, storm.length)),
         action: aimed_action(target, storm, Target::EventNode),
     };
     plan.add_storm(storm, Some(trigger));
 }
 
-/// One of the profile's storms that suit the plan, mostly a likely one.
-fn choose_storm<'p>(word: u64, profile: &'p Profile, plan: &Plan) -> Option<&'p StormRanges> {
+/// For half of all words, adds faults of two storms that strike together, again and again.
+pub(super) fn add_pairs(word: u64, profile: &Profile, plan: &mut Plan) {
+    let mut words = Expansion::new(word);
+    let [likely, first, second] = std::array::from_fn(|_| words.word());
+    let pair = choose_storm(first, 2, profile, plan).zip(choose_storm(second, 1, profile, plan));
+    let Some((first, second)) = pair.filter(|_| below(likely, 2) == 0) else { return };
+    let mut luck = Expansion::new(word ^ plan.seed);
+    let mut at = Time::ZERO;
+    let every = interval(first.every.least.max(second.every.least));
+    for _ in 0..MOST_PAIRS {
+        at += every.sample(luck.word());
+        for storm in [first, second] {
+            let start = Start::At(at + draw_delay(luck.word(), plan));
+            let end = End::For(draw_duration(luck.word(), storm.length));
+            plan.faults.push(Fault {
+                id: None,
+                start,
+                spread: Duration::ZERO,
+                end,
+                action: storm.action.clone(),
+            });
+        }
+    }
+}
+
+/// Times between faults with this mean: the least that the profile allows.
+fn interval(mean: Duration) -> Distribution {
+    Distribution::Uniform(Duration::ZERO, mean.saturating_mul(2).min(super::draw::LONGEST))
+}
+
+/// One of the profile's storms that suit the plan, weighted by this power of its `likely`.
+fn choose_storm<'p>(word: u64, power: u32, profile: &'p Profile, plan: &Plan) -> Option<&'p StormRanges> {
     let suits = |storm: &&StormRanges| {
         let has_effect = plan.cluster.cpu.costs() || !matches!(storm.action, Action::Slow { .. });
         // What a run owes rests on how many disks it loses.
@@ -68,7 +97,7 @@ fn choose_storm<'p>(word: u64, profile: &'p Profile, plan: &Plan) -> Option<&'p 
     };
     choose(
         word,
-        profile.storms.iter().filter(suits).map(|it| (it, ((it.likely.parts() >> 48) as u64).pow(2))),
+        profile.storms.iter().filter(suits).map(|it| (it, ((it.likely.parts() >> 48) as u64).pow(power))),
     )
 }
 

@@ -391,9 +391,7 @@ impl Draws<'_> {
         let arrival = if ranges.closed_loop.hits(self.word("clients closed loop")) {
             Arrival::ClosedLoop { think: draw_duration(self.word("clients think"), ranges.think) }
         } else {
-            let rate = f64::from(self.number("clients rate", ranges.rate_milli)) / 1000.0;
-            let mean = (f64::from(count) * 1e9 / rate).round() as u64;
-            Arrival::OpenLoop { mean: Duration::from_nanos(mean).min(LONGEST) }
+            open_loop(count, self.number("clients rate", ranges.rate_milli))
         };
         let sessions = ranges.sessions.as_ref();
         let sessions = sessions.filter(|ranges| ranges.likely.hits(self.word("clients sessions")));
@@ -490,6 +488,12 @@ impl Draws<'_> {
             plan.add_storm(storm, on.map(trigger));
         }
     }
+}
+
+/// The arrivals of each of `count` clients that together begin this many operations in a thousand seconds.
+pub(super) fn open_loop(count: u32, rate_milli: u32) -> Arrival {
+    let mean = (f64::from(count) * 1e9 / (f64::from(rate_milli) / 1000.0)).round() as u64;
+    Arrival::OpenLoop { mean: Duration::from_nanos(mean).min(LONGEST) }
 }
 
 /// A uniform distribution between two draws.

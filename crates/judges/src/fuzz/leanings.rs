@@ -3,8 +3,9 @@
 //! Many bugs need several extremes at once, such as short timeouts on slow links, which independent draws seldom give.
 //! A leaning only narrows a profile: what is impossible or certain there stays so.
 
-use squall_core::plan::{Between, Profile, StartRanges};
-use squall_core::rng::{Rate, below};
+use super::draw::{draw_duration, magnitude, open_loop};
+use squall_core::plan::{Arrival, Between, ClientRanges, Clients, Profile, StartRanges};
+use squall_core::rng::{Expansion, Rate, below};
 use squall_core::time::Duration;
 
 /// The end of a range that a run leans to.
@@ -52,6 +53,22 @@ pub(super) fn narrow(profile: &mut Profile, words: [u64; COUNT]) {
             _ => {}
         }
     }
+}
+
+/// Makes clients notice as much as their ranges allow: they are many and impatient, and busy with few keys.
+pub(super) fn make_watchful(clients: &mut Clients, ranges: &ClientRanges, word: u64) {
+    let mut words = Expansion::new(word);
+    let (mut rate, mut timeout) = (ranges.rate_milli, ranges.timeout);
+    Lean::High.numbers(&mut rate);
+    Lean::Low.times(&mut timeout);
+    (clients.count, clients.keys) = (ranges.count.most, ranges.keys.least);
+    clients.timeout = draw_duration(words.word(), timeout);
+    clients.arrival = match clients.arrival {
+        Arrival::ClosedLoop { .. } => Arrival::ClosedLoop { think: ranges.think.least },
+        Arrival::OpenLoop { .. } => {
+            open_loop(clients.count, magnitude(words.word(), rate.least.into(), rate.most.into()) as u32)
+        }
+    };
 }
 
 fn load(profile: &mut Profile, lean: Lean) {

@@ -8,13 +8,14 @@
 //!
 //! The learner sees neither the software nor its planted bug, and measures cost in events, never by a clock.
 
-use super::Failure;
 use super::draw::{choose, complete, unsupported};
 use super::recipe::Recipe;
-use super::situations::{IDS, Situation, Situations};
+use super::situations::{IDS, Situation, Situations, VERY_CLOSE};
+use super::{Failure, Resolver};
 use crate::report::Report;
 use squall_core::plan::{Plan, Profile};
 use squall_core::rng::{Stream, below};
+use squall_core::time::Duration;
 use squall_language::adapters::Unexpressed;
 
 /// Number of consecutive seeds whose runs learn from each other.
@@ -44,6 +45,12 @@ const FRESH_PERCENT: u64 = 15;
 /// The share of variations that branch off a run. It is small, because nothing new happens before the branch.
 const BRANCH_PERCENT: u64 = 10;
 
+/// Number of runs with watchful clients that follow a very close call.
+const FOLLOW_UPS: u64 = 6;
+
+/// A series has at most this many of them, in case a software has such calls all the time.
+const MOST_FOLLOW_UPS: u64 = SERIES / 10;
+
 /// The share of all runs, in the unit of [`Part::share`].
 const ALL: u128 = 1 << 32;
 
@@ -60,6 +67,10 @@ pub enum Strategy {
 /// What a hunt has learned.
 pub(crate) struct Learner {
     parts: Vec<Part>,
+    /// The latest run that was harmless by luck only, and the number of its follow-ups so far.
+    suspect: Option<(Choice, u64)>,
+    /// Number of follow-ups of all such runs.
+    follow_ups: u64,
 }
 
 /// One profile of a mixture.
@@ -79,6 +90,7 @@ struct Part {
 struct Kept {
     recipe: Recipe,
     reached: Vec<Situation>,
+    faults: Resolver,
     /// Its cost.
     events: u64,
     /// Number of variations made of it.
@@ -95,7 +107,7 @@ pub(crate) struct Choice {
 
 impl Learner {
     pub(crate) fn new(profile: &Profile) -> Self {
-        let mut learner = Self { parts: Vec::new() };
+        let mut learner = Self { parts: Vec::new(), suspect: None, follow_ups: 0 };
         learner.add(profile, ALL);
         learner.parts.iter_mut().for_each(|part| part.profile.implementation = profile.implementation);
         learner
@@ -123,6 +135,10 @@ impl Learner {
 
     /// The next plan, and what was left out of it because the implementation does not support it.
     pub(crate) fn choose(&mut self, seed: u64) -> (Choice, Plan, Vec<Unexpressed>) {
+        if let Some(choice) = self.follow_up(seed) {
+            let (plan, left_out) = self.parts[choice.part].plan(&choice.recipe, seed);
+            return (choice, plan, left_out);
+        }
         // Small parts get more than their share, since they are there for what the others can't find.
         let due = |part: &Part| ((part.events + 2 * RUN_EVENTS) << 16) / part.share.isqrt();
         let (place, part) = self
@@ -134,9 +150,7 @@ impl Learner {
         let stream = &mut Stream::new(seed, "learner", 0, 0);
         loop {
             let recipe = part.next_recipe(seed, stream);
-            let about = format!("Learned from the profile {} with seed {seed}.", part.profile.name);
-            let plan = Plan { about, ..recipe.plan(&part.profile) };
-            let (left_out, plan) = (unsupported(&plan), complete(plan));
+            let (plan, left_out) = part.plan(&recipe, seed);
             // Overload costs many events and mostly harms liveness, so it is seldom worth a run that owes none.
             let is_wasteful = plan.cluster.cpu.costs() && plan.expectations.is_empty();
             if !is_wasteful || below(stream.word(), 10) == 0 {
@@ -145,9 +159,27 @@ impl Learner {
         }
     }
 
-    /// Takes what the run of a choice reached, and its report.
-    pub(crate) fn learn(&mut self, Choice { part, recipe }: Choice, situations: Situations, report: &Report) {
-        let part = &mut self.parts[part];
+    /// A variation of the suspect run in which clients are likelier to notice harm, if one is due.
+    fn follow_up(&mut self, seed: u64) -> Option<Choice> {
+        let (suspect, made) = self.suspect.as_mut()?;
+        if *made == FOLLOW_UPS || self.follow_ups == MOST_FOLLOW_UPS {
+            self.suspect = None;
+            return None;
+        }
+        *made += 1;
+        self.follow_ups += 1;
+        Some(Choice { part: suspect.part, recipe: suspect.recipe.watched(seed) })
+    }
+
+    /// Takes what the run of a choice reached, its faults and its report.
+    pub(crate) fn learn(
+        &mut self,
+        Choice { part: place, recipe }: Choice,
+        situations: Situations,
+        faults: Resolver,
+        report: &Report,
+    ) {
+        let part = &mut self.parts[place];
         let (reached, events) = (situations.into_reached(), report.events.min(MOST_EVENTS) + RUN_EVENTS);
         part.runs += 1;
         for situation in &reached {
@@ -157,8 +189,14 @@ impl Learner {
         let news: u64 = reached.iter().map(|situation| rarity(situation, &part.visits)).sum();
         part.events += events * NEWS / (NEWS + (news >> 16)).min(8 * NEWS);
         // Variations of a failure would mostly find it again.
-        if Failure::of(report).is_none() {
-            part.kept.push(Kept { recipe, reached, events, varied: 0, worth: 0 });
+        if Failure::of(report).is_some() {
+            self.suspect = None;
+        } else {
+            let is_follow_up = self.suspect.as_ref().is_some_and(|(_, made)| *made > 0);
+            if !is_follow_up && reached.iter().any(|situation| situation.weight == VERY_CLOSE) {
+                self.suspect = Some((Choice { part: place, recipe: recipe.clone() }, 0));
+            }
+            part.kept.push(Kept { recipe, reached, faults, events, varied: 0, worth: 0 });
         }
         for kept in &mut part.kept {
             let rarity: u64 = kept.reached.iter().map(|situation| rarity(situation, &part.visits)).sum();
@@ -170,6 +208,14 @@ impl Learner {
 }
 
 impl Part {
+    /// The plan of a recipe, and what was left out of it.
+    fn plan(&self, recipe: &Recipe, seed: u64) -> (Plan, Vec<Unexpressed>) {
+        let about = format!("Learned from the profile {} with seed {seed}.", self.profile.name);
+        let plan = Plan { about, ..recipe.plan(&self.profile) };
+        let left_out = unsupported(&plan);
+        (complete(plan), left_out)
+    }
+
     fn next_recipe(&mut self, seed: u64, stream: &mut Stream) -> Recipe {
         let fresh = Recipe::new(seed, stream);
         let parents =
@@ -206,7 +252,16 @@ impl Part {
         let settles = parent.recipe.settles(&self.profile);
         let in_time = parent.reached.iter().filter(|situation| situation.time < settles);
         let situation = choose(stream.word(), in_time.map(|it| (*it, rarity(it, &self.visits))))?;
-        Some(parent.recipe.aimed_at(situation, stream))
+        if below(stream.word(), 2) == 0 {
+            return Some(parent.recipe.aimed_at(situation, stream));
+        }
+        // A little later each time, since branches at the same time would have the same luck.
+        let later = below(stream.word(), settles.since(situation.time).nanos().min(1_000_000));
+        Some(parent.recipe.branched(
+            situation.time + Duration::from_nanos(later),
+            &parent.faults,
+            &self.profile,
+        ))
     }
 }
 

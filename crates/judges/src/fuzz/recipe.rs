@@ -4,8 +4,10 @@
 //! profile's ranges, and new fields of profiles are varied without a change here. The only faults that a recipe adds
 //! are those that a storm of the profile could have made. What a run owes is computed from the finished plan.
 
-use super::aim::{Aimed, add_storm};
-use super::draw::{draw_unmixed, magnitude};
+use super::Resolver;
+use super::aim::{Aimed, add_pairs, add_storm};
+use super::cuts::begin;
+use super::draw::{complete, draw_unmixed, magnitude};
 use super::leanings;
 use super::situations::Situation;
 use squall_core::plan::{Action, End, Fault, Plan, Profile, Start, StartRanges};
@@ -34,7 +36,15 @@ pub(super) struct Recipe {
     length: u64,
     /// A word for each storm that may be aimed at a kind of event.
     storms: [u64; 3],
+    /// A word for two storms that may strike together.
+    pairs: u64,
     aimed: Vec<Aimed>,
+    /// When storms begin. Their random streams depend on it.
+    storms_from: Time,
+    /// What they did before that time, in the run that this one branches off.
+    past: Vec<Fault>,
+    /// A word for its clients, if they are [watchful](leanings::make_watchful).
+    watchers: Option<u64>,
 }
 
 impl Recipe {
@@ -47,6 +57,10 @@ impl Recipe {
             storms: stream.words(),
             length: draw_length(stream),
             aimed: Vec::new(),
+            storms_from: Time::ZERO,
+            past: Vec::new(),
+            watchers: None,
+            pairs: stream.word(),
         }
     }
 
@@ -63,7 +77,16 @@ impl Recipe {
             leanings,
             length: either(self.length, other.length),
             aimed: Vec::new(),
+            storms_from: Time::ZERO,
+            past: Vec::new(),
+            watchers: None,
+            pairs: either(self.pairs, other.pairs),
         }
+    }
+
+    /// The same cluster, storms and luck with other, watchful clients.
+    pub(super) fn watched(&self, word: u64) -> Self {
+        Self { watchers: Some(word), ..self.clone() }
     }
 
     /// The same run up to a situation, with one more fault there.
@@ -72,6 +95,15 @@ impl Recipe {
         // The run goes another way from here on, so later faults would miss their situations.
         recipe.aimed.retain(|earlier| earlier.situation.time <= situation.time);
         recipe.aimed.push(Aimed { situation, words: stream.words() });
+        recipe
+    }
+
+    /// The same run up to a time, with other luck in its storms from then on. `run` has observed this recipe's run.
+    pub(super) fn branched(&self, at: Time, run: &Resolver, profile: &Profile) -> Self {
+        let mut recipe = Self { storms_from: at, ..self.clone() };
+        recipe.aimed.retain(|earlier| earlier.situation.time <= at);
+        recipe.past.retain(|fault| begin(fault) <= at);
+        recipe.past.extend(run.storm_faults(&complete(self.plan(profile)), at));
         recipe
     }
 
@@ -102,8 +134,15 @@ impl Recipe {
         leanings::narrow(&mut narrow, self.leanings);
         let mut plan = draw_unmixed(profile.implementation, &narrow, self.luck, &self.fields);
         self.storms.iter().for_each(|word| add_storm(*word, &narrow, &mut plan));
+        add_pairs(self.pairs, &narrow, &mut plan);
+        if let (Some(word), Some(clients), Some(ranges)) =
+            (self.watchers, &mut plan.clients, &profile.clients)
+        {
+            leanings::make_watchful(clients, ranges, word);
+        }
         let aimed: Vec<Fault> = self.aimed.iter().filter_map(|aimed| aimed.fault(profile, &plan)).collect();
-        plan.faults.extend(aimed);
+        plan.faults.extend(aimed.into_iter().chain(self.past.iter().cloned()));
+        plan.storms.iter_mut().for_each(|storm| storm.during.0 = self.storms_from);
         plan.faults.retain_mut(|fault| end_by(settles, fault));
         plan
     }
@@ -146,4 +185,43 @@ fn shortened(profile: &Profile, settles: Time) -> Profile {
         }
     }
     short
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::runner::{Options, watch};
+    use squall_core::trace::{Observer, Record};
+
+    /// The faults of a run, and the times of its records.
+    #[derive(Default)]
+    struct Run(Resolver, Vec<Time>);
+
+    impl Observer for Run {
+        fn observe(&mut self, record: &Record) {
+            self.0.observe(record);
+            self.1.push(record.time);
+        }
+    }
+
+    #[test]
+    fn a_branch_repeats_a_run_up_to_its_time_and_differs_after_it() {
+        let text = r#"(format: 1, name: "crashes", duration: "4s", settle: "3s", cluster: (voters: [(3, 1)]),
+            storm: [(likely: 1, every: ("100ms", "200ms"), for: ("30ms", "100ms"), do: Crash(Random))])"#;
+        let profile = squall_language::scenario::read_profile(text).expect("a profile").0;
+        let run = |recipe: &Recipe| {
+            let mut run = Run::default();
+            watch(&complete(recipe.plan(&profile)), recipe.luck, &mut run, &Options::default())
+                .expect("it runs");
+            run
+        };
+        let mut recipe = Recipe::new(1, &mut Stream::new(1, "test", 0, 0));
+        for at in [1_000, 2_000, 1_500].map(|millis| Time::ZERO + Duration::from_millis(millis)) {
+            let Run(faults, parent) = run(&recipe);
+            recipe = recipe.branched(at, &faults, &profile);
+            let (Run(_, branch), before) = (run(&recipe), parent.partition_point(|time| *time <= at));
+            assert!(!recipe.past.is_empty() && parent != branch);
+            assert_eq!(parent[..before], branch[..before]);
+        }
+    }
 }

@@ -90,6 +90,12 @@ impl Resolver {
         }
     }
 
+    /// The faults that the plan's storms began up to this time, with fixed times and targets.
+    pub(super) fn storm_faults(&self, plan: &Plan, until: Time) -> Vec<Fault> {
+        let begun = self.faults.iter().take_while(|observed| observed.from <= until);
+        begun.filter(|it| matches!(it.source, FaultSource::Storm(_))).map(|it| self.fault(it, plan)).collect()
+    }
+
     fn fault(&self, observed: &ObservedFault, plan: &Plan) -> Fault {
         let links = shape(&observed.links, plan.cluster.nodes());
         let nodes = match observed.nodes.iter().collect::<Vec<_>>()[..] {

@@ -20,7 +20,7 @@ pub(super) const IDS: usize = 1 << u16::BITS;
 const CLOSE: u8 = 8;
 
 /// The weight of a close call that is harmless by luck only.
-const VERY_CLOSE: u8 = 200;
+pub(super) const VERY_CLOSE: u8 = 200;
 
 /// A situation in a run.
 #[derive(Clone, Copy, Debug)]

@@ -6,7 +6,7 @@
 
 use super::pool::{in_order, in_turns};
 use super::run::{Options, judge, outcome, watch};
-use crate::fuzz::{Failure, Learner, SERIES, Situations, Strategy, draw, left_out};
+use crate::fuzz::{Failure, Learner, Resolver, SERIES, Situations, Strategy, draw, left_out};
 use crate::report::{Coverage, Judges, Outcome, Report};
 use squall_core::ids::Index;
 use squall_core::plan::{Expectation, Plan, Profile};
@@ -109,6 +109,14 @@ impl<'a> Hunt<'a> {
         RandomRun { report: Report::new(&plan, &judges, outcome), plan, left_out, coverage }
     }
 
+    /// Runs a plan that breaks a rule after this time. Its recovery does not matter then, and is left out.
+    fn run_broken(&self, mut plan: Plan, after: Duration, left_out: Vec<Unexpressed>) -> RandomRun {
+        let needed = plan.settle.map_or(plan.duration, |settle| settle.loaded().since(Time::ZERO)).max(after);
+        plan.duration = Duration::from_secs(needed.nanos() / 1_000_000_000 + 1).min(plan.duration);
+        plan.expectations.clear();
+        self.run_whole(plan, left_out)
+    }
+
     /// Runs the plan that the learner chooses, and lets it learn from the run.
     fn run_learned(&self, learner: &mut Learner, seed: u64) -> RandomRun {
         let (choice, mut plan, left_out) = learner.choose(seed);
@@ -123,7 +131,10 @@ impl<'a> Hunt<'a> {
             && plan.expectations.iter().any(|it| matches!(it, Expectation::LeaderWithin { .. }));
         let report =
             Report::new(&plan, &scout.judges, Outcome { cut, ..outcome(&plan, ended, &self.options()) });
-        learner.learn(choice, scout.situations, &report);
+        learner.learn(choice, scout.situations, scout.faults, &report);
+        if scout.judges.accuse() {
+            return self.run_broken(plan, report.simulated, left_out);
+        }
         if scout.has_recovered && Failure::of(&report).is_some() {
             // Some rules are checked at the end. A finding has to fail as a scenario, which does not end early.
             return self.run_whole(plan, left_out);
@@ -165,10 +176,11 @@ const fn is_service(expectation: &Expectation) -> bool {
     matches!(expectation, Expectation::Returns { .. })
 }
 
-/// Observes a learned run, and ends it once the faults are over and all that it owes has held.
+/// Observes a learned run, and ends it when a rule is broken, or once the faults are over and all that it owes has held.
 struct Scout {
     judges: Judges,
     situations: Situations,
+    faults: Resolver,
     coverage: Option<Coverage>,
     /// When to look next whether the run may end; `None` if it may not.
     next_look: Option<Time>,
@@ -188,8 +200,9 @@ impl Scout {
         let may_end = !plan.expectations.iter().any(is_service);
         let next_look = plan.settle.filter(|_| may_end).map(|settle| settle.loaded() + wait);
         Self {
-            judges: Judges::new(plan),
+            judges: Judges::new(plan).stopping_at_violation(true),
             situations: Situations::new(plan),
+            faults: Resolver::default(),
             coverage,
             next_look,
             wait,
@@ -209,6 +222,7 @@ impl Observer for Scout {
     fn observe(&mut self, record: &Record) {
         self.judges.observe(record);
         self.situations.observe(record);
+        self.faults.observe(record);
         self.coverage.iter_mut().for_each(|coverage| coverage.observe(record));
         if let Body::Applied { index, .. } | Body::Restored { index, .. } = record.body
             && let Some(applied) = record.node.as_node().and_then(|node| self.applied.get_mut(node.slot()))
@@ -225,6 +239,6 @@ impl Observer for Scout {
     }
 
     fn is_done(&self) -> bool {
-        self.has_recovered
+        self.has_recovered || self.judges.is_done()
     }
 }
