@@ -68,10 +68,9 @@ impl Progress {
             let decimals = if state.per_sec() < 10.0 { 1 } else { 0 };
             let _ = write!(out, "{:.decimals$}/s", state.per_sec());
         };
-        // Unknown before the first step.
         let left = |state: &ProgressState, out: &mut dyn std::fmt::Write| {
-            if state.pos() > 0 {
-                let _ = write!(out, ", {:#} left", HumanDuration(state.eta()));
+            if let Some(left) = time_left(state.elapsed(), state.pos(), state.len()) {
+                let _ = write!(out, ", {left:#} left");
             }
         };
         bar.set_style(style.with_key("rate", rate).with_key("left", left));
@@ -100,8 +99,8 @@ impl Progress {
         let due = self.bar.elapsed().as_secs() / EVERY;
         if self.printed.swap(due, Ordering::Relaxed) < due {
             let of = self.bar.length().map_or(String::new(), |all| format!(" of {}", HumanCount(all)));
-            let known = self.bar.length().filter(|_| self.bar.position() > 0);
-            let left = known.map_or(String::new(), |_| format!(", {} left", HumanDuration(self.bar.eta())));
+            let left = time_left(self.bar.elapsed(), self.bar.position(), self.bar.length());
+            let left = left.map_or(String::new(), |left| format!(", {left} left"));
             let done = HumanCount(self.bar.position());
             // An error means that nobody reads the output.
             let _ = writeln!(std::io::stderr(), "{done}{of} {}{}{left}", self.what, self.bar.message());
@@ -122,5 +121,24 @@ impl Progress {
 impl Drop for Progress {
     fn drop(&mut self) {
         self.bar.finish_and_clear();
+    }
+}
+
+/// The time left at the mean pace so far; `None` before the first step. The bar's own estimate follows the latest steps,
+/// and gives years after one slow one.
+fn time_left(elapsed: std::time::Duration, done: u64, all: Option<u64>) -> Option<HumanDuration> {
+    let seconds = elapsed.as_secs_f64() * all?.saturating_sub(done) as f64 / done as f64;
+    std::time::Duration::try_from_secs_f64(seconds).ok().map(HumanDuration)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_time_left_follows_the_mean_pace() {
+        let left =
+            |done, all| time_left(std::time::Duration::from_secs(60), done, all).map(|it| it.0.as_secs());
+        assert_eq!([left(1, Some(4)), left(0, Some(4)), left(1, None)], [Some(180), None, None]);
     }
 }
