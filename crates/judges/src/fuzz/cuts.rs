@@ -140,6 +140,7 @@ pub(super) fn without_groups(mut plan: Plan) -> Plan {
 fn renumber_extras(plan: &mut Plan, number: &impl Fn(NodeId) -> Option<NodeId>) {
     plan.extras.nodes =
         plan.extras.nodes.iter().filter_map(|(node, own)| Some((number(*node)?, *own))).collect();
+    plan.extras.joiners = plan.extras.joiners.iter().filter_map(number).collect();
     for group in &mut plan.extras.groups {
         let nodes = group.nodes.map(|nodes| nodes.iter().filter_map(number).collect::<NodeSet>());
         (group.nodes, group.beside) =
@@ -206,9 +207,9 @@ fn renumber(action: &mut Action, number: &impl Fn(NodeId) -> Option<NodeId>) -> 
         }
         _ => true,
     };
-    if let Action::Replace { new, .. } = action {
-        let Some(to) = number(*new) else { return false };
-        *new = to;
+    if let Action::Replace { new: other, .. } | Action::CopyDisk { from: other, .. } = action {
+        let Some(to) = number(*other) else { return false };
+        *other = to;
     }
     match action.hits_mut() {
         Hits::Links(Shape::Cut(edges)) => {
