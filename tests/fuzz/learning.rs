@@ -109,7 +109,10 @@ fn a_read_at_a_rival_leader_is_followed_up_with_watchful_clients() {
 fn a_finding_of_safety_has_no_time_for_recovery_and_fails_as_a_scenario() {
     let mut profile = shipped("partitions");
     profile.cluster.bug = Some(Bug::AckBeforeFlush);
-    let RandomRun { plan, report, .. } = Hunt::new(&profile, Strategy::Learning).hunter().run(0);
+    let mut hunter = Hunt::new(&profile, Strategy::Learning).hunter();
+    let finding =
+        (0..20).map(|seed| hunter.run(seed)).find(|run| Sample::of(&run.plan, &run.report).failed());
+    let RandomRun { plan, report, .. } = finding.expect("the bug is caught");
     reads_back(&plan);
     assert!(Time::ZERO + plan.duration <= plan.settle.expect("it settles").loaded() + Duration::from_secs(1));
     let again = crate::hunt::report(&plan);
