@@ -128,6 +128,12 @@ fn a_voter_that_forgets_elects_a_leader_without_the_data() {
 }
 
 #[test]
+fn a_cluster_that_forgets_is_held_against_entries_that_it_had_compacted() {
+    let fault = r#"(at: "8s", for: "100ms", do: Amnesia(All))"#;
+    shows("raft: (snapshot_every: 2000)", fault, "Violates(CommittedChain)");
+}
+
+#[test]
 fn a_restored_follower_stays_behind_unless_entries_are_resent() {
     let fault = r#"(at: "4s", for: "1s", do: Restore(target: Node(3), copy_at: "2s"))"#;
     shows("", fault, "Lag(node: 3, at_least: 700, at_most: 900)");

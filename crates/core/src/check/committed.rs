@@ -14,6 +14,8 @@ pub(super) struct CommittedChain {
     acknowledged: Option<(Index, Term, Record)>,
     /// The hash of the state machine after each entry at which a snapshot was taken.
     contents: BTreeMap<Index, u64>,
+    /// Whether nothing is pruned.
+    pub(super) keeps_all: bool,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -121,6 +123,9 @@ impl CommittedChain {
 
     /// Drops the entries below this index, which no node holds individually any longer.
     pub(super) fn prune(&mut self, below: Index) {
+        if self.keeps_all {
+            return;
+        }
         self.entries.prune(below);
         self.contents = self.contents.split_off(&below);
     }

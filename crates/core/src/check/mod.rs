@@ -127,6 +127,12 @@ impl Checkers {
         self.binding = [false; 256];
     }
 
+    /// Remembers committed entries even after all nodes have compacted them. Nodes that forget their past may commit
+    /// others at the same indexes.
+    pub fn keep_compacted_entries(&mut self) {
+        self.chain.keeps_all = true;
+    }
+
     /// The verdicts on the records up to here, in the order of [`Property::ALL`]. The soundness of the implementation
     /// is included only if it is violated, and members only if they have changed.
     pub fn verdicts(&self) -> Vec<Check> {

@@ -5,7 +5,7 @@ use super::metrics::Metrics;
 use super::owed;
 use squall_core::check::{Check, Checkers};
 use squall_core::ids::RecordId;
-use squall_core::plan::{Expectation, Plan};
+use squall_core::plan::{Action, Expectation, Plan};
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Observer, Record};
@@ -29,6 +29,15 @@ impl Judges {
         let mut checkers = Checkers::of(plan.cluster.nodes(), plan.cluster.members());
         if plan.cluster.raft.eager_votes {
             checkers.trust_terms();
+        }
+        let forgets = |it: &Action| {
+            matches!(
+                it,
+                Action::Amnesia(_) | Action::Reinstall(_) | Action::Restore { .. } | Action::ForceVoters(_)
+            )
+        };
+        if plan.actions().any(forgets) {
+            checkers.keep_compacted_entries();
         }
         Self {
             checkers,
