@@ -118,3 +118,22 @@ fn a_finding_of_safety_has_no_time_for_recovery_and_fails_as_a_scenario() {
     let again = crate::hunt::report(&plan);
     assert!(report.failed() && (again.verdict, again.digest) == (report.verdict, report.digest));
 }
+
+#[test]
+fn a_branch_repeats_an_earlier_run_up_to_its_time_and_differs_after_it() {
+    let profile = profile(
+        r#"(format: 1, name: "crashes", duration: "4s", settle: "3s", cluster: (voters: [(3, 1)]),
+            storm: [(likely: 1, every: ("100ms", "200ms"), for: ("30ms", "100ms"), do: Crash(Random))])"#,
+    );
+    let mut hunter = Hunt::new(&profile, Strategy::Learning).hunter();
+    let plans: Vec<Plan> = (0..200).map(|seed| hunter.plan(seed)).collect();
+    let branches_at = |plan: &Plan| plan.storms[0].during.0;
+    let place =
+        plans.iter().position(|it| branches_at(it) > Time::ZERO + Duration::from_secs(1)).expect("a branch");
+    let times =
+        |plan: &Plan| crate::common::records(plan, plan.seed).iter().map(|it| it.time).collect::<Vec<_>>();
+    let branch = times(&plans[place]);
+    let shared = &branch[..branch.partition_point(|time| *time <= branches_at(&plans[place]))];
+    let mut relatives = plans[..place].iter().filter(|it| it.seed == plans[place].seed).map(times);
+    assert!(relatives.any(|parent| parent.starts_with(shared) && parent != branch));
+}
