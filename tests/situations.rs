@@ -2,9 +2,12 @@
 //! expectations that measure them. Each is shown with and without its cause.
 
 use crate::common::{plan, records, report};
+use squall::fuzz::Resolver;
 use squall::plan::Plan;
+use squall::raft::RaftSoftware;
 use squall::report::{Judgement, Report};
 use squall::trace::{Body, MembersPart, Outcome};
+use squall::world::World;
 use std::collections::BTreeMap;
 
 /// Ten seconds of three voters under load, of which n1 leads first. The plan has to read back from its own text.
@@ -323,6 +326,10 @@ fn storms_break_no_rule_that_is_owed() {
         "QuotaAlarm(All)",
         "SizeLimit(to: Random, bytes: 200)",
         "OperatorAt(Random)",
+        "Hang(Random)",
+        r#"Configure(target: Random, raft: (heartbeat: "20ms", election_timeout: ("60ms", "90ms"), check_quorum: true, pre_vote: false))"#,
+        "Configure(target: Majority, raft: (max_inflight: 2, snapshot_chunk: 500, snapshot_timeout: None, compact_during_transfers: true))",
+        "Configure(target: Random, raft: (snapshot_every: None, max_snapshots_sent: 1))",
         "Replay(links: All, rate: 0.1)",
         r#"SlowStateMachine(target: Random, apply: "5ms", save: "50ms", load: "100ms")"#,
         "Crash(Random)",
@@ -339,6 +346,7 @@ fn storms_break_no_rule_that_is_owed() {
         "Reinstall(Random)",
         "CopyDisk(from: 1, to: Random)",
         "ForceVoters(Random)",
+        "Diverge(Random)",
         r#"Restore(target: Random, copy_at: "2s")"#,
     ];
     for seed in 0..64 {
@@ -351,15 +359,21 @@ fn storms_break_no_rule_that_is_owed() {
         let plan = read_back(&format!(
             r#"(format: 1, name: "test", duration: "10s", storm: [{storms}],
                 cluster: (voters: 3, spares: 2, first_leader: 1, rpc: (timeout: "30ms", serial: {serial}, forward: true,
-                    send_queue: 8, refuse_when_down: {waits}),
-                    nodes: [(node: 2, disk: (torn: 0.5, blocking: true), host: (cost_per_kib: "1ms"))],
+                    send_queue: 8, refuse_when_down: {waits}, reconnect_backoff: ("10ms", "200ms")),
+                    nodes: [(node: 2, disk: (torn: 0.5, blocking: true), host: (cost_per_kib: "1ms")), (node: 3, witness: {single})],
                     raft: (membership: {way}, membership_when_applied: {applied}, wait_for_own_disk: {waits},
                         resend_lost_entries: true, unchecked_changes: true, read: Index, pre_vote: true,
-                        snapshot_every: 2000, trailing_bytes: 0, snapshot_chunk: 64, snapshot_timeout: "100ms")),
+                        snapshot_every: 2000, trailing_bytes: 0, snapshot_chunk: 64, snapshot_bytes: 2000, snapshot_timeout: "100ms")),
                 clients: (count: 4, arrival: OpenLoop(rate: 100), sessions: true, retry_after: "200ms"))"#
         ));
         let report = report(&plan, seed);
         assert!(!report.failed(), "seed {seed}: {:?}", report.reason());
+        if seed % 9 == 0 {
+            let mut resolver = Resolver::default();
+            let digest = World::new(&plan, &RaftSoftware, seed, &mut resolver).run().digest;
+            let script = read_back(&squall::scenario::write(&resolver.script(&plan, seed)));
+            assert_eq!(World::new(&script, &RaftSoftware, seed, Resolver::default()).run().digest, digest);
+        }
     }
 }
 

@@ -1,15 +1,38 @@
-//! A node whose writes fail, one that waits to join, and one whose members an operator has set by hand.
+//! A node whose storage fails, one that waits to join, and one whose members an operator has set by hand.
 
 use super::{Host, Setup};
 use crate::ids::{Index, NodeSet, Term};
 use crate::net::Wire;
-use crate::trace::Observer;
+use crate::rng::Stream;
+use crate::trace::{Body, Observer};
 
 impl Host {
     /// Begins (`true`) or ends (`false`) a fault that makes it refuse commands.
     pub(crate) fn fail_writes(&mut self, more: bool) {
         self.write_errors = if more { self.write_errors + 1 } else { self.write_errors - 1 };
         self.process.iter_mut().for_each(|process| process.has_write_errors = self.write_errors > 0);
+    }
+
+    /// Flips a random bit on its disk.
+    pub fn rot<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
+        let key = u64::from(self.id.0);
+        let word = Stream::new(setup.seed, "rot", key, self.disk.rotted()).word();
+        if let Some((at, bit)) = self.disk.rot(word) {
+            wire.trace.effect(self.address(), Body::Rotted { at, bit });
+        }
+    }
+
+    /// Begins (`true`) or ends (`false`) a fault that makes its state machine drop writes.
+    pub(crate) fn drop_writes(&mut self, more: bool) {
+        self.divergences = if more { self.divergences + 1 } else { self.divergences - 1 };
+        self.process.iter_mut().for_each(|process| process.state.machine.drop_writes(self.divergences > 0));
+    }
+
+    /// Whether it knows that an entry of its current term is committed.
+    pub(crate) fn has_committed_in_term(&self) -> bool {
+        self.process
+            .as_ref()
+            .is_some_and(|it| it.log.get(it.status.commit).is_some_and(|(term, _)| term == it.status.term))
     }
 
     /// Keeps it from campaigning whenever its log is empty.

@@ -105,6 +105,8 @@ pub struct Host {
     state_costs: Vec<StateCosts>,
     /// Number of active faults that make its writes fail.
     write_errors: u32,
+    /// Number of active faults that make its state machine drop writes.
+    divergences: u32,
     /// The voters that its next process is forced to have, and the term of that entry.
     forced: Option<(NodeSet, Term)>,
     /// Whether it is not woken while its log is empty.
@@ -146,6 +148,7 @@ impl Host {
             apply_stalls: 0,
             state_costs: Vec::new(),
             write_errors: 0,
+            divergences: 0,
             forced: None,
             is_joiner: false,
             settings: None,
@@ -266,6 +269,7 @@ impl Host {
             Ok((mut process, record)) => {
                 process.is_stalled = self.apply_stalls > 0 || self.has_slow_state();
                 process.has_write_errors = self.write_errors > 0;
+                process.state.machine.drop_writes(self.divergences > 0);
                 process.defer_loading();
                 self.settings.iter().for_each(|own| own.apply_to(&mut process));
                 self.deadline_cause = Some(wire.trace.effect(self.address(), record));
@@ -337,15 +341,6 @@ impl Host {
     /// Its disk, for faults.
     pub fn disk_mut(&mut self) -> &mut Disk {
         &mut self.disk
-    }
-
-    /// Flips a random bit on its disk.
-    pub fn rot<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
-        let key = u64::from(self.id.0);
-        let word = Stream::new(setup.seed, "rot", key, self.disk.rotted()).word();
-        if let Some((at, bit)) = self.disk.rot(word) {
-            wire.trace.effect(self.address(), Body::Rotted { at, bit });
-        }
     }
 
     /// Changes the drift of its clock by this many parts per million.

@@ -54,6 +54,8 @@ pub(super) struct Process {
     pub(super) serial: Option<Box<SerialSender>>,
     /// The most open calls to one peer; `None` for any number.
     pub(super) send_queue: Option<u32>,
+    /// The bytes that each chunk of a snapshot stands for; 0 if only its own.
+    pub(super) chunk_bytes: u32,
     /// A snapshot of the state machine that the replica has asked for and not received yet.
     pub(super) snapshot: Option<(Index, Vec<u8>)>,
     pub(super) requests: Requests,
@@ -128,6 +130,7 @@ impl Process {
             forwarding: None,
             serial: None,
             send_queue: None,
+            chunk_bytes: 0,
             snapshot: None,
             requests: Requests::default(),
             reads: Reads::default(),

@@ -3,6 +3,7 @@
 use super::Setup;
 use super::answers::LateAnswer;
 use super::process::Process;
+use super::settings::nominal_length;
 use crate::ids::{Address, NodeId, RecordId, Term, WriteId};
 use crate::net::{Outgoing, Payload, Wire};
 use crate::replica::{Bytes, Call, Class, Effects};
@@ -65,11 +66,14 @@ impl Process {
         };
         wire.trace.payload(setup.software, kind, broadcast.payload.bytes);
         let header = Header { kind, cluster: setup.cluster, from: self.id.into(), to, call };
-        let frame = if late.is_some_and(|late| late.and_earlier) {
+        let mut frame = if late.is_some_and(|late| late.and_earlier) {
             wire.frame_of_several(&header, &broadcast.payload)
         } else {
             wire.frame(&header, &broadcast.payload)
         };
+        if self.chunk_bytes > 0 {
+            frame.bytes = frame.bytes.max(nominal_length(self.chunk_bytes, broadcast.class));
+        }
         match after {
             Some(after) if after > self.durable => {
                 let held = wire.trace.effect_in_place(self.id.into(), Body::Held { to, kind, after });

@@ -3,8 +3,9 @@
 use super::forwarding::Forwarding;
 use super::process::Process;
 use super::{Host, Setup};
-use crate::replica::{Options, Variations};
+use crate::replica::{Class, Options, Traffic, Variations};
 use crate::rng::Rate;
+use crate::time::Time;
 
 /// Settings that take the place of those in the shared [`Setup`], or add to them.
 pub(crate) struct Settings {
@@ -18,9 +19,15 @@ pub(crate) struct Settings {
 }
 
 impl Settings {
+    /// The bytes that each chunk of a snapshot stands for; 0 if only its own.
+    fn chunk_bytes(&self) -> u32 {
+        self.variations.snapshot_bytes.unwrap_or(0).min(self.options.snapshot_chunk.get().into()) as u32
+    }
+
     /// Sets up a process that has just booted.
     pub(super) fn apply_to(&self, process: &mut Process) {
         process.replica.vary(self.variations);
+        process.chunk_bytes = self.chunk_bytes();
         process.send_queue = self.send_queue;
         process.serial = self.serial_calls.then(Box::default);
         process.forwarding = self.forwards.then(|| Box::new(Forwarding::new(process.status.term)));
@@ -33,9 +40,34 @@ impl Host {
         self.settings = Some(Box::new(settings));
     }
 
+    /// Changes the settings of Raft, for its process and for later ones.
+    pub(crate) fn reconfigure(&mut self, settings: Settings, now: Time) {
+        if let Some(process) = &mut self.process {
+            process.chunk_bytes = settings.chunk_bytes();
+            process.replica.vary(settings.variations);
+            process.replica.reconfigure(self.clock.local_time(now), &settings.options, &mut self.effects);
+        }
+        self.configure(settings);
+    }
+
+    /// The least length that a message of this class counts as.
+    pub(crate) fn nominal_length(&self, class: Option<Class>) -> u32 {
+        nominal_length(self.settings.as_ref().map_or(0, |own| own.chunk_bytes()), class)
+    }
+
     /// Whether it serves no messages during a flush.
     #[inline]
     pub(super) fn is_blocking(&self, setup: &Setup<'_>) -> bool {
         self.settings.as_ref().map_or(setup.blocking, |own| own.blocking)
+    }
+}
+
+/// `chunk_bytes` for a chunk of a snapshot, and 0 for any other message.
+#[cold]
+pub(super) fn nominal_length(chunk_bytes: u32, class: Option<Class>) -> u32 {
+    if class.and_then(|class| class.function?.traffic()) == Some(Traffic::Snapshots) {
+        chunk_bytes
+    } else {
+        0
     }
 }

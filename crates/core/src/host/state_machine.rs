@@ -12,7 +12,7 @@ use crate::replica::Bug;
 use crate::rpc::store::{Command, Reply, Ticket, decode_command};
 use crate::trace::{Body, Digest, Disowned, Observer, Operation, Outcome};
 
-/// Depends on nothing but the entries applied to it.
+/// Depends on nothing but the entries applied to it, unless it drops writes.
 #[derive(Debug, Default)]
 pub(super) struct StateMachine {
     store: Store,
@@ -20,6 +20,8 @@ pub(super) struct StateMachine {
     /// The maximum number of sessions, equal on all nodes.
     most_sessions: u32,
     bug: Option<Bug>,
+    /// Whether a fault makes it drop writes.
+    drops_writes: bool,
 }
 
 /// The effect of applying an entry.
@@ -75,11 +77,33 @@ impl StateMachine {
                 Err(instead) => return instead,
             },
         };
-        let outcome = self.store.apply(index, operation, value);
+        let outcome = if self.drops_writes {
+            self.pretend(operation)
+        } else {
+            self.store.apply(index, operation, value)
+        };
         if let Some(command) = command {
             self.sessions.keep(command, outcome);
         }
         Applied::Executed { operation, command, outcome }
+    }
+
+    pub(super) fn drop_writes(&mut self, drops: bool) {
+        self.drops_writes = drops;
+    }
+
+    /// The outcome that an operation would have. Nothing is stored.
+    #[cold]
+    fn pretend(&self, operation: Operation) -> Outcome {
+        let mut outcome = self.store.read(operation.key());
+        if let Outcome::Done { previous, written, .. } = &mut outcome {
+            *written = match operation {
+                Operation::Get { .. } => false,
+                Operation::Put { .. } | Operation::Delete { .. } => true,
+                Operation::Cas { expected, .. } => expected == *previous,
+            };
+        }
+        outcome
     }
 
     fn open_session(&mut self, index: Index) -> Applied {

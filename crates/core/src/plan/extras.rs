@@ -35,11 +35,18 @@ pub struct Extras {
     pub send_queue: Option<u32>,
     /// Whether a call to a node that is down fails when it arrives, instead of timing out.
     pub refuse_when_down: bool,
+    /// The first and the longest wait before a node calls a peer again that it could not reach.
+    pub reconnect_backoff: Option<(Duration, Duration)>,
     /// Whether clients ask the current members, unless their group names nodes.
     pub discover_members: bool,
 }
 
 impl Extras {
+    /// Whether this node is a witness.
+    pub fn is_witness(&self, node: NodeId) -> bool {
+        self.nodes.get(&node).is_some_and(|own| own.witness)
+    }
+
     /// The clients that belong to a group, each with it.
     pub fn grouped_clients(&self) -> impl Iterator<Item = (ClientId, &ClientGroup)> {
         let groups = self.groups.iter().flat_map(|group| (0..group.count).map(move |_| group));
@@ -111,6 +118,8 @@ pub struct Overrides {
     pub election_timeout: Option<(Duration, Duration)>,
     /// Whether it asks for pre-votes.
     pub pre_vote: Option<bool>,
+    /// Whether it never campaigns, and answers no reads.
+    pub witness: bool,
 }
 
 /// The settings of one node: those of the cluster, with its overrides.
@@ -174,6 +183,6 @@ impl Plan {
     /// Whether the minimum election timeouts of nodes differ. A lease may then outlast the promises that it rests on.
     pub fn timeouts_differ(&self) -> bool {
         let first = self.machine(NodeId(1)).raft.election_timeout.0;
-        self.machines().any(|machine| machine.raft.election_timeout.0 != first)
+        self.all_options().any(|options| options.election_timeout.0 != first)
     }
 }

@@ -2,6 +2,7 @@
 
 use super::frame_faults::{Corruption, FrameFault};
 use super::triggers::Trigger;
+use super::tuning::Tuning;
 use crate::ids::{Index, NodeId, NodeSet};
 use crate::replica::{StateCosts, Traffic};
 use crate::rng::{Distribution, Rate};
@@ -319,7 +320,7 @@ pub enum Action {
     QuotaAlarm(Target),
     /// Nodes share another cluster id: no message passes between them and the other nodes.
     NewClusterId(Target),
-    /// Membership changes and transfers are asked of this node instead of the leader, and wait for no leader.
+    /// Membership changes and transfers are asked of this node instead of the leader.
     OperatorAt(Target),
     /// Like `Amnesia`, but the nodes don't campaign until they have been sent entries.
     Reinstall(Target),
@@ -337,6 +338,17 @@ pub enum Action {
         /// The greatest length that arrives.
         bytes: u32,
     },
+    /// Nodes have other settings of Raft, also after a restart. Of several values for one setting the latest counts.
+    Configure {
+        /// The nodes.
+        target: Target,
+        /// The settings.
+        raft: Box<Tuning>,
+    },
+    /// Nodes receive only heartbeats and answers, and don't campaign.
+    Hang(Target),
+    /// State machines silently drop the writes that they apply.
+    Diverge(Target),
 }
 
 /// What an action hits.
@@ -396,6 +408,9 @@ macro_rules! hits {
             | Self::NewClusterId(target)
             | Self::OperatorAt(target)
             | Self::Reinstall(target)
+            | Self::Configure { target, .. }
+            | Self::Hang(target)
+            | Self::Diverge(target)
             | Self::CopyDisk { to: target, .. }
             | Self::SizeLimit { to: target, .. }
             | Self::SlowStateMachine { target, .. }
@@ -413,6 +428,43 @@ impl Action {
     /// The links or nodes that it hits, to change them.
     pub const fn hits_mut(&mut self) -> Hits<&mut Shape, &mut Target> {
         hits!(self)
+    }
+
+    /// Whether its nodes are down until it ends.
+    pub const fn takes_down(&self) -> bool {
+        matches!(
+            self,
+            Self::Crash(_)
+                | Self::Wipe(_)
+                | Self::Amnesia(_)
+                | Self::Reinstall(_)
+                | Self::CopyDisk { .. }
+                | Self::Stop { .. }
+                | Self::Restore { .. }
+        )
+    }
+
+    /// Whether profiles may draw it: random runs know how soon a cluster has to recover from it.
+    pub const fn can_be_drawn(&self) -> bool {
+        !matches!(
+            self,
+            Self::Amnesia(_)
+                | Self::Reinstall(_)
+                | Self::CopyDisk { .. }
+                | Self::SizeLimit { .. }
+                | Self::Stop { .. }
+                | Self::ForceVoters(_)
+                | Self::WriteErrors(_)
+                | Self::NewAddress(_)
+                | Self::QuotaAlarm(_)
+                | Self::NewClusterId(_)
+                | Self::OperatorAt(_)
+                | Self::SlowStateMachine { .. }
+                | Self::Restore { .. }
+                | Self::Configure { .. }
+                | Self::Hang(_)
+                | Self::Diverge(_)
+        )
     }
 
     /// Whether it destroys disks, so that nodes may stay silent for good.

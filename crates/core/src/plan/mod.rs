@@ -11,6 +11,7 @@ pub mod plain;
 mod profile;
 mod study;
 mod triggers;
+mod tuning;
 
 pub use crate::property::Property;
 pub use crate::replica::{NodeState, StateCosts};
@@ -27,6 +28,7 @@ pub use profile::{
 };
 pub use study::{Cell, Measure, Study};
 pub use triggers::{StormTrigger, Trigger};
+pub use tuning::Tuning;
 
 use crate::ids::{NodeId, Term};
 use crate::replica::{Members, Options};

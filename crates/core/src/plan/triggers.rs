@@ -1,5 +1,6 @@
 //! Triggers: what nodes do that sets faults off.
 
+use super::{Milestone, Plan, Start};
 use crate::ids::NodeId;
 use crate::replica::{NodeState, Traffic};
 use crate::rng::Distribution;
@@ -50,6 +51,8 @@ pub enum Trigger {
     RequestPutOff,
     /// A message of this kind leaves a node. The peer is its receiver.
     Sent(Traffic),
+    /// A node's log has grown by this many entries: its last index reaches a multiple of the number.
+    Appended(u32),
     /// A node has been in a state for this long. It happens again each time that as long has passed.
     Stays(NodeState, Duration),
 }
@@ -77,4 +80,15 @@ pub struct StormTrigger {
     pub node: Option<NodeId>,
     /// The time from the event to the fault, which begins one nanosecond later still.
     pub after: Distribution,
+}
+
+impl Plan {
+    /// The events that its faults and storms wait for.
+    pub(crate) fn triggers(&self) -> impl Iterator<Item = Trigger> {
+        let scripted = self.faults.iter().filter_map(|fault| match fault.start {
+            Start::When { milestone: Milestone::On { event, .. }, .. } => Some(event),
+            _ => None,
+        });
+        scripted.chain(self.extras.storm_triggers.values().map(|it| it.event))
+    }
 }

@@ -18,6 +18,9 @@ impl Raft {
     /// Starts an election in the next term (5.2). `is_transfer` says that the leader asked for it (3.10). After a split
     /// vote this happens again, with a new timeout.
     pub(super) fn campaign(&mut self, now: LocalTime, is_transfer: bool, out: &mut Effects) {
+        if self.variations.is_witness {
+            return self.restart_timer(now);
+        }
         let Some(term) = self.term.0.checked_add(1) else {
             // The last of all terms: only forged messages bring a server here. Nobody can be elected after it.
             return self.restart_timer(now);

@@ -212,7 +212,9 @@ impl Raft {
             Role::Follower | Role::PreCandidate | Role::Candidate => {
                 // A server that only stands in campaigns once.
                 self.memberships.refresh(self.id, self.commit);
-                if self.variations.only_voters_campaign && !self.members().votes(self.id) {
+                if self.variations.is_witness
+                    || self.variations.only_voters_campaign && !self.members().votes(self.id)
+                {
                     self.restart_timer(now);
                 } else if self.options.pre_vote {
                     self.request_pre_votes(now, out);
@@ -383,6 +385,24 @@ impl Replica for Raft {
 
     fn vary(&mut self, variations: Variations) {
         self.variations = variations;
+    }
+
+    fn reconfigure(&mut self, now: LocalTime, options: &Options, out: &mut Effects) {
+        let before = std::mem::replace(&mut self.options, options.clone());
+        if before.election_timeout != options.election_timeout {
+            self.draw_timeout();
+            // A first leader still campaigns at once.
+            if self.election_due > now + Duration::from_nanos(1) {
+                self.restart_timer(now);
+            }
+        }
+        self.heartbeat_due = self.heartbeat_due.min(now + options.heartbeat);
+        if before.flow != options.flow {
+            self.limits = Limits::new(&options.flow);
+            self.progress.iter_mut().for_each(|progress| progress.window_mut().clear());
+        }
+        self.reconfigure_snapshots(&before);
+        self.report_status(out);
     }
 
     fn words_drawn(&self) -> u64 {

@@ -64,6 +64,10 @@ pub(super) struct SnapshotTransfer {
     pub(super) age: u64,
     /// All heartbeat intervals of the transfer.
     pub(super) elapsed: u64,
+    /// Whether it began after the last heartbeat, so that the current interval does not count.
+    pub(super) began_late: bool,
+    /// Which of this leader's transfers to the follower it is, from 1.
+    pub(super) number: u32,
     /// Heartbeats since the chunk was sent.
     waited: u32,
     /// Heartbeats after which it is sent again.
@@ -89,6 +93,8 @@ impl SnapshotTransfer {
             index,
             age: 0,
             elapsed: 0,
+            began_late: false,
+            number: 0,
             offset: 0,
             waited: 0,
             patience: PATIENCE.0,
@@ -97,16 +103,27 @@ impl SnapshotTransfer {
         }
     }
 
+    /// Starts over with this snapshot.
+    pub(super) const fn restart(&mut self, index: Index) {
+        *self = Self { number: self.number, ..Self::new(index) };
+    }
+
+    /// Whether it is one more than the leader makes, so that nothing is sent.
+    pub(super) fn exceeds(&self, most: Option<u32>) -> bool {
+        most.is_some_and(|most| self.number > most)
+    }
+
     /// Counts a heartbeat interval, in which the follower has replied or not. Returns whether the chunk has to be sent
     /// again.
     pub(super) fn heartbeat(&mut self, heard: bool) -> bool {
         self.waited += 1;
-        self.elapsed += 1;
+        let intervals = u64::from(!std::mem::take(&mut self.began_late));
+        self.elapsed += intervals;
         if !heard {
             self.silent += 1;
             return false;
         }
-        self.age += 1;
+        self.age += intervals;
         let is_back = std::mem::take(&mut self.silent) >= SILENCE;
         if !is_back && self.waited < self.patience {
             return false;
@@ -305,7 +322,8 @@ impl Progress {
     pub(super) fn begin_snapshot(&mut self, index: Index, base: Index) {
         self.mode = Mode::Snapshot;
         self.window.clear();
-        self.transfer = SnapshotTransfer::new(index);
+        self.transfer.restart(index);
+        self.transfer.number = self.transfer.number.saturating_add(1);
         self.heard = true;
         self.set_base(base);
     }

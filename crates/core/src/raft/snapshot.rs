@@ -16,6 +16,9 @@
 //! need another one right away. This ends when the log has grown to four times `snapshot_every`: such a follower is
 //! slower than the clients.
 //!
+//! **Large ones.** With `snapshot_bytes` a transfer has as many chunks as a snapshot of that size. The extra ones come
+//! first, and carry one byte of padding each. Links take each chunk for a full one.
+//!
 //! **On disk.** A snapshot replaces a log that lacks its last entry, in one record of the write-ahead log, so no crash
 //! can come between the two. Cutting the log is a second write, requested when the first is durable.
 
@@ -26,6 +29,9 @@ use super::progress::{Progress, SnapshotTransfer};
 use crate::ids::{Index, NodeId, Term, WriteId};
 use crate::replica::{Effect, Effects, Membership, Options, Role, Snapshot, Unrecoverable};
 use crate::time::LocalTime;
+
+/// The content of a chunk that only stands for bytes. Another byte ends the padding.
+const PADDING: u8 = 1;
 
 /// The snapshots of a server.
 ///
@@ -180,7 +186,10 @@ impl Raft {
     /// The snapshot transfers to followers that still reply.
     fn active_transfers(&self) -> impl Iterator<Item = &SnapshotTransfer> {
         let progress = if self.role == Role::Leader { &self.progress[..] } else { &[] };
-        progress.iter().filter_map(Progress::transfer).filter(|transfer| transfer.is_active())
+        progress
+            .iter()
+            .filter_map(Progress::transfer)
+            .filter(|transfer| transfer.is_active() && !transfer.exceeds(self.variations.max_snapshots_sent))
     }
 
     /// The snapshot that is being sent to a follower that still replies, if the log can continue it.
@@ -208,6 +217,7 @@ impl Raft {
         let trailing = self.variations.trailing_bytes.map_or(every / 2, |bytes| bytes as usize);
         let mut to = self.log.keeping(self.snapshots.last(), trailing);
         if let Some(sent) = self.sent_index()
+            && !self.variations.compact_during_transfers
             && sent < to
             && self.log.bytes_between(sent, self.log.last()) < every.saturating_mul(4)
         {
@@ -229,7 +239,10 @@ impl Raft {
         let base = self.log.base();
         for place in 0..self.progress.len() {
             let progress = &mut self.progress[place];
-            if let Some(&SnapshotTransfer { age, elapsed, .. }) = progress.transfer() {
+            if progress.transfer().is_some_and(|it| it.exceeds(self.variations.max_snapshots_sent)) {
+                progress.heartbeat_during_snapshot(base);
+                progress.transfer_mut().restart(self.snapshots.last());
+            } else if let Some(&SnapshotTransfer { age, elapsed, .. }) = progress.transfer() {
                 let lasted = self.options.heartbeat.saturating_mul(elapsed);
                 if self.variations.snapshot_timeout.is_some_and(|timeout| lasted >= timeout) {
                     progress.begin_snapshot(self.snapshots.last(), base);
@@ -252,12 +265,15 @@ impl Raft {
     pub(super) fn begin_snapshot(&mut self, place: usize, out: &mut Effects) {
         let index = self.sent_index().unwrap_or(self.snapshots.last());
         self.progress[place].begin_snapshot(index, self.log.base());
+        self.progress[place].transfer_mut().began_late =
+            self.heartbeat_due < self.now + self.options.heartbeat;
         self.report_snapshot(place, out);
         self.send_chunk(place, out);
     }
 
     fn report_snapshot(&self, place: usize, out: &mut Effects) {
-        if self.variations.reports_snapshots {
+        let is_sent = |transfer: &SnapshotTransfer| !transfer.exceeds(self.variations.max_snapshots_sent);
+        if self.variations.reports_snapshots && self.progress[place].transfer().is_some_and(is_sent) {
             out.push(Effect::SnapshotSent { to: self.peers.ids()[place] });
         }
     }
@@ -269,28 +285,53 @@ impl Raft {
             .is_some_and(|time| self.options.heartbeat.saturating_mul(age) < time)
     }
 
+    /// The number of bytes that are sent before a snapshot's data: one for each extra chunk, and one that ends them.
+    fn padding(&self, snapshot: &Snapshot) -> usize {
+        let chunks = |bytes: u64| bytes.div_ceil(self.options.snapshot_chunk.get().into());
+        let extra = |bytes| chunks(bytes).saturating_sub(chunks(snapshot.data.len() as u64));
+        self.variations.snapshot_bytes.map_or(0, |bytes| extra(bytes) as usize + 1)
+    }
+
+    /// Follows a change of the options. Transfers start over if chunks have another size.
+    pub(super) fn reconfigure_snapshots(&mut self, before: &Options) {
+        self.snapshots.every = self.options.snapshot_every.map(|bytes| bytes.get() as usize);
+        if before.snapshot_chunk != self.options.snapshot_chunk {
+            for progress in self.progress.iter_mut().filter(|it| it.transfer().is_some()) {
+                progress.transfer_mut().restart(self.snapshots.last());
+            }
+        }
+    }
+
     /// Sends the next chunk. If the snapshot was dropped because the follower had not replied for long, it starts over
     /// with the latest one.
     fn send_chunk(&mut self, place: usize, out: &mut Effects) {
         let transfer = self.progress[place].transfer_mut();
         if self.snapshots.get(transfer.index).is_none() {
-            *transfer = SnapshotTransfer::new(self.snapshots.last());
+            transfer.restart(self.snapshots.last());
         }
         let SnapshotTransfer { index, offset, age, .. } = *transfer;
-        if self.is_in_transit(age) {
+        if transfer.exceeds(self.variations.max_snapshots_sent) || self.is_in_transit(age) {
             return;
         }
         let snapshot = self.snapshots.get(index).expect("who has cut its log has a snapshot");
-        let end = snapshot.data.len().min(offset as usize + self.options.snapshot_chunk.get() as usize);
+        let padding = self.padding(snapshot);
+        let rest = snapshot.data.get((offset as usize).saturating_sub(padding)..).unwrap_or_default();
+        let data = &rest[..rest.len().min(self.options.snapshot_chunk.get() as usize)];
+        let chunk: &[u8] = match padding.saturating_sub(offset as usize) {
+            0 => data,
+            1 => &[&[!PADDING], &data[..data.len().min(self.options.snapshot_chunk.get() as usize - 1)]]
+                .concat(),
+            _ => &[PADDING],
+        };
         let mut membership = Vec::new();
         snapshot.membership.iter().for_each(|it| it.encode(&mut membership));
         let message = Message::InstallSnapshot(InstallSnapshot {
             term: self.term,
             last_index: index,
             last_term: snapshot.term,
-            size: u32::try_from(snapshot.data.len()).expect("a snapshot has a limit"),
+            size: u32::try_from(padding + snapshot.data.len()).expect("a snapshot has a limit"),
             offset,
-            chunk: &snapshot.data[(offset as usize).min(end)..end],
+            chunk,
             membership: &membership,
         });
         let payload = out.write(|buffer| message.encode(buffer));
@@ -302,8 +343,9 @@ impl Raft {
     /// durably.
     #[cold]
     pub(super) fn note_installed(&mut self, place: usize, reply: &InstallSnapshotReply, out: &mut Effects) {
-        let progress = &mut self.progress[place];
         let InstallSnapshotReply { last_index, next, done, .. } = *reply;
+        let size = self.snapshots.get(last_index).map_or(0, |it| self.padding(it) + it.data.len());
+        let progress = &mut self.progress[place];
         if progress.transfer().is_none_or(|transfer| transfer.index != last_index) {
             return; // It has what it needs by now, or gets another one.
         }
@@ -311,7 +353,6 @@ impl Raft {
         if !done && next > sent && self.variations.snapshot_timeout.is_some() {
             return; // It answers a transfer that was given up.
         }
-        let size = self.snapshots.get(last_index).map_or(0, |snapshot| snapshot.data.len());
         if done {
             progress.end_snapshot();
             self.note_accepted(place, last_index, out);
@@ -349,7 +390,10 @@ impl Raft {
         if next < request.size {
             return self.answer_chunk(from, request, (next, false), WriteId::ZERO, out);
         }
-        let data = self.snapshots.incoming.take().map(|incoming| incoming.data).unwrap_or_default();
+        let mut data = self.snapshots.incoming.take().map(|incoming| incoming.data).unwrap_or_default();
+        if self.variations.snapshot_bytes.is_some() {
+            data.drain(..data.iter().position(|byte| *byte != PADDING).map_or(0, |end| end + 1));
+        }
         let (index, term) = (request.last_index, request.last_term);
         let membership = Membership::decode(request.membership).flatten();
         let write = self.install(Snapshot { index, term, membership, data }, out);

@@ -158,8 +158,11 @@ pub trait Replica {
     /// The number of words drawn from its random stream.
     fn words_drawn(&self) -> u64;
 
-    /// Sets the variations of the protocol, before the first step. Scenarios ask only Squall's Raft for any.
+    /// Sets the variations of the protocol. Scenarios ask only Squall's Raft for any.
     fn vary(&mut self, _variations: Variations) {}
+
+    /// Changes the options between two steps, and sets the deadline in `out`. Scenarios ask only Squall's Raft for it.
+    fn reconfigure(&mut self, _now: LocalTime, _options: &Options, _out: &mut Effects) {}
 
     /// Makes these nodes the only members without a leader, by an entry of at least this term, before the first step.
     /// Scenarios ask only Squall's Raft for it.

@@ -111,6 +111,14 @@ pub struct Variations {
     pub max_learners: Option<u32>,
     /// Whether a leader compacts no entry that a member still lacks.
     pub keep_log_for_followers: bool,
+    /// Whether a leader compacts entries that a follower will need after the snapshot that it is being sent.
+    pub compact_during_transfers: bool,
+    /// How many snapshots a leader begins to send to one follower. If that needs another, it gets only heartbeats until the next leader.
+    pub max_snapshots_sent: Option<u32>,
+    /// How large a snapshot is for `bandwidth` and `SizeLimit`, and so how many chunks it has. This takes no memory.
+    pub snapshot_bytes: Option<u64>,
+    /// Whether this node never campaigns, and answers no reads.
+    pub(crate) is_witness: bool,
     /// Whether a leader reports each snapshot that it begins to send.
     pub(crate) reports_snapshots: bool,
 }

@@ -16,7 +16,9 @@ const MAGIC: u16 = 0x5351;
 const VERSION: u8 = 1;
 /// Length of the header.
 pub const HEADER: usize = 32;
-/// Maximum length of a frame.
+/// Maximum length of a frame that a node or client sends.
+const LONGEST: usize = i32::MAX as usize;
+/// A changed or forged frame beyond this length is rejected unread.
 pub const LIMIT: usize = 1 << 20;
 
 pub use crate::trace::{CLIENT_REQUEST, FIRST_CLIENT_KIND};
@@ -41,7 +43,7 @@ pub struct Header {
 /// Replaces the content of `buffer` by a frame.
 ///
 /// # Panics
-/// If the frame would exceed [`LIMIT`].
+/// If the frame would have 2 GiB or more.
 pub fn encode(header: &Header, payload: &[u8], integrity: &Integrity, buffer: &mut Vec<u8>) {
     lay_out(header, payload, integrity, buffer);
     seal(integrity, buffer);
@@ -50,10 +52,10 @@ pub fn encode(header: &Header, payload: &[u8], integrity: &Integrity, buffer: &m
 /// Like [`encode`], but leaves the tag to [`seal`].
 ///
 /// # Panics
-/// If the frame would exceed [`LIMIT`].
+/// If the frame would have 2 GiB or more.
 #[inline(always)]
 pub fn lay_out(header: &Header, payload: &[u8], integrity: &Integrity, buffer: &mut Vec<u8>) {
-    assert!(HEADER + payload.len() + integrity.tag_len() <= LIMIT, "the frame is too long");
+    assert!(HEADER + payload.len() + integrity.tag_len() <= LONGEST, "the frame is too long");
     let first = u64::from(MAGIC)
         | u64::from(VERSION) << 16
         | u64::from(header.kind) << 24

@@ -357,6 +357,12 @@ kinds! {
     CopyDisk = 79, "copy-disk", "copied disk";
     /// Nodes receive no long messages.
     SizeLimit = 80, "size-limit", "size limit";
+    /// Nodes have other settings of Raft.
+    Configure = 81, "configure", "setting change";
+    /// Nodes do nothing but heartbeats.
+    Hang = 82, "hang", "hung node";
+    /// State machines drop writes.
+    Diverge = 83, "diverge", "diverging state machine";
 }
 
 /// Some of the members.

@@ -58,6 +58,9 @@ pub const fn kind(action: &Action) -> ActionKind {
         Action::Reinstall(_) => ActionKind::Reinstall,
         Action::CopyDisk { .. } => ActionKind::CopyDisk,
         Action::SizeLimit { .. } => ActionKind::SizeLimit,
+        Action::Configure { .. } => ActionKind::Configure,
+        Action::Hang(_) => ActionKind::Hang,
+        Action::Diverge(_) => ActionKind::Diverge,
         Action::SlowStateMachine { .. } => ActionKind::SlowStateMachine,
     }
 }
@@ -185,7 +188,10 @@ impl<O: Observer> World<'_, O> {
             Action::Starve { .. }
             | Action::NewAddress(_)
             | Action::SizeLimit { .. }
+            | Action::Hang(_)
             | Action::OperatorAt(_) => {}
+            Action::Diverge(_) => self.hosts[node.slot()].drop_writes(true),
+            Action::Configure { raft, .. } => self.reconfigure(node, Some(raft)),
             Action::WriteErrors(_) | Action::QuotaAlarm(_) => self.hosts[node.slot()].fail_writes(true),
             Action::SlowStateMachine { costs, .. } => self.hosts[node.slot()].slow_state_down(*costs),
             Action::Skew { ahead_ns, .. } | Action::Step { ahead_ns, .. } => self.step_clock(node, *ahead_ns),
@@ -244,6 +250,9 @@ impl<O: Observer> World<'_, O> {
                 }
             }
             Action::NewClusterId(target) => self.restore_cluster_id(node, *target),
+            Action::Diverge(_) => self.hosts[node.slot()].drop_writes(false),
+            Action::Configure { .. } => self.reconfigure(node, None),
+            Action::Hang(_) => self.arm(node.slot()),
             Action::DiskFull(_) => self.make_room_on_disk(node),
             Action::LoseFlush(_) => self.hosts[node.slot()].disk_mut().lie(false),
             Action::Drift { ppm, .. } => self.drift(node, -i64::from(*ppm)),

@@ -26,8 +26,8 @@ impl<O: Observer> World<'_, O> {
                 }
                 Some(delay) => self.send_frame(slot, Fate::Arrives(delay, None)),
                 None => {
-                    let ends = (frame.from, frame.to);
-                    let fate = self.network.send(frame.link, ends, frame.bytes.len(), self.now);
+                    let (link, ends) = (frame.link, (frame.from, frame.to));
+                    let fate = self.network.send(link, ends, self.length(slot), self.now);
                     self.send_frame(slot, fate);
                 }
             }
@@ -35,12 +35,26 @@ impl<O: Observer> World<'_, O> {
         self.out.clear();
     }
 
+    /// The length of a message for links and size limits. A chunk of a snapshot may stand for more bytes than it has.
+    #[inline]
+    pub(super) fn length(&self, slot: Slot) -> usize {
+        let frame = self.frames.get(slot);
+        match self.plan.extras.raft.snapshot_bytes.and_then(|_| self.hosts.get(frame.from.as_node()?.slot()))
+        {
+            Some(sender) => frame.bytes.len().max(sender.nominal_length(frame.class) as usize),
+            None => frame.bytes.len(),
+        }
+    }
+
     #[inline(never)]
     fn send_frame(&mut self, slot: Slot, fate: Fate) {
         let frame = self.frames.get(slot);
         let (from, to, kind, cause) = (frame.from, frame.to, frame.kind, frame.sent);
         match fate {
-            Fate::Cut => self.lose(slot, Loss::CutAtSending),
+            Fate::Cut => {
+                self.note_unreachable(slot);
+                self.lose(slot, Loss::CutAtSending);
+            }
             Fate::Lost => self.lose(slot, Loss::Random),
             Fate::Afflicted(plight) => self.send_with_faults(slot, &plight),
             Fate::Arrives(delay, second) => {
@@ -84,6 +98,7 @@ impl<O: Observer> World<'_, O> {
         } else if !self.withheld.is_empty() && self.is_withheld(slot) {
             self.lose_on_arrival(slot, Loss::Starved);
         } else {
+            self.note_arrival(slot);
             self.deliver(slot);
         }
     }
@@ -129,6 +144,7 @@ impl<O: Observer> World<'_, O> {
         let frame = self.frames.get(slot);
         let (from, call, kind) = (frame.from, frame.call, frame.kind);
         let is_request = frame.class.is_some_and(|class| class.call == Call::Request);
+        self.note_unreachable(slot);
         self.lose_on_arrival(slot, Loss::ReceiverDown);
         if !self.plan.extras.refuse_when_down {
             return;

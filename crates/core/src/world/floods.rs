@@ -11,7 +11,7 @@ use crate::rng::{Stream, exponential};
 use crate::rpc::frame::{CLIENT_REQUEST, Header};
 use crate::rpc::store::{Command, encode_command};
 use crate::time::{Duration, Time};
-use crate::trace::{Observer, Operation};
+use crate::trace::{Loss, Observer, Operation};
 use std::collections::BTreeMap;
 
 /// The key that all flood requests write.
@@ -87,14 +87,18 @@ impl<O: Observer> World<'_, O> {
         let call = CallId(*requests);
         let operation = Operation::Put { key: KEY, value: FIRST_VALUE + *requests };
         encode_command(&Command::Plain(operation), flow.bytes as usize, payload);
-        let to = flow.node.into();
+        let (node, to) = (flow.node, flow.node.into());
         let header = Header { kind: CLIENT_REQUEST, cluster: CLUSTER, from: Address::CROWD, to, call };
         let Self { now, trace, frames, out, .. } = self;
         let mut wire = Wire { now: *now, trace, frames, out };
         let frame = wire.frame(&header, &Payload::new(payload));
         let sent = wire.trace.event(wire.now, Address::CROWD, flow.cause, frame.sent(Term::ZERO, false));
         wire.frames.get_mut(frame.slot).sent = Some(sent);
-        self.deliver(frame.slot);
+        if self.hangs(node) {
+            self.lose(frame.slot, Loss::Starved);
+        } else {
+            self.deliver(frame.slot);
+        }
         self.schedule_request(number);
     }
 }

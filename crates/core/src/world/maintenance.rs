@@ -1,11 +1,11 @@
-//! What operators do without a leader's consent: they choose whom to ask, stop nodes, and force a membership or a
-//! cluster id on them.
+//! What operators do without a leader's consent: they choose whom to ask, change settings, stop nodes, and force a
+//! membership or a cluster id on them.
 
 use super::World;
 use super::agenda::Step;
 use crate::host::{Host, NodeView};
 use crate::ids::{Address, NodeId, NodeSet, Term};
-use crate::plan::{Action, Target};
+use crate::plan::{Action, Target, Tuning};
 use crate::replica::HardState;
 use crate::time::Duration;
 use crate::trace::Observer;
@@ -16,9 +16,30 @@ const POLL: Duration = Duration::from_millis(1);
 
 impl<O: Observer> World<'_, O> {
     /// The node that is asked for membership changes and transfers: that of the latest `OperatorAt`, or the leader.
+    /// A node that forwards passes them on to its leader. `None` while they have to wait.
     pub(super) fn operator_endpoint(&self) -> Option<NodeId> {
         let chosen = self.faults.active.values().rfind(|fault| matches!(fault.action, Action::OperatorAt(_)));
-        chosen.and_then(|fault| fault.affected_nodes().pop()).or_else(|| self.highest_leader())
+        let asked = chosen.and_then(|fault| fault.affected_nodes().pop()).or_else(|| self.highest_leader());
+        let asked = asked.filter(|node| !self.hangs(*node))?;
+        let host = &self.hosts[asked.slot()];
+        if !self.plan.extras.forwards || !host.is_running() || chosen.is_none() {
+            return Some(asked);
+        }
+        let leader = self.hosts.get(host.status()?.leader?.slot())?;
+        let answers = leader.is_running() && leader.has_committed_in_term() && !self.hangs(leader.id());
+        let is_near = leader.id() == asked || self.network.is_linked(host.address(), leader.address());
+        (answers && is_near).then_some(leader.id())
+    }
+
+    /// Gives a node the plan's settings, changed by its active faults and by one that begins.
+    pub(super) fn reconfigure(&mut self, node: NodeId, begun: Option<&Tuning>) {
+        let mut settings = super::start::settings(self.plan, node);
+        let active = self.faults.active.values().filter_map(|fault| match fault.action {
+            Action::Configure { raft, .. } if fault.affected_nodes().contains(&node) => Some(&**raft),
+            _ => None,
+        });
+        active.chain(begun).for_each(|tuning| tuning.apply(&mut settings.options, &mut settings.variations));
+        self.with_host(node.slot(), |host, _, wire| host.reconfigure(settings, wire.now));
     }
 
     /// Gives these nodes a cluster id of their own. A rejected message has no effect, so their links count as cut.
@@ -65,7 +86,8 @@ impl<O: Observer> World<'_, O> {
         let leader = &self.hosts[node.slot()];
         let voters = leader.leads_in().and(leader.members())?.voters;
         let is_fit = |host: &&Host| host.is_running() && self.network.is_linked(node.into(), host.address());
-        let staying = voters.iter().filter(|voter| !leaving.contains(*voter));
+        let staying =
+            voters.iter().filter(|voter| !leaving.contains(*voter) && !self.plan.extras.is_witness(*voter));
         let fit = staying.filter_map(|voter| self.hosts.get(voter.slot())).filter(is_fit);
         fit.max_by_key(|host| (host.last_entry(), Reverse(host.id()))).map(Host::id)
     }

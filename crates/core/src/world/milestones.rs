@@ -7,6 +7,7 @@ use crate::ids::{Epoch, NodeId};
 use crate::plan::{Fault, Milestone, Plan, Start, Trigger};
 use crate::replica::{ChangeStep, Function, Refusal, Role, Status, TransferStep};
 use crate::trace::{Body, MembersPart, Observer};
+use std::collections::BTreeSet;
 
 /// The milestones not reached yet, with the scripted faults that wait for them.
 #[derive(Debug)]
@@ -17,6 +18,8 @@ pub(super) struct Milestones {
     pub(super) watches_nodes: bool,
     /// Whether one waits for a message.
     watches_messages: bool,
+    /// The numbers of entries that [`Trigger::Appended`] waits for.
+    growths: BTreeSet<u32>,
 }
 
 /// The nodes of the event that a fault has waited for.
@@ -36,11 +39,12 @@ impl Milestones {
         let is_of_node = |milestone| !matches!(milestone, Milestone::Fault(_) | Milestone::End(_));
         let is_message =
             |event| matches!(event, Trigger::VoteRequested | Trigger::VoteGranted | Trigger::Sent(_));
+        let growth = |event| if let Trigger::Appended(entries) = event { Some(entries) } else { None };
         let storms = &plan.extras.storm_triggers;
         Self {
             watches_nodes: !storms.is_empty() || ahead.iter().any(|it| is_of_node(it.0)),
-            watches_messages: storms.values().any(|it| is_message(it.event))
-                || ahead.iter().any(|it| matches!(it.0, Milestone::On { event, .. } if is_message(event))),
+            watches_messages: plan.triggers().any(is_message),
+            growths: plan.triggers().filter_map(growth).collect(),
             ahead,
         }
     }
@@ -73,6 +77,13 @@ impl<O: Observer> World<'_, O> {
             );
             if now.role == Role::Leader {
                 self.trigger(Trigger::EntryCommitted, node, None);
+            }
+        }
+        if !self.faults.milestones.growths.is_empty() && was_up && now.last > before.last {
+            for entries in self.faults.milestones.growths.clone() {
+                if now.last.0.checked_div(entries.into()) > before.last.0.checked_div(entries.into()) {
+                    self.trigger(Trigger::Appended(entries), node, None);
+                }
             }
         }
         let records = self.trace.tap.take();

@@ -31,6 +31,7 @@ mod frame_faults;
 mod genesis;
 mod maintenance;
 mod milestones;
+mod reconnecting;
 mod remedies;
 mod settling;
 mod start;
@@ -56,6 +57,7 @@ use crate::trace::digest::content;
 use crate::trace::{Body, Digest, Observer, Trace};
 use faults::Faults;
 use floods::Floods;
+use std::collections::BTreeMap;
 use withholding::Withheld;
 
 /// The cluster id in every message.
@@ -122,6 +124,8 @@ pub struct World<'p, O> {
     most_events: u64,
     /// The traffic withheld from nodes, one item for each active fault that does so.
     withheld: Vec<(NodeId, Withheld)>,
+    /// The nodes that have failed to reach a peer, by caller and peer.
+    backoffs: BTreeMap<(NodeId, NodeId), reconnecting::Backoff>,
     /// Whether clients and floods have stopped sending requests for good.
     has_no_load: bool,
     /// Whether only leaders are woken at their deadlines.
@@ -242,7 +246,8 @@ impl<'p, O: Observer> World<'p, O> {
             return;
         }
         host.armed = None;
-        if self.wakes_only_leaders && host.leads_in().is_none() {
+        let host = &self.hosts[node.slot()];
+        if (self.wakes_only_leaders || self.hangs(node)) && host.leads_in().is_none() {
             return;
         }
         if host.deadline().is_some_and(|deadline| deadline <= self.now) {

@@ -64,7 +64,12 @@ impl<O: Observer> World<'_, O> {
             };
             members.is_quorum(self.hosts.iter().filter(able).filter(linked).map(Host::id).collect())
         };
-        let best = self.hosts.iter().filter(able).filter(wins);
+        let best = self
+            .hosts
+            .iter()
+            .filter(able)
+            .filter(wins)
+            .filter(|host| !self.plan.extras.is_witness(host.id()));
         let best = best.max_by_key(|host| (host.last_entry(), std::cmp::Reverse(host.id()))).map(Host::id);
         if let Some(node) = best {
             self.trace.outside(self.now);

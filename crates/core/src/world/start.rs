@@ -4,7 +4,7 @@ use super::faults::Faults;
 use super::floods::Floods;
 use super::genesis::Genesis;
 use super::states::States;
-use super::{CLUSTER, World};
+use super::{CLUSTER, Withheld, World};
 use crate::client::{Client, breaker_limits};
 use crate::cpu::Cpu;
 use crate::disk::Disk;
@@ -18,6 +18,7 @@ use crate::rng::{Rate, Stream};
 use crate::rpc::Integrity;
 use crate::time::Time;
 use crate::trace::{Observer, Trace};
+use std::collections::BTreeMap;
 use std::num::NonZeroU64;
 
 impl<'p, O: Observer> World<'p, O> {
@@ -64,6 +65,7 @@ impl<'p, O: Observer> World<'p, O> {
             livelock: false,
             most_events: plan.events.map_or(u64::MAX, NonZeroU64::get),
             withheld: Vec::new(),
+            backoffs: BTreeMap::new(),
             has_no_load: false,
             wakes_only_leaders: false,
             quiet_until: Time::ZERO,
@@ -85,6 +87,9 @@ impl<'p, O: Observer> World<'p, O> {
         }
         for node in self.plan.extras.joiners.iter() {
             self.hosts[node.slot()].make_joiner();
+        }
+        if self.plan.extras.reconnect_backoff.is_some() {
+            self.withheld.extend(self.hosts.iter().map(|host| (host.id(), Withheld::CallsDuringBackoff)));
         }
         self.schedule_faults();
         for slot in 0..self.hosts.len() {
@@ -118,13 +123,17 @@ fn setup<'p>(plan: &'p Plan, software: &'p dyn Software, seed: u64) -> Setup<'p>
 }
 
 /// What one host needs to know besides.
-fn settings(plan: &Plan, id: NodeId) -> Settings {
+pub(super) fn settings(plan: &Plan, id: NodeId) -> Settings {
     let plan::Machine { raft: options, torn, blocking, .. } = plan.machine(id);
     Settings {
         options,
         torn,
         blocking,
-        variations: Variations { reports_snapshots: plan.counts_sent_snapshots(), ..plan.extras.raft },
+        variations: Variations {
+            reports_snapshots: plan.counts_sent_snapshots(),
+            is_witness: plan.extras.is_witness(id),
+            ..plan.extras.raft
+        },
         send_queue: plan.extras.send_queue,
         serial_calls: plan.extras.serial_calls,
         forwards: plan.extras.forwards,

@@ -6,7 +6,7 @@ use super::World;
 use super::agenda::Step;
 use crate::host::Host;
 use crate::ids::{Epoch, Index, NodeId, NodeSet};
-use crate::plan::{Expectation, Milestone, NodeState, Plan, Start, Trigger};
+use crate::plan::{Expectation, NodeState, Plan, Trigger};
 use crate::replica::{Members, Role};
 use crate::time::{Duration, Time};
 use crate::trace::{Body, Observer};
@@ -52,12 +52,8 @@ struct Progress {
 
 impl States {
     pub(super) fn new(plan: &Plan) -> Option<Box<Self>> {
-        let scripted = plan.faults.iter().filter_map(|fault| match fault.start {
-            Start::When { milestone: Milestone::On { event, .. }, .. } => Some(event),
-            _ => None,
-        });
-        let triggers = scripted.chain(plan.extras.storm_triggers.values().map(|it| it.event));
-        let stays: BTreeSet<_> = triggers
+        let stays: BTreeSet<_> = plan
+            .triggers()
             .filter_map(
                 |it| if let Trigger::Stays(state, length) = it { Some((state, length)) } else { None },
             )

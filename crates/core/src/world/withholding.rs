@@ -18,6 +18,10 @@ pub(super) enum Withheld {
     DataWhileLoading,
     /// Everything from other nodes, except answers.
     Calls,
+    /// The same, from nodes that wait to reconnect.
+    CallsDuringBackoff,
+    /// Everything except heartbeats, and the answers of followers.
+    AllButHeartbeats,
     /// Messages of more than this many bytes.
     Longer(u32),
 }
@@ -30,6 +34,7 @@ impl Withheld {
             Action::WriteErrors(_) => Self::Data,
             Action::SlowStateMachine { .. } => Self::DataWhileLoading,
             Action::NewAddress(_) => Self::Calls,
+            Action::Hang(_) => Self::AllButHeartbeats,
             Action::SizeLimit { bytes, .. } => Self::Longer(*bytes),
             _ => return None,
         })
@@ -47,6 +52,11 @@ impl<O: Observer> World<'_, O> {
         if let Some(at) = self.withheld.iter().position(|withheld| Some(*withheld) == own) {
             self.withheld.swap_remove(at);
         }
+    }
+
+    /// Whether a node does nothing but heartbeats.
+    pub(super) fn hangs(&self, node: NodeId) -> bool {
+        self.withheld.contains(&(node, Withheld::AllButHeartbeats))
     }
 
     /// Whether a fault withholds this message from its receiver.
@@ -68,7 +78,9 @@ impl<O: Observer> World<'_, O> {
             Withheld::Data => is_data,
             Withheld::DataWhileLoading => is_data && self.hosts[node.slot()].is_loading(),
             Withheld::Calls => is_call,
-            Withheld::Longer(bytes) => frame.bytes.len() > bytes as usize,
+            Withheld::CallsDuringBackoff => self.is_backing_off(slot),
+            Withheld::AllButHeartbeats => !matches!(kind, Some(Traffic::Heartbeats | Traffic::Answers)),
+            Withheld::Longer(bytes) => self.length(slot) > bytes as usize,
         })
     }
 }

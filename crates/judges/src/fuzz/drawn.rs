@@ -99,7 +99,7 @@ pub enum Drawn {
 impl Drawn {
     /// The features of a plan, in order.
     pub fn of(plan: &Plan) -> Vec<Self> {
-        let mut drawn: Vec<Self> = plan.actions().map(Self::from_action).collect();
+        let mut drawn: Vec<Self> = plan.actions().filter_map(Self::from_action).collect();
         let link = &plan.network.default;
         drawn.extend((link.loss != Rate::ZERO).then_some(Self::Loss));
         drawn.extend((link.duplicate != Rate::ZERO).then_some(Self::Duplicates));
@@ -140,8 +140,8 @@ impl Drawn {
         drawn
     }
 
-    const fn from_action(action: &Action) -> Self {
-        match action {
+    const fn from_action(action: &Action) -> Option<Self> {
+        Some(match action {
             Action::Crash(_) | Action::Stop { .. } => Self::Crashes,
             Action::Wipe(_)
             | Action::Amnesia(_)
@@ -182,7 +182,8 @@ impl Drawn {
             | Action::Replay { .. } => Self::FrameFaults,
             Action::Corrupt { .. } => Self::Corruption,
             Action::Forge { .. } => Self::Forgeries,
-        }
+            _ => return None,
+        })
     }
 
     /// Its name in reports.

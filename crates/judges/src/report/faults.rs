@@ -92,19 +92,25 @@ pub(super) fn skipped(faults: &[FaultSpan], plan: &Plan) -> Vec<(String, &'stati
         let (FaultSource::Fault(place), None) = (span.source, span.from_ns) else { return None };
         Some((
             span.name.clone(),
-            plan.faults.get(place as usize).map_or(span.source.why_skipped(), why_skipped),
+            plan.faults
+                .get(place as usize)
+                .map_or(span.source.why_skipped(), |fault| why_skipped(fault, plan)),
         ))
     };
     faults.iter().filter_map(named).collect()
 }
 
 /// What a fault can have waited for in vain.
-fn why_skipped(fault: &Fault) -> &'static str {
+fn why_skipped(fault: &Fault, plan: &Plan) -> &'static str {
     let asks = fault.action.changes_members() || matches!(fault.action, Action::Transfer(_));
     let hits = fault.action.hits();
     let exists =
         matches!(hits, Hits::Nodes(Target::Node(_) | Target::Nodes(_) | Target::All | Target::EventNode));
+    let may_wait = |it: &Action| {
+        matches!(it, Action::Hang(_)) || plan.extras.forwards && matches!(it, Action::OperatorAt(_))
+    };
     match (fault.start, asks, exists) {
+        (Start::At(_), true, true) if plan.actions().any(may_wait) => "the request reached no working leader",
         (Start::At(_), true, true) => "there was no leader to ask; `OperatorAt` asks another node",
         (Start::At(_), ..) if matches!(hits, Hits::Nodes(Target::Leader)) => "there was no leader",
         (Start::At(_), true, false) => "there was no leader to ask, or no such target",

@@ -14,7 +14,7 @@
 //! | wall clocks that are put ahead or back | always |
 //! | disks that are slow; state machines that hang | always |
 //! | election timeouts that differ between nodes | always, but for reads by lease |
-//! | a flush that is lost; a node that takes part with an empty, old or copied disk; a forced membership | never, from then on |
+//! | a flush that is lost; a node that takes part with an empty, old or copied disk; a forced membership; a state machine that drops writes | never, from then on |
 //! | messages misdirected or replayed, late or lost by faults | always: addresses reveal misdirection, Raft tolerates the rest |
 //! | messages that are changed | with `Crc32c` and `Keyed`; else never, once one was believed, but that processes stay alive |
 //! | messages of a stranger | with `Keyed`; else as with messages that are changed |
@@ -174,6 +174,7 @@ fn by_fault(action: &Action, plan: &Plan) -> Option<(Waived, &'static str)> {
         Action::Forge { .. } if !matches!(integrity, Integrity::Keyed { .. }) => {
             Some((Waived::SafetyOfTheLiving, "a forged message was accepted"))
         }
+        Action::Diverge(_) => Some((Waived::Safety, "a state machine dropped writes")),
         Action::LoseFlush(_) => Some((Waived::Safety, "a disk said that it had flushed what it had not")),
         Action::ForceVoters(_) => Some((Waived::SafetyAndEarlierWrites, "the members were forced by hand")),
         Action::Amnesia(_) => {

@@ -87,6 +87,7 @@ fn switches(plan: &Plan) -> String {
         (plan.extras.raft.unchecked_transfers, "unchecked transfers"),
         (plan.extras.forwards, "followers forward"),
         (plan.extras.raft.keep_log_for_followers, "logs are kept for followers"),
+        (plan.extras.raft.compact_during_transfers, "logs are compacted during transfers"),
         (plan.extras.refuse_when_down, "refused connections"),
         (plan.extras.discover_members, "clients discover members"),
     ];
@@ -117,6 +118,11 @@ fn extras(plan: &Plan) -> impl Iterator<Item = (&'static str, String)> {
         extras.raft.snapshot_transfer.map(|time| ("snapshot transfer", time.to_string())),
         extras.raft.snapshot_timeout.map(|time| ("snapshot timeout", time.to_string())),
         extras.raft.max_learners.map(|most| ("learner limit", most.to_string())),
+        extras.raft.snapshot_bytes.map(|bytes| ("snapshot size", format!("{bytes} bytes"))),
+        extras.raft.max_snapshots_sent.map(|most| ("snapshot limit", format!("{most} for a follower"))),
+        extras
+            .reconnect_backoff
+            .map(|(first, longest)| ("reconnect backoff", format!("{first} to {longest}"))),
         extras.send_queue.map(|most| ("send queue", most.to_string())),
         (!extras.joiners.is_empty()).then(|| ("joiners", extras.joiners.to_string())),
         (!groups.is_empty()).then(|| ("client groups", groups.join("; "))),
@@ -151,6 +157,7 @@ fn overrides(own: &Overrides) -> String {
         own.cost_per_kib.map(|cost| format!("{cost} a KiB")),
         own.heartbeat.map(|heartbeat| format!("heartbeat {heartbeat}")),
         own.election_timeout.map(|(least, most)| format!("election timeout {least} to {most}")),
+        own.witness.then(|| "witness".into()),
         own.pre_vote.map(|is_on| switch("pre-vote", is_on)),
     ];
     all.into_iter().flatten().collect::<Vec<_>>().join(", ")

@@ -63,6 +63,7 @@ fn strength(action: &Action) -> Option<String> {
         }
         Action::Drift { ppm, .. } => format!("{ppm:+} ppm"),
         Action::SizeLimit { bytes, .. } => format!("of {bytes} bytes"),
+        Action::Configure { raft, .. } => raft.names.join(", "),
         Action::CopyDisk { from, .. } => format!("of {from}"),
         Action::Starve { kind, .. } => format!("of {}", traffic(*kind)),
         Action::Skew { ahead_ns, .. } | Action::Step { ahead_ns, .. } => {

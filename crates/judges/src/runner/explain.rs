@@ -29,6 +29,7 @@ const APART: &[ActionKind] = &[
     ActionKind::Mute,
     ActionKind::Starve,
     ActionKind::SizeLimit,
+    ActionKind::Hang,
     ActionKind::NewAddress,
     ActionKind::NewClusterId,
     ActionKind::Lose,

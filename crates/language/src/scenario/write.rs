@@ -82,6 +82,7 @@ fn cluster(cluster: &plan::Cluster, extras: &Extras) -> Cluster {
             forward: extras.forwards,
             send_queue: extras.send_queue,
             refuse_when_down: extras.refuse_when_down,
+            reconnect_backoff: extras.reconnect_backoff,
         },
         integrity,
         secret,

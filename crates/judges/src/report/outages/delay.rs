@@ -78,6 +78,7 @@ impl Run<'_> {
             (Cause::NoConnectedQuorum, Partition | Clog | Lose | Corrupt | Misdirect)
             | (Cause::FramesLost, Lose | Corrupt | Misdirect)
             | (Cause::SlowLink | Cause::RoundTrip, Delay) => self.hinders_links(fault, when.1),
+            (_, ActionKind::Hang) => self.hinders_nodes(fault, fault.nodes, when).map(|(_, how)| how),
             (Cause::FramesLost, _) if takes_votes => {
                 Some(Suspicion::certain(0, format!("{} received none", fault.nodes)))
             }

@@ -4,7 +4,7 @@ use super::{Run, half};
 use crate::report::FaultSpan;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, Integrity};
-use squall_core::replica::{Bug, Traffic};
+use squall_core::replica::{Bug, Flow, Traffic};
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, FaultSource};
@@ -98,9 +98,11 @@ impl Run<'_> {
         let suspects = self.faults.iter().enumerate().filter_map(|(place, fault)| {
             let lasted = self.overlap(fault, (from, to)).filter(|lasted| *lasted >= least)?;
             let Suspicion { is_chancy, distance, what } = suspect(fault)?;
+            let lingers = self.reconnection(fault).is_some() && fault.to_ns < Some(to.nanos());
+            let what = if lingers { format!("{what}, and peers waited to reconnect") } else { what };
             // A fault that began at the very moment of a failure is its trigger.
             let is_trigger = from == to && fault.from_ns == Some(to.nanos());
-            Some(((is_chancy, !is_trigger, distance, Reverse((lasted, place))), what, fault))
+            Some(((is_chancy || lingers, !is_trigger, distance, Reverse((lasted, place))), what, fault))
         });
         suspects.min_by_key(|(order, ..)| *order).map(|(_, what, fault)| (what, fault))
     }
@@ -123,7 +125,7 @@ impl Run<'_> {
         let (begun, ended) = (Time::from_nanos(begun), Time::from_nanos(ended));
         let late = match self.action(fault) {
             Some(Action::Delay { by, .. } | Action::SlowDisk { flush: by, .. }) => by.max(),
-            _ => Duration::ZERO,
+            _ => self.reconnection(fault).unwrap_or_default(),
         };
         let late = Time::from_nanos(ended.nanos().saturating_add(late.nanos()));
         let fills = matches!(fault.action, ActionKind::Flood | ActionKind::Slow | ActionKind::Pause);
@@ -169,6 +171,9 @@ impl Run<'_> {
         (leader, node): (NodeId, NodeId),
         when: (Time, Time),
     ) -> Option<Suspicion> {
+        if fault.action == ActionKind::Hang {
+            return None;
+        }
         if fault.nodes.contains(node) && fault.action != ActionKind::Mute {
             let (is_chancy, what) = self.numbs(fault, node, when)?;
             return Some(Suspicion { is_chancy, distance: 1, what: format!("{node} {what}") });
@@ -208,6 +213,10 @@ impl Run<'_> {
             ActionKind::NewAddress => "had moved to an unknown address",
             ActionKind::NewClusterId => "had another cluster id",
             ActionKind::SizeLimit => return Some((true, "received no long messages".into())),
+            ActionKind::Hang => "hung while heartbeats went on",
+            ActionKind::Configure if self.tightens_timers(fault) => {
+                "had new timers that left too little time for heartbeats"
+            }
             ActionKind::Deaf => "received nothing",
             ActionKind::Mute => "could send nothing",
             ActionKind::Drift if self.upsets(fault) => "had a clock that was off",
@@ -224,6 +233,29 @@ impl Run<'_> {
             _ => return None,
         };
         Some((false, what.into()))
+    }
+
+    /// Whether a fault changes timers so that one late heartbeat may cost a leader.
+    fn tightens_timers(&self, fault: &FaultSpan) -> bool {
+        let Some(Action::Configure { raft, .. }) = self.action(fault) else { return false };
+        let (old, (new, variations)) = (&self.plan.cluster.raft, self.plan.tuned(raft));
+        let timeout = old.election_timeout.0.min(new.election_timeout.0);
+        let timeout = variations.quorum_timeout.map_or(timeout, |quorum| quorum.min(timeout));
+        raft.names.iter().any(|name| ["heartbeat", "election_timeout", "quorum_timeout"].contains(name))
+            && half(timeout) <= old.heartbeat.max(new.heartbeat) + self.plan.network.default.latency.max()
+    }
+
+    /// Whether a fault changes how much a leader sends or accepts.
+    fn limits_flow(&self, fault: &FaultSpan) -> bool {
+        matches!(self.action(fault), Some(Action::Configure { raft, .. }) if raft.options.flow != Flow::default())
+    }
+
+    /// How long after a fault's end peers may still wait to reconnect. Doubling waits last about as long as the fault.
+    fn reconnection(&self, fault: &FaultSpan) -> Option<Duration> {
+        let (first, longest) = self.plan.extras.reconnect_backoff?;
+        let cuts = matches!(fault.action, ActionKind::Partition | ActionKind::Deaf | ActionKind::Mute);
+        let lasted = Duration::from_nanos(fault.to_ns? - fault.from_ns?);
+        (cuts || self.action(fault)?.takes_down()).then(|| lasted.saturating_add(first).min(longest))
     }
 
     /// Whether a fault delays flushes for long enough to matter.
@@ -400,6 +432,7 @@ impl Run<'_> {
                 None if fault.action == ActionKind::ApplyStall => {
                     (false, "could not apply committed entries".into())
                 }
+                None if self.limits_flow(fault) => (true, "was held up by a new limit".into()),
                 None if fault.action == ActionKind::QuotaAlarm => {
                     (false, "refused writes under a quota alarm".into())
                 }

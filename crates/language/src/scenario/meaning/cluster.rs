@@ -130,7 +130,7 @@ pub(super) fn check_timers(
     least > heartbeat
 }
 
-fn check_raft(path: &Path<'_>, raft: &Options, notes: &mut Notes<'_>) {
+pub(super) fn check_raft(path: &Path<'_>, raft: &Options, notes: &mut Notes<'_>) {
     let (least, most) = raft.election_timeout;
     if check_timers(path, raft.heartbeat, (least, most), notes) && least == most {
         let message = "all nodes wait equally long, so they campaign at once and may split the vote for ever";

@@ -59,32 +59,17 @@ pub(super) fn find(
 
 /// Whether it lasts until its end, and doing it twice changes nothing. Crashes, pauses and clocks have checks of their own.
 const fn lasts(action: &Action) -> bool {
-    !matches!(
-        action,
-        Action::Crash(_)
-            | Action::Wipe(_)
-            | Action::Amnesia(_)
-            | Action::Reinstall(_)
-            | Action::CopyDisk { .. }
-            | Action::Stop { .. }
-            | Action::ForceVoters(_)
-            | Action::Restore { .. }
-            | Action::Pause(_)
-            | Action::Drift { .. }
-            | Action::Skew { .. }
-            | Action::Step { .. }
-            | Action::Rot(_)
-            | Action::Flood { .. }
-            | Action::Forge { .. }
-            | Action::Transfer(_)
-            | Action::AddLearner(_)
-            | Action::Promote(_)
-            | Action::Remove(_)
-            | Action::AddVoter(_)
-            | Action::Demote(_)
-            | Action::SetVoters(_)
-            | Action::Replace { .. }
-    )
+    !action.takes_down()
+        && !action.is_done_at_once()
+        && !matches!(
+            action,
+            Action::Pause(_)
+                | Action::Drift { .. }
+                | Action::Skew { .. }
+                | Action::Flood { .. }
+                | Action::Forge { .. }
+                | Action::Configure { .. }
+        )
 }
 
 /// Whether it is known before the run which nodes it hits.

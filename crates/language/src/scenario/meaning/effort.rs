@@ -126,9 +126,9 @@ impl Load {
         // An operation goes to all, and so may the news that it is committed.
         let rounds = if raft.announce_commits { 2.0 } else { 1.0 };
         let operation = rounds * round + 4.0;
-        let heartbeat = plan.machines().map(|it| it.raft.heartbeat).min().unwrap_or(raft.heartbeat);
+        let heartbeat = plan.all_options().map(|it| it.heartbeat).min().unwrap_or(raft.heartbeat);
         let timeouts =
-            plan.machines().map(|it| it.raft.election_timeout).chain(plan.extras.raft.candidate_timeout);
+            plan.all_options().map(|it| it.election_timeout).chain(plan.extras.raft.candidate_timeout);
         let heartbeats = round / heartbeat.as_secs_f64();
         let elections = nodes * round / timeouts.min().unwrap_or(raft.election_timeout).0.as_secs_f64();
         let (requests, flooded_bytes) = floods(plan);

@@ -11,6 +11,9 @@ use squall_core::replica::{Options, Variations};
 use squall_core::time::{Duration, Time};
 use std::collections::{BTreeMap, BTreeSet};
 
+/// The most chunks that `snapshot_bytes` may ask for.
+const MOST_CHUNKS: u64 = 100_000_000;
+
 /// The extras of a scenario.
 pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
     let (cluster, path) = (&scenario.cluster, Path::Root.field("cluster"));
@@ -20,6 +23,11 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
     extras.serial_calls = cluster.rpc.serial;
     extras.forwards = cluster.rpc.forward;
     (extras.send_queue, extras.refuse_when_down) = (cluster.rpc.send_queue, cluster.rpc.refuse_when_down);
+    extras.reconnect_backoff = cluster.rpc.reconnect_backoff;
+    check_waits(&path.field("rpc").field("reconnect_backoff"), "a node", extras.reconnect_backoff, notes);
+    if cluster.first_leader.is_some_and(|first| extras.is_witness(first)) {
+        notes.error(&path.field("first_leader"), "a witness can't lead", "name another voter");
+    }
     extras.joiners = cluster.joiners.unwrap_or_default();
     if let Some(highest) = extras.joiners.iter().last() {
         node(&path.field("joiners"), highest, cluster.voters + cluster.learners + cluster.spares, notes);
@@ -53,13 +61,29 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
     extras
 }
 
-fn check_variations(path: &Path<'_>, variations: &Variations, raft: &Options, notes: &mut Notes<'_>) {
-    if let Some((least, most)) = variations.candidate_timeout
-        && (least == Duration::ZERO || least > most)
-    {
-        let message = format!("a candidate can't wait from {least} to {most}");
+/// Notes a shortest and a longest wait that make no sense.
+fn check_waits(path: &Path<'_>, who: &str, waits: Option<(Duration, Duration)>, notes: &mut Notes<'_>) {
+    if let Some((least, most)) = waits.filter(|(least, most)| *least == Duration::ZERO || least > most) {
         let help = "write two times above 0s, the shorter one first: (\"1s\", \"2s\")";
-        notes.error(&path.field("candidate_timeout"), message, help);
+        notes.error(path, format!("{who} can't wait from {least} to {most}"), help);
+    }
+}
+
+pub(super) fn check_variations(
+    path: &Path<'_>,
+    variations: &Variations,
+    raft: &Options,
+    notes: &mut Notes<'_>,
+) {
+    check_waits(&path.field("candidate_timeout"), "a candidate", variations.candidate_timeout, notes);
+    let least_chunk = variations.snapshot_bytes.unwrap_or(0).div_ceil(MOST_CHUNKS);
+    if u64::from(raft.snapshot_chunk.get()) < least_chunk {
+        let message = format!("a snapshot would have more than {MOST_CHUNKS} chunks");
+        notes.error(
+            &path.field("snapshot_chunk"),
+            message,
+            format!("write `snapshot_chunk: {least_chunk}` or more"),
+        );
     }
     if let Some(timeout) = variations.quorum_timeout {
         let path = path.field("quorum_timeout");
@@ -78,9 +102,12 @@ fn check_variations(path: &Path<'_>, variations: &Variations, raft: &Options, no
         ("snapshot_transfer", variations.snapshot_transfer.is_some(), snapshots),
         ("snapshot_timeout", variations.snapshot_timeout.is_some(), snapshots),
         ("keep_log_for_followers", variations.keep_log_for_followers, snapshots),
+        ("compact_during_transfers", variations.compact_during_transfers, snapshots),
+        ("max_snapshots_sent", variations.max_snapshots_sent.is_some(), snapshots),
+        ("snapshot_bytes", variations.snapshot_bytes.is_some(), snapshots),
         ("sticky_against_transfers", variations.sticky_against_transfers, sticky),
     ] {
-        if is_set && !has_effect {
+        if is_set && !has_effect && notes.is_written(&path.field(field)) {
             notes.warn(&path.field(field), message, format!("add `{needed}`, or remove it"));
         }
     }

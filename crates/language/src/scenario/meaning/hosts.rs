@@ -60,7 +60,8 @@ pub(super) fn check_faults(plan: &Plan, setting: &Setting<'_>, notes: &mut Notes
             notes.error(&path.field("do"), "nothing is slow here", help);
         }
         Action::SlowStateMachine { costs, .. }
-            if costs.save.max(costs.load) > Duration::ZERO && plan.cluster.raft.snapshot_every.is_none() =>
+            if costs.save.max(costs.load) > Duration::ZERO
+                && plan.all_options().all(|it| it.snapshot_every.is_none()) =>
         {
             let help = "let them take some: `raft: (snapshot_every: 10000)`";
             notes.warn(&path.field("do"), "nodes take no snapshots, so none is saved or loaded", help);
@@ -72,6 +73,11 @@ pub(super) fn check_faults(plan: &Plan, setting: &Setting<'_>, notes: &mut Notes
         Action::CopyDisk { from, to } if setting.unnamed(to) == Target::Node(from) => {
             let help = "name another node, or go back to an older copy with `Restore`";
             notes.warn(&path.field("do"), "the node gets its own disk, so it only crashes", help);
+        }
+        Action::Configure { ref raft, .. } => {
+            let (action, (options, variations)) = (path.field("do"), plan.tuned(raft));
+            super::cluster::check_raft(&action.field("raft"), &options, notes);
+            super::extras::check_variations(&action.field("raft"), &variations, &options, notes);
         }
         Action::Restore { copy_at, .. } if copy_at > latest => {
             let message = format!("the copy is made at {copy_at}, but the fault needs it by {latest}");

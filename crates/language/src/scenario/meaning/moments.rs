@@ -1,7 +1,7 @@
 //! When scripted faults begin, as far as that is known before the run.
 
 use super::setting::Setting;
-use squall_core::plan::{Action, End, Fault, Milestone, Start, Target};
+use squall_core::plan::{Action, End, Fault, Hits, Milestone, Start, Target};
 use squall_core::time::Time;
 
 /// How many faults that wait for later ones in the list are followed. More would take too long.
@@ -52,22 +52,12 @@ fn exact(
 
 /// Whether it takes nodes that are always there, so that it never waits.
 fn never_waits(action: &Action, setting: &Setting<'_>) -> bool {
-    let (Action::Crash(target)
-    | Action::Wipe(target)
-    | Action::Amnesia(target)
-    | Action::Reinstall(target)
-    | Action::CopyDisk { to: target, .. }
-    | Action::Stop { target, .. }
-    | Action::Restore { target, .. }
-    | Action::Pause(target)
-    | Action::DiskFull(target)) = action
-    else {
-        return false;
-    };
-    matches!(
-        setting.unnamed(*target),
-        Target::Node(_) | Target::Nodes(_) | Target::All | Target::Majority | Target::Rest
-    )
+    let Hits::Nodes(target) = action.hits() else { return false };
+    (action.takes_down() || matches!(action, Action::Pause(_) | Action::DiskFull(_)))
+        && matches!(
+            setting.unnamed(*target),
+            Target::Node(_) | Target::Nodes(_) | Target::All | Target::Majority | Target::Rest
+        )
 }
 
 /// What a fault is called in a message: by its id, or else by its place.

@@ -9,7 +9,7 @@ use super::{MOST_DRIFT, doubles, drifts};
 use crate::scenario::notes::Notes;
 use crate::scenario::path::Path;
 use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::{Action, Cluster, End, Fault, Plan, Target};
+use squall_core::plan::{Action, Cluster, End, Fault, Hits, Plan, Target};
 use squall_core::time::Time;
 use std::collections::BTreeSet;
 
@@ -251,16 +251,11 @@ pub(super) fn latest_end(fault: &Fault, at: Time) -> Time {
 
 /// The nodes that a fault takes for itself, if they are known.
 fn exclusive(action: &Action, setting: &Setting<'_>) -> Option<(Kind, Whom)> {
-    let (kind, target) = match action {
-        Action::Crash(target)
-        | Action::Wipe(target)
-        | Action::Amnesia(target)
-        | Action::Reinstall(target)
-        | Action::CopyDisk { to: target, .. }
-        | Action::Stop { target, .. }
-        | Action::Restore { target, .. } => (Kind::Down, *target),
-        Action::Pause(target) => (Kind::Paused, *target),
-        Action::DiskFull(target) => (Kind::DiskFull, *target),
+    let Hits::Nodes(&target) = action.hits() else { return None };
+    let kind = match action {
+        _ if action.takes_down() => Kind::Down,
+        Action::Pause(_) => Kind::Paused,
+        Action::DiskFull(_) => Kind::DiskFull,
         _ => return None,
     };
     let whom = match setting.unnamed(target) {

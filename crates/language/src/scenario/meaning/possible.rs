@@ -29,12 +29,12 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
         | Event::AccessDenied
         | Event::NodeStopped => None,
         Event::PreCandidacy => unless(
-            plan.machines().any(|machine| machine.raft.pre_vote),
+            plan.all_options().any(|it| it.pre_vote),
             "nodes don't ask for pre-votes",
             "switch them on: `cluster: (raft: (pre_vote: true))`",
         ),
         Event::LeaderSteppedDown => unless(
-            raft.check_quorum
+            plan.all_options().any(|it| it.check_quorum)
                 || some(|it| {
                     matches!(
                         it,
@@ -63,7 +63,7 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
             "add a change to `faults`: `Remove(Node(1))`",
         ),
         Event::SnapshotTaken | Event::SnapshotInstalled | Event::SnapshotSent => unless(
-            raft.snapshot_every.is_some(),
+            plan.all_options().any(|it| it.snapshot_every.is_some()),
             "nodes take no snapshots",
             "let them take some: `raft: (snapshot_every: 1000000)`",
         ),
@@ -93,7 +93,7 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
         Event::RequestRefused if some(|it| matches!(it, Action::Flood { .. })) => None,
         Event::OperationDone | Event::OperationUnknown | Event::RequestRefused | Event::ReplyLate => load,
         Event::RequestPutOff => load.or(unless(
-            raft.flow.max_uncommitted_bytes.is_some()
+            plan.all_options().any(|it| it.flow.max_uncommitted_bytes.is_some())
                 || some(|it| it.transfers() || matches!(it, Action::WriteErrors(_) | Action::QuotaAlarm(_))),
             "leaders accept every request",
             "limit what they accept: `raft: (max_uncommitted_bytes: 1000000)`",
@@ -120,20 +120,7 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
             "let them: `cluster: (disk: (torn: 0.5))`",
         ),
         Event::NodeCrashed | Event::NodeRestarted => unless(
-            some(|it| {
-                matches!(
-                    it,
-                    Action::Crash(_)
-                        | Action::Wipe(_)
-                        | Action::DiskFull(_)
-                        | Action::Amnesia(_)
-                        | Action::Reinstall(_)
-                        | Action::CopyDisk { .. }
-                        | Action::Stop { .. }
-                        | Action::ForceVoters(_)
-                        | Action::Restore { .. }
-                )
-            }),
+            some(|it| it.takes_down() || matches!(it, Action::DiskFull(_) | Action::ForceVoters(_))),
             "no fault takes a node down",
             "add a `Crash` to `faults` or `storm`",
         ),

@@ -31,7 +31,7 @@ pub(in crate::scenario) struct Clients {
     #[value(default = 16, range = 1..=1_000_000)]
     pub keys: u32,
     /// The length of a value.
-    #[value(default = 64, range = 8..=65_536)]
+    #[value(default = 64, range = 8..=134_217_728)]
     pub value_bytes: u32,
     /// How long a client tries an operation, with all its retries.
     #[value(default = "500ms", range = > "0s"..)]

@@ -130,13 +130,16 @@ pub(in crate::scenario) struct Rpc {
     pub breaker: Option<Breaker>,
     /// Whether a leader serves one follower at a time, and waits for its answer or the `timeout` before the next.
     pub serial: bool,
-    /// Whether a follower forwards the requests of clients to its leader. Otherwise it tells them who leads.
+    /// Whether a follower forwards the requests of clients and operators to its leader. Otherwise it tells them who leads.
     pub forward: bool,
     /// How many requests to one peer may wait for their answer or `timeout`. Further ones are dropped, also heartbeats.
     #[value(without = "any number", example = 64, range = 1..=1_000_000)]
     pub send_queue: Option<u32>,
     /// Whether a node that is down refuses connections, so that calls of nodes and clients fail at once. Otherwise they time out.
     pub refuse_when_down: bool,
+    /// The first and the longest wait before a node calls a peer again that was down or cut off. It doubles with each failure.
+    #[value(without = "no wait", example = ("1s", "120s"), limit = "longer than 0s")]
+    pub reconnect_backoff: Option<(Duration, Duration)>,
 }
 
 /// How a receiver checks that a message is what its sender wrote.

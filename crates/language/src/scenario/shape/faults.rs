@@ -5,7 +5,7 @@ use super::numbers::{PerSecond, Thousandths};
 use super::references::TargetName;
 use crate::scenario::described::{Entry, Fields, Group, Names, Reader, Text};
 use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::{Action, Corruption, End, Milestone, Start, StateCosts, Target};
+use squall_core::plan::{Action, Corruption, End, Milestone, Start, StateCosts, Target, Tuning};
 use squall_core::replica;
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::{Duration, Time};
@@ -228,7 +228,7 @@ enum Kind {
         #[value(example = All)]
         to: Target,
         /// The greatest length that arrives.
-        #[value(example = 1500, range = 128..=1_000_000_000)]
+        #[value(example = 1500, range = 128..=4_294_967_295)]
         bytes: u32,
     },
     /// Machines lose power. At the end of the fault they start from an old copy of their disks. Safety is not required then.
@@ -328,6 +328,22 @@ enum Kind {
     /// Processes stop: messages pile up and timers fire late.
     #[value(example = Pause(Minority))]
     Pause(Target),
+    /// Raft is stuck, but looks alive: nodes send and answer heartbeats. They take no requests or entries, and neither vote nor campaign.
+    #[value(example = Hang(Leader))]
+    Hang(Target),
+    /// State machines silently drop the writes that they apply, so their data differs. Logs stay equal. Safety is not required then.
+    #[value(example = Diverge(Node(3)))]
+    Diverge(Target),
+    /// Nodes have other settings of Raft until the fault ends: at once, and also after a restart.
+    #[value(example = Configure(target: All, raft: (pre_vote: true)))]
+    Configure {
+        /// Which nodes.
+        #[value(example = All)]
+        target: Target,
+        /// The settings that change; `None` removes a limit. The others keep their values.
+        #[value(example = (pre_vote: true))]
+        raft: Box<Tuning>,
+    },
     /// Machines are slow: each message costs them more. Needs a cost in `cluster.host`. Of several such faults the greatest factor counts.
     #[value(example = Slow(target: Leader, factor: 20))]
     Slow {
@@ -348,10 +364,10 @@ enum Kind {
         #[value(example = 20000, range = > 0..=1_000_000, is = mean)]
         rate: PerSecond,
         /// The length of the value that each writes.
-        #[value(default = 64, range = 8..=65_536)]
+        #[value(default = 64, range = 8..=134_217_728)]
         bytes: u32,
     },
-    /// While it lasts, membership changes and transfers are asked of this node, which refuses them unless it leads.
+    /// While it lasts, membership changes and transfers are asked of this node, not of the leader. A follower refuses them, unless it has `rpc.forward`.
     #[value(example = OperatorAt(Follower(1)))]
     OperatorAt(Target),
     /// The leader is asked to transfer its leadership to this node.

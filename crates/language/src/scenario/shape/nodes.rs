@@ -30,6 +30,8 @@ pub(in crate::scenario) struct Node {
     /// Whether it asks for pre-votes. Every node answers them.
     #[value(example = true)]
     pre_vote: Option<bool>,
+    /// Whether it is a witness, or arbiter: it votes and acknowledges entries, but never leads and answers no reads.
+    witness: bool,
 }
 
 /// The disk of one node.
@@ -68,6 +70,7 @@ impl Node {
             heartbeat: own.heartbeat,
             election_timeout: own.election_timeout,
             pre_vote: own.pre_vote,
+            witness: own.witness,
         }
     }
 
@@ -78,6 +81,7 @@ impl Node {
         (own.cost_per_frame, own.cost_per_kib) = (self.host.cost_per_frame, self.host.cost_per_kib);
         (own.heartbeat, own.election_timeout, own.pre_vote) =
             (self.heartbeat, self.election_timeout, self.pre_vote);
+        own.witness = self.witness;
         own
     }
 }

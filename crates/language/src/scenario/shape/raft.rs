@@ -1,5 +1,7 @@
 //! The parameters of Raft, and the bugs that can be planted. A new switch is a field of [`Options`] and a row here.
 
+use crate::scenario::described::{Entry, Group, Names, Reader, Section, Shape, Text, Value};
+use squall_core::plan::Tuning;
 use squall_core::replica::{self, Changes, Flow, Options, ReadBy, Reads, Variations};
 use squall_core::time::Duration;
 use squall_describe::describe;
@@ -48,6 +50,14 @@ pub(in crate::scenario) struct Raft {
     max_learners: Option<u32>,
     /// Whether a leader compacts no entry that a member still lacks, even one that is down.
     keep_log_for_followers: bool,
+    /// Whether a leader compacts entries that a follower will need after the snapshot that it is being sent.
+    compact_during_transfers: bool,
+    /// How many snapshots a leader begins to send to one follower. If that needs another, it gets only heartbeats until the next leader.
+    #[value(without = "any number", example = 3, range = 0..=1_000_000)]
+    max_snapshots_sent: Option<u32>,
+    /// How large a snapshot is for `bandwidth` and `SizeLimit`, and so how many chunks it has. This takes no memory.
+    #[value(without = "the size of the keys and values", example = 2000000000, range = 1..=1_000_000_000_000)]
+    snapshot_bytes: Option<u64>,
 }
 
 /// Copies these fields from and to [`Variations`], which can't be built field by field outside its crate.
@@ -71,7 +81,46 @@ variations! {
     candidate_timeout, wait_for_own_disk, resend_lost_entries, quorum_timeout, trailing_bytes, unchecked_changes,
     leader_not_sticky, sticky_against_transfers, pre_vote_ignores_logs, only_voters_campaign,
     ignore_unknown_candidates, unchecked_transfers, snapshot_transfer, snapshot_timeout, max_learners,
-    keep_log_for_followers
+    keep_log_for_followers, compact_during_transfers, max_snapshots_sent, snapshot_bytes
+}
+
+/// The same fields as [`Raft`], of which only the written ones count.
+impl Shape for Box<Tuning> {
+    const FORM: &'static str = Raft::FORM;
+    const LIST: &'static str = Raft::LIST;
+    const SECTION: Option<&'static Section> = Raft::SECTION;
+
+    fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
+        reader.fields(value, Raft::ENTRIES, |fields, reader| {
+            for name in fields.written().filter(|name| !Tuning::NAMES.contains(name)) {
+                let message = format!("`{name}` is the same for all nodes and the whole run");
+                reader.mistake(fields.place(name), message, "set it in `cluster.raft`");
+            }
+            if value.items().is_empty() {
+                reader.expected("at least one setting", value);
+            }
+            tuning(fields.written().collect(), Group::read(fields, reader))
+        })
+    }
+
+    fn stand_in() -> Self {
+        tuning(Vec::new(), Raft::stand_in())
+    }
+
+    fn write(&self, names: &Names<'_>) -> Text {
+        let mut all = Group::write(&Raft::new(self.options.clone(), self.variations), names);
+        let field = |entry: &Entry| match all.iter().position(|(name, _)| *name == entry.name) {
+            Some(place) => all.swap_remove(place),
+            None if entry.rules.left_out.is_empty() => (entry.name, Text::word("None")),
+            None => (entry.name, Text::word(entry.rules.left_out)),
+        };
+        let changed = Raft::ENTRIES.iter().filter(|entry| self.names.contains(&entry.name));
+        Text::fields("", changed.map(field).collect::<Vec<_>>())
+    }
+}
+
+fn tuning(names: Vec<&'static str>, raft: Raft) -> Box<Tuning> {
+    Box::new(Tuning { names, variations: raft.variations(), options: raft.options })
 }
 
 /// The parameters that every implementation is given.
@@ -84,13 +133,13 @@ struct Common {
     #[value(default = ("150ms", "300ms"), limit = "both above `heartbeat`, at most 30 days")]
     election_timeout: (Duration, Duration),
     /// The most bytes of entries in one message. One entry is always allowed.
-    #[value(default = 65536, range = 1..=524_288)]
+    #[value(default = 65536, range = 1..=1_073_741_824)]
     max_batch_bytes: u32,
     /// After how many bytes of applied entries a node takes a snapshot and compacts its log. Without it, never.
     #[value(example = 1000000, range = 1..=1_073_741_824)]
     snapshot_every: Option<NonZeroU32>,
     /// The most bytes of a snapshot in one message.
-    #[value(default = 65536, range = 1..=524_288)]
+    #[value(default = 65536, range = 1..=4_294_967_295)]
     snapshot_chunk: NonZeroU32,
     #[value(flat)]
     flow: Flow,

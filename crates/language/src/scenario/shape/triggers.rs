@@ -119,6 +119,9 @@ enum Deed {
     /// A message of this kind leaves a node. The peer is its receiver.
     #[value(example = Sent(Snapshots), limit = "not `Requests`")]
     Sent(Traffic),
+    /// A node's log has grown by this many entries: its last index reaches a multiple of the number.
+    #[value(example = Appended(1000), range = 1..=1_000_000_000)]
+    Appended(u32),
     /// A node has been in a state for this long. It happens again each time that as long has passed.
     #[value(form = "Stays(state, time)", example = Stays(Leaderless, "2s"), limit = "at least 1ms; not in profiles")]
     Stays(NodeState, Duration),

@@ -99,7 +99,9 @@ fn collect(file: Option<&'static Section>) -> Vec<Section> {
 
 impl Found {
     fn described(self) -> Section {
-        let places: Option<Vec<String>> = self.places.into_iter().collect();
+        // A struct keeps its places if a variant also holds it.
+        let counts = |place: &Option<String>| place.is_some() || self.section.kind == Kind::Enum;
+        let places: Option<Vec<String>> = self.places.into_iter().filter(counts).collect();
         let places = places.filter(|places| places.len() <= MOST_PLACES).unwrap_or_default();
         let places: Vec<&'static str> = places.into_iter().map(|place| &*place.leak()).collect();
         let about = match &self.alike[..] {

@@ -115,22 +115,7 @@ fn possible(
     let path = path.field("do");
     let before = notes.count();
     check_action(&path, action, &setting(*largest, profile), notes);
-    if matches!(
-        action,
-        Action::Amnesia(_)
-            | Action::Reinstall(_)
-            | Action::CopyDisk { .. }
-            | Action::SizeLimit { .. }
-            | Action::Stop { .. }
-            | Action::ForceVoters(_)
-            | Action::WriteErrors(_)
-            | Action::NewAddress(_)
-            | Action::QuotaAlarm(_)
-            | Action::NewClusterId(_)
-            | Action::OperatorAt(_)
-            | Action::SlowStateMachine { .. }
-            | Action::Restore { .. }
-    ) {
+    if !action.can_be_drawn() {
         let help = "put it into the `storm` of a scenario, and run that with `--seeds`";
         notes.error(&path, "random runs can't tell how soon a cluster has to recover from this", help);
     }

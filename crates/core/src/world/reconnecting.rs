@@ -1,0 +1,58 @@
+//! Nodes that wait before they call a peer again that was down or cut off, twice as long after each failure.
+//!
+//! Their calls are lost meanwhile. Their answers are not: these use the peer's connection.
+
+use super::World;
+use crate::ids::{Epoch, NodeId};
+use crate::net::Slot;
+use crate::replica::Call;
+use crate::time::{Duration, Time};
+use crate::trace::Observer;
+
+/// A node's wait after it has failed to reach a peer.
+pub(super) struct Backoff {
+    /// The caller's epoch. Its next process knows of no failure.
+    epoch: Epoch,
+    since: Time,
+    wait: Duration,
+}
+
+impl<O: Observer> World<'_, O> {
+    /// The caller and the peer, if this message is a call between nodes that back off.
+    fn connection(&self, slot: Slot) -> Option<(NodeId, NodeId)> {
+        self.plan.extras.reconnect_backoff?;
+        let frame = self.frames.get(slot);
+        frame.class.filter(|class| class.call != Call::Response)?;
+        frame.from.as_node().zip(frame.to.as_node())
+    }
+
+    fn backoff(&self, ends: (NodeId, NodeId)) -> Option<&Backoff> {
+        self.backoffs.get(&ends).filter(|it| it.epoch == self.hosts[ends.0.slot()].epoch())
+    }
+
+    /// Whether the sender of this message still waits to reconnect.
+    pub(super) fn is_backing_off(&self, slot: Slot) -> bool {
+        self.connection(slot)
+            .and_then(|ends| self.backoff(ends))
+            .is_some_and(|it| self.now < it.since + it.wait)
+    }
+
+    /// Notes that a message has found its receiver down, or its link cut.
+    pub(super) fn note_unreachable(&mut self, slot: Slot) {
+        if let (Some(ends), Some((first, longest))) =
+            (self.connection(slot), self.plan.extras.reconnect_backoff)
+            && !self.is_backing_off(slot)
+        {
+            let wait = self.backoff(ends).map_or(first, |last| last.wait.saturating_mul(2).min(longest));
+            let epoch = self.hosts[ends.0.slot()].epoch();
+            self.backoffs.insert(ends, Backoff { epoch, since: self.now, wait });
+        }
+    }
+
+    /// Forgets earlier failures if this message finds its receiver up.
+    pub(super) fn note_arrival(&mut self, slot: Slot) {
+        if let Some(ends) = self.connection(slot).filter(|(_, peer)| self.hosts[peer.slot()].is_up()) {
+            self.backoffs.remove(&ends);
+        }
+    }
+}
