@@ -6,6 +6,7 @@ import (
 	oldrand "math/rand"
 	"math/rand/v2"
 	"os"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -18,10 +19,11 @@ var served struct {
 	about Text
 	boot  func(Boot, *Effects) (Node, error)
 	// Becomes readable when all goroutines are blocked; nil if there are none to wait for.
-	idle *os.File
-	node Node
-	out  Effects
-	in   []byte
+	idle  *os.File
+	node  Node
+	out   Effects
+	in    []byte
+	steps uint64
 	// Goroutines that wait for a write, and the last one that is durable.
 	waiting []waiting
 	durable Write
@@ -66,7 +68,7 @@ func Serve(about About, boot func(boot Boot, out *Effects) (Node, error)) {
 		served.idle = os.NewFile(0, "idle")
 	}
 	// Servers live for seconds: what a collection costs counts for more than memory.
-	debug.SetGCPercent(800)
+	debug.SetGCPercent(400)
 }
 
 func (about *About) text() Text {
@@ -123,6 +125,10 @@ func step(length uint32) []byte {
 		if node, ok := served.node.(Settler); ok {
 			node.Settled(out)
 		}
+	} else if served.steps++; served.steps%64 == 0 {
+		// Gives the garbage collector's goroutine a turn. A collection keeps all that is allocated while it lasts, so one that drags on
+		// makes the heap grow without end.
+		runtime.Gosched()
 	}
 	out.head()
 	return out.bytes
