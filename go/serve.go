@@ -69,6 +69,8 @@ func Serve(about About, boot func(boot Boot, out *Effects) (Node, error)) {
 	}
 	// Servers live for seconds: what a collection costs counts for more than memory.
 	debug.SetGCPercent(400)
+	// Squall allows a server 512 MiB.
+	debug.SetMemoryLimit(384 << 20)
 }
 
 func (about *About) text() Text {

@@ -4,15 +4,26 @@
 #[allow(dead_code, reason = "its tests run elsewhere")]
 mod example;
 
+use squall::testing::Storm;
 use std::process::{Command, ExitCode, Output};
+use std::time::Duration;
 
 const IS_PROGRAM: &str = "SQUALL_TEST_OWN_PROGRAM";
 const SCENARIO: &str = "examples/primary-with-backups/primary-crash.ron";
 
 fn main() -> ExitCode {
     if std::env::var_os(IS_PROGRAM).is_some() {
-        return example::main();
+        match std::env::args().nth(1).as_deref() {
+            Some("timed-storm") => {
+                Storm::squall().jobs(1).within(Duration::from_millis(50)).fuzz("quick", 0..1 << 40)
+            }
+            Some("failing-storm") => example::STORM.fuzz("partitions", 0..1000),
+            _ => return example::main(),
+        }
+        return ExitCode::SUCCESS;
     }
+    a_storm_shows_its_progress_and_ends_in_time();
+    a_storm_replays_a_seed_without_shrinking();
     runs_what_it_was_handed();
     finds_and_replays();
     compares_with_squall();
@@ -21,12 +32,31 @@ fn main() -> ExitCode {
 }
 
 fn program(arguments: &[&str]) -> (Option<i32>, String) {
+    program_with(arguments, None)
+}
+
+fn program_with(arguments: &[&str], variable: Option<(&str, &str)>) -> (Option<i32>, String) {
     let this = std::env::current_exe().expect("a program");
     let mut command = Command::new(this);
-    command.env(IS_PROGRAM, "1").env_remove("GITHUB_ACTIONS").args(arguments);
+    command.env(IS_PROGRAM, "1").env_remove("GITHUB_ACTIONS").envs(variable).args(arguments);
     let Output { status, stdout, stderr } = command.output().expect("it runs");
     let text = [stdout, stderr].map(|bytes| String::from_utf8(bytes).expect("text")).concat();
     (status.code(), text)
+}
+
+fn a_storm_shows_its_progress_and_ends_in_time() {
+    let (code, text) = program(&["timed-storm"]);
+    assert!(code == Some(0) && text.starts_with("quick: ") && text.contains(" runs in "), "{code:?}: {text}");
+}
+
+fn a_storm_replays_a_seed_without_shrinking() {
+    let (_, found) = program(&["failing-storm"]);
+    assert!(found.contains("The smallest scenario"), "{found}");
+    let line = |start| found.lines().find_map(|line| line.strip_prefix(start)).expect(start);
+    let variable = line("replay: ").split(' ').next().and_then(|word| word.split_once('='));
+    let (code, again) = program_with(&["failing-storm"], variable);
+    assert!(code == Some(101) && !again.contains("The smallest scenario"), "{code:?}: {again}");
+    assert!(again.contains(line("// It fails by: ")) && again.contains(line("replay: ")), "{again}");
 }
 
 fn runs_what_it_was_handed() {

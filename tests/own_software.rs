@@ -321,8 +321,36 @@ fn common_mistakes_are_named() {
     assert!(report(&plan, &RaftSoftware).mistakes.is_empty());
 }
 
+/// Squall's Raft, but it panics if it is asked for what it says it lacks.
+struct Plain;
+
+impl Software for Plain {
+    fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
+        assert!(!(boot.options.pre_vote || boot.options.check_quorum || boot.options.sticky));
+        RaftSoftware.boot(boot, out)
+    }
+
+    fn classify(&self, kind: u8, payload: &[u8]) -> Option<Class> {
+        RaftSoftware.classify(kind, payload)
+    }
+
+    fn kind_name(&self, kind: u8) -> &'static str {
+        RaftSoftware.kind_name(kind)
+    }
+
+    fn lacks(&self) -> &[(&'static str, &'static str)] {
+        &[("pre_vote", "too plain"), ("check_quorum", "too plain"), ("sticky: true", "too plain")]
+    }
+}
+
 #[test]
-fn a_hunt_ends_when_its_time_is_up() {
-    let storm = Storm::squall().jobs(1).within(std::time::Duration::from_millis(50));
-    assert!(storm.hunt("quick", 0..1 << 40).is_none());
+fn random_runs_go_without_what_the_software_lacks() {
+    Storm::over(&Plain).fuzz("quick", 0..20);
+    Storm::over(&Plain).learning().fuzz("quick", 0..20);
+}
+
+#[test]
+#[should_panic(expected = "which the software lacks: too plain")]
+fn a_scenario_that_needs_what_the_software_lacks_is_refused() {
+    Storm::over(&Plain).scenarios("scenarios/findings/raft-rs-pre-vote-in-term-0.ron");
 }

@@ -71,7 +71,7 @@ func (server *server) leads() bool { return server.primary == server.id }
 
 func (server *server) Step(now time.Duration, input squall.Input, out *squall.Effects) {
 	switch input := input.(type) {
-	case squall.Wake:
+	case squall.Wake, squall.Campaign:
 		if !server.leads() {
 			server.takeOver(now, out)
 		}

@@ -92,7 +92,9 @@ fn command(arguments: &Arguments, implementations: &[Implementation]) -> String 
     let seeds = arguments.seeds.as_ref();
     let seeds = seeds.map_or(String::new(), |seeds| format!(" --seeds {}..{}", seeds.start, seeds.end));
     let files = files.collect::<Vec<_>>().join(" ");
-    format!("squall compare {files} --implementations {}{seeds}", names.join(","))
+    // Guests come last in the order, and their program runs the others too.
+    let program = implementations.iter().max().copied().unwrap_or_default().program();
+    format!("{program} compare {files} --implementations {}{seeds}", names.join(","))
 }
 
 /// The implementations to compare: the named ones, or all that this build has.
@@ -100,7 +102,7 @@ fn chosen(named: &[Implementation]) -> Result<Vec<Implementation>, Failure> {
     let has = |it: &Implementation| adapters::software(*it).is_some();
     let all: Vec<Implementation> = match named {
         [] => {
-            let own = adapters::usual().map(adapters::guest);
+            let own = adapters::usual().map(adapters::guest).map(Implementation::Guest);
             own.into_iter().chain(Implementation::ALL).filter(has).collect()
         }
         named => named.to_vec(),

@@ -8,8 +8,7 @@ use crate::report::{Host, Report, json, shell_word, text};
 use crate::runner::{self, Hunt, NewFile};
 use anyhow::Context;
 use squall_core::check::Verdict;
-use squall_core::plan::{Found, Implementation, Plan, Profile};
-use squall_language::adapters;
+use squall_core::plan::{Found, Plan, Profile};
 use squall_language::scenario;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
@@ -47,29 +46,17 @@ pub(super) fn render(
     }
     let mut written = files.values().map(|file| format!("written: {file}\n")).collect::<String>();
     if let Some(first) = files.values().next() {
-        let file = shell_word(first);
+        let (program, file) = (campaign.implementation.program(), shell_word(first));
         // `--out-limit` may have left it out.
         let page = Path::new(first).with_extension(page::FORM);
         if page.exists() {
             written += &format!("watch it in a browser: {}\n", page.display());
         }
-        written += &format!("see its cause: squall explain {file}\n");
-        written += &format!("make it small: squall shrink {file} --out small.ron\n");
+        written += &format!("see its cause: {program} explain {file}\n");
+        written += &format!("make it small: {program} shrink {file} --out small.ron\n");
     }
     let gap = if written.is_empty() { "" } else { "\n" };
     format!("{text}{written}{gap}{}", campaign.render(form, brief))
-}
-
-/// By what a finding was made: Squall, and a guest with its module's hash.
-fn version(implementation: Implementation) -> String {
-    let squall = env!("CARGO_PKG_VERSION").to_owned();
-    let package = match implementation {
-        Implementation::Guest(_) => adapters::package(implementation),
-        _ => "",
-    };
-    let whole = if package.is_empty() { squall } else { format!("{squall} with {package}") };
-    // No more fits into a scenario.
-    whole.chars().take(100).collect()
 }
 
 /// Writes the smallest run of each way of failing: its scenario, its report as text and JSON, and the page to move through it. Returns the
@@ -106,7 +93,7 @@ pub(super) fn write_findings(
         let report = Report { file: Some(file.display().to_string()), ..runner::report(&plans[&group.seed]) };
         let mut plan = plans[&group.seed].clone();
         plan.found = Some(Found {
-            version: version(campaign.implementation),
+            version: campaign.implementation.version(),
             seed: group.seed,
             digest: report.digest.value(),
         });

@@ -128,6 +128,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let looks = arguments.coverage || arguments.until_covered;
     let mut header = Header::new(&profile.name, &arguments.profile, &text, &seeds, looks, arguments.events);
     header.implementation = (profile.implementation != own).then(|| profile.implementation.name().to_owned());
+    header.version = profile.implementation.version();
     header.learning = arguments.learn;
     let (results, held) = arguments.results(&header, &seeds, output)?;
     runner::report_when_interrupted();
@@ -236,7 +237,7 @@ impl Arguments {
 
 /// The command that runs a profile.
 pub(super) fn command(profile: &str, implementation: Implementation) -> String {
-    format!("squall fuzz {}{}", shell_word(profile), option_of_other(implementation))
+    format!("{} fuzz {}{}", implementation.program(), shell_word(profile), option_of_other(implementation))
 }
 
 /// The first seed of a commit.

@@ -14,7 +14,7 @@ pub(super) fn implementation(name: &str) -> Result<Implementation, String> {
     let found = Implementation::ALL.into_iter().find(|it| it.name().eq_ignore_ascii_case(name));
     let found = match found {
         Some(found) => found,
-        None if is_guest(name) => adapters::guest(name),
+        None if is_guest(name) => Implementation::Guest(adapters::guest(name)),
         None => return Err(unknown(name)),
     };
     match adapters::missing(found) {
@@ -45,7 +45,9 @@ fn unknown(name: &str) -> String {
     if name.is_empty() {
         return format!("a name is missing; write one of {}", names.join(", "));
     }
-    let meant = nearest(name, &names).map(|meant| format!("; did you mean `{meant}`?")).unwrap_or_default();
+    let meant = nearest(name, &names).map(|meant| format!("; did you mean `{meant}`?"));
+    let meant =
+        meant.unwrap_or_else(|| "; squall-guests also takes OpenRaft, or a file such as etcd.wasm".into());
     format!("no implementation has this name; write one of {}{meant}", names.join(", "))
 }
 
@@ -106,6 +108,6 @@ mod tests {
         let error = |name| implementation(name).expect_err("no such name");
         assert!(error("raft-rs").ends_with("write one of Squall, RaftRs, OmniPaxos; did you mean `RaftRs`?"));
         assert!(error("OmniPaxo").ends_with("; did you mean `OmniPaxos`?"));
-        assert!(error("Zookeeper").ends_with("write one of Squall, RaftRs, OmniPaxos"));
+        assert!(error("etcd").ends_with("or a file such as etcd.wasm"));
     }
 }

@@ -37,6 +37,16 @@ impl Scenario {
     ) -> Result<Self, Failure> {
         let read = |text: &str| scenario::read_for(text, implementation);
         let (plan, _) = understand(path, &[Language::Scenario], output, read)?;
+        let implementation = plan.cluster.implementation;
+        if let (Some(found), Some(package)) = (&plan.found, implementation.guest_package())
+            && let Some((_, then)) = found.version.split_once(" with ")
+            && !package.starts_with(then)
+        {
+            output.diagnose(&format!(
+                "note: {} was found with {then}\n      and runs with {package}",
+                path.display()
+            ));
+        }
         Ok(Self { path: path.to_owned(), plan })
     }
 

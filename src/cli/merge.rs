@@ -78,6 +78,12 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         profile.implementation =
             implementation(name).map_err(|why| Failure::BadInput(format!("error: {why}")))?;
     }
+    let (then, now) = (&header.version, profile.implementation.version());
+    if *then != now {
+        return Err(Failure::BadInput(format!(
+            "error: the results were made by Squall {then}, and this is {now}\nhelp: merge them with the module that made them"
+        )));
+    }
     if let Some(out) = &arguments.out {
         // The earlier merged file is an input, and part of the file that replaces it.
         let new = [MERGED, PAGE].into_iter().filter(|name| *name != MERGED || !out.join(name).exists());

@@ -35,7 +35,8 @@ impl Given {
         let name = self.file.display().to_string();
         let is_drawn = language_of(&self.file, output) == Language::Profile;
         let command = if is_drawn { "fuzz" } else { "run" };
-        format!("squall {command} {}{} --seeds 0..1000", shell_word(&name), self.whose.option())
+        let program = self.whose.implementation.unwrap_or_default().program();
+        format!("{program} {command} {}{} --seeds 0..1000", shell_word(&name), self.whose.option())
     }
 }
 
@@ -134,6 +135,7 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
     if let Some(found) = &mut smallest.found {
         // A regression is stale if its run no longer has this digest.
         found.digest = shown.digest.value();
+        found.version = shown.implementation.version();
     }
     let from = arguments.given.file.display().to_string();
     let text = shrunk::head(&from, &plan, &failure.signature, &shown, &kind_name)

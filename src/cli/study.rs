@@ -56,7 +56,8 @@ pub(super) struct Arguments {
 impl Arguments {
     /// The command that resumes the study.
     fn again(&self) -> String {
-        let mut command = format!("squall study {}", shell_word(&self.file.display().to_string()));
+        let program = self.whose.implementation.unwrap_or_default().program();
+        let mut command = format!("{program} study {}", shell_word(&self.file.display().to_string()));
         if let Some(Range { start, end }) = &self.seeds {
             command += &format!(" --seeds {start}..{end}");
         }

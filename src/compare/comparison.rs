@@ -47,7 +47,11 @@ impl Ran {
         let replay = file.map(|file| {
             let (file, name) = (shell_word(file), report.implementation.name());
             // The file may name another implementation.
-            format!("squall run {file} --seed {} --implementation {name}", report.seed)
+            format!(
+                "{} run {file} --seed {} --implementation {name}",
+                report.implementation.program(),
+                report.seed
+            )
         });
         Self { seed: report.seed, verdict: report.verdict, reason: report.reason(), replay, figures }
     }

@@ -24,8 +24,8 @@ const FORMAT: u32 = 1;
 pub struct Header {
     /// The format of the file.
     results: u32,
-    /// The version of Squall that made the runs.
-    version: String,
+    /// The version of Squall that made the runs, with the package of a guest.
+    pub(crate) version: String,
     /// The profile's name.
     pub profile: String,
     /// The profile as named in the command.
@@ -249,7 +249,7 @@ impl Header {
     /// If another version made them.
     pub fn is_of_this_version(&self) -> Result<(), Mismatch> {
         let this = env!("CARGO_PKG_VERSION");
-        let same = self.version == this;
+        let same = self.version.split(' ').next() == Some(this);
         if same { Ok(()) } else { Err(Mismatch::Version(self.version.clone(), this.to_owned())) }
     }
 }

@@ -19,12 +19,10 @@ impl Campaign {
         if !brief {
             let title = page.styled(TITLE, &self.profile);
             let shard = if self.shard.is_whole() { String::new() } else { format!(", shard {}", self.shard) };
-            page.text += &format!(
-                "{title}  random runs{}, seeds {}..{}{shard}\n\n",
-                self.with(),
-                self.first,
-                self.end
-            );
+            page.text +=
+                &format!("{title}  random runs{}, seeds {}..{}{shard}\n", self.with(), self.first, self.end);
+            page.package(self.implementation);
+            page.text.push('\n');
             self.totals(&mut page);
             self.what_was_drawn(&mut page);
             self.what_was_left_out(&mut page);
@@ -240,6 +238,7 @@ impl Campaign {
         json::versioned(&Document {
             profile: &self.profile,
             implementation: self.implementation.name(),
+            package: self.implementation.guest_package(),
             learning: self.learns(),
             seeds: [self.first.to_string(), self.end.to_string()],
             shard: (!self.shard.is_whole()).then(|| self.shard.to_string()),
@@ -272,6 +271,8 @@ impl Campaign {
 struct Document<'a> {
     profile: &'a str,
     implementation: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    package: Option<&'static str>,
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     learning: bool,
     seeds: [String; 2],

@@ -83,7 +83,7 @@ pub fn key(study: &Study, cell: &Cell, scenario: &str) -> String {
 
 /// The same for a study with this many trials.
 pub fn key_with(trials: u64, study: &Study, cell: &Cell, scenario: &str) -> String {
-    let version = env!("CARGO_PKG_VERSION");
+    let version = cell.plan.cluster.implementation.version();
     let first_seed = study.first_seed;
     let all = format!("{version} {first_seed} {trials} {:?} {scenario}", cell.measure);
     format!("{:032x}", xxh3_128(all.as_bytes()))

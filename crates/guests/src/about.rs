@@ -48,6 +48,10 @@ impl About {
                     "it speaks version {other} of Squall's interface, and this program version {VERSION}"
                 ));
             }
+            None if text.is_empty() => return Err(
+                "it does not describe itself; in Go, call `squall.Serve` in `init`, since `main` never runs"
+                    .into(),
+            ),
             None => return Err("it does not say which version of Squall's interface it speaks".into()),
         }
         let mut about = Self { package: String::new(), kinds: Vec::new(), lacks: Vec::new(), files: None };

@@ -55,6 +55,11 @@ impl Loaded {
         let mut linker = Linker::new(engine);
         offer(&mut linker, &module)?;
         let pre = linker.instantiate_pre(&module)?;
+        if module.get_export("_start").is_some() {
+            return Err(Error::msg(
+                "it is a program, not a library; in Go, build it with -buildmode=c-shared",
+            ));
+        }
         let mut parts = new(&pre, Host::new(0, Stream::new(0, "image", 0, 0), None))?;
         let before = parts.memory.data(&parts.store).to_vec();
         if let Ok(initialise) = parts.instance.get_typed_func::<(), ()>(&mut parts.store, "_initialize") {

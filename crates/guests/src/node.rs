@@ -110,17 +110,22 @@ impl Node {
             let words = words.trim();
             return if words.is_empty() { format!("{error:#}") } else { words.to_owned() };
         };
-        let too_much =
-            if host.limits.wants_too_much { " (it wanted more memory than a server may have)" } else { "" };
+        let hint = if host.limits.wants_too_much {
+            " (it wanted more memory than a server may have)"
+        } else if message.ends_with("deadlock!") {
+            " (a boot, `Step` and `Settled` must not wait, not even for a lock)"
+        } else {
+            ""
+        };
         // Go names the functions from the innermost on, each with its place in the next line after a tab.
         let calls = words.lines().zip(words.lines().skip(1));
         let calls = calls.filter_map(|(function, place)| Some((function, place.strip_prefix('\t')?)));
         let own = calls.take_while(|(function, _)| !function.starts_with("example.org/squall/go."));
-        let places = own.filter(|(_, place)| !place.contains("/runtime/"));
+        let places = own.filter(|(_, place)| !place.contains("/runtime/") && !place.contains("/sync/"));
         let places = places.filter_map(|(_, place)| place.split(" +0x").next()?.rsplit('/').next());
         let places: Vec<&str> = places.take(4).collect();
         let at = if places.is_empty() { String::new() } else { format!(", at {}", places.join(" < ")) };
-        format!("{message}{at}{too_much}")
+        format!("{message}{at}{hint}")
     }
 }
 

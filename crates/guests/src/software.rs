@@ -3,7 +3,7 @@
 use super::about::Kind;
 use super::module::Loaded;
 use super::node::Node;
-use squall::adapters::{Guests, Own, switches};
+use squall::adapters::{Guests, Own};
 use squall::ids::{Index, Term};
 use squall::replica::{Boot, Class, Effects, Flaw, Replica, Silent, Software, Status, Unrecoverable};
 use squall::rng::{Expansion, below};
@@ -46,14 +46,7 @@ impl Guest {
         let lacks = std::mem::take(&mut loaded.about.lacks).into_iter();
         let lacks: Vec<(&'static str, &'static str)> =
             lacks.map(|(switch, why)| (&*switch.leak(), &*why.leak())).collect();
-        if let Some((unknown, _)) = lacks.iter().find(|(switch, _)| switches().all(|it| it != *switch)) {
-            let all: Vec<&str> = switches().collect();
-            return Err(format!(
-                "it lacks `{unknown}`, which no scenario asks for; there are {}",
-                all.join("; ")
-            ));
-        }
-        let package = format!("{}, module {:016x}", loaded.about.package, xxh3_64(bytes));
+        let package = format!("{:.60}, module {:016x}", loaded.about.package, xxh3_64(bytes));
         Ok(Self { loaded, package, kinds, lacks })
     }
 

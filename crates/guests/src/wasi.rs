@@ -58,7 +58,8 @@ pub(super) fn offer(linker: &mut Linker<Host>, module: &Module) -> Result<()> {
         let ExternType::Func(kind) = import.ty() else { continue };
         if import.module() != WASI {
             let name = format!("{}.{}", import.module(), import.name());
-            return Err(Error::msg(format!("it imports `{name}`, and Squall offers `{WASI}` alone")));
+            let help = if import.module() == "gojs" { "; build it with GOOS=wasip1" } else { "" };
+            return Err(Error::msg(format!("it imports `{name}`, and Squall offers `{WASI}` alone{help}")));
         }
         linker.func_new(WASI, import.name(), kind, |_, _, results| {
             results.iter_mut().for_each(|result| *result = Val::I32(NOT_SUPPORTED));

@@ -5,6 +5,7 @@ use wasm_encoder::{
     BlockType, CodeSection, ConstExpr, DataSection, EntityType, ExportKind, ExportSection, Function,
     FunctionSection, ImportSection, InstructionSink, MemorySection, MemoryType, Module, TypeSection, ValType,
 };
+use xxhash_rust::xxh3::xxh3_64;
 
 const ABOUT: &str = "squall 1\npackage test\n";
 const WASI: &str = "wasi_snapshot_preview1";
@@ -39,17 +40,51 @@ fn module(about: &str, library: &str, step: impl Fn(&mut InstructionSink<'_>)) -
     module.finish()
 }
 
-fn assert_ends(name: &str, module: &[u8], code: i32, words: &str) {
+fn assert_ends(name: &str, module: &[u8], code: i32, words: &str) -> String {
     let file = format!("{}/{name}", env!("CARGO_TARGET_TMPDIR"));
     let (wasm, scenario) = (format!("{file}.wasm"), format!("{file}.ron"));
     std::fs::write(&wasm, module).expect("a file");
     std::fs::write(&scenario, r#"(format: 1, name: "one", duration: "1s", cluster: (voters: 1))"#)
         .expect("a file");
+    squall(&format!("run {name}.ron --implementation {name}.wasm"), code, words)
+}
+
+/// Runs the program, which has to end with this code and print these words. Returns all its words.
+fn squall(arguments: &str, code: i32, words: &str) -> String {
     let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
-    let output = command.args(["run", &scenario, "--implementation", &wasm]).output().expect("it runs");
-    let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+    let output = command
+        .current_dir(env!("CARGO_TARGET_TMPDIR"))
+        .args(arguments.split(' '))
+        .output()
+        .expect("it runs");
+    let text = String::from_utf8_lossy(&[output.stderr, output.stdout].concat()).into_owned();
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
     assert!(output.status.code() == Some(code) && text.contains(words), "{}: {text}", output.status);
+    text
+}
+
+#[test]
+fn two_builds_of_a_module_are_told_apart() {
+    let _ = std::fs::remove_dir_all(concat!(env!("CARGO_TARGET_TMPDIR"), "/built"));
+    let builds = [module(ABOUT, WASI, |_| {}), module(ABOUT, WASI, |step| _ = step.nop())];
+    let [old, new] = builds.each_ref().map(|bytes| format!("test, module {:016x}", xxh3_64(bytes)));
+    let fuzz = "fuzz quick --seeds 0..2 --shard 1/1 --out built --implementation built.wasm";
+    let study = "study lan-crash --seeds 0..2 --out built/study --implementation built.wasm";
+
+    let first = assert_ends("built", &builds[0], 1, &old);
+    squall("run built.ron --implementation built.wasm --json", 1, &old);
+    let hunt = squall(fuzz, 1, &old);
+    let found = hunt.split("squall-guests explain ").nth(1).and_then(|rest| rest.split(' ').next());
+    let replay = format!("run {}", found.expect("a finding"));
+    assert!(!squall(&replay, 1, &old).contains("was found with"));
+    squall(study, 0, "");
+
+    let second = assert_ends("built", &builds[1], 1, &new);
+    assert_ne!(first.rsplit("digest: ").next(), second.rsplit("digest: ").next());
+    squall(&replay, 1, &format!("was found with {old} and runs with {new}"));
+    squall(fuzz, 2, &old);
+    squall("merge built", 2, "merge them with the module that made them");
+    squall(study, 2, "an earlier version of the study");
 }
 
 #[test]
@@ -64,5 +99,13 @@ fn endless_loops_traps_and_nonsense_are_verdicts() {
 fn other_versions_other_imports_and_broken_files_are_refused() {
     assert_ends("version", &module("squall 99\n", WASI, |_| {}), 2, "99");
     assert_ends("import", &module(ABOUT, "env", |_| {}), 2, "it imports `env.unused`");
+    assert_ends("browser", &module(ABOUT, "gojs", |_| {}), 2, "GOOS=wasip1");
+    assert_ends("unserved", &module("", WASI, |_| {}), 2, "`squall.Serve` in `init`");
+    assert_ends(
+        "misspelt",
+        &module("squall 1\nlacks transfer\tno\n", WASI, |_| {}),
+        2,
+        "did you mean `Transfer`?",
+    );
     assert_ends("cut", &module(ABOUT, WASI, |_| {})[..90], 2, "can't be run");
 }

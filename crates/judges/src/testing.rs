@@ -20,6 +20,7 @@ use crate::fuzz::{Failure, Shrink, Shrunk, Strategy, slug_of};
 use crate::report::{Judges, Report, RunVerdict};
 use crate::runner::{self, Finding, Hunt, Hunter, Options, Own, RandomRun, shrunk};
 use squall_core::plan::{Plan, Profile};
+use squall_language::adapters;
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{self, Meant};
 use std::ops::{ControlFlow, Range};
@@ -97,13 +98,21 @@ impl Storm {
     /// own each runs twice. Profiles and studies are ignored.
     ///
     /// # Panics
-    /// If a scenario fails or can't be read, if a second run differs, or if there is no scenario.
+    /// If a scenario fails, can't be read or asks for what the software lacks, if a second run differs, or if there is no scenario.
     pub fn scenarios(&self, files: impl AsRef<Path>) {
+        self.check_lacks();
         let files = files.as_ref();
         let all = scenarios_in(files);
         assert!(!all.is_empty(), "{} has no scenario", files.display());
         let mut failed = Vec::new();
         for (number, (path, plan)) in (0..).zip(&all) {
+            if let Some((switch, why)) = self.software.and_then(|own| adapters::lacked(plan, own).pop()) {
+                failed.push(format!(
+                    "{} asks for `{switch}`, which the software lacks: {why}\n",
+                    path.display()
+                ));
+                continue;
+            }
             let is_repeated = self.software.is_some() || runner::is_repeated(number, plan.seed);
             let report = self.report(plan, is_repeated);
             if report.failed() {
@@ -156,6 +165,7 @@ impl Storm {
     #[expect(clippy::disallowed_methods, reason = "the clock decides only how many runs are made")]
     fn first_failure(&self, profile: &str, seeds: Range<u64>) -> Option<(u64, Plan)> {
         let (began, mut runs, mut next_line) = (std::time::Instant::now(), 0_u64, PROGRESS_EVERY);
+        self.check_lacks();
         let ranges = read_profile(profile);
         let seeds = chosen_seeds().unwrap_or(seeds);
         let cores = std::thread::available_parallelism().map_or(1, std::num::NonZeroUsize::get);
@@ -242,6 +252,12 @@ impl Storm {
         });
         let text = head + &scenario::write(&smallest);
         Found { profile: profile.to_owned(), seed, failure, plan: smallest, text }
+    }
+
+    fn check_lacks(&self) {
+        if let Some(Err((message, help))) = self.software.map(|own| adapters::check_lacks(own)) {
+            panic!("{message}\nhelp: {help}");
+        }
     }
 
     fn options(&self) -> Options {

@@ -49,8 +49,7 @@ pub(super) fn tried(
     if all.is_empty() {
         return None;
     }
-    let is_slow =
-        matches!(plan.cluster.implementation, Implementation::Guest(name) if adapters::usual() != Some(name));
+    let is_slow = matches!(plan.cluster.implementation, Implementation::Guest(guest) if adapters::usual() != Some(guest.name));
     let runs = all.len() as u64 + 1;
     let each = report.events.max(1).saturating_mul(runs * if is_slow { GUEST_COST } else { 1 });
     let affordable = (EVENTS.0 / each).clamp(SEEDS.0, SEEDS.1);

@@ -24,6 +24,7 @@ impl Batch {
             scenario: &self.scenario,
             file: &self.file,
             implementation: self.implementation.name(),
+            package: self.implementation.guest_package(),
             seeds: [self.seeds.start.to_string(), self.seeds.end.to_string()],
             runs: self.total.runs,
             interrupted: self.interruption(),
@@ -71,6 +72,8 @@ struct Document<'a> {
     scenario: &'a str,
     file: &'a str,
     implementation: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    package: Option<&'static str>,
     seeds: [String; 2],
     runs: u64,
     /// Left out unless the runs were interrupted.

@@ -29,6 +29,7 @@ impl Batch {
         if !brief || self.failed() {
             let title = page.styled(TITLE, &self.scenario);
             page.text += &format!("{title}  {}, {}{}\n", self.file, self.seeds_text(), self.with());
+            page.package(self.implementation);
         }
         if !brief {
             page.text.push('\n');
@@ -251,7 +252,8 @@ impl Batch {
     pub(in crate::report) fn replay(&self) -> String {
         let Range { start, end } = self.seeds;
         format!(
-            "squall run {} --seeds {start}..{end}{}",
+            "{} run {} --seeds {start}..{end}{}",
+            self.implementation.program(),
             shell_word(&self.file),
             option_of_other(self.implementation)
         )

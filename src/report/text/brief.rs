@@ -6,6 +6,7 @@ use crate::report::page::{FAINT, Form, Grid, Page, TITLE};
 use crate::report::{FaultSpan, Judgement, Leadership, Outage, Report, RunVerdict, with_other};
 use squall_core::check::Verdict;
 use squall_core::ids::NodeSet;
+use squall_core::plan::Implementation;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Record;
 use std::cmp::Reverse;
@@ -41,11 +42,19 @@ pub(crate) fn render_brief_among_others(report: &Report, form: &Form<'_>) -> Str
 impl Page<'_> {
     fn brief(&mut self, report: &Report) {
         self.summary(report);
+        self.package(report.implementation);
         self.picture(report);
         self.longest_outages(report);
         self.clients_and_rules(report);
         self.broken(report);
         self.text.push('\n');
+    }
+
+    /// A line with the package of a guest.
+    pub(crate) fn package(&mut self, implementation: Implementation) {
+        if let Some(package) = implementation.guest_package() {
+            self.paragraph(package, FAINT);
+        }
     }
 
     /// The scenario, and what came of it.
@@ -188,7 +197,7 @@ impl Page<'_> {
             self.text += "  For causes, save the scenario to a file and give that to `squall explain`.\n";
             return;
         }
-        let explain = run.replacen("squall run", "squall explain", 1);
+        let explain = run.replacen(" run ", " explain ", 1);
         let has_outage = report.failed() || report.outages.iter().any(|outage| outage.from > Time::ZERO);
         let next = match report.verdict {
             RunVerdict::Safety => Some((explain, "how the rule was broken")),

@@ -10,8 +10,19 @@ pub enum Implementation {
     RaftRs,
     /// The crate `omnipaxos`, a sequence consensus with ballots instead of terms.
     OmniPaxos,
-    /// Software that does not come with Squall, by its name: a module's file, or what the program was handed.
-    Guest(&'static str),
+    /// Software that does not come with Squall.
+    Guest(&'static Guest),
+}
+
+/// Identifies software that does not come with Squall.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Guest {
+    /// A module's file, or the name that the program has for it.
+    pub name: &'static str,
+    /// Its package with the version, and a module's hash; empty if unknown.
+    pub package: &'static str,
+    /// The program that runs it.
+    pub program: &'static str,
 }
 
 impl Implementation {
@@ -24,8 +35,27 @@ impl Implementation {
             Self::Squall => "Squall",
             Self::RaftRs => "RaftRs",
             Self::OmniPaxos => "OmniPaxos",
-            Self::Guest(name) => name,
+            Self::Guest(guest) => guest.name,
         }
+    }
+
+    /// The program that runs it, for commands in reports.
+    pub const fn program(self) -> &'static str {
+        if let Self::Guest(guest) = self { guest.program } else { "squall" }
+    }
+
+    /// A guest's package. Its name alone says little, since a module can be built again.
+    pub const fn guest_package(self) -> Option<&'static str> {
+        match self {
+            Self::Guest(guest) if !guest.package.is_empty() => Some(guest.package),
+            _ => None,
+        }
+    }
+
+    /// The version of all code in a run: that of Squall, and a guest's package. It fits into `found` of a scenario.
+    pub fn version(self) -> String {
+        let squall = env!("CARGO_PKG_VERSION");
+        self.guest_package().map_or(squall.into(), |package| format!("{squall} with {package:.85}"))
     }
 
     /// Its name in scenarios, unless it is Squall's own.

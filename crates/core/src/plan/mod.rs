@@ -20,7 +20,7 @@ pub use expectations::{Event, Expectation, Goodput, Moment, Span};
 pub use extras::{ClientGroup, Extras, GroupName, Machine, Overrides};
 pub use faults::{Action, Core, Edge, End, Fault, Hits, Milestone, Settle, Shape, Start, Storm, Target};
 pub use frame_faults::{Corruption, FrameFault, Integrity};
-pub use implementation::Implementation;
+pub use implementation::{Guest, Implementation};
 pub use profile::{
     Between, Chance, ChangeRanges, ClientRanges, ClockRanges, ClusterRanges, FaultRanges, FlowRanges,
     HostRanges, LimitRange, NetworkRanges, Profile, ReadRanges, SessionRanges, SnapshotRanges, StartRanges,

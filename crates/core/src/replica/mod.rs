@@ -131,7 +131,7 @@ pub trait Software {
         None
     }
 
-    /// The package that it comes from, with its version, for reports; empty if it has none.
+    /// The package that it comes from, with its version, for reports and digests; empty if it has none.
     fn package(&self) -> &str {
         ""
     }

@@ -389,6 +389,10 @@ impl<'p, O: Observer> World<'p, O> {
         for words in self.network.words_drawn().chain(hosts).chain(clients) {
             positions.fold(&[words]);
         }
+        // Two builds of a module get different digests, even if they behave alike.
+        for byte in self.setup.software.package().bytes() {
+            positions.fold(&[byte.into()]);
+        }
         let positions = positions.value() as u64;
         self.trace.event(self.now, Address::WORLD, None, Body::FinalStreams { positions });
         let has_inboxes = self.hosts.iter().any(Host::has_inbox);

@@ -52,6 +52,13 @@ pub fn draw(profile: &Profile, seed: u64) -> Plan {
     complete(draw_everything(profile.implementation, profile, seed))
 }
 
+/// Fits a drawn plan to software that it does not name: removes what that lacks, and decides again what the run owes.
+pub(crate) fn fit(mut plan: Plan, software: Option<adapters::Own>) -> Plan {
+    let Some(software) = software.filter(|it| !adapters::lacked(&plan, *it).is_empty()) else { return plan };
+    adapters::remove_lacked(&mut plan, software);
+    complete(plan)
+}
+
 /// Removes from a drawn plan what its implementation does not support, and adds what the run owes.
 pub(super) fn complete(mut plan: Plan) -> Plan {
     adapters::restrict(&mut plan);

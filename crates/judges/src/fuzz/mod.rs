@@ -29,6 +29,7 @@ mod shrink;
 mod signature;
 mod situations;
 
+pub(crate) use draw::fit;
 pub use draw::{always_left_out, draw, left_out};
 pub use drawn::Drawn;
 pub(crate) use learner::Learner;

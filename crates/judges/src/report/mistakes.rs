@@ -41,8 +41,10 @@ impl Mistakes {
         });
         let is_overdue = counters.elections == 0
             && end > Time::ZERO + plan.cluster.raft.election_timeout.1.saturating_mul(2);
-        let asleep = (is_overdue && !self.may_have_deadlines)
-            .then(|| "no node was ever woken: set a deadline when it boots".into());
+        let asleep = (is_overdue && !self.may_have_deadlines).then(|| {
+            "no node was ever woken: set a deadline when it boots, or `Goroutines: true` for timers in Go"
+                .into()
+        });
         [refused, undecodable, asleep].into_iter().flatten().collect()
     }
 }

@@ -379,7 +379,8 @@ impl Report {
         };
         let file = self.file.as_ref()?;
         Some(format!(
-            "squall run {} --seed {}{}{events}",
+            "{} run {} --seed {}{}{events}",
+            self.implementation.program(),
             shell_word(file),
             self.seed,
             option_of_other(self.implementation)

@@ -17,6 +17,7 @@ pub fn of(plan: &Plan) -> Vec<(&'static str, String)> {
     let (least, most) = raft.election_timeout;
     let mut all = vec![("duration", plan.duration.to_string()), ("voters", plan.cluster.voters.to_string())];
     all.extend(plan.cluster.implementation.other().map(|name| ("implementation", name.into())));
+    all.extend(plan.cluster.implementation.guest_package().map(|package| ("package", package.into())));
     let beside = [("learners", plan.cluster.learners), ("spares", plan.cluster.spares)];
     all.extend(
         beside.into_iter().filter(|(_, count)| *count > 0).map(|(name, count)| (name, count.to_string())),

@@ -6,7 +6,7 @@
 
 use super::pool::{in_order, in_turns};
 use super::run::{Options, judge, outcome, watch};
-use crate::fuzz::{Failure, Learner, Resolver, SERIES, Situations, Strategy, draw, left_out};
+use crate::fuzz::{Failure, Learner, Resolver, SERIES, Situations, Strategy, draw, fit, left_out};
 use crate::report::{Coverage, Judges, Outcome, Report};
 use squall_core::ids::Index;
 use squall_core::plan::{Expectation, Plan, Profile};
@@ -119,7 +119,8 @@ impl<'a> Hunt<'a> {
 
     /// Runs the plan that the learner chooses, and lets it learn from the run.
     fn run_learned(&self, learner: &mut Learner, seed: u64) -> RandomRun {
-        let (choice, mut plan, left_out) = learner.choose(seed);
+        let (choice, plan, left_out) = learner.choose(seed);
+        let mut plan = fit(plan, self.software);
         plan.events = self.events;
         if seed % SERVICE_EVERY != SERVICE_EVERY - 1 {
             plan.expectations.retain(|it| !is_service(it));
@@ -166,7 +167,9 @@ impl Hunter<'_> {
     /// The plan of a seed. For learning this takes as long as [`run`](Self::run).
     pub fn plan(&mut self, seed: u64) -> Plan {
         match self.hunt.strategy {
-            Strategy::Blind => Plan { events: self.hunt.events, ..draw(self.hunt.profile, seed) },
+            Strategy::Blind => {
+                Plan { events: self.hunt.events, ..fit(draw(self.hunt.profile, seed), self.hunt.software) }
+            }
             Strategy::Learning => self.run(seed).plan,
         }
     }

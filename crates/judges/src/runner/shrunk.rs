@@ -3,10 +3,9 @@
 use crate::fuzz::Signature;
 use crate::report::Report;
 use squall_core::check::Verdict;
-use squall_core::plan::{Implementation, Plan};
+use squall_core::plan::Plan;
 use squall_core::trace::Record;
 use squall_core::world::kind;
-use squall_language::adapters;
 use std::collections::BTreeMap;
 
 /// The beginning of every such file.
@@ -81,9 +80,7 @@ pub fn head(from: &str, plan: &Plan, signature: &Signature, report: &Report, kin
         }
     }
     lines.push(format!("digest: {}", report.digest));
-    if let Implementation::Guest(_) = report.implementation {
-        lines.push(format!("by: {}", adapters::package(report.implementation)));
-    }
+    lines.extend(report.implementation.guest_package().map(|package| format!("by: {package}")));
     if let (Some(evidence), Signature::Safety(_)) = (&report.evidence, signature) {
         lines.push(String::new());
         lines.push("Chain of causes:".to_owned());

@@ -116,9 +116,35 @@ pub fn restrict(plan: &mut Plan) {
     }
 }
 
-/// The switches that software may lack, as [`Software::lacks`] names them.
-pub fn switches() -> impl Iterator<Item = &'static str> {
-    ROWS.iter().map(|row| row.switch)
+/// The switches that a plan asks for and this software says it lacks, each with the reason.
+pub fn lacked(plan: &Plan, software: &dyn Software) -> Vec<(&'static str, &'static str)> {
+    let is_asked = |switch| ROWS.iter().any(|row| row.switch == switch && !(row.asked)(plan).is_empty());
+    software.lacks().iter().copied().filter(|(switch, _)| is_asked(*switch)).collect()
+}
+
+/// Like [`restrict`], for software that the plan does not name.
+pub fn remove_lacked(plan: &mut Plan, software: &dyn Software) {
+    for row in ROWS {
+        if software.lacks().iter().any(|(switch, _)| *switch == row.switch) && !(row.asked)(plan).is_empty() {
+            (row.leave_out)(plan);
+        }
+    }
+}
+
+/// Checks the names in [`Software::lacks`].
+///
+/// # Errors
+/// The first unknown name, and what helps.
+pub fn check_lacks(software: &dyn Software) -> Result<(), (String, String)> {
+    let mut names = software.lacks().iter().map(|(name, _)| *name);
+    let Some(unknown) = names.find(|name| ROWS.iter().all(|row| row.switch != *name)) else { return Ok(()) };
+    let letters = |name: &str| name.to_lowercase().replace(|c: char| !c.is_alphanumeric(), "");
+    let meant = ROWS.iter().find(|row| letters(row.switch).contains(&letters(unknown)));
+    let meant = meant.map_or(String::new(), |row| format!("did you mean `{}`? ", row.switch));
+    Err((
+        format!("the software says that it lacks `{unknown}`, but no feature has this name"),
+        format!("{meant}docs/implementations.md lists them under \"asked for\""),
+    ))
 }
 
 /// The table as Markdown.

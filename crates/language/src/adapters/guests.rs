@@ -3,7 +3,7 @@
 //! A plan names it by text alone, so that plans stay data. Each name is looked up once per process, so later changes to a file
 //! have no effect.
 
-use squall_core::plan::Implementation;
+use squall_core::plan::Guest;
 use squall_core::replica::Software;
 use std::collections::BTreeMap;
 use std::sync::{OnceLock, PoisonError, RwLock};
@@ -28,7 +28,7 @@ pub trait Guests: Sync {
 type Found = Result<Own, (String, String)>;
 
 static HOST: OnceLock<&'static dyn Guests> = OnceLock::new();
-static FOUND: RwLock<BTreeMap<&'static str, Found>> = RwLock::new(BTreeMap::new());
+static FOUND: RwLock<BTreeMap<&'static str, (&'static Guest, Found)>> = RwLock::new(BTreeMap::new());
 
 /// Lets this process run guests. The first call counts.
 pub fn invite(host: &'static dyn Guests) {
@@ -40,14 +40,13 @@ pub fn usual() -> Option<&'static str> {
     HOST.get().and_then(|host| host.usual())
 }
 
-/// The implementation of this name, whether or not there is one.
-pub fn guest(name: &str) -> Implementation {
-    let known = |found: &BTreeMap<&'static str, Found>| found.get_key_value(name).map(|(name, _)| *name);
-    if let Some(name) = known(&FOUND.read().unwrap_or_else(PoisonError::into_inner)) {
-        return Implementation::Guest(name);
+/// The guest of this name, whether or not it can be run.
+pub fn guest(name: &str) -> &'static Guest {
+    if let Some((guest, _)) = FOUND.read().unwrap_or_else(PoisonError::into_inner).get(name) {
+        return guest;
     }
     let software = match HOST.get() {
-        Some(host) => host.find(name),
+        Some(host) => host.find(name).and_then(|own| super::check_lacks(own).map(|()| own)),
         None => Err((
             format!("this program runs no guests, such as `{name}`"),
             "install the one that does from a clone of Squall, `cargo install --locked --path crates/guests`, and write \
@@ -55,22 +54,23 @@ pub fn guest(name: &str) -> Implementation {
                 .to_owned(),
         )),
     };
+    let package = software.as_ref().map_or("", |own| own.package());
+    let guest = Guest { name: Box::leak(name.into()), package, program: usual().unwrap_or("squall-guests") };
     let mut found = FOUND.write().unwrap_or_else(PoisonError::into_inner);
     // Another thread may have been quicker.
-    if known(&found).is_none() {
-        found.insert(Box::leak(name.into()), software);
-    }
-    Implementation::Guest(known(&found).expect("it was put there"))
+    found.entry(guest.name).or_insert_with(|| (Box::leak(Box::new(guest)), software)).0
 }
 
 /// The software for a name that [`guest`] has looked up.
 pub(super) fn software(name: &str) -> Found {
     let found = FOUND.read().unwrap_or_else(PoisonError::into_inner);
-    found.get(name).cloned().unwrap_or_else(|| Err((format!("nothing is known of `{name}`"), String::new())))
+    found
+        .get(name)
+        .map_or_else(|| Err((format!("nothing is known of `{name}`"), String::new())), |it| it.1.clone())
 }
 
 /// All that were looked up and are there.
 pub(super) fn all() -> Vec<Own> {
     let found = FOUND.read().unwrap_or_else(PoisonError::into_inner);
-    found.values().filter_map(|found| found.as_ref().ok().copied()).collect()
+    found.values().filter_map(|(_, found)| found.as_ref().ok().copied()).collect()
 }

@@ -11,7 +11,9 @@
 mod expressible;
 mod guests;
 
-pub use expressible::{Place, Unexpressed, markdown, restrict, switches, unexpressed};
+pub use expressible::{
+    Place, Unexpressed, check_lacks, lacked, markdown, remove_lacked, restrict, unexpressed,
+};
 pub use guests::{Guests, Own, guest, invite, usual};
 
 use squall_core::plan::Implementation;
@@ -24,7 +26,7 @@ pub fn software(implementation: Implementation) -> Option<&'static dyn Software>
         Implementation::Squall => Some(&RaftSoftware),
         Implementation::RaftRs => raft_rs(),
         Implementation::OmniPaxos => omni_paxos(),
-        Implementation::Guest(name) => guests::software(name).ok().map(|own| own as &dyn Software),
+        Implementation::Guest(guest) => guests::software(guest.name).ok().map(|own| own as &dyn Software),
     }
 }
 
@@ -39,8 +41,8 @@ pub fn of(implementation: Implementation) -> &'static dyn Software {
 
 /// Why this program can't run an implementation, and what helps; none if it can.
 pub fn missing(implementation: Implementation) -> Option<(String, String)> {
-    if let Implementation::Guest(name) = implementation {
-        return guests::software(name).err();
+    if let Implementation::Guest(guest) = implementation {
+        return guests::software(guest.name).err();
     }
     let feature = implementation.feature().filter(|_| software(implementation).is_none())?;
     let message = format!("this build has no adapter for `{}`", implementation.name());
@@ -48,12 +50,12 @@ pub fn missing(implementation: Implementation) -> Option<(String, String)> {
 }
 
 /// The package that an implementation comes from, with its version.
-pub fn package(implementation: Implementation) -> &'static str {
+pub const fn package(implementation: Implementation) -> &'static str {
     match implementation {
         Implementation::Squall => concat!("squall ", env!("CARGO_PKG_VERSION")),
         Implementation::RaftRs => "raft 0.7.0",
         Implementation::OmniPaxos => "omnipaxos 0.2.4",
-        Implementation::Guest(name) => guests::software(name).map_or("", |own| own.package()),
+        Implementation::Guest(guest) => guest.package,
     }
 }
 

@@ -5,6 +5,7 @@ use super::document::Content;
 use crate::adapters;
 use squall_core::ids::{Index, NodeId, NodeSet, Term};
 use squall_core::plan::Between;
+use squall_core::plan::Guest;
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
 use std::num::{NonZeroU32, NonZeroU64};
@@ -240,21 +241,21 @@ impl Shape for String {
     }
 }
 
-/// The name of a guest, which is looked up once and then stays.
-impl Shape for &'static str {
+/// A guest, written as its name.
+impl Shape for &'static Guest {
     const FORM: &'static str = String::FORM;
     const LIST: &'static str = String::LIST;
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
-        String::read(value, reader).map(|name| adapters::guest(&name).name())
+        String::read(value, reader).map(|name| adapters::guest(&name))
     }
 
     fn stand_in() -> Self {
-        ""
+        &Guest { name: "", package: "", program: "" }
     }
 
     fn write(&self, _: &Names<'_>) -> Text {
-        Text::quoted(self)
+        Text::quoted(self.name)
     }
 }
 

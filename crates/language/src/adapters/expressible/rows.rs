@@ -150,30 +150,37 @@ pub(super) const ROWS: &[Row] = &[
             Means("there are no snapshots"),
         ],
     ),
-    always(
-        "pre_vote",
-        [
+    Row {
+        switch: "pre_vote",
+        asked: |plan| raft(plan.cluster.raft.pre_vote, "pre_vote"),
+        leave_out: |plan| plan.cluster.raft.pre_vote = false,
+        means: [
             Means("a node asks first whether it would get votes; refused while a leader is current"),
             Means("refused while a leader is current only with `check_quorum`"),
             Means(
                 "no matter: nobody takes over that does not hear a majority, or hears one that still has a leader",
             ),
         ],
-    ),
-    always(
-        "check_quorum",
-        [
+    },
+    Row {
+        switch: "check_quorum",
+        asked: |plan| raft(plan.cluster.raft.check_quorum, "check_quorum"),
+        leave_out: |plan| {
+            plan.cluster.raft.check_quorum = false;
+            leave_out_stickiness(plan);
+        },
+        means: [
             Means("a leader steps down that has heard from no majority for twice the least election timeout"),
             Means("looked at once in each least election timeout; nodes are sticky as well"),
             Means(
                 "no matter: a leader that hears no majority lets others take over, and leads until it hears of that",
             ),
         ],
-    ),
+    },
     Row {
         switch: "sticky: true",
-        asked: |_| Vec::new(),
-        leave_out: NOTHING,
+        asked: |plan| raft(plan.cluster.raft.sticky, "sticky"),
+        leave_out: leave_out_stickiness,
         means: [
             Means(
                 "who has heard from a leader within the least election timeout ignores requests for its vote",
@@ -307,7 +314,12 @@ pub(super) const ROWS: &[Row] = &[
             Not("it has no leases"),
         ],
     },
-    always("read: Local", [Means("whoever is asked answers at once"), Same, Same]),
+    Row {
+        switch: "read: Local",
+        asked: |plan| raft(plan.cluster.raft.reads.by == ReadBy::Local, "read"),
+        leave_out: |plan| plan.cluster.raft.reads = Reads::default(),
+        means: [Means("whoever is asked answers at once"), Same, Same],
+    },
     Row {
         switch: "follower_reads",
         asked: |plan| raft(reads_at_followers(plan), "follower_reads"),
@@ -471,6 +483,15 @@ pub(super) const ROWS: &[Row] = &[
         ],
     },
 ];
+
+/// Turns sticky followers off, and leases, which rest on them.
+fn leave_out_stickiness(plan: &mut Plan) {
+    let raft = &mut plan.cluster.raft;
+    raft.sticky = false;
+    if raft.reads.by == ReadBy::Lease {
+        raft.reads = Reads::default();
+    }
+}
 
 /// Takes faults and storms out that do this.
 fn leave_out_actions(plan: &mut Plan, is_it: fn(&Action) -> bool) {

@@ -77,7 +77,7 @@ enum Software {
     /// A WebAssembly module, by its file from the working directory on, as `squall-guests` runs it (see [guests.md](guests.md)), or the software
     /// that a program of your own was handed.
     #[value(form = "Guest(text)", example = Guest("node.wasm"))]
-    Guest(&'static str),
+    Guest(&'static squall_core::plan::Guest),
 }
 
 /// What the logs hold before time 0, durably. None of it is known to be committed.
