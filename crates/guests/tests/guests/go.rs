@@ -55,11 +55,6 @@ fn squall(arguments: &[&str], module: &Path) -> (Option<i32>, String) {
     (status.code(), [stdout, stderr].map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).concat())
 }
 
-fn digest(text: &str) -> &str {
-    let line = text.lines().find_map(|line| line.strip_prefix("digest: "));
-    line.unwrap_or_else(|| panic!("no digest in {text}"))
-}
-
 #[test]
 fn the_example_stands_a_crash_and_no_partition() {
     let Some(example) = example() else { return };
@@ -72,12 +67,20 @@ fn the_example_stands_a_crash_and_no_partition() {
 }
 
 #[test]
+fn garbage_is_collected_and_a_blocked_step_is_named() {
+    let Some(garbage) = module("testdata/garbage", "garbage", &[]) else { return };
+    assert_finds("leader-crash", &garbage, "`Settled`");
+}
+
+#[test]
 fn etcd_passes_and_two_processes_agree() {
     let Some(etcd) = etcd() else { return };
     let (code, first) = squall(&["run", "leader-crash", "--check-determinism"], etcd);
     assert_eq!(code, Some(0), "{first}");
-    let (_, second) = squall(&["run", "leader-crash"], etcd);
-    assert_eq!(digest(&first), digest(&second));
+    assert!(
+        first.contains("v3.7.0, module ") && first.contains("squall-guests explain leader-crash"),
+        "{first}"
+    );
     let (code, text) = squall(&["fuzz", "quick", "--seeds", "0..10", "--quiet"], etcd);
     assert_eq!(code, Some(0), "{text}");
 }

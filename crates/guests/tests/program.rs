@@ -1,0 +1,7 @@
+//! Tests of the program `squall-guests`. All names begin with `guests::`, so that they can be run apart from those of `squall`.
+
+mod guests {
+    mod go;
+    mod modules;
+    mod openraft;
+}
