@@ -39,7 +39,7 @@ type Node interface {
 // Settler is a [Node] with goroutines that has something to do at the end of each step, such as to set its [Status].
 type Settler interface {
 	// Settled is called when all goroutines are blocked, also after the boot. It must not block, nor wake a goroutine. A blocked
-	// goroutine may hold a lock: use TryLock, or read without the lock, since nothing else runs.
+	// goroutine may hold a lock: read without the lock, since nothing else runs.
 	Settled(out *Effects)
 }
 

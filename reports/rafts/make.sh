@@ -7,7 +7,7 @@ work=$root/target/squall/rafts
 rm -rf "$work"
 mkdir -p "$work/faults" "$work/incidents"
 for module in etcd hashicorp; do
-    GOOS=wasip1 GOARCH=wasm go -C "go/$module" build -buildvcs=false -buildmode=c-shared -o "$work/$module.wasm" .
+    GOOS=wasip1 GOARCH=wasm go -C "go/$module" build -trimpath -buildvcs=false -buildmode=c-shared -o "$work/$module.wasm" .
 done
 cd "$work"
 cp "$root"/scenarios/incidents/*.ron incidents
