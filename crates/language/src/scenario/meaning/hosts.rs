@@ -3,7 +3,7 @@
 use super::setting::Setting;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::Path;
-use squall_core::plan::{Action, Cluster, Plan, Start, StateCosts, Target};
+use squall_core::plan::{Action, Cluster, Plan, Start, StateCosts, Target, Tuning};
 use squall_core::time::{Duration, Time};
 
 /// Warns of settings for waiting messages where none waits, and of costs that leave no time for Raft itself.
@@ -76,6 +76,10 @@ pub(super) fn check_faults(plan: &Plan, setting: &Setting<'_>, notes: &mut Notes
         }
         Action::Configure { ref raft, .. } => {
             let (action, (options, variations)) = (path.field("do"), plan.tuned(raft));
+            for name in raft.names.iter().filter(|name| !Tuning::NAMES.contains(name)) {
+                let message = format!("`{name}` is the same for all nodes and the whole run");
+                notes.error(&action.field("raft").field(name), message, "set it in `cluster.raft`");
+            }
             super::cluster::check_raft(&action.field("raft"), &options, notes);
             super::extras::check_variations(&action.field("raft"), &variations, &options, notes);
         }

@@ -92,10 +92,6 @@ impl Shape for Box<Tuning> {
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         reader.fields(value, Raft::ENTRIES, |fields, reader| {
-            for name in fields.written().filter(|name| !Tuning::NAMES.contains(name)) {
-                let message = format!("`{name}` is the same for all nodes and the whole run");
-                reader.mistake(fields.place(name), message, "set it in `cluster.raft`");
-            }
             if value.items().is_empty() {
                 reader.expected("at least one setting", value);
             }
