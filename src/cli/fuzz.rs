@@ -404,7 +404,8 @@ impl Tally<'_> {
             let runs = self.campaign.total.runs - self.held;
             let seconds = wall_ns as f64 / 1e9;
             let rate = runs as f64 / seconds.max(1e-9);
-            self.output.diagnose(&format_args!("{runs} runs in {seconds:.1} s, {rate:.1} a second"));
+            let runs = if runs == 1 { "1 run".into() } else { format!("{runs} runs") };
+            self.output.diagnose(&format_args!("{runs} in {seconds:.1} s, {rate:.1} a second"));
         }
         if let Some(covered) = self.campaign.uncovered() {
             let help = self.help_to_cover(covered);
@@ -466,7 +467,7 @@ impl Tally<'_> {
     }
 }
 
-#[expect(clippy::disallowed_methods, reason = "ends the hunt in time and tells its speed; no record sees it")]
-fn now() -> Instant {
+#[expect(clippy::disallowed_methods, reason = "ends a search in time and tells its speed; no record sees it")]
+pub(super) fn now() -> Instant {
     Instant::now()
 }

@@ -1,5 +1,6 @@
 //! `squall resolve` writes a random run as a script; `squall shrink` finds the smallest scenario with the same failure.
 
+use super::fuzz::now;
 use super::implementation::Whose;
 use super::inputs::{ANY, either, language_of, text_of};
 use super::numbers::{seed, whole};
@@ -11,6 +12,7 @@ use crate::runner::shrunk;
 use crate::runner::{self, Finding, NewFile};
 use crate::{fuzz, scenario};
 use squall_core::plan::Plan;
+use squall_core::time::Duration;
 use squall_language::scenario::Meant;
 use squall_language::scenario::vocabulary::Language;
 use std::io::Write;
@@ -74,6 +76,9 @@ pub(super) struct ShrinkArguments {
     /// Maximum number of runs. Without it shrinking stops after 40 million events, which take Squall's Raft less than a minute.
     #[arg(long, value_name = "N", value_parser = whole)]
     runs: Option<u64>,
+    /// Stop after this much real time at the latest, such as 60s. The result then depends on the machine.
+    #[arg(long = "for", value_name = "TIME")]
+    time: Option<Duration>,
 }
 
 pub(super) fn resolve(arguments: &ResolveArguments, output: &Output) -> Result<Status, Failure> {
@@ -104,6 +109,8 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
         output.files().writes("--out", out)?;
     }
     let (script, failure) = failing_script(&plan, &arguments.given, output)?;
+    let begun = now();
+    let is_late = || arguments.time.is_some_and(|time| (now() - begun).as_nanos() >= time.nanos().into());
     let mut trouble = None;
     let Shrunk { plan: smallest, failure, runs, unfinished, .. } = {
         let mut kept = |smaller: &Plan| {
@@ -120,7 +127,9 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
         // The first smaller scenario may take long to find.
         kept(&script);
         let mut attempt = runner::attempt;
-        let shrink = Shrink::new(script.clone(), failure, &mut attempt, &mut kept).resolved_from(&plan);
+        let shrink = Shrink::new(script.clone(), failure, &mut attempt, &mut kept)
+            .resolved_from(&plan)
+            .until(&is_late);
         match arguments.runs {
             Some(runs) => shrink.at_most(runs).finish(),
             None => shrink.within(Shrink::USUAL_EVENTS).finish(),
@@ -142,7 +151,11 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
         + &shrunk::cuts(&script, &smallest)
         + &scenario::write(&smallest);
     put(&text, arguments.out.as_deref(), output)?;
-    let more = if unfinished { "; it may get smaller with more --runs" } else { "" };
+    let more = match unfinished {
+        true if is_late() => "; it may get smaller with more time",
+        true => "; it may get smaller with more --runs",
+        false => "",
+    };
     let runs = if runs == 1 { "1 run".to_owned() } else { format!("{runs} runs") };
     output.diagnose(&format_args!("shrunk in {runs}{more}"));
     Ok(Status::Held)

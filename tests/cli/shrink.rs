@@ -117,6 +117,16 @@ fn a_drawn_run_is_resolved_and_shrunk_by_its_profile_and_seed() {
 }
 
 #[test]
+fn shrinking_that_runs_out_of_time_leaves_a_failing_scenario() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let out = folder.path().join("small.ron").display().to_string();
+    let shrunk = squall(["shrink", "canary", "--seed", "0", "--for", "1ns", "--out", &out]);
+    exits(&shrunk, 0);
+    assert!(stderr(&shrunk).contains("in 0 runs; it may get smaller with more time"), "{}", stderr(&shrunk));
+    exits(&squall(["run", &out]), 1);
+}
+
+#[test]
 fn a_profile_needs_a_seed_and_a_name_that_exists() {
     for command in ["resolve", "shrink"] {
         for name in ["quick", "scenarios/profiles/quick.ron"] {

@@ -68,6 +68,7 @@ pub struct Shrink<'a> {
     events: u64,
     most_runs: u64,
     most_events: u64,
+    must_stop: &'a dyn Fn() -> bool,
     /// The size of the last plan from which no leap found a smaller one.
     leapt: Option<Size>,
 }
@@ -112,6 +113,7 @@ impl<'a> Shrink<'a> {
             events: 0,
             most_runs: u64::MAX,
             most_events: u64::MAX,
+            must_stop: &|| false,
             leapt: None,
         }
     }
@@ -126,6 +128,12 @@ impl<'a> Shrink<'a> {
     #[must_use]
     pub fn within(self, events: u64) -> Self {
         Self { most_events: events, ..self }
+    }
+
+    /// Ends shrinking as soon as `must_stop` says so.
+    #[must_use]
+    pub fn until(self, must_stop: &'a dyn Fn() -> bool) -> Self {
+        Self { must_stop, ..self }
     }
 
     /// Names the plan whose run was written down as the script. Shrinking then begins with quick cuts, and with
@@ -154,8 +162,8 @@ impl<'a> Shrink<'a> {
         Shrunk { plan, failure, runs, events, unfinished }
     }
 
-    const fn is_exhausted(&self) -> bool {
-        self.runs >= self.most_runs || self.events >= self.most_events
+    fn is_exhausted(&self) -> bool {
+        self.runs >= self.most_runs || self.events >= self.most_events || (self.must_stop)()
     }
 
     fn cut_quickly(&mut self) {
