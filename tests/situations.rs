@@ -385,3 +385,14 @@ fn local_reads_are_warned_of_only_with_clients() {
         assert_eq!(squall::scenario::read(&text).expect("a scenario").1.len(), warnings);
     }
 }
+
+#[test]
+fn records_stand_under_the_violation_that_they_led_to() {
+    let faults = r#"(at: "2s", for: "2s", do: DiskStall(Nodes([2, 3]))),
+        (at: "3s", for: "1s", do: Crash(Nodes([2, 3]))), (at: "3s", do: Crash(Node(1)))"#;
+    let report = squall::runner::find(&situation("bug: AckBeforeFlush", faults, "")).report;
+    let form = squall::report::text::Form { width: 80, colour: false, kind: &|kind| kind.to_string() };
+    let text = squall::report::text::render_brief(&report, &form);
+    let places = ["of durable commit", "n1 knows entry", "of leader completeness"].map(|it| text.find(it));
+    assert!(places[0].is_some() && places.is_sorted(), "{text}");
+}

@@ -3,6 +3,7 @@
 use super::FrameFaults;
 use super::format::{count, counted, moment, percent, short};
 use super::{Breakers, Counters, Flooded, Inbox, Report};
+use squall_core::replica::NoChange;
 use squall_core::time::{Duration, Time};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -65,7 +66,9 @@ pub(super) fn lagging(report: &Report) -> Vec<String> {
         let lags = || report.lags.iter().filter(|lag| lag.node == node);
         let time = lags().fold(Duration::ZERO, |sum, lag| sum + lag.to.unwrap_or(end).since(lag.from));
         let entries = counted_entries(lags().map(|lag| lag.entries).max().unwrap_or(0));
+        let sent = lags().map(|lag| lag.snapshots_sent).sum();
         let snapshots = match lags().map(|lag| lag.snapshots).sum() {
+            got if got < sent => format!(", got {got} of {} sent to it", counted(sent, "snapshot")),
             0 => String::new(),
             snapshots => format!(", got {}", counted(snapshots, "snapshot")),
         };
@@ -411,6 +414,11 @@ fn changes(counters: &Counters) -> Vec<Figure> {
         return Vec::new();
     }
     let (refused, aborted) = (counters.changes_refused.by_reason(), counters.changes_aborted.by_reason());
+    // One counter stands for both reasons.
+    let refused = refused.map(|(why, number)| match why {
+        NoChange::AnotherOpen => (format!("{why} (or max_learners is reached)"), number),
+        _ => (why.to_string(), number),
+    });
     vec![
         figure("changes requested", count(counters.changes_asked), "of the members, by operators"),
         figure("changes refused", sum(&refused), reasons(&refused, "by the node that got the request")),

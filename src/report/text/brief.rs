@@ -154,10 +154,19 @@ impl Page<'_> {
         });
         let mut violated: Vec<_> = violated.collect();
         violated.sort_by_key(|(_, violation)| violation.record);
-        for (check, violation) in violated.into_iter().take(BROKEN) {
-            self.violation(check.name, violation, report.excuse(check));
+        let proven = report.evidence.as_ref().and_then(|evidence| evidence.chain.last());
+        let proven = violated.iter().position(|(_, violation)| Some(&violation.record) == proven);
+        for (place, (check, violation)) in violated.into_iter().enumerate() {
+            if place < BROKEN || Some(place) == proven {
+                self.violation(check.name, violation, report.excuse(check));
+            }
+            if Some(place) == proven {
+                self.evidence(report);
+            }
         }
-        self.evidence(report);
+        if proven.is_none() {
+            self.evidence(report);
+        }
         self.broke_off(report);
         self.missed(report);
     }

@@ -170,9 +170,10 @@ impl Plan {
         }
     }
 
-    /// Whether an expectation counts the snapshots that are sent. Only then are they recorded.
+    /// Whether snapshots that are sent are recorded: if they can time out, or an expectation counts them.
     pub fn counts_sent_snapshots(&self) -> bool {
-        self.expectations.iter().any(|it| it.event() == Some(super::Event::SnapshotSent))
+        self.extras.raft.snapshot_timeout.is_some()
+            || self.expectations.iter().any(|it| it.event() == Some(super::Event::SnapshotSent))
     }
 
     /// The settings of all nodes, by number.

@@ -22,10 +22,18 @@ pub struct Lag {
     pub entries: u64,
     /// Number of snapshots that it installed meanwhile.
     pub snapshots: u64,
+    /// Number of snapshots that leaders began to send to it meanwhile; 0 unless the run records these.
+    pub snapshots_sent: u64,
     /// The reason, if a fault or overload explains it.
     pub why: Option<String>,
     /// That fault, by its id or its place in the scenario.
     pub fault: Option<String>,
+}
+
+impl Lag {
+    const fn new(node: NodeId, from: Time, entries: u64) -> Self {
+        Self { node, from, to: None, entries, snapshots: 0, snapshots_sent: 0, why: None, fault: None }
+    }
 }
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -35,13 +43,17 @@ struct Mark {
     members: NodeSet,
 }
 
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug, Default)]
 struct Member {
     /// The highest entry that it has applied.
     applied: Index,
     /// The place of its last lag.
     last: Option<usize>,
     is_lagging: bool,
+    /// When leaders began to send it snapshots.
+    sent: Vec<Time>,
+    /// When it installed snapshots.
+    installed: Vec<Time>,
 }
 
 /// Tracks which members lag.
@@ -89,10 +101,17 @@ impl Lags {
 
     /// A node installs a leader's snapshot up to this entry.
     pub(super) fn installed(&mut self, now: Time, node: NodeId, index: Index) {
-        if let Some(Member { last: Some(place), is_lagging: true, .. }) = self.nodes.get(node.slot()) {
-            self.all[*place].snapshots += 1;
+        if let Some(member) = self.nodes.get_mut(node.slot()) {
+            member.installed.push(now);
         }
         self.applied(now, node, index);
+    }
+
+    /// A leader begins to send a snapshot to this node.
+    pub(super) fn sent(&mut self, now: Time, node: NodeId) {
+        if let Some(member) = self.nodes.get_mut(node.slot()) {
+            member.sent.push(now);
+        }
     }
 
     /// These are the members from now on.
@@ -119,15 +138,7 @@ impl Lags {
             }
             let goes_on = member.last.filter(|place| self.all[*place].to.is_none_or(|to| to >= due.at));
             let place = goes_on.unwrap_or_else(|| {
-                self.all.push(Lag {
-                    node,
-                    from: due.at,
-                    to: None,
-                    entries: 0,
-                    snapshots: 0,
-                    why: None,
-                    fault: None,
-                });
+                self.all.push(Lag::new(node, due.at, 0));
                 self.all.len() - 1
             });
             let lag = &mut self.all[place];
@@ -147,20 +158,27 @@ impl Lags {
                 // After the last commit there is no mark. A node that has restarted may only have forgotten what is committed.
                 _ if self.nodes[node.slot()].applied < self.highest() => {
                     let (from, applied) = (since.max(self.marks[0].at), self.nodes[node.slot()].applied);
-                    all.push(Lag {
-                        node,
-                        from,
-                        to: None,
-                        entries: self.highest().0 - applied.0,
-                        snapshots: 0,
-                        why: None,
-                        fault: None,
-                    });
+                    all.push(Lag::new(node, from, self.highest().0 - applied.0));
                 }
                 _ => {}
             }
         }
+        self.count_snapshots(&mut all);
         all
+    }
+
+    /// Counts from the mark before each lag on, since a lag begins between two marks.
+    fn count_snapshots(&self, lags: &mut [Lag]) {
+        let mut counted = vec![Time::ZERO; self.nodes.len()];
+        for lag in lags {
+            let (member, to) = (&self.nodes[lag.node.slot()], lag.to.unwrap_or(Time::from_nanos(u64::MAX)));
+            let mark = Time::from_nanos(lag.from.nanos().saturating_sub(self.apart.nanos()));
+            let from = std::mem::replace(&mut counted[lag.node.slot()], to).max(mark);
+            let count = |times: &[Time]| {
+                times[times.partition_point(|at| *at <= from)..].partition_point(|at| *at <= to) as u64
+            };
+            (lag.snapshots, lag.snapshots_sent) = (count(&member.installed), count(&member.sent));
+        }
     }
 
     fn highest(&self) -> Index {

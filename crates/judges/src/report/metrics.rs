@@ -48,6 +48,8 @@ pub struct Metrics {
     faults: Faults,
     service: Service,
     standstills: Standstills,
+    /// The same if only answers count as progress, and commits don't.
+    unanswered: Standstills,
     breakers: EachBreaker,
     inboxes: Inboxes,
     laggards: Laggards,
@@ -81,6 +83,7 @@ impl Metrics {
             faults: Faults::new(plan),
             service: Service::new(threshold),
             standstills: Standstills::new(threshold),
+            unanswered: Standstills::new(threshold),
             breakers: EachBreaker::default(),
             inboxes: Inboxes::new(plan),
             laggards: Laggards::new(plan),
@@ -168,6 +171,15 @@ impl Metrics {
         standstills.all(end)
     }
 
+    /// The spans in which a leader committed, but no operation was done.
+    pub(super) fn unanswered(&self, standstills: &[Standstill], end: Time) -> Vec<Standstill> {
+        let mut unanswered = self.unanswered.clone();
+        if let Some(at) = self.unsettled {
+            unanswered.led(at, self.settled().leader());
+        }
+        unanswered.all_outside(standstills, end)
+    }
+
     /// The periods in which nodes were overloaded.
     pub(super) fn strains(&self) -> &[Strain] {
         self.elections.causes.strains()
@@ -199,6 +211,7 @@ impl Metrics {
 
     pub(super) fn set_outage_threshold(&mut self, threshold: Duration) {
         self.standstills.set_threshold(threshold);
+        self.unanswered.set_threshold(threshold);
     }
 
     /// The members according to the leader of the highest term.
@@ -220,6 +233,7 @@ impl Metrics {
         if let Some(at) = self.unsettled.take() {
             self.elections.settle(at, &self.places);
             self.standstills.led(at, self.elections.leader());
+            self.unanswered.led(at, self.elections.leader());
             if let Some(members) = self.places.highest_leader().map(|leader| self.places.members(leader))
                 && self.memberships.last().is_some_and(|(_, last)| last != members)
             {
@@ -397,6 +411,7 @@ impl Metrics {
                 self.laggards.applied(record.time, node, index);
                 self.lags.installed(record.time, node, index);
             }
+            (Body::SnapshotSent { to }, _) => self.lags.sent(record.time, to),
             (_, None) => self.standstills.note_fault(&record.body),
             _ => {}
         }
@@ -498,10 +513,12 @@ impl Observer for Metrics {
             Body::Invoked { operation, .. } => {
                 self.service.invoked(record.time, operation);
                 self.standstills.invoked(record.time);
+                self.unanswered.invoked(record.time);
             }
             Body::Returned { operation, outcome } => {
                 self.service.returned(record.time, operation, outcome);
                 self.standstills.returned(record.time, matches!(outcome, Outcome::Done { .. }));
+                self.unanswered.returned(record.time, matches!(outcome, Outcome::Done { .. }));
             }
             _ => {
                 let record = &record.apart();

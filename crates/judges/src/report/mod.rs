@@ -288,6 +288,7 @@ impl Report {
             lags: &lags,
             leaderships: &leaderships,
             standstills: &standstills,
+            unanswered: &judges.metrics().unanswered(&standstills, end),
             strains: judges.metrics().strains(),
             is_deceived: believed != Believed::default(),
         };

@@ -25,7 +25,7 @@ pub struct NoChanges {
     pub not_leader: u64,
     /// The node did not run.
     pub down: u64,
-    /// Another change was open.
+    /// Another change was open, or there were as many learners as `max_learners` allows.
     pub another_open: u64,
     /// The leader had committed no entry of its term.
     pub no_own_commit: u64,

@@ -247,6 +247,21 @@ impl Standstills {
     pub(super) fn all(&self, end: Time) -> Vec<Standstill> {
         self.all.iter().copied().chain(self.ended(end)).collect()
     }
+
+    /// Their parts outside these `others`, as far as they are still long enough.
+    pub(super) fn all_outside(&self, others: &[Standstill], end: Time) -> Vec<Standstill> {
+        let mut parts = Vec::new();
+        for mut rest in self.all(end) {
+            let first = others.partition_point(|other| other.to <= rest.from);
+            for other in others[first..].iter().take_while(|other| other.from < rest.to) {
+                parts.push(Standstill { to: other.from.max(rest.from), ..rest });
+                rest.from = other.to.min(rest.to);
+            }
+            parts.push(rest);
+        }
+        parts.retain(|part| part.length() > self.threshold);
+        parts
+    }
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 
 use super::suspects::Suspicion;
 use super::{Blame, Run, circumstances, half};
+use crate::report::format::short;
 use crate::report::{Cause, Election, FaultSpan};
 use squall_core::plan::Action;
 use squall_core::replica::Traffic;
@@ -37,8 +38,23 @@ impl Run<'_> {
                 (format!("{what} ({}), so {obstacle} after {why}", second.name), first)
             }
             Some((what, second)) => (format!("{why}; then {obstacle}: {what}"), Some(second)),
-            None => (why, first),
+            None => (why + &self.lack_of_voters(election).unwrap_or_default(), first),
         }
+    }
+
+    /// A clause on voters that were down for a good part of an outage which has another main cause.
+    fn lack_of_voters(&self, election: &Election) -> Option<String> {
+        let (cause, time) =
+            *election.why.shares.iter().skip(1).find(|(cause, _)| *cause == Cause::NoQuorumUp)?;
+        let (leader, _) = election.why.before?;
+        if election.why.lost == cause || time < half(half(election.vacant)) {
+            return None;
+        }
+        let (what, fault) =
+            self.responsible((election.from, election.from + election.vacant), time, |fault| {
+                self.fells(fault).filter(|_| fault.nodes.iter().any(|node| node != leader))
+            })?;
+        Some(format!("; {what} ({}), so {} for {}", fault.name, circumstances::obstacle(cause), short(time)))
     }
 
     /// The fault behind the obstacle that took most of an outage, other than `known`.

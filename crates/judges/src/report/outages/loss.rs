@@ -15,11 +15,12 @@ impl Run<'_> {
         }
     }
 
-    /// Why nobody led at first, for longer than timers take.
+    /// Why nobody led at first, if there was more to it than timers.
     fn never_led(&self, election: &Election) -> Blame<'_> {
         let (_, most) = self.plan.cluster.raft.election_timeout;
         let why = "nobody had led yet";
-        if election.vacant <= most + most {
+        let lacks_quorum = matches!(election.why.cause, Cause::NoQuorumUp | Cause::NoConnectedQuorum);
+        if election.vacant <= most + most && !lacks_quorum {
             return (why.into(), None);
         }
         if self.plan.cluster.members().voters.iter().all(|node| self.plan.extras.joiners.contains(node)) {

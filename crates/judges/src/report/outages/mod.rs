@@ -56,6 +56,8 @@ pub(super) struct Run<'a> {
     pub(super) leaderships: &'a [Leadership],
     pub(super) lags: &'a [Lag],
     pub(super) standstills: &'a [Standstill],
+    /// The periods in which a leader committed, but no operation was done.
+    pub(super) unanswered: &'a [Standstill],
     pub(super) strains: &'a [Strain],
     /// Whether a corrupted or forged message was accepted.
     pub(super) is_deceived: bool,
@@ -75,7 +77,11 @@ impl Run<'_> {
             fault: fault.map(|fault| fault.name.clone()),
         };
         let mut all = Vec::new();
-        let mut standstills = self.standstills.iter().peekable();
+        // Commits are progress as long as their clients may still get the answers.
+        let in_vain = self.unanswered.iter().filter(|it| it.length() > self.client_timeout());
+        let mut standstills: Vec<_> = self.standstills.iter().chain(in_vain).collect();
+        standstills.sort_by_key(|it| it.from);
+        let mut standstills = standstills.into_iter().peekable();
         for (place, election) in self.elections.iter().enumerate() {
             let blame = self.with_delay(election, self.began(election));
             all.push(outage(election.from, election.vacant, None, blame.clone()));
@@ -90,6 +96,10 @@ impl Run<'_> {
             }
         }
         all
+    }
+
+    fn client_timeout(&self) -> Duration {
+        self.plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout)
     }
 
     /// The members at this time, and since when.

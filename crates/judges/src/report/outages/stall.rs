@@ -5,6 +5,8 @@ use crate::report::{Election, Standstill};
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::time::{Duration, Time};
 
+const IN_VAIN: &str = "committed, but no client got an answer in time";
+
 /// The last outage, from which clients may still be recovering.
 pub(super) struct Earlier<'a> {
     pub(super) ended: Time,
@@ -23,14 +25,23 @@ impl Run<'_> {
     ) -> Blame<'a> {
         let gap = standstill.from.since(std::mem::replace(&mut earlier.ended, standstill.to));
         let mut own = self
-            .held_up(leader, standstill)
+            .answered_late(leader, standstill)
+            .or_else(|| self.held_up(leader, standstill))
             .or_else(|| self.out_of_reach(leader, standstill))
             .or_else(|| self.after_takeover(elected, standstill));
+        // Clients that only have to find the leader are served sooner.
+        let is_lasting =
+            self.has_commits(standstill) && standstill.length() > self.patience().saturating_mul(4);
+        if own.is_none() && is_lasting {
+            own = Some(self.without_culprit(leader, standstill));
+        }
         if own.is_none() {
             if let Some(blame) = self.after_election(leader, elected, standstill) {
                 return blame;
             }
-            let recently = (self.before(standstill.from), standstill.to);
+            // What hindered former members hinders this leader no more.
+            let (changed, _) = self.members_at(standstill.from);
+            let recently = (self.before(standstill.from).max(changed), standstill.to);
             own = self.culprit(leader, recently, Duration::ZERO).map(|(what, fault)| {
                 let is_long_over = self.overlap(fault, (self.before(standstill.to), standstill.to)).is_none();
                 let state = if standstill.was_busy {
@@ -58,10 +69,21 @@ impl Run<'_> {
         earlier.blame.clone()
     }
 
+    /// Whether the leader went on committing during this outage.
+    fn has_commits(&self, standstill: &Standstill) -> bool {
+        self.unanswered.binary_search_by_key(&standstill.from, |it| it.from).is_ok()
+    }
+
+    /// What held up a leader that went on committing, so that clients gave up before their answers came.
+    fn answered_late(&self, leader: NodeId, standstill: &Standstill) -> Option<Blame<'_>> {
+        let slowed = Standstill { is_stuck: true, ..*standstill };
+        let (what, fault) = self.has_commits(standstill).then(|| self.held_up(leader, &slowed))??;
+        Some((format!("{what}; {leader} {IN_VAIN}"), fault))
+    }
+
     /// How long a client waits for an answer.
     fn patience(&self) -> Duration {
-        let timeout = self.plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout);
-        timeout.max(self.plan.cluster.raft.election_timeout.0)
+        self.client_timeout().max(self.plan.cluster.raft.election_timeout.0)
     }
 
     /// The fault, leadership transfer or overload that held the leader up for most of the time.
@@ -142,6 +164,11 @@ impl Run<'_> {
     /// The reason if no fault hindered the leader or its quorum at the time.
     fn without_culprit(&self, leader: NodeId, standstill: &Standstill) -> Blame<'_> {
         let lasted = (standstill.from, standstill.to);
+        if self.has_commits(standstill) {
+            let why = self.slow_clients().or_else(|| self.slow_commits());
+            let why = why.unwrap_or_else(|| format!("clients give up after {}", self.client_timeout()));
+            return (format!("{leader} {IN_VAIN}: {why}"), None);
+        }
         // A server keeps what a false message has made it believe.
         let made_up = self.responsible((Time::ZERO, standstill.to), Duration::ZERO, suspects::makes_up);
         if let Some((_, fault)) = made_up.filter(|_| self.is_deceived) {
