@@ -14,7 +14,7 @@ use super::outsiders::{Floods, Forgeries};
 use super::places::{Change, Places};
 use super::service::{Served, Service};
 use super::standstills::{Standstill, Standstills};
-use squall_core::ids::{Address, Epoch, Index, NodeId, RecordId, Term};
+use squall_core::ids::{Address, Epoch, Index, NodeId, OperationId, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::{Members, Refusal};
 use squall_core::time::{Duration, Time};
@@ -402,6 +402,17 @@ impl Metrics {
         }
     }
 
+    #[inline]
+    fn returned(&mut self, now: Time, operation: OperationId, outcome: Outcome) {
+        let is_done = matches!(outcome, Outcome::Done { .. });
+        self.service.returned(now, operation, outcome);
+        self.standstills.returned(now, is_done);
+        self.unanswered.returned(now, is_done);
+        if !is_done {
+            self.unanswered.copy_backlog(&self.standstills);
+        }
+    }
+
     /// Handles the rare records that bear on lags and standstills.
     fn note_progress(&mut self, record: &Record) {
         match (record.body, record.node.as_node()) {
@@ -515,11 +526,7 @@ impl Observer for Metrics {
                 self.standstills.invoked(record.time);
                 self.unanswered.invoked(record.time);
             }
-            Body::Returned { operation, outcome } => {
-                self.service.returned(record.time, operation, outcome);
-                self.standstills.returned(record.time, matches!(outcome, Outcome::Done { .. }));
-                self.unanswered.returned(record.time, matches!(outcome, Outcome::Done { .. }));
-            }
+            Body::Returned { operation, outcome } => self.returned(record.time, operation, outcome),
             _ => {
                 let record = &record.apart();
                 self.mistakes.take(record);

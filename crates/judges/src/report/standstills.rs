@@ -77,6 +77,8 @@ pub(super) struct Standstills {
     busy: Option<Time>,
     /// Since when the leader's commands have waited to be committed; none if none wait.
     stuck: Option<Time>,
+    /// The greatest number of uncommitted entries that was copied since the last progress.
+    backlog: u64,
     /// How many operations are open.
     open: u64,
     /// When the last open operation ended.
@@ -98,6 +100,7 @@ impl Standstills {
             read_only: BTreeMap::new(),
             busy: None,
             stuck: None,
+            backlog: 0,
             open: 0,
             given_up: Time::ZERO,
             since: None,
@@ -174,6 +177,12 @@ impl Standstills {
         self.busy = Some(now);
     }
 
+    /// Copies how full the leader is from a tracker that is told of commits.
+    pub(super) fn copy_backlog(&mut self, other: &Self) {
+        self.backlog = self.backlog.max(other.accepted.0.saturating_sub(other.commit.0));
+        self.busy = other.busy;
+    }
+
     /// Clients count as unserved after this time.
     pub(super) fn set_threshold(&mut self, threshold: Duration) {
         self.threshold = threshold;
@@ -187,6 +196,7 @@ impl Standstills {
                 self.end(now);
             }
             self.since = (self.open > 0).then_some(now);
+            self.backlog = 0;
         }
     }
 
@@ -239,7 +249,7 @@ impl Standstills {
         let length = to.since(from);
         let is_stuck = self.stuck.is_some_and(|since| to.since(since).nanos() >= length.nanos() / 2);
         let (uncommitted, was_busy) =
-            (self.accepted.0.saturating_sub(self.commit.0), self.busy >= Some(from));
+            (self.accepted.0.saturating_sub(self.commit.0).max(self.backlog), self.busy >= Some(from));
         (length > self.threshold).then_some(Standstill { from, to, is_stuck, uncommitted, was_busy })
     }
 
