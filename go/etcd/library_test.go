@@ -159,3 +159,31 @@ func TestALeaseOutlivesTheElectionOfTheNextLeader(t *testing.T) {
 	}
 	t.Fatal("no read was out of date")
 }
+
+// The library does not ask for a durable commit index, but a lone voter's reads rely on it.
+//
+// If this fails, the library has changed: docs/etcd.md has to be changed, too.
+func TestALoneVoterReadsFromAnOldCommitIndexAfterARestart(t *testing.T) {
+	store := raft.NewMemoryStorage()
+	_ = store.ApplySnapshot(&pb.Snapshot{Metadata: &pb.SnapshotMetadata{ConfState: &pb.ConfState{Voters: []uint64{1}}}})
+	voter := start(t, 1, store, raft.ReadOnlySafe)
+	_ = voter.Campaign()
+	voter.ready()
+	// The entry is written and applied. The write of the commit index is lost in a power cut.
+	voter.isStalled = true
+	_ = voter.Propose([]byte("x"))
+	voter.ready()
+	voter.write()
+	voter.ready()
+	applied := voter.BasicStatus().Applied
+
+	voter = start(t, 1, store, raft.ReadOnlySafe)
+	voter.isStalled = true
+	_ = voter.Campaign()
+	voter.ready()
+	voter.write()
+	voter.ReadIndex([]byte("read"))
+	if reads := voter.Ready().ReadStates; len(reads) != 1 || reads[0].Index >= applied {
+		t.Fatalf("the reads are %v, and entry %d was applied", reads, applied)
+	}
+}

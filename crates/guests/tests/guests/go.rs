@@ -109,8 +109,12 @@ fn explain_names_the_voters() {
 }
 
 #[test]
-fn etcd_reads_by_a_lease_that_has_run_out() {
+fn etcd_has_the_faults_that_the_docs_name() {
     let Some(etcd) = etcd() else { return };
+    let guide = include_str!("../../../../docs/guests.md");
+    let opening = guide.lines().find(|line| line.starts_with("Violation of")).expect("a finding");
+    assert_finds("go/etcd/vote-before-entries.ron", etcd, opening);
+    assert_finds("go/etcd/lone-voter-reads.ron", etcd, "Violation of linearizability");
     assert_finds("raft-rs-lease-outlived", etcd, "Violation of linearizability");
 }
 
