@@ -38,12 +38,17 @@ impl Run<'_> {
                 (format!("{what} ({}), so {obstacle} after {why}", second.name), first)
             }
             Some((what, second)) => (format!("{why}; then {obstacle}: {what}"), Some(second)),
-            None => (why + &self.lack_of_voters(election).unwrap_or_default(), first),
+            None => (self.with_lack_of_voters(election, &why, first).unwrap_or(why), first),
         }
     }
 
-    /// A clause on voters that were down for a good part of an outage which has another main cause.
-    fn lack_of_voters(&self, election: &Election) -> Option<String> {
+    /// Adds voters that were down for a good part of an outage which has another main cause.
+    fn with_lack_of_voters(
+        &self,
+        election: &Election,
+        why: &str,
+        first: Option<&FaultSpan>,
+    ) -> Option<String> {
         let (cause, time) =
             *election.why.shares.iter().skip(1).find(|(cause, _)| *cause == Cause::NoQuorumUp)?;
         let (leader, _) = election.why.before?;
@@ -54,7 +59,8 @@ impl Run<'_> {
             self.responsible((election.from, election.from + election.vacant), time, |fault| {
                 self.fells(fault).filter(|_| fault.nodes.iter().any(|node| node != leader))
             })?;
-        Some(format!("; {what} ({}), so {} for {}", fault.name, circumstances::obstacle(cause), short(time)))
+        let what = if Some(fault) == first { what } else { format!("{why}; {what} ({})", fault.name) };
+        Some(format!("{what}, so {} for {}", circumstances::obstacle(cause), short(time)))
     }
 
     /// The fault behind the obstacle that took most of an outage, other than `known`.

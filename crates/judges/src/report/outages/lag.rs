@@ -24,6 +24,7 @@ impl Run<'_> {
                     .or(next.map(|(what, fault)| (what, Some(fault))))
                     .map_or((None, None), |(what, fault)| (Some(what), fault)),
             };
+            let why = why.map(|what| self.with_snapshot_limit(what, lag));
             let why = why.map(|what| self.with_tied_clients(what, lag.node));
             Lag { why, fault: fault.map(|fault| fault.name.clone()), ..*lag }
         };
@@ -76,6 +77,16 @@ impl Run<'_> {
                 let (victims, how) = self.hinders(fault, leader, (at, at))?;
                 (victims.contains(node) && !victims.contains(leader)).then_some(how)
             }
+        }
+    }
+
+    /// Adds the limit of snapshots if the member had reached it and never caught up.
+    fn with_snapshot_limit(&self, what: String, lag: &Lag) -> String {
+        match self.plan.extras.raft.max_snapshots_sent {
+            Some(most) if lag.to.is_none() && lag.snapshots.max(lag.snapshots_sent) >= most.into() => {
+                format!("{what}, and no snapshot is sent beyond max_snapshots_sent: {most}")
+            }
+            _ => what,
         }
     }
 
