@@ -313,6 +313,11 @@ impl Page<'_> {
             };
             self.wrapped_note(&format!("skipped {first}{more}: {why}"));
         }
+        let scripted = report.faults.iter().filter(|fault| matches!(fault.source, FaultSource::Fault(_)));
+        let mut outcomes = scripted.filter_map(|fault| Some((&fault.name, fault.outcome.as_ref()?)));
+        if let Some((name, outcome)) = outcomes.find(|(_, it)| it.starts_with("refused")) {
+            self.wrapped_note(&format!("{name} was {outcome}"));
+        }
         let of_storms = report.faults.iter().filter(|fault| matches!(fault.source, FaultSource::Storm(_)));
         let skipped = of_storms.filter(|fault| fault.from_ns.is_none()).count() as u64;
         if skipped > 0 {

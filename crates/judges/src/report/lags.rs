@@ -50,6 +50,8 @@ struct Member {
     /// The place of its last lag.
     last: Option<usize>,
     is_lagging: bool,
+    /// When it became a member.
+    joined: Time,
     /// When leaders began to send it snapshots.
     sent: Vec<Time>,
     /// When it installed snapshots.
@@ -65,6 +67,8 @@ pub(super) struct Lags {
     marks: [Mark; 2],
     apart: Duration,
     next: Time,
+    /// The highest committed entry.
+    commit: Index,
     all: Vec<Lag>,
 }
 
@@ -77,6 +81,7 @@ impl Lags {
             marks: [Mark::default(); 2],
             apart: Duration::from_nanos(raft.election_timeout.1.nanos() / 2).max(raft.heartbeat),
             next: Time::ZERO,
+            commit: Index::ZERO,
             all: Vec::new(),
         }
     }
@@ -94,6 +99,7 @@ impl Lags {
     /// This entry is committed for the first time.
     #[inline]
     pub(super) fn committed(&mut self, now: Time, index: Index) {
+        self.commit = index;
         if now >= self.next {
             self.mark(now, index);
         }
@@ -118,6 +124,9 @@ impl Lags {
     pub(super) fn set_members(&mut self, now: Time, members: NodeSet) {
         let before = std::mem::replace(&mut self.members, members);
         before.iter().filter(|node| !members.contains(*node)).for_each(|node| self.end(now, node));
+        for node in members.iter().filter(|node| !before.contains(*node)) {
+            self.nodes.get_mut(node.slot()).into_iter().for_each(|member| member.joined = now);
+        }
     }
 
     #[cold]
@@ -152,12 +161,14 @@ impl Lags {
     /// All lags of a run that ended with these laggards.
     pub(super) fn all(&self, laggards: &[super::Laggard]) -> Vec<Lag> {
         let mut all = self.all.clone();
-        for &super::Laggard { node, entries, since } in laggards {
+        for &super::Laggard { node, since, .. } in laggards {
+            let Member { applied, joined, .. } = self.nodes[node.slot()];
+            let entries = self.commit.0.saturating_sub(applied.0);
             match all.iter_mut().rfind(|lag| lag.node == node) {
                 Some(lag) if lag.to.is_none() => lag.entries = lag.entries.max(entries),
                 // After the last commit there is no mark. A node that has restarted may only have forgotten what is committed.
-                _ if self.nodes[node.slot()].applied < self.highest() => {
-                    let (from, applied) = (since.max(self.marks[0].at), self.nodes[node.slot()].applied);
+                _ if applied < self.highest() => {
+                    let from = since.max(self.marks[0].at).max(joined);
                     all.push(Lag::new(node, from, self.highest().0 - applied.0));
                 }
                 _ => {}

@@ -483,7 +483,9 @@ impl Causes {
         let members = places.members(before.map_or(NodeId(1), |(leader, _)| leader));
         let loss = self.span.as_ref().map_or(Cause::Unexplained, Span::waiting);
         if !places.quorum_is_up(members) {
-            return Obstacle::Known(Cause::NoQuorumUp);
+            let is_there = |node: &NodeId| places.can_act(*node) || places.is_held_up(*node);
+            let only_stalls = members.is_quorum(members.all().iter().filter(is_there).collect());
+            return Obstacle::Known(if only_stalls { Cause::DiskStalled } else { Cause::NoQuorumUp });
         }
         if !places.quorum_is_connected(members) {
             return Obstacle::Known(Cause::NoConnectedQuorum);

@@ -78,7 +78,18 @@ impl Run<'_> {
                 self.action(fault).filter(|action| action.takes_disks()).and_then(|_| suspect(fault))
             })
         };
-        self.responsible(lasted, half(share), suspect).or_else(lost_disk)
+        // The faults of a storm may take that long only together.
+        let repeated = || {
+            let (what, fault) = self.responsible(lasted, Duration::ZERO, suspect)?;
+            let alike = self.faults.iter().filter(|it| {
+                it.source == fault.source && it.nodes == fault.nodes && it.directed == fault.directed
+            });
+            let time =
+                alike.filter_map(|it| self.overlap(it, lasted)).fold(Duration::ZERO, |sum, it| sum + it);
+            let is_new = known.is_none_or(|known| known.source != fault.source);
+            (is_new && time >= half(share)).then(|| (format!("{what} again and again"), fault))
+        };
+        self.responsible(lasted, half(share), suspect).or_else(lost_disk).or_else(repeated)
     }
 
     /// How a fault puts this obstacle in the way of an election.

@@ -2,7 +2,7 @@
 
 use super::suspects::Suspicion;
 use super::{Blame, Run, half};
-use crate::report::{FaultSpan, Lag};
+use crate::report::{FaultSpan, Lag, Leadership};
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::ActionKind;
@@ -21,6 +21,10 @@ impl Run<'_> {
                 (_, Some((what, fault))) => (Some(what), Some(fault)),
                 (next, None) => self
                     .outpaced(lag)
+                    // Messages that cost nothing wait only while something else holds the node up.
+                    .filter(|(_, flood)| {
+                        flood.is_some() || next.is_none() || self.plan.machine(lag.node).cpu.costs()
+                    })
                     .or(next.map(|(what, fault)| (what, Some(fault))))
                     .map_or((None, None), |(what, fault)| (Some(what), fault)),
             };
@@ -28,7 +32,17 @@ impl Run<'_> {
             let why = why.map(|what| self.with_tied_clients(what, lag.node));
             Lag { why, fault: fault.map(|fault| fault.name.clone()), ..*lag }
         };
-        self.lags.iter().map(explained).collect()
+        self.lags.iter().filter(|lag| !self.leads_own_cluster(lag)).map(explained).collect()
+    }
+
+    /// Whether the node only seems to lag: it leads members that were forced on it, and others have a longer log.
+    fn leads_own_cluster(&self, lag: &Lag) -> bool {
+        let hits = |action| self.faults.iter().any(|it| it.action == action && it.nodes.contains(lag.node));
+        let leads = |it: &Leadership| it.leader == lag.node && (it.from..=it.to).contains(&lag.from);
+        hits(ActionKind::ForceVoters)
+            && !hits(ActionKind::ApplyStall)
+            && !hits(ActionKind::SlowStateMachine)
+            && self.leaderships.iter().any(leads)
     }
 
     /// The fault that held a member back for most of the time after the `first` was over.

@@ -2,7 +2,7 @@
 
 use super::{Blame, Run, circumstances, suspects};
 use crate::report::{Cause, Election, FaultSpan};
-use squall_core::ids::NodeId;
+use squall_core::ids::{NodeId, NodeSet};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::ActionKind;
 
@@ -61,7 +61,7 @@ impl Run<'_> {
         };
         let lacks_quorum =
             matches!(election.why.lost, Cause::NoQuorumUp | Cause::NoConnectedQuorum | Cause::LeaderCutOff);
-        if let Some(change) = self.change_at(at).filter(|_| lacks_quorum) {
+        if let Some(change) = self.change_at(at).filter(|_| lacks_quorum && !self.was_doomed(at)) {
             let missing = self.without_quorum(election.why.lost, leader, moment);
             let missing = missing.map_or(String::new(), |(what, _)| format!(": {what}"));
             return (format!("a membership change left {leader} without a quorum{missing}"), Some(change));
@@ -88,7 +88,9 @@ impl Run<'_> {
             Cause::NoQuorumUp => {
                 let why = format!("too few voters were up for {leader} to lead");
                 match self.without_quorum(Cause::NoQuorumUp, leader, moment) {
-                    Some((what, fault)) => (format!("{why}: {what}"), Some(fault)),
+                    Some((what, fault)) => {
+                        (format!("{why}: {what}{}", self.others_down(fault, at)), Some(fault))
+                    }
                     None => (why, None),
                 }
             }
@@ -213,6 +215,28 @@ impl Run<'_> {
     /// The fault that asked for this node to be removed, if it was.
     fn removed(&self, node: NodeId, at: Time) -> Option<(String, &FaultSpan)> {
         self.responsible((Time::ZERO, at), Duration::ZERO, |fault| suspects::removes(fault, node))
+    }
+
+    /// The nodes that faults kept down at this time.
+    fn down_at(&self, at: Time) -> NodeSet {
+        let is_down =
+            |fault: &&FaultSpan| self.overlap(fault, (at, at)).is_some() && self.fells(fault).is_some();
+        self.faults.iter().filter(is_down).fold(NodeSet::EMPTY, |all, fault| all.union(fault.nodes))
+    }
+
+    /// Whether the members from just before this time would have had no quorum up either.
+    fn was_doomed(&self, at: Time) -> bool {
+        self.is_needed(self.down_at(at), Time::from_nanos(at.nanos().saturating_sub(1)))
+    }
+
+    /// A clause on the other members that were down, unless this fault cost the quorum by itself.
+    fn others_down(&self, fault: &FaultSpan, at: Time) -> String {
+        let down = self.down_at(at).intersection(self.members_at(at).1.all());
+        let others: NodeSet = down.iter().filter(|node| !fault.nodes.contains(*node)).collect();
+        if others.is_empty() || self.is_needed(fault.nodes, at) {
+            return String::new();
+        }
+        format!(" while {others} {} out of action", if others.len() == 1 { "was" } else { "were" })
     }
 
     /// The membership change that took effect at this very time.
