@@ -248,10 +248,12 @@ fn outages_are_put_down_to_these_faults() {
 }
 
 #[test]
-fn a_state_that_must_not_hold_is_not_said_to_have_held_before() {
+fn a_failed_state_names_the_nodes_that_made_it_fail() {
     let plan = situation("", r#"(at: "2s", do: Crash(Node(3)))"#, "InState(state: Down, at_most: 0)");
     let why = "at 2.000s the state held for n3; the expectation was met for 2.00s from 0.000s on";
     assert_eq!(report(&plan, 0).expectations[0].why, why);
+    let plan = situation("", r#"(at: "2s", do: Crash(Node(3)))"#, "InState(state: Up)");
+    assert_eq!(report(&plan, 0).expectations[0].why, why.replace("held", "did not hold"));
 }
 
 #[test]
@@ -347,6 +349,10 @@ fn storms_break_no_rule_that_is_owed() {
         "CopyDisk(from: 1, to: Random)",
         "ForceVoters(Random)",
         "Diverge(Random)",
+        "RotIn(target: Node(2), part: LogTail)",
+        "RotIn(target: Node(5), part: Snapshot)",
+        "DiskFull(Random)",
+        "TruncateLog(target: Majority, entries: 5)",
         r#"Restore(target: Random, copy_at: "2s")"#,
     ];
     for seed in 0..64 {
@@ -360,6 +366,7 @@ fn storms_break_no_rule_that_is_owed() {
             r#"(format: 1, name: "test", duration: "10s", storm: [{storms}],
                 cluster: (voters: 3, spares: 2, first_leader: 1, rpc: (timeout: "30ms", serial: {serial}, forward: true,
                     send_queue: 8, refuse_when_down: {waits}, reconnect_backoff: ("10ms", "200ms")),
+                    disk: (torn_when_full: true, refuse_torn_tail: {forgets}),
                     nodes: [(node: 2, disk: (torn: 0.5, blocking: true), host: (cost_per_kib: "1ms")), (node: 3, witness: {single})],
                     raft: (membership: {way}, membership_when_applied: {applied}, wait_for_own_disk: {waits},
                         resend_lost_entries: true, unchecked_changes: true, read: Index, pre_vote: true,

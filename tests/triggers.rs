@@ -62,6 +62,7 @@ fn a_fault_follows_the_first_record_of_its_event_and_hits_that_node() {
         "Sent(Handovers)" => Body::Transfer { step: TransferStep::Asked, .. },
         "NodeRestarted" => Body::Booted { epoch: Epoch(2), .. },
         "SnapshotTaken" => Body::SnapshotTaken { .. },
+        "LogCompacted" => Body::Compacted { .. },
         "SnapshotInstalled" => Body::Restored { at_start: false, .. },
         "ChangeBegun" => Body::Change { step: ChangeStep::Begun, .. },
         "ChangeAppended" => Body::Membership { .. },

@@ -127,6 +127,11 @@ impl Checkers {
         self.binding = [false; 256];
     }
 
+    /// Lets a node go by these members until its log names others. Quorums are still those of the cluster.
+    pub fn start_with(&mut self, node: NodeId, members: Members) {
+        self.written_members.initial[node.slot()] = members;
+    }
+
     /// Remembers committed entries even after all nodes have compacted them. Nodes that forget their past may commit
     /// others at the same indexes.
     pub fn keep_compacted_entries(&mut self) {

@@ -15,7 +15,8 @@ use std::collections::BTreeMap;
 /// The members in the bytes of entries, and those that nodes report.
 #[derive(Clone, Debug)]
 pub(super) struct WrittenMembers {
-    initial: Members,
+    /// The members that each node starts with.
+    pub(super) initial: Vec<Members>,
     /// The members of each entry that names any, and whether it is committed.
     entries: BTreeMap<(Index, Term), (Members, bool)>,
     parts: Members,
@@ -28,14 +29,20 @@ pub(super) struct WrittenMembers {
 impl WrittenMembers {
     pub(super) fn new(nodes: u32, initial: Members) -> Self {
         let reported = vec![initial; nodes as usize];
-        Self { initial, entries: BTreeMap::new(), parts: Members::default(), in_snapshot: None, reported }
+        Self {
+            initial: reported.clone(),
+            entries: BTreeMap::new(),
+            parts: Members::default(),
+            in_snapshot: None,
+            reported,
+        }
     }
 
     /// Takes a record after which the node may have other members.
     #[cold]
     pub(super) fn take(&mut self, node: &mut Node, record: &Record, findings: &mut Findings) {
         match record.body {
-            Body::Booted { .. } => self.reported[node.id.slot()] = self.initial,
+            Body::Booted { .. } => self.reported[node.id.slot()] = self.initial[node.id.slot()],
             Body::Membership { part, nodes, .. } => {
                 if let Some(members) = gather(&mut self.parts, part, nodes) {
                     self.reported[node.id.slot()] = members;
@@ -49,7 +56,9 @@ impl WrittenMembers {
                     self.entries.entry((index, term)).or_insert((members, false));
                 }
             }
-            Body::SnapshotWritten { index, .. } => self.check_snapshot(index, record, findings),
+            Body::SnapshotWritten { index, .. } => {
+                self.check_snapshot(self.initial[node.id.slot()], index, record, findings)
+            }
             _ => {}
         }
         node.has_unchecked_members = !self.entries.is_empty() && !node.disk.blank;
@@ -73,14 +82,14 @@ impl WrittenMembers {
             .map(|(entry, named)| (entry.0, named.0))
     }
 
-    fn check_snapshot(&mut self, last: Index, record: &Record, findings: &mut Findings) {
-        let named = self.in_snapshot.take().unwrap_or(self.initial);
+    fn check_snapshot(&mut self, initial: Members, last: Index, record: &Record, findings: &mut Findings) {
+        let named = self.in_snapshot.take().unwrap_or(initial);
         if self.entries.is_empty() {
             return;
         }
         findings.examined(Property::Members);
         let mut covered = self.entries.range(..=(last, Term(u64::MAX))).map(|(_, entry)| *entry);
-        let due = covered.rfind(|(_, is_committed)| *is_committed).map_or(self.initial, |entry| entry.0);
+        let due = covered.rfind(|(_, is_committed)| *is_committed).map_or(initial, |entry| entry.0);
         if named != due {
             findings.accuse(Property::Members, record, || {
                 format!(
@@ -114,9 +123,10 @@ impl WrittenMembers {
         let due = held.find(|&(&entry, &(members, _))| {
             members == reported || entry.0 <= node.applied || named.counts_at_once(entry)
         });
+        let initial = self.initial[node.id.slot()];
         // A node that has yet to be added may know of no members at all.
-        let is_new = due.is_none() && reported.voters.is_empty() && !self.initial.contains(node.id);
-        let members = due.map_or(self.initial, |(_, entry)| entry.0);
+        let is_new = due.is_none() && reported.voters.is_empty() && !initial.contains(node.id);
+        let members = due.map_or(initial, |(_, entry)| entry.0);
         if members != reported && !is_new {
             findings.accuse(Property::Members, record, || {
                 let source =

@@ -34,13 +34,14 @@
 //! Which bit rots and how a write tears is drawn from streams of the disk, not of the fault. So a storm and a script
 //! made from it do the same.
 
+mod damage;
 mod recovery;
 
 use crate::ids::{Index, WriteId};
 use crate::replica::{Base, HardState, Members, Recovered, Unrecoverable};
 use crate::rng::{Distribution, Stream, below};
 use crate::time::Duration;
-use std::collections::VecDeque;
+use std::collections::{BTreeSet, VecDeque};
 
 const GENESIS: u8 = 1;
 const HARD_STATE: u8 = 2;
@@ -86,6 +87,14 @@ pub struct Disk {
     no_latency: bool,
     stream: Stream,
     faults: Faults,
+    /// The bits of the image that are flipped, by their numbers.
+    flipped: BTreeSet<u64>,
+    /// Whether the image may hold a snapshot. Saves searching a long log for one.
+    may_have_snapshot: bool,
+    /// Whether a start fails at a torn write, instead of removing it.
+    pub(crate) refuses_torn_tail: bool,
+    /// Whether a write that fails for lack of room is left torn.
+    pub(crate) tears_when_full: bool,
 }
 
 /// A copy of the durable part of a disk.
@@ -93,6 +102,7 @@ pub struct Disk {
 pub(crate) struct Backup {
     image: Vec<u8>,
     intact: bool,
+    flipped: BTreeSet<u64>,
 }
 
 /// Numbers of active faults of each kind.
@@ -137,6 +147,10 @@ impl Disk {
             slowed: Vec::new(),
             stream,
             faults: Faults::default(),
+            flipped: BTreeSet::new(),
+            may_have_snapshot: false,
+            refuses_torn_tail: false,
+            tears_when_full: false,
         }
     }
 
@@ -170,6 +184,7 @@ impl Disk {
 
     /// Writes a snapshot up to `last`, with the encoded membership at that point, which is empty for the initial one.
     pub fn write_snapshot(&mut self, id: WriteId, last: Base, membership: &[u8], data: &[u8]) {
+        self.may_have_snapshot = true;
         self.write(id, snapshot_kind(membership), |image| put_snapshot(last, membership, data, image));
     }
 
@@ -285,7 +300,11 @@ impl Disk {
 
     /// Copies the durable part.
     pub(crate) fn backup(&self) -> Backup {
-        Backup { image: self.image[..self.durable].to_vec(), intact: self.intact }
+        Backup {
+            image: self.image[..self.durable].to_vec(),
+            intact: self.intact,
+            flipped: self.flipped.clone(),
+        }
     }
 
     /// Replaces the content by a copy.
@@ -293,6 +312,7 @@ impl Disk {
         self.wipe();
         self.image.extend_from_slice(&backup.image);
         (self.intact, self.durable) = (backup.intact, backup.image.len());
+        (self.flipped, self.may_have_snapshot) = (backup.flipped.clone(), true);
     }
 
     /// Sets the latency of flushes to a nanosecond.
@@ -417,6 +437,7 @@ impl Disk {
     pub fn wipe(&mut self) {
         self.crash(None);
         self.image.clear();
+        self.flipped.clear();
         self.intact = true;
         self.durable = 0;
     }
@@ -436,6 +457,9 @@ impl Disk {
     /// As [`recover`](Self::recover).
     pub fn start(&mut self) -> Result<(Recovered, u64), Unrecoverable> {
         let (log, sound) = recovery::replay(&self.image, self.durable, self.intact)?;
+        if self.refuses_torn_tail && sound < self.image.len() {
+            return Err(Unrecoverable(format!("the record at byte {sound} is torn")));
+        }
         (self.commit, self.files) = (log.commit, log.files.to_vec());
         let recovered = log.into_recovered();
         let torn = self.image.len() - sound;
@@ -487,21 +511,6 @@ impl Disk {
     /// Begins (`true`) or ends (`false`) a fault that makes the disk lie about flushes.
     pub fn lie(&mut self, more: bool) {
         self.faults.lies = if more { self.faults.lies + 1 } else { self.faults.lies - 1 };
-    }
-
-    /// Number of bits flipped by [`rot`](Self::rot).
-    pub fn rotted(&self) -> u64 {
-        self.faults.rotted
-    }
-
-    /// Flips a durable bit, which `word` chooses. Returns its byte and bit; `None` on a blank disk.
-    pub fn rot(&mut self, word: u64) -> Option<(u64, u8)> {
-        self.faults.rotted += 1;
-        self.seal_before_change();
-        let place = below(word, (self.durable as u64 * 8).max(1));
-        let (at, bit) = (place / 8, (place % 8) as u8);
-        *self.image[..self.durable].get_mut(at as usize)? ^= 1 << bit;
-        Some((at, bit))
     }
 
     /// Number of random words drawn.

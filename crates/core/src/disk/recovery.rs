@@ -202,7 +202,7 @@ impl<'a> Replayed<'a> {
     }
 
     /// The index after the last entry; `None` if it would overflow.
-    fn end(&self) -> Option<u64> {
+    pub(super) fn end(&self) -> Option<u64> {
         match self.runs.last() {
             Some(run) => run.first.checked_add(run.count),
             None => self.base.index.0.checked_add(1),

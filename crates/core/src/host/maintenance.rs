@@ -3,6 +3,7 @@
 use super::{Host, Setup};
 use crate::ids::{Index, NodeSet, Term};
 use crate::net::Wire;
+use crate::replica::DiskPart;
 use crate::rng::Stream;
 use crate::trace::{Body, Observer};
 
@@ -15,9 +16,24 @@ impl Host {
 
     /// Flips a random bit on its disk.
     pub fn rot<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
+        self.rot_in(None, setup, wire);
+    }
+
+    /// Whether this part is on its disk, durably.
+    pub(crate) fn has_stored(&self, part: DiskPart) -> bool {
+        self.disk.find(part).is_some()
+    }
+
+    /// Flips a random bit in a part of its disk, or anywhere.
+    pub(crate) fn rot_in<O: Observer>(
+        &mut self,
+        part: Option<DiskPart>,
+        setup: &Setup<'_>,
+        wire: &mut Wire<'_, O>,
+    ) {
         let key = u64::from(self.id.0);
         let word = Stream::new(setup.seed, "rot", key, self.disk.rotted()).word();
-        if let Some((at, bit)) = self.disk.rot(word) {
+        if let Some((at, bit)) = self.disk.rot_in(part, word) {
             wire.trace.effect(self.address(), Body::Rotted { at, bit });
         }
     }

@@ -331,6 +331,9 @@ impl Host {
         for slot in self.crash(setup, wire) {
             inbox::lose(slot, Loss::ReceiverDown, wire);
         }
+        if self.stopped_by_full_disk {
+            self.disk.fail_write();
+        }
     }
 
     /// Whether it is down because its disk was full.

@@ -279,7 +279,7 @@ listed! {
         ChangeBegun,
         /// A leader finds that a learner has caught up and can become a voter.
         LearnerCaughtUp,
-        /// A membership change is committed.
+        /// A leader commits a membership change that it began. One that a later leader completes does not count.
         ChangeDone,
         /// A leader aborts a membership change.
         ChangeAborted,
@@ -363,7 +363,7 @@ listed! {
         NodeRestarted,
         /// A node boots with a blank disk.
         NodeBlank,
-        /// A node stays down because its disk can't be recovered.
+        /// A node fails to start, because its disk can't be recovered. Each attempt counts.
         NodeStopped,
         /// A sender has no right to what its message asks for.
         AccessDenied,

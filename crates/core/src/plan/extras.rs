@@ -2,7 +2,7 @@
 
 use super::{Cpu, Mix, Plan, StormTrigger};
 use crate::ids::{Address, ClientId, NodeId, NodeSet};
-use crate::replica::{Options, Variations};
+use crate::replica::{Members, Options, Variations};
 use crate::rng::{Distribution, Rate};
 use crate::time::{Duration, Time};
 use std::collections::BTreeMap;
@@ -39,6 +39,10 @@ pub struct Extras {
     pub reconnect_backoff: Option<(Duration, Duration)>,
     /// Whether clients ask the current members, unless their group names nodes.
     pub discover_members: bool,
+    /// Whether a write that fails on a full disk is left torn.
+    pub torn_when_full: bool,
+    /// Whether a node fails to start if its log ends with a torn write.
+    pub refuse_torn_tail: bool,
 }
 
 impl Extras {
@@ -120,6 +124,8 @@ pub struct Overrides {
     pub pre_vote: Option<bool>,
     /// Whether it never campaigns, and answers no reads.
     pub witness: bool,
+    /// The voters that it knows until its log names others.
+    pub voters: Option<NodeSet>,
 }
 
 /// The settings of one node: those of the cluster, with its overrides.
@@ -168,6 +174,19 @@ impl Plan {
             torn: own.torn.unwrap_or(cluster.torn),
             blocking: own.blocking.unwrap_or(cluster.blocking),
         }
+    }
+
+    /// The members that a node knows until its log names others.
+    pub fn initial_members(&self, id: NodeId) -> Members {
+        let shared = self.cluster.members();
+        let Some(voters) = self.extras.nodes.get(&id).and_then(|own| own.voters) else { return shared };
+        let learners = shared.learners.iter().filter(|node| !voters.contains(*node)).collect();
+        Members { voters, learners, ..shared }
+    }
+
+    /// Whether a node starts with other members than the cluster.
+    pub fn initial_members_differ(&self) -> bool {
+        self.extras.nodes.keys().any(|node| self.initial_members(*node) != self.cluster.members())
     }
 
     /// Whether snapshots that are sent are recorded: if they can time out, or an expectation counts them.

@@ -1,10 +1,11 @@
 //! Scripted faults and storms of random ones: what happens, when, and to which nodes and links.
 
 use super::frame_faults::{Corruption, FrameFault};
+use super::targets::{Shape, Target};
 use super::triggers::Trigger;
 use super::tuning::Tuning;
 use crate::ids::{Index, NodeId, NodeSet};
-use crate::replica::{StateCosts, Traffic};
+use crate::replica::{DiskPart, StateCosts, Traffic};
 use crate::rng::{Distribution, Rate};
 use crate::time::{Duration, Time};
 
@@ -349,6 +350,20 @@ pub enum Action {
     Hang(Target),
     /// State machines silently drop the writes that they apply.
     Diverge(Target),
+    /// Like `Rot`, in one part of each disk. The fault waits until one of the disks has that part.
+    RotIn {
+        /// The nodes.
+        target: Target,
+        /// The part.
+        part: DiskPart,
+    },
+    /// Like `Stop`, and the logs lose their tails: a torn write, and all entries from the first damaged one on.
+    TruncateLog {
+        /// The nodes.
+        target: Target,
+        /// The least number of entries to remove, as far as no snapshot covers them.
+        entries: u32,
+    },
 }
 
 /// What an action hits.
@@ -411,6 +426,8 @@ macro_rules! hits {
             | Self::Configure { target, .. }
             | Self::Hang(target)
             | Self::Diverge(target)
+            | Self::RotIn { target, .. }
+            | Self::TruncateLog { target, .. }
             | Self::CopyDisk { to: target, .. }
             | Self::SizeLimit { to: target, .. }
             | Self::SlowStateMachine { target, .. }
@@ -441,6 +458,7 @@ impl Action {
                 | Self::CopyDisk { .. }
                 | Self::Stop { .. }
                 | Self::Restore { .. }
+                | Self::TruncateLog { .. }
         )
     }
 
@@ -461,15 +479,17 @@ impl Action {
                 | Self::OperatorAt(_)
                 | Self::SlowStateMachine { .. }
                 | Self::Restore { .. }
+                | Self::TruncateLog { .. }
                 | Self::Configure { .. }
                 | Self::Hang(_)
                 | Self::Diverge(_)
+                | Self::RotIn { .. }
         )
     }
 
     /// Whether it destroys disks, so that nodes may stay silent for good.
     pub const fn takes_disks(&self) -> bool {
-        matches!(self, Self::Wipe(_) | Self::Rot(_))
+        matches!(self, Self::Wipe(_) | Self::Rot(_) | Self::RotIn { .. })
     }
 
     /// Whether it may ask for a leadership transfer.
@@ -480,7 +500,14 @@ impl Action {
     /// Whether it does everything when it begins, so that its length does not matter.
     pub const fn is_done_at_once(&self) -> bool {
         self.changes_members()
-            || matches!(self, Self::Step { .. } | Self::Rot(_) | Self::Transfer(_) | Self::ForceVoters(_))
+            || matches!(
+                self,
+                Self::Step { .. }
+                    | Self::Rot(_)
+                    | Self::RotIn { .. }
+                    | Self::Transfer(_)
+                    | Self::ForceVoters(_)
+            )
     }
 
     /// Its links and its effect on single messages, if it has one.
@@ -523,71 +550,4 @@ impl Action {
                 | Self::SetVoters(_)
         )
     }
-}
-
-/// The links between nodes that a fault hits. Links of clients are hit only if the action says so.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Shape {
-    /// All links between nodes of different groups. A node in no group is isolated.
-    Groups(Vec<Vec<Target>>),
-    /// All links except these.
-    Keep(Vec<Edge>),
-    /// These links.
-    Cut(Vec<Edge>),
-    /// All links of these nodes.
-    Isolate(Target),
-    /// The links from the first nodes to the second, but not those back.
-    OneWay {
-        /// The senders.
-        from: Vec<Target>,
-        /// The receivers.
-        to: Vec<Target>,
-    },
-    /// All links between two halves of the other nodes, which only this node connects. The first half is the smaller
-    /// one.
-    Bridge(Target),
-    /// All links except those between neighbours in this order. Nodes that are left out follow by number.
-    Chain(Vec<Target>),
-    /// All links except those between near neighbours in a ring. Each node reaches a majority, and no two the same one.
-    Ring(Vec<Target>),
-}
-
-/// A link, or the two links between two nodes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Edge {
-    /// One end. The sender, if it is one-way.
-    pub from: Target,
-    /// The other end. The receiver, if it is one-way.
-    pub to: Target,
-    /// Whether it stands for one direction only.
-    pub one_way: bool,
-}
-
-/// One or more nodes. Targets are bound once when the fault begins, in the order in which they are written.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Target {
-    /// This node.
-    Node(NodeId),
-    /// These nodes, at least one.
-    Nodes(NodeSet),
-    /// The leader of the highest term among nodes that are up. Without a leader the fault waits.
-    Leader,
-    /// The k-th voter by number, from 1, that is up and does not lead. If there are fewer the fault waits.
-    Follower(u32),
-    /// A random node that is up and not yet a target of this fault. If there is none the fault waits.
-    Random,
-    /// A random majority of the voters, from those not yet targets of this fault.
-    Majority,
-    /// A random minority of the voters, drawn in the same way. With one or two voters it is empty.
-    Minority,
-    /// All nodes.
-    All,
-    /// All nodes that are no other target of the fault.
-    Rest,
-    /// The nodes of the name at this place of the plan, bound at its first use.
-    Named(u32),
-    /// The node whose event the fault has waited for.
-    EventNode,
-    /// The second node of that event, such as the receiver of a message.
-    EventPeer,
 }

@@ -10,15 +10,16 @@ mod implementation;
 pub mod plain;
 mod profile;
 mod study;
+mod targets;
 mod triggers;
 mod tuning;
 
 pub use crate::property::Property;
-pub use crate::replica::{NodeState, StateCosts};
+pub use crate::replica::{DiskPart, NodeState, StateCosts};
 pub use cpu::{Cpu, Lanes, WhenFull};
 pub use expectations::{Event, Expectation, Goodput, Moment, Span};
 pub use extras::{ClientGroup, Extras, GroupName, Machine, Overrides};
-pub use faults::{Action, Core, Edge, End, Fault, Hits, Milestone, Settle, Shape, Start, Storm, Target};
+pub use faults::{Action, Core, End, Fault, Hits, Milestone, Settle, Start, Storm};
 pub use frame_faults::{Corruption, FrameFault, Integrity};
 pub use implementation::{Guest, Implementation};
 pub use profile::{
@@ -27,6 +28,7 @@ pub use profile::{
     StormRanges,
 };
 pub use study::{Cell, Measure, Study};
+pub use targets::{Edge, Shape, Target};
 pub use triggers::{StormTrigger, Trigger};
 pub use tuning::Tuning;
 

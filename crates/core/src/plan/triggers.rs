@@ -39,7 +39,7 @@ pub enum Trigger {
     ChangeAppended,
     /// Any running node takes other members to be in force.
     MembersChanged,
-    /// A leader finds a membership change committed.
+    /// A leader commits a membership change that it began. One that a later leader completes does not count.
     ChangeDone,
     /// A leader commits entries.
     EntryCommitted,
@@ -55,6 +55,10 @@ pub enum Trigger {
     Appended(u32),
     /// A node has been in a state for this long. It happens again each time that as long has passed.
     Stays(NodeState, Duration),
+    /// A node fails to start, because its disk can't be recovered.
+    NodeStopped,
+    /// A node compacts its log.
+    LogCompacted,
 }
 
 impl Trigger {

@@ -15,6 +15,7 @@
 //!   host answers the client when that index is applied.
 
 mod content;
+mod disk_part;
 mod effects;
 mod entry;
 mod function;
@@ -27,6 +28,7 @@ mod options;
 mod votes;
 
 pub use content::Content;
+pub use disk_part::DiskPart;
 pub use effects::{Bytes, Effect, Effects, NoTransfer, ReadRight, TransferStep, Write};
 pub use entry::{Entries, Entry, EntryKind};
 pub use function::{Caller, Function, Traffic};

@@ -363,6 +363,8 @@ kinds! {
     Hang = 82, "hang", "hung node";
     /// State machines drop writes.
     Diverge = 83, "diverge", "diverging state machine";
+    /// Nodes boot without the tails of their logs.
+    TruncateLog = 84, "truncate-log", "truncated log";
 }
 
 /// Some of the members.

@@ -21,7 +21,8 @@ pub const fn kind(action: &Action) -> ActionKind {
         Action::DiskStall(_) => ActionKind::DiskStall,
         Action::DiskFull(_) => ActionKind::DiskFull,
         Action::LoseFlush(_) => ActionKind::LoseFlush,
-        Action::Rot(_) => ActionKind::Rot,
+        Action::Rot(_) | Action::RotIn { .. } => ActionKind::Rot,
+        Action::TruncateLog { .. } => ActionKind::TruncateLog,
         Action::Drift { .. } => ActionKind::Drift,
         Action::Starve { .. } => ActionKind::Starve,
         Action::Skew { .. } => ActionKind::Skew,
@@ -184,6 +185,10 @@ impl<O: Observer> World<'_, O> {
             Action::DiskFull(_) => self.hosts[node.slot()].disk_mut().fill(true),
             Action::LoseFlush(_) => self.hosts[node.slot()].disk_mut().lie(true),
             Action::Rot(_) => self.with_host(node.slot(), Host::rot),
+            Action::RotIn { part, .. } => {
+                self.with_host(node.slot(), |host, setup, wire| host.rot_in(Some(*part), setup, wire));
+            }
+            Action::TruncateLog { entries, .. } => self.truncate_log(node, *entries),
             Action::Drift { ppm, .. } => self.drift(node, i64::from(*ppm)),
             Action::Starve { .. }
             | Action::NewAddress(_)
@@ -233,11 +238,10 @@ impl<O: Observer> World<'_, O> {
             | Action::Amnesia(_)
             | Action::Reinstall(_)
             | Action::CopyDisk { .. }
+            | Action::TruncateLog { .. }
             | Action::Restore { .. } => self.restart(node),
             Action::SlowDisk { flush, .. } => self.hosts[node.slot()].disk_mut().speed_up(*flush),
-            Action::ApplyStall(_) => {
-                self.with_host(node.slot(), Host::unstall_applying);
-            }
+            Action::ApplyStall(_) => self.with_host(node.slot(), Host::unstall_applying),
             Action::Slow { permille, .. } => self.hosts[node.slot()].speed_up(*permille),
             Action::Deaf(_) | Action::Mute(_) => {
                 for (from, to) in self.links_at(node, matches!(action, Action::Deaf(_))) {
@@ -274,6 +278,7 @@ impl<O: Observer> World<'_, O> {
             | Action::OperatorAt(_)
             | Action::ForceVoters(_)
             | Action::Rot(_)
+            | Action::RotIn { .. }
             | Action::Transfer(_)
             | Action::AddLearner(_)
             | Action::Promote(_)

@@ -1,4 +1,4 @@
-//! Nodes that come back with less than they had promised: an old copy of their disk, another's, or an empty one.
+//! Nodes that come back with less than they had promised: a shorter log, an old disk, another's, or an empty one.
 
 use super::World;
 use super::agenda::Step;
@@ -38,6 +38,12 @@ impl<O: Observer> World<'_, O> {
         self.trace.effect(node.into(), Body::DiskReplaced { copy_of: Some(from) });
     }
 
+    /// Stops a node and cuts off the tail of its log.
+    pub(super) fn truncate_log(&mut self, node: NodeId, entries: u32) {
+        self.shut_down(node);
+        self.hosts[node.slot()].disk_mut().truncate_log(entries.into());
+    }
+
     /// Crashes a node and empties its disk. It will wait for a leader to send it entries.
     pub(super) fn reinstall(&mut self, node: NodeId) {
         self.reformat(node);
@@ -50,6 +56,6 @@ impl<O: Observer> World<'_, O> {
         self.crash(node, false);
         let disk = self.hosts[node.slot()].disk_mut();
         disk.wipe();
-        disk.format(&self.plan.cluster.members(), HardState::default(), &[]);
+        disk.format(&self.plan.initial_members(node), HardState::default(), &[]);
     }
 }

@@ -113,7 +113,7 @@ impl<O: Observer> World<'_, O> {
         }
     }
 
-    fn shut_down(&mut self, node: NodeId) {
+    pub(super) fn shut_down(&mut self, node: NodeId) {
         if self.hosts[node.slot()].is_up() {
             self.hosts[node.slot()].disk_mut().sync();
         }
@@ -132,7 +132,7 @@ impl<O: Observer> World<'_, O> {
             self.shut_down(view.id);
             let host = &mut self.hosts[view.id.slot()];
             if host.disk_mut().bytes() == 0 {
-                host.disk_mut().format(&self.plan.cluster.members(), HardState::default(), &[]);
+                host.disk_mut().format(&self.plan.initial_members(view.id), HardState::default(), &[]);
             }
             host.force_voters(voters, Term(highest.saturating_add(rank)));
             self.restart(view.id);

@@ -6,7 +6,7 @@ use super::World;
 use crate::ids::{Epoch, NodeId};
 use crate::plan::{Fault, Milestone, Plan, Start, Trigger};
 use crate::replica::{ChangeStep, Function, Refusal, Role, Status, TransferStep};
-use crate::trace::{Body, MembersPart, Observer};
+use crate::trace::{Body, MembersPart, Observer, StopReason};
 use std::collections::BTreeSet;
 
 /// The milestones not reached yet, with the scripted faults that wait for them.
@@ -62,7 +62,15 @@ impl<O: Observer> World<'_, O> {
     #[inline(never)]
     pub(super) fn check_milestones(&mut self, slot: usize, before: Option<Status>) {
         let host = &self.hosts[slot];
-        let (node, Some(now)) = (host.id(), host.status()) else { return };
+        let node = host.id();
+        let Some(now) = host.status() else {
+            let is_failed_start =
+                |body: &Body| matches!(body, Body::Stopped { reason: StopReason::Unrecoverable });
+            if self.trace.tap.iter().flatten().any(is_failed_start) {
+                self.trigger(Trigger::NodeStopped, node, None);
+            }
+            return;
+        };
         let (was_up, before) = (before.is_some(), before.unwrap_or_default());
         if (before.role, before.term) != (now.role, now.term) {
             for event in role_events(before, now).into_iter().flatten() {
@@ -166,6 +174,7 @@ fn recorded_event(body: &Body, was_up: bool) -> Option<(Trigger, Option<NodeId>)
         Body::Transfer { to, step: TransferStep::Asked } => return Some((Trigger::TransferAsked, Some(to))),
         Body::Booted { epoch, .. } if epoch > Epoch(1) => Trigger::NodeRestarted,
         Body::SnapshotTaken { .. } => Trigger::SnapshotTaken,
+        Body::Compacted { .. } => Trigger::LogCompacted,
         Body::Restored { at_start: false, .. } => Trigger::SnapshotInstalled,
         Body::Change { step: ChangeStep::Begun, .. } => Trigger::ChangeBegun,
         Body::Change { step: ChangeStep::Done, .. } => Trigger::ChangeDone,

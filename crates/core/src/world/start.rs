@@ -25,13 +25,14 @@ impl<'p, O: Observer> World<'p, O> {
     /// A world at time 0: all nodes have booted, faults and clients are scheduled.
     pub fn new(plan: &'p Plan, software: &'p dyn Software, seed: u64, mut observer: O) -> Self {
         observer.begins(software);
-        let members = plan.cluster.members();
         let genesis = Genesis::new(plan, seed);
         let host = |id: NodeId| {
             let stream = Stream::new(seed, "disk", u64::from(id.0), 0);
             let machine = plan.machine(id);
             let mut disk = Disk::new(machine.flush, stream);
-            disk.format(&members, genesis.hard_state(), &genesis.log(id));
+            disk.refuses_torn_tail = plan.extras.refuse_torn_tail;
+            disk.tears_when_full = plan.extras.torn_when_full;
+            disk.format(&plan.initial_members(id), genesis.hard_state(), &genesis.log(id));
             let cpu = Cpu::of(machine.cpu, machine.blocking);
             Host::new(id, disk, cpu, &plan.cluster.drifts_ppm)
         };

@@ -82,6 +82,9 @@ impl<O: Observer> World<'_, O> {
             }
             Hits::Nodes(target) => Hit::Nodes(binder.nodes(*target)?),
         };
+        if let (Action::RotIn { part, .. }, Hit::Nodes(nodes)) = (action, &hit) {
+            nodes.iter().find(|node| self.hosts[node.slot()].has_stored(*part))?;
+        }
         Some((hit, binder.names))
     }
 }

@@ -140,6 +140,10 @@ pub(super) fn without_groups(mut plan: Plan) -> Plan {
 fn renumber_extras(plan: &mut Plan, number: &impl Fn(NodeId) -> Option<NodeId>) {
     plan.extras.nodes =
         plan.extras.nodes.iter().filter_map(|(node, own)| Some((number(*node)?, *own))).collect();
+    for own in plan.extras.nodes.values_mut() {
+        let voters = own.voters.map(|nodes| nodes.iter().filter_map(number).collect::<NodeSet>());
+        own.voters = voters.filter(|nodes| !nodes.is_empty());
+    }
     plan.extras.joiners = plan.extras.joiners.iter().filter_map(number).collect();
     for group in &mut plan.extras.groups {
         let nodes = group.nodes.map(|nodes| nodes.iter().filter_map(number).collect::<NodeSet>());
@@ -423,6 +427,7 @@ fn plainer(action: &Action) -> Vec<Action> {
         Action::DiskStall(_)
         | Action::LoseFlush(_)
         | Action::Rot(_)
+        | Action::RotIn { .. }
         | Action::Drift { .. }
         | Action::Starve { .. }
         | Action::Skew { .. }

@@ -147,6 +147,7 @@ impl Drawn {
             | Action::Amnesia(_)
             | Action::Reinstall(_)
             | Action::CopyDisk { .. }
+            | Action::TruncateLog { .. }
             | Action::Restore { .. } => Self::Wipes,
             Action::Deaf(_) | Action::Mute(_) => Self::DeafOrMute,
             Action::DiskStall(_)
@@ -155,7 +156,7 @@ impl Drawn {
             | Action::SlowStateMachine { .. } => Self::Stalls,
             Action::DiskFull(_) | Action::WriteErrors(_) | Action::QuotaAlarm(_) => Self::FullDisks,
             Action::LoseFlush(_) => Self::LostFlushes,
-            Action::Rot(_) => Self::Rot,
+            Action::Rot(_) | Action::RotIn { .. } => Self::Rot,
             Action::Drift { .. } => Self::Drift,
             Action::Starve { .. } | Action::NewAddress(_) | Action::SizeLimit { .. } => Self::Starved,
             Action::Skew { .. } | Action::Step { .. } => Self::WallClock,

@@ -30,13 +30,20 @@ impl Judges {
         if plan.cluster.raft.eager_votes {
             checkers.trust_terms();
         }
+        for node in plan.extras.nodes.keys() {
+            checkers.start_with(*node, plan.initial_members(*node));
+        }
         let forgets = |it: &Action| {
             matches!(
                 it,
-                Action::Amnesia(_) | Action::Reinstall(_) | Action::Restore { .. } | Action::ForceVoters(_)
+                Action::Amnesia(_)
+                    | Action::Reinstall(_)
+                    | Action::Restore { .. }
+                    | Action::TruncateLog { .. }
+                    | Action::ForceVoters(_)
             )
         };
-        if plan.actions().any(forgets) {
+        if plan.actions().any(forgets) || plan.initial_members_differ() {
             checkers.keep_compacted_entries();
         }
         Self {

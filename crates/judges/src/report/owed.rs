@@ -107,6 +107,13 @@ pub(super) fn waivers(
 ) -> Vec<Waiver> {
     let mut waivers: Vec<Waiver> =
         by_reads(plan).into_iter().map(|(what, why)| Waiver { what, why, since: Time::ZERO }).collect();
+    if plan.initial_members_differ() {
+        waivers.push(Waiver {
+            what: Waived::Safety,
+            since: Time::ZERO,
+            why: "nodes started with different lists of voters",
+        });
+    }
     if let (ReadBy::Lease, Some(since)) = (plan.cluster.raft.reads.by, apart) {
         waivers.push(Waiver { what: Waived::Reads, since, why: DRIFT });
     }
@@ -147,6 +154,7 @@ pub(super) fn may_waive(plan: &Plan) -> bool {
     let scripted = plan.faults.iter().map(|fault| &fault.action);
     let mut actions = scripted.chain(plan.storms.iter().map(|storm| &storm.action));
     by_reads(plan).is_some()
+        || plan.initial_members_differ()
         || plan.cluster.raft.reads.by == ReadBy::Lease && clocks::may_part(plan)
         || actions.any(|action| by_fault(action, plan).is_some())
 }
@@ -184,6 +192,9 @@ fn by_fault(action: &Action, plan: &Plan) -> Option<(Waived, &'static str)> {
             Some((Waived::SafetyAndEarlierWrites, "a node lost its disk and kept its id"))
         }
         Action::CopyDisk { .. } => Some((Waived::SafetyAndEarlierWrites, "a node got the disk of another")),
+        Action::TruncateLog { .. } => {
+            Some((Waived::SafetyAndEarlierWrites, "a node's log was truncated by hand"))
+        }
         Action::Restore { .. } => {
             Some((Waived::SafetyAndEarlierWrites, "a node's disk was replaced by an old copy"))
         }

@@ -124,6 +124,8 @@ fn extras(plan: &Plan) -> impl Iterator<Item = (&'static str, String)> {
         extras
             .reconnect_backoff
             .map(|(first, longest)| ("reconnect backoff", format!("{first} to {longest}"))),
+        extras.torn_when_full.then(|| ("full disks", "leave a torn write".to_string())),
+        extras.refuse_torn_tail.then(|| ("torn writes", "keep a node from starting".to_string())),
         extras.send_queue.map(|most| ("send queue", most.to_string())),
         (!extras.joiners.is_empty()).then(|| ("joiners", extras.joiners.to_string())),
         (!groups.is_empty()).then(|| ("client groups", groups.join("; "))),
@@ -158,6 +160,7 @@ fn overrides(own: &Overrides) -> String {
         own.cost_per_kib.map(|cost| format!("{cost} a KiB")),
         own.heartbeat.map(|heartbeat| format!("heartbeat {heartbeat}")),
         own.election_timeout.map(|(least, most)| format!("election timeout {least} to {most}")),
+        own.voters.map(|voters| format!("starts with voters {voters}")),
         own.witness.then(|| "witness".into()),
         own.pre_vote.map(|is_on| switch("pre-vote", is_on)),
     ];

@@ -24,6 +24,8 @@ pub(super) struct Places {
     links: Vec<Link>,
     /// The initial members.
     initial: Members,
+    /// The initial members of the nodes that may have their own.
+    own_initial: BTreeMap<NodeId, Members>,
     /// The members according to each node that has reported them.
     told: BTreeMap<NodeId, Members>,
     /// The parts of a membership that are reported before its voters.
@@ -99,6 +101,7 @@ impl Places {
             nodes: vec![down; nodes],
             links: vec![link(plan.network.default.loss); nodes * nodes],
             initial: plan.cluster.members(),
+            own_initial: plan.extras.nodes.keys().map(|node| (*node, plan.initial_members(*node))).collect(),
             told: BTreeMap::new(),
             part: Members::default(),
             takings: Takings::new(plan),
@@ -209,7 +212,7 @@ impl Places {
 
     /// The members according to this node.
     pub(super) fn members(&self, node: NodeId) -> &Members {
-        self.told.get(&node).unwrap_or(&self.initial)
+        self.told.get(&node).or_else(|| self.own_initial.get(&node)).unwrap_or(&self.initial)
     }
 
     /// The event in which this node became leader, if it is one.

@@ -2,7 +2,7 @@
 
 use super::parameters::{distribution, share};
 use squall_core::ids::NodeId;
-use squall_core::plan::{Action, Corruption, Plan};
+use squall_core::plan::{Action, Corruption, DiskPart, Plan};
 use squall_core::replica::Traffic;
 use squall_core::time::Duration;
 use squall_core::trace::FaultSource;
@@ -54,6 +54,9 @@ fn strength(action: &Action) -> Option<String> {
         Action::Flood { mean, bytes, .. } => format!("{} of {bytes} B", rate(*mean)),
         Action::Forge { mean, .. } => rate(*mean),
         Action::SlowDisk { flush, .. } => distribution(flush),
+        Action::RotIn { part: DiskPart::Snapshot, .. } => "in the snapshot".into(),
+        Action::RotIn { part: DiskPart::LogTail, .. } => "in the log's tail".into(),
+        Action::TruncateLog { entries: entries @ 1.., .. } => format!("by {entries}"),
         Action::Restore { copy_at, .. } => format!("as of {copy_at}"),
         Action::Stop { hand_over: true, .. } => "with handover".into(),
         Action::SlowStateMachine { costs, .. } => {

@@ -17,6 +17,7 @@ const DOWN: &[ActionKind] = &[
     ActionKind::Reinstall,
     ActionKind::CopyDisk,
     ActionKind::Restore,
+    ActionKind::TruncateLog,
     ActionKind::Pause,
     ActionKind::DiskFull,
     ActionKind::Rot,

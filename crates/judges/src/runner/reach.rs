@@ -22,7 +22,10 @@ fn is_reachable(point: Point, plan: &Plan) -> bool {
         Point::Event(event) if needs_tampering(event) => tampered() && is_possible(event, plan),
         Point::Event(Event::SnapshotSent) => plan.counts_sent_snapshots(),
         Point::Event(Event::FrameRejected) => tampered() || plan.clients.is_some(),
-        Point::Event(Event::NodeStopped) => any(|it| matches!(it, Action::Rot(_) | Action::LoseFlush(_))),
+        Point::Event(Event::NodeStopped) => {
+            plan.extras.refuse_torn_tail
+                || any(|it| matches!(it, Action::Rot(_) | Action::RotIn { .. } | Action::LoseFlush(_)))
+        }
         Point::Event(event) => is_possible(event, plan),
         Point::Fault(fault) => plan.actions().any(|action| kind(action) == fault),
         Point::Turn(Role::PreCandidate, _) | Point::Turn(_, Role::PreCandidate) => plan.cluster.raft.pre_vote,

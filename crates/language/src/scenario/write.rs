@@ -74,7 +74,13 @@ fn cluster(cluster: &plan::Cluster, extras: &Extras) -> Cluster {
         nodes: extras.nodes.iter().map(|(node, own)| Node::new(*node, own)).collect(),
         clock: Some(Clock { drift: cluster.drifts_ppm.clone() }).filter(|clock| !clock.drift.is_empty()),
         host: Some(cluster.cpu).filter(|cpu| *cpu != Cpu::FREE),
-        disk: Disk { flush: cluster.flush, torn: cluster.torn, blocking: cluster.blocking },
+        disk: Disk {
+            flush: cluster.flush,
+            torn: cluster.torn,
+            torn_when_full: extras.torn_when_full,
+            refuse_torn_tail: extras.refuse_torn_tail,
+            blocking: cluster.blocking,
+        },
         rpc: Rpc {
             timeout: cluster.call_timeout,
             breaker: cluster.breaker,

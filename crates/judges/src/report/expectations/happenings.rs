@@ -71,14 +71,12 @@ struct Standing {
     term: Term,
     /// The last term that it led.
     led: Option<Term>,
-    /// Whether its disk was found beyond recovery and it has not started since. Further failed starts are not new events.
-    is_lost: bool,
 }
 
 impl Happenings {
     /// The initial state for a cluster of this size. `logs_reads` is whether reads go through the log.
     pub(in crate::report) fn new(voters: u32, logs_reads: bool) -> Self {
-        let standing = Standing { role: Role::Follower, term: Term::ZERO, led: None, is_lost: false };
+        let standing = Standing { role: Role::Follower, term: Term::ZERO, led: None };
         Self {
             nodes: vec![standing; voters as usize],
             highest: Term::ZERO,
@@ -226,9 +224,6 @@ impl Happenings {
                 found.extend(self.accepted.remove(&(index, term)).then(|| now(What::Committed(index))));
             }
             Body::Booted { blank, term, .. } => {
-                if let Some(standing) = self.standing(record.node) {
-                    standing.is_lost = false;
-                }
                 found.extend(blank.then_some(Event::NodeBlank).map(event));
                 found.extend(self.reaches(term).map(now));
             }
@@ -236,10 +231,6 @@ impl Happenings {
                 // A node that goes down loses its role, but is not deposed.
                 if let Some(standing) = self.standing(record.node) {
                     standing.role = Role::Follower;
-                    let is_lost = matches!(record.body, Body::Stopped { reason: StopReason::Unrecoverable });
-                    let is_new = is_lost && !standing.is_lost;
-                    standing.is_lost |= is_lost;
-                    found.extend(is_new.then_some(Event::NodeStopped).map(event));
                 }
             }
             Body::RoleChanged { role, term, .. } => {
@@ -349,6 +340,7 @@ fn plain(record: &Record) -> Option<Event> {
         Body::Booted { epoch, .. } if epoch > Epoch(1) => Some(Event::NodeRestarted),
         Body::TailCut { .. } => Some(Event::TornTailCut),
         Body::Stopped { reason: StopReason::DiskFull } => Some(Event::DiskFilled),
+        Body::Stopped { reason: StopReason::Unrecoverable } => Some(Event::NodeStopped),
         Body::FaultSkipped { .. } => Some(Event::FaultSkipped),
         _ => None,
     }

@@ -77,8 +77,14 @@ impl InState {
             (_, None, None) => Err(Miss::Vacuous(format!("no time passed {span}"))),
             (None, _, None) => Ok(why),
             (None, _, Some((nodes, at))) => {
-                let nodes = if nodes.is_empty() { "none of the nodes".into() } else { nodes.to_string() };
-                Err(Miss::Failed(format!("at {} the state held for {nodes}; {why}", moment(at))))
+                let others: NodeSet = self.nodes.iter().filter(|node| !nodes.contains(*node)).collect();
+                let are_too_few = self.limits.at_least.is_some_and(|least| u64::from(nodes.len()) < least);
+                let found = if are_too_few && !others.is_empty() {
+                    format!("did not hold for {others}")
+                } else {
+                    format!("held for {nodes}")
+                };
+                Err(Miss::Failed(format!("at {} the state {found}; {why}", moment(at))))
             }
             (Some(least), Some((length, _)), _) if length >= least => Ok(why),
             (Some(_), ..) => Err(Miss::Failed(why)),

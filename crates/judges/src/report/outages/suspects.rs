@@ -77,6 +77,7 @@ pub(super) fn loses_entries(fault: &FaultSpan) -> Option<Suspicion> {
         ActionKind::LoseFlush
             | ActionKind::Amnesia
             | ActionKind::Restore
+            | ActionKind::TruncateLog
             | ActionKind::Reinstall
             | ActionKind::CopyDisk
     )
@@ -201,6 +202,7 @@ impl Run<'_> {
             | ActionKind::Wipe
             | ActionKind::Amnesia
             | ActionKind::Restore
+            | ActionKind::TruncateLog
             | ActionKind::Reinstall
             | ActionKind::CopyDisk => {
                 return Some((true, "was down".into()));
@@ -477,6 +479,7 @@ impl Run<'_> {
             | ActionKind::Wipe
             | ActionKind::Amnesia
             | ActionKind::Restore
+            | ActionKind::TruncateLog
             | ActionKind::Reinstall
             | ActionKind::CopyDisk => "was down".into(),
             ActionKind::WriteErrors => "could not write to its disk".into(),
@@ -513,6 +516,9 @@ const fn befell(action: ActionKind) -> Option<(&'static str, &'static str)> {
         }
         ActionKind::Reinstall => ("was reinstalled", "were reinstalled"),
         ActionKind::CopyDisk => ("went down to get another disk", "went down to get other disks"),
+        ActionKind::TruncateLog => {
+            ("went down to have its log truncated", "went down to have their logs truncated")
+        }
         ActionKind::Restore => ("went down to be restored", "went down to be restored"),
         ActionKind::Wipe | ActionKind::Amnesia => {
             ("crashed and lost its disk", "crashed and lost their disks")

@@ -433,6 +433,18 @@ pub(super) const ROWS: &[Row] = &[
         leave_out: |plan| plan.extras.nodes.values_mut().for_each(|own| own.witness = false),
         means: [Means("a node votes, but never leads"), ONLY_SQUALL, ONLY_SQUALL],
     },
+    Row {
+        switch: "nodes.voters",
+        asked: |plan| cluster(plan.initial_members_differ(), "nodes"),
+        leave_out: |plan| plan.extras.nodes.values_mut().for_each(|own| own.voters = None),
+        means: [Means("a node starts with its own list of voters"), ONLY_SQUALL, ONLY_SQUALL],
+    },
+    Row {
+        switch: "TruncateLog",
+        asked: |plan| does(plan, |it| matches!(it, Action::TruncateLog { .. })),
+        leave_out: |plan| leave_out_actions(plan, |it| matches!(it, Action::TruncateLog { .. })),
+        means: [Means("an operator cuts off the tail of a log"), ONLY_SQUALL, ONLY_SQUALL],
+    },
     variation!(snapshot_bytes, "how large a snapshot is on links"),
     variation!(max_snapshots_sent, "when a leader gives up on a follower"),
     variation!(compact_during_transfers: true, "a leader compacts entries that follow a snapshot on its way"),

@@ -21,6 +21,8 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
     extras.nodes = overrides(&path.field("nodes"), cluster, notes);
     extras.raft = cluster.raft.variations();
     extras.serial_calls = cluster.rpc.serial;
+    extras.torn_when_full = cluster.disk.torn_when_full;
+    extras.refuse_torn_tail = cluster.disk.refuse_torn_tail;
     extras.forwards = cluster.rpc.forward;
     (extras.send_queue, extras.refuse_when_down) = (cluster.rpc.send_queue, cluster.rpc.refuse_when_down);
     extras.reconnect_backoff = cluster.rpc.reconnect_backoff;
@@ -154,6 +156,9 @@ fn overrides(
         if all.insert(written.node, own).is_some() {
             let message = format!("node {} is listed twice", written.node.0);
             notes.error(&path.field("node"), message, "put all its settings into one item");
+        }
+        if let Some(highest) = own.voters.and_then(|voters| voters.iter().last()) {
+            node(&path.field("voters"), highest, count, notes);
         }
         if own.heartbeat.is_some() || own.election_timeout.is_some() {
             let timeout = own.election_timeout.unwrap_or(raft.election_timeout);

@@ -3,7 +3,7 @@
 use super::setting::Setting;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::Path;
-use squall_core::plan::{Action, Cluster, Plan, Start, StateCosts, Target, Tuning};
+use squall_core::plan::{Action, Cluster, DiskPart, Event, Plan, Start, StateCosts, Target, Trigger, Tuning};
 use squall_core::time::{Duration, Time};
 
 /// Warns of settings for waiting messages where none waits, and of costs that leave no time for Raft itself.
@@ -83,6 +83,12 @@ pub(super) fn check_faults(plan: &Plan, setting: &Setting<'_>, notes: &mut Notes
             super::cluster::check_raft(&action.field("raft"), &options, notes);
             super::extras::check_variations(&action.field("raft"), &variations, &options, notes);
         }
+        Action::RotIn { part: DiskPart::Snapshot, .. }
+            if plan.all_options().all(|it| it.snapshot_every.is_none()) =>
+        {
+            let help = "let them take some: `raft: (snapshot_every: 10000)`";
+            notes.warn(&path.field("do"), "nodes take no snapshots, so none can rot", help);
+        }
         Action::Restore { copy_at, .. } if copy_at > latest => {
             let message = format!("the copy is made at {copy_at}, but the fault needs it by {latest}");
             let help = "`copy_at` is a time of the run, not an age; name an earlier one";
@@ -96,5 +102,21 @@ pub(super) fn check_faults(plan: &Plan, setting: &Setting<'_>, notes: &mut Notes
     }
     for (place, storm) in plan.storms.iter().enumerate() {
         check(&Path::Root.field("storm").item(place), &storm.action, storm.during.1);
+    }
+    check_restart_loop(plan, notes);
+}
+
+/// Notes a restart loop that is expected of nodes that can't start.
+fn check_restart_loop(plan: &Plan, notes: &mut Notes<'_>) {
+    let storm_on = |event| plan.extras.storm_triggers.iter().find(|(_, it)| it.event == event);
+    if let (Some((place, _)), None) = (storm_on(Trigger::NodeRestarted), storm_on(Trigger::NodeStopped))
+        && plan.actions().any(|it| matches!(it, Action::Rot(_) | Action::RotIn { .. }))
+        && plan.expectations.iter().any(|it| it.event() == Some(Event::NodeRestarted))
+    {
+        notes.warn(
+            &Path::Root.field("storm").item(*place as usize).field("on"),
+            "a node with a rotten disk fails to start, which is not `NodeRestarted`",
+            "to repeat and count its attempts, write `NodeStopped`",
+        );
     }
 }

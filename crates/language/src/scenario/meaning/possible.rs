@@ -114,6 +114,11 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
             "messages cost nothing, so none waits in an inbox",
             "let them cost something: `cluster: (host: (cost_per_frame: \"20us\"))`",
         ),
+        Event::TornTailCut if plan.extras.refuse_torn_tail => Some((
+            "nodes don't start with a torn write",
+            "expect `NodeStopped`, or remove `refuse_torn_tail`",
+        )),
+        Event::TornTailCut if plan.extras.torn_when_full => None,
         Event::TornTailCut => unless(
             plan.machines().any(|machine| machine.torn != Rate::ZERO),
             "crashes leave no torn writes",

@@ -115,6 +115,10 @@ pub(in crate::scenario) struct Disk {
     /// How likely a crash leaves part of what was not flushed, with a torn end.
     #[value(off = 0, example = 0.5, limit = "0 to 1")]
     pub torn: Rate,
+    /// Whether the write that fails during `DiskFull` leaves a torn end.
+    pub torn_when_full: bool,
+    /// Whether a node fails to start if its log has a torn end. Otherwise it removes that end.
+    pub refuse_torn_tail: bool,
     /// Whether a node serves nothing while it flushes, as a server with synchronous writes does.
     pub blocking: bool,
 }

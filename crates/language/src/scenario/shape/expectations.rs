@@ -352,7 +352,7 @@ enum Event {
     ChangeBegun,
     /// A leader finds that a learner has caught up and may vote.
     LearnerCaughtUp,
-    /// A change of the members is committed.
+    /// A leader commits a membership change that it began. One that a later leader completes does not count.
     ChangeDone,
     /// A leader gives up a change of the members.
     ChangeAborted,
@@ -436,7 +436,7 @@ enum Event {
     NodeRestarted,
     /// A node starts with an empty disk.
     NodeBlank,
-    /// A node stays down because its disk can't be recovered.
+    /// A node fails to start, because its disk can't be recovered. Each attempt counts.
     NodeStopped,
     /// A node or client is denied something that it may not ask for.
     AccessDenied,

@@ -287,6 +287,26 @@ enum Kind {
     /// One bit flips on each disk, in what was flushed. It stays so after the fault.
     #[value(example = Rot(Follower(1)))]
     Rot(Target),
+    /// Like `Rot`, in one part of each disk. The fault waits until one of the disks has that part.
+    #[value(example = RotIn(target: Node(1), part: LogTail))]
+    RotIn {
+        /// Whose disks.
+        #[value(example = Node(1))]
+        target: Target,
+        /// Which part.
+        #[value(example = LogTail)]
+        part: replica::DiskPart,
+    },
+    /// Nodes stop, and their logs lose a torn write and all entries from the first damaged one on. Term, vote and snapshot are kept. At the end of the fault they start. Safety is not required then.
+    #[value(example = TruncateLog(target: Node(1), entries: 100))]
+    TruncateLog {
+        /// Whose logs.
+        #[value(example = Node(1))]
+        target: Target,
+        /// The least number of entries to remove, damaged or not.
+        #[value(off = 0, example = 100, range = 0..=1_000_000_000)]
+        entries: u32,
+    },
     /// Clocks run too fast or too slow.
     #[value(example = Drift(nodes: Leader, ppm: -50000))]
     Drift {
@@ -584,4 +604,13 @@ impl Group for Ahead {
         let put = if self.0 < 0 { Put { ahead: None, back: by } } else { Put { ahead: by, back: None } };
         Group::write(&put, names)
     }
+}
+
+/// A part of what a node has stored.
+#[describe(of = replica::DiskPart)]
+enum DiskPart {
+    /// The latest snapshot.
+    Snapshot,
+    /// The entries that were written last.
+    LogTail,
 }

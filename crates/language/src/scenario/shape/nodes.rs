@@ -1,6 +1,6 @@
 //! Single nodes that differ from the rest of the cluster.
 
-use squall_core::ids::NodeId;
+use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::Overrides;
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
@@ -32,6 +32,9 @@ pub(in crate::scenario) struct Node {
     pre_vote: Option<bool>,
     /// Whether it is a witness, or arbiter: it votes and acknowledges entries, but never leads and answers no reads.
     witness: bool,
+    /// The voters that it is started with, until its log names others. Safety is not required if they are not the cluster's.
+    #[value(example = [1, 2, 3], limit = "nodes of the cluster")]
+    voters: Option<NodeSet>,
 }
 
 /// The disk of one node.
@@ -71,6 +74,7 @@ impl Node {
             election_timeout: own.election_timeout,
             pre_vote: own.pre_vote,
             witness: own.witness,
+            voters: own.voters,
         }
     }
 
@@ -81,7 +85,7 @@ impl Node {
         (own.cost_per_frame, own.cost_per_kib) = (self.host.cost_per_frame, self.host.cost_per_kib);
         (own.heartbeat, own.election_timeout, own.pre_vote) =
             (self.heartbeat, self.election_timeout, self.pre_vote);
-        own.witness = self.witness;
+        (own.witness, own.voters) = (self.witness, self.voters);
         own
     }
 }

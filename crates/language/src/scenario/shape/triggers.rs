@@ -106,7 +106,7 @@ enum Deed {
     ChangeAppended,
     /// Any running node takes other members to be in force.
     MembersChanged,
-    /// A leader finds a membership change committed.
+    /// A leader commits a membership change that it began. One that a later leader completes does not count.
     ChangeDone,
     /// A leader commits entries.
     EntryCommitted,
@@ -125,6 +125,10 @@ enum Deed {
     /// A node has been in a state for this long. It happens again each time that as long has passed.
     #[value(form = "Stays(state, time)", example = Stays(Leaderless, "2s"), limit = "at least 1ms; not in profiles")]
     Stays(NodeState, Duration),
+    /// A node fails to start, because its disk can't be recovered.
+    NodeStopped,
+    /// A node compacts its log.
+    LogCompacted,
 }
 
 /// Something that is true of a node for a while.
