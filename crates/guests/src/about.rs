@@ -135,7 +135,8 @@ mod tests {
     #[test]
     fn what_means_nothing_is_told() {
         for (text, told) in [
-            ("", "does not say which version"),
+            ("", "call `squall.Serve` in `init`"),
+            ("package x\n", "does not say which version"),
             ("squall 2\n", "speaks version 2"),
             ("squall 1\nkind 7 Dance free x\n", "`kind 7 Dance free x`"),
             ("squall 1\nkind 128 Heartbeat free x\n", "`kind 128"),
