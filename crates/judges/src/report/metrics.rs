@@ -14,11 +14,11 @@ use super::outsiders::{Floods, Forgeries};
 use super::places::{Change, Places};
 use super::service::{Served, Service};
 use super::standstills::{Standstill, Standstills};
-use squall_core::ids::{Address, Epoch, Index, NodeId, OperationId, RecordId, Term};
+use squall_core::ids::{Address, Epoch, Index, NodeId, NodeSet, OperationId, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::{Members, Refusal};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Body, Forgone, Loss, Observer, Outcome, Record};
+use squall_core::trace::{Body, Forgone, Loss, Observer, Outcome, Record, StopReason};
 use std::collections::BTreeSet;
 
 /// When an altered or forged message was first accepted, if ever.
@@ -56,6 +56,8 @@ pub struct Metrics {
     lags: Lags,
     /// The members as leaders had them, and from when on.
     memberships: Vec<(Time, Members)>,
+    /// The nodes that could not start from their disks, and from when on.
+    pub(super) unbootable: Vec<(Time, NodeSet)>,
     floods: Floods,
     forgeries: Forgeries,
     /// When an altered or forged message was first accepted.
@@ -89,6 +91,7 @@ impl Metrics {
             laggards: Laggards::new(plan),
             lags: Lags::new(plan),
             memberships: vec![(Time::ZERO, plan.cluster.members())],
+            unbootable: Vec::new(),
             floods: Floods::default(),
             forgeries: Forgeries::default(),
             first_believed: Believed::default(),
@@ -413,10 +416,24 @@ impl Metrics {
         }
     }
 
+    fn note_start(&mut self, now: Time, node: NodeId, has_failed: bool) {
+        let before = self.unbootable.last().map_or(NodeSet::EMPTY, |(_, nodes)| *nodes);
+        if before.contains(node) != has_failed {
+            let others = before.iter().filter(|other| *other != node);
+            self.unbootable.push((now, others.chain(has_failed.then_some(node)).collect()));
+        }
+    }
+
     /// Handles the rare records that bear on lags and standstills.
     fn note_progress(&mut self, record: &Record) {
         match (record.body, record.node.as_node()) {
-            (Body::Booted { .. }, _) => self.laggards.booted(record.node),
+            (Body::Booted { .. }, Some(node)) => {
+                self.laggards.booted(record.node);
+                self.note_start(record.time, node, false);
+            }
+            (Body::Stopped { reason: StopReason::Unrecoverable }, Some(node)) => {
+                self.note_start(record.time, node, true)
+            }
             (Body::Refused { reason: Refusal::Busy, .. }, _) => self.standstills.refused(record.time),
             (Body::Restored { at_start: false, index, .. }, Some(node)) => {
                 self.laggards.applied(record.time, node, index);

@@ -283,6 +283,7 @@ impl Report {
         let run = outages::Run {
             plan,
             memberships: judges.metrics().memberships(),
+            unbootable: &judges.metrics().unbootable,
             faults: &faults,
             elections: &elections,
             lags: &lags,

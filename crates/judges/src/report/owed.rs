@@ -186,7 +186,7 @@ fn by_fault(action: &Action, plan: &Plan) -> Option<(Waived, &'static str)> {
         Action::LoseFlush(_) => Some((Waived::Safety, "a disk said that it had flushed what it had not")),
         Action::ForceVoters(_) => Some((Waived::SafetyAndEarlierWrites, "the members were forced by hand")),
         Action::Amnesia(_) => {
-            Some((Waived::SafetyAndEarlierWrites, "a node lost its disk and kept its vote"))
+            Some((Waived::SafetyAndEarlierWrites, "a node lost its disk and kept its right to vote"))
         }
         Action::Reinstall(_) => {
             Some((Waived::SafetyAndEarlierWrites, "a node lost its disk and kept its id"))

@@ -4,6 +4,7 @@ use super::suspects::Suspicion;
 use super::{Blame, Run, circumstances, half};
 use crate::report::format::short;
 use crate::report::{Cause, Election, FaultSpan};
+use squall_core::ids::NodeSet;
 use squall_core::plan::Action;
 use squall_core::replica::Traffic;
 use squall_core::time::{Duration, Time};
@@ -38,8 +39,18 @@ impl Run<'_> {
                 (format!("{what} ({}), so {obstacle} after {why}", second.name), first)
             }
             Some((what, second)) => (format!("{why}; then {obstacle}: {what}"), Some(second)),
-            None => (self.with_lack_of_voters(election, &why, first).unwrap_or(why), first),
+            None => match self.unbootable_during(election) {
+                Some(nodes) => (format!("{why}; then {obstacle}: {nodes} could not start from disk"), first),
+                None => (self.with_lack_of_voters(election, &why, first).unwrap_or(why), first),
+            },
         }
+    }
+
+    /// The nodes that could not start in the middle of an outage for which too few were up.
+    fn unbootable_during(&self, election: &Election) -> Option<NodeSet> {
+        let middle = election.from + half(election.vacant);
+        let (_, nodes) = *self.unbootable.iter().rfind(|(since, _)| *since <= middle)?;
+        (election.why.cause == Cause::NoQuorumUp && !nodes.is_empty()).then_some(nodes)
     }
 
     /// Adds voters that were down for a good part of an outage which has another main cause.
@@ -80,7 +91,9 @@ impl Run<'_> {
         };
         // The faults of a storm may take that long only together.
         let repeated = || {
-            let (what, fault) = self.responsible(lasted, Duration::ZERO, suspect)?;
+            let is_short = |fault: &FaultSpan| self.overlap(fault, lasted) < Some(half(share));
+            let (what, fault) =
+                self.responsible(lasted, Duration::ZERO, |it| suspect(it).filter(|_| is_short(it)))?;
             let alike = self.faults.iter().filter(|it| {
                 it.source == fault.source && it.nodes == fault.nodes && it.directed == fault.directed
             });
@@ -89,7 +102,10 @@ impl Run<'_> {
             let is_new = known.is_none_or(|known| known.source != fault.source);
             (is_new && time >= half(share)).then(|| (format!("{what} again and again"), fault))
         };
-        self.responsible(lasted, half(share), suspect).or_else(lost_disk).or_else(repeated)
+        match self.responsible(lasted, half(share), suspect).or_else(lost_disk) {
+            Some(long) if cause != Cause::NoQuorumUp || self.is_needed(long.1.nodes, lasted.0) => Some(long),
+            long => repeated().or(long),
+        }
     }
 
     /// How a fault puts this obstacle in the way of an election.

@@ -19,7 +19,7 @@ mod suspects;
 use super::causes::Strain;
 use super::{Election, FaultSpan, Lag, Leadership, Standstill};
 use serde::{Serialize, Serializer};
-use squall_core::ids::NodeId;
+use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::Plan;
 use squall_core::replica::Members;
 use squall_core::time::{Duration, Time};
@@ -51,6 +51,8 @@ pub(super) struct Run<'a> {
     pub(super) plan: &'a Plan,
     /// The members, and from when on. The first are those at time 0.
     pub(super) memberships: &'a [(Time, Members)],
+    /// The nodes that could not start from their disks, and from when on.
+    pub(super) unbootable: &'a [(Time, NodeSet)],
     pub(super) faults: &'a [FaultSpan],
     pub(super) elections: &'a [Election],
     pub(super) leaderships: &'a [Leadership],

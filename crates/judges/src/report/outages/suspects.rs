@@ -260,6 +260,16 @@ impl Run<'_> {
         (cuts || self.action(fault)?.takes_down()).then(|| lasted.saturating_add(first).min(longest))
     }
 
+    /// Whether a fault slows this node's state machine enough to matter: it lags, or a snapshot or a thousand entries take long.
+    fn slows_state(&self, fault: &FaultSpan, node: NodeId, (from, to): (Time, Time)) -> bool {
+        let Some(Action::SlowStateMachine { costs, .. }) = self.action(fault) else { return false };
+        costs.apply.saturating_mul(1000).max(costs.save).max(costs.load) >= half(self.slack())
+            || self
+                .lags
+                .iter()
+                .any(|it| it.node == node && it.from <= to && it.to.is_none_or(|end| end >= from))
+    }
+
     /// Whether a fault delays flushes for long enough to matter.
     fn holds_flushes(&self, fault: &FaultSpan) -> bool {
         fault.action == ActionKind::DiskStall
@@ -441,7 +451,7 @@ impl Run<'_> {
                 None if fault.action == ActionKind::WriteErrors => {
                     (false, "could not write to its disk".into())
                 }
-                None if fault.action == ActionKind::SlowStateMachine => {
+                None if self.slows_state(fault, leader, when) => {
                     (true, "was held up by a slow state machine".into())
                 }
                 None if self.holds_flushes(fault) => (false, "waited for its disk".into()),
