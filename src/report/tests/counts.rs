@@ -100,7 +100,13 @@ fn transfers_and_changes_are_counted_by_what_became_of_them() {
     for line in ["transfers refused", "changes requested", "changes refused", "changes aborted"] {
         assert!(text.contains(line), "{line}: {text}");
     }
-    assert!(text.contains("another change is open: 1; no entry of its term is committed yet: 1"), "{text}");
+    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(
+        text.contains(
+            "another change is open (or max_learners is reached): 1; no entry of its term is committed yet: 1"
+        ),
+        "{text}"
+    );
 }
 
 fn sends(s: &mut Script, from: Address, to: Address, call: u64) {
