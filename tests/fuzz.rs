@@ -273,3 +273,11 @@ fn changes_drawn_for_a_short_run_are_over_when_it_settles() {
         reads_back(&draw(&profile, seed));
     }
 }
+
+#[test]
+fn a_planted_bug_is_in_the_runs_of_a_mixture_too() {
+    let text = include_str!("../scenarios/profiles/default.ron");
+    let text = text.replacen("cluster: (", "cluster: (bug: StaleAckCounted,", 1);
+    let (profile, _) = read_profile(&text).expect("a profile");
+    assert!((0..40).all(|seed| draw(&profile, seed).cluster.raft.bug == Some(Bug::StaleAckCounted)));
+}

@@ -6,6 +6,7 @@ use crate::scenario::path::Path;
 use crate::scenario::shape::Other;
 use crate::scenario::{read_profile, shipped};
 use squall_core::plan::Profile;
+use squall_core::replica::Bug;
 use squall_core::rng::Rate;
 
 /// The profiles of these names, each with its share.
@@ -45,4 +46,13 @@ fn found(path: &Path<'_>, name: &str, notes: &mut Notes<'_>) -> Option<Profile> 
     let read = read_profile(text);
     debug_assert!(read.is_ok(), "what comes with Squall can be read: {name}");
     read.ok().map(|(profile, _)| profile)
+}
+
+/// Plants a profile's bug, if it has one, in all profiles of its mixture.
+pub(super) fn with_bug(mut mixture: Vec<(Rate, Profile)>, bug: Option<Bug>) -> Vec<(Rate, Profile)> {
+    for (_, other) in &mut mixture {
+        other.cluster.bug = bug.or(other.cluster.bug);
+        other.mixture = with_bug(std::mem::take(&mut other.mixture), bug);
+    }
+    mixture
 }

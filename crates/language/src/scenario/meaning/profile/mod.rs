@@ -36,7 +36,10 @@ pub(in crate::scenario) fn profile(profile: shape::Profile, notes: &mut Notes<'_
         duration: profile.duration,
         settle: Settle::at(profile.settle),
         core: profile.core,
-        mixture: mixture::mixture(&root.field("mixture"), &profile.mixture, notes),
+        mixture: mixture::with_bug(
+            mixture::mixture(&root.field("mixture"), &profile.mixture, notes),
+            profile.cluster.bug,
+        ),
         implementation: Implementation::Squall,
         cluster: profile.cluster,
         network: profile.network,
