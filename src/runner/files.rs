@@ -194,9 +194,15 @@ impl Drop for Unfinished {
 /// Makes interrupts remove unfinished files before they end the process.
 pub fn remove_unfinished_when_interrupted() {
     const EXIT: i32 = 130;
+    // `timeout` signals the process and then its group, which is meant as one interrupt.
+    const ECHO: std::time::Duration = std::time::Duration::from_millis(500);
+    let mut first = None;
     // If there is no handler, an interrupt ends the process and leaves such a file.
-    let _ = ctrlc::set_handler(|| {
-        if REPORTS.load(Ordering::SeqCst) && !INTERRUPTED.swap(true, Ordering::SeqCst) {
+    let _ = ctrlc::set_handler(move || {
+        #[expect(clippy::disallowed_methods, reason = "tells interrupts apart; no record sees it")]
+        let now = std::time::Instant::now();
+        if REPORTS.load(Ordering::SeqCst) && now - *first.get_or_insert(now) < ECHO {
+            INTERRUPTED.store(true, Ordering::SeqCst);
             return;
         }
         for path in UNFINISHED.lock().unwrap_or_else(PoisonError::into_inner).iter() {

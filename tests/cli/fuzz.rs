@@ -242,7 +242,10 @@ fn an_interrupt_ends_it_with_a_report() {
         .spawn()
         .expect("the program runs");
     std::thread::sleep(std::time::Duration::from_millis(1_500));
-    let killed = Command::new("kill").args(["-INT", &child.id().to_string()]).status().expect("kill runs");
+    let killed = Command::new("kill")
+        .args(["-INT", &child.id().to_string(), &child.id().to_string()])
+        .status()
+        .expect("kill runs");
     assert!(killed.success());
     let output = child.wait_with_output().expect("it ends");
     exits(&output, 6);
