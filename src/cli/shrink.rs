@@ -76,7 +76,7 @@ pub(super) struct ShrinkArguments {
     /// Maximum number of runs. Without it shrinking stops after 40 million events, which take Squall's Raft less than a minute.
     #[arg(long, value_name = "N", value_parser = whole)]
     runs: Option<u64>,
-    /// Stop after this much real time at the latest, such as 60s. The result then depends on the machine.
+    /// Try nothing new after this much real time, such as 60s. Finishing can take some seconds more. The result then depends on the machine.
     #[arg(long = "for", value_name = "TIME")]
     time: Option<Duration>,
 }
