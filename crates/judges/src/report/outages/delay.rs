@@ -23,8 +23,7 @@ impl Run<'_> {
         }
         let obstacle = circumstances::obstacle(cause);
         let lasts = first.is_some_and(|first| self.overlap(first, lasted) >= Some(half(election.vacant)));
-        let same =
-            first.filter(|_| lasts).and_then(|first| Some((first, self.delays(first, cause, lasted)?)));
+        let same = first.filter(|_| lasts).and_then(|first| Some((first, self.delays(first, election)?)));
         if let Some((first, suspicion)) = same {
             if cause != Cause::NoQuorumUp || election.why.lost == cause {
                 return (why, Some(first));
@@ -82,7 +81,7 @@ impl Run<'_> {
     ) -> Option<(String, &FaultSpan)> {
         let (cause, share) = *election.why.shares.first()?;
         let lasted = (election.from, election.from + election.vacant);
-        let suspect = |fault: &FaultSpan| self.delays(fault, cause, lasted).filter(|_| Some(fault) != known);
+        let suspect = |fault: &FaultSpan| self.delays(fault, election).filter(|_| Some(fault) != known);
         // A voter that has lost its disk stays silent after its fault has ended.
         let lost_disk = || {
             self.responsible((Time::ZERO, lasted.1), Duration::ZERO, |fault| {
@@ -108,8 +107,8 @@ impl Run<'_> {
         }
     }
 
-    /// How a fault puts this obstacle in the way of an election.
-    fn delays(&self, fault: &FaultSpan, obstacle: Cause, when: (Time, Time)) -> Option<Suspicion> {
+    /// How a fault puts the main obstacle in the way of an election.
+    fn delays(&self, fault: &FaultSpan, election: &Election) -> Option<Suspicion> {
         use ActionKind::{
             Clog, Corrupt, Deaf, Delay, DiskStall, Flood, Lose, Misdirect, Mute, Partition, Slow,
         };
@@ -117,7 +116,16 @@ impl Run<'_> {
             self.action(fault),
             Some(Action::Starve { kind: Traffic::Votes | Traffic::PreVotes, .. })
         );
-        match (obstacle, fault.action) {
+        let when = (election.from, election.from + election.vacant);
+        let candidates: NodeSet = election.why.candidacies.iter().map(|it| it.node).collect();
+        match (election.why.cause, fault.action) {
+            // The longer a request for votes takes, the more likely a second timer runs out meanwhile.
+            (Cause::SplitVote | Cause::RoundTrip, ActionKind::SlowDisk) if self.holds_flushes(fault) => {
+                self.hinders_nodes(fault, fault.nodes.intersection(candidates), when).map(|(_, how)| how)
+            }
+            (Cause::SplitVote, Delay) if fault.directed.iter().any(|link| candidates.contains(link.0)) => {
+                self.hinders_links(fault, when.1)
+            }
             (Cause::NoQuorumUp, _) => self.fells(fault),
             (Cause::NoConnectedQuorum, Deaf | Mute | ActionKind::NewAddress | ActionKind::NewClusterId)
             | (Cause::Overload, Slow | Flood)

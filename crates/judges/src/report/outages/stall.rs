@@ -1,11 +1,15 @@
 //! Why no client was served although there was a leader.
 
+use super::suspects::Suspicion;
 use super::{Blame, Run, half, suspects};
 use crate::report::{Election, Standstill};
 use squall_core::ids::{NodeId, NodeSet};
+use squall_core::plan::Action;
 use squall_core::time::{Duration, Time};
 
 const IN_VAIN: &str = "committed, but no client got an answer in time";
+/// The share of lost messages from which most operations fail: each needs a request and an answer.
+const MOST_OPERATIONS: f64 = 0.3;
 
 /// The last outage, from which clients may still be recovering.
 pub(super) struct Earlier<'a> {
@@ -28,6 +32,7 @@ impl Run<'_> {
             .answered_late(leader, standstill)
             .or_else(|| self.held_up(leader, standstill))
             .or_else(|| self.out_of_reach(leader, standstill))
+            .or_else(|| self.corrupted_for_clients(standstill, MOST_OPERATIONS))
             .or_else(|| self.after_takeover(elected, standstill));
         // Clients that only have to find the leader are served sooner.
         let is_lasting =
@@ -129,6 +134,17 @@ impl Run<'_> {
         }
     }
 
+    /// The fault that corrupted at least this share of the messages of clients, while the leader was idle.
+    fn corrupted_for_clients(&self, standstill: &Standstill, share: f64) -> Option<Blame<'_>> {
+        let lasted = (standstill.from, standstill.to);
+        let (what, fault) = self.responsible(lasted, half(standstill.length()), |fault| {
+            let Action::Corrupt { rate, clients: true, .. } = self.action(fault)? else { return None };
+            (!standstill.is_stuck && rate.as_f64() >= share)
+                .then(|| Suspicion::certain(0, "messages between clients and servers were corrupted"))
+        })?;
+        Some((what, Some(fault)))
+    }
+
     /// A leader that took over without a gap has nothing to do while clients wait for its hindered predecessor.
     fn after_takeover(&self, elected: &Election, standstill: &Standstill) -> Option<Blame<'_>> {
         let begun = self.leaderships.partition_point(|it| it.from <= standstill.from);
@@ -187,13 +203,14 @@ impl Run<'_> {
             };
             return (format!("nothing was committed: {why}"), fault);
         }
-        match self.responsible(lasted, half(standstill.length()), |fault| self.fells(fault)) {
-            Some((what, fault)) => (format!("clients did not find {leader}: {what}"), Some(fault)),
-            None => {
-                let why = self.slow_clients().or_else(|| self.slow_commits());
-                let why = why.unwrap_or_else(|| "no fault stood in the way".into());
-                (format!("{leader} had nothing to commit: {why}"), None)
-            }
+        let down = self.responsible(lasted, half(standstill.length()), |fault| self.fells(fault));
+        if let Some((what, fault)) = down {
+            return (format!("clients did not find {leader}: {what}"), Some(fault));
         }
+        self.corrupted_for_clients(standstill, 0.0).unwrap_or_else(|| {
+            let why = self.slow_clients().or_else(|| self.slow_commits());
+            let why = why.unwrap_or_else(|| "no fault stood in the way".into());
+            (format!("{leader} had nothing to commit: {why}"), None)
+        })
     }
 }

@@ -271,7 +271,7 @@ impl Run<'_> {
     }
 
     /// Whether a fault delays flushes for long enough to matter.
-    fn holds_flushes(&self, fault: &FaultSpan) -> bool {
+    pub(super) fn holds_flushes(&self, fault: &FaultSpan) -> bool {
         fault.action == ActionKind::DiskStall
             || matches!(self.action(fault), Some(Action::SlowDisk { flush, .. }) if flush.max() >= half(self.slack()))
     }
