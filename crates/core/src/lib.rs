@@ -1,5 +1,6 @@
 //! Everything that a run goes through, and the rules that judge it. See the crate `squall`.
 
+mod action_kind;
 pub mod check;
 pub mod client;
 pub mod cpu;

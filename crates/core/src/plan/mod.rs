@@ -1,5 +1,6 @@
 //! A plan: a scenario as plain, validated data. Targets exist, durations are ordered, rates are integers.
 
+mod action;
 mod cpu;
 mod expectations;
 mod extras;
@@ -16,10 +17,11 @@ mod tuning;
 
 pub use crate::property::Property;
 pub use crate::replica::{DiskPart, NodeState, StateCosts};
+pub use action::{Action, Hits};
 pub use cpu::{Cpu, Lanes, WhenFull};
 pub use expectations::{Event, Expectation, Goodput, Moment, Span};
 pub use extras::{ClientGroup, Extras, GroupName, Machine, Overrides};
-pub use faults::{Action, Core, End, Fault, Hits, Milestone, Settle, Start, Storm};
+pub use faults::{Core, End, Fault, Milestone, Settle, Start, Storm};
 pub use frame_faults::{Corruption, FrameFault, Integrity};
 pub use implementation::{Guest, Implementation};
 pub use profile::{

@@ -1,10 +1,11 @@
 //! The kinds of records.
 
 use super::parts::{
-    ActionKind, BreakerState, CorruptionKind, Denial, Disowned, FaultSource, Forgery, Forgone, Loss,
-    MembersPart, Operation, Outcome, Rejection, StopReason,
+    BreakerState, CorruptionKind, Denial, Disowned, FaultSource, Forgery, Forgone, Loss, MembersPart,
+    Operation, Outcome, Rejection, StopReason,
 };
 use super::record::{hexadecimal, nanoseconds};
+use crate::action_kind::ActionKind;
 use crate::ids::{
     Address, CallId, CommandId, Epoch, Index, NodeId, NodeSet, OperationId, RequestId, SessionId, Term,
     WriteId,

@@ -15,14 +15,15 @@ mod text;
 mod trail;
 mod words;
 
+pub use crate::action_kind::ActionKind;
 pub use crate::ids::kept::kept;
 pub use body::Body;
 pub use digest::Digest;
 pub use excerpt::{Excerpt, Stretch};
 pub use focus::{Condition, Focus, Focused};
 pub use parts::{
-    ActionKind, BreakerState, CorruptionKind, Denial, Disowned, FaultSource, Forgery, Forgone, Loss,
-    MembersPart, Operation, Outcome, Rejection, StopReason,
+    BreakerState, CorruptionKind, Denial, Disowned, FaultSource, Forgery, Forgone, Loss, MembersPart,
+    Operation, Outcome, Rejection, StopReason,
 };
 pub use record::{CLIENT_REQUEST, FIRST_CLIENT_KIND, FORWARDED_REPLY, FORWARDED_REQUEST, Record};
 pub use story::{Causes, Story};

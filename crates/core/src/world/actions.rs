@@ -10,60 +10,9 @@ use crate::replica::{Change, Voters};
 use crate::trace::{ActionKind, Body, Loss, Observer};
 
 /// The kind of an action, as in records.
+#[deprecated(note = "use `Action::kind`")]
 pub const fn kind(action: &Action) -> ActionKind {
-    match action {
-        Action::Partition(_) | Action::Flap { .. } => ActionKind::Partition,
-        Action::Clog(_) => ActionKind::Clog,
-        Action::Crash(_) => ActionKind::Crash,
-        Action::Wipe(_) => ActionKind::Wipe,
-        Action::Deaf(_) => ActionKind::Deaf,
-        Action::Mute(_) => ActionKind::Mute,
-        Action::DiskStall(_) => ActionKind::DiskStall,
-        Action::DiskFull(_) => ActionKind::DiskFull,
-        Action::LoseFlush(_) => ActionKind::LoseFlush,
-        Action::Rot(_) | Action::RotIn { .. } => ActionKind::Rot,
-        Action::TruncateLog { .. } => ActionKind::TruncateLog,
-        Action::Drift { .. } => ActionKind::Drift,
-        Action::Starve { .. } => ActionKind::Starve,
-        Action::Skew { .. } => ActionKind::Skew,
-        Action::Step { .. } => ActionKind::Step,
-        Action::Pause(_) => ActionKind::Pause,
-        Action::Slow { .. } => ActionKind::Slow,
-        Action::Flood { .. } => ActionKind::Flood,
-        Action::Transfer(_) => ActionKind::Transfer,
-        Action::AddLearner(_) => ActionKind::AddLearner,
-        Action::Promote(_) => ActionKind::Promote,
-        Action::Remove(_) => ActionKind::Remove,
-        Action::Replace { .. } => ActionKind::Replace,
-        Action::Lose { .. } => ActionKind::Lose,
-        Action::Duplicate { .. } => ActionKind::Duplicate,
-        Action::Delay { .. } => ActionKind::Delay,
-        Action::Corrupt { .. } => ActionKind::Corrupt,
-        Action::Misdirect { .. } => ActionKind::Misdirect,
-        Action::Replay { .. } => ActionKind::Replay,
-        Action::Forge { .. } => ActionKind::Forge,
-        Action::SlowDisk { .. } => ActionKind::SlowDisk,
-        Action::ApplyStall(_) => ActionKind::ApplyStall,
-        Action::Amnesia(_) => ActionKind::Amnesia,
-        Action::Restore { .. } => ActionKind::Restore,
-        Action::AddVoter(_) => ActionKind::AddVoter,
-        Action::Demote(_) => ActionKind::Demote,
-        Action::SetVoters(_) => ActionKind::SetVoters,
-        Action::Stop { .. } => ActionKind::Stop,
-        Action::ForceVoters(_) => ActionKind::ForceVoters,
-        Action::WriteErrors(_) => ActionKind::WriteErrors,
-        Action::NewAddress(_) => ActionKind::NewAddress,
-        Action::QuotaAlarm(_) => ActionKind::QuotaAlarm,
-        Action::NewClusterId(_) => ActionKind::NewClusterId,
-        Action::OperatorAt(_) => ActionKind::OperatorAt,
-        Action::Reinstall(_) => ActionKind::Reinstall,
-        Action::CopyDisk { .. } => ActionKind::CopyDisk,
-        Action::SizeLimit { .. } => ActionKind::SizeLimit,
-        Action::Configure { .. } => ActionKind::Configure,
-        Action::Hang(_) => ActionKind::Hang,
-        Action::Diverge(_) => ActionKind::Diverge,
-        Action::SlowStateMachine { .. } => ActionKind::SlowStateMachine,
-    }
+    action.kind()
 }
 
 impl<O: Observer> World<'_, O> {
@@ -233,13 +182,6 @@ impl<O: Observer> World<'_, O> {
         self.stop_withholding(node, action);
         match action {
             Action::Pause(_) => self.resume(node, epoch),
-            Action::Crash(_)
-            | Action::Wipe(_)
-            | Action::Amnesia(_)
-            | Action::Reinstall(_)
-            | Action::CopyDisk { .. }
-            | Action::TruncateLog { .. }
-            | Action::Restore { .. } => self.restart(node),
             Action::SlowDisk { flush, .. } => self.hosts[node.slot()].disk_mut().speed_up(*flush),
             Action::ApplyStall(_) => self.with_host(node.slot(), Host::unstall_applying),
             Action::Slow { permille, .. } => self.hosts[node.slot()].speed_up(*permille),
@@ -249,7 +191,8 @@ impl<O: Observer> World<'_, O> {
                 }
             }
             Action::DiskStall(_) => {
-                if self.hosts[node.slot()].disk_mut().unstall() {
+                let ends_flush = self.hosts[node.slot()].disk_mut().unstall();
+                if ends_flush {
                     self.with_host(node.slot(), Host::end_flush);
                 }
             }
@@ -269,33 +212,8 @@ impl<O: Observer> World<'_, O> {
                 self.with_host(node.slot(), |host, setup, wire| host.speed_state_up(*costs, setup, wire));
             }
             Action::Skew { ahead_ns, .. } => self.step_clock(node, -*ahead_ns),
-            Action::Forge { .. }
-            | Action::Flood { .. }
-            | Action::Step { .. }
-            | Action::Starve { .. }
-            | Action::NewAddress(_)
-            | Action::SizeLimit { .. }
-            | Action::OperatorAt(_)
-            | Action::ForceVoters(_)
-            | Action::Rot(_)
-            | Action::RotIn { .. }
-            | Action::Transfer(_)
-            | Action::AddLearner(_)
-            | Action::Promote(_)
-            | Action::Remove(_)
-            | Action::AddVoter(_)
-            | Action::Demote(_)
-            | Action::SetVoters(_)
-            | Action::Replace { .. } => {}
-            Action::Partition(_)
-            | Action::Clog(_)
-            | Action::Flap { .. }
-            | Action::Lose { .. }
-            | Action::Duplicate { .. }
-            | Action::Delay { .. }
-            | Action::Corrupt { .. }
-            | Action::Misdirect { .. }
-            | Action::Replay { .. } => unreachable!("this action hits links"),
+            _ if action.takes_down() => self.restart(node),
+            _ => {}
         }
     }
 

@@ -1,6 +1,5 @@
 //! The life of a fault: it is bound to its targets when it begins, and undone when it ends.
 
-use super::actions::kind;
 use super::agenda::{Agenda, Step};
 use super::milestones::{EventNodes, Milestones};
 use super::storms::{Flap, StormFaults};
@@ -152,7 +151,7 @@ impl Faults<'_> {
     /// Lets no more faults of these kinds begin. Returns the active ones, which have to be ended.
     pub(super) fn lift(&mut self, kinds: &'static [ActionKind]) -> Vec<u32> {
         self.lifted = kinds;
-        let active = self.active.iter().filter(|(_, active)| kinds.contains(&kind(active.action)));
+        let active = self.active.iter().filter(|(_, active)| kinds.contains(&active.action.kind()));
         active.map(|(fault, _)| *fault).collect()
     }
 
@@ -170,7 +169,7 @@ fn scripted(faults: &[Fault], seed: u64) -> Vec<Scripted> {
     let draw = |fault: &Fault| {
         let label = match &fault.id {
             Some(id) => format!("fault {id}"),
-            None => format!("fault {} {}", start_label(fault.start, faults), kind(&fault.action)),
+            None => format!("fault {} {}", start_label(fault.start, faults), fault.action.kind()),
         };
         let alike = names.entry(label.clone()).or_insert(0);
         let mut stream = Stream::new(seed, &label, *alike, 0);
@@ -300,7 +299,7 @@ impl<'p, O: Observer> World<'p, O> {
         until: Option<Time>,
         flap: Option<u32>,
     ) {
-        if self.faults.lifted.contains(&kind(action)) {
+        if self.faults.lifted.contains(&action.kind()) {
             return;
         }
         let fault = self.faults.begun;
@@ -311,7 +310,7 @@ impl<'p, O: Observer> World<'p, O> {
                 Bound::Nodes(nodes.iter().map(|node| (node, self.hosts[node.slot()].epoch())).collect())
             }
         };
-        let body = Body::FaultStarted { fault, source, action: kind(action), nodes: bound.nodes() };
+        let body = Body::FaultStarted { fault, source, action: action.kind(), nodes: bound.nodes() };
         let started = self.trace.event(self.now, Address::WORLD, None, body);
         match &bound {
             Bound::Links(links) => self.hit_links(links, action),
@@ -350,7 +349,7 @@ impl<'p, O: Observer> World<'p, O> {
         };
         let Active { source, action, bound, flap, .. } = active;
         let last = flap.is_none_or(|flap| self.faults.flaps[&flap].is_last(self.now));
-        let body = Body::FaultEnded { fault, source, action: kind(action), nodes: bound.nodes(), last };
+        let body = Body::FaultEnded { fault, source, action: action.kind(), nodes: bound.nodes(), last };
         self.trace.event(self.now, Address::WORLD, None, body);
         match bound {
             Bound::Links(links) => self.mend_links(&links, action),
@@ -374,7 +373,7 @@ impl<'p, O: Observer> World<'p, O> {
     }
 
     pub(super) fn skip(&mut self, source: FaultSource, action: &Action) {
-        let body = Body::FaultSkipped { source, action: kind(action) };
+        let body = Body::FaultSkipped { source, action: action.kind() };
         self.trace.event(self.now, Address::WORLD, None, body);
     }
 

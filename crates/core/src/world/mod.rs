@@ -42,6 +42,7 @@ mod view;
 mod withholding;
 
 #[doc(hidden)]
+#[expect(deprecated, reason = "programs may use it")]
 pub use actions::kind;
 pub use remedies::Remedy;
 pub use view::View;

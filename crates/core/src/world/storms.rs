@@ -7,7 +7,6 @@
 //! special case for them. Reports show one row from the first cut to the last.
 
 use super::World;
-use super::actions::kind;
 use super::agenda::Step;
 use super::faults::INSTANT;
 use super::milestones::EventNodes;
@@ -37,7 +36,7 @@ impl StormFaults {
             let (from, to) = storm.during;
             let mut label = format!(
                 "storm {} from {} to {} every {} for {}",
-                kind(&storm.action),
+                storm.action.kind(),
                 from.nanos(),
                 to.nanos(),
                 distribution_label(storm.every),

@@ -46,20 +46,7 @@ pub struct FaultSpan {
 impl FaultSpan {
     /// Whether it is over as soon as it has begun, whatever comes of it.
     pub const fn is_done_at_once(&self) -> bool {
-        matches!(
-            self.action,
-            ActionKind::Transfer
-                | ActionKind::AddLearner
-                | ActionKind::Promote
-                | ActionKind::Remove
-                | ActionKind::Replace
-                | ActionKind::AddVoter
-                | ActionKind::Demote
-                | ActionKind::SetVoters
-                | ActionKind::ForceVoters
-                | ActionKind::Rot
-                | ActionKind::Step
-        )
+        self.action.is_done_at_once()
     }
 
     fn new(

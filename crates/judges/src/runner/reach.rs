@@ -4,7 +4,6 @@ use crate::report::Point;
 use squall_core::plan::{Action, Event, Plan};
 use squall_core::replica::{NoChange, ReadBy, Role, VoteRefusal};
 use squall_core::trace::Rejection;
-use squall_core::world::kind;
 use squall_language::scenario::is_possible;
 use std::collections::BTreeSet;
 
@@ -27,7 +26,7 @@ fn is_reachable(point: Point, plan: &Plan) -> bool {
                 || any(|it| matches!(it, Action::Rot(_) | Action::RotIn { .. } | Action::LoseFlush(_)))
         }
         Point::Event(event) => is_possible(event, plan),
-        Point::Fault(fault) => plan.actions().any(|action| kind(action) == fault),
+        Point::Fault(fault) => plan.actions().any(|action| action.kind() == fault),
         Point::Turn(Role::PreCandidate, _) | Point::Turn(_, Role::PreCandidate) => plan.cluster.raft.pre_vote,
         Point::Vote(VoteRefusal::Lease) => plan.cluster.raft.reads.by == ReadBy::Lease,
         Point::Frame(Rejection::Late) => plan.clients.is_some(),

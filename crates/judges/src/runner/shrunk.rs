@@ -5,7 +5,6 @@ use crate::report::Report;
 use squall_core::check::Verdict;
 use squall_core::plan::Plan;
 use squall_core::trace::Record;
-use squall_core::world::kind;
 use std::collections::BTreeMap;
 
 /// The beginning of every such file.
@@ -45,7 +44,7 @@ pub fn named(plan: Plan, signature: &Signature) -> Plan {
 fn kinds(plan: &Plan) -> Vec<String> {
     let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
     for fault in &plan.faults {
-        *counts.entry(kind(&fault.action).noun()).or_default() += 1;
+        *counts.entry(fault.action.kind().noun()).or_default() += 1;
     }
     counts.into_iter().map(|(kind, count)| counted(count, kind)).collect()
 }

@@ -116,7 +116,7 @@ impl Run<'_> {
 
     /// Whether a fault asked for a membership change that was not refused.
     pub(super) fn changes_members(&self, fault: &FaultSpan) -> bool {
-        self.action(fault).is_some_and(Action::changes_members) && !is_refused(fault)
+        fault.action.changes_members() && !is_refused(fault)
     }
 
     /// The period in which a fault had an effect. Messages that it delayed or left in an inbox extend it.
@@ -197,14 +197,7 @@ impl Run<'_> {
     fn numbs(&self, fault: &FaultSpan, node: NodeId, when: (Time, Time)) -> Option<(bool, String)> {
         let what = match fault.action {
             // A server that starts waits for a whole timeout.
-            ActionKind::Crash
-            | ActionKind::Stop
-            | ActionKind::Wipe
-            | ActionKind::Amnesia
-            | ActionKind::Restore
-            | ActionKind::TruncateLog
-            | ActionKind::Reinstall
-            | ActionKind::CopyDisk => {
+            action if action.takes_down() => {
                 return Some((true, "was down".into()));
             }
             ActionKind::Pause => "was paused",
@@ -257,7 +250,7 @@ impl Run<'_> {
         let (first, longest) = self.plan.extras.reconnect_backoff?;
         let cuts = matches!(fault.action, ActionKind::Partition | ActionKind::Deaf | ActionKind::Mute);
         let lasted = Duration::from_nanos(fault.to_ns? - fault.from_ns?);
-        (cuts || self.action(fault)?.takes_down()).then(|| lasted.saturating_add(first).min(longest))
+        (cuts || fault.action.takes_down()).then(|| lasted.saturating_add(first).min(longest))
     }
 
     /// Whether a fault slows this node's state machine enough to matter: it lags, or a snapshot or a thousand entries take long.
@@ -484,14 +477,7 @@ impl Run<'_> {
         let what = match fault.action {
             ActionKind::Drift => return None,
             _ if self.holds_flushes(fault) => "waited for its disk".into(),
-            ActionKind::Crash
-            | ActionKind::Stop
-            | ActionKind::Wipe
-            | ActionKind::Amnesia
-            | ActionKind::Restore
-            | ActionKind::TruncateLog
-            | ActionKind::Reinstall
-            | ActionKind::CopyDisk => "was down".into(),
+            action if action.takes_down() => "was down".into(),
             ActionKind::WriteErrors => "could not write to its disk".into(),
             _ if matches!(self.action(fault), Some(Action::SlowStateMachine { costs, .. }) if costs.load >= self.slack()) =>
             {

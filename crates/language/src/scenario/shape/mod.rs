@@ -2,10 +2,11 @@
 //!
 //! From a description come reading, defaults, limits, writing and the tables of the manual. The crate `squall-describe` lists what can be
 //! said of a field. Where the plan has the same type, that type is described itself (`of = ..`): adding a kind of fault takes its variant
-//! in the plan and its row in [`faults`], and a switch of Raft its field there and its row in [`raft`].
+//! in the plan and its row in [`actions`], and a switch of Raft its field there and its row in [`raft`].
 //!
 //! What a value means together with others is checked in `meaning`.
 
+mod actions;
 mod clients;
 mod cluster;
 mod drawn_faults;
