@@ -329,6 +329,11 @@ fn storms_break_no_rule_that_is_owed() {
         "SizeLimit(to: Random, bytes: 200)",
         "OperatorAt(Random)",
         "Hang(Random)",
+        "Suspend(Random)",
+        "StaleAddress(of: Random, at: [1, 4])",
+        "StepDown(Leader)",
+        "Campaign(Random)",
+        "TakeSnapshot(Random)",
         r#"Configure(target: Random, raft: (heartbeat: "20ms", election_timeout: ("60ms", "90ms"), check_quorum: true, pre_vote: false))"#,
         "Configure(target: Majority, raft: (max_inflight: 2, snapshot_chunk: 500, snapshot_timeout: None, compact_during_transfers: true))",
         "Configure(target: Random, raft: (snapshot_every: None, max_snapshots_sent: 1))",
@@ -369,7 +374,7 @@ fn storms_break_no_rule_that_is_owed() {
                     disk: (torn_when_full: true, refuse_torn_tail: {forgets}),
                     nodes: [(node: 2, disk: (torn: 0.5, blocking: true), host: (cost_per_kib: "1ms")), (node: 3, witness: {single})],
                     raft: (membership: {way}, membership_when_applied: {applied}, wait_for_own_disk: {waits},
-                        resend_lost_entries: true, unchecked_changes: true, read: Index, pre_vote: true,
+                        demote_old_voters: {serial}, resend_lost_entries: true, unchecked_changes: true, read: Index, pre_vote: true,
                         snapshot_every: 2000, trailing_bytes: 0, snapshot_chunk: 64, snapshot_bytes: 2000, snapshot_timeout: "100ms")),
                 clients: (count: 4, arrival: OpenLoop(rate: 100), sessions: true, retry_after: "200ms"))"#
         ));

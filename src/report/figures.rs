@@ -152,7 +152,7 @@ fn standstills(report: &Report) -> Figure {
         "leader, no progress",
         count(sums.count),
         format!(
-            "periods of more than {} with a leader in which clients waited, but no entry was committed and no operation \
+            "periods of more than {} with a leader in which clients waited, but no entry took effect and no operation \
              completed; {} in total{longest}",
             report.service.threshold,
             time(sums.total_ns)

@@ -172,4 +172,10 @@ kinds! {
     Diverge = 83, "diverge", "diverging state machine", Lasting;
     /// Nodes boot without the tails of their logs.
     TruncateLog = 84, "truncate-log", "truncated log", Down;
+    /// Leaders resign without a successor.
+    StepDown = 85, "step-down", "resignation", Instant;
+    /// Election timers run out at once.
+    Campaign = 86, "campaign", "forced election", Instant;
+    /// Nodes take snapshots at once.
+    TakeSnapshot = 87, "take-snapshot", "forced snapshot", Instant;
 }

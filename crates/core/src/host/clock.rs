@@ -46,7 +46,11 @@ impl Clock {
 
     /// The same clock set forward by this many nanoseconds, or back if negative.
     pub(super) fn stepped(self, by_ns: i64, now: Time) -> Self {
-        let shown = LocalTime::from_nanos(self.local_time(now).nanos().saturating_add_signed(by_ns));
+        self.set_to(LocalTime::from_nanos(self.local_time(now).nanos().saturating_add_signed(by_ns)), now)
+    }
+
+    /// The same clock set to this time.
+    pub(super) fn set_to(self, shown: LocalTime, now: Time) -> Self {
         let rate = self.drift.map_or(1_000_000, |drift| drift.rate);
         Self { drift: Some(Drift { rate, since: now, shown }) }
     }

@@ -1,10 +1,11 @@
-//! A node whose storage fails, one that waits to join, and one whose members an operator has set by hand.
+//! A node whose storage fails, one that is suspended, one that waits to join, and one whose members an operator has set by hand.
 
 use super::{Host, Setup};
 use crate::ids::{Index, NodeSet, Term};
 use crate::net::Wire;
 use crate::replica::DiskPart;
 use crate::rng::Stream;
+use crate::time::Time;
 use crate::trace::{Body, Observer};
 
 impl Host {
@@ -12,6 +13,19 @@ impl Host {
     pub(crate) fn fail_writes(&mut self, more: bool) {
         self.write_errors = if more { self.write_errors + 1 } else { self.write_errors - 1 };
         self.process.iter_mut().for_each(|process| process.has_write_errors = self.write_errors > 0);
+    }
+
+    /// Stops its clock, for as long as its process is paused.
+    pub(crate) fn stop_clock(&mut self, now: Time) {
+        self.suspension.get_or_insert((0, self.clock.local_time(now))).0 += 1;
+    }
+
+    /// Undoes one [`stop_clock`](Self::stop_clock). After the last the clock goes on from where it stopped.
+    pub(crate) fn start_clock(&mut self, now: Time) {
+        match self.suspension.take() {
+            Some((1, stopped)) => self.set_clock(self.clock.set_to(stopped, now)),
+            more => self.suspension = more.map(|(count, stopped)| (count - 1, stopped)),
+        }
     }
 
     /// Flips a random bit on its disk.

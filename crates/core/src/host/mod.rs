@@ -15,6 +15,7 @@ mod inbox;
 mod log;
 mod maintenance;
 mod members;
+mod operator;
 mod process;
 mod reads;
 mod requests;
@@ -36,14 +37,10 @@ use crate::cpu::Cpu;
 use crate::disk::Disk;
 use crate::ids::{Address, Epoch, Index, NodeId, NodeSet, RecordId, Term, WriteId};
 use crate::net::{Slot, Wire};
-use crate::replica::{
-    Bug, Change, ChangeStep, Effects, Function, Input, Members, NoChange, NoTransfer, Options, Recovered,
-    Role, Software, StateCosts, Status, TransferStep,
-};
+use crate::replica::{Bug, Effects, Input, Members, Options, Recovered, Role, Software, StateCosts, Status};
 use crate::rng::{Rate, Stream};
-use crate::rpc::access::{self, Right};
 use crate::rpc::breaker::Limits;
-use crate::time::{Duration, Time};
+use crate::time::{Duration, LocalTime, Time};
 use crate::trace::{Body, Digest, Loss, Observer, StopReason};
 use clock::Clock;
 use log::Log;
@@ -99,6 +96,8 @@ pub struct Host {
     /// Reused by every step.
     effects: Effects,
     pauses: u32,
+    /// While it is suspended: the number of faults that suspend it, and the time at which its clock stopped.
+    suspension: Option<(u32, LocalTime)>,
     /// Number of active faults that stall its state machine.
     apply_stalls: u32,
     /// The costs of the active faults that slow its state machine down.
@@ -145,6 +144,7 @@ impl Host {
             process: None,
             effects: Effects::default(),
             pauses: 0,
+            suspension: None,
             apply_stalls: 0,
             state_costs: Vec::new(),
             write_errors: 0,
@@ -307,6 +307,7 @@ impl Host {
             wire.frames.release(slot);
         }
         (self.pauses, self.unseen_flush, self.flush_due, self.armed) = (0, None, None, None);
+        self.suspension = None;
         let mut waiting = std::mem::take(&mut self.backlog);
         waiting.extend(self.cpu.iter_mut().flat_map(|cpu| cpu.crash()));
         waiting
@@ -476,24 +477,6 @@ impl Host {
         }
     }
 
-    /// Asks for a leadership transfer to another node, as an operator would. A process that is paused or down can't
-    /// answer, which is recorded as a refusal.
-    pub fn transfer<O: Observer>(&mut self, to: NodeId, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
-        if self.allows_operator(Function::Transfer) {
-            self.step(Input::Transfer { to }, setup, wire);
-        } else {
-            wire.trace
-                .effect(self.address(), Body::Transfer { to, step: TransferStep::Refused(NoTransfer::Down) });
-        }
-    }
-
-    /// Makes its replica campaign at once, unless it is paused or down.
-    pub fn campaign<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
-        if self.is_running() {
-            self.step(Input::Campaign, setup, wire);
-        }
-    }
-
     /// Term and index of its last entry.
     pub fn last_entry(&self) -> Option<(Term, Index)> {
         self.process.as_ref().map(Process::last_entry)
@@ -502,24 +485,6 @@ impl Host {
     /// Removes its circuit breakers.
     pub fn close_breakers(&mut self) {
         self.process.iter_mut().for_each(|process| process.breakers.clear());
-    }
-
-    /// Asks for a membership change, as an operator would. A process that is paused or down can't answer, which is
-    /// recorded as a refusal.
-    pub fn change<O: Observer>(&mut self, change: Change, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
-        if self.allows_operator(Function::ChangeMembership) {
-            self.step(Input::ChangeMembership(change), setup, wire);
-        } else {
-            let why = if self.is_running() { NoChange::NotLeader } else { NoChange::Down };
-            let step = ChangeStep::Refused(why);
-            wire.trace.effect(self.address(), Body::Change { change, step });
-        }
-    }
-
-    /// Whether its replica serves this request of an operator in its current role.
-    fn allows_operator(&self, function: Function) -> bool {
-        let role = self.status().filter(|_| self.is_running()).map(|status| status.role);
-        role.is_some_and(|role| access::right(role, function) == Right::Allow)
     }
 
     /// The members in force for its replica; `None` if it is down.

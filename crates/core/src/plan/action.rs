@@ -4,7 +4,7 @@ use super::frame_faults::{Corruption, FrameFault};
 use super::targets::{Shape, Target};
 use super::tuning::Tuning;
 use crate::action_kind::ActionKind;
-use crate::ids::NodeId;
+use crate::ids::{NodeId, NodeSet};
 use crate::replica::{DiskPart, StateCosts, Traffic};
 use crate::rng::{Distribution, Rate};
 use crate::time::{Duration, Time};
@@ -248,6 +248,21 @@ pub enum Action {
         /// The least number of entries to remove, as far as no snapshot covers them.
         entries: u32,
     },
+    /// Like `Pause`, and the nodes' clocks stand still.
+    Suspend(Target),
+    /// Like `NewAddress`, for some of the other nodes only.
+    StaleAddress {
+        /// The nodes that have moved.
+        of: Target,
+        /// The nodes that can't call them.
+        at: NodeSet,
+    },
+    /// Leaders become followers, without a successor.
+    StepDown(Target),
+    /// The election timers of nodes run out at once.
+    Campaign(Target),
+    /// Nodes take a snapshot and compact their logs.
+    TakeSnapshot(Target),
 }
 
 /// What an action hits.
@@ -341,6 +356,11 @@ actions! {
     SizeLimit { to, .. } => SizeLimit, Nodes(to);
     SlowStateMachine { target, .. } => SlowStateMachine, Nodes(target);
     Replace { old, .. } => Replace, Nodes(old);
+    Suspend(target) => Pause, Nodes(target);
+    StaleAddress { of, .. } => NewAddress, Nodes(of);
+    StepDown(target) => StepDown, Nodes(target);
+    Campaign(target) => Campaign, Nodes(target);
+    TakeSnapshot(target) => TakeSnapshot, Nodes(target);
 }
 
 impl Action {
@@ -371,6 +391,11 @@ impl Action {
                 | Self::Hang(_)
                 | Self::Diverge(_)
                 | Self::RotIn { .. }
+                | Self::Suspend(_)
+                | Self::StaleAddress { .. }
+                | Self::StepDown(_)
+                | Self::Campaign(_)
+                | Self::TakeSnapshot(_)
         )
     }
 

@@ -189,9 +189,10 @@ impl Plan {
         self.extras.nodes.keys().any(|node| self.initial_members(*node) != self.cluster.members())
     }
 
-    /// Whether snapshots that are sent are recorded: if they can time out, or an expectation counts them.
+    /// Whether snapshots that are sent are recorded: if they can time out, an expectation counts them, or a fault waits for them.
     pub fn counts_sent_snapshots(&self) -> bool {
         self.extras.raft.snapshot_timeout.is_some()
+            || self.triggers().any(|event| event == super::Trigger::SnapshotSent)
             || self.expectations.iter().any(|it| it.event() == Some(super::Event::SnapshotSent))
     }
 

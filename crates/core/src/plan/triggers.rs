@@ -1,7 +1,7 @@
 //! Triggers: what nodes do that sets faults off.
 
 use super::{Milestone, Plan, Start};
-use crate::ids::NodeId;
+use crate::ids::{NodeId, NodeSet};
 use crate::replica::{NodeState, Traffic};
 use crate::rng::Distribution;
 use crate::time::Duration;
@@ -59,9 +59,51 @@ pub enum Trigger {
     NodeStopped,
     /// A node compacts its log.
     LogCompacted,
+    /// A leader begins to send a snapshot. The peer is its receiver.
+    SnapshotSent,
+    /// A node goes down: it crashes, is stopped, or stops by itself.
+    NodeCrashed,
+    /// A leader finds that a new voter has caught up.
+    LearnerCaughtUp,
+    /// A node refuses a membership change.
+    ChangeRefused,
+    /// A leader gives a membership change up.
+    ChangeAborted,
+    /// A node refuses a leadership transfer. The peer is the successor that was asked for.
+    TransferRefused,
+    /// A leader gives a leadership transfer up. The peer is its successor.
+    TransferAborted,
+    /// A node's call is not answered in time. The peer is the node that it called.
+    CallFailed,
+    /// The number of nodes in a state has been within limits for a time. It happens again each time that as long has passed.
+    InState {
+        /// The state.
+        state: NodeState,
+        /// The nodes that count; `None` for all.
+        nodes: Option<NodeSet>,
+        /// The lower limit. Without any limit all nodes that count have to be in the state.
+        at_least: Option<u32>,
+        /// The upper limit.
+        at_most: Option<u32>,
+        /// The time.
+        lasting: Duration,
+    },
 }
 
 impl Trigger {
+    /// The state that it waits for, and for how long.
+    pub const fn state(self) -> Option<(NodeState, Duration)> {
+        match self {
+            Self::Stays(state, lasting) | Self::InState { state, lasting, .. } => Some((state, lasting)),
+            _ => None,
+        }
+    }
+
+    /// Whether it is the event of one node.
+    pub const fn has_node(self) -> bool {
+        !matches!(self, Self::InState { .. })
+    }
+
     /// Whether it concerns a second node.
     pub const fn has_peer(self) -> bool {
         matches!(
@@ -70,6 +112,10 @@ impl Trigger {
                 | Self::VoteGranted
                 | Self::TransferBegun
                 | Self::TransferAsked
+                | Self::TransferRefused
+                | Self::TransferAborted
+                | Self::SnapshotSent
+                | Self::CallFailed
                 | Self::Sent(_)
         )
     }
@@ -84,6 +130,8 @@ pub struct StormTrigger {
     pub node: Option<NodeId>,
     /// The time from the event to the fault, which begins one nanosecond later still.
     pub after: Distribution,
+    /// Whether it ignores only further events of the same node.
+    pub per_node: bool,
 }
 
 impl Plan {

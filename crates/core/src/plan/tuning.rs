@@ -43,7 +43,7 @@ tunable! {
     candidate_timeout, wait_for_own_disk, resend_lost_entries, quorum_timeout, trailing_bytes, unchecked_changes,
     leader_not_sticky, sticky_against_transfers, pre_vote_ignores_logs, only_voters_campaign,
     ignore_unknown_candidates, unchecked_transfers, snapshot_transfer, snapshot_timeout, max_learners,
-    keep_log_for_followers, compact_during_transfers, max_snapshots_sent
+    keep_log_for_followers, compact_during_transfers, max_snapshots_sent, demote_old_voters
 }
 
 impl Plan {
@@ -52,6 +52,12 @@ impl Plan {
         let (mut options, mut variations) = (self.cluster.raft.clone(), self.extras.raft);
         tuning.apply(&mut options, &mut variations);
         (options, variations)
+    }
+
+    /// Whether a node may take a snapshot.
+    pub fn takes_snapshots(&self) -> bool {
+        self.all_options().any(|options| options.snapshot_every.is_some())
+            || self.actions().any(|action| matches!(action, Action::TakeSnapshot(_)))
     }
 
     /// The options of each node at the start, and the cluster's under each `Configure`.

@@ -236,9 +236,15 @@ impl Raft {
 
     /// Appends an entry that names members. During a leadership transfer the change waits instead: the successor would
     /// lack the entry (3.10).
-    fn append_members(&mut self, members: Members, out: &mut Effects) {
+    fn append_members(&mut self, mut members: Members, out: &mut Effects) {
         if self.transfer.is_some() {
             return;
+        }
+        let removes = matches!(self.memberships.open, Some(OpenChange { change: Change::Remove(_), .. }));
+        if self.variations.demote_old_voters && !removes {
+            let before = self.memberships.latest().members.all();
+            members.learners =
+                before.union(members.all()).iter().filter(|node| !members.votes(*node)).collect();
         }
         let mut data = Vec::new();
         members.encode(&mut data);

@@ -14,7 +14,7 @@ use super::window::Limits;
 use super::writes::Writes;
 use crate::ids::{Index, NodeId, NodeSet, RequestId, Term, WriteId};
 use crate::replica::{
-    Boot, Effect, Effects, HardState, Input, Options, Refusal, Replica, Role, Status, Unrecoverable,
+    Boot, Effect, Effects, HardState, Input, Options, Order, Refusal, Replica, Role, Status, Unrecoverable,
     Variations,
 };
 use crate::rng::{Distribution, Stream};
@@ -205,6 +205,9 @@ impl Raft {
 
     /// The deadline has passed: time for heartbeats, or for an election.
     fn wake(&mut self, now: LocalTime, out: &mut Effects) {
+        if self.snapshots.is_ordered {
+            self.take_ordered_snapshot(out);
+        }
         match self.role {
             Role::Leader => self.wake_leader(now, out),
             Role::Follower | Role::PreCandidate | Role::Candidate
@@ -381,6 +384,15 @@ impl Replica for Raft {
     fn force_voters(&mut self, voters: NodeSet, term: Term, out: &mut Effects) {
         self.append_forced(voters, term, out);
         self.report_status(out);
+    }
+
+    fn obey(&mut self, now: LocalTime, order: Order) {
+        match (order, self.role == Role::Leader) {
+            (Order::StepDown, true) => self.step_down(now),
+            (Order::Campaign, false) => (self.leader, self.election_due) = (None, now),
+            (Order::TakeSnapshot, _) => self.snapshots.is_ordered = true,
+            (Order::StepDown, false) | (Order::Campaign, true) => {}
+        }
     }
 
     fn vary(&mut self, variations: Variations) {

@@ -42,6 +42,8 @@ const PADDING: u8 = 1;
 pub(super) struct Snapshots {
     /// A snapshot is taken whenever this many bytes of entries have been applied.
     every: Option<usize>,
+    /// Whether an operator has asked for one.
+    pub(super) is_ordered: bool,
     /// The latest one, durable or not.
     latest: Option<Snapshot>,
     /// The one before it, for the followers that are getting it.
@@ -92,9 +94,14 @@ impl Snapshots {
     #[inline]
     pub(super) fn due(&self, log: &Log, applied: Index) -> Option<Index> {
         let every = self.every?;
-        let is_idle = self.asked.is_none() && self.unflushed.is_none();
-        let due = is_idle && log.bytes_between(self.last(), applied) >= every;
+        let due = self.is_idle() && log.bytes_between(self.last(), applied) >= every;
         due.then(|| log.first_to_fill(self.last(), every))
+    }
+
+    /// Whether none is being taken or written.
+    #[inline]
+    fn is_idle(&self) -> bool {
+        self.asked.is_none() && self.unflushed.is_none()
     }
 
     /// The snapshot as of this index.
@@ -132,6 +139,16 @@ impl Raft {
         self.snapshots.asked = Some(at);
         if at < self.commit {
             self.apply(at.next(), self.commit, out);
+        }
+    }
+
+    /// Has a snapshot taken for an operator, unless one is under way or the latest is up to date.
+    #[cold]
+    pub(super) fn take_ordered_snapshot(&mut self, out: &mut Effects) {
+        self.snapshots.is_ordered = false;
+        if self.snapshots.is_idle() && self.commit > self.snapshots.last() {
+            out.push(Effect::TakeSnapshot { at: self.commit });
+            self.snapshots.asked = Some(self.commit);
         }
     }
 

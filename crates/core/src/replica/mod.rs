@@ -169,6 +169,21 @@ pub trait Replica {
     /// Makes these nodes the only members without a leader, by an entry of at least this term, before the first step.
     /// Scenarios ask only Squall's Raft for it.
     fn force_voters(&mut self, _voters: NodeSet, _term: Term, _out: &mut Effects) {}
+
+    /// Obeys an operator. [`Input::Wake`] follows at once. Scenarios ask only Squall's Raft for it.
+    fn obey(&mut self, _now: LocalTime, _order: Order) {}
+}
+
+/// What an operator or a failure detector tells one server to do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Order {
+    /// Stop leading.
+    StepDown,
+    /// Give the leader up, as if the election timer had run out.
+    Campaign,
+    /// Take a snapshot.
+    TakeSnapshot,
 }
 
 /// What a replica is started with.

@@ -10,7 +10,7 @@ use std::fmt;
 pub enum NodeState {
     /// Its process exists, paused or not.
     Up,
-    /// It has no process. Of the other states it can then be only `Behind`, `Voter`, `Learner` or `NoMember`.
+    /// It has no process. Of the other states it can then be only `Behind`, `NeedsSnapshot`, `Voter`, `Learner` or `NoMember`.
     Down,
     /// Its process is paused.
     Paused,
@@ -40,6 +40,8 @@ pub enum NodeState {
     Backlog(u32),
     /// Its log has at least this many entries that are not compacted.
     LogLength(u32),
+    /// It is a member, and the leader has compacted entries that it lacks.
+    NeedsSnapshot,
 }
 
 impl fmt::Display for NodeState {

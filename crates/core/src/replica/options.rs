@@ -117,6 +117,8 @@ pub struct Variations {
     pub max_snapshots_sent: Option<u32>,
     /// How large a snapshot is for `bandwidth` and `SizeLimit`, and so how many chunks it has. This takes no memory.
     pub snapshot_bytes: Option<u64>,
+    /// Whether voters that are replaced stay as learners.
+    pub demote_old_voters: bool,
     /// Whether this node never campaigns, and answers no reads.
     pub(crate) is_witness: bool,
     /// Whether a leader reports each snapshot that it begins to send.

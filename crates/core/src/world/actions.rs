@@ -6,7 +6,7 @@ use crate::client::Client;
 use crate::host::Host;
 use crate::ids::{Address, Epoch, NodeId, NodeSet};
 use crate::plan::{Action, FrameFault};
-use crate::replica::{Change, Voters};
+use crate::replica::{Change, Order, Voters};
 use crate::trace::{ActionKind, Body, Loss, Observer};
 
 /// The kind of an action, as in records.
@@ -141,6 +141,7 @@ impl<O: Observer> World<'_, O> {
             Action::Drift { ppm, .. } => self.drift(node, i64::from(*ppm)),
             Action::Starve { .. }
             | Action::NewAddress(_)
+            | Action::StaleAddress { .. }
             | Action::SizeLimit { .. }
             | Action::Hang(_)
             | Action::OperatorAt(_) => {}
@@ -149,7 +150,10 @@ impl<O: Observer> World<'_, O> {
             Action::WriteErrors(_) | Action::QuotaAlarm(_) => self.hosts[node.slot()].fail_writes(true),
             Action::SlowStateMachine { costs, .. } => self.hosts[node.slot()].slow_state_down(*costs),
             Action::Skew { ahead_ns, .. } | Action::Step { ahead_ns, .. } => self.step_clock(node, *ahead_ns),
-            Action::Pause(_) => self.pause(node),
+            Action::Pause(_) | Action::Suspend(_) => self.pause(node, action),
+            Action::StepDown(_) => self.order(node, Order::StepDown),
+            Action::Campaign(_) => self.order(node, Order::Campaign),
+            Action::TakeSnapshot(_) => self.order(node, Order::TakeSnapshot),
             Action::Slow { permille, .. } => self.hosts[node.slot()].slow_down(*permille),
             Action::Transfer(_) => self.transfer(node),
             Action::AddLearner(_) => self.change_members(Change::AddLearner(node)),
@@ -181,7 +185,7 @@ impl<O: Observer> World<'_, O> {
     pub(super) fn mend_node(&mut self, (node, epoch): (NodeId, Epoch), action: &Action) {
         self.stop_withholding(node, action);
         match action {
-            Action::Pause(_) => self.resume(node, epoch),
+            Action::Pause(_) | Action::Suspend(_) => self.resume(node, epoch, action),
             Action::SlowDisk { flush, .. } => self.hosts[node.slot()].disk_mut().speed_up(*flush),
             Action::ApplyStall(_) => self.with_host(node.slot(), Host::unstall_applying),
             Action::Slow { permille, .. } => self.hosts[node.slot()].speed_up(*permille),
@@ -277,19 +281,31 @@ impl<O: Observer> World<'_, O> {
         self.with_host(asked.slot(), |host, setup, wire| host.change(change, setup, wire));
     }
 
-    fn pause(&mut self, node: NodeId) {
+    fn order(&mut self, node: NodeId, order: Order) {
+        if !self.hangs(node) {
+            self.with_host(node.slot(), |host, setup, wire| host.order(order, setup, wire));
+        }
+    }
+
+    fn pause(&mut self, node: NodeId, action: &Action) {
         self.with_host(node.slot(), |host, _, wire| {
             if host.is_up() {
                 host.pause(wire);
+                if let Action::Suspend(_) = action {
+                    host.stop_clock(wire.now);
+                }
             }
         });
     }
 
     /// Resumes a paused process, unless it has crashed meanwhile.
-    fn resume(&mut self, node: NodeId, epoch: Epoch) {
-        let host = &self.hosts[node.slot()];
+    fn resume(&mut self, node: NodeId, epoch: Epoch, action: &Action) {
+        let host = &mut self.hosts[node.slot()];
         if host.epoch() != epoch || !host.is_paused() {
             return;
+        }
+        if let Action::Suspend(_) = action {
+            host.start_clock(self.now);
         }
         self.with_host(node.slot(), Host::resume);
         self.push(self.now, Event::Backlog(node));

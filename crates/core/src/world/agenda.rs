@@ -27,8 +27,8 @@ pub(super) enum Step {
     Forge(u32, NodeId),
     /// A leader that is stopping looks whether it has a successor.
     Stop(NodeId),
-    /// This node may have stayed long enough in the watched state at this place.
-    Stay(u32, NodeId),
+    /// The condition at this place among those on states may have held for long enough.
+    Stay(u32),
 }
 
 /// Steps by time.

@@ -236,7 +236,7 @@ impl<'p, O: Observer> World<'p, O> {
                 Step::GiveUp(place) => self.give_up(place),
                 Step::Settle => self.settle(),
                 Step::Stop(node) => self.poll_stopping(node),
-                Step::Stay(place, node) => self.end_stay(place, node),
+                Step::Stay(place) => self.end_stay(place),
                 Step::Backup => self.back_up(),
                 Step::Start(place) => self.start_scripted(place),
                 Step::Storm(place) => self.start_storm_fault(place),

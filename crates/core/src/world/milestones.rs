@@ -63,14 +63,7 @@ impl<O: Observer> World<'_, O> {
     pub(super) fn check_milestones(&mut self, slot: usize, before: Option<Status>) {
         let host = &self.hosts[slot];
         let node = host.id();
-        let Some(now) = host.status() else {
-            let is_failed_start =
-                |body: &Body| matches!(body, Body::Stopped { reason: StopReason::Unrecoverable });
-            if self.trace.tap.iter().flatten().any(is_failed_start) {
-                self.trigger(Trigger::NodeStopped, node, None);
-            }
-            return;
-        };
+        let Some(now) = host.status() else { return self.check_records(node, None, before.is_some()) };
         let (was_up, before) = (before.is_some(), before.unwrap_or_default());
         if (before.role, before.term) != (now.role, now.term) {
             for event in role_events(before, now).into_iter().flatten() {
@@ -94,17 +87,22 @@ impl<O: Observer> World<'_, O> {
                 }
             }
         }
+        self.check_records(node, Some(now.role), was_up);
+        if self.faults.milestones.watches_messages {
+            self.check_messages(node);
+        }
+    }
+
+    /// Looks for events in the records of a host's last act. It has a `role` unless it is down.
+    fn check_records(&mut self, node: NodeId, role: Option<Role>, was_up: bool) {
         let records = self.trace.tap.take();
         for (event, peer) in records.iter().flatten().filter_map(|body| recorded_event(body, was_up)) {
             self.trigger(event, node, peer);
-            if (event, now.role) == (Trigger::MembersChanged, Role::Leader) {
+            if (event, role) == (Trigger::MembersChanged, Some(Role::Leader)) {
                 self.trigger(Trigger::ChangeAppended, node, None);
             }
         }
         self.trace.tap = records;
-        if self.faults.milestones.watches_messages {
-            self.check_messages(node);
-        }
     }
 
     fn check_messages(&mut self, node: NodeId) {
@@ -120,25 +118,31 @@ impl<O: Observer> World<'_, O> {
         }
     }
 
+    /// Sets off the faults and storms that wait for this event of a node.
+    fn trigger(&mut self, event: Trigger, node: NodeId, peer: Option<NodeId>) {
+        self.set_off(event, EventNodes { node: Some(node), peer });
+    }
+
     /// Sets off the faults and storms that wait for this event.
-    pub(super) fn trigger(&mut self, event: Trigger, node: NodeId, peer: Option<NodeId>) {
-        let (now, nodes) = (self.now, EventNodes { node: Some(node), peer });
+    pub(super) fn set_off(&mut self, event: Trigger, nodes: EventNodes) {
+        let now = self.now;
+        let counts = |only: Option<NodeId>| only.is_none() || only == nodes.node;
         let count_down = |left: &mut u64| {
             *left = left.saturating_sub(1);
             *left == 0
         };
         self.reach_milestones(nodes, |milestone| match milestone {
-            Milestone::Leader(leader) => event == Trigger::LeaderElected && *leader == node,
+            Milestone::Leader(leader) => event == Trigger::LeaderElected && counts(Some(*leader)),
             Milestone::Elected(left) => event == Trigger::LeaderElected && count_down(left),
             Milestone::Changed(left) => event == Trigger::ChangeDone && count_down(left),
             Milestone::On { event: awaited, node: only, nth, from } => {
-                *awaited == event && only.is_none_or(|only| only == node) && *from <= now && count_down(nth)
+                *awaited == event && counts(*only) && *from <= now && count_down(nth)
             }
             Milestone::Committed(_) | Milestone::Fault(_) | Milestone::End(_) => false,
         });
         for (place, trigger) in &self.plan.extras.storm_triggers {
-            if trigger.event == event && trigger.node.is_none_or(|only| only == node) {
-                self.trigger_storm(*place, trigger.after, nodes);
+            if trigger.event == event && counts(trigger.node) {
+                self.trigger_storm(*place, trigger, nodes);
             }
         }
     }
@@ -170,8 +174,22 @@ fn role_events(before: Status, now: Status) -> [Option<Trigger>; 2] {
 /// The event that a record shows, with its peer.
 fn recorded_event(body: &Body, was_up: bool) -> Option<(Trigger, Option<NodeId>)> {
     let event = match *body {
-        Body::Transfer { to, step: TransferStep::Begun } => return Some((Trigger::TransferBegun, Some(to))),
-        Body::Transfer { to, step: TransferStep::Asked } => return Some((Trigger::TransferAsked, Some(to))),
+        Body::Transfer { to, step } => {
+            let event = match step {
+                TransferStep::Begun => Trigger::TransferBegun,
+                TransferStep::Asked => Trigger::TransferAsked,
+                TransferStep::Aborted => Trigger::TransferAborted,
+                TransferStep::Refused(_) => Trigger::TransferRefused,
+            };
+            return Some((event, Some(to)));
+        }
+        Body::SnapshotSent { to } => return Some((Trigger::SnapshotSent, Some(to))),
+        Body::CallFailed { to, .. } => return Some((Trigger::CallFailed, to.as_node())),
+        Body::Crashed => Trigger::NodeCrashed,
+        Body::Stopped { reason: StopReason::Unrecoverable } => Trigger::NodeStopped,
+        Body::Change { step: ChangeStep::CaughtUp { .. }, .. } => Trigger::LearnerCaughtUp,
+        Body::Change { step: ChangeStep::Refused(_), .. } => Trigger::ChangeRefused,
+        Body::Change { step: ChangeStep::Aborted(_), .. } => Trigger::ChangeAborted,
         Body::Booted { epoch, .. } if epoch > Epoch(1) => Trigger::NodeRestarted,
         Body::SnapshotTaken { .. } => Trigger::SnapshotTaken,
         Body::Compacted { .. } => Trigger::LogCompacted,

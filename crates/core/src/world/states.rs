@@ -1,19 +1,17 @@
 //! The states of nodes that a plan asks about. They are looked at after each event.
 //!
-//! Expectations get them as records. Faults that wait for a node to stay in a state get a step in the agenda.
+//! Expectations get them as records. Faults that wait for nodes to stay in a state get a step in the agenda.
 
 use super::World;
 use super::agenda::Step;
+use super::milestones::EventNodes;
 use crate::host::Host;
 use crate::ids::{Epoch, Index, NodeId, NodeSet};
 use crate::plan::{Expectation, NodeState, Plan, Trigger};
 use crate::replica::{Members, Role};
 use crate::time::{Duration, Time};
 use crate::trace::{Body, Observer};
-use std::collections::{BTreeMap, BTreeSet};
-
-/// The time between two nodes that set off the same trigger. A storm would ignore the second one if it came sooner.
-const APART: Duration = Duration::from_millis(1);
+use std::collections::BTreeMap;
 
 pub(super) struct States {
     /// The nodes that are in each state.
@@ -22,20 +20,37 @@ pub(super) struct States {
     facts: Facts,
 }
 
-/// A [`Trigger::Stays`].
+/// A condition on states that a fault waits for.
 struct Stay {
+    /// A [`Trigger::Stays`] or a [`Trigger::InState`].
+    event: Trigger,
+    /// The node that has to stay in the state; `None` if nodes are counted.
+    node: Option<NodeId>,
     state: NodeState,
     length: Duration,
-    /// When each node sets it off next; `None` if the node is not in the state.
-    due: Vec<Option<Time>>,
-    /// No node sets it off before this time.
-    free_from: Time,
+    /// When it sets faults off next; `None` while it does not hold.
+    due: Option<Time>,
+}
+
+impl Stay {
+    /// Whether the condition holds if `holders` are the nodes in its state, of `count` nodes.
+    fn holds(&self, holders: NodeSet, count: u32) -> bool {
+        let Trigger::InState { nodes, at_least, at_most, .. } = self.event else {
+            return self.node.is_some_and(|node| holders.contains(node));
+        };
+        let (found, all) =
+            nodes.map_or((holders.len(), count), |it| (holders.intersection(it).len(), it.len()));
+        let least = at_least.unwrap_or(if at_most.is_some() { 0 } else { all });
+        (least..=at_most.unwrap_or(all)).contains(&found)
+    }
 }
 
 /// What states depend on, besides the node's own process.
 struct Facts {
     /// The members according to the latest leader.
     members: Members,
+    /// The last entry that the latest leader has compacted.
+    compacted: Index,
     /// The highest commit index that any node has had.
     committed: Index,
     nodes: Vec<Progress>,
@@ -46,32 +61,41 @@ struct Progress {
     epoch: Epoch,
     /// The last entry that the node has applied, also if it is down.
     applied: Index,
+    /// The last entry in its log, also if it is down.
+    last: Index,
     /// The entry with which its start is complete; `None` once it is.
     ready_at: Option<Index>,
 }
 
 impl States {
     pub(super) fn new(plan: &Plan) -> Option<Box<Self>> {
-        let stays: BTreeSet<_> = plan
-            .triggers()
-            .filter_map(
-                |it| if let Trigger::Stays(state, length) = it { Some((state, length)) } else { None },
-            )
-            .collect();
+        let count = plan.cluster.nodes();
+        let mut stays: Vec<Stay> = Vec::new();
+        for event in plan.triggers() {
+            if let Some((state, length)) = event.state()
+                && stays.iter().all(|stay| stay.event != event)
+            {
+                let stay = |node| Stay { event, node, state, length, due: None };
+                if event.has_node() {
+                    stays.extend((1..=count).map(|node| stay(Some(NodeId(node)))));
+                } else {
+                    stays.push(stay(None));
+                }
+            }
+        }
         let expected = plan.expectations.iter().filter_map(|it| match it {
             Expectation::InState { state, .. } => Some(*state),
             _ => None,
         });
         let holders: BTreeMap<_, _> =
-            expected.chain(stays.iter().map(|it| it.0)).map(|state| (state, NodeSet::EMPTY)).collect();
+            expected.chain(stays.iter().map(|it| it.state)).map(|state| (state, NodeSet::EMPTY)).collect();
         if holders.is_empty() && !plan.extras.discover_members {
             return None;
         }
-        let count = plan.cluster.nodes() as usize;
-        let stay = |(state, length)| Stay { state, length, due: vec![None; count], free_from: Time::ZERO };
-        let nodes = vec![Progress::default(); count];
-        let facts = Facts { members: plan.cluster.members(), committed: Index::ZERO, nodes };
-        Some(Box::new(Self { holders, stays: stays.into_iter().map(stay).collect(), facts }))
+        let nodes = vec![Progress::default(); count as usize];
+        let facts =
+            Facts { members: plan.cluster.members(), compacted: Index::ZERO, committed: Index::ZERO, nodes };
+        Some(Box::new(Self { holders, stays, facts }))
     }
 }
 
@@ -80,6 +104,7 @@ impl Facts {
         let (Some(status), Some(applied)) = (host.status(), host.applied()) else { return };
         self.committed = self.committed.max(status.commit);
         let node = &mut self.nodes[host.id().slot()];
+        node.last = status.last;
         if node.epoch != host.epoch() {
             (node.epoch, node.ready_at) = (host.epoch(), Some(self.committed.max(Index(1))));
         }
@@ -111,6 +136,9 @@ impl Facts {
             NodeState::Joint => host.members().is_some_and(|own| own.is_joint()),
             NodeState::Behind(entries) => self.members.contains(id) && lacks(self.committed, entries),
             NodeState::Backlog(entries) => host.last_entry().is_some_and(|(_, last)| lacks(last, entries)),
+            NodeState::NeedsSnapshot => {
+                self.members.contains(id) && self.nodes[id.slot()].last < self.compacted
+            }
             NodeState::LogLength(entries) => host.log_length() >= u64::from(entries),
         }
     }
@@ -123,7 +151,10 @@ impl<O: Observer> World<'_, O> {
         let Some(mut states) = self.states.take() else { return };
         let States { holders, stays, facts } = &mut *states;
         self.hosts.iter().for_each(|host| facts.update(host));
-        if self.highest_leader().is_some() {
+        if let Some(leader) = self.highest_leader() {
+            facts.compacted = Index(
+                facts.nodes[leader.slot()].last.0.saturating_sub(self.hosts[leader.slot()].log_length()),
+            );
             facts.members = self.members();
         }
         if self.plan.extras.discover_members {
@@ -134,38 +165,34 @@ impl<O: Observer> World<'_, O> {
                 self.clients.iter_mut().for_each(|client| client.members = members);
             }
         }
-        for (&state, holders) in holders {
+        for (&state, holders) in &mut *holders {
             let after = self.hosts.iter().filter(|host| facts.holds(state, host)).map(Host::id).collect();
             let before = std::mem::replace(holders, after);
             for node in before.union(after).iter().filter(|it| before.contains(*it) != after.contains(*it)) {
                 let holds = after.contains(node);
                 self.trace.event(self.now, node.into(), None, Body::StateChanged { state, holds });
-                for (place, stay) in (0..).zip(&mut *stays).filter(|(_, stay)| stay.state == state) {
-                    let due = self.now + stay.length;
-                    stay.due[node.slot()] = holds.then_some(due);
-                    if holds {
-                        self.schedule_step(due, Step::Stay(place, node));
-                    }
-                }
+            }
+        }
+        for (place, stay) in (0..).zip(stays) {
+            if !stay.holds(holders[&stay.state], self.plan.cluster.nodes()) {
+                stay.due = None;
+            } else if stay.due.is_none() {
+                stay.due = Some(self.now + stay.length);
+                self.schedule_step(self.now + stay.length, Step::Stay(place));
             }
         }
         self.states = Some(states);
     }
 
-    /// Sets off the faults that wait for a stay, unless the node has left the state meanwhile.
-    pub(super) fn end_stay(&mut self, place: u32, node: NodeId) {
+    /// Sets off the faults that wait for a condition, unless that has ended meanwhile.
+    pub(super) fn end_stay(&mut self, place: u32) {
         let stay = &mut self.states.as_mut().expect("states are watched").stays[place as usize];
-        if stay.due[node.slot()] != Some(self.now) {
+        if stay.due != Some(self.now) {
             return;
         }
-        let is_free = stay.free_from <= self.now;
-        let next = if is_free { self.now + stay.length } else { stay.free_from };
-        stay.due[node.slot()] = Some(next);
-        if is_free {
-            stay.free_from = self.now + APART;
-            let event = Trigger::Stays(stay.state, stay.length);
-            self.trigger(event, node, None);
-        }
-        self.schedule_step(next, Step::Stay(place, node));
+        let (event, node, next) = (stay.event, stay.node, self.now + stay.length);
+        stay.due = Some(next);
+        self.set_off(event, EventNodes { node, peer: None });
+        self.schedule_step(next, Step::Stay(place));
     }
 }

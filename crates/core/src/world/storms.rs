@@ -11,7 +11,8 @@ use super::agenda::Step;
 use super::faults::INSTANT;
 use super::milestones::EventNodes;
 use super::targets::{Choice, Hit, Links};
-use crate::plan::{Action, Plan, Storm};
+use crate::ids::NodeId;
+use crate::plan::{Action, Plan, Storm, StormTrigger};
 use crate::rng::{Distribution, Expansion, Stream};
 use crate::time::Time;
 use crate::trace::{FaultSource, Observer};
@@ -24,8 +25,8 @@ pub(super) struct StormFaults {
     stream: Stream,
     /// The faults to come by their beginning, each with the word for its length.
     ahead: BTreeMap<Time, (u64, Choice)>,
-    /// Events before this time set nothing off.
-    waits_from: Time,
+    /// Events before these times set nothing off: those of one node, or without a node those of all.
+    ignored_until: BTreeMap<Option<NodeId>, Time>,
 }
 
 impl StormFaults {
@@ -47,7 +48,11 @@ impl StormFaults {
             }
             let number = alike.entry(label.clone()).or_insert(0);
             *number += 1;
-            Self { stream: Stream::new(seed, &label, *number, 0), ahead: BTreeMap::new(), waits_from: from }
+            Self {
+                stream: Stream::new(seed, &label, *number, 0),
+                ahead: BTreeMap::new(),
+                ignored_until: BTreeMap::new(),
+            }
         };
         (0..).zip(&plan.storms).map(new).collect()
     }
@@ -117,19 +122,26 @@ impl<'p, O: Observer> World<'p, O> {
     }
 
     /// Schedules a fault of a storm whose event has happened, unless the storm ignores events for now.
-    pub(super) fn trigger_storm(&mut self, place: u32, after: Distribution, event: EventNodes) {
+    pub(super) fn trigger_storm(&mut self, place: u32, trigger: &StormTrigger, event: EventNodes) {
         let Some(faults) = self.faults.storms.get_mut(place as usize) else { return };
-        if self.now < faults.waits_from || self.plan.settle.is_some_and(|settle| settle.from <= self.now) {
+        let storm = &self.plan.storms[place as usize];
+        let ignored_until =
+            faults.ignored_until.entry(event.node.filter(|_| trigger.per_node)).or_insert(storm.during.0);
+        if self.now < *ignored_until || self.plan.settle.is_some_and(|settle| settle.from <= self.now) {
             return;
         }
         let [every, delay] = faults.stream.words();
-        faults.waits_from = self.now + self.plan.storms[place as usize].every.sample(every).max(INSTANT);
-        self.draw_storm_fault(place, self.now + after.sample(delay) + INSTANT, event);
+        *ignored_until = self.now + storm.every.sample(every).max(INSTANT);
+        self.draw_storm_fault(place, self.now + trigger.after.sample(delay) + INSTANT, event);
     }
 
-    fn draw_storm_fault(&mut self, place: u32, at: Time, event: EventNodes) {
+    fn draw_storm_fault(&mut self, place: u32, mut at: Time, event: EventNodes) {
         let faults = &mut self.faults.storms[place as usize];
         let [length, word] = faults.stream.words();
+        // The faults of simultaneous events begin one after the other.
+        while faults.ahead.contains_key(&at) {
+            at += INSTANT;
+        }
         if at < self.plan.storms[place as usize].during.1 {
             faults.ahead.insert(at, (length, Choice { word, event }));
             self.schedule_step(at, Step::Storm(place));

@@ -1,7 +1,7 @@
 //! Faults that keep some kinds of message from a node.
 
 use super::World;
-use crate::ids::NodeId;
+use crate::ids::{NodeId, NodeSet};
 use crate::net::Slot;
 use crate::plan::Action;
 use crate::replica::{Call, Function, Traffic};
@@ -18,6 +18,8 @@ pub(super) enum Withheld {
     DataWhileLoading,
     /// Everything from other nodes, except answers.
     Calls,
+    /// The same, from these nodes.
+    CallsFrom(NodeSet),
     /// The same, from nodes that wait to reconnect.
     CallsDuringBackoff,
     /// Everything except heartbeats, and the answers of followers.
@@ -34,6 +36,7 @@ impl Withheld {
             Action::WriteErrors(_) => Self::Data,
             Action::SlowStateMachine { .. } => Self::DataWhileLoading,
             Action::NewAddress(_) => Self::Calls,
+            Action::StaleAddress { at, .. } => Self::CallsFrom(*at),
             Action::Hang(_) => Self::AllButHeartbeats,
             Action::SizeLimit { bytes, .. } => Self::Longer(*bytes),
             _ => return None,
@@ -78,6 +81,9 @@ impl<O: Observer> World<'_, O> {
             Withheld::Data => is_data,
             Withheld::DataWhileLoading => is_data && self.hosts[node.slot()].is_loading(),
             Withheld::Calls => is_call,
+            Withheld::CallsFrom(nodes) => {
+                is_call && frame.from.as_node().is_some_and(|it| nodes.contains(it))
+            }
             Withheld::CallsDuringBackoff => self.is_backing_off(slot),
             Withheld::AllButHeartbeats => !matches!(kind, Some(Traffic::Heartbeats | Traffic::Answers)),
             Withheld::Longer(bytes) => self.length(slot) > bytes as usize,

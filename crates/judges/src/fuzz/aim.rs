@@ -48,6 +48,7 @@ pub(super) fn add_storm(word: u64, profile: &Profile, plan: &mut Plan) {
         event,
         node: None,
         after: Distribution::Uniform(Duration::ZERO, draw_delay(delay, plan)),
+        per_node: false,
     };
     let storm = Storm {
         during: (Time::ZERO, profile.settle.from),

@@ -490,8 +490,12 @@ impl Draws<'_> {
                 length: uniform(&mut stream, storm.length),
                 action: storm.action,
             };
-            let trigger =
-                |(event, after)| StormTrigger { event, node: None, after: uniform(&mut stream, after) };
+            let trigger = |(event, after)| StormTrigger {
+                event,
+                node: None,
+                after: uniform(&mut stream, after),
+                per_node: false,
+            };
             plan.add_storm(storm, on.map(trigger));
         }
     }

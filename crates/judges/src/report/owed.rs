@@ -13,7 +13,7 @@
 //! | nodes that are deaf or mute; disks that stall, fill up or rot; torn writes | always: a node whose disk rots stops |
 //! | wall clocks that are put ahead or back | always |
 //! | disks that are slow; state machines that hang | always |
-//! | election timeouts that differ between nodes | always, but for reads by lease |
+//! | election timeouts that differ between nodes; nodes that are suspended, or made to campaign | always, but for reads by lease |
 //! | a flush that is lost; a node that takes part with an empty, old or copied disk; a forced membership; a state machine that drops writes | never, from then on |
 //! | messages misdirected or replayed, late or lost by faults | always: addresses reveal misdirection, Raft tolerates the rest |
 //! | messages that are changed | with `Crc32c` and `Keyed`; else never, once one was believed, but that processes stay alive |
@@ -175,12 +175,19 @@ fn by_reads(plan: &Plan) -> Option<(Waived, &'static str)> {
 /// The waiver that begins with this fault.
 fn by_fault(action: &Action, plan: &Plan) -> Option<(Waived, &'static str)> {
     let integrity = &plan.cluster.integrity;
+    let has_leases = plan.cluster.raft.reads.by == ReadBy::Lease;
     match action {
         Action::Corrupt { .. } if *integrity == Integrity::Unchecked => {
             Some((Waived::SafetyOfTheLiving, "a corrupted message was accepted"))
         }
         Action::Forge { .. } if !matches!(integrity, Integrity::Keyed { .. }) => {
             Some((Waived::SafetyOfTheLiving, "a forged message was accepted"))
+        }
+        Action::Suspend(_) if has_leases => {
+            Some((Waived::Reads, "a lease lasts while its clock stands still"))
+        }
+        Action::Campaign(_) if has_leases => {
+            Some((Waived::Reads, "a node gave up its leader during a lease"))
         }
         Action::Diverge(_) => Some((Waived::Safety, "a state machine dropped writes")),
         Action::LoseFlush(_) => Some((Waived::Safety, "a disk said that it had flushed what it had not")),

@@ -60,6 +60,8 @@ struct Link {
     clogged: bool,
     /// Number of faults that block every message.
     takings: u32,
+    /// Number of faults that block everything but answers.
+    stale_addresses: u32,
 }
 
 impl Link {
@@ -188,9 +190,13 @@ impl Places {
 
     /// Whether this node and the nodes linked to it form a quorum, counting only those that can act.
     pub(super) fn reaches_quorum(&self, node: NodeId, members: &Members) -> bool {
-        let reaches =
-            |other: NodeId| self.is_linked(node, other) && self.nodes[other.slot()].withheld.can_be_called();
-        members.is_quorum(self.able().filter(|other| *other == node || reaches(*other)).collect())
+        members.is_quorum(self.able().filter(|other| *other == node || self.can_call(node, *other)).collect())
+    }
+
+    /// Whether the calls of one node reach another, and its answers come back.
+    fn can_call(&self, from: NodeId, to: NodeId) -> bool {
+        self.is_linked(from, to)
+            && self.links[from.slot() * self.nodes.len() + to.slot()].stale_addresses == 0
     }
 
     fn able(&self) -> impl Iterator<Item = NodeId> {
@@ -206,7 +212,7 @@ impl Places {
                 && members.contains(node)
                 && place.runs()
                 && !place.withheld.is_all()
-                && self.is_linked(from, node)
+                && self.can_call(from, node)
         })
     }
 
@@ -271,6 +277,12 @@ impl Places {
         self.fault = Some((record.id, taking, begins));
         for node in hit.iter() {
             self.nodes.get_mut(node.slot())?.withheld.count(taking, begins);
+            if let Taking::Calls(callers) = taking {
+                let all = (1..=self.nodes.len() as u32).map(NodeId);
+                for caller in all.filter(|it| callers.is_none_or(|callers| callers.contains(*it))) {
+                    step(&mut self.link(caller, node.into())?.stale_addresses, begins);
+                }
+            }
         }
         Some(Change::Something)
     }
@@ -282,6 +294,7 @@ impl Places {
         for slot in among() {
             (self.nodes[slot].withheld, self.nodes[slot].stalls) = (OfNode::default(), 0);
             among().for_each(|other| self.links[slot * nodes + other].takings = 0);
+            (0..nodes).for_each(|caller| self.links[caller * nodes + slot].stale_addresses = 0);
         }
         Change::Something
     }

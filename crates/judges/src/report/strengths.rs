@@ -58,6 +58,8 @@ fn strength(action: &Action) -> Option<String> {
         Action::RotIn { part: DiskPart::LogTail, .. } => "in the log's tail".into(),
         Action::TruncateLog { entries: entries @ 1.., .. } => format!("by {entries}"),
         Action::Restore { copy_at, .. } => format!("as of {copy_at}"),
+        Action::Suspend(_) => "with its clock".into(),
+        Action::StaleAddress { at, .. } => format!("unknown at {at}"),
         Action::Stop { hand_over: true, .. } => "with handover".into(),
         Action::SlowStateMachine { costs, .. } => {
             let all = [("apply", costs.apply), ("save", costs.save), ("load", costs.load)];

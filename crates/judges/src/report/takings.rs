@@ -1,5 +1,6 @@
 //! Messages that faults are certain to block without cutting a link: by a rate of 1, or by withholding a kind of traffic.
 
+use squall_core::ids::NodeSet;
 use squall_core::plan::{Action, FrameFault, Integrity, Plan};
 use squall_core::replica::{Bug, Traffic};
 use squall_core::rng::Rate;
@@ -13,8 +14,8 @@ pub(super) enum Taking {
     Frames,
     /// A node gets none of this traffic.
     Withheld(Traffic),
-    /// Other nodes can't call a node.
-    Calls,
+    /// These nodes can't call a node; `None` for all others.
+    Calls(Option<NodeSet>),
 }
 
 /// The messages that each fault and storm of a plan blocks, in order; none if it blocks nothing for certain.
@@ -47,11 +48,11 @@ impl Takings {
 
 /// The messages that an action blocks. `is_told` is whether receivers detect corruption.
 fn taking(action: &Action, is_told: bool) -> Option<Taking> {
-    if let Action::Starve { kind, .. } = action {
-        return Some(Taking::Withheld(*kind));
-    }
-    if let Action::NewAddress(_) = action {
-        return Some(Taking::Calls);
+    match action {
+        Action::Starve { kind, .. } => return Some(Taking::Withheld(*kind)),
+        Action::NewAddress(_) => return Some(Taking::Calls(None)),
+        Action::StaleAddress { at, .. } => return Some(Taking::Calls(Some(*at))),
+        _ => {}
     }
     match action.on_frames()?.1 {
         FrameFault::Lose(Rate::ONE) | FrameFault::Misdirect(Rate::ONE) => Some(Taking::Frames),
@@ -65,7 +66,6 @@ fn taking(action: &Action, is_told: bool) -> Option<Taking> {
 pub(super) struct OfNode {
     heartbeats: u32,
     entries: u32,
-    calls: u32,
 }
 
 impl OfNode {
@@ -74,19 +74,13 @@ impl OfNode {
         match taking {
             Taking::Withheld(Traffic::Heartbeats) => step(&mut self.heartbeats, begins),
             Taking::Withheld(Traffic::Entries) => step(&mut self.entries, begins),
-            Taking::Calls => step(&mut self.calls, begins),
             _ => {}
         }
     }
 
     /// Whether it hears from no leader.
     pub(super) const fn is_all(&self) -> bool {
-        self.heartbeats > 0 && self.entries > 0 || !self.can_be_called()
-    }
-
-    /// Whether other nodes know its address.
-    pub(super) const fn can_be_called(&self) -> bool {
-        self.calls == 0
+        self.heartbeats > 0 && self.entries > 0
     }
 }
 

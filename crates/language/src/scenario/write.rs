@@ -31,7 +31,7 @@ pub fn write(plan: &Plan) -> String {
         on: trigger(place).map(|it| it.event),
         node: trigger(place).and_then(|it| it.node),
         after: trigger(place).map(|it| it.after),
-        every: Some(storm.every),
+        every: Some(storm.every).filter(|_| trigger(place).is_none_or(|it| !it.per_node)),
         r#for: Some(storm.length),
         r#do: storm.action.clone(),
     };

@@ -119,7 +119,7 @@ impl Run<'_> {
             self.silences(fault, (leader, by), silence).or_else(|| self.blocks_sender(fault, leader, silence))
         };
         let long_enough = self.responsible(silence, self.least_silence(), silences);
-        let blame = long_enough.or_else(|| {
+        let blame = long_enough.or_else(|| self.ordered(ActionKind::Campaign, by, silence)).or_else(|| {
             let leaves = |fault: &FaultSpan| {
                 suspects::removes(fault, by).or_else(|| suspects::splits(fault, by, leader))
             };
@@ -182,9 +182,10 @@ impl Run<'_> {
         })
     }
 
-    /// A leader that steps down by itself was removed, or has heard from no quorum.
+    /// A leader that steps down by itself was told to, was removed, or has heard from no quorum.
     fn gave_up(&self, leader: NodeId, at: Time) -> Blame<'_> {
-        if let Some((what, fault)) = self.removed(leader, at) {
+        let ordered = self.ordered(ActionKind::StepDown, leader, (at, at));
+        if let Some((what, fault)) = ordered.or_else(|| self.removed(leader, at)) {
             return (what, Some(fault));
         }
         let why = format!("{leader} stepped down: it had heard from no quorum");
@@ -200,6 +201,15 @@ impl Run<'_> {
         }
     }
 
+    /// The fault that told this node to step down or to campaign.
+    fn ordered(&self, action: ActionKind, node: NodeId, when: (Time, Time)) -> Option<(String, &FaultSpan)> {
+        let what = if action == ActionKind::StepDown { "step down" } else { "campaign" };
+        self.responsible(when, Duration::ZERO, |fault| {
+            (fault.action == action && fault.nodes.contains(node))
+                .then(|| suspects::Suspicion::certain(0, format!("{node} was made to {what}")))
+        })
+    }
+
     /// The fault that added a voter within the time for which a leader waits for a quorum.
     fn recent_voter(&self, at: Time) -> Option<(String, &FaultSpan)> {
         let usual = self.plan.cluster.raft.election_timeout.0.saturating_mul(2);
@@ -207,8 +217,9 @@ impl Run<'_> {
         let since = self.before(Time::from_nanos(at.nanos().saturating_sub(timeout.nanos())));
         self.responsible((since, at), Duration::ZERO, |fault| {
             let what = format!("the new voter {} had yet to answer", fault.nodes);
-            (fault.action == ActionKind::AddVoter && self.changes_members(fault))
-                .then(|| suspects::Suspicion::certain(0, what))
+            (matches!(fault.action, ActionKind::AddVoter | ActionKind::Promote)
+                && self.changes_members(fault))
+            .then(|| suspects::Suspicion::certain(0, what))
         })
     }
 

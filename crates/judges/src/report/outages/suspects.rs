@@ -172,7 +172,7 @@ impl Run<'_> {
         (leader, node): (NodeId, NodeId),
         when: (Time, Time),
     ) -> Option<Suspicion> {
-        if fault.action == ActionKind::Hang {
+        if fault.action == ActionKind::Hang || self.knows_address(leader, fault) {
             return None;
         }
         if fault.nodes.contains(node) && fault.action != ActionKind::Mute {
@@ -191,6 +191,11 @@ impl Run<'_> {
         let is_chancy = is_between.then(|| self.withholds(fault, self.slack(), when.1)).flatten()?;
         let what = on_links(fault.action, &format!("{leader}>{node}"), 1)?;
         Some(Suspicion { is_chancy, distance: 0, what })
+    }
+
+    /// Whether this fault changes an address, but not for this caller.
+    fn knows_address(&self, caller: NodeId, fault: &FaultSpan) -> bool {
+        matches!(self.action(fault), Some(Action::StaleAddress { at, .. }) if !at.contains(caller))
     }
 
     /// How a fault keeps a node that it hits from hearing or speaking, and whether that takes luck.
@@ -405,6 +410,9 @@ impl Run<'_> {
         leader: NodeId,
         when: (Time, Time),
     ) -> Option<(NodeSet, Suspicion)> {
+        if self.knows_address(leader, fault) {
+            return None;
+        }
         let everybody = || (1..=self.plan.cluster.nodes()).map(NodeId).collect::<NodeSet>();
         let needs_disk = self.plan.machine(leader).blocking || self.plan.extras.raft.wait_for_own_disk;
         let stalls = self.holds_flushes(fault) && !needs_disk;

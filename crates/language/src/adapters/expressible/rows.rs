@@ -31,6 +31,18 @@ macro_rules! variation {
     };
 }
 
+/// The row of a fault that only Squall's Raft can have.
+macro_rules! action {
+    ($variant:ident, $means:literal) => {
+        Row {
+            switch: stringify!($variant),
+            asked: |plan| does(plan, |it| matches!(it, Action::$variant { .. })),
+            leave_out: |plan| leave_out_actions(plan, |it| matches!(it, Action::$variant { .. })),
+            means: [Means($means), ONLY_SQUALL, ONLY_SQUALL],
+        }
+    };
+}
+
 /// This place, if something is asked for there.
 fn at(is_asked: bool, place: Place) -> Vec<Place> {
     if is_asked { vec![place] } else { Vec::new() }
@@ -57,10 +69,6 @@ fn does(plan: &Plan, is_it: fn(&Action) -> bool) -> Vec<Place> {
     let faults = plan.faults.iter().enumerate().filter(|(_, fault)| is_it(&fault.action));
     let storms = plan.storms.iter().enumerate().filter(|(_, storm)| is_it(&storm.action));
     faults.map(|(i, _)| Place::Fault(i)).chain(storms.map(|(i, _)| Place::Storm(i))).collect()
-}
-
-const fn is_forced(action: &Action) -> bool {
-    matches!(action, Action::ForceVoters(_))
 }
 
 /// Whether it is a membership change that only Squall's Raft is asked for.
@@ -415,18 +423,8 @@ pub(super) const ROWS: &[Row] = &[
             ONLY_SQUALL,
         ],
     },
-    Row {
-        switch: "ForceVoters",
-        asked: |plan| does(plan, is_forced),
-        leave_out: |plan| leave_out_actions(plan, is_forced),
-        means: [Means("nodes restart as the only members"), ONLY_SQUALL, ONLY_SQUALL],
-    },
-    Row {
-        switch: "Configure",
-        asked: |plan| does(plan, |it| matches!(it, Action::Configure { .. })),
-        leave_out: |plan| leave_out_actions(plan, |it| matches!(it, Action::Configure { .. })),
-        means: [Means("settings change during the run"), ONLY_SQUALL, ONLY_SQUALL],
-    },
+    action!(ForceVoters, "nodes restart as the only members"),
+    action!(Configure, "settings change during the run"),
     Row {
         switch: "witness: true",
         asked: |plan| cluster(plan.extras.nodes.values().any(|own| own.witness), "nodes"),
@@ -439,12 +437,11 @@ pub(super) const ROWS: &[Row] = &[
         leave_out: |plan| plan.extras.nodes.values_mut().for_each(|own| own.voters = None),
         means: [Means("a node starts with its own list of voters"), ONLY_SQUALL, ONLY_SQUALL],
     },
-    Row {
-        switch: "TruncateLog",
-        asked: |plan| does(plan, |it| matches!(it, Action::TruncateLog { .. })),
-        leave_out: |plan| leave_out_actions(plan, |it| matches!(it, Action::TruncateLog { .. })),
-        means: [Means("an operator cuts off the tail of a log"), ONLY_SQUALL, ONLY_SQUALL],
-    },
+    action!(TruncateLog, "an operator cuts off the tail of a log"),
+    action!(StepDown, "a leader resigns without a successor"),
+    action!(Campaign, "an election timer runs out at once"),
+    action!(TakeSnapshot, "an operator asks for a snapshot"),
+    variation!(demote_old_voters: true, "voters that are replaced stay as learners"),
     variation!(snapshot_bytes, "how large a snapshot is on links"),
     variation!(max_snapshots_sent, "when a leader gives up on a follower"),
     variation!(compact_during_transfers: true, "a leader compacts entries that follow a snapshot on its way"),

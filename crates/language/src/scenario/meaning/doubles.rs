@@ -64,6 +64,7 @@ const fn lasts(action: &Action) -> bool {
         && !matches!(
             action,
             Action::Pause(_)
+                | Action::Suspend(_)
                 | Action::Drift { .. }
                 | Action::Skew { .. }
                 | Action::Flood { .. }

@@ -148,19 +148,13 @@ impl Check<'_> {
                 self.span(during, notes);
             }
             Expectation::InState { state, nodes, at_least, at_most, lasting, during } => {
-                super::triggers::check_state(&self.path.field("state"), state, self.setting, notes);
-                if let Some(highest) = nodes.and_then(|nodes| nodes.iter().last()) {
-                    super::node(&self.path.field("nodes"), highest, self.setting.nodes, notes);
-                }
-                let count = nodes.map_or(self.setting.nodes, |nodes| nodes.len());
-                if at_least > Some(count.into()) {
-                    notes.error(
-                        &self.path.field("at_least"),
-                        "there are not that many nodes",
-                        format!("write at most {count}"),
-                    );
-                }
-                self.limits((Some(at_least.unwrap_or(0).into()), at_most.map(u128::from)), "", notes);
+                super::triggers::check_count(
+                    &self.path,
+                    (state, nodes),
+                    (at_least, at_most),
+                    self.setting,
+                    notes,
+                );
                 self.ends_in_time(&self.path.field("lasting"), lasting.map(|it| Time::ZERO + it), notes);
                 self.span(during, notes);
             }

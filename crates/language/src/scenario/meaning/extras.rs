@@ -6,7 +6,7 @@ use crate::scenario::notes::Notes;
 use crate::scenario::path::Path;
 use crate::scenario::shape::{self, Scenario};
 use squall_core::ids::NodeId;
-use squall_core::plan::{Extras, Overrides};
+use squall_core::plan::{Action, Extras, Overrides};
 use squall_core::replica::{Options, Variations};
 use squall_core::time::{Duration, Time};
 use std::collections::{BTreeMap, BTreeSet};
@@ -50,7 +50,10 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
         (extras.deletes, extras.leave_busy) = (clients.deletes, clients.leave_busy);
         extras.discover_members = clients.discover_members;
     }
-    check_variations(&path.field("raft"), &extras.raft, &cluster.raft.options, notes);
+    let mut actions =
+        scenario.faults.iter().map(|it| &it.r#do).chain(scenario.storm.iter().map(|it| &it.r#do));
+    let orders_snapshots = actions.any(|it| matches!(it, Action::TakeSnapshot(_)));
+    check_variations(&path.field("raft"), (&cluster.raft.options, &extras.raft), orders_snapshots, notes);
     let (start, run) = (extras.clients_start, scenario.duration);
     if start > Time::ZERO && start >= Time::ZERO + run {
         let message = format!("the clients start at {start}, but the run ends at {run}");
@@ -73,8 +76,8 @@ fn check_waits(path: &Path<'_>, who: &str, waits: Option<(Duration, Duration)>, 
 
 pub(super) fn check_variations(
     path: &Path<'_>,
-    variations: &Variations,
-    raft: &Options,
+    (raft, variations): (&Options, &Variations),
+    takes_snapshots: bool,
     notes: &mut Notes<'_>,
 ) {
     check_waits(&path.field("candidate_timeout"), "a candidate", variations.candidate_timeout, notes);
@@ -97,7 +100,11 @@ pub(super) fn check_variations(
             notes.warn(&path, "leaders don't check their quorum", "add `check_quorum: true`, or remove it");
         }
     }
-    let snapshots = (raft.snapshot_every.is_some(), "nodes take no snapshots", "snapshot_every: 1000000");
+    let snapshots = (
+        takes_snapshots || raft.snapshot_every.is_some(),
+        "nodes take no snapshots",
+        "snapshot_every: 1000000",
+    );
     let sticky = (raft.sticky, "nodes are not sticky", "sticky: true");
     for (field, is_set, (has_effect, message, needed)) in [
         ("trailing_bytes", variations.trailing_bytes.is_some(), snapshots),

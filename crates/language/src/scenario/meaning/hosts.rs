@@ -60,8 +60,7 @@ pub(super) fn check_faults(plan: &Plan, setting: &Setting<'_>, notes: &mut Notes
             notes.error(&path.field("do"), "nothing is slow here", help);
         }
         Action::SlowStateMachine { costs, .. }
-            if costs.save.max(costs.load) > Duration::ZERO
-                && plan.all_options().all(|it| it.snapshot_every.is_none()) =>
+            if costs.save.max(costs.load) > Duration::ZERO && !plan.takes_snapshots() =>
         {
             let help = "let them take some: `raft: (snapshot_every: 10000)`";
             notes.warn(&path.field("do"), "nodes take no snapshots, so none is saved or loaded", help);
@@ -81,11 +80,14 @@ pub(super) fn check_faults(plan: &Plan, setting: &Setting<'_>, notes: &mut Notes
                 notes.error(&action.field("raft").field(name), message, "set it in `cluster.raft`");
             }
             super::cluster::check_raft(&action.field("raft"), &options, notes);
-            super::extras::check_variations(&action.field("raft"), &variations, &options, notes);
+            super::extras::check_variations(
+                &action.field("raft"),
+                (&options, &variations),
+                plan.takes_snapshots(),
+                notes,
+            );
         }
-        Action::RotIn { part: DiskPart::Snapshot, .. }
-            if plan.all_options().all(|it| it.snapshot_every.is_none()) =>
-        {
+        Action::RotIn { part: DiskPart::Snapshot, .. } if !plan.takes_snapshots() => {
             let help = "let them take some: `raft: (snapshot_every: 10000)`";
             notes.warn(&path.field("do"), "nodes take no snapshots, so none can rot", help);
         }

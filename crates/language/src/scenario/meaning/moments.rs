@@ -53,7 +53,7 @@ fn exact(
 /// Whether it takes nodes that are always there, so that it never waits.
 fn never_waits(action: &Action, setting: &Setting<'_>) -> bool {
     let Hits::Nodes(target) = action.hits() else { return false };
-    (action.takes_down() || matches!(action, Action::Pause(_) | Action::DiskFull(_)))
+    (action.takes_down() || matches!(action, Action::Pause(_) | Action::Suspend(_) | Action::DiskFull(_)))
         && matches!(
             setting.unnamed(*target),
             Target::Node(_) | Target::Nodes(_) | Target::All | Target::Majority | Target::Rest

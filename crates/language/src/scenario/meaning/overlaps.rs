@@ -254,7 +254,7 @@ fn exclusive(action: &Action, setting: &Setting<'_>) -> Option<(Kind, Whom)> {
     let Hits::Nodes(&target) = action.hits() else { return None };
     let kind = match action {
         _ if action.takes_down() => Kind::Down,
-        Action::Pause(_) => Kind::Paused,
+        Action::Pause(_) | Action::Suspend(_) => Kind::Paused,
         Action::DiskFull(_) => Kind::DiskFull,
         _ => return None,
     };

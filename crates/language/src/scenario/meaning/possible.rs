@@ -38,7 +38,11 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
                 || some(|it| {
                     matches!(
                         it,
-                        Action::Remove(_) | Action::Replace { .. } | Action::Demote(_) | Action::SetVoters(_)
+                        Action::Remove(_)
+                            | Action::Replace { .. }
+                            | Action::Demote(_)
+                            | Action::SetVoters(_)
+                            | Action::StepDown(_)
                     )
                 }),
             "leaders don't check their quorum",
@@ -63,7 +67,7 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
             "add a change to `faults`: `Remove(Node(1))`",
         ),
         Event::SnapshotTaken | Event::SnapshotInstalled | Event::SnapshotSent => unless(
-            plan.all_options().any(|it| it.snapshot_every.is_some()),
+            plan.takes_snapshots(),
             "nodes take no snapshots",
             "let them take some: `raft: (snapshot_every: 1000000)`",
         ),

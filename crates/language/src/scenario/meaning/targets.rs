@@ -38,6 +38,11 @@ pub(super) fn check_action(
     {
         return false;
     }
+    if let Action::StaleAddress { at, .. } = action
+        && at.iter().last().is_some_and(|last| !node(&path.field("at"), last, setting.nodes, notes))
+    {
+        return false;
+    }
     match action.hits() {
         Hits::Links(links) => {
             check_links(path, links, setting, notes);

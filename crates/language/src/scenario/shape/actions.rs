@@ -3,7 +3,7 @@
 use super::links::{CutLinks, HitLinks};
 use super::numbers::{PerSecond, Thousandths};
 use crate::scenario::described::{Entry, Fields, Group, Names, Reader, Text};
-use squall_core::ids::NodeId;
+use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, Corruption, StateCosts, Target, Tuning};
 use squall_core::replica;
 use squall_core::rng::{Distribution, Rate};
@@ -73,6 +73,16 @@ enum Kind {
     /// Nodes have new addresses, which the others learn at the end of the fault. Until then only answers and clients reach them.
     #[value(example = NewAddress(Node(1)))]
     NewAddress(Target),
+    /// Like `NewAddress`, but only some nodes still call the old address.
+    #[value(example = StaleAddress(of: Node(3), at: [1]))]
+    StaleAddress {
+        /// Which nodes have moved.
+        #[value(example = Node(3))]
+        of: Target,
+        /// Which nodes can't call them.
+        #[value(example = [1], limit = "nodes of the cluster")]
+        at: NodeSet,
+    },
     /// Nodes share another cluster id: they and the other nodes reject each other's messages. Clients reach both.
     #[value(example = NewClusterId(Node(1)))]
     NewClusterId(Target),
@@ -222,6 +232,9 @@ enum Kind {
     /// Processes stop: messages pile up and timers fire late.
     #[value(example = Pause(Minority))]
     Pause(Target),
+    /// Like `Pause`, but clocks stop too, as in a suspended VM: timers and leases go on where they were.
+    #[value(example = Suspend(Leader))]
+    Suspend(Target),
     /// Raft is stuck, but looks alive: nodes send and answer heartbeats. They take no requests or entries, and neither vote nor campaign.
     #[value(example = Hang(Leader))]
     Hang(Target),
@@ -267,6 +280,15 @@ enum Kind {
     /// The leader is asked to transfer its leadership to this node.
     #[value(example = Transfer(Follower(1)))]
     Transfer(Target),
+    /// Those of these nodes that lead become followers at once, without a successor.
+    #[value(example = StepDown(Leader))]
+    StepDown(Target),
+    /// Followers give their leader up, as if their election timeout had run out. Voters campaign; learners know no leader until they hear from one.
+    #[value(example = Campaign(Follower(1)))]
+    Campaign(Target),
+    /// Nodes take a snapshot at once, and compact their logs up to `trailing_bytes`.
+    #[value(example = TakeSnapshot(All))]
+    TakeSnapshot(Target),
     /// The leader is asked to add this node as a learner.
     #[value(example = AddLearner(Node(1)))]
     AddLearner(Target),

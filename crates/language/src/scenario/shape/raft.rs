@@ -58,6 +58,8 @@ pub(in crate::scenario) struct Raft {
     /// How large a snapshot is for `bandwidth` and `SizeLimit`, and so how many chunks it has. This takes no memory.
     #[value(without = "the size of the keys and values", example = 2000000000, range = 1..=1_000_000_000_000)]
     snapshot_bytes: Option<u64>,
+    /// Whether the voters that `Replace` and `SetVoters` take out stay as learners.
+    demote_old_voters: bool,
 }
 
 /// Copies these fields from and to [`Variations`], which can't be built field by field outside its crate.
@@ -81,7 +83,7 @@ variations! {
     candidate_timeout, wait_for_own_disk, resend_lost_entries, quorum_timeout, trailing_bytes, unchecked_changes,
     leader_not_sticky, sticky_against_transfers, pre_vote_ignores_logs, only_voters_campaign,
     ignore_unknown_candidates, unchecked_transfers, snapshot_transfer, snapshot_timeout, max_learners,
-    keep_log_for_followers, compact_during_transfers, max_snapshots_sent, snapshot_bytes
+    keep_log_for_followers, compact_during_transfers, max_snapshots_sent, snapshot_bytes, demote_old_voters
 }
 
 /// The same fields as [`Raft`], of which only the written ones count.

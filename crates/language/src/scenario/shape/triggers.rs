@@ -1,7 +1,7 @@
 //! What faults wait for, and storms.
 
 use super::references::FaultId;
-use squall_core::ids::{Index, NodeId};
+use squall_core::ids::{Index, NodeId, NodeSet};
 use squall_core::plan::{Action, Milestone, NodeState, Trigger};
 use squall_core::replica::Traffic;
 use squall_core::rng::Distribution;
@@ -63,7 +63,7 @@ pub(in crate::scenario) struct Storm {
     #[value(without = "at once", example = Uniform("0ms", "5ms"))]
     pub after: Option<Distribution>,
     /// The time between the beginnings of two faults. With `on`, how long further events are ignored after one.
-    #[value(without = "1ms with `on`, else required", example = Exponential(mean: "10s"), limit = "at least 1ms on average")]
+    #[value(without = "with `on` 1ms for each node, else required", example = Exponential(mean: "10s"), limit = "at least 1ms on average")]
     pub every: Option<Distribution>,
     /// How long each fault lasts. Some may last longer than the storm.
     #[value(without = "required, unless it is done at once", example = Uniform("75ms", "2s"))]
@@ -129,6 +129,41 @@ enum Deed {
     NodeStopped,
     /// A node compacts its log.
     LogCompacted,
+    /// A leader begins to send a snapshot. The peer is its receiver.
+    SnapshotSent,
+    /// A node goes down: it crashes, is stopped, or stops by itself.
+    NodeCrashed,
+    /// A leader finds that a new voter has caught up.
+    LearnerCaughtUp,
+    /// A node refuses a membership change.
+    ChangeRefused,
+    /// A leader gives a membership change up.
+    ChangeAborted,
+    /// A node refuses a leadership transfer. The peer is the successor that was asked for.
+    TransferRefused,
+    /// A leader gives a leadership transfer up. The peer is its successor.
+    TransferAborted,
+    /// A node's call is not answered in time. The peer is the node that it called.
+    CallFailed,
+    /// A number of nodes have been in a state together. It happens again each time that as long has passed. There is no `EventNode`.
+    #[value(example = InState(state: Leading, at_least: 2, lasting: "1s"), limit = "not in profiles")]
+    InState {
+        /// Which state.
+        #[value(example = Leading)]
+        state: NodeState,
+        /// Which nodes count.
+        #[value(without = "all, also spares", example = [2, 3], limit = "nodes of the cluster")]
+        nodes: Option<NodeSet>,
+        /// At least this many of them. Without any limit all of them have to be in the state.
+        #[value(example = 2, range = 0..=255)]
+        at_least: Option<u32>,
+        /// At most this many of them.
+        #[value(example = 2, range = 0..=255)]
+        at_most: Option<u32>,
+        /// For how long, without a break.
+        #[value(default = "1ms", example = "1s", limit = "at least 1ms")]
+        lasting: Duration,
+    },
 }
 
 /// Something that is true of a node for a while.
@@ -136,7 +171,7 @@ enum Deed {
 enum State {
     /// Its process exists, paused or not.
     Up,
-    /// It has no process. Of the other states it can then be only `Behind`, `Voter`, `Learner` or `NoMember`.
+    /// It has no process. Of the other states it can then be only `Behind`, `NeedsSnapshot`, `Voter`, `Learner` or `NoMember`.
     Down,
     /// Its process is paused.
     Paused,
@@ -171,4 +206,6 @@ enum State {
     /// Its log has at least this many entries that are not compacted.
     #[value(example = LogLength(5000), range = 1..=1_000_000_000)]
     LogLength(u32),
+    /// It is a member, and the leader has compacted entries that it lacks.
+    NeedsSnapshot,
 }

@@ -36,7 +36,7 @@ pub(super) fn check_storms(
         let path = path.item(i);
         let DrawnStorm { on, after, .. } = written[i];
         check_event((&path, "on"), on, &storm.action, STORM_HELP, notes);
-        if matches!(on, Some(Trigger::Stays(..))) {
+        if on.and_then(Trigger::state).is_some() {
             let help = "put it into the `storm` of a scenario, and run that with `--seeds`";
             notes.error(&path.field("on"), "random runs wait for no state of a node", help);
         }

@@ -1,0 +1,55 @@
+//! What operators ask of a running node.
+
+use super::{Host, Setup};
+use crate::ids::NodeId;
+use crate::net::Wire;
+use crate::replica::{Change, ChangeStep, Function, Input, NoChange, NoTransfer, Order, TransferStep};
+use crate::rpc::access::{self, Right};
+use crate::trace::{Body, Observer};
+
+impl Host {
+    /// Gives its replica an order, unless it is paused or down, or waits to join.
+    pub(crate) fn order<O: Observer>(&mut self, order: Order, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
+        let listens = self.is_running() && !self.waits_to_join();
+        if let Some(process) = self.process.as_mut().filter(|_| listens) {
+            process.replica.obey(self.clock.local_time(wire.now), order);
+            self.step(Input::Wake, setup, wire);
+        }
+    }
+
+    /// Asks for a leadership transfer to another node, as an operator would. A process that is paused or down can't
+    /// answer, which is recorded as a refusal.
+    pub fn transfer<O: Observer>(&mut self, to: NodeId, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
+        if self.allows_operator(Function::Transfer) {
+            self.step(Input::Transfer { to }, setup, wire);
+        } else {
+            wire.trace
+                .effect(self.address(), Body::Transfer { to, step: TransferStep::Refused(NoTransfer::Down) });
+        }
+    }
+
+    /// Makes its replica campaign at once, unless it is paused or down.
+    pub fn campaign<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
+        if self.is_running() {
+            self.step(Input::Campaign, setup, wire);
+        }
+    }
+
+    /// Asks for a membership change, as an operator would. A process that is paused or down can't answer, which is
+    /// recorded as a refusal.
+    pub fn change<O: Observer>(&mut self, change: Change, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
+        if self.allows_operator(Function::ChangeMembership) {
+            self.step(Input::ChangeMembership(change), setup, wire);
+        } else {
+            let why = if self.is_running() { NoChange::NotLeader } else { NoChange::Down };
+            let step = ChangeStep::Refused(why);
+            wire.trace.effect(self.address(), Body::Change { change, step });
+        }
+    }
+
+    /// Whether its replica serves this request of an operator in its current role.
+    fn allows_operator(&self, function: Function) -> bool {
+        let role = self.status().filter(|_| self.is_running()).map(|status| status.role);
+        role.is_some_and(|role| access::right(role, function) == Right::Allow)
+    }
+}
