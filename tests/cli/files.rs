@@ -196,7 +196,8 @@ fn a_scenario_may_come_through_a_pipe() {
     let file = squall(["run", "scenarios/leader-crash.ron"]);
     assert_eq!(super::digest(&stdout(&output)), super::digest(&stdout(&file)));
     assert!(folder.path().join("leader-crash.txt").exists(), "named as the scenario");
-    for command in [&["check"][..], &["explain"], &["resolve"], &["run", "--seeds", "0..2"]] {
+    for command in [&["check"][..], &["explain", "--trials", "2"], &["resolve"], &["run", "--seeds", "0..2"]]
+    {
         exits(&piped(&[command, &["-"]].concat(), &text), 0);
     }
     assert!(!stdout(&piped(&["run", "-"], &text)).contains(" - --seed"), "the input is used up");
@@ -255,7 +256,7 @@ fn what_comes_with_squall_is_called_by_its_name() {
     assert_eq!(super::digest(&stdout(&output)), super::digest(&stdout(&file)));
     for arguments in [
         &["check", "leader-crash", "quick", "lan-crash", "reads/by-log"][..],
-        &["explain", "leader-crash"],
+        &["explain", "leader-crash", "--trials", "2"],
         &["resolve", "leader-crash"],
         &["run", "leader-crash", "cold-start", "--report", "reports"],
         &["study", "lan-crash", "--seeds", "0..1", "-q"],

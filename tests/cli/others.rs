@@ -252,13 +252,13 @@ const OUTLIVED: &str = "scenarios/findings/raft-rs-lease-outlived.ron";
 fn commands_that_run_something_take_the_implementation() {
     let with = ["--implementation", "RaftRs"];
     let run = |arguments: &[&str]| squall([arguments, &with].concat());
-    let explained = run(&["explain", OUTLIVED]);
+    let explained = run(&["explain", OUTLIVED, "--trials", "2"]);
     exits(&explained, 0);
     let text = stdout(&explained);
     assert!(text.starts_with("raft-rs-lease-outlived  seed 2 with RaftRs: "), "{text}");
     assert!(text.contains("Broken rule  linearizability"), "{text}");
-    assert!(!stdout(&squall(["explain", OUTLIVED])).contains("Broken rule"));
-    let document = parsed(&run(&["explain", "quick", "--seed", "3", "--json"]));
+    assert!(!stdout(&squall(["explain", OUTLIVED, "--trials", "0"])).contains("Broken rule"));
+    let document = parsed(&run(&["explain", "quick", "--seed", "3", "--trials", "2", "--json"]));
     assert_eq!(document["implementation"], "RaftRs");
     // A script names it, and so is the same run without the option.
     let script = run(&["resolve", "scenarios/leader-crash.ron"]);

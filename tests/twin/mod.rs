@@ -13,7 +13,7 @@ use clients::{Asked, Command, Requests};
 use leaders::{Moment as Led, Span as Vacancy, Turn};
 use squall::check::Verdict;
 use squall::fuzz::draw;
-use squall::ids::{NodeId, Term};
+use squall::ids::{Address, Index, NodeId, Term};
 use squall::plan::{Arrival, Event, Expectation, Goodput, Moment, Plan, Property, Span};
 use squall::report::{Judgement, Judges, Outcome, Report};
 use squall::rng::{Rate, Stream, below};
@@ -28,6 +28,12 @@ use std::sync::atomic::{AtomicU64, Ordering};
 pub struct Twin<'a> {
     plan: &'a Plan,
     records: &'a [Record],
+    /// The records without the routine of messages and entries, which would make searches slow.
+    notable: Vec<Record>,
+    /// The highest index that any node knew to be committed, from when on.
+    commits: Vec<(Time, Index)>,
+    /// What each node's state machine had applied, from when on.
+    applied: BTreeMap<Address, Vec<(Time, Index)>>,
     end: Time,
     /// The minimum election timeout. A healthy cluster answers within it.
     patience: Duration,
@@ -44,7 +50,22 @@ impl<'a> Twin<'a> {
         let operations = clients::operations(plan, records);
         let requests = clients::requests(records, &operations);
         let (patience, commands) = (plan.cluster.raft.election_timeout.0, clients::commands(records));
-        Self { plan, records, end, patience, moments, turns, operations, requests, commands }
+        let notable = records.iter().filter(|record| !is_routine(&record.body)).copied().collect();
+        let (commits, applied) = settled::progress(records);
+        Self {
+            plan,
+            records,
+            notable,
+            commits,
+            applied,
+            end,
+            patience,
+            moments,
+            turns,
+            operations,
+            requests,
+            commands,
+        }
     }
 
     fn leader_at(&self, at: Time) -> Option<(NodeId, Term)> {
@@ -70,7 +91,7 @@ impl<'a> Twin<'a> {
 
     fn moment(&self, moment: Moment) -> Option<Time> {
         let first = |is: &dyn Fn(&Body) -> bool| {
-            self.records.iter().find(|record| is(&record.body)).map(|record| record.time)
+            self.notable.iter().find(|record| is(&record.body)).map(|record| record.time)
         };
         let time = match moment {
             Moment::Start => Some(Time::ZERO),
@@ -169,18 +190,18 @@ impl<'a> Twin<'a> {
                 unreachable!("tests/duties.rs has these")
             }
             Expectation::TermAtMost(bound) => {
-                let terms = self.records.iter().filter_map(|record| match record.body {
+                let terms = self.notable.iter().filter_map(|record| match record.body {
                     Body::Booted { term, .. } | Body::RoleChanged { term, .. } => Some(term),
                     _ => None,
                 });
                 terms.max().filter(|term| *term > Term::ZERO).and_then(|term| is(term.0 <= bound))
             }
-            Expectation::Sometimes(event) => is(events::happened(event, self.records, &self.turns)),
-            Expectation::Never(event) => is(!events::happened(event, self.records, &self.turns)),
+            Expectation::Sometimes(event) => is(events::happened(event, &self.notable, &self.turns)),
+            Expectation::Never(event) => is(!events::happened(event, &self.notable, &self.turns)),
             Expectation::Linearizable => is(!is_violated(Property::Linearizability, report)?),
             Expectation::ExactlyOnce => is(!is_violated(Property::ExactlyOnce, report)?),
             Expectation::Violates(Property::SoundImplementation) => {
-                is(self.records.iter().any(|it| matches!(it.body, squall::trace::Body::Panicked { .. })))
+                is(self.notable.iter().any(|it| matches!(it.body, squall::trace::Body::Panicked { .. })))
             }
             Expectation::Violates(property) => is(is_violated(property, report)?),
             _ => is(measures::holds(self, expectation)?),
@@ -220,6 +241,25 @@ impl<'a> Twin<'a> {
         let own = clients::windows(&self.operations, self.patience, self.end);
         differ.note("windows without service", &windows, &own);
     }
+}
+
+/// Whether a record is of a frequent kind that shows no event, fault, role or membership.
+const fn is_routine(body: &Body) -> bool {
+    matches!(
+        body,
+        Body::Woke
+            | Body::Sent { .. }
+            | Body::Held { .. }
+            | Body::Delivered { .. }
+            | Body::Waited { .. }
+            | Body::Invoked { .. }
+            | Body::Accepted { .. }
+            | Body::Appended { .. }
+            | Body::Flushed { .. }
+            | Body::Committed { .. }
+            | Body::Applied { .. }
+            | Body::Acknowledged { .. }
+    )
 }
 
 /// Where a report and its twin differ.

@@ -1,12 +1,12 @@
 //! Whether a core has settled, step by step.
 
 use super::Twin;
-use squall::ids::{Index, NodeId, Term};
+use squall::ids::{Address, Index, NodeId, Term};
 use squall::replica::{Members, Role};
 use squall::report::Judgement;
 use squall::time::{Duration, Time};
 use squall::trace::{Body, MembersPart, Record, StopReason};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 pub fn judge(twin: &Twin<'_>, within: Duration) -> Option<Judgement> {
     let settle = twin.plan.settle?;
@@ -15,7 +15,7 @@ pub fn judge(twin: &Twin<'_>, within: Duration) -> Option<Judgement> {
     }
     let (from, loaded, long_ago) =
         (settle.from, settle.loaded(), Time::ZERO + (twin.end.since(Time::ZERO + within)));
-    let named = twin.records.iter().find_map(|record| match record.body {
+    let named = twin.notable.iter().find_map(|record| match record.body {
         Body::SettledFor { nodes } => Some(nodes.iter().collect()),
         _ => None,
     });
@@ -68,7 +68,7 @@ pub fn judge(twin: &Twin<'_>, within: Duration) -> Option<Judgement> {
     let voters: Vec<NodeId> = self::members(twin, twin.end).voters.iter().collect();
     let left = voters.iter().filter(|voter| !is_lost(twin, **voter)).count();
     let beset: BTreeSet<NodeId> = twin
-        .records
+        .notable
         .iter()
         .filter_map(|record| match record.body {
             Body::Beset { nodes } => Some(nodes.iter()),
@@ -90,12 +90,7 @@ pub fn nobody_lags(twin: &Twin<'_>, within: Duration) -> Option<bool> {
 
 /// The highest index that any node knew to be committed by then.
 fn committed(twin: &Twin<'_>, by: Time) -> Index {
-    let known =
-        twin.records.iter().take_while(|record| record.time <= by).filter_map(|record| match record.body {
-            Body::Committed { index, .. } => Some(index),
-            _ => None,
-        });
-    known.max().unwrap_or(Index::ZERO)
+    twin.commits.iter().rfind(|(at, _)| *at <= by).map_or(Index::ZERO, |(_, index)| *index)
 }
 
 /// The members at that time, according to the last leader.
@@ -103,7 +98,7 @@ pub fn members(twin: &Twin<'_>, by: Time) -> Members {
     let led = twin.turns.iter().filter(|turn| turn.at <= by && turn.now.0 == Role::Leader);
     let last: Option<(Term, NodeId)> = led.map(|turn| (turn.now.1, turn.node)).max();
     let (mut members, mut told) = (twin.plan.cluster.members(), Members::default());
-    for record in twin.records.iter().take_while(|record| record.time <= by) {
+    for record in twin.notable.iter().take_while(|record| record.time <= by) {
         if last.is_none_or(|(_, node)| record.node != node.into()) {
             continue;
         }
@@ -127,16 +122,30 @@ fn is_lost(twin: &Twin<'_>, node: NodeId) -> bool {
         _ => None,
     };
     let of_node = |record: &&Record| record.node == node.into();
-    twin.records.iter().rev().filter(of_node).find_map(tells).unwrap_or(false)
+    twin.notable.iter().rev().filter(of_node).find_map(tells).unwrap_or(false)
 }
 
-/// What a node's state machine had applied, from when on. A start begins anew.
-fn applied(twin: &Twin<'_>, node: NodeId) -> Vec<(Time, Index)> {
-    let of_node = twin.records.iter().filter(|record| record.node == node.into());
-    let tells = |record: &Record| match record.body {
-        Body::Booted { .. } => Some((record.time, Index::ZERO)),
-        Body::Applied { index, .. } | Body::Restored { index, .. } => Some((record.time, index)),
-        _ => None,
-    };
-    of_node.filter_map(tells).collect()
+fn applied<'t>(twin: &'t Twin<'_>, node: NodeId) -> &'t [(Time, Index)] {
+    twin.applied.get(&node.into()).map_or(&[], Vec::as_slice)
+}
+
+/// Indexes, each with the time from which it holds.
+type Progress = Vec<(Time, Index)>;
+
+/// The highest commit index of any node, and what each state machine had applied. A start begins anew.
+pub fn progress(records: &[Record]) -> (Progress, BTreeMap<Address, Progress>) {
+    let (mut commits, mut applied) = (Progress::new(), BTreeMap::<_, Progress>::new());
+    for record in records {
+        match record.body {
+            Body::Committed { index, .. } if commits.last().is_none_or(|(_, highest)| index > *highest) => {
+                commits.push((record.time, index));
+            }
+            Body::Booted { .. } => applied.entry(record.node).or_default().push((record.time, Index::ZERO)),
+            Body::Applied { index, .. } | Body::Restored { index, .. } => {
+                applied.entry(record.node).or_default().push((record.time, index));
+            }
+            _ => {}
+        }
+    }
+    (commits, applied)
 }

@@ -304,12 +304,13 @@ fn offset(text: &str, position: ron::error::Position) -> usize {
 
 /// The white space of RON.
 fn is_blank(c: char) -> bool {
-    c.is_ascii_whitespace() || "\x0B\u{85}\u{200E}\u{200F}\u{2028}\u{2029}".contains(c)
+    c.is_ascii_whitespace()
+        || matches!(c, '\x0B' | '\u{85}' | '\u{200E}' | '\u{200F}' | '\u{2028}' | '\u{2029}')
 }
 
 /// Whether a word or a number may have this character.
 fn is_of_word(c: char) -> bool {
-    !is_blank(c) && !c.is_control() && !"()[]{},:;=\"'/#".contains(c)
+    c.is_ascii_alphanumeric() || !is_blank(c) && !c.is_control() && !"()[]{},:;=\"'/#".contains(c)
 }
 
 /// How long the block comment is that the text begins with; none if it never ends.
