@@ -7,7 +7,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 squall=$(realpath "${1:-target/release/squall}")
 if ! command -v parallel >/dev/null; then
-    { [ "$(id -u)" = 0 ] && apt-get install -y -qq parallel >/dev/null 2>&1; } || true
+    { [ "$(id -u)" = 0 ] && apt-get update -qq && apt-get install -y -qq parallel; } >/dev/null 2>&1 || true
 fi
 if ! command -v parallel >/dev/null; then
     echo "skipped: GNU parallel is not installed, and can't be (Debian: apt-get install parallel)"
@@ -20,12 +20,12 @@ runs=(quick --seeds 0..1200)
 "$squall" fuzz "${runs[@]}" --shard 1/1 --out "$folder/one" --quiet >/dev/null
 
 # --retries makes a shard again that did not end well.
-parallel --will-cite --jobs 4 --retries 3 \
-    "$squall" fuzz "${runs[@]}" --jobs 1 --shard '{}/4' --out "$folder/four" --quiet ::: 1 2 3 4 >/dev/null &
+parallel --will-cite --jobs 4 --retries 3 echo '$$' ">$folder/pid-{};" \
+    exec "$squall" fuzz "${runs[@]}" --jobs 1 --shard '{}/4' --out "$folder/four" --quiet ::: 1 2 3 4 >/dev/null &
 all=$!
 victim="$folder/four/results-3-of-4.jsonl"
 until [ -f "$victim" ] && [ "$(wc -l <"$victim")" -ge 20 ]; do sleep 0.05; done
-pkill -KILL -f -- "--shard 3/4 --out $folder/four"
+kill -KILL "$(<"$folder/pid-3")"
 before=$(wc -l <"$victim")
 echo "killed shard 3 of 4 after $before lines"
 wait "$all"

@@ -10,39 +10,38 @@ skip() {
     echo "skipped: $*"
     exit 0
 }
-[ "$(id -u)" = 0 ] || skip "Slurm's daemons are started as root"
-if ! command -v slurmctld slurmd munged >/dev/null; then
-    command -v apt-get >/dev/null || skip "Slurm is not installed, and there is no apt-get"
-    DEBIAN_FRONTEND=noninteractive apt-get install -y -qq slurm-wlm munge >/dev/null 2>&1 || skip "Slurm can't be installed"
+if [ "$$" != 1 ] || [ "${2:-}" != --isolated ]; then
+    [ "$(id -u)" = 0 ] || skip "Slurm's daemons are started as root"
+    has_all() { for program in slurmctld slurmd munged ip; do command -v "$program" >/dev/null || return 1; done; }
+    if ! has_all; then
+        command -v apt-get >/dev/null || skip "Slurm is not installed, and there is no apt-get"
+        export DEBIAN_FRONTEND=noninteractive
+        { apt-get update -qq && apt-get install -y -qq slurm-wlm munge iproute2; } >/dev/null 2>&1 || true
+    fi
+    has_all || skip "Slurm can't be installed"
+    # In these namespaces the daemons have only a loopback interface, and end with this script.
+    isolated=(unshare --net --uts --pid --fork --kill-child --mount-proc)
+    "${isolated[@]}" true 2>/dev/null || skip "namespaces can't be made"
+    folder=$(mktemp -d)
+    trap 'rm -rf "$folder"' EXIT
+    timeout 600 "${isolated[@]}" tests/cluster/slurm.sh "$squall" --isolated "$folder"
+    exit
 fi
-command -v slurmctld >/dev/null && command -v slurmd >/dev/null && command -v munged >/dev/null || skip "Slurm lacks a daemon"
 
-folder=$(mktemp -d)
+folder=$3
 chmod 755 "$folder"
-cleanup() {
-    scancel --full --state=RUNNING --name=squall >/dev/null 2>&1 || true
-    pkill -x slurmd || true
-    pkill -x slurmctld || true
-    pkill -x munged || true
-    # They write down their state before they end. For half a minute at most.
-    for _ in $(seq 60); do
-        pgrep -x 'slurm(d|ctld)' >/dev/null || break
-        sleep 0.5
-    done
-    rm -rf "$folder"
-}
-trap cleanup EXIT
-
-host=$(hostname -s)
-mkdir -p /etc/slurm /run/munge "$folder/state" "$folder/spool"
-[ -s /etc/munge/munge.key ] || { dd if=/dev/urandom of=/etc/munge/munge.key bs=1024 count=1 status=none; }
-chown munge: /etc/munge/munge.key /run/munge
-chmod 400 /etc/munge/munge.key
-cat >/etc/slurm/slurm.conf <<CONF
+mkdir "$folder/state" "$folder/spool"
+ip link set lo up
+# Slurm resolves names only if some interface has another address than 127.0.0.1.
+ip address add 127.0.0.2/8 dev lo
+hostname localhost
+export SLURM_CONF=$folder/slurm.conf
+cat >"$SLURM_CONF" <<CONF
 ClusterName=squall
-SlurmctldHost=$host
+SlurmctldHost=localhost
 SlurmUser=root
 AuthType=auth/munge
+AuthInfo=socket=$folder/munge.socket
 ProctrackType=proctrack/linuxproc
 TaskPlugin=task/none
 SelectType=select/cons_tres
@@ -50,13 +49,17 @@ StateSaveLocation=$folder/state
 SlurmdSpoolDir=$folder/spool
 SlurmctldLogFile=$folder/slurmctld.log
 SlurmdLogFile=$folder/slurmd.log
+SlurmctldPidFile=$folder/slurmctld.pid
+SlurmdPidFile=$folder/slurmd.pid
 ReturnToService=2
-NodeName=$host CPUs=$(nproc) State=UNKNOWN
-PartitionName=all Nodes=$host Default=YES MaxTime=INFINITE State=UP
+NodeName=localhost CPUs=$(nproc) State=UNKNOWN
+PartitionName=all Nodes=localhost Default=YES MaxTime=INFINITE State=UP
 CONF
-echo "CgroupPlugin=cgroup/v1" >/etc/slurm/cgroup.conf
+echo "CgroupPlugin=cgroup/v1" >"$folder/cgroup.conf"
 
-pgrep -x munged >/dev/null || runuser -u munge -- munged --force
+(umask 077 && head -c 1024 /dev/urandom >"$folder/munge.key")
+munged --force --key-file="$folder/munge.key" --socket="$folder/munge.socket" --pid-file="$folder/munge.pid" \
+    --log-file="$folder/munge.log" --seed-file="$folder/munge.seed"
 slurmctld
 slurmd
 # Until the node is there, for a minute at most.
