@@ -45,7 +45,11 @@ fn events(text: &str) -> Vec<(String, Clock)> {
     let parser = regex::Regex::new(lines.next().expect("a parser")).expect("an expression");
     assert_eq!(lines.next(), Some(""), "no delimiter: there is one run");
     let log = lines.next().expect("a log");
-    let events = parser.captures_iter(log).map(|found| {
+    // An event has two lines. Searching all at once would be slow.
+    let lines: Vec<&str> = log.lines().collect();
+    let events = lines.chunks(2).map(|event| {
+        let event = event.join("\n");
+        let found = parser.captures(&event).expect("an event");
         assert!(!found["event"].is_empty());
         (found["host"].to_owned(), serde_json::from_str(&found["clock"]).expect("a clock"))
     });
