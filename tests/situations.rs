@@ -248,6 +248,22 @@ fn outages_are_put_down_to_these_faults() {
 }
 
 #[test]
+fn the_outcome_of_a_change_stands_at_the_request_that_began_it() {
+    let faults = r#"(at: "1s", do: Crash(Node(4))), (at: "2s", do: Promote(Node(4))), (at: "3s", do: Promote(Node(4)))"#;
+    let report = shows("learners: 1", faults, "Sometimes(ChangeAborted)");
+    let outcomes: Vec<_> =
+        report.faults.iter().filter_map(|it| it.outcome.as_ref()?.split(':').next()).collect();
+    assert_eq!(outcomes, ["given up", "refused"]);
+}
+
+#[test]
+fn a_removed_node_does_not_lag_when_nobody_leads() {
+    let faults = r#"(at: "1s", do: Transfer(Node(2))), (at: "2s", do: Crash(Node(1))), (at: "3s", do: Remove(Node(1))),
+        (at: "5s", do: Crash(Node(2)))"#;
+    assert!(shows("", faults, "").laggards.iter().all(|laggard| laggard.node.0 != 1));
+}
+
+#[test]
 fn a_failed_state_names_the_nodes_that_made_it_fail() {
     let plan = situation("", r#"(at: "2s", do: Crash(Node(3)))"#, "InState(state: Down, at_most: 0)");
     let why = "at 2.000s the state held for n3; the expectation was met for 2.00s from 0.000s on";

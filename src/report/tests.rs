@@ -99,9 +99,12 @@ fn faults_are_told_with_whom_they_hit() {
     assert_eq!(rows[2], "faults[1] crash n2 0.100s 0.300s");
     assert_eq!(rows[3], "storm[0] partition n1-n2 0.400s the end");
     assert_eq!(rows[4], "faults[2] pause skipped: what it waited for never came - -");
-    assert_eq!(rows[5], "storm[0] transfer skipped: its targets could not be named - -");
+    assert_eq!(rows[5], "storm[0] transfer skipped: no such target, or no leader - -");
     assert!(text.contains("note: skipped faults[2]: "), "{text}");
-    assert!(text.contains("note: skipped 1 fault: their targets did not exist at that moment"), "{text}");
+    assert!(
+        text.contains("note: skipped 1 fault: at that moment there was no such target, or no leader"),
+        "{text}"
+    );
 }
 
 /// n1 and n2 lead the same term.

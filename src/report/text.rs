@@ -322,7 +322,7 @@ impl Page<'_> {
         let skipped = of_storms.filter(|fault| fault.from_ns.is_none()).count() as u64;
         if skipped > 0 {
             let faults = counted(skipped, "fault");
-            self.note(&format!("skipped {faults}: their targets did not exist at that moment"));
+            self.note(&format!("skipped {faults}: at that moment there was no such target, or no leader"));
         }
     }
 

@@ -101,7 +101,8 @@ impl Row<'_> {
             Some(_) => format!("flap, {}", counted(*times, "time")),
             None => format!("{}{strength}", first.action),
         };
-        let is_done_at_once = matches!(first.action, ActionKind::Step | ActionKind::Rot);
+        let asks_leader = first.action == ActionKind::Transfer || first.action.changes_members();
+        let is_done_at_once = first.is_done_at_once() && !asks_leader;
         let until = match (first.from_ns, &first.outcome) {
             (None, _) => "-".into(),
             (Some(_), Some(came)) => wrap(came, outcome),

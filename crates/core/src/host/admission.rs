@@ -32,8 +32,8 @@ enum NotAdmitted {
     Redirected(Asker),
     /// It is a client's command that can't be stored.
     Unwritable(Asker),
-    /// It was passed on, to the leader or back to a client.
-    Forwarded,
+    /// The host has dealt with it: it has forwarded it, or answered it by itself.
+    Handled,
 }
 
 impl From<Rejection> for NotAdmitted {
@@ -184,15 +184,21 @@ impl Process {
             (false, FORWARDED_REPLY, Some(forwarding)) => {
                 let Asker { client, call } = forwarding.take_asker((from, header.call))?;
                 self.send_for_client(CLIENT_REPLY, (client, call), payload, setup, wire);
-                return Err(NotAdmitted::Forwarded);
+                return Err(NotAdmitted::Handled);
             }
             (false, ..) => return Err(NotAdmitted::denied(Denial::Function, header, payload, setup)),
         };
         let (command, _) = decode_command(payload).ok_or(Rejection::Undecodable)?;
         let asker = Asker { client: from, call: header.call };
+        if self.reads.local_readers.contains(&from)
+            && let Some(key) = command.reads()
+        {
+            self.read_locally(asker, key, setup, wire);
+            return Err(NotAdmitted::Handled);
+        }
         if access::right(self.status.role, function_of(&command, setup)) != Right::Allow {
             let is_forwarded = self.forward(asker, payload, setup, wire);
-            return Err(if is_forwarded { NotAdmitted::Forwarded } else { NotAdmitted::Redirected(asker) });
+            return Err(if is_forwarded { NotAdmitted::Handled } else { NotAdmitted::Redirected(asker) });
         }
         if setup.options.reads.by != ReadBy::Log
             && let Some(key) = command.reads()
@@ -219,7 +225,7 @@ impl Process {
             NotAdmitted::Rejected(why) => Body::Rejected { from, why },
             NotAdmitted::Denied(why, function) => Body::Denied { from, function, why },
             NotAdmitted::Stale(kind) => Body::Stale { from, kind },
-            NotAdmitted::Forwarded => return,
+            NotAdmitted::Handled => return,
             NotAdmitted::Unwritable(asker) => {
                 let request = self.number_request(Some(asker));
                 return self.refuse(request, Refusal::Busy, setup, wire);

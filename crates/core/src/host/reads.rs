@@ -7,7 +7,7 @@
 use super::Setup;
 use super::process::Process;
 use super::requests::Asker;
-use crate::ids::{Index, RequestId};
+use crate::ids::{Address, Index, RequestId};
 use crate::net::Wire;
 use crate::replica::{Input, ReadRight};
 use crate::rpc::store::Reply;
@@ -17,6 +17,8 @@ use std::collections::BTreeMap;
 /// Reads without an answer yet.
 #[derive(Debug, Default)]
 pub(super) struct Reads {
+    /// The clients whose reads are answered without asking the replica.
+    pub(super) local_readers: Vec<Address>,
     /// Reads that the replica has not decided on.
     undecided: BTreeMap<RequestId, Read>,
     /// Reads that wait for an entry to be applied, by its index.
@@ -61,6 +63,22 @@ impl Process {
         let request = self.number_request(None);
         self.reads.undecided.insert(request, Read { asker, key });
         Input::Read { request }
+    }
+
+    /// Answers a read from the state machine as it is, unless that hangs.
+    #[cold]
+    pub(super) fn read_locally<O: Observer>(
+        &mut self,
+        asker: Asker,
+        key: u32,
+        setup: &Setup<'_>,
+        wire: &mut Wire<'_, O>,
+    ) {
+        let request = self.number_request(None);
+        self.reads.waiting.insert((self.applied(), request), (Read { asker, key }, ReadRight::Local));
+        if !self.is_stalled {
+            self.serve_reads(setup, wire);
+        }
     }
 
     /// Serves the reads whose entry is applied.

@@ -3,6 +3,7 @@
 use super::forwarding::Forwarding;
 use super::process::Process;
 use super::{Host, Setup};
+use crate::ids::Address;
 use crate::replica::{Class, Options, Traffic, Variations};
 use crate::rng::Rate;
 use crate::time::Time;
@@ -15,6 +16,8 @@ pub(crate) struct Settings {
     pub(crate) blocking: bool,
     pub(crate) serial_calls: bool,
     pub(crate) forwards: bool,
+    /// The clients whose reads it answers without asking its replica, in order.
+    pub(crate) local_readers: Vec<Address>,
     pub(crate) send_queue: Option<u32>,
 }
 
@@ -29,6 +32,7 @@ impl Settings {
         process.replica.vary(self.variations);
         process.chunk_bytes = self.chunk_bytes();
         process.send_queue = self.send_queue;
+        process.reads.local_readers.clone_from(&self.local_readers);
         process.serial = self.serial_calls.then(Box::default);
         process.forwarding = self.forwards.then(|| Box::new(Forwarding::new(process.status.term)));
     }

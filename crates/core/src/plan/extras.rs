@@ -57,6 +57,11 @@ impl Extras {
         (1..).map(ClientId).zip(groups)
     }
 
+    /// Whether a group of clients accepts reads that are out of date.
+    pub fn has_local_readers(&self) -> bool {
+        self.groups.iter().any(|group| group.local_reads)
+    }
+
     /// The links of clients that run along the link between these nodes.
     pub(crate) fn client_links_along(
         &self,
@@ -84,6 +89,8 @@ pub struct ClientGroup {
     pub beside: Option<NodeId>,
     /// Their own shares of operations, if any.
     pub mix: Option<Mix>,
+    /// Whether any node answers their reads from its own state.
+    pub local_reads: bool,
 }
 
 /// The name of a group of clients. It is interned, so that expectations can be copied.

@@ -75,6 +75,8 @@ pub enum Trigger {
     TransferAborted,
     /// A node's call is not answered in time. The peer is the node that it called.
     CallFailed,
+    /// A node begins to follow a leader, the peer.
+    LeaderFollowed,
     /// The number of nodes in a state has been within limits for a time. It happens again each time that as long has passed.
     InState {
         /// The state.
@@ -116,6 +118,7 @@ impl Trigger {
                 | Self::TransferAborted
                 | Self::SnapshotSent
                 | Self::CallFailed
+                | Self::LeaderFollowed
                 | Self::Sent(_)
         )
     }

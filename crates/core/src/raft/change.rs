@@ -95,6 +95,12 @@ impl Raft {
         {
             return Err(NoChange::TooManyLearners);
         }
+        if let (Change::Promote(node), true) = (change, self.variations.refuse_early_promotion) {
+            let matched = self.peers.place(node).map_or(0, |place| self.progress[place].matched().0);
+            if matched < self.log.last().0 - self.log.last().0 / 10 {
+                return Err(NoChange::LearnerBehind);
+            }
+        }
         self.check_live_quorum(now, change, after)
     }
 

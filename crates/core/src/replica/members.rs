@@ -304,6 +304,8 @@ pub enum NoChange {
     NoQuorum,
     /// There would be more learners than allowed.
     TooManyLearners,
+    /// The learner has not caught up.
+    LearnerBehind,
 }
 
 #[cfg(test)]

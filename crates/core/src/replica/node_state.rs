@@ -42,6 +42,8 @@ pub enum NodeState {
     LogLength(u32),
     /// It is a member, and the leader has compacted entries that it lacks.
     NeedsSnapshot,
+    /// It is up and applies nothing: each entry that it applies interrupts the state. A health check that writes would fail.
+    NoProgress,
 }
 
 impl fmt::Display for NodeState {

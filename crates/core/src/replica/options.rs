@@ -119,6 +119,8 @@ pub struct Variations {
     pub snapshot_bytes: Option<u64>,
     /// Whether voters that are replaced stay as learners.
     pub demote_old_voters: bool,
+    /// Whether a leader refuses at once to promote a learner that has less than nine tenths of its log, instead of waiting for it.
+    pub refuse_early_promotion: bool,
     /// Whether this node never campaigns, and answers no reads.
     pub(crate) is_witness: bool,
     /// Whether a leader reports each snapshot that it begins to send.

@@ -220,7 +220,7 @@ impl FaultSource {
     pub const fn why_skipped(self) -> &'static str {
         match self {
             Self::Fault(_) => "what it waited for never came",
-            Self::Storm(_) => "its targets could not be named",
+            Self::Storm(_) => "no such target, or no leader",
         }
     }
 }

@@ -340,13 +340,14 @@ impl fmt::Display for NoChange {
             Self::NoOwnCommit => "no entry of its term is committed yet",
             Self::HandingOver => "it hands over",
             Self::Unknown => "there is no such node",
-            Self::IsMember => "the node is one already",
+            Self::IsMember => "the node is a member already",
             Self::NoMember => "the node is no member",
             Self::NoLearner => "the node is no learner",
             Self::NoVoter => "the node is no voter",
             Self::NobodyLeft => "no voter would be left",
             Self::NoQuorum => "the voters that are left and answer make no quorum",
             Self::TooManyLearners => "there would be too many learners",
+            Self::LearnerBehind => "the learner has not caught up",
         })
     }
 }

@@ -70,6 +70,9 @@ impl<O: Observer> World<'_, O> {
                 self.trigger(event, node, None);
             }
         }
+        if (now.leader, now.term) != (before.leader, before.term) && now.leader.is_some_and(|it| it != node) {
+            self.trigger(Trigger::LeaderFollowed, node, now.leader);
+        }
         if now.commit > before.commit {
             let nodes = EventNodes { node: Some(node), peer: None };
             self.reach_milestones(

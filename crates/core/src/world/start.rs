@@ -138,6 +138,9 @@ pub(super) fn settings(plan: &Plan, id: NodeId) -> Settings {
         send_queue: plan.extras.send_queue,
         serial_calls: plan.extras.serial_calls,
         forwards: plan.extras.forwards,
+        local_readers: (plan.extras.grouped_clients())
+            .filter_map(|(client, group)| group.local_reads.then_some(client.into()))
+            .collect(),
     }
 }
 

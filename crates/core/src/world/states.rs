@@ -61,6 +61,8 @@ struct Progress {
     epoch: Epoch,
     /// The last entry that the node has applied, also if it is down.
     applied: Index,
+    /// Whether it has applied an entry in the last event.
+    has_advanced: bool,
     /// The last entry in its log, also if it is down.
     last: Index,
     /// The entry with which its start is complete; `None` once it is.
@@ -108,6 +110,7 @@ impl Facts {
         if node.epoch != host.epoch() {
             (node.epoch, node.ready_at) = (host.epoch(), Some(self.committed.max(Index(1))));
         }
+        node.has_advanced = !host.is_loading() && applied > node.applied;
         if !host.is_loading() {
             node.applied = applied;
             node.ready_at.take_if(|index| *index <= applied);
@@ -139,6 +142,7 @@ impl Facts {
             NodeState::NeedsSnapshot => {
                 self.members.contains(id) && self.nodes[id.slot()].last < self.compacted
             }
+            NodeState::NoProgress => host.is_up() && !self.nodes[id.slot()].has_advanced,
             NodeState::LogLength(entries) => host.log_length() >= u64::from(entries),
         }
     }

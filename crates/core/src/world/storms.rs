@@ -12,7 +12,7 @@ use super::faults::INSTANT;
 use super::milestones::EventNodes;
 use super::targets::{Choice, Hit, Links};
 use crate::ids::NodeId;
-use crate::plan::{Action, Plan, Storm, StormTrigger};
+use crate::plan::{Action, Hits, NodeState, Plan, Storm, StormTrigger, Target, Trigger};
 use crate::rng::{Distribution, Expansion, Stream};
 use crate::time::Time;
 use crate::trace::{FaultSource, Observer};
@@ -125,6 +125,13 @@ impl<'p, O: Observer> World<'p, O> {
     pub(super) fn trigger_storm(&mut self, place: u32, trigger: &StormTrigger, event: EventNodes) {
         let Some(faults) = self.faults.storms.get_mut(place as usize) else { return };
         let storm = &self.plan.storms[place as usize];
+        // Otherwise a deadline that is shorter than the restart would keep its node down for good.
+        let is_deadline = matches!(trigger.event, Trigger::Stays(state, _) if state != NodeState::Down)
+            && storm.action.takes_down()
+            && storm.action.hits() == Hits::Nodes(&Target::EventNode);
+        if is_deadline && event.node.is_some_and(|node| !self.hosts[node.slot()].is_up()) {
+            return;
+        }
         let ignored_until =
             faults.ignored_until.entry(event.node.filter(|_| trigger.per_node)).or_insert(storm.during.0);
         if self.now < *ignored_until || self.plan.settle.is_some_and(|settle| settle.from <= self.now) {

@@ -111,7 +111,7 @@ const TRANSFERS: [NoTransfer; 5] = [
     NoTransfer::NoVoter,
 ];
 
-const CHANGES: [NoChange; 13] = [
+const CHANGES: [NoChange; 14] = [
     NoChange::NotLeader,
     NoChange::Down,
     NoChange::AnotherOpen,
@@ -125,6 +125,7 @@ const CHANGES: [NoChange; 13] = [
     NoChange::NobodyLeft,
     NoChange::NoQuorum,
     NoChange::TooManyLearners,
+    NoChange::LearnerBehind,
 ];
 
 const ABORTS: [Abort; 4] = [Abort::TooSlow, Abort::Silent, Abort::Deposed, Abort::Overtaken];

@@ -3,7 +3,7 @@
 use super::links::{Links, words};
 use super::strengths::Strengths;
 use serde::Serialize;
-use squall_core::ids::{NodeId, NodeSet, RecordId, Term};
+use squall_core::ids::{Address, NodeId, NodeSet, RecordId, Term};
 use squall_core::plan::{Action, Fault, Hits, Plan, Start, Target};
 use squall_core::replica::{Change, ChangeStep, Role, TransferStep};
 use squall_core::time::Time;
@@ -37,7 +37,7 @@ pub struct FaultSpan {
     pub directed: BTreeSet<(NodeId, NodeId)>,
     /// The result of its request to the leader, with the time; none if there was no request or no result.
     pub outcome: Option<String>,
-    /// When it began; none if what it waited for never came, or its targets could not be named.
+    /// When it began; none if what it waited for never came, or it had no target.
     pub from_ns: Option<u64>,
     /// When it ended, or was given up; none if it lasted to the end of the run.
     pub to_ns: Option<u64>,
@@ -161,6 +161,8 @@ pub(super) struct Faults {
     flap: BTreeSet<FaultSource>,
     /// For each active flapping fault, the index of its first cut.
     flapping: BTreeMap<FaultSource, usize>,
+    /// For each node, the place of the fault whose membership change it began last.
+    changes: BTreeMap<Address, Option<usize>>,
     /// The leadership transfer under way.
     handover: Option<Handover>,
     /// The highest term that has had a leader.
@@ -208,7 +210,15 @@ impl Faults {
             }
             Body::Change { change, step } => {
                 let (action, nodes) = fault_of(change);
-                self.came_of(self.latest_wish(action, nodes), &outcome(step), record.time);
+                let latest = self.latest_wish(action, nodes);
+                if step == ChangeStep::Begun {
+                    self.changes.insert(record.node, latest);
+                }
+                // The same change may be asked for again, and refused, while it is under way.
+                let begun =
+                    self.changes.get(&record.node).filter(|_| !matches!(step, ChangeStep::Refused(_)));
+                let fault = begun.copied().unwrap_or(latest);
+                self.came_of(fault, &outcome(step), record.time);
             }
             Body::Transfer { to, step } => self.transfer(to, step, record.time),
             Body::RoleChanged { role: Role::Leader, term, .. } if term > self.led => {

@@ -217,9 +217,10 @@ impl Metrics {
         self.unanswered.set_threshold(threshold);
     }
 
-    /// The members according to the leader of the highest term.
+    /// The members according to the leader of the highest term, or else to the last leader.
     pub(super) fn members(&self) -> Members {
-        *self.places.members(self.places.highest_leader().unwrap_or(NodeId(1)))
+        let current = self.places.highest_leader().map(|leader| *self.places.members(leader));
+        current.or(self.memberships.last().map(|(_, members)| *members)).unwrap_or_default()
     }
 
     /// The elections, including the last instant.

@@ -19,7 +19,7 @@
 //! | messages that are changed | with `Crc32c` and `Keyed`; else never, once one was believed, but that processes stay alive |
 //! | messages of a stranger | with `Keyed`; else as with messages that are changed |
 //! | clocks that drift | always, but for reads by lease once two clocks are further apart than `max_drift` allows (`clocks`) |
-//! | `read: Local` | always, but for reads, unless `Linearizable` is expected |
+//! | `read: Local`, `local_reads` | always, but for reads, unless `Linearizable` is expected |
 //!
 //! For liveness, `Settled` is waived under a leader outside the core that has a lasting fault: the core can't make up for it.
 
@@ -168,7 +168,7 @@ fn by_reads(plan: &Plan) -> Option<(Waived, &'static str)> {
     if plan.cluster.raft.reads.by == ReadBy::Lease && plan.timeouts_differ() && !is_expected() {
         return Some((Waived::Reads, "leases rest on election timeouts that differ between nodes"));
     }
-    (plan.cluster.raft.reads.by == ReadBy::Local && !is_expected())
+    ((plan.cluster.raft.reads.by == ReadBy::Local || plan.extras.has_local_readers()) && !is_expected())
         .then_some((Waived::Reads, "nodes answer reads without asking anybody"))
 }
 

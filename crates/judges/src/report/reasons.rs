@@ -89,7 +89,9 @@ impl NoChanges {
             NoChange::NotLeader => &mut self.not_leader,
             NoChange::Down => &mut self.down,
             // A learner is a join that is still open.
-            NoChange::AnotherOpen | NoChange::TooManyLearners => &mut self.another_open,
+            NoChange::AnotherOpen | NoChange::TooManyLearners | NoChange::LearnerBehind => {
+                &mut self.another_open
+            }
             NoChange::NoOwnCommit => &mut self.no_own_commit,
             NoChange::HandingOver => &mut self.handing_over,
             NoChange::Unknown => &mut self.unknown,

@@ -34,6 +34,7 @@ fn is_reachable(point: Point, plan: &Plan) -> bool {
         Point::Frame(_) | Point::Right(_) => tampered(),
         Point::Transfer(_) => any(|it| matches!(it, Action::Transfer(_))),
         Point::Change(NoChange::TooManyLearners) if plan.extras.raft.max_learners.is_none() => false,
+        Point::Change(NoChange::LearnerBehind) if !plan.extras.raft.refuse_early_promotion => false,
         Point::Change(_) | Point::Aborted(_) => any(Action::changes_members),
         Point::Turn(..) | Point::Vote(_) => true,
     }

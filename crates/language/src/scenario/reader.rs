@@ -238,7 +238,13 @@ impl<'t> Reader<'t> {
             self.mistake(value.place.clone(), "an opening `(` has to stand here", self.example());
             return None;
         };
-        let (place, message) = if let Some(named) = items.iter().find(|item| item.key.is_some()) {
+        let first_named = items.iter().position(|item| item.key.is_some());
+        let (place, message) = if let Some(extra) = items.get(count).filter(|_| first_named == Some(count)) {
+            (
+                extra.key_place.clone(),
+                format!("this has no field `{}`", extra.key.as_deref().unwrap_or_default()),
+            )
+        } else if let Some(named) = first_named.map(|place| &items[place]) {
             (named.key_place.clone(), "values are written without names here".to_string())
         } else if items.len() != count {
             let values = if count == 1 { "1 value has" } else { &format!("{count} values have") };

@@ -293,6 +293,9 @@ impl Campaign {
         places: &Places,
         (overloads, slow_links): (&Overloads, &SlowLinks),
     ) -> Option<Cause> {
+        if self.waited_for_own_vote(places) {
+            return Some(Cause::DiskStalled);
+        }
         if ending == Ending::Won {
             return self.delay(now);
         }
@@ -329,6 +332,15 @@ impl Campaign {
         // A vote that got lost might have been a refusal as well.
         let most = missing.into_iter().max_by_key(|(why, voters)| (*voters, *why != Cause::FramesLost));
         most.map(|(why, _)| why)
+    }
+
+    /// Whether it had enough votes for most of its time, so that only its own had yet to be durable.
+    fn waited_for_own_vote(&self, places: &Places) -> bool {
+        let granted = self.requests.iter().filter(|(_, request)| request.answer == Answer::Granted);
+        let voters = granted.map(|(voter, _)| *voter).chain([self.node]).collect();
+        self.term.is_some()
+            && self.idle.saturating_mul(2) > self.time
+            && places.members(self.node).is_quorum(voters)
     }
 
     /// The cause that took most of the time of a successful candidacy, unless that was the network.

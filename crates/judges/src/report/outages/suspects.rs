@@ -479,6 +479,9 @@ impl Run<'_> {
         when: (Time, Time),
     ) -> Option<(NodeSet, Suspicion)> {
         let slow = matches!(fault.action, ActionKind::Slow | ActionKind::Flood);
+        // Only the disks of members are waited for.
+        let members = self.members_at(when.0).1.all();
+        let nodes = if self.holds_flushes(fault) { nodes.intersection(members) } else { nodes };
         let hit: NodeSet =
             nodes.iter().filter(|node| !slow || self.numbs(fault, *node, when).is_some()).collect();
         let first = hit.iter().next()?;

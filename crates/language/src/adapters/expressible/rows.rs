@@ -442,6 +442,7 @@ pub(super) const ROWS: &[Row] = &[
     action!(Campaign, "an election timer runs out at once"),
     action!(TakeSnapshot, "an operator asks for a snapshot"),
     variation!(demote_old_voters: true, "voters that are replaced stay as learners"),
+    variation!(refuse_early_promotion: true, "a leader refuses to promote a learner that is behind"),
     variation!(snapshot_bytes, "how large a snapshot is on links"),
     variation!(max_snapshots_sent, "when a leader gives up on a follower"),
     variation!(compact_during_transfers: true, "a leader compacts entries that follow a snapshot on its way"),

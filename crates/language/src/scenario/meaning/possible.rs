@@ -82,7 +82,7 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
             "let them: `raft: (sticky: true, read: Lease)`",
         )),
         Event::LocalRead => reads.or(unless(
-            raft.reads.by == ReadBy::Local,
+            raft.reads.by == ReadBy::Local || plan.extras.has_local_readers(),
             "nodes ask before they answer reads",
             "write `raft: (read: Local)`",
         )),

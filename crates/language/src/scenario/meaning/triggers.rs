@@ -130,11 +130,7 @@ pub(super) fn check_event(
             notes.error(&path.field(field), "this stay is too short", "write \"1ms\" or more");
         }
         Some(event) if needs_peer && !event.has_peer() => {
-            notes.error(
-                &path.field("do"),
-                "the event has no peer: only votes, transfers, messages and calls do",
-                "hit `EventNode`, `Leader` or `Random`",
-            );
+            notes.error(&path.field("do"), "this event has no peer", "hit `EventNode`, `Leader` or `Random`");
         }
         _ => {}
     }

@@ -77,6 +77,8 @@ struct SomeClients {
     /// How often each kind of operation comes.
     #[value(without = "as for the other clients", example = (get: 1.0))]
     mix: Option<plan::Mix>,
+    /// Whether any node answers their reads from its own state, as with `read: Local`. The answers may be out of date.
+    local_reads: bool,
 }
 
 impl Shape for GroupName {

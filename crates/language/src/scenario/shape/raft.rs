@@ -60,6 +60,8 @@ pub(in crate::scenario) struct Raft {
     snapshot_bytes: Option<u64>,
     /// Whether the voters that `Replace` and `SetVoters` take out stay as learners.
     demote_old_voters: bool,
+    /// Whether a leader refuses at once to promote a learner that has less than nine tenths of its log, instead of waiting for it.
+    refuse_early_promotion: bool,
 }
 
 /// Copies these fields from and to [`Variations`], which can't be built field by field outside its crate.
@@ -83,7 +85,8 @@ variations! {
     candidate_timeout, wait_for_own_disk, resend_lost_entries, quorum_timeout, trailing_bytes, unchecked_changes,
     leader_not_sticky, sticky_against_transfers, pre_vote_ignores_logs, only_voters_campaign,
     ignore_unknown_candidates, unchecked_transfers, snapshot_transfer, snapshot_timeout, max_learners,
-    keep_log_for_followers, compact_during_transfers, max_snapshots_sent, snapshot_bytes, demote_old_voters
+    keep_log_for_followers, compact_during_transfers, max_snapshots_sent, snapshot_bytes, demote_old_voters,
+    refuse_early_promotion
 }
 
 /// The same fields as [`Raft`], of which only the written ones count.

@@ -145,6 +145,8 @@ enum Deed {
     TransferAborted,
     /// A node's call is not answered in time. The peer is the node that it called.
     CallFailed,
+    /// A node begins to follow a leader, the peer.
+    LeaderFollowed,
     /// A number of nodes have been in a state together. It happens again each time that as long has passed. There is no `EventNode`.
     #[value(example = InState(state: Leading, at_least: 2, lasting: "1s"), limit = "not in profiles")]
     InState {
@@ -208,4 +210,6 @@ enum State {
     LogLength(u32),
     /// It is a member, and the leader has compacted entries that it lacks.
     NeedsSnapshot,
+    /// It is up and applies nothing: each entry that it applies interrupts the state. A health check that writes would fail.
+    NoProgress,
 }
