@@ -8,6 +8,8 @@
 #   benches/instructions.sh --check    of the build that the tests use, against the figures in
 #                                      benches/instructions.txt: fails where one is more than 5 % off
 #   benches/instructions.sh --write    writes these figures
+#
+# SQUALL and CLUSTER may name the program and the benchmark, if they are built already.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 mode=${1:-}
@@ -23,9 +25,9 @@ executable() { sed -n 's/.*"executable":"\([^"]*\/'"$1"'[^"\/]*\)".*/\1/p'; }
 bench() { # NAME: Cargo's messages. A benchmark has a copy of the world of its own, so it is optimised in any profile.
     cargo rustc --bench "$1" --locked --quiet --message-format json-render-diagnostics "${build[@]}" -- -C opt-level=3 -C codegen-units=1
 }
-built=$(bench cluster)
-cluster=$(executable cluster <<<"$built")
-squall=$(executable squall <<<"$built")
+[ -n "${SQUALL:-}" ] && [ -n "${CLUSTER:-}" ] || built=$(bench cluster)
+cluster=${CLUSTER:-$(executable cluster <<<"$built")}
+squall=${SQUALL:-$(executable squall <<<"$built")}
 [ -n "$mode" ] || bare=$(bench bare | executable bare)
 
 folder=$(mktemp -d)
