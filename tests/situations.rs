@@ -264,6 +264,22 @@ fn a_removed_node_does_not_lag_when_nobody_leads() {
 }
 
 #[test]
+fn clients_that_wait_for_a_silent_node_are_put_down_to_its_fault() {
+    for (spares, faults) in [
+        (0, r#"(at: "1s", do: StepDown(Leader)), (id: "f", at: "1s", do: Pause(Node(1)))"#),
+        (1, r#"(id: "f", at: "0s", do: Stop(target: Node(4)))"#),
+    ] {
+        let plan = plan(&format!(
+            r#"(format: 1, name: "test", duration: "3s", cluster: (voters: 3, spares: {spares}, first_leader: 1),
+                clients: (count: 1, arrival: OpenLoop(rate: 50)), faults: [{faults}])"#
+        ));
+        let outages = (0..30).flat_map(|seed| report(&plan, seed).outages);
+        let waits: Vec<_> = outages.filter(|outage| outage.leader.is_some()).collect();
+        assert!(!waits.is_empty() && waits.iter().all(|it| it.fault.as_deref() == Some("f")), "{waits:?}");
+    }
+}
+
+#[test]
 fn a_failed_state_names_the_nodes_that_made_it_fail() {
     let plan = situation("", r#"(at: "2s", do: Crash(Node(3)))"#, "InState(state: Down, at_most: 0)");
     let why = "at 2.000s the state held for n3; the expectation was met for 2.00s from 0.000s on";
@@ -346,7 +362,7 @@ fn storms_break_no_rule_that_is_owed() {
         "OperatorAt(Random)",
         "Hang(Random)",
         "Suspend(Random)",
-        "StaleAddress(of: Random, at: [1, 4])",
+        "StaleAddress(of: Random, callers: [1, 4])",
         "StepDown(Leader)",
         "Campaign(Random)",
         "TakeSnapshot(Random)",
@@ -385,6 +401,7 @@ fn storms_break_no_rule_that_is_owed() {
         let way = if single { "Single" } else { "Joint" };
         let plan = read_back(&format!(
             r#"(format: 1, name: "test", duration: "10s", storm: [{storms}],
+                faults: [(at: "1s", ends_when: On(event: LeaderElected, while: Campaigning, nth: 2), do: Deaf(Node(1)))],
                 cluster: (voters: 3, spares: 2, first_leader: 1, rpc: (timeout: "30ms", serial: {serial}, forward: true,
                     send_queue: 8, refuse_when_down: {waits}, reconnect_backoff: ("10ms", "200ms")),
                     disk: (torn_when_full: true, refuse_torn_tail: {forgets}),

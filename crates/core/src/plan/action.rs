@@ -255,7 +255,7 @@ pub enum Action {
         /// The nodes that have moved.
         of: Target,
         /// The nodes that can't call them.
-        at: NodeSet,
+        callers: NodeSet,
     },
     /// Leaders become followers, without a successor.
     StepDown(Target),

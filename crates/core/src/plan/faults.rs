@@ -3,6 +3,7 @@
 use super::action::Action;
 use super::triggers::Trigger;
 use crate::ids::{Index, NodeId, NodeSet};
+use crate::replica::NodeState;
 use crate::rng::Distribution;
 use crate::time::{Duration, Time};
 
@@ -19,6 +20,14 @@ pub struct Fault {
     pub end: End,
     /// What it does.
     pub action: Action,
+}
+
+impl Fault {
+    /// The milestones that its beginning and its end wait for.
+    pub fn milestones(&self) -> impl Iterator<Item = Milestone> {
+        let start = if let Start::When { milestone, .. } = self.start { Some(milestone) } else { None };
+        start.into_iter().chain(if let End::When(milestone) = self.end { Some(milestone) } else { None })
+    }
 }
 
 /// When a fault begins. If a target is missing then, the fault waits for it.
@@ -45,6 +54,8 @@ pub enum End {
     Until(Time),
     /// This long after its beginning.
     For(Duration),
+    /// One nanosecond after a milestone that follows its beginning, from which events are counted. Without it, like `Never`.
+    When(Milestone),
 }
 
 /// An event that a fault can wait for.
@@ -72,6 +83,8 @@ pub enum Milestone {
         nth: u64,
         /// Earlier events don't count.
         from: Time,
+        /// The state in which the node has to be just before, if any.
+        state: Option<NodeState>,
     },
 }
 

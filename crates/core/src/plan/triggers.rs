@@ -1,6 +1,6 @@
 //! Triggers: what nodes do that sets faults off.
 
-use super::{Milestone, Plan, Start};
+use super::{Fault, Milestone, Plan};
 use crate::ids::{NodeId, NodeSet};
 use crate::replica::{NodeState, Traffic};
 use crate::rng::Distribution;
@@ -131,6 +131,8 @@ pub struct StormTrigger {
     pub event: Trigger,
     /// The only node whose events count, if there is one.
     pub node: Option<NodeId>,
+    /// The state in which the node has to be just before, if any.
+    pub state: Option<NodeState>,
     /// The time from the event to the fault, which begins one nanosecond later still.
     pub after: Distribution,
     /// Whether it ignores only further events of the same node.
@@ -138,12 +140,18 @@ pub struct StormTrigger {
 }
 
 impl Plan {
+    /// The events that its faults and storms wait for, each with the state that its node has to be in.
+    pub(crate) fn conditions(&self) -> impl Iterator<Item = (Trigger, Option<NodeState>)> {
+        let scripted =
+            self.faults.iter().flat_map(Fault::milestones).filter_map(|milestone| match milestone {
+                Milestone::On { event, state, .. } => Some((event, state)),
+                _ => None,
+            });
+        scripted.chain(self.extras.storm_triggers.values().map(|it| (it.event, it.state)))
+    }
+
     /// The events that its faults and storms wait for.
     pub(crate) fn triggers(&self) -> impl Iterator<Item = Trigger> {
-        let scripted = self.faults.iter().filter_map(|fault| match fault.start {
-            Start::When { milestone: Milestone::On { event, .. }, .. } => Some(event),
-            _ => None,
-        });
-        scripted.chain(self.extras.storm_triggers.values().map(|it| it.event))
+        self.conditions().map(|(event, _)| event)
     }
 }

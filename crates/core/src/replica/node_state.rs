@@ -44,6 +44,8 @@ pub enum NodeState {
     NeedsSnapshot,
     /// It is up and applies nothing: each entry that it applies interrupts the state. A health check that writes would fail.
     NoProgress,
+    /// Its log lacks entries that it knew to be committed before a restart.
+    LostEntries,
 }
 
 impl fmt::Display for NodeState {

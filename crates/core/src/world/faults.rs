@@ -192,7 +192,7 @@ fn start_label(start: Start, faults: &[Fault]) -> String {
                 Milestone::Committed(index) => format!("committed {index}"),
                 Milestone::Elected(count) => format!("elected {count}"),
                 Milestone::Changed(count) => format!("changed {count}"),
-                Milestone::On { event, node, nth, from } => {
+                Milestone::On { event, node, nth, from, .. } => {
                     format!("{event:?} {nth} of {} from {}", node.map_or(0, |node| node.0), from.nanos())
                 }
                 Milestone::Fault(place) => format!("begin of {}", id(place)),
@@ -255,13 +255,17 @@ impl<'p, O: Observer> World<'p, O> {
         let fault = &plan.faults[place as usize];
         let choice = self.faults.scripted[place as usize].choice;
         let until = match fault.end {
-            End::Never => None,
+            End::Never | End::When(_) => None,
             End::Until(until) => Some(until),
             End::For(length) => Some(self.now + length.max(INSTANT)),
         };
+        let number = self.faults.begun;
         if self.bind_and_start(FaultSource::Fault(place), &fault.action, choice, until) {
             self.faults.set_state(place, State::Done);
             self.reach_milestone(Milestone::Fault(place));
+            if let (End::When(milestone), true) = (fault.end, self.faults.begun > number) {
+                self.faults.milestones.end_at(milestone, number);
+            }
         } else {
             self.faults.set_state(place, State::Waiting);
         }
@@ -343,10 +347,8 @@ impl<'p, O: Observer> World<'p, O> {
 
     /// Ends a fault and undoes what it did.
     pub(super) fn end_fault(&mut self, fault: u32) {
-        let Some(active) = self.faults.active.remove(&fault) else {
-            assert!(!self.faults.lifted.is_empty(), "an unknown fault ends");
-            return;
-        };
+        // A milestone or a counterfactual may have ended it.
+        let Some(active) = self.faults.active.remove(&fault) else { return };
         let Active { source, action, bound, flap, .. } = active;
         let last = flap.is_none_or(|flap| self.faults.flaps[&flap].is_last(self.now));
         let body = Body::FaultEnded { fault, source, action: action.kind(), nodes: bound.nodes(), last };
@@ -423,6 +425,13 @@ impl<'p, O: Observer> World<'p, O> {
 
     fn reach_milestone(&mut self, reached: Milestone) {
         self.reach_milestones(EventNodes::default(), |milestone| *milestone == reached);
+    }
+
+    /// Schedules the end of a fault whose milestone is reached, unless the run has settled by then.
+    pub(super) fn schedule_end(&mut self, fault: u32) {
+        if let Some(at) = self.end_before_settling(Some(self.now + INSTANT)).filter(|at| *at > self.now) {
+            self.schedule_step(at, Step::End(fault));
+        }
     }
 
     /// Schedules a scripted fault whose milestone these nodes have reached.

@@ -4,7 +4,7 @@
 
 use super::World;
 use crate::ids::{Epoch, NodeId};
-use crate::plan::{Fault, Milestone, Plan, Start, Trigger};
+use crate::plan::{Fault, Milestone, NodeState, Plan, Start, Trigger};
 use crate::replica::{ChangeStep, Function, Refusal, Role, Status, TransferStep};
 use crate::trace::{Body, MembersPart, Observer, StopReason};
 use std::collections::BTreeSet;
@@ -13,13 +13,22 @@ use std::collections::BTreeSet;
 #[derive(Debug)]
 pub(super) struct Milestones {
     /// Numbers of events are counted down in here.
-    ahead: Vec<(Milestone, u32)>,
+    ahead: Vec<(Milestone, Waiter)>,
     /// Whether a fault or a storm waits for what nodes do.
     pub(super) watches_nodes: bool,
     /// Whether one waits for a message.
     watches_messages: bool,
     /// The numbers of entries that [`Trigger::Appended`] waits for.
     growths: BTreeSet<u32>,
+}
+
+/// What waits for a milestone.
+#[derive(Clone, Copy, Debug)]
+enum Waiter {
+    /// The beginning of the scripted fault at this place.
+    Start(u32),
+    /// The end of the fault with this number.
+    End(u32),
 }
 
 /// The nodes of the event that a fault has waited for.
@@ -32,7 +41,7 @@ pub(super) struct EventNodes {
 impl Milestones {
     pub(super) fn new(plan: &Plan) -> Self {
         let milestone = |(place, fault): (u32, &Fault)| match fault.start {
-            Start::When { milestone, .. } => Some((milestone, place)),
+            Start::When { milestone, .. } => Some((milestone, Waiter::Start(place))),
             Start::At(_) => None,
         };
         let ahead: Vec<_> = (0..).zip(&plan.faults).filter_map(milestone).collect();
@@ -42,11 +51,17 @@ impl Milestones {
         let growth = |event| if let Trigger::Appended(entries) = event { Some(entries) } else { None };
         let storms = &plan.extras.storm_triggers;
         Self {
-            watches_nodes: !storms.is_empty() || ahead.iter().any(|it| is_of_node(it.0)),
+            watches_nodes: !storms.is_empty()
+                || plan.faults.iter().flat_map(Fault::milestones).any(is_of_node),
             watches_messages: plan.triggers().any(is_message),
             growths: plan.triggers().filter_map(growth).collect(),
             ahead,
         }
+    }
+
+    /// Lets the fault with this number end at a milestone.
+    pub(super) fn end_at(&mut self, milestone: Milestone, fault: u32) {
+        self.ahead.push((milestone, Waiter::End(fault)));
     }
 }
 
@@ -129,22 +144,25 @@ impl<O: Observer> World<'_, O> {
     /// Sets off the faults and storms that wait for this event.
     pub(super) fn set_off(&mut self, event: Trigger, nodes: EventNodes) {
         let now = self.now;
-        let counts = |only: Option<NodeId>| only.is_none() || only == nodes.node;
+        let states = nodes.node.map(|node| self.states_of(node)).unwrap_or_default();
+        let counts = |only: Option<NodeId>, state: Option<NodeState>| {
+            (only.is_none() || only == nodes.node) && state.is_none_or(|state| states.contains(&state))
+        };
         let count_down = |left: &mut u64| {
             *left = left.saturating_sub(1);
             *left == 0
         };
         self.reach_milestones(nodes, |milestone| match milestone {
-            Milestone::Leader(leader) => event == Trigger::LeaderElected && counts(Some(*leader)),
+            Milestone::Leader(leader) => event == Trigger::LeaderElected && counts(Some(*leader), None),
             Milestone::Elected(left) => event == Trigger::LeaderElected && count_down(left),
             Milestone::Changed(left) => event == Trigger::ChangeDone && count_down(left),
-            Milestone::On { event: awaited, node: only, nth, from } => {
-                *awaited == event && counts(*only) && *from <= now && count_down(nth)
+            Milestone::On { event: awaited, node: only, nth, from, state } => {
+                *awaited == event && counts(*only, *state) && *from <= now && count_down(nth)
             }
             Milestone::Committed(_) | Milestone::Fault(_) | Milestone::End(_) => false,
         });
         for (place, trigger) in &self.plan.extras.storm_triggers {
-            if trigger.event == event && counts(trigger.node) {
+            if trigger.event == event && counts(trigger.node, trigger.state) {
                 self.trigger_storm(*place, trigger, nodes);
             }
         }
@@ -158,7 +176,12 @@ impl<O: Observer> World<'_, O> {
     ) {
         let reached: Vec<_> =
             self.faults.milestones.ahead.extract_if(.., |it| is_reached(&mut it.0)).collect();
-        reached.into_iter().for_each(|(_, place)| self.schedule_after_milestone(place, nodes));
+        for (_, waiter) in reached {
+            match waiter {
+                Waiter::Start(place) => self.schedule_after_milestone(place, nodes),
+                Waiter::End(fault) => self.schedule_end(fault),
+            }
+        }
     }
 }
 

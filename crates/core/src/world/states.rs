@@ -63,6 +63,8 @@ struct Progress {
     applied: Index,
     /// Whether it has applied an entry in the last event.
     has_advanced: bool,
+    /// The highest commit index that it has had, also before a restart.
+    committed: Index,
     /// The last entry in its log, also if it is down.
     last: Index,
     /// The entry with which its start is complete; `None` once it is.
@@ -89,8 +91,11 @@ impl States {
             Expectation::InState { state, .. } => Some(*state),
             _ => None,
         });
-        let holders: BTreeMap<_, _> =
-            expected.chain(stays.iter().map(|it| it.state)).map(|state| (state, NodeSet::EMPTY)).collect();
+        let holders: BTreeMap<_, _> = expected
+            .chain(stays.iter().map(|it| it.state))
+            .chain(plan.conditions().filter_map(|it| it.1))
+            .map(|state| (state, NodeSet::EMPTY))
+            .collect();
         if holders.is_empty() && !plan.extras.discover_members {
             return None;
         }
@@ -106,7 +111,7 @@ impl Facts {
         let (Some(status), Some(applied)) = (host.status(), host.applied()) else { return };
         self.committed = self.committed.max(status.commit);
         let node = &mut self.nodes[host.id().slot()];
-        node.last = status.last;
+        (node.last, node.committed) = (status.last, node.committed.max(status.commit));
         if node.epoch != host.epoch() {
             (node.epoch, node.ready_at) = (host.epoch(), Some(self.committed.max(Index(1))));
         }
@@ -119,7 +124,7 @@ impl Facts {
 
     fn holds(&self, state: NodeState, host: &Host) -> bool {
         let (id, status) = (host.id(), host.status());
-        let Progress { applied, ready_at, .. } = self.nodes[id.slot()];
+        let Progress { applied, ready_at, last, committed, has_advanced, .. } = self.nodes[id.slot()];
         let lacks = |last: Index, entries: u32| last.0.saturating_sub(applied.0) >= u64::from(entries);
         match state {
             NodeState::Up => host.is_up(),
@@ -139,10 +144,9 @@ impl Facts {
             NodeState::Joint => host.members().is_some_and(|own| own.is_joint()),
             NodeState::Behind(entries) => self.members.contains(id) && lacks(self.committed, entries),
             NodeState::Backlog(entries) => host.last_entry().is_some_and(|(_, last)| lacks(last, entries)),
-            NodeState::NeedsSnapshot => {
-                self.members.contains(id) && self.nodes[id.slot()].last < self.compacted
-            }
-            NodeState::NoProgress => host.is_up() && !self.nodes[id.slot()].has_advanced,
+            NodeState::NeedsSnapshot => self.members.contains(id) && last < self.compacted,
+            NodeState::NoProgress => host.is_up() && !has_advanced,
+            NodeState::LostEntries => host.is_up() && last < committed,
             NodeState::LogLength(entries) => host.log_length() >= u64::from(entries),
         }
     }
@@ -186,6 +190,12 @@ impl<O: Observer> World<'_, O> {
             }
         }
         self.states = Some(states);
+    }
+
+    /// The watched states that a node was in after the last event.
+    pub(super) fn states_of(&self, node: NodeId) -> Vec<NodeState> {
+        let holders = self.states.iter().flat_map(|states| &states.holders);
+        holders.filter(|(_, holders)| holders.contains(node)).map(|(state, _)| *state).collect()
     }
 
     /// Sets off the faults that wait for a condition, unless that has ended meanwhile.

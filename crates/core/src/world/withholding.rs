@@ -36,7 +36,7 @@ impl Withheld {
             Action::WriteErrors(_) => Self::Data,
             Action::SlowStateMachine { .. } => Self::DataWhileLoading,
             Action::NewAddress(_) => Self::Calls,
-            Action::StaleAddress { at, .. } => Self::CallsFrom(*at),
+            Action::StaleAddress { callers, .. } => Self::CallsFrom(*callers),
             Action::Hang(_) => Self::AllButHeartbeats,
             Action::SizeLimit { bytes, .. } => Self::Longer(*bytes),
             _ => return None,

@@ -47,6 +47,7 @@ pub(super) fn add_storm(word: u64, profile: &Profile, plan: &mut Plan) {
     let trigger = StormTrigger {
         event,
         node: None,
+        state: None,
         after: Distribution::Uniform(Duration::ZERO, draw_delay(delay, plan)),
         per_node: false,
     };

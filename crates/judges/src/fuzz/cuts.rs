@@ -80,7 +80,7 @@ pub(super) fn begin(fault: &Fault) -> Time {
 /// When a scripted fault ends.
 pub(super) fn finish(fault: &Fault) -> Option<Time> {
     match fault.end {
-        End::Never => None,
+        End::Never | End::When(_) => None,
         End::Until(until) => Some(until),
         End::For(length) => Some(begin(fault) + length),
     }

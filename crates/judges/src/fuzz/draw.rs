@@ -493,6 +493,7 @@ impl Draws<'_> {
             let trigger = |(event, after)| StormTrigger {
                 event,
                 node: None,
+                state: None,
                 after: uniform(&mut stream, after),
                 per_node: false,
             };

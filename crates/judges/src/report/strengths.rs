@@ -59,7 +59,7 @@ fn strength(action: &Action) -> Option<String> {
         Action::TruncateLog { entries: entries @ 1.., .. } => format!("by {entries}"),
         Action::Restore { copy_at, .. } => format!("as of {copy_at}"),
         Action::Suspend(_) => "with its clock".into(),
-        Action::StaleAddress { at, .. } => format!("unknown at {at}"),
+        Action::StaleAddress { callers, .. } => format!("unknown to {callers}"),
         Action::Stop { hand_over: true, .. } => "with handover".into(),
         Action::SlowStateMachine { costs, .. } => {
             let all = [("apply", costs.apply), ("save", costs.save), ("load", costs.load)];

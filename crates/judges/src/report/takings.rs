@@ -51,7 +51,7 @@ fn taking(action: &Action, is_told: bool) -> Option<Taking> {
     match action {
         Action::Starve { kind, .. } => return Some(Taking::Withheld(*kind)),
         Action::NewAddress(_) => return Some(Taking::Calls(None)),
-        Action::StaleAddress { at, .. } => return Some(Taking::Calls(Some(*at))),
+        Action::StaleAddress { callers, .. } => return Some(Taking::Calls(Some(*callers))),
         _ => {}
     }
     match action.on_frames()?.1 {

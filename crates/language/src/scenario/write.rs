@@ -30,6 +30,7 @@ pub fn write(plan: &Plan) -> String {
         during: Some(storm.during),
         on: trigger(place).map(|it| it.event),
         node: trigger(place).and_then(|it| it.node),
+        r#while: trigger(place).and_then(|it| it.state),
         after: trigger(place).map(|it| it.after),
         every: Some(storm.every).filter(|_| trigger(place).is_none_or(|it| !it.per_node)),
         r#for: Some(storm.length),

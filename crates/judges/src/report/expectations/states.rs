@@ -87,7 +87,12 @@ impl InState {
                 Err(Miss::Failed(format!("at {} the state {found}; {why}", moment(at))))
             }
             (Some(least), Some((length, _)), _) if length >= least => Ok(why),
-            (Some(_), ..) => Err(Miss::Failed(why)),
+            (Some(least), Some((length, from)), _) => Err(Miss::Failed(format!(
+                "it held for at most {} without a break, from {} on, not for {least}",
+                short(length),
+                moment(from)
+            ))),
+            (Some(_), None, _) => Err(Miss::Failed(why)),
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Why a member lagged.
 
-use super::suspects::Suspicion;
+use super::suspects::{self, Suspicion};
 use super::{Blame, Run, half};
 use crate::report::{FaultSpan, Lag, Leadership};
 use squall_core::ids::{NodeId, NodeSet};
@@ -28,6 +28,7 @@ impl Run<'_> {
                     .or(next.map(|(what, fault)| (what, Some(fault))))
                     .map_or((None, None), |(what, fault)| (Some(what), fault)),
             };
+            let why = why.map(|what| self.with_lost_entries(what, lag, fault));
             let why = why.map(|what| self.with_snapshot_limit(what, lag));
             let why = why.map(|what| self.with_tied_clients(what, lag.node));
             Lag { why, fault: fault.map(|fault| fault.name.clone()), ..*lag }
@@ -50,11 +51,11 @@ impl Run<'_> {
         let from = first.map_or(Some(lag.from), |first| first.to_ns.map(Time::from_nanos))?;
         let to =
             Some(lag.to.unwrap_or(Time::ZERO + self.plan.duration)).filter(|to| self.before(*to) > from)?;
-        let has_restarted = first.is_some_and(|it| matches!(it.action, ActionKind::Crash | ActionKind::Stop));
-        let rot = self.responsible((Time::ZERO, from), Duration::ZERO, |fault| {
+        let can_not_start = self.unbootable.last().is_some_and(|(_, nodes)| nodes.contains(lag.node));
+        let rot = self.responsible((Time::ZERO, to), Duration::ZERO, |fault| {
             (fault.action == ActionKind::Rot
                 && fault.nodes.contains(lag.node)
-                && has_restarted
+                && can_not_start
                 && lag.to.is_none())
             .then(|| Suspicion::certain(0, "its disk had rotted"))
         });
@@ -91,6 +92,18 @@ impl Run<'_> {
                 let (victims, how) = self.hinders(fault, leader, (at, at))?;
                 (victims.contains(node) && !victims.contains(leader)).then_some(how)
             }
+        }
+    }
+
+    /// Adds that the member came back without entries, if it stayed behind for long after that.
+    fn with_lost_entries(&self, what: String, lag: &Lag, fault: Option<&FaultSpan>) -> String {
+        let end = self.before(lag.to.unwrap_or(Time::ZERO + self.plan.duration));
+        let lost = fault.filter(|it| it.action.takes_down() && suspects::loses_entries(it).is_some());
+        match lost.and_then(|it| it.to_ns) {
+            Some(back) if back < end.nanos() && !self.plan.extras.raft.resend_lost_entries => {
+                format!("{what} and lost entries, which a leader does not send a second time")
+            }
+            _ => what,
         }
     }
 

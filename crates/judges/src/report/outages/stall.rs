@@ -168,11 +168,24 @@ impl Run<'_> {
         if standstill.is_stuck || standstill.from.since(elected.from + elected.vacant) >= self.patience() {
             return None;
         }
-        let Some((last, _)) = elected.why.before else {
-            return Some(("clients had asked before anybody led, and still waited".into(), None));
+        let last = elected.why.before.map(|(last, _)| last);
+        let silent = self.responsible((standstill.from, standstill.from), Duration::ZERO, |fault| {
+            self.fells(fault).filter(|_| last.is_none_or(|last| fault.nodes.contains(last)))
+        });
+        let Some(last) = last else {
+            return Some(match silent {
+                Some((what, fault)) => (format!("clients did not find {leader}: {what}"), Some(fault)),
+                None => ("clients had asked before anybody led, and still waited".into(), None),
+            });
         };
         (last != leader).then(|| {
-            let (why, fault) = self.began(elected);
+            // The fault that keeps the old leader from answering need not have cost it its leadership.
+            let (why, fault) = match (self.began(elected), silent) {
+                ((_, first), Some((what, fault))) if first.is_none_or(|it| self.fells(it).is_none()) => {
+                    (what, Some(fault))
+                }
+                (began, _) => began,
+            };
             (format!("{why}; clients still waited for answers from {last}"), fault)
         })
     }

@@ -195,7 +195,7 @@ impl Run<'_> {
 
     /// Whether this fault changes an address, but not for this caller.
     fn knows_address(&self, caller: NodeId, fault: &FaultSpan) -> bool {
-        matches!(self.action(fault), Some(Action::StaleAddress { at, .. }) if !at.contains(caller))
+        matches!(self.action(fault), Some(Action::StaleAddress { callers, .. }) if !callers.contains(caller))
     }
 
     /// How a fault keeps a node that it hits from hearing or speaking, and whether that takes luck.

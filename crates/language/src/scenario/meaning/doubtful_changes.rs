@@ -24,7 +24,12 @@ pub(super) fn warn(
         let action = &faults[place].action;
         let item = path.item(place);
         if let Some((message, help)) = problem(action, &members, setting).filter(|_| !meant(place)) {
-            notes.warn(&item.field("do"), message, help);
+            let retry = if last.is_some() {
+                "; if an earlier change is meant to fail, write `refused: true`"
+            } else {
+                ""
+            };
+            notes.warn(&item.field("do"), message, help + retry);
         } else if let Some((before, other)) = last.filter(|_| !meant(place) && action.changes_members())
             && before == at
         {

@@ -33,7 +33,7 @@ pub(super) fn find(
         };
         let begins = at + fault.spread;
         let ends = match fault.end {
-            End::Never => None,
+            End::Never | End::When(_) => None,
             End::Until(until) => Some(until),
             End::For(length) => Some(at + length),
         };

@@ -231,7 +231,7 @@ fn floods(plan: &Plan) -> (f64, f64) {
         let lasts = match fault.end {
             End::For(length) => length.as_secs_f64(),
             End::Until(until) => until.since(Time::ZERO).as_secs_f64() - at,
-            End::Never => f64::INFINITY,
+            End::Never | End::When(_) => f64::INFINITY,
         };
         add(&fault.action, lasts.min(stop - at).max(0.0));
     }
@@ -251,7 +251,7 @@ fn faults(plan: &Plan, longest: f64, notes: &mut Notes<'_>) -> f64 {
     for (i, fault) in plan.faults.iter().enumerate() {
         let lasts = match fault.end {
             End::For(length) => length.as_secs_f64(),
-            End::Until(_) | End::Never => stop,
+            End::Until(_) | End::Never | End::When(_) => stop,
         };
         let item = Path::Root.field("faults");
         all += changes(&item.item(i), steps(&fault.action, lasts.min(stop), nodes), longest, notes);

@@ -248,6 +248,7 @@ impl Check<'_> {
                 End::Until(until) => Some(until),
                 End::For(length) => Some(self.begin(fault)? + length),
                 End::Never => self.setting.settle,
+                End::When(_) => self.begin(fault),
             },
         }
     }

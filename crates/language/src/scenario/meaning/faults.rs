@@ -1,7 +1,6 @@
 //! Scripted faults: when each begins and ends, and for which others it waits.
 
 use super::moments::called;
-use super::node;
 use super::overlaps::overlaps;
 use super::setting::Setting;
 use super::targets::check_action;
@@ -82,17 +81,21 @@ fn begin(path: &Path<'_>, place: usize, fault: &Fault, setting: &Setting<'_>, no
         }
         Start::At(_) | Start::When { .. } => {}
     }
-    match fault.start {
-        Start::When { milestone: Milestone::Leader(leader), .. } => {
-            node(&path.field("when"), leader, setting.nodes, notes);
-        }
-        Start::When { milestone: Milestone::Fault(other) | Milestone::End(other), .. }
-            if other as usize == place =>
-        {
-            let help = "name another fault, or write `at`";
-            notes.error(&path.field("when"), "a fault can't wait for itself", help);
-        }
-        _ => {}
+    let is_own =
+        |it| matches!(it, Milestone::Fault(other) | Milestone::End(other) if other as usize == place);
+    if matches!(fault.start, Start::When { milestone, .. } if is_own(milestone)) {
+        notes.error(
+            &path.field("when"),
+            "a fault can't wait for itself",
+            "name another fault, or write `at`",
+        );
+    }
+    if matches!(fault.end, End::When(milestone) if is_own(milestone)) {
+        notes.error(
+            &path.field("ends_when"),
+            "a fault can't wait for itself",
+            "name another fault, or write `for`",
+        );
     }
 }
 
@@ -103,7 +106,7 @@ fn end(path: &Path<'_>, fault: &Fault, setting: &Setting<'_>, notes: &mut Notes<
         Start::When { .. } => (Time::ZERO, false),
     };
     let (field, end) = match fault.end {
-        End::Never => return,
+        End::Never | End::When(_) => return,
         End::Until(until) if until <= at => {
             let message = format!("the fault ends at {until}, which is not after its beginning at {at}");
             let help = "`until` is a time of the run; a length is given by `for`";

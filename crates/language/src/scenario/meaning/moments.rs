@@ -43,7 +43,7 @@ fn exact(
     let from =
         known[place as usize].filter(|_| fault.spread.nanos() == 0 && never_waits(&fault.action, setting))?;
     let to = match fault.end {
-        End::Never => None,
+        End::Never | End::When(_) => None,
         End::Until(until) => Some(until),
         End::For(length) => Some(from + length),
     };

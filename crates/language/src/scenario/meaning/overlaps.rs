@@ -244,6 +244,8 @@ impl State {
 pub(super) fn latest_end(fault: &Fault, at: Time) -> Time {
     match fault.end {
         End::Never => Time::from_nanos(u64::MAX),
+        // It may end at any time.
+        End::When(_) => at,
         End::Until(until) => until,
         End::For(length) => at + fault.spread + length,
     }

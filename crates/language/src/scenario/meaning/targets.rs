@@ -38,8 +38,8 @@ pub(super) fn check_action(
     {
         return false;
     }
-    if let Action::StaleAddress { at, .. } = action
-        && at.iter().last().is_some_and(|last| !node(&path.field("at"), last, setting.nodes, notes))
+    if let Action::StaleAddress { callers, .. } = action
+        && callers.iter().last().is_some_and(|last| !node(&path.field("callers"), last, setting.nodes, notes))
     {
         return false;
     }

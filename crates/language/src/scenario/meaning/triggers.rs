@@ -6,34 +6,59 @@ use crate::scenario::notes::Notes;
 use crate::scenario::path::Path;
 use crate::scenario::shape;
 use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::{Action, Fault, Milestone, NodeState, Start, StormTrigger, Target, Trigger};
+use squall_core::plan::{Action, End, Fault, Milestone, NodeState, Start, StormTrigger, Target, Trigger};
 use squall_core::replica::Traffic;
 use squall_core::rng::Distribution;
 use squall_core::time::{Duration, Time};
 
 /// Checks what a scripted fault waits for.
 pub(super) fn check_fault(path: &Path<'_>, fault: &Fault, setting: &Setting<'_>, notes: &mut Notes<'_>) {
-    let when = path.field("when");
     let event = match fault.start {
         Start::At(_) => None,
-        Start::When { milestone, .. } => match milestone {
-            Milestone::Leader(_) | Milestone::Elected(_) => Some(Trigger::LeaderElected),
-            Milestone::Committed(_) => Some(Trigger::EntryCommitted),
-            Milestone::Changed(_) => Some(Trigger::ChangeDone),
-            Milestone::Fault(_) | Milestone::End(_) => None,
-            Milestone::On { event, node, from, .. } => {
-                check_nodes((&when, "event"), event, node, setting, notes);
-                if from >= Time::ZERO + setting.stop() {
-                    let message =
-                        format!("events count from {from}, but no fault begins after {}", setting.stop());
-                    notes.error(&when.field("from"), message, "let them count earlier");
-                }
-                Some(event)
-            }
-        },
+        Start::When { milestone, .. } => check_milestone(&path.field("when"), milestone, setting, notes),
     };
+    if let End::When(milestone) = fault.end {
+        let event = check_milestone(&path.field("ends_when"), milestone, setting, notes);
+        event.into_iter().for_each(|event| check_possible(&path.field("ends_when"), event, notes));
+        let path = path.field("ends_when");
+        if fault.action.is_done_at_once() || matches!(fault.action, Action::Flap { .. }) {
+            notes.error(
+                &path,
+                "no event can end a fault of this kind",
+                "give it `for` or `until`, or no end",
+            );
+        }
+    }
     let help = "let it wait for one, `when: On(event: Candidacy)`; `names` keep a node for later faults";
     check_event((path, "when"), event, &fault.action, help, notes);
+}
+
+/// Checks a milestone. Returns the event of a node that it stands for, if any.
+fn check_milestone(
+    path: &Path<'_>,
+    milestone: Milestone,
+    setting: &Setting<'_>,
+    notes: &mut Notes<'_>,
+) -> Option<Trigger> {
+    match milestone {
+        Milestone::Leader(leader) => {
+            super::node(path, leader, setting.nodes, notes);
+            Some(Trigger::LeaderElected)
+        }
+        Milestone::Elected(_) => Some(Trigger::LeaderElected),
+        Milestone::Committed(_) => Some(Trigger::EntryCommitted),
+        Milestone::Changed(_) => Some(Trigger::ChangeDone),
+        Milestone::Fault(_) | Milestone::End(_) => None,
+        Milestone::On { event, node, from, state, .. } => {
+            check_trigger((path, "event"), event, (node, state), setting, notes);
+            if from >= Time::ZERO + setting.stop() {
+                let message =
+                    format!("events count from {from}, but no fault begins after {}", setting.stop());
+                notes.error(&path.field("from"), message, "let them count earlier");
+            }
+            Some(event)
+        }
+    }
 }
 
 /// The remedy for a storm that needs an event.
@@ -47,7 +72,9 @@ pub(super) fn storm_trigger(
     notes: &mut Notes<'_>,
 ) -> Option<StormTrigger> {
     check_event((path, "on"), storm.on, &storm.r#do, STORM_HELP, notes);
-    for (field, is_given) in [("node", storm.node.is_some()), ("after", storm.after.is_some())] {
+    for (field, is_given) in
+        [("node", storm.node.is_some()), ("while", storm.r#while.is_some()), ("after", storm.after.is_some())]
+    {
         if is_given && storm.on.is_none() && !notes.is_unread(path) {
             notes.error(
                 &path.field(field),
@@ -56,21 +83,21 @@ pub(super) fn storm_trigger(
             );
         }
     }
-    let (event, node) = (storm.on?, storm.node);
-    check_nodes((path, "on"), event, node, setting, notes);
+    let (event, node, state) = (storm.on?, storm.node, storm.r#while);
+    check_trigger((path, "on"), event, (node, state), setting, notes);
     let after = storm.after.unwrap_or(Distribution::Constant(Duration::ZERO));
     if after.min() >= setting.stop() {
         let message = format!("this is too long: no fault begins after {}", setting.stop());
         notes.error(&path.field("after"), message, "let them begin sooner");
     }
-    Some(StormTrigger { event, node, after, per_node: storm.every.is_none() })
+    Some(StormTrigger { event, node, state, after, per_node: storm.every.is_none() })
 }
 
-/// Checks the nodes that the event in `field` names, and the only `node` whose events count.
-fn check_nodes(
+/// Checks the nodes that the event in `field` names, and the only `node` and `state` with which it counts.
+fn check_trigger(
     (path, field): (&Path<'_>, &'static str),
     event: Trigger,
-    node: Option<NodeId>,
+    (node, state): (Option<NodeId>, Option<NodeState>),
     setting: &Setting<'_>,
     notes: &mut Notes<'_>,
 ) {
@@ -82,15 +109,17 @@ fn check_nodes(
         }
         _ => {}
     }
-    match node {
-        Some(node) if event.has_node() => {
-            super::node(&path.field("node"), node, setting.nodes, notes);
+    if let Some(node) = node {
+        super::node(&path.field("node"), node, setting.nodes, notes);
+    }
+    if let Some(state) = state {
+        check_state(&path.field("while"), state, setting, notes);
+    }
+    for (field, is_given) in [("node", node.is_some()), ("while", state.is_some())] {
+        if is_given && !event.has_node() {
+            let help = "remove this; `nodes: [1, 2]` names the nodes that count";
+            notes.error(&path.field(field), "`InState` is no event of one node", help);
         }
-        Some(_) => {
-            let help = "name the nodes that count in it: `nodes: [1, 2]`";
-            notes.error(&path.field("node"), "`InState` is no event of one node", help);
-        }
-        None => {}
     }
 }
 
@@ -105,6 +134,7 @@ pub(super) fn check_event(
     if notes.is_unread(path) {
         return;
     }
+    event.into_iter().for_each(|event| check_possible(&path.field(field), event, notes));
     let targets = targets_of(action);
     let needs_peer = targets.contains(&Target::EventPeer);
     match event {
@@ -119,20 +149,20 @@ pub(super) fn check_event(
             let help = "hit `Leader` or `Node(1)`, or wait for one node: `Stays(Leaderless, \"2s\")`";
             notes.error(&path.field("do"), "`InState` is no event of one node", help);
         }
-        Some(Trigger::Sent(Traffic::Requests)) => {
-            notes.error(
-                &path.field(field),
-                "requests are sent by clients, not by nodes",
-                "wait for the entries that they become: `Sent(Entries)`",
-            );
-        }
-        Some(event) if event.state().is_some_and(|(_, length)| length < super::SHORTEST_MEAN) => {
-            notes.error(&path.field(field), "this stay is too short", "write \"1ms\" or more");
-        }
         Some(event) if needs_peer && !event.has_peer() => {
             notes.error(&path.field("do"), "this event has no peer", "hit `EventNode`, `Leader` or `Random`");
         }
         _ => {}
+    }
+}
+
+/// Notes an event that can't be waited for.
+fn check_possible(path: &Path<'_>, event: Trigger, notes: &mut Notes<'_>) {
+    if event == Trigger::Sent(Traffic::Requests) {
+        let help = "wait for the entries that they become: `Sent(Entries)`";
+        notes.error(path, "requests are sent by clients, not by nodes", help);
+    } else if event.state().is_some_and(|(_, length)| length < super::SHORTEST_MEAN) {
+        notes.error(path, "this stay is too short", "write \"1ms\" or more");
     }
 }
 

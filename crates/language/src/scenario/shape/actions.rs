@@ -74,14 +74,14 @@ enum Kind {
     #[value(example = NewAddress(Node(1)))]
     NewAddress(Target),
     /// Like `NewAddress`, but only some nodes still call the old address.
-    #[value(example = StaleAddress(of: Node(3), at: [1]))]
+    #[value(example = StaleAddress(of: Node(3), callers: [1]))]
     StaleAddress {
         /// Which nodes have moved.
         #[value(example = Node(3))]
         of: Target,
         /// Which nodes can't call them.
         #[value(example = [1], limit = "nodes of the cluster")]
-        at: NodeSet,
+        callers: NodeSet,
     },
     /// Nodes share another cluster id: they and the other nodes reject each other's messages. Clients reach both.
     #[value(example = NewClusterId(Node(1)))]

@@ -336,7 +336,7 @@ enum Event {
     LeaderElected,
     /// A leader steps down because of a later term.
     LeaderDeposed,
-    /// A leader steps down within its term, because it has heard from no quorum.
+    /// A leader steps down within its term: it has heard from no quorum, was removed, or was made to.
     LeaderSteppedDown,
     /// A leader begins a leadership transfer: it accepts no commands and brings its successor up to date.
     TransferBegun,

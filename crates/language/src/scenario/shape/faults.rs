@@ -49,9 +49,12 @@ struct Ends {
     /// When it ends.
     #[value(example = "12s", limit = "after its beginning, by the end or `settle`")]
     until: Option<Time>,
-    /// How long it lasts. Without `until` and `for` it lasts to the end of the run, or to `settle`.
+    /// How long it lasts. Without any end it lasts to the end of the run, or to `settle`.
     #[value(example = "2s", range = > "0s"..)]
     r#for: Option<Duration>,
+    /// What ends it, instead of a time. Events are counted from its beginning.
+    #[value(example = On(event: LeaderSteppedDown))]
+    ends_when: Option<Milestone>,
 }
 
 /// When a fault begins, which two fields say together.
@@ -111,9 +114,15 @@ impl Group for Ending {
 
     fn read(fields: Fields<'_, '_>, reader: &mut Reader<'_>) -> Self {
         Self(match <Ends as Group>::read(fields, reader) {
-            Ends { until: Some(_), r#for: Some(_) } => {
+            Ends { until: Some(_), r#for: Some(_), .. } => {
                 let help = "remove one of the two";
                 reader.mistake(fields.place("for"), "a fault has `until` or `for`, not both", help);
+                End::Never
+            }
+            Ends { ends_when: Some(milestone), until: None, r#for: None } => End::When(milestone),
+            Ends { ends_when: Some(_), .. } => {
+                let message = "a fault ends at a time or by `ends_when`, not both";
+                reader.mistake(fields.place("ends_when"), message, "remove one of the two");
                 End::Never
             }
             Ends { until: Some(until), .. } => End::Until(until),
@@ -123,12 +132,14 @@ impl Group for Ending {
     }
 
     fn write(&self, names: &Names<'_>) -> Vec<(&'static str, Text)> {
-        let (until, r#for) = match self.0 {
-            End::Never => (None, None),
-            End::Until(until) => (Some(until), None),
-            End::For(length) => (None, Some(length)),
+        let never = Ends { until: None, r#for: None, ends_when: None };
+        let ends = match self.0 {
+            End::Never => never,
+            End::Until(until) => Ends { until: Some(until), ..never },
+            End::For(length) => Ends { r#for: Some(length), ..never },
+            End::When(milestone) => Ends { ends_when: Some(milestone), ..never },
         };
-        Group::write(&Ends { until, r#for }, names)
+        Group::write(&ends, names)
     }
 }
 

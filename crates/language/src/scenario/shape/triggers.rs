@@ -44,6 +44,9 @@ enum When {
         /// Events count from this time on.
         #[value(off = "0s", example = "2s", limit = "before the run ends or settles")]
         from: Time,
+        /// Only events of a node that was in this state just before count.
+        #[value(without = "any state", example = Backlog(50), is = state)]
+        r#while: Option<NodeState>,
     },
 }
 
@@ -59,6 +62,9 @@ pub(in crate::scenario) struct Storm {
     /// Only events of this node count.
     #[value(without = "any node", example = 2, limit = "a node of the cluster")]
     pub node: Option<NodeId>,
+    /// Only events of a node that was in this state just before count.
+    #[value(without = "any state", example = Leading)]
+    pub r#while: Option<NodeState>,
     /// How long after its event each fault begins.
     #[value(without = "at once", example = Uniform("0ms", "5ms"))]
     pub after: Option<Distribution>,
@@ -212,4 +218,6 @@ enum State {
     NeedsSnapshot,
     /// It is up and applies nothing: each entry that it applies interrupts the state. A health check that writes would fail.
     NoProgress,
+    /// Its log lacks entries that it knew to be committed before a restart.
+    LostEntries,
 }
