@@ -211,9 +211,8 @@ impl OfSetting {
                 .map(|it| Interval { low: it.low / hours, high: it.high / hours })
         };
         let versus = present.filter(|it| it.setting != tried.setting).map(|present| {
-            let all = tried.longer(present);
-            let sum: i128 = all.iter().map(|it| i128::from(*it)).sum();
-            Versus { mean_ns: sum as f64 / all.len().max(1) as f64, interval: Interval::of_differences(&all) }
+            let pairs = tried.times_against(present);
+            Versus { mean_ns: pairs.difference(), interval: pairs.interval() }
         });
         Self {
             setting: tried.setting,

@@ -2,7 +2,8 @@
 
 use super::grid::Setting;
 use super::rehearsal::RuledOut;
-use super::tried::{ERROR, Tried};
+use super::tried::Tried;
+use crate::report::paired::ERROR;
 
 /// Every setting is tried with this many seeds, the fewest that give an interval. They show which settings are promising.
 pub const FIRST: u64 = 10;

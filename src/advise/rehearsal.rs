@@ -1,10 +1,9 @@
 //! Runs of the whole scenario with a setting: one that does well after a crash may do badly there.
 
 use super::grid::Setting;
-use super::tried::{ERROR, differences};
+use crate::report::paired::{ERROR, Pairs};
 use crate::report::{Report, RunVerdict};
 use serde::Serialize;
-use squall_core::statistics::{is_above, mean};
 
 /// The results of a setting in the whole scenario, in the order of the seeds.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -63,14 +62,14 @@ impl Rehearsal {
 
     /// What is significantly worse than with the present setting, if anything.
     pub fn drawback(&self, present: &Self) -> Option<String> {
-        let is_more = |ours: &[u64], theirs: &[u64]| is_above(&differences(ours, theirs), 0.0, ERROR / 2.0);
-        let in_mean = |samples: &[u64]| mean(samples).unwrap_or(0.0);
-        if is_more(&self.changes, &present.changes) {
-            let [ours, theirs] = [&self.changes, &present.changes].map(|it| in_mean(it));
+        let changes = Pairs::new(&present.changes, &self.changes);
+        if changes.rose(0.0, ERROR / 2.0) {
+            let [theirs, ours] = changes.means();
             return Some(format!("{ours:.1} leader changes in a run instead of {theirs:.1}"));
         }
-        is_more(&self.without, &present.without).then(|| {
-            let [ours, theirs] = [&self.without, &present.without].map(|it| super::text::nanos(in_mean(it)));
+        let without = Pairs::new(&present.without, &self.without);
+        without.rose(0.0, ERROR / 2.0).then(|| {
+            let [theirs, ours] = without.means().map(super::text::nanos);
             format!("{ours} without a leader in a run instead of {theirs}")
         })
     }

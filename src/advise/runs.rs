@@ -3,10 +3,10 @@
 //! **A change helps only if it clearly does**: over the same seeds outages are shorter by more than luck explains, and there are neither
 //! more elections nor more failed operations.
 
-use super::tried::{ERROR, differences};
+use crate::report::paired::{ERROR, Pairs};
 use crate::report::{Report, RunVerdict};
 use serde::Serialize;
-use squall_core::statistics::{Interval, is_above, mean};
+use squall_core::statistics::{Interval, mean};
 use squall_core::time::Duration;
 
 /// The means of some runs.
@@ -77,7 +77,7 @@ impl Runs {
 
     /// 95 % confidence interval for the downtime saved against `present`, over the same seeds, in nanoseconds.
     pub fn spared(&self, present: &Self) -> Option<Interval> {
-        Interval::of_differences(&differences(&present.unserved, &self.unserved))
+        Pairs::new(&self.unserved, &present.unserved).interval()
     }
 
     /// Whether these runs are clearly better than `present` over the same seeds, and worse in nothing. `measures` is the number
@@ -87,12 +87,11 @@ impl Runs {
         let failed = |runs: &Self| -> Vec<u64> {
             runs.operations.iter().map(|(done, begun)| begun.saturating_sub(*done)).collect()
         };
-        let is_more = |ours: &[u64], theirs: &[u64]| is_above(&differences(ours, theirs), 0.0, ERROR / 2.0);
         // A saving below 2 % is not worth a change.
         let worth = mean(&present.unserved).unwrap_or(0.0) / 50.0;
-        is_above(&differences(&present.unserved, &self.unserved), worth, error)
+        Pairs::new(&present.unserved, &self.unserved).fell(worth, error)
             && (present.is_unsafe || !self.is_unsafe)
-            && !is_more(&failed(self), &failed(present))
-            && !is_more(&self.elections, &present.elections)
+            && !Pairs::new(&failed(present), &failed(self)).rose(0.0, ERROR / 2.0)
+            && !Pairs::new(&present.elections, &self.elections).rose(0.0, ERROR / 2.0)
     }
 }

@@ -1,11 +1,9 @@
 //! The results of a setting's trials, and comparisons between settings, seed by seed.
 
 use super::grid::Setting;
+use crate::report::paired::{ERROR, Pairs};
 use crate::study::Trial;
-use squall_core::statistics::{is_above, mean};
-
-/// The probability that a setting seems clearly better by chance.
-pub(super) const ERROR: f64 = 0.05;
+use squall_core::statistics::mean;
 
 /// The results of a setting's trials, in the order of the seeds.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -61,9 +59,13 @@ impl Tried {
         self.never() as f64 / self.trials().max(1) as f64
     }
 
-    /// Differences of the time without a leader from another setting, for common seeds.
-    pub(super) fn longer(&self, other: &Self) -> Vec<i64> {
-        differences(&self.times(), &other.times())
+    /// The times without a leader, from those of another setting to its own.
+    pub(super) fn times_against(&self, other: &Self) -> Pairs {
+        Pairs::new(&other.times(), &self.times())
+    }
+
+    fn needless_against(&self, other: &Self) -> Pairs {
+        Pairs::new(&other.needless, &self.needless)
     }
 
     /// Whether it is significantly better than another setting in one respect, and not worse in the others. `error` is the probability that this
@@ -75,22 +77,15 @@ impl Tried {
         let (time, needless) =
             (self.mean_time() - other.mean_time(), self.mean_needless() - other.mean_needless());
         // The two tests share the error.
-        (needless <= 0.0 && is_above(&other.longer(self), 0.0, error / 2.0))
-            || (time <= 0.0 && is_above(&differences(&other.needless, &self.needless), 0.0, error / 2.0))
+        (needless <= 0.0 && self.times_against(other).fell(0.0, error / 2.0))
+            || (time <= 0.0 && self.needless_against(other).fell(0.0, error / 2.0))
     }
 
     /// Whether there is no significant difference from another setting.
     pub(super) fn is_like(&self, other: &Self) -> bool {
-        let is_more = |ours: &Self, theirs: &Self| {
-            is_above(&ours.longer(theirs), 0.0, ERROR / 2.0)
-                || is_above(&differences(&ours.needless, &theirs.needless), 0.0, ERROR / 2.0)
-        };
-        self.never() == other.never() && !is_more(self, other) && !is_more(other, self)
+        let differs = |pairs: Pairs| pairs.rose(0.0, ERROR / 2.0) || pairs.fell(0.0, ERROR / 2.0);
+        self.never() == other.never()
+            && !differs(self.times_against(other))
+            && !differs(self.needless_against(other))
     }
-}
-
-/// The differences for each seed.
-pub(super) fn differences(ours: &[u64], theirs: &[u64]) -> Vec<i64> {
-    let pairs = ours.iter().zip(theirs);
-    pairs.map(|(ours, theirs)| ours.cast_signed().saturating_sub(theirs.cast_signed())).collect()
 }

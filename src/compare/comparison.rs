@@ -1,7 +1,8 @@
 //! The results of each implementation.
 
-use crate::diff::{Figure, Ruling, differences};
+use crate::diff::{Figure, Ruling, Values, available, share};
 use crate::report::batch::Lacking;
+use crate::report::paired::Pairs;
 use crate::report::{Report, RunVerdict, shell_word};
 use serde::Serialize;
 use squall_core::statistics::{Interval, mean};
@@ -10,9 +11,6 @@ use std::collections::BTreeMap;
 /// The figures that are compared.
 pub const FIGURES: [Figure; 4] =
     [Figure::LeaderAvailability, Figure::WithoutLeader, Figure::LongestSpan, Figure::ClientAvailability];
-
-/// Parts of a share.
-const BILLION: u128 = 1_000_000_000;
 
 /// The part of a run's report that is compared.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -32,13 +30,10 @@ pub struct Ran {
 impl Ran {
     /// Takes it from a report.
     pub fn of(report: &Report) -> Self {
-        let share = |part: u64, whole: u64| {
-            (whole > 0).then(|| (u128::from(part) * BILLION / u128::from(whole)) as u64)
-        };
         let (all, without) = (report.simulated.nanos(), report.leaderless().nanos());
         let longest = report.elections.iter().map(|election| election.vacant.nanos()).max();
         let figures = [
-            share(all.saturating_sub(without), all),
+            available(all, without),
             Some(without),
             Some(longest.unwrap_or(0)),
             share(report.service.done, report.service.invoked),
@@ -216,10 +211,10 @@ impl OfFigure {
         let known: Vec<u64> = runs.iter().filter_map(|run| run.figures[place]).collect();
         let against = first.and_then(|first| {
             let pairs = first.iter().zip(runs);
-            let pairs = pairs.filter_map(|(first, run)| Some((first.figures[place]?, run.figures[place]?)));
-            let pairs: Vec<(u64, u64)> = pairs.collect();
-            let (difference, interval, ruling) = differences(&pairs, figure.wish(), FIGURES.len());
-            (!pairs.is_empty()).then_some(Against { pairs: pairs.len() as u64, difference, interval, ruling })
+            let pairs = Pairs::known(pairs.map(|(first, run)| (first.figures[place], run.figures[place])));
+            let Values { pairs, difference, interval, ruling, .. } =
+                Values::new(&pairs, figure.wish(), FIGURES.len(), None)?;
+            Some(Against { pairs, difference, interval, ruling })
         });
         Some(Self {
             figure,

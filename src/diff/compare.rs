@@ -3,11 +3,12 @@
 use super::figure::{Figure, Wish};
 use super::read::{Document, IMPLEMENTATION, OfRun, Runs};
 use super::study::OfStudy;
-use super::values::{Judged, Ruling, Values, differences, mean};
+use super::values::{Ruling, Values};
 use crate::report::RunVerdict;
 use crate::report::format::{count, counted};
+use crate::report::paired::Pairs;
 use serde::Serialize;
-use squall_core::statistics::Interval;
+use squall_core::statistics::{Interval, mean};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Number of seeds that are listed.
@@ -334,22 +335,18 @@ impl Change {
     /// Compares a figure; `scenarios` is how many are compared at once. None if no pair has it.
     fn new(figure: Figure, pairs: &[Pair<'_>], (tolerated, scenarios): (f64, usize)) -> Option<Self> {
         let of = |run: &OfRun| run.figures.get(&figure).copied();
-        let known = pairs.iter().filter_map(|(_, old, new)| Some((of(old)?, of(new)?)));
-        let values: Vec<(u64, u64)> = known.collect();
+        let values = Pairs::known(pairs.iter().map(|(_, old, new)| (of(old), of(new))));
         let whole = match figure {
-            Figure::WithoutLeader => mean(pairs.iter().map(|(_, old, _)| old.simulated)),
+            Figure::WithoutLeader => mean(&Vec::from_iter(pairs.iter().map(|(_, old, _)| old.simulated)))?,
             _ => 1e9,
         };
         // Times without a leader can't be compared between runs of different lengths.
         let is_comparable = figure != Figure::WithoutLeader
             || pairs.iter().all(|(_, old, new)| old.simulated == new.simulated);
         let is_judged = figure.is_judged() && is_comparable;
-        let judged = Judged {
-            wish: figure.wish(),
-            together: scenarios * if is_judged { JUDGED } else { Figure::ALL.len() },
-            tolerated: is_judged.then_some(tolerated * whole),
-        };
-        Some(Self { figure, values: Values::new(&values, judged)? })
+        let together = scenarios * if is_judged { JUDGED } else { Figure::ALL.len() };
+        let tolerated = is_judged.then_some(tolerated * whole);
+        Some(Self { figure, values: Values::new(&values, figure.wish(), together, tolerated)? })
     }
 }
 
@@ -359,14 +356,14 @@ fn counters(pairs: &[Pair<'_>], scenarios: usize) -> Vec<Counted> {
     let together = scenarios * names.len();
     let each = names.into_iter().filter_map(|name| {
         let of = |run: &OfRun| run.counters.get(name).copied();
-        let known = pairs.iter().filter_map(|(_, old, new)| Some((of(old)?, of(new)?)));
-        let values: Vec<(u64, u64)> = known.collect();
-        let (difference, interval, ruling) = differences(&values, Wish::Neither, together);
-        let sum = |of: fn(&(u64, u64)) -> u64| values.iter().map(of).fold(0, u64::saturating_add);
-        (ruling != Ruling::Same && !values.is_empty()).then(|| Counted {
+        let values = Pairs::known(pairs.iter().map(|(_, old, new)| (of(old), of(new))));
+        let Values { difference, interval, ruling, .. } =
+            Values::new(&values, Wish::Neither, together, None)?;
+        let [old, new] = [values.old, values.new].map(|all| all.into_iter().fold(0, u64::saturating_add));
+        (ruling != Ruling::Same).then(|| Counted {
             name: name.clone(),
-            old: sum(|it| it.0),
-            new: sum(|it| it.1),
+            old,
+            new,
             difference,
             interval,
             ruling,

@@ -100,6 +100,17 @@ impl Figure {
     }
 }
 
+/// A share in parts per billion; none if `whole` is 0.
+pub(crate) fn share(part: u64, whole: u64) -> Option<u64> {
+    let ppb = (u128::from(part.min(whole)) * 1_000_000_000).checked_div(u128::from(whole))?;
+    u64::try_from(ppb).ok()
+}
+
+/// Share of the time with a leader, in parts per billion.
+pub(crate) fn available(simulated: u64, leaderless: u64) -> Option<u64> {
+    share(simulated.saturating_sub(leaderless), simulated)
+}
+
 /// Percentage points, with at least two significant digits.
 pub(super) fn points(value: f64) -> String {
     let digits = (2..6).find(|digits| value * 10_f64.powi(*digits) >= 10.0).unwrap_or(6);

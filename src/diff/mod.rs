@@ -6,8 +6,7 @@
 //! **At most one comparison in 20 reports a regression by chance**, however many figures it has. The judged figures share this error rate;
 //! figures that are only shown have their own, so they don't make judgements less sensitive.
 //!
-//! **Reports are compared in pairs of runs with the same seed.** Chance affects both alike, so the mean of the differences has a far
-//! narrower interval than the difference of the means. A run that passed and now fails needs no interval.
+//! **Reports are compared in pairs of runs with the same seed** (`report/paired`). A run that passed and now fails needs no interval.
 
 mod compare;
 mod figure;
@@ -18,7 +17,7 @@ mod values;
 
 pub use compare::{Change, Counted, Difference, OfScenario, Parameter, Turn};
 pub use figure::{Figure, Wish};
+pub(crate) use figure::{available, share};
 pub use read::{Document, OfRun, Runs};
 pub use study::{Columns, Measured, OfCell, OfQuantity, OfStudy, Study};
-pub(crate) use values::differences;
 pub use values::{FEWEST, Ruling, Values};

@@ -1,6 +1,6 @@
 //! Reads reports.
 
-use super::figure::Figure;
+use super::figure::{Figure, available, share};
 use super::study::Study;
 use crate::report::RunVerdict;
 use serde::de::IgnoredAny;
@@ -228,12 +228,6 @@ pub(super) fn squall() -> String {
     Implementation::Squall.name().to_owned()
 }
 
-/// A share in parts per billion; none if `whole` is 0.
-fn share(part: u64, whole: u64) -> Option<u64> {
-    let ppb = (u128::from(part.min(whole)) * 1_000_000_000).checked_div(u128::from(whole))?;
-    u64::try_from(ppb).ok()
-}
-
 impl From<OfSeed> for OfRun {
     fn from(run: OfSeed) -> Self {
         let figures = [
@@ -292,11 +286,6 @@ impl From<Run> for OfRun {
             counters,
         }
     }
-}
-
-/// Share of the time with a leader, in parts per billion.
-fn available(simulated: u64, leaderless: u64) -> Option<u64> {
-    share(simulated - leaderless.min(simulated), simulated)
 }
 
 fn known(figures: [(Figure, Option<u64>); 8]) -> BTreeMap<Figure, u64> {

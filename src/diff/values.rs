@@ -2,15 +2,13 @@
 
 use super::figure::Wish;
 use crate::report::page::{BAD, FAINT, GOOD, ODD};
+use crate::report::paired::{ERROR, Pairs};
 use anstyle::Style;
 use serde::Serialize;
-use squall_core::statistics::{FEWEST_PAIRS, Interval, is_above};
+use squall_core::statistics::{FEWEST_PAIRS, Interval};
 
 /// An interval needs this many pairs.
 pub const FEWEST: usize = FEWEST_PAIRS;
-
-/// The probability that chance alone makes any of the compared numbers seem worse; the same for better.
-const ERROR: f64 = 0.05;
 
 /// The conclusion from a comparison.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -49,38 +47,33 @@ pub struct Values {
     pub regressed: bool,
 }
 
-/// How a number is judged: which direction is better, how many numbers are compared at once, and how much worse it may get before that
-/// is a regression; none if it can't regress.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Judged {
-    pub(super) wish: Wish,
-    pub(super) together: usize,
-    pub(super) tolerated: Option<f64>,
-}
-
 impl Values {
-    /// Compares old and new values; none without any.
-    pub(super) fn new(pairs: &[(u64, u64)], judged: Judged) -> Option<Self> {
-        if pairs.is_empty() {
-            return None;
-        }
-        let Judged { wish, together, tolerated } = judged;
-        let (difference, interval, ruling) = differences(pairs, wish, together);
-        let all = each(pairs);
-        let is_worse = |by: f64| match wish {
-            Wish::More => is_above(&reversed(&all), by, ERROR / together as f64),
-            Wish::Less => is_above(&all, by, ERROR / together as f64),
-            Wish::Neither => false,
+    /// Compares old and new values; none without any. `tolerated` is how much worse the number may get before that is a
+    /// regression; none if it can't regress.
+    ///
+    /// With `together` numbers compared at once, chance makes any of them seem better in at most one comparison of 20, and
+    /// worse as often.
+    pub(crate) fn new(pairs: &Pairs, wish: Wish, together: usize, tolerated: Option<f64>) -> Option<Self> {
+        let error = ERROR / together.max(1) as f64;
+        let is_more = pairs.rose(0.0, error);
+        let ruling = match wish {
+            _ if pairs.count() == 0 => return None,
+            _ if pairs.old == pairs.new => Ruling::Same,
+            _ if pairs.count() < FEWEST => Ruling::TooFew,
+            _ if !is_more && !pairs.fell(0.0, error) => Ruling::NoneShown,
+            Wish::Neither => Ruling::Changed,
+            Wish::More if is_more => Ruling::Better,
+            Wish::Less if !is_more => Ruling::Better,
+            Wish::More | Wish::Less => Ruling::Worse,
         };
-        Some(Self {
-            pairs: pairs.len() as u64,
-            old: mean(pairs.iter().map(|(old, _)| *old)),
-            new: mean(pairs.iter().map(|(_, new)| *new)),
-            difference,
-            interval,
-            ruling,
-            regressed: tolerated.is_some_and(is_worse),
-        })
+        let regressed = tolerated.is_some_and(|by| match wish {
+            Wish::More => pairs.fell(by, error),
+            Wish::Less => pairs.rose(by, error),
+            Wish::Neither => false,
+        });
+        let [old, new] = pairs.means();
+        let (difference, interval) = (pairs.difference(), pairs.interval());
+        Some(Self { pairs: pairs.count() as u64, old, new, difference, interval, ruling, regressed })
     }
 
     /// The interval as text.
@@ -119,47 +112,3 @@ impl Values {
 /// Explains a table of differences.
 pub(super) const LEGEND: &str = "Means over the seeds with a value in both reports; difference: the mean over pairs with the same seed. no clear change: \
     the interval contains 0. may be chance: it does not, but so does one figure in twenty by chance. WORSE counts as a regression, worse does not.";
-
-/// The difference of each pair.
-fn each(pairs: &[(u64, u64)]) -> Vec<i64> {
-    let difference = |(old, new): &(u64, u64)| {
-        i64::try_from(i128::from(*new) - i128::from(*old)).unwrap_or(if new > old {
-            i64::MAX
-        } else {
-            i64::MIN
-        })
-    };
-    pairs.iter().map(difference).collect()
-}
-
-fn reversed(differences: &[i64]) -> Vec<i64> {
-    differences.iter().map(|difference| difference.saturating_neg()).collect()
-}
-
-/// The mean of the paired differences, its interval, and the conclusion. With `together` figures compared at once, chance makes any of them
-/// seem better in at most one comparison of 20, and worse as often.
-pub(crate) fn differences(
-    pairs: &[(u64, u64)],
-    wish: Wish,
-    together: usize,
-) -> (f64, Option<Interval>, Ruling) {
-    let all = each(pairs);
-    let sum: i128 = all.iter().map(|difference| i128::from(*difference)).sum();
-    let mean = sum as f64 / all.len().max(1) as f64;
-    let error = ERROR / together.max(1) as f64;
-    let is_more = is_above(&all, 0.0, error);
-    let ruling = match wish {
-        _ if all.iter().all(|difference| *difference == 0) => Ruling::Same,
-        _ if all.len() < FEWEST => Ruling::TooFew,
-        _ if !is_more && !is_above(&reversed(&all), 0.0, error) => Ruling::NoneShown,
-        Wish::Neither => Ruling::Changed,
-        Wish::More if is_more => Ruling::Better,
-        Wish::Less if !is_more => Ruling::Better,
-        Wish::More | Wish::Less => Ruling::Worse,
-    };
-    (mean, Interval::of_differences(&all), ruling)
-}
-
-pub(super) fn mean(values: impl Iterator<Item = u64>) -> f64 {
-    squall_core::statistics::mean(&values.collect::<Vec<_>>()).unwrap_or(0.0)
-}

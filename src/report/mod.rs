@@ -9,6 +9,7 @@ pub mod markdown;
 mod over_time;
 mod over_time_json;
 pub(crate) mod page;
+pub(crate) mod paired;
 #[cfg(test)]
 pub(crate) mod tests;
 pub mod text;

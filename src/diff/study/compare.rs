@@ -3,8 +3,9 @@
 use super::read::{Columns, Measured, Study};
 use crate::diff::compare::{Parameter, parameters};
 use crate::diff::figure::Wish;
-use crate::diff::values::{FEWEST, Judged, Ruling, Values, mean};
+use crate::diff::values::{FEWEST, Ruling, Values};
 use crate::report::format::counted;
+use crate::report::paired::Pairs;
 use crate::study::Kind;
 use serde::Serialize;
 use std::collections::BTreeMap;
@@ -76,7 +77,7 @@ pub struct OfCell {
 }
 
 /// Cells in both reports, each with its old and new columns.
-type Pairs<'a> = Vec<(&'a [String], &'a [Vec<Option<u64>>], &'a [Vec<Option<u64>>])>;
+type CommonCells<'a> = Vec<(&'a [String], &'a [Vec<Option<u64>>], &'a [Vec<Option<u64>>])>;
 
 impl OfStudy {
     /// Compares two reports of a study. `tolerated` is how much a figure may get worse before it counts as a regression.
@@ -90,7 +91,7 @@ impl OfStudy {
         let (old_part, new_part) = (part(old), part(new));
         let before: BTreeMap<&[String], &Columns> =
             old.cells.iter().map(|(values, columns)| (values.as_slice(), columns)).collect();
-        let pairs: Pairs<'_> = new
+        let pairs: CommonCells<'_> = new
             .cells
             .iter()
             .filter_map(|(values, columns)| {
@@ -121,8 +122,9 @@ impl OfStudy {
             let cells = pairs.iter().filter_map(|(values, old, new)| {
                 let old = sight(&old[place][old_part.clone()]);
                 let new = sight(&new[place][new_part.clone()]);
+                let pairs = Pairs::known(old.into_iter().zip(new));
                 let together = if is_judged(quantity) { judged } else { told };
-                OfCell::new(values, quantity, (&old, &new), (tolerated, together))
+                OfCell::new(values, quantity, &pairs, tolerated, together)
             });
             let Measured { name, kind, meaning } = quantity.clone();
             OfQuantity { name, kind, meaning, cells: cells.collect() }
@@ -250,21 +252,20 @@ fn is_judged(quantity: &Measured) -> bool {
 impl OfCell {
     /// Compares a quantity in a cell; `together` is how many are compared at once. None if no common seed has it.
     fn new(
-        values: &[String],
+        place: &[String],
         quantity: &Measured,
-        (old, new): (&[Option<u64>], &[Option<u64>]),
-        (tolerated, together): (f64, usize),
+        pairs: &Pairs,
+        tolerated: f64,
+        together: usize,
     ) -> Option<Self> {
-        let pairs: Vec<(u64, u64)> =
-            old.iter().zip(new).filter_map(|(old, new)| Some(((*old)?, (*new)?))).collect();
+        let [old_mean, _] = pairs.means();
         let whole = match quantity.kind {
-            Kind::Time => mean(pairs.iter().map(|(old, _)| *old)),
+            Kind::Time => old_mean,
             Kind::Share => 1e9,
             Kind::Count | Kind::YesNo => 1.0,
         };
         let tolerated = is_judged(quantity).then_some(tolerated * whole);
-        let values_of_both = Values::new(&pairs, Judged { wish: wish(quantity), together, tolerated })?;
-        Some(Self { place: values.to_vec(), values: values_of_both })
+        Some(Self { place: place.to_vec(), values: Values::new(pairs, wish(quantity), together, tolerated)? })
     }
 
     /// Whether there are too few pairs for an interval.

@@ -1,0 +1,88 @@
+//! Compares a number between two sets of runs, seed by seed.
+//!
+//! Chance affects two runs with the same seed alike, so the mean of their differences has a far narrower interval than the
+//! difference of the means. `advise`, `compare`, `diff` and `explain` all judge by these pairs.
+
+use squall_core::statistics::{Interval, is_above, mean};
+
+/// The probability that chance alone makes a comparison show a change. Tests that are made together share it.
+pub(crate) const ERROR: f64 = 0.05;
+
+/// The old and the new value of a number, for each seed that has both.
+pub(crate) struct Pairs {
+    pub(crate) old: Vec<u64>,
+    pub(crate) new: Vec<u64>,
+}
+
+impl Pairs {
+    /// Pairs values that are in the order of the same seeds, as far as both lists go.
+    pub(crate) fn new(old: &[u64], new: &[u64]) -> Self {
+        let (old, new) = old.iter().zip(new).unzip();
+        Self { old, new }
+    }
+
+    /// Keeps the seeds that have both an old and a new value.
+    pub(crate) fn known(values: impl Iterator<Item = (Option<u64>, Option<u64>)>) -> Self {
+        let (old, new) = values.filter_map(|(old, new)| old.zip(new)).unzip();
+        Self { old, new }
+    }
+
+    /// Number of pairs.
+    pub(crate) fn count(&self) -> usize {
+        self.old.len()
+    }
+
+    /// The old and the new mean; 0 without pairs.
+    pub(crate) fn means(&self) -> [f64; 2] {
+        [&self.old, &self.new].map(|values| mean(values).unwrap_or(0.0))
+    }
+
+    /// The mean of new minus old; 0 without pairs.
+    pub(crate) fn difference(&self) -> f64 {
+        let sum: i128 = differences(&self.old, &self.new).into_iter().map(i128::from).sum();
+        sum as f64 / self.count().max(1) as f64
+    }
+
+    /// 95 % confidence interval of that mean; none with too few pairs, or if all differ by the same.
+    pub(crate) fn interval(&self) -> Option<Interval> {
+        Interval::of_differences(&differences(&self.old, &self.new))
+    }
+
+    /// Whether the number rose by more than `by`. `error` is the probability that it only seems so.
+    pub(crate) fn rose(&self, by: f64, error: f64) -> bool {
+        is_above(&differences(&self.old, &self.new), by, error)
+    }
+
+    /// Whether the number fell by more than `by`, likewise.
+    pub(crate) fn fell(&self, by: f64, error: f64) -> bool {
+        is_above(&differences(&self.new, &self.old), by, error)
+    }
+}
+
+fn differences(from: &[u64], to: &[u64]) -> Vec<i64> {
+    let beyond = |from, to| if to > from { i64::MAX } else { i64::MIN };
+    from.iter().zip(to).map(|(&from, &to)| to.checked_signed_diff(from).unwrap_or(beyond(from, to))).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_small_shift_shows_between_very_different_seeds() {
+        let old: Vec<u64> = (0..20).map(|seed| seed * 1_000).collect();
+        let new: Vec<u64> = old.iter().map(|value| value + 10 + value % 3).collect();
+        let pairs = Pairs::new(&old, &new);
+        assert!(pairs.rose(0.0, ERROR));
+        assert!(!pairs.rose(12.0, ERROR));
+        assert!(!pairs.fell(0.0, ERROR));
+        assert!(Pairs::new(&new, &old).fell(0.0, ERROR));
+    }
+
+    #[test]
+    fn seeds_that_lack_a_value_are_left_out() {
+        let pairs = Pairs::known([(Some(1), Some(4)), (None, Some(9)), (Some(9), None)].into_iter());
+        assert_eq!((pairs.count(), pairs.means(), pairs.difference()), (1, [1.0, 4.0], 3.0));
+        assert_eq!(Pairs::new(&[1, 9], &[4]).means(), [1.0, 4.0]);
+    }
+}
