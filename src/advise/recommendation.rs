@@ -120,7 +120,7 @@ impl Page<'_> {
             }
             None => self.paragraph("Keep the present settings: nothing that was tried clearly helps.", GOOD),
         }
-        self.text.push('\n');
+        self.gap();
         let head = ["settings", "outages a run", "elections a run", "operations done", "failed runs"];
         let mut grid = Grid::with_head(head).numbers(1..5);
         let after = it.change.as_ref().map(|change| ("after", change.after));
@@ -133,8 +133,8 @@ impl Page<'_> {
                 means.failed.to_string(),
             ]);
         }
-        self.grid(&grid);
-        self.text.push('\n');
+        self.grid(grid);
+        self.gap();
         if let Some(spared) = it.change.as_ref().and_then(|change| change.spared_ns) {
             let (low, high) = (nanos(spared.low), nanos(spared.high));
             self.paragraph(

@@ -16,8 +16,7 @@ impl Advice {
     /// The advice as text, for the scenario in this file. With `all` it shows every setting, not only the front.
     pub fn render(&self, file: &str, all: bool, form: &Form<'_>) -> String {
         let mut page = Page::new(form);
-        let title = page.styled(TITLE, &self.scenario);
-        page.text += &format!("{title}  {file}\n");
+        page.title(&self.scenario, file);
         page.advice(self, all);
         page.text
     }
@@ -138,24 +137,13 @@ impl Page<'_> {
                 marks(it, advice).join(", "),
             ]);
         }
-        self.grid(&if self.form.width < WIDE { narrow(grid) } else { grid });
-    }
-}
-
-/// The table without some columns, for narrow terminals.
-fn narrow(mut grid: Grid) -> Grid {
-    const LEFT_OUT: [usize; 2] = [6, 4];
-    for row in &mut grid.rows {
-        for column in LEFT_OUT {
-            row.remove(column);
+        if self.form.width < WIDE {
+            // The interval stands in for the rate, and the seeds go.
+            grid.rows[0][5] = "needless/h, 95 %".into();
+            grid = grid.without(&[4, 6]);
         }
+        self.grid(grid);
     }
-    grid.rows[0][4] = "needless/h, 95 %".into();
-    grid.right.retain(|column| !LEFT_OUT.contains(column));
-    for (_, column, _) in &mut grid.styles {
-        *column -= LEFT_OUT.iter().filter(|out| **out < *column).count();
-    }
-    grid
 }
 
 /// Explains the columns and marks of the tables.

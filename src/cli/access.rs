@@ -1,9 +1,8 @@
 //! `squall access`: who may ask a server for what.
 
-use super::run::printed;
 use super::{Failure, Output, Status};
 use crate::report::json::versioned;
-use crate::report::page::{BAD, FAINT, GOOD, Grid, ODD, Page, TITLE};
+use crate::report::page::{BAD, FAINT, GOOD, Grid, ODD};
 use anstyle::Style;
 use serde::Serialize;
 use squall_core::rpc::access::{self, ROLES, Right, Row};
@@ -33,9 +32,8 @@ pub(super) fn access(arguments: &Arguments, output: &Output) -> Result<Status, F
 }
 
 fn table(rows: &[Row], output: &Output) -> String {
-    let form = printed(output);
-    let mut page = Page::new(&form);
-    page.text += &format!("{}  who may ask a server for what, by its role\n", page.styled(TITLE, "Access"));
+    let mut page = output.page();
+    page.title("Access", "who may ask a server for what, by its role");
     let names = ["function".to_string(), "asked by".into()];
     let mut grid = Grid::with_head(names.into_iter().chain(ROLES.iter().map(ToString::to_string)));
     for (at, row) in rows.iter().enumerate() {
@@ -47,7 +45,7 @@ fn table(rows: &[Row], output: &Output) -> String {
         let words = row.rights.iter().map(|right| word(*right).to_string());
         grid.rows.push([row.function.clone(), row.caller.clone()].into_iter().chain(words).collect());
     }
-    page.grid(&grid);
+    page.grid(grid);
     page.paragraph(
         "allow: the server handles the message. redirect: it answers with the leader's address. stale: a reply that this role \
          no longer waits for; it is counted and dropped, unless its term is higher, which every role must see. deny: the \

@@ -6,12 +6,12 @@ mod help;
 use super::broken_rule;
 use super::numbers::{between, positive};
 use super::options::Jobs;
-use super::run::{printed, seeds};
+use super::run::seeds;
 use super::shrink::{Given, read};
 use super::{Failure, Output, Status};
 use crate::fuzz;
 use crate::report::format::{count, counted, moment, short};
-use crate::report::page::{BAD, FAINT, GOOD, Grid, Page, TITLE};
+use crate::report::page::{BAD, FAINT, GOOD, Grid, Page};
 use crate::report::{Answer, Candidacy, Cause, Election, FaultSpan, Outage, Report, with_other};
 use crate::runner::{self, BrokenRules, Tried};
 use anstyle::Style;
@@ -104,12 +104,11 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
         output.print(document(&plan, &report, (&broken, help().as_ref()), &all)?)?;
         return Ok(Status::Held);
     }
-    let form = printed(output);
-    let mut page = Page::new(&form);
-    let (title, outages) = (page.styled(TITLE, &plan.name), counted(report.outages.len() as u64, "outage"));
+    let mut page = output.page();
+    let outages = counted(report.outages.len() as u64, "outage");
     let total = report.outages.iter().fold(Duration::ZERO, |sum, outage| sum + outage.length);
-    page.text += &format!("{title}  seed {}{}: ", plan.seed, with_other(plan.cluster.implementation));
-    page.text += &format!("{outages}, {} of {}\n", short(total), short(report.simulated));
+    let whose = format!("seed {}{}", plan.seed, with_other(plan.cluster.implementation));
+    page.title(&plan.name, &format!("{whose}: {outages}, {} of {}", short(total), short(report.simulated)));
     if let Some(why) = report.panicked.as_ref().filter(|_| broken.told.is_empty()) {
         page.paragraph(&format!("The run broke off at {}: {why}", report.simulated), BAD);
     }
@@ -355,8 +354,7 @@ fn many(arguments: &Arguments, seeds: Range<u64>, output: &Output) -> Result<Sta
     if arguments.json {
         output.print(causes(&tallies)?)?;
     } else {
-        let form = printed(output);
-        let mut page = Page::new(&form);
+        let mut page = output.page();
         page.causes(&tallies, seeds.end - seeds.start);
         output.print(page.text)?;
     }
@@ -384,7 +382,7 @@ impl Page<'_> {
                 share(tally.helped, tally.spans),
             ]);
         }
-        self.grid(&grid);
+        self.grid(grid);
         self.paragraph(
             &format!(
                 "The table counts the {SPANS} longest outages of each run, by their main cause. Each run is repeated without that cause. \

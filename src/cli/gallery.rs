@@ -6,11 +6,10 @@ mod race;
 use super::inputs::profile;
 use super::numbers::between;
 use super::options::Jobs;
-use super::run::printed;
 use super::{Failure, Output, Status};
 use crate::report::format::{count, counted, moment, short};
 use crate::report::json::versioned;
-use crate::report::page::{BAD, FAINT, GOOD, Grid, Page, TITLE};
+use crate::report::page::{BAD, FAINT, GOOD, Grid};
 use crate::runner::gallery::{Exhibit, Found, GALLERY, Shown, Verdict, hunt};
 use crate::runner::{Progress, in_order};
 use clap::builder::PossibleValuesParser;
@@ -132,9 +131,9 @@ fn look(exhibits: &[Exhibit], profile: &Profile, arguments: &Arguments) -> Resul
 }
 
 fn table(arguments: &Arguments, gallery: &[Verdict], output: &Output) -> String {
-    let form = printed(output);
-    let mut page = Page::new(&form);
-    page.text += &format!("{}  planted bugs, and what catches them\n\n", page.styled(TITLE, "Gallery"));
+    let mut page = output.page();
+    page.title("Gallery", "planted bugs, and what catches them");
+    page.gap();
     let hunted = arguments.starts > 0;
     let mut head = vec!["bug", "caught by", "after"];
     head.extend(hunted.then_some(["seeds", "simulated"]).into_iter().flatten());
@@ -147,8 +146,8 @@ fn table(arguments: &Arguments, gallery: &[Verdict], output: &Output) -> String 
         }
         grid.rows.push(row(verdict, hunted, arguments.within));
     }
-    page.grid(&grid);
-    page.text.push('\n');
+    page.grid(grid);
+    page.gap();
     page.paragraph(
         "caught by: the rule that the bug breaks in its script, scenarios/bugs/*.ron, and when; without the bug the same run \
          keeps the rule.",

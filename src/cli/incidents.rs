@@ -3,11 +3,10 @@
 //! An incident is a pair of scenarios, `incidents/NAME` and `incidents/NAME-cured`. The comment at the top of the first gives the cause, then the lines
 //! `Symptoms:`, `Source:` and `Address:`. The comment of the second gives the cure.
 
-use super::run::printed;
 use super::{Failure, Output};
 use crate::report::format::{counted, wrap};
 use crate::report::json::versioned;
-use crate::report::page::{FAINT, Grid, Page};
+use crate::report::page::{FAINT, Grid};
 use serde::Serialize;
 use squall_language::scenario::{self, shipped};
 use std::collections::BTreeSet;
@@ -46,8 +45,7 @@ pub(super) fn list(words: &[String], json: bool, output: &Output) -> Result<(), 
         let help = wrap(&help, output.width_of_diagnostics());
         return Err(Failure::BadInput(format!("error: no incident has the words {query:?}\n{help}")));
     };
-    let form = printed(output);
-    let mut page = Page::new(&form);
+    let mut page = output.page();
     for it in &incidents {
         page.heading(it.name, it.source);
         let rows = [("symptom", &it.symptoms.join(", ")), ("cause", &it.cause), ("cure", &it.cure)];
@@ -55,7 +53,7 @@ pub(super) fn list(words: &[String], json: bool, output: &Output) -> Result<(), 
         for (label, text) in rows {
             grid.faint_first(vec![label.into(), text.clone()]);
         }
-        page.grid(&grid);
+        page.grid(grid);
     }
     page.heading(&counted(incidents.len() as u64, "incident"), "to read one, watch it, and run its cure:");
     let Incident { name, cured, .. } = first;

@@ -187,7 +187,7 @@ fn table(all: &[Shipped], form: &Form<'_>) -> String {
     let room = page.room().min(120).saturating_sub(width + 2).max(LEAST_ABOUT);
     for group in all.chunk_by(|a, b| folder(a) == folder(b)) {
         if !page.text.is_empty() {
-            page.text.push('\n');
+            page.gap();
         }
         page.text += &format!("{}\n", page.styled(TITLE, folder(&group[0])));
         let mut grid = Grid::default();
@@ -195,9 +195,9 @@ fn table(all: &[Shipped], form: &Form<'_>) -> String {
             grid.rows
                 .push(vec![format!("{:width$}", name(shipped)), wrap(first_sentence(&shipped.about), room)]);
         }
-        page.grid(&grid);
+        page.grid(grid);
     }
-    page.text.push('\n');
+    page.gap();
     page.paragraph("`squall list NAME` prints one, `squall run FILE` runs a scenario, `squall fuzz NAME` runs of a profile, `squall study FILE` a study.", FAINT);
     page.text
 }

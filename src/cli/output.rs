@@ -3,6 +3,7 @@
 use super::Color;
 use super::annotations::Annotations;
 use super::files::Files;
+use crate::report::page::Page;
 use anstream::{AutoStream, ColorChoice};
 use anyhow::Context;
 use std::fmt::Display;
@@ -71,6 +72,11 @@ impl Output {
             ColorChoice::Auto => AutoStream::choice(&io::stderr()) != ColorChoice::Never,
             choice => choice != ColorChoice::Never,
         }
+    }
+
+    /// An empty page for standard output.
+    pub(super) fn page(&self) -> Page<'static> {
+        Page::new(&super::run::printed(self))
     }
 
     /// Width of a report, in columns.

@@ -75,7 +75,7 @@ impl Page<'_> {
         for scenario in &of.scenarios {
             self.one_scenario(of, scenario);
         }
-        self.text.push('\n');
+        self.gap();
         self.what_it_means(of);
     }
 
@@ -91,7 +91,7 @@ impl Page<'_> {
             }
             grid.rows.push(row);
         }
-        self.grid(&grid);
+        self.grid(grid);
     }
 
     /// A leader is of no use if it serves nobody, so several scenarios with clients get a second overview.
@@ -110,7 +110,7 @@ impl Page<'_> {
             let cells = scenario.cells.iter().map(|cell| share(cell).unwrap_or_else(|| "-".into()));
             grid.rows.push(std::iter::once(scenario.scenario.clone()).chain(cells).collect());
         }
-        self.grid(&grid);
+        self.grid(grid);
     }
 
     fn one_scenario(&mut self, all: &Comparison, of: &OfScenario) {
@@ -134,7 +134,7 @@ impl Page<'_> {
         for figure in FIGURES {
             self.figure(all, of, figure, &mut grid);
         }
-        self.grid(&grid);
+        self.grid(grid);
         for (name, cell) in all.implementations.iter().zip(&of.cells) {
             self.reasons(name, cell);
         }
@@ -167,8 +167,10 @@ impl Page<'_> {
 
     /// A command on a line of its own, so that it can be copied.
     fn command(&mut self, what: &str, command: &str) {
-        self.blocks.push(Block::Paragraph(format!("{what}: `{command}`"), FAINT));
-        self.text += &format!("  {what}: {command}\n");
+        self.add_as(
+            Block::Paragraph(format!("{what}: `{command}`"), FAINT),
+            &format!("  {what}: {command}\n"),
+        );
     }
 
     /// The rows of a figure: its value and its difference from the first implementation, each with an interval if there is one.

@@ -18,7 +18,7 @@ impl Difference {
             let [old, new] = names;
             page.text += &format!("{} -> {}\n", page.styled(TITLE, old), page.styled(TITLE, new));
             page.difference(self);
-            page.text.push('\n');
+            page.gap();
         }
         page.conclusion(self);
         page.text
@@ -78,7 +78,7 @@ impl Page<'_> {
             study.fill(self);
         }
         for unpaired in &of.unpaired {
-            self.text.push('\n');
+            self.gap();
             self.paragraph(&format!("not compared: {unpaired}"), ODD);
         }
     }
@@ -121,7 +121,7 @@ impl Page<'_> {
         if of.verdicts.is_empty() && of.judged.is_empty() {
             return self.paragraph("No verdict changed.", Style::new());
         }
-        self.text.push('\n');
+        self.gap();
         let room = self.room() / 3;
         let mut grid = Grid::with_head(["verdict on", "change", "runs", "seeds"]).numbers([2]);
         for turn in of.verdicts.iter().chain(&of.judged) {
@@ -133,7 +133,7 @@ impl Page<'_> {
             let change = format!("{} -> {}", turn.old, turn.new);
             grid.rows.push(vec![wrap(on, room), wrap(&change, room), count(turn.runs), seeds(turn)]);
         }
-        self.grid(&grid);
+        self.grid(grid);
         for turn in &of.verdicts {
             if let (Some(reason), Some(seed)) = (&turn.reason, turn.seeds.first()) {
                 self.paragraph(&format!("with seed {seed}: {reason}"), FAINT);
@@ -142,7 +142,7 @@ impl Page<'_> {
     }
 
     fn figures(&mut self, of: &OfScenario) {
-        self.text.push('\n');
+        self.gap();
         let names = ["figure", "old", "new", "difference", "95 % interval", "change"];
         let mut grid = Grid::with_head(names).numbers([1, 2, 3]);
         for change in &of.figures {
@@ -150,7 +150,7 @@ impl Page<'_> {
             grid.styles.push((grid.rows.len(), 5, style));
             grid.rows.push(figure(change, word));
         }
-        self.grid(&grid);
+        self.grid(grid);
         if of.figures.iter().any(|change| change.values.ruling == Ruling::TooFew) {
             let text = format!("too few: an interval needs {FEWEST} seeds in both reports.");
             self.paragraph(&text, FAINT);
@@ -166,7 +166,7 @@ impl Page<'_> {
         // The greatest relative changes come first.
         let share = |it: &&super::Counted| it.new.abs_diff(it.old) as f64 / it.old.max(it.new).max(1) as f64;
         shown.sort_by(|a, b| share(b).total_cmp(&share(a)).then_with(|| a.name.cmp(&b.name)));
-        self.text.push('\n');
+        self.gap();
         let mut grid =
             Grid::with_head(["count", "old", "new", "each run", "95 % interval"]).numbers([1, 2, 3]);
         for it in shown.iter().take(COUNTERS) {
@@ -175,7 +175,7 @@ impl Page<'_> {
                 it.interval.map_or(String::new(), |it| format!("{:+.1} to {:+.1}", it.low, it.high));
             grid.rows.push(vec![words(&it.name), old, new, format!("{:+.1}", it.difference), interval]);
         }
-        self.grid(&grid);
+        self.grid(grid);
         if let Some(more) = shown.len().checked_sub(COUNTERS).filter(|more| *more > 0) {
             self.paragraph(&format!("{more} more counters changed; the JSON form has all"), FAINT);
         }

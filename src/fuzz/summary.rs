@@ -5,7 +5,7 @@ use super::covered::Covered;
 use super::{Drawn, Signature};
 use crate::report::batch::Total;
 use crate::report::format::{at_most, count, counted, moment, percent, short, wrap};
-use crate::report::page::{BAD, FAINT, Grid, ODD, Page, TITLE};
+use crate::report::page::{BAD, FAINT, Grid, ODD, Page};
 use crate::report::text::Form;
 use crate::report::{Group, Host, Interruption, Point, RunVerdict, json};
 use serde::Serialize;
@@ -17,12 +17,13 @@ impl Campaign {
     pub fn render(&self, form: &Form<'_>, brief: bool) -> String {
         let mut page = Page::new(form);
         if !brief {
-            let title = page.styled(TITLE, &self.profile);
             let shard = if self.shard.is_whole() { String::new() } else { format!(", shard {}", self.shard) };
-            page.text +=
-                &format!("{title}  random runs{}, seeds {}..{}{shard}\n", self.with(), self.first, self.end);
+            page.title(
+                &self.profile,
+                &format!("random runs{}, seeds {}..{}{shard}", self.with(), self.first, self.end),
+            );
             page.package(self.implementation);
-            page.text.push('\n');
+            page.gap();
             self.totals(&mut page);
             self.what_was_drawn(&mut page);
             self.what_was_left_out(&mut page);
@@ -38,11 +39,11 @@ impl Campaign {
             self.findings(&mut page);
         }
         if !page.text.is_empty() {
-            page.text.push('\n');
+            page.gap();
         }
         page.text.extend(self.liveness().filter(|_| !brief).map(|line| line + "\n"));
         page.text += &self.statement();
-        page.text.push('\n');
+        page.gap();
         page.text += &Total { verdict: self.verdict(), ..self.total }.render(form);
         page.text
     }
@@ -85,7 +86,7 @@ impl Campaign {
         for (name, value, meaning) in rows {
             grid.rows.push(vec![name.into(), value, wrap(&meaning, room)]);
         }
-        page.grid(&grid);
+        page.grid(grid);
     }
 
     pub(super) fn what_was_drawn(&self, page: &mut Page<'_>) {
@@ -106,7 +107,7 @@ impl Campaign {
             let name = if name.is_empty() { name } else { format!("  {name}") };
             grid.rows.push([cells[at].to_vec(), vec![name, runs, share]].concat());
         }
-        page.grid(&grid);
+        page.grid(grid);
     }
 
     /// What was drawn but can't be expressed, so that the runs don't test it.
@@ -121,7 +122,7 @@ impl Campaign {
             let share = *runs as f64 / self.total.runs.max(1) as f64;
             grid.rows.push(vec![switch.clone(), count(*runs), percent(share)]);
         }
-        page.grid(&grid);
+        page.grid(grid);
     }
 
     fn findings(&self, page: &mut Page<'_>) {

@@ -323,7 +323,7 @@ pub fn table(runs: &[Figures], form: &Form<'_>) -> String {
         ]);
         grid.rows.push(row);
     }
-    page.grid(&grid);
+    page.grid(grid);
     page.paragraph(
         &format!(
             "elections: number of elections won. vacant: longest period without a leader. leader: share of the run with one. \

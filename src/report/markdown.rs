@@ -129,22 +129,22 @@ fn blocks(page: &mut String, blocks: &[Block]) {
     }
 }
 
-/// A table. Its head is the first row if there is a line below it, else the names of the columns.
+/// A table and an empty line.
 fn table(grid: &Grid) -> String {
-    let columns = grid.rows.iter().map(Vec::len).max().unwrap_or(0);
-    let has_head = grid.rules.contains(&1);
-    let head: Vec<String> = match grid.rows.first().filter(|_| has_head) {
-        Some(first) => first.clone(),
-        None => grid.names.iter().map(ToString::to_string).collect(),
-    };
+    table_with(grid, " ") + "\n"
+}
+
+/// A table with this padding around the dashes below its head.
+pub(crate) fn table_with(grid: &Grid, padding: &str) -> String {
+    let (columns, (head, first)) = (grid.columns(), grid.head());
     let line = |cells: &[String]| {
         let cells = (0..columns).map(|column| cells.get(column).map_or(String::new(), |text| cell(text)));
         format!("| {} |\n", cells.collect::<Vec<_>>().join(" | "))
     };
-    let marks = (0..columns).map(|column| if grid.right.contains(&column) { "---:" } else { "---" });
-    let marks = format!("| {} |\n", marks.collect::<Vec<_>>().join(" | "));
-    let rows: String = grid.rows.iter().skip(usize::from(has_head)).map(|row| line(row)).collect();
-    format!("{}{marks}{rows}\n", line(&head))
+    let dashes = (0..columns).map(|column| if grid.right.contains(&column) { "---:" } else { "---" });
+    let dashes: String = dashes.map(|dashes| format!("{padding}{dashes}{padding}|")).collect();
+    let rows: String = grid.rows[first..].iter().map(|row| line(row)).collect();
+    format!("{}|{dashes}\n{rows}", line(&head))
 }
 
 pub(crate) fn cell(text: &str) -> String {

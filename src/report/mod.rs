@@ -10,6 +10,7 @@ mod over_time;
 mod over_time_json;
 pub(crate) mod page;
 pub(crate) mod paired;
+mod terminal;
 #[cfg(test)]
 pub(crate) mod tests;
 pub mod text;

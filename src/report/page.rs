@@ -1,17 +1,10 @@
-//! Text for a terminal: headings, paragraphs and tables, with or without colour.
+//! The model of a document: headings, paragraphs and tables.
 //!
-//! **All forms of a report are made from the same blocks**: text for a terminal directly, Markdown and HTML afterwards. Charts need more data
+//! **All forms of a report are made from the same blocks**, which `terminal`, `markdown` and `html` lay out. Charts need more data
 //! than the figures, such as each node's role over time; an observer of its own (`report/timeline`) records them, only for a folder of reports.
 //! Charts use a palette for colour-blind readers, and also differ by height, pattern or label. Pages load nothing and have no scripts.
 
-use super::format::wrap;
 use anstyle::{AnsiColor, Style};
-use tabled::builder::Builder;
-use tabled::settings::object::Cell;
-use tabled::settings::peaker::Priority;
-use tabled::settings::style::{HorizontalLine, Style as Lines};
-use tabled::settings::themes::Theme;
-use tabled::settings::{Alignment, Color, Padding, Width, object::Columns};
 
 pub(crate) const TITLE: Style = Style::new().bold();
 pub(crate) const FAINT: Style = Style::new().dimmed();
@@ -21,8 +14,6 @@ pub(crate) const BAD: Style = AnsiColor::Red.on_default().bold();
 
 /// Wider terminals get more columns in tables.
 pub(crate) const WIDE: usize = 100;
-/// Maximum width of prose.
-pub(crate) const PROSE: usize = 100;
 
 /// The layout of text.
 #[derive(Clone, Copy)]
@@ -35,12 +26,13 @@ pub struct Form<'a> {
     pub kind: &'a dyn Fn(u8) -> String,
 }
 
-/// A report being written, as text and as blocks.
+/// A report being written: as text for a terminal, or as blocks for the other forms.
 pub(crate) struct Page<'a> {
+    /// The text for a terminal. What is written here directly appears in no other form.
     pub(crate) text: String,
-    pub(crate) form: &'a Form<'a>,
-    /// The same content for other forms.
-    pub(crate) blocks: Vec<Block>,
+    pub(crate) form: Form<'a>,
+    /// The blocks, if they are kept instead of laid out.
+    blocks: Option<Vec<Block>>,
 }
 
 /// A piece of a report, before it is laid out.
@@ -69,128 +61,73 @@ pub(crate) struct Grid {
     pub(crate) names: &'static [&'static str],
 }
 
-/// A width beyond any text.
-const UNLIMITED: usize = 10_000;
-
 /// The blocks that `fill` puts on a page. Nothing is left out or wrapped for lack of room.
 pub(crate) fn blocks(kind: &dyn Fn(u8) -> String, fill: impl FnOnce(&mut Page<'_>)) -> Vec<Block> {
-    let form = Form { width: UNLIMITED, colour: false, kind };
-    let mut page = Page::new(&form);
+    let form = Form { width: usize::MAX, colour: false, kind };
+    let mut page = Page { blocks: Some(Vec::new()), ..Page::new(&form) };
     fill(&mut page);
-    page.blocks
+    page.blocks.unwrap_or_default()
 }
 
 /// For pages that name no kinds of message.
 pub(crate) const NO_KINDS: &dyn Fn(u8) -> String = &|_| String::new();
 
 impl<'a> Page<'a> {
-    pub(crate) fn new(form: &'a Form<'a>) -> Self {
-        Self { text: String::new(), form, blocks: Vec::new() }
+    pub(crate) fn new(form: &Form<'a>) -> Self {
+        Self { text: String::new(), form: *form, blocks: None }
     }
 
-    pub(crate) fn heading(&mut self, title: &str, more: &str) {
-        self.blocks.push(Block::Heading(title.into(), more.into()));
-        let length = title.chars().count() + GAP + more.chars().count();
-        self.text += &format!("\n{}", self.styled(TITLE, title));
-        if more.is_empty() || length > self.form.width.max(80) {
-            let lines = wrap(more, self.room());
-            self.text.extend(lines.lines().map(|line| format!("\n  {line}")));
-        } else {
-            self.text += &format!("  {more}");
+    fn add(&mut self, block: Block) {
+        match &mut self.blocks {
+            Some(blocks) => blocks.push(block),
+            None => self.text += &self.form.lay_out(&block),
         }
+    }
+
+    /// Adds a block that a terminal shows as this text.
+    pub(crate) fn add_as(&mut self, block: Block, text: &str) {
+        match &mut self.blocks {
+            Some(blocks) => blocks.push(block),
+            None => self.text += text,
+        }
+    }
+
+    /// The first line on a terminal. The other forms have titles of their own.
+    pub(crate) fn title(&mut self, title: &str, more: &str) {
+        self.text += &format!("{}  {more}\n", self.styled(TITLE, title));
+    }
+
+    /// An empty line on a terminal.
+    pub(crate) fn gap(&mut self) {
         self.text.push('\n');
     }
 
+    pub(crate) fn heading(&mut self, title: &str, more: &str) {
+        self.add(Block::Heading(title.into(), more.into()));
+    }
+
     pub(crate) fn paragraph(&mut self, text: &str, style: Style) {
-        self.blocks.push(Block::Paragraph(text.into(), style));
-        for line in wrap(text, self.room().min(PROSE)).lines() {
-            self.text += &format!("  {}\n", self.styled(style, line));
-        }
+        self.add(Block::Paragraph(text.into(), style));
     }
 
     /// A coloured title, followed by the rest of its line.
     pub(crate) fn alert(&mut self, style: Style, title: &str, rest: &str) {
-        self.blocks.push(Block::Paragraph(format!("{title}{rest}"), style));
-        self.text += &format!("\n{}{rest}\n", self.styled(style, title));
+        let text = format!("\n{}{rest}\n", self.styled(style, title));
+        self.add_as(Block::Paragraph(format!("{title}{rest}"), style), &text);
     }
 
-    pub(crate) fn grid(&mut self, grid: &Grid) {
-        self.blocks.push(Block::Table(grid.clone()));
-        if self.form.width == UNLIMITED {
-            return;
-        }
-        let mut builder = Builder::default();
-        let columns = grid.rows.iter().map(Vec::len).max().unwrap_or(0);
-        let widths = grid.widths(columns, self.room());
-        for row in &grid.rows {
-            let blank = std::iter::repeat_n(String::new(), columns - row.len());
-            let fitted = row.iter().zip(&widths).map(|(cell, width)| fitted(cell, *width));
-            builder.push_record(fitted.chain(blank));
-        }
-        let mut table = builder.build();
-        let mut lines = Theme::from_style(Lines::empty());
-        for rule in &grid.rules {
-            lines.insert_horizontal_line(*rule, HorizontalLine::new('─'));
-        }
-        table.with(lines).with(Padding::new(0, GAP, 0, 0));
-        table.modify(Columns::last(), Padding::zero());
-        for column in &grid.right {
-            table.modify(Columns::one(*column), Alignment::right());
-        }
-        // The widest columns give way.
-        table.with(Width::wrap(self.room()).keep_words(true).priority(Priority::max(true)));
-        if self.form.colour {
-            for (row, column, style) in &grid.styles {
-                let colour = Color::new(style.render().to_string(), style.render_reset().to_string());
-                table.modify(Cell::new(*row, *column), colour);
-            }
-        }
-        for line in table.to_string().lines() {
-            self.text += &format!("  {}\n", line.trim_end());
-        }
+    pub(crate) fn grid(&mut self, grid: Grid) {
+        self.add(Block::Table(grid));
     }
 
     /// Width of a line after the indent.
     pub(crate) fn room(&self) -> usize {
-        self.form.width.max(80) - 2
+        self.form.room()
     }
 
     pub(crate) fn styled(&self, style: Style, text: &str) -> String {
-        if self.form.colour && style != Style::new() {
-            format!("{style}{text}{style:#}")
-        } else {
-            text.into()
-        }
+        self.form.styled(style, text)
     }
-}
-
-/// Longer words may be broken.
-const LONG_WORD: usize = 16;
-
-/// Gap between two columns.
-const GAP: usize = 2;
-
-/// The text of a cell, wrapped to a width.
-fn fitted(cell: &str, width: usize) -> String {
-    if cell.lines().all(|line| line.chars().count() <= width) {
-        return cell.to_owned();
-    }
-    let wrapped: Vec<String> = cell.lines().map(|line| wrap(line, width)).collect();
-    let lines = wrapped.iter().flat_map(|lines| lines.lines());
-    lines.flat_map(|line| broken(line, width)).collect::<Vec<_>>().join("\n")
-}
-
-/// A word in pieces of at most `width` characters, broken after a hyphen or underscore if there is one.
-fn broken(word: &str, width: usize) -> Vec<&str> {
-    let (mut pieces, mut rest) = (Vec::new(), word);
-    while let Some((end, _)) = rest.char_indices().nth(width.max(1)) {
-        let joint = rest[..end].rfind(['-', '_']).map(|at| at + 1);
-        let (piece, more) = rest.split_at(joint.unwrap_or(end));
-        pieces.push(piece);
-        rest = more;
-    }
-    pieces.push(rest);
-    pieces
 }
 
 impl Grid {
@@ -206,50 +143,34 @@ impl Grid {
         Self { right: columns.into_iter().collect(), ..self }
     }
 
-    /// The width of each column if there is `room` for all: the widest gives way first, but only long words are broken.
-    fn widths(&self, columns: usize, room: usize) -> Vec<usize> {
-        let longest = |column: usize, pieces: fn(&str) -> Vec<&str>| {
-            let cells = self.rows.iter().filter_map(|row| row.get(column));
-            cells.flat_map(|cell| pieces(cell)).map(|piece| piece.chars().count()).max().unwrap_or(0)
-        };
-        let lines = |column| longest(column, |cell| cell.lines().collect());
-        let words = |column| longest(column, |cell| cell.split_whitespace().collect()).min(LONG_WORD);
-        let mut widths: Vec<usize> = (0..columns).map(lines).collect();
-        let least: Vec<usize> = (0..columns).map(words).collect();
-        while widths.iter().sum::<usize>() + GAP * columns.saturating_sub(1) > room {
-            let wide = (0..columns).filter(|column| widths[*column] > least[*column]);
-            let widest = wide.max_by_key(|column| (widths[*column], std::cmp::Reverse(*column)));
-            let Some(widest) = widest else { break };
-            widths[widest] -= 1;
+    /// The same without these columns, for narrow terminals.
+    pub(crate) fn without(mut self, left_out: &[usize]) -> Self {
+        let kept: Vec<usize> = (0..self.columns()).filter(|column| !left_out.contains(column)).collect();
+        let moved = |column: usize| kept.binary_search(&column).ok();
+        for row in &mut self.rows {
+            *row = kept.iter().filter_map(|column| row.get(*column).cloned()).collect();
         }
-        widths
+        let right = self.right.into_iter().filter_map(moved).collect();
+        let styles =
+            self.styles.into_iter().filter_map(|(row, column, style)| Some((row, moved(column)?, style)));
+        Self { right, styles: styles.collect(), ..self }
+    }
+
+    /// Number of columns.
+    pub(super) fn columns(&self) -> usize {
+        self.rows.iter().map(Vec::len).max().unwrap_or(0)
+    }
+
+    /// The names of the columns, and the first row of the body. The first row is the head if there is a line below it.
+    pub(super) fn head(&self) -> (Vec<String>, usize) {
+        match self.rows.first().filter(|_| self.rules.contains(&1)) {
+            Some(head) => (head.clone(), 1),
+            None => (self.names.iter().map(ToString::to_string).collect(), 0),
+        }
     }
 
     pub(crate) fn faint_first(&mut self, row: Vec<String>) {
         self.styles.push((self.rows.len(), 0, FAINT));
         self.rows.push(row);
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    const FORM: Form<'_> = Form { width: 80, colour: false, kind: &|_| String::new() };
-
-    #[test]
-    fn long_words_are_broken_at_hyphens() {
-        assert_eq!(broken("second-failure-joint", 16), ["second-failure-", "joint"]);
-        assert_eq!(broken("`snapshot_every`,", 12), ["`snapshot_", "every`,"]);
-        assert_eq!(broken("incomprehensible", 6), ["incomp", "rehens", "ible"]);
-        assert_eq!(fitted("a few incomprehensible words", 9), "a few\nincompreh\nensible\nwords");
-    }
-
-    #[test]
-    fn a_long_summary_goes_below_its_heading() {
-        let mut page = Page::new(&FORM);
-        page.heading("Overview", "of all");
-        page.heading("Overview", &"of all ".repeat(11));
-        assert_eq!(page.text, format!("\nOverview  of all\n\nOverview\n  {}of all\n", "of all ".repeat(10)));
     }
 }

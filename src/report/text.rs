@@ -42,7 +42,7 @@ pub fn render_end(report: &Report, form: &Form<'_>) -> String {
 pub fn render_among_others(report: &Report, form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     page.body(report, None);
-    page.text.push('\n');
+    page.gap();
     page.text += &format!("This run's verdict is {}, its digest {}.\n", report.verdict, report.digest);
     page.replay(report);
     page.text
@@ -116,7 +116,7 @@ impl Page<'_> {
         if !report.about.is_empty() {
             self.paragraph(&report.about, Style::new());
         }
-        self.text.push('\n');
+        self.gap();
         self.parameters(report, host);
     }
 
@@ -141,7 +141,7 @@ impl Page<'_> {
             time += &format!("; {wall} on this machine, {} x real time", count(ratio));
         }
         grid.faint_first(vec![time_name.into(), wrap(&time, room)]);
-        self.grid(&grid);
+        self.grid(grid);
     }
 
     fn elections(&mut self, report: &Report) {
@@ -163,7 +163,7 @@ impl Page<'_> {
             grid.rules.push(grid.rows.len());
             summaries(report, &mut grid);
         }
-        self.grid(&grid);
+        self.grid(grid);
         if shown.len() < spans {
             self.paragraph(&format!("The {SPANS} longest are shown, in order of time."), Style::new());
         }
@@ -191,7 +191,7 @@ impl Page<'_> {
             }
             grid.rows.push(vec![figure.name.into(), figure.value, wrap(&figure.meaning, room)]);
         }
-        self.grid(&grid);
+        self.grid(grid);
     }
 
     fn checks(&mut self, report: &Report) {
@@ -209,7 +209,7 @@ impl Page<'_> {
                 wrap(check.about, room),
             ]);
         }
-        self.grid(&grid);
+        self.grid(grid);
         if report.checks.iter().any(|check| check.verdict == Verdict::Vacuous) {
             let text = "vacuous: nothing in this run tested the rule.";
             self.paragraph(text, FAINT);
@@ -237,17 +237,17 @@ impl Page<'_> {
         self.broke_off(report);
         let Some(evidence) = &report.evidence else { return };
         self.alert(TITLE, "The last records before the first broken rule", "; those marked > led to it");
-        let mut lines = Vec::new();
+        let (mut lines, mut text) = (Vec::new(), String::new());
         for record in &evidence.records {
             let led = evidence.chain.contains(&record.id);
             let line = format!("{} {}", if led { '>' } else { ' ' }, record.line(self.form.kind));
             let style = if led { Style::new() } else { FAINT };
             lines.push((led, line.trim_end().to_string()));
             for line in folded(line.trim_end(), self.form.width.max(80)) {
-                self.text += &format!("{}\n", self.styled(style, &line));
+                text += &format!("{}\n", self.styled(style, &line));
             }
         }
-        self.blocks.push(Block::Lines(lines));
+        self.add_as(Block::Lines(lines), &text);
     }
 
     /// Why a run ended early, or differed when repeated.
@@ -262,9 +262,8 @@ impl Page<'_> {
         }
         if let Some(difference) = &report.nondeterminism {
             self.alert(BAD, "Nondeterminism", "  the same scenario and seed gave different records");
-            self.text += &format!("{difference}\n");
             let lines = difference.lines().map(|line| (false, line.to_string()));
-            self.blocks.push(Block::Lines(lines.collect()));
+            self.add_as(Block::Lines(lines.collect()), &format!("{difference}\n"));
         }
     }
 
@@ -284,7 +283,7 @@ impl Page<'_> {
     }
 
     fn end(&mut self, report: &Report) {
-        self.text.push('\n');
+        self.gap();
         self.notes(report);
         self.replay(report);
         self.verdict(report.verdict, report.digest);
@@ -327,13 +326,12 @@ impl Page<'_> {
     }
 
     fn wrapped_note(&mut self, text: &str) {
-        self.text += &format!("note: {}\n", wrap(text, self.room() - 4).replace('\n', "\n      "));
-        self.blocks.push(Block::Paragraph(format!("note: {text}"), Style::new()));
+        let lines = format!("note: {}\n", wrap(text, self.room() - 4).replace('\n', "\n      "));
+        self.add_as(Block::Paragraph(format!("note: {text}"), Style::new()), &lines);
     }
 
     fn note(&mut self, text: &str) {
-        self.text += &format!("note: {text}\n");
-        self.blocks.push(Block::Paragraph(format!("note: {text}"), Style::new()));
+        self.add_as(Block::Paragraph(format!("note: {text}"), Style::new()), &format!("note: {text}\n"));
     }
 
     /// The command that repeats a failed run.

@@ -5,7 +5,7 @@ use super::results::{CellResult, Figures, PERCENTILES, Results};
 use crate::report::Host;
 use crate::report::format::{count, percent, short};
 use crate::report::json::versioned;
-use crate::report::markdown::{cell, prose};
+use crate::report::markdown::{prose, table_with};
 use serde::Serialize;
 use squall_core::statistics::Missing;
 use squall_core::time::Duration;
@@ -30,11 +30,7 @@ pub fn json(results: &Results, host: Option<&Host>) -> String {
 
 /// The values of single trials, with a line for each cell and quantity.
 fn each(results: &Results) -> String {
-    let column = |values: &Vec<Option<u64>>| {
-        let texts: Vec<String> =
-            values.iter().map(|value| value.map_or("null".into(), |it| it.to_string())).collect();
-        format!("        [{}]", texts.join(","))
-    };
+    let column = |values: &Vec<Option<u64>>| format!("        {}", serde_json::json!(values));
     let cell = |cell: &CellResult| {
         let columns: Vec<String> = cell.each.iter().map(column).collect();
         format!("      [\n{}\n      ]", columns.join(",\n"))
@@ -115,19 +111,8 @@ pub(crate) fn markdown_linked(results: &Results, picture: Option<&str>) -> Strin
         text += &format!("\n![Distribution of the first time below]({url})\n");
     }
     for (place, quantity) in results.quantities() {
-        let head = head(results, quantity.kind);
-        let left = results.axes.len();
-        let rules: String = (0..head.len()).map(|at| if at < left { "---|" } else { "---:|" }).collect();
-        text += &format!(
-            "\n## {}\n\n{}.\n\n| {} |\n|{rules}\n",
-            quantity.name,
-            sentence(quantity),
-            head.iter().map(|it| cell(it)).collect::<Vec<_>>().join(" | ")
-        );
-        for of_cell in &results.cells {
-            let row: Vec<String> = row(results, of_cell, place).iter().map(|it| cell(it)).collect();
-            text += &format!("| {} |\n", row.join(" | "));
-        }
+        let table = super::text::table(results, (place, quantity), results.cells.len());
+        text += &format!("\n## {}\n\n{}.\n\n{}", quantity.name, sentence(quantity), table_with(&table, ""));
     }
     for note in super::text::notes_of(results) {
         text += &format!("\n{note}\n");

@@ -32,9 +32,9 @@ fn tables(results: &Results, page: &mut Page<'_>) {
         page.heading(quantity.name, "");
         page.paragraph(quantity.meaning, FAINT);
         let table = table(results, (place, quantity), results.cells.len());
-        page.grid(&if page.form.width < WIDE { narrow(table) } else { table });
+        page.grid(if page.form.width < WIDE { narrow(table) } else { table });
     }
-    page.text.push('\n');
+    page.gap();
     notes(results, page);
 }
 
@@ -50,16 +50,10 @@ pub(super) fn table(results: &Results, (place, quantity): (usize, Quantity), mos
 }
 
 /// The table without some percentiles, for narrow terminals.
-fn narrow(mut table: Grid) -> Grid {
-    const LEFT_OUT: [&str; 2] = ["p10", "p99.9"];
-    let head = table.rows.first().cloned().unwrap_or_default();
-    let stays: Vec<bool> = head.iter().map(|name| !LEFT_OUT.contains(&name.as_str())).collect();
-    for row in &mut table.rows {
-        let mut stays = stays.iter();
-        row.retain(|_| stays.next().is_none_or(|stays| *stays));
-    }
-    table.right.truncate(table.right.len() - stays.iter().filter(|stays| !**stays).count());
-    table
+fn narrow(table: Grid) -> Grid {
+    let place = |name| table.rows[0].iter().position(|it| it == name);
+    let left_out: Vec<usize> = ["p10", "p99.9"].into_iter().filter_map(place).collect();
+    table.without(&left_out)
 }
 
 /// Notes on all tables.

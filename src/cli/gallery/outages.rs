@@ -1,10 +1,9 @@
 //! `squall gallery --outages`: outages whose cause is known, and in how many runs it is named.
 
 use super::Arguments;
-use crate::cli::run::printed;
 use crate::cli::{Failure, Output, Status};
 use crate::report::format::{count, counted, moment, percent};
-use crate::report::page::{BAD, FAINT, GOOD, Grid, Page, TITLE};
+use crate::report::page::{BAD, FAINT, GOOD, Grid};
 use crate::runner::gallery::{Situation, Told};
 use crate::runner::{Progress, in_order};
 use serde_json::{Value, json};
@@ -63,9 +62,9 @@ pub(super) fn gallery(arguments: &Arguments, output: &Output) -> Result<Status, 
 }
 
 fn table(shown: &[Shown], seeds: &Range<u64>, (right, runs): (u64, u64), output: &Output) -> String {
-    let form = printed(output);
-    let mut page = Page::new(&form);
-    page.text += &format!("{}  outages whose cause is known\n\n", page.styled(TITLE, "Gallery"));
+    let mut page = output.page();
+    page.title("Gallery", "outages whose cause is known");
+    page.gap();
     let mut grid = Grid::with_head(["scenario", "right", "cause", "fault"]).numbers([1]);
     let each = seeds.end - seeds.start;
     for (at, one) in shown.iter().enumerate() {
@@ -74,8 +73,8 @@ fn table(shown: &[Shown], seeds: &Range<u64>, (right, runs): (u64, u64), output:
         let Situation { name, cause, fault, .. } = one.situation;
         grid.rows.push(vec![name.into(), count(right), cause.into(), fault.unwrap_or("-").into()]);
     }
-    page.grid(&grid);
-    page.text.push('\n');
+    page.grid(grid);
+    page.gap();
     page.paragraph(
         &format!(
             "right: of {}, how many named this cause and fault for their longest outage.",

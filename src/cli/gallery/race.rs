@@ -1,12 +1,11 @@
 //! `squall gallery --race`: how soon blind hunts and hunts that learn catch each bug.
 
 use super::Arguments;
-use crate::cli::run::printed;
 use crate::cli::{Failure, Output, Status};
 use crate::fuzz::Strategy;
 use crate::report::format::{count, counted, short};
 use crate::report::json::versioned;
-use crate::report::page::{FAINT, Grid, Page, TITLE};
+use crate::report::page::{FAINT, Grid};
 use crate::runner::gallery::{Exhibit, Medians, race};
 use crate::runner::{Progress, in_order};
 use serde::Serialize;
@@ -74,10 +73,9 @@ pub(super) fn gallery(
 
 impl Document<'_> {
     fn table(&self, output: &Output) -> String {
-        let form = printed(output);
-        let mut page = Page::new(&form);
-        page.text +=
-            &format!("{}  processor time until a planted bug is caught\n\n", page.styled(TITLE, "Race"));
+        let mut page = output.page();
+        page.title("Race", "processor time until a planted bug is caught");
+        page.gap();
         let limit = short(Duration::from_nanos(self.limit_ns));
         let time =
             |nanos: Option<u64>| nanos.map_or(format!(">{limit}"), |it| short(Duration::from_nanos(it)));
@@ -101,8 +99,8 @@ impl Document<'_> {
                 events,
             ]);
         }
-        page.grid(&grid);
-        page.text.push('\n');
+        page.grid(grid);
+        page.gap();
         let legend = format!(
             "blind, learning: the median of {} in the profile `{}`, each given up after {limit}. speed-up: blind divided by \
              learning. in events: the same for simulated events, which don't depend on the machine.",

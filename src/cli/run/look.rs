@@ -1,7 +1,6 @@
 //! `squall run --at`: the state of every node at one moment.
 
 use super::super::{Failure, Output, Status};
-use super::printed;
 use crate::report::format::{count, counted, moment, wrap};
 use crate::report::page::{BAD, FAINT, GOOD, Grid, ODD, Page, TITLE};
 use crate::report::{FaultSpan, Judges, with_other};
@@ -17,8 +16,7 @@ pub(super) fn run(file: &str, plan: &Plan, time: Time, output: &Output) -> Resul
     let mut judges = Judges::new(plan);
     match runner::look(plan, time, &mut judges) {
         Ok(look) => {
-            let form = printed(output);
-            let mut page = Page::new(&form);
+            let mut page = output.page();
             render(file, plan, time, &look, &mut page);
             output.print(page.text)?;
             Ok(if look.violated { Status::Unsafe } else { Status::Held })
@@ -31,12 +29,12 @@ pub(super) fn run(file: &str, plan: &Plan, time: Time, output: &Output) -> Resul
 }
 
 fn render(file: &str, plan: &Plan, time: Time, look: &Look, page: &mut Page<'_>) {
-    let title = page.styled(TITLE, &plan.name);
     let with = with_other(plan.cluster.implementation);
-    page.text += &format!("{title}  {file}, seed {}{with}, at {time}\n\n", plan.seed);
+    page.title(&plan.name, &format!("{file}, seed {}{with}, at {time}", plan.seed));
+    page.gap();
     nodes(&look.view.nodes, page);
     if plan.members_vary() {
-        page.text.push('\n');
+        page.gap();
         members(&look.view.nodes, page);
     }
     let none = || "none".to_owned();
@@ -52,11 +50,11 @@ fn render(file: &str, plan: &Plan, time: Time, look: &Look, page: &mut Page<'_>)
         "active faults".into(),
         if faults.is_empty() { none() } else { faults.join("\n") },
     ]);
-    page.text.push('\n');
-    page.grid(&grid);
+    page.gap();
+    page.grid(grid);
     if look.violated {
         let text = "A safety rule was broken by then; the report of the whole run shows which.";
-        page.text.push('\n');
+        page.gap();
         page.paragraph(text, BAD);
     }
 }
@@ -88,7 +86,7 @@ fn nodes(nodes: &[NodeView], page: &mut Page<'_>) {
             waiting(node.queues, room),
         ]);
     }
-    page.grid(&grid);
+    page.grid(grid);
     page.paragraph(
         "term, vote: for a node that is down, those on its disk; a vote may not be durable yet. leader: as known to the \
          node. last: its last log entry, with that entry's term. waiting: messages that piled up during a pause, messages held \
@@ -113,7 +111,7 @@ fn members(nodes: &[NodeView], page: &mut Page<'_>) {
             if index == Index::ZERO { "-".into() } else { count(index.0) },
         ]);
     }
-    page.grid(&grid);
+    page.grid(grid);
     page.paragraph(
         "The configuration that each node uses: that of the last log entry with one, committed or not; \"-\" for the initial \
          one. Outgoing voters vote until the joint configuration ends. is a: the node's own role in it.",

@@ -30,7 +30,7 @@ impl OfStudy {
         for quantity in &self.quantities {
             self.quantity(quantity, page);
         }
-        page.text.push('\n');
+        page.gap();
         if self.quantities.iter().flat_map(|it| &it.cells).any(OfCell::has_too_few) {
             let text = format!("too few: an interval needs {FEWEST} seeds with a value in both reports.");
             page.paragraph(&text, FAINT);
@@ -72,7 +72,7 @@ impl OfStudy {
             grid.styles.push((grid.rows.len(), axes + 5, style));
             grid.rows.push(row(cell, quantity.kind, word));
         }
-        page.grid(&grid);
+        page.grid(grid);
         if same > 0 {
             page.paragraph(&format!("no change in {}", counted(same as u64, "more cell")), FAINT);
         }

@@ -3,7 +3,7 @@
 use super::intervals::{Intervals, Known, PERCENTILES};
 use super::{Batch, CauseSum, Figures, LISTED};
 use crate::report::format::{at_most, count, counted, percent, short, wrap};
-use crate::report::page::{BAD, Block, FAINT, Form, Grid, Page, TITLE, blocks};
+use crate::report::page::{BAD, Block, FAINT, Form, Grid, Page, blocks};
 use crate::report::{Cause, RunVerdict, option_of_other, shell_word, text};
 use anstyle::Style;
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, has_percentile};
@@ -27,19 +27,18 @@ impl Batch {
     pub fn render(&self, form: &Form<'_>, brief: bool) -> String {
         let mut page = Page::new(form);
         if !brief || self.failed() {
-            let title = page.styled(TITLE, &self.scenario);
-            page.text += &format!("{title}  {}, {}{}\n", self.file, self.seeds_text(), self.with());
+            page.title(&self.scenario, &format!("{}, {}{}", self.file, self.seeds_text(), self.with()));
             page.package(self.implementation);
         }
         if !brief {
-            page.text.push('\n');
+            page.gap();
             self.summary(&mut page);
             self.spans(&mut page);
             self.causes(&mut page);
         }
         self.failures(&mut page);
         if let Some(first) = &self.first {
-            page.text.push('\n');
+            page.gap();
             page.text += &text::render_among_others(first, form);
         }
         page.text
@@ -108,7 +107,7 @@ impl Batch {
             grid.styles.push((grid.rows.len(), 3, FAINT));
             grid.rows.push(vec![name.into(), value, interval, wrap(&meaning, room)]);
         }
-        page.grid(&grid);
+        page.grid(grid);
         for note in notes.iter().flatten() {
             page.paragraph(note, FAINT);
         }
@@ -192,7 +191,7 @@ impl Batch {
         }
         let longest = self.longest.map_or("max".into(), |(_, seed)| format!("max, with seed {seed}"));
         grid.rows.push(vec![longest, nanos(sorted[sorted.len() - 1] as f64), String::new()]);
-        page.grid(&grid);
+        page.grid(grid);
         let text = format!(
             "Lengths over all runs; percentiles by nearest rank, without a number if no period is longer. too few: the interval of a percentile \
              needs 20 runs with a period and ten longer ones, that of the mean {FEWEST} runs."
@@ -212,7 +211,7 @@ impl Batch {
             let time = nanos(sum.time_ns as f64);
             grid.rows.push(vec![cause.to_string(), time, share, count(sum.spans), count(sum.runs)]);
         }
-        page.grid(&grid);
+        page.grid(grid);
         page.paragraph(
             "time: in all runs. share: of all time without a leader. periods: those with this main cause. runs: those with any time due to \
              it. `squall explain` shows the evidence for one run.",
@@ -306,7 +305,7 @@ fn failing(page: &mut Page<'_>, runs: &[Figures]) {
         grid.rows.push(vec![run.verdict.to_string(), run.reason.clone().unwrap_or_default(), replay]);
         grid.styles.push((grid.rows.len() - 1, 1, BAD));
     }
-    page.blocks.push(Block::Table(grid));
+    let mut text = String::new();
     let widest = |column: usize| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0);
     let (verdicts, reasons, commands) = (widest(0), widest(1), widest(2));
     let fits = verdicts + 2 + reasons + 2 + commands <= page.room();
@@ -314,15 +313,16 @@ fn failing(page: &mut Page<'_>, runs: &[Figures]) {
         let verdict =
             format!("{}{}  ", page.styled(BAD, verdict), " ".repeat(verdicts - verdict.chars().count()));
         if fits {
-            page.text += format!("  {verdict}{reason:reasons$}  {replay}").trim_end();
-            page.text.push('\n');
+            text += format!("  {verdict}{reason:reasons$}  {replay}").trim_end();
+            text.push('\n');
             continue;
         }
         let reason = wrap(reason, page.room().saturating_sub(verdicts + 2));
         let below = format!("\n{}", " ".repeat(verdicts + 4));
-        page.text += &format!("  {verdict}{}\n", reason.replace('\n', &below));
+        text += &format!("  {verdict}{}\n", reason.replace('\n', &below));
         if !replay.is_empty() {
-            page.text += &format!("    {replay}\n");
+            text += &format!("    {replay}\n");
         }
     }
+    page.add_as(Block::Table(grid), &text);
 }

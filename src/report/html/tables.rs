@@ -51,13 +51,7 @@ pub(crate) fn headed(heading: &str, grid: &Grid) -> Markup {
 }
 
 fn framed(title: &str, has_caption: bool, grid: &Grid) -> Markup {
-    let has_head = grid.rules.contains(&1);
-    let columns = grid.rows.iter().map(Vec::len).max().unwrap_or(0);
-    let head: Vec<String> = match grid.rows.first().filter(|_| has_head) {
-        Some(first) => first.clone(),
-        None => grid.names.iter().map(ToString::to_string).collect(),
-    };
-    let first = usize::from(has_head);
+    let (columns, (head, first)) = (grid.columns(), grid.head());
     html! {
         // See `.table` in the style sheet.
         div.scroll.table style={ "--letters:" (letters(grid, &head, first)) } tabindex="0" role="region" aria-label=(title) { table {
@@ -84,13 +78,12 @@ fn framed(title: &str, has_caption: bool, grid: &Grid) -> Markup {
 
 /// The width that a table needs, in letters. Its body begins at row `first`.
 fn letters(grid: &Grid, head: &[String], first: usize) -> usize {
-    let columns = grid.rows.iter().map(Vec::len).max().unwrap_or(0);
     let width = |column: usize| {
         let cells = grid.rows.iter().skip(first).filter_map(|row| row.get(column)).map(String::as_str);
         let words = head.get(column).into_iter().flat_map(|name| name.split(' '));
         cells.chain(words).map(|text| text.chars().count().min(PROSE)).max().unwrap_or(0) + 2
     };
-    (0..columns).map(width).sum()
+    (0..grid.columns()).map(width).sum()
 }
 
 /// A cell of the column with this `name`.

@@ -28,7 +28,7 @@ impl Page<'_> {
                 moment(Time::from_nanos(breaker.first_opened_ns)),
             ]);
         }
-        self.grid(&grid);
+        self.grid(grid);
         if let Some(more) = report.breakers.len().checked_sub(ROWS).filter(|more| *more > 0) {
             self.paragraph(&format!("{more} more are in the JSON report"), FAINT);
         }

@@ -2,7 +2,7 @@
 
 use crate::report::figures::lagging;
 use crate::report::format::{count, counted, folded, moment, percent, short, wrap};
-use crate::report::page::{FAINT, Form, Grid, Page, TITLE};
+use crate::report::page::{FAINT, Form, Grid, Page};
 use crate::report::{FaultSpan, Judgement, Leadership, Outage, Report, RunVerdict, with_other};
 use squall_core::check::Verdict;
 use squall_core::ids::NodeSet;
@@ -59,12 +59,11 @@ impl Page<'_> {
 
     /// The scenario, and what came of it.
     fn summary(&mut self, report: &Report) {
-        let title = self.styled(TITLE, &report.scenario);
         let verdict = self.styled(super::verdict_style(report.verdict), &report.verdict.to_string());
         let reason = report.reason().map_or(String::new(), |reason| format!(": {reason}"));
         let length = short(report.simulated);
         let with = with_other(report.implementation);
-        self.text += &format!("{title}  {verdict}{reason}  (seed {}, {length}{with})\n", report.seed);
+        self.title(&report.scenario, &format!("{verdict}{reason}  (seed {}, {length}{with})", report.seed));
     }
 
     /// Leaders, outages, lags and faults, from left to right.
@@ -101,7 +100,7 @@ impl Page<'_> {
             let why = format!("{}{fault}", outage.why);
             grid.rows.push(vec![moment(outage.from), short(outage.length), wrap(&why, self.room() - 20)]);
         }
-        self.grid(&grid);
+        self.grid(grid);
     }
 
     fn clients_and_rules(&mut self, report: &Report) {
@@ -143,7 +142,7 @@ impl Page<'_> {
             let held = report.expectations.iter().filter(|it| it.verdict == Judgement::Held).count();
             row("expected", format!("{held} of {} met", report.expectations.len()));
         }
-        self.grid(&grid);
+        self.grid(grid);
     }
 
     /// Rules and expectations that did not hold, with what shows it.

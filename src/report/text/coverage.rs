@@ -28,7 +28,7 @@ impl Page<'_> {
                 wrap(&never.join(", "), room),
             ]);
         }
-        self.grid(&grid);
+        self.grid(grid);
         if out > 0 {
             let what = format!(
                 "left out: {} that this scenario can't reach, since it lacks a fault, clients or an option",

@@ -31,7 +31,7 @@ impl Page<'_> {
             let text = wrap(&expected.text, text - 2).replace('\n', "\n  ");
             grid.rows.push(vec![text, word.into(), wrap(&expected.why, room)]);
         }
-        self.grid(&grid);
+        self.grid(grid);
         if number(Judgement::Vacuous) > 0 {
             let text = "vacuous: nothing in this run tested the expectation, so it is no pass.";
             self.paragraph(text, FAINT);

@@ -49,7 +49,7 @@ impl Page<'_> {
         }
         let mut grid = Grid { right: vec![3, 4], rules: vec![1], ..Grid::default() };
         grid.rows.extend(rows.into_iter().map(Vec::from));
-        self.grid(&grid);
+        self.grid(grid);
         if let Some(more) = all_rows.len().checked_sub(SPANS).filter(|more| *more > 0) {
             self.paragraph(&format!("{more} more are in the JSON report"), FAINT);
         }

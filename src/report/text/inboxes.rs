@@ -24,7 +24,7 @@ impl Page<'_> {
                 count(of.left),
             ]);
         }
-        self.grid(&grid);
+        self.grid(grid);
         self.paragraph(
             "left: messages still waiting when the run ended; they count neither as served nor as dropped.",
             FAINT,

@@ -29,7 +29,7 @@ impl Page<'_> {
                 wrap(&outage.why, room),
             ]);
         }
-        self.grid(&grid);
+        self.grid(grid);
         if shown.len() < report.outages.len() {
             self.paragraph(&format!("Shown are the {SPANS} longest, in order of time."), FAINT);
         }
