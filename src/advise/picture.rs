@@ -1,8 +1,9 @@
 //! A chart of the settings.
 
 use super::advice::{Advice, OfSetting};
-use super::text::{nanos, rate, timeout};
+use super::text::{rate, timeout};
 use crate::report::html::{Dot, Look, scatter};
+use crate::report::times::short_mean;
 use maud::{Markup, html};
 
 /// All settings by their two costs.
@@ -43,7 +44,7 @@ fn dot(it: &OfSetting, is_best_by_rule: bool) -> Dot {
         "heartbeat {}, timeouts {}: {} without a leader, {} needless changes in an hour",
         it.setting.heartbeat,
         timeout(it.setting),
-        nanos(it.without_ns),
+        short_mean(it.without_ns),
         rate(it.needless_per_hour)
     );
     Dot {

@@ -3,10 +3,10 @@
 //! The search picks options first and timers second. **Its choice has to prove itself with other seeds**, because the best of many
 //! candidates looks better than it is on the seeds that chose it.
 
-use super::text::nanos;
 use super::{Means, Measure, Runs, Setting, other_options, other_timers};
 use crate::report::format::{counted, percent};
 use crate::report::page::{FAINT, GOOD, Grid, ODD, Page};
+use crate::report::times::short_mean;
 use anstyle::Style;
 use serde::Serialize;
 use squall_core::plan::Plan;
@@ -127,7 +127,7 @@ impl Page<'_> {
         for (name, means) in [("before", it.before)].into_iter().chain(after) {
             grid.rows.push(vec![
                 if after.is_some() { name } else { "present" }.into(),
-                nanos(means.outages_ns as f64),
+                short_mean(means.outages_ns as f64),
                 format!("{:.1}", means.elections),
                 means.served.map_or("-".into(), percent),
                 means.failed.to_string(),
@@ -136,7 +136,7 @@ impl Page<'_> {
         self.grid(grid);
         self.gap();
         if let Some(spared) = it.change.as_ref().and_then(|change| change.spared_ns) {
-            let (low, high) = (nanos(spared.low), nanos(spared.high));
+            let (low, high) = (short_mean(spared.low), short_mean(spared.high));
             self.paragraph(
                 &format!("Outages are {low} to {high} a run shorter (95 % confidence)."),
                 Style::new(),

@@ -2,6 +2,7 @@
 
 use super::grid::Setting;
 use crate::report::paired::{ERROR, Pairs};
+use crate::report::times::short_mean;
 use crate::report::{Report, RunVerdict};
 use serde::Serialize;
 
@@ -69,7 +70,7 @@ impl Rehearsal {
         }
         let without = Pairs::new(&present.without, &self.without);
         without.rose(0.0, ERROR / 2.0).then(|| {
-            let [theirs, ours] = without.means().map(super::text::nanos);
+            let [theirs, ours] = without.means().map(short_mean);
             format!("{ours} without a leader in a run instead of {theirs}")
         })
     }

@@ -5,10 +5,10 @@ use super::grid::Setting;
 use super::picture::picture;
 use crate::report::format::{count, counted, short};
 use crate::report::page::{Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, WIDE, blocks};
+use crate::report::times::{short_mean, short_ns};
 use crate::report::{html, markdown};
 use anstyle::Style;
 use squall_core::statistics::{FEWEST, Interval};
-use squall_core::time::Duration;
 
 const FRONT: &str = "Best trade-offs";
 
@@ -64,7 +64,7 @@ impl Page<'_> {
             "{} were tried {trials}: once with a crash of the leader, waiting at most {} for a new one, and once for {} without faults. The mean \
              one-way latency between voters is {}.",
             counted(settings, "setting"),
-            short(Duration::from_nanos(advice.horizon)),
+            short_ns(advice.horizon),
             advice.quiet,
             short(advice.one_way)
         );
@@ -129,7 +129,7 @@ impl Page<'_> {
             grid.rows.push(vec![
                 it.setting.heartbeat.to_string(),
                 timeout(it.setting),
-                nanos(it.without_ns),
+                short_mean(it.without_ns),
                 times(it.without_interval),
                 rate(it.needless_per_hour),
                 rates(it),
@@ -181,7 +181,7 @@ fn advised_text(advice: &Advice, present: &OfSetting) -> String {
         };
         return format!(
             "Keep the present setting: it is {place}, and {other}. A crash costs {} without a leader; there are {}.",
-            nanos(present.without_ns),
+            short_mean(present.without_ns),
             deposed(present)
         );
     };
@@ -252,9 +252,9 @@ fn rule_text(advice: &Advice) -> String {
         Some(it) if it.on_front => format!("; timeouts of {} are among the best", timeout(it.setting)),
         Some(it) => {
             let better = advice.better_than(it).map_or(String::new(), |better| {
-                format!(", against {} with a better setting", nanos(better.without_ns))
+                format!(", against {} with a better setting", short_mean(better.without_ns))
             });
-            let (timeout, without) = (timeout(it.setting), nanos(it.without_ns));
+            let (timeout, without) = (timeout(it.setting), short_mean(it.without_ns));
             format!("; the best of these, {timeout}, costs {without} without a leader{better}")
         }
     };
@@ -269,17 +269,13 @@ pub(super) fn timeout(setting: Setting) -> String {
     format!("{}-{}", setting.least, setting.most)
 }
 
-pub(super) fn nanos(value: f64) -> String {
-    short(Duration::from_nanos(value.round().max(0.0) as u64))
-}
-
 fn signed(value: f64) -> String {
     let sign = if value < 0.0 { "-" } else { "+" };
-    format!("{sign}{}", nanos(value.abs()))
+    format!("{sign}{}", short_mean(value.abs()))
 }
 
 fn times(interval: Option<Interval>) -> String {
-    interval.map_or("–".into(), |it| format!("{}-{}", nanos(it.low), nanos(it.high)))
+    interval.map_or("–".into(), |it| format!("{}-{}", short_mean(it.low), short_mean(it.high)))
 }
 
 /// A rate per hour.

@@ -12,6 +12,7 @@ use super::{Failure, Output, Status};
 use crate::fuzz;
 use crate::report::format::{count, counted, moment, short};
 use crate::report::page::{BAD, FAINT, GOOD, Grid, Page};
+use crate::report::times::longest;
 use crate::report::{Answer, Candidacy, Cause, Election, FaultSpan, Outage, Report, with_other};
 use crate::runner::{self, BrokenRules, Tried};
 use anstyle::Style;
@@ -154,15 +155,8 @@ fn chosen<'a>(arguments: &Arguments, report: &'a Report) -> Result<Option<&'a Ou
 
 /// The span that begins at `wanted`, or else the longest ones, each tried without its cause.
 fn explained(plan: &Plan, report: &Report, wanted: Option<Time>) -> Vec<Explained> {
-    let mut spans: Vec<(usize, &Election)> = (1..).zip(&report.elections).collect();
-    match wanted {
-        Some(from) => spans.retain(|(_, span)| span.from == from),
-        None => {
-            spans.sort_by_key(|(place, span)| (std::cmp::Reverse(span.vacant), *place));
-            spans.truncate(SPANS);
-            spans.sort_by_key(|(place, _)| *place);
-        }
-    }
+    let spans = (1..).zip(&report.elections).filter(|(_, span)| wanted.is_none_or(|from| span.from == from));
+    let spans = longest(spans, SPANS, |(_, span)| span.vacant, |(number, _)| *number);
     let explain = |(number, span): (usize, &Election)| {
         let tried = runner::without_cause(plan, span);
         Explained { number, span: span.clone(), tried }
@@ -173,10 +167,11 @@ fn explained(plan: &Plan, report: &Report, wanted: Option<Time>) -> Vec<Explaine
 impl Page<'_> {
     /// The chosen outage or the longest ones, numbered as in the report.
     fn each_outage(&mut self, report: &Report, spans: &[Explained], chosen: Option<&Outage>) {
-        let mut led: Vec<&Outage> = report.outages.iter().filter(|it| it.leader.is_some()).collect();
-        led.retain(|outage| chosen.is_none_or(|chosen| chosen == *outage));
-        led.sort_by_key(|outage| std::cmp::Reverse(outage.length));
-        led.truncate(SPANS);
+        let led = report
+            .outages
+            .iter()
+            .filter(|it| it.leader.is_some() && chosen.is_none_or(|chosen| chosen == *it));
+        let led = longest(led, SPANS, |it| it.length, |it| it.from);
         if chosen.is_none() && led.len() + spans.len() < report.outages.len() {
             self.paragraph("Only the longest are explained; --outage chooses another.", FAINT);
         }

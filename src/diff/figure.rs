@@ -1,8 +1,8 @@
 //! The figures of a run that are compared.
 
-use crate::report::format::{percent, short};
+use crate::report::format::percent;
+use crate::report::times::short_mean;
 use serde::Serialize;
-use squall_core::time::Duration;
 
 /// Which direction is an improvement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -81,11 +81,10 @@ impl Figure {
 
     /// A value as text.
     pub(crate) fn text(self, value: f64) -> String {
-        let nanos = |value: f64| short(Duration::from_nanos(value.round().max(0.0) as u64));
         match self {
             Self::LeaderAvailability | Self::ClientAvailability => percent(value / 1e9),
             Self::Elections | Self::LeaderChanges => format!("{value:.2}"),
-            _ => nanos(value),
+            _ => short_mean(value),
         }
     }
 

@@ -3,6 +3,7 @@
 use super::FrameFaults;
 use super::format::{count, counted, moment, percent, short};
 use super::{Breakers, Counters, Flooded, Inbox, Report};
+use crate::report::times::short_ns;
 use squall_core::replica::NoChange;
 use squall_core::time::{Duration, Time};
 use std::cmp::Reverse;
@@ -129,13 +130,12 @@ fn service(report: &Report) -> Vec<Figure> {
         standstills(report),
     ];
     if let Some(latency) = service.latency {
-        let value = |nanos| short(Duration::from_nanos(nanos));
         all.extend([
-            figure("client latency mean", value(latency.mean), "of completed operations"),
-            figure("client latency p50", value(latency.p50), "percentiles are samples, by nearest rank"),
-            figure("client latency p90", value(latency.p90), ""),
-            figure("client latency p99", value(latency.p99), ""),
-            figure("client latency max", value(latency.max), ""),
+            figure("client latency mean", short_ns(latency.mean), "of completed operations"),
+            figure("client latency p50", short_ns(latency.p50), "percentiles are samples, by nearest rank"),
+            figure("client latency p90", short_ns(latency.p90), ""),
+            figure("client latency p99", short_ns(latency.p99), ""),
+            figure("client latency max", short_ns(latency.max), ""),
         ]);
     }
     all
@@ -144,9 +144,8 @@ fn service(report: &Report) -> Vec<Figure> {
 /// The periods with a leader but without progress.
 fn standstills(report: &Report) -> Figure {
     let sums = report.standstill_sums();
-    let time = |nanos| short(Duration::from_nanos(nanos));
     let longest = sums.longest_from_ns.map_or(String::new(), |from| {
-        format!(", the longest {} from {} on", time(sums.longest_ns), moment(Time::from_nanos(from)))
+        format!(", the longest {} from {} on", short_ns(sums.longest_ns), moment(Time::from_nanos(from)))
     });
     figure(
         "leader, no progress",
@@ -155,7 +154,7 @@ fn standstills(report: &Report) -> Figure {
             "periods of more than {} with a leader in which clients waited, but no entry took effect and no operation \
              completed; {} in total{longest}",
             report.service.threshold,
-            time(sums.total_ns)
+            short_ns(sums.total_ns)
         ),
     )
 }
@@ -316,13 +315,12 @@ fn inboxes(inbox: &Inbox) -> Vec<Figure> {
     ];
     for (wait, drops, lane) in lanes {
         if let Some(waited) = lane.waited {
-            let value = |nanos| short(Duration::from_nanos(nanos));
             let meaning = format!(
                 "mean time from a message's arrival until its processing began; p99 {}, max {}",
-                value(waited.p99),
-                value(waited.max)
+                short_ns(waited.p99),
+                short_ns(waited.max)
             );
-            all.push(figure(wait, value(waited.mean), meaning));
+            all.push(figure(wait, short_ns(waited.mean), meaning));
         }
         all.push(figure(drops, count(lane.dropped), "messages dropped because the inbox was full"));
     }

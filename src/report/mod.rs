@@ -14,5 +14,6 @@ mod terminal;
 #[cfg(test)]
 pub(crate) mod tests;
 pub mod text;
+pub(crate) mod times;
 
 pub use squall_judges::report::*;

@@ -3,8 +3,9 @@
 use super::Summary;
 use super::format::{count, moment, percent, short};
 use super::page::Grid;
-use super::{Bucket, Lane, Report, State, Stretch, Timelines};
-use squall_core::time::{Duration, Time};
+use super::{Bucket, Report, State, Timelines};
+use crate::report::times::{longest, short_ns};
+use squall_core::time::Time;
 
 /// Maximum number of listed stretches.
 const LISTED: usize = 200;
@@ -27,15 +28,9 @@ pub(super) fn roles(timelines: &Timelines) -> Grid {
 
 /// The longest stretches in which a node kept its role, in order of time, and the number left out.
 pub(super) fn stretches(timelines: &Timelines) -> (Grid, usize) {
-    let mut all: Vec<(&Lane, &Stretch)> = timelines
-        .lanes
-        .iter()
-        .flat_map(|lane| lane.stretches.iter().map(move |stretch| (lane, stretch)))
-        .collect();
-    all.sort_by_key(|(_, stretch)| std::cmp::Reverse(stretch.to.since(stretch.from)));
-    let more = all.len().saturating_sub(LISTED);
-    all.truncate(LISTED);
-    all.sort_by_key(|(lane, stretch)| (stretch.from, lane.node));
+    let all = timelines.lanes.iter().flat_map(|lane| lane.stretches.iter().map(move |it| (lane, it)));
+    let more = all.clone().count().saturating_sub(LISTED);
+    let all = longest(all, LISTED, |(_, it)| it.to.since(it.from), |(lane, it)| (it.from, lane.node));
     let mut grid = Grid::with_head(["node", "from", "until", "length", "role"]).numbers([1, 2, 3]);
     grid.rows.extend(all.iter().map(|(lane, stretch)| {
         let length = short(stretch.to.since(stretch.from));
@@ -65,9 +60,8 @@ pub(super) fn spans(timelines: &Timelines) -> impl Iterator<Item = (u64, u64, &B
 pub(super) fn service(timelines: &Timelines) -> Grid {
     let mut grid = Grid::with_head(["from", "done", "failed", "mean", "p50", "p99"]).numbers(0..6);
     for (begin, _, bucket) in spans(timelines) {
-        let time = |of: &dyn Fn(&Summary) -> u64| {
-            bucket.latency.as_ref().map_or("-".into(), |it| short(Duration::from_nanos(of(it))))
-        };
+        let time =
+            |of: &dyn Fn(&Summary) -> u64| bucket.latency.as_ref().map_or("-".into(), |it| short_ns(of(it)));
         grid.rows.push(vec![
             moment(Time::from_nanos(begin)),
             count(bucket.done),

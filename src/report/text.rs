@@ -12,6 +12,7 @@ use super::format::{count, counted, folded, moment, short, wrap};
 pub use super::page::Form;
 use super::page::{BAD, Block, FAINT, GOOD, Grid, ODD, Page, TITLE, WIDE, blocks};
 use super::{Election, Excuse, Host, Report, RunVerdict, figures, with_other};
+use crate::report::times::{longest, short_ns};
 use anstyle::Style;
 pub use brief::render_brief;
 pub(crate) use brief::render_brief_among_others;
@@ -137,7 +138,7 @@ impl Page<'_> {
         );
         if let Some(host) = host {
             let ratio = report.simulated.nanos() / host.wall_ns.max(1);
-            let wall = short(Duration::from_nanos(host.wall_ns));
+            let wall = short_ns(host.wall_ns);
             time += &format!("; {wall} on this machine, {} x real time", count(ratio));
         }
         grid.faint_first(vec![time_name.into(), wrap(&time, room)]);
@@ -150,7 +151,7 @@ impl Page<'_> {
         if spans == 0 {
             return;
         }
-        let shown = longest(&report.elections);
+        let shown = longest(&report.elections, SPANS, |it| it.vacant, |it| it.from);
         let wide = self.form.width >= WIDE;
         let mut names = vec!["from", "vacant", "detect", "elect", "announce", "recover", "terms", "split"];
         names.extend(["leader", "term"]);
@@ -348,15 +349,6 @@ impl Page<'_> {
     }
 }
 
-/// The longest periods, in order of time.
-fn longest(all: &[Election]) -> Vec<&Election> {
-    let mut spans: Vec<&Election> = all.iter().collect();
-    spans.sort_by_key(|election| std::cmp::Reverse(election.vacant));
-    spans.truncate(SPANS);
-    spans.sort_by_key(|election| election.from);
-    spans
-}
-
 fn span(election: &Election, wide: bool) -> Vec<String> {
     let phase = |duration: Option<Duration>| duration.map_or("-".into(), short);
     let (leader, term) = election
@@ -394,13 +386,12 @@ fn summaries(report: &Report, grid: &mut Grid) {
         grid.styles.push((grid.rows.len(), 0, FAINT));
         grid.rows.push(std::iter::once(name.to_string()).chain(figures).collect());
     };
-    let time = |nanos| short(Duration::from_nanos(nanos));
     row("count", &|phase| count(phase.count));
-    row("mean", &|phase| time(phase.mean));
-    row("p50", &|phase| time(phase.p50));
-    row("p90", &|phase| time(phase.p90));
-    row("p99", &|phase| time(phase.p99));
-    row("max", &|phase| time(phase.max));
+    row("mean", &|phase| short_ns(phase.mean));
+    row("p50", &|phase| short_ns(phase.p50));
+    row("p90", &|phase| short_ns(phase.p90));
+    row("p99", &|phase| short_ns(phase.p99));
+    row("max", &|phase| short_ns(phase.max));
 }
 
 pub(super) fn verdict_style(verdict: RunVerdict) -> Style {

@@ -3,12 +3,12 @@
 use super::quantity::{Kind, Quantity};
 use super::results::{CellResult, Figures, PERCENTILES, Results};
 use crate::report::Host;
-use crate::report::format::{count, percent, short};
+use crate::report::format::{count, percent};
 use crate::report::json::versioned;
 use crate::report::markdown::{prose, table_with};
+use crate::report::times::short_mean;
 use serde::Serialize;
 use squall_core::statistics::Missing;
-use squall_core::time::Duration;
 
 /// The results as a JSON document. Only `host` depends on the machine. `each` has the values of single trials, for each cell and quantity; null
 /// where a trial did not show it.
@@ -199,7 +199,7 @@ fn whole(kind: Kind, value: u64) -> String {
 /// A mean as text.
 pub(crate) fn shown(kind: Kind, value: f64) -> String {
     match kind {
-        Kind::Time => short(Duration::from_nanos(value.round().max(0.0) as u64)),
+        Kind::Time => short_mean(value),
         Kind::Count => format!("{value:.3}"),
         Kind::Share => percent(value / 1e9),
         Kind::YesNo => format!("{value:.4}"),

@@ -4,11 +4,11 @@ use super::document::sentence;
 use super::quantity::{Kind, Quantity};
 use super::results::{CellResult, Results};
 use super::text::{notes, size, table};
-use crate::report::format::{count, counted, short};
+use crate::report::format::{count, counted};
 use crate::report::html::{self, Axes, Curve, MOST_CURVES, blocks, code, curves, curves_alone};
 use crate::report::page::{self, NO_KINDS};
+use crate::report::times::short_ns;
 use maud::{Markup, html};
-use squall_core::time::Duration;
 
 /// Number of charts for a quantity, and how many are visible without a click.
 const PICTURES: usize = 24;
@@ -132,8 +132,7 @@ impl<'a> Group<'a> {
     fn description(&self, results: &Results, place: usize) -> String {
         let each = self.cells.iter().filter_map(|cell| {
             let half = cell.figures.get(place)?.percentiles.get(1).filter(|_| cell.trials > 1)?;
-            let half =
-                half.map_or("never".to_owned(), |nanos| format!("in {}", short(Duration::from_nanos(nanos))));
+            let half = half.map_or("never".to_owned(), |nanos| format!("in {}", short_ns(nanos)));
             Some(format!("{} {half}", name(cell)))
         });
         let each: Vec<String> = each.collect();

@@ -6,10 +6,11 @@ use crate::cli::options::Jobs;
 use crate::report::Report;
 use crate::report::format::{counted, percent, short};
 use crate::report::page::{FAINT, GOOD, ODD, Page};
+use crate::report::times::short_ns;
 use crate::runner::paired_runs;
 use serde_json::{Value, json};
 use squall_core::plan::{Implementation, Plan};
-use squall_core::time::{Duration, Time};
+use squall_core::time::Time;
 use squall_language::adapters;
 
 /// Minimum and default number of seeds for each measure.
@@ -106,7 +107,7 @@ impl Page<'_> {
 
 /// The effect of a measure, in a sentence.
 fn effect(measure: &Measure, runs: &Runs, present: &Runs) -> String {
-    let time = |nanos: f64| short(Duration::from_nanos(nanos.max(0.0) as u64));
+    let time = |nanos: f64| short_ns(nanos.max(0.0) as u64);
     let spared = runs.spared(present).map_or(String::new(), |spared| {
         format!(" (saves {} to {}, with 95 % confidence)", time(spared.low), time(spared.high))
     });

@@ -3,14 +3,14 @@
 use super::Arguments;
 use crate::cli::{Failure, Output, Status};
 use crate::fuzz::Strategy;
-use crate::report::format::{count, counted, short};
+use crate::report::format::{count, counted};
 use crate::report::json::versioned;
 use crate::report::page::{FAINT, Grid};
+use crate::report::times::short_ns;
 use crate::runner::gallery::{Exhibit, Medians, race};
 use crate::runner::{Progress, in_order};
 use serde::Serialize;
 use squall_core::plan::Profile;
-use squall_core::time::Duration;
 use std::ops::ControlFlow;
 
 /// Distance between the first seeds of two hunts.
@@ -76,9 +76,8 @@ impl Document<'_> {
         let mut page = output.page();
         page.title("Race", "processor time until a planted bug is caught");
         page.gap();
-        let limit = short(Duration::from_nanos(self.limit_ns));
-        let time =
-            |nanos: Option<u64>| nanos.map_or(format!(">{limit}"), |it| short(Duration::from_nanos(it)));
+        let limit = short_ns(self.limit_ns);
+        let time = |nanos: Option<u64>| nanos.map_or(format!(">{limit}"), short_ns);
         let mut grid = Grid::with_head(["bug", "blind", "learning", "speed-up", "in events"]).numbers(1..5);
         for Entry { bug, blind, learning } in &self.bugs {
             let speed_up = match (blind.processor_ns, learning.processor_ns) {

@@ -2,12 +2,12 @@
 
 use super::intervals::{Intervals, Known, PERCENTILES};
 use super::{Batch, CauseSum, Figures, LISTED};
-use crate::report::format::{at_most, count, counted, percent, short, wrap};
+use crate::report::format::{at_most, count, counted, percent, wrap};
 use crate::report::page::{BAD, Block, FAINT, Form, Grid, Page, blocks};
+use crate::report::times::{short_mean, short_ns};
 use crate::report::{Cause, RunVerdict, option_of_other, shell_word, text};
 use anstyle::Style;
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, has_percentile};
-use squall_core::time::Duration;
 use std::ops::Range;
 
 /// The parts of the summary.
@@ -137,7 +137,7 @@ impl Batch {
         let leaderless: u128 = self.each.iter().map(|run| u128::from(run.leaderless_ns)).sum();
         let leaderless = (leaderless / u128::from(runs.max(1))) as u64;
         let meaning = "mean time without a leader in a run".into();
-        row("without leader", nanos(leaderless as f64), known(intervals.leaderless, &nanos), meaning);
+        row("without leader", short_ns(leaderless), known(intervals.leaderless, &short_mean), meaning);
         let most = self.most_elections.filter(|(most, _)| most * runs != self.elections);
         let most =
             most.map_or(String::new(), |(most, seed)| format!("; most {}, with seed {seed}", count(most)));
@@ -181,16 +181,20 @@ impl Batch {
         let mut sorted = self.vacant.clone();
         sorted.sort_unstable();
         let mean = sorted.iter().map(|length| u128::from(*length)).sum::<u128>() / u128::from(spans);
-        grid.rows.push(vec!["mean".into(), nanos(mean as f64), range_or_why(self.intervals().span, &nanos)]);
+        grid.rows.push(vec![
+            "mean".into(),
+            short_ns(mean as u64),
+            range_or_why(self.intervals().span, &short_mean),
+        ]);
         for ((name, tenths), interval) in PERCENTILES.iter().zip(&self.intervals().spans) {
             let rank = (u128::from(spans) * u128::from(*tenths)).div_ceil(1_000) as usize;
-            let length = has_percentile(spans, *tenths).then(|| nanos(sorted[rank - 1] as f64));
+            let length = has_percentile(spans, *tenths).then(|| short_ns(sorted[rank - 1]));
             let why = if length.is_some() { Missing::TooFew.text() } else { "" };
-            let interval = interval.map_or(why.into(), |it| range(it, &nanos));
+            let interval = interval.map_or(why.into(), |it| range(it, &short_mean));
             grid.rows.push(vec![(*name).into(), length.unwrap_or("-".into()), interval]);
         }
         let longest = self.longest.map_or("max".into(), |(_, seed)| format!("max, with seed {seed}"));
-        grid.rows.push(vec![longest, nanos(sorted[sorted.len() - 1] as f64), String::new()]);
+        grid.rows.push(vec![longest, short_ns(sorted[sorted.len() - 1]), String::new()]);
         page.grid(grid);
         let text = format!(
             "Lengths over all runs; percentiles by nearest rank, without a number if no period is longer. too few: the interval of a percentile \
@@ -208,7 +212,7 @@ impl Batch {
         let all: f64 = self.causes.values().map(|sum| sum.time_ns as f64).sum();
         for (cause, sum) in self.causes_by_time() {
             let share = if all > 0.0 { percent(sum.time_ns as f64 / all) } else { "-".into() };
-            let time = nanos(sum.time_ns as f64);
+            let time = short_ns(sum.time_ns);
             grid.rows.push(vec![cause.to_string(), time, share, count(sum.spans), count(sum.runs)]);
         }
         page.grid(grid);
@@ -273,10 +277,6 @@ struct Row {
     value: String,
     interval: String,
     meaning: String,
-}
-
-fn nanos(value: f64) -> String {
-    short(Duration::from_nanos(value.round().max(0.0) as u64))
 }
 
 /// An interval as text; one number if its ends are the same.

@@ -3,9 +3,9 @@
 use super::tables::blocks;
 use super::{charts, class, page};
 use crate::report::batch::Batch;
-use crate::report::format::{count, short};
+use crate::report::format::count;
+use crate::report::times::short_ns;
 use maud::{Markup, html};
-use squall_core::time::Duration;
 
 /// The summary as a self-contained page. `kind` names kinds of message.
 pub fn render(batch: &Batch, kind: &dyn Fn(u8) -> String) -> String {
@@ -61,11 +61,10 @@ fn outcomes(batch: &Batch) -> Markup {
 fn causes(batch: &Batch) -> Markup {
     let parts: Vec<(String, u64)> =
         batch.causes_by_time().into_iter().map(|(cause, sum)| (cause.to_string(), sum.time_ns)).collect();
-    let time = |nanos: u64| short(Duration::from_nanos(nanos));
     let about = "Time without a leader in all runs, by cause. The table above has the numbers.";
     html! {
         @if parts.len() > 1 {
-            (charts::bar("causes", "Causes of the time without a leader", about, ("time", (&parts, &time))))
+            (charts::bar("causes", "Causes of the time without a leader", about, ("time", (&parts, &short_ns))))
             p.faint { (about) }
         }
     }

@@ -3,9 +3,9 @@
 use super::frame::{Axis, Drawing, Frame, LEFT, area_symbol, label, line_symbol, n, stack, step};
 use super::{PICTURE_STYLE, tables};
 use crate::report::format::{count, short};
+use crate::report::times::short_ns;
 use crate::report::{Bucket, Report, Timelines, over_time};
 use maud::{Markup, PreEscaped, html};
-use squall_core::time::Duration;
 
 /// A distribution needs this many periods.
 const LEAST: usize = 2;
@@ -87,8 +87,8 @@ fn describe_and_sort(mut lengths: Vec<u64>) -> Option<(String, Vec<u64>)> {
     let about = format!(
         "The share of {} periods that lasted longer than a given time. Half lasted at most {}, the longest {}.",
         count(lengths.len() as u64),
-        short(Duration::from_nanos(median)),
-        short(Duration::from_nanos(*lengths.last().unwrap_or(&0)))
+        short_ns(median),
+        short_ns(*lengths.last().unwrap_or(&0))
     );
     Some((about, lengths))
 }

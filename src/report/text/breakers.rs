@@ -1,9 +1,10 @@
 //! The table of circuit breakers.
 
 use crate::report::Report;
-use crate::report::format::{count, moment, short};
+use crate::report::format::{count, moment};
 use crate::report::page::{FAINT, Grid, Page};
-use squall_core::time::{Duration, Time};
+use crate::report::times::short_ns;
+use squall_core::time::Time;
 
 /// Maximum number of rows.
 const ROWS: usize = 12;
@@ -24,7 +25,7 @@ impl Page<'_> {
                 count(breaker.probes_failed),
                 count(breaker.probes_succeeded),
                 count(breaker.shed),
-                short(Duration::from_nanos(breaker.open_ns)),
+                short_ns(breaker.open_ns),
                 moment(Time::from_nanos(breaker.first_opened_ns)),
             ]);
         }

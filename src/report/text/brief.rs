@@ -3,13 +3,13 @@
 use crate::report::figures::lagging;
 use crate::report::format::{count, counted, folded, moment, percent, short, wrap};
 use crate::report::page::{FAINT, Form, Grid, Page};
-use crate::report::{FaultSpan, Judgement, Leadership, Outage, Report, RunVerdict, with_other};
+use crate::report::times::{longest, short_ns};
+use crate::report::{FaultSpan, Judgement, Leadership, Report, RunVerdict, with_other};
 use squall_core::check::Verdict;
 use squall_core::ids::NodeSet;
 use squall_core::plan::Implementation;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Record;
-use std::cmp::Reverse;
 
 /// How many outages, faults, lagging members, broken rules and records are shown.
 const OUTAGES: usize = 6;
@@ -87,10 +87,7 @@ impl Page<'_> {
         if all == 0 {
             return;
         }
-        let mut shown: Vec<&Outage> = report.outages.iter().collect();
-        shown.sort_by_key(|outage| (Reverse(outage.length), outage.from));
-        shown.truncate(OUTAGES);
-        shown.sort_by_key(|outage| outage.from);
+        let shown = longest(&report.outages, OUTAGES, |it| it.length, |it| it.from);
         let total = report.outages.iter().fold(Duration::ZERO, |sum, outage| sum + outage.length);
         let longest = if all > OUTAGES { format!(", the {OUTAGES} longest") } else { String::new() };
         self.heading("Outages", &format!("{} in {}{longest}", short(total), counted(all as u64, "period")));
@@ -113,7 +110,7 @@ impl Page<'_> {
             let latency = service.latency.map_or(String::new(), |latency| {
                 let time = |nanos| match nanos {
                     0 => "at once".into(),
-                    _ => format!("within {}", short(Duration::from_nanos(nanos))),
+                    _ => format!("within {}", short_ns(nanos)),
                 };
                 format!("; half {}, 99 % {}", time(latency.p50), time(latency.p99))
             });

@@ -1,10 +1,10 @@
 //! The table of inboxes.
 
 use crate::report::Report;
-use crate::report::format::{count, short};
+use crate::report::format::count;
 use crate::report::page::{FAINT, Grid, Page};
+use crate::report::times::short_ns;
 use squall_core::ids::NodeId;
-use squall_core::time::Duration;
 
 impl Page<'_> {
     /// The queue at each node, if processing messages takes time.
@@ -18,7 +18,7 @@ impl Page<'_> {
                 NodeId(of.node).to_string(),
                 count(of.longest),
                 count(of.served),
-                of.mean_wait_ns.map_or("-".into(), |mean| short(Duration::from_nanos(mean))),
+                of.mean_wait_ns.map_or("-".into(), short_ns),
                 count(of.dropped),
                 count(of.turned_away),
                 count(of.left),

@@ -1,10 +1,10 @@
 //! The table of outages.
 
 use super::SPANS;
+use crate::report::Report;
 use crate::report::format::{counted, moment, short, wrap};
 use crate::report::page::{FAINT, Grid, Page};
-use crate::report::{Outage, Report};
-use std::cmp::Reverse;
+use crate::report::times::longest;
 
 impl Page<'_> {
     pub(super) fn outages(&mut self, report: &Report) {
@@ -13,10 +13,7 @@ impl Page<'_> {
         }
         let all = counted(report.outages.len() as u64, "period");
         self.heading("Outages", &format!("{all} in which no write was served, and why"));
-        let mut shown: Vec<&Outage> = report.outages.iter().collect();
-        shown.sort_by_key(|outage| Reverse(outage.length));
-        shown.truncate(SPANS);
-        shown.sort_by_key(|outage| outage.from);
+        let shown = longest(&report.outages, SPANS, |it| it.length, |it| it.from);
         let faults = shown.iter().filter_map(|outage| outage.fault.as_ref()).map(|name| name.chars().count());
         let room = self.room().saturating_sub(30 + faults.max().unwrap_or(1).max(5)).max(20);
         let mut grid = Grid::with_head(["from", "length", "leader", "fault", "why"]).numbers([0, 1]);
