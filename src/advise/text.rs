@@ -31,7 +31,11 @@ impl Advice {
         let blocks = self.blocks();
         let front =
             blocks.iter().position(|block| matches!(block, Block::Heading(title, _) if title == FRONT));
-        html::page_of(&self.title(file), &blocks, (front.unwrap_or(0), &picture(self)))
+        let (title, (before, behind)) = (self.title(file), blocks.split_at(front.unwrap_or(0)));
+        html::page(
+            &title,
+            &maud::html! { h1 { (title) } (html::blocks(before)) (picture(self)) (html::blocks(behind)) },
+        )
     }
 
     fn title(&self, file: &str) -> String {

@@ -168,11 +168,18 @@ fn as_texts<S: serde::Serializer>(seeds: &[u64], serializer: S) -> Result<S::Ok,
 impl OfScenario {
     /// Whether any implementation is compared with the first.
     pub(super) fn is_held_against_the_first(&self) -> bool {
-        let runs = self.cells.iter().filter_map(|cell| match cell {
-            Cell::Runs(runs) => Some(runs),
-            Cell::CannotExpress(_) => None,
-        });
-        runs.flat_map(|runs| &runs.figures).any(|figure| figure.against.is_some())
+        let figures = self.cells.iter().flat_map(|cell| FIGURES.map(|figure| cell.figure(figure)));
+        figures.flatten().any(|figure| figure.against.is_some())
+    }
+}
+
+impl Cell {
+    /// A figure; none if no run has it, or there are no runs.
+    pub(super) fn figure(&self, which: Figure) -> Option<&OfFigure> {
+        match self {
+            Self::Runs(runs) => runs.figure(which),
+            Self::CannotExpress(_) => None,
+        }
     }
 }
 

@@ -30,7 +30,7 @@ impl Comparison {
 
     /// The comparison as a self-contained HTML page.
     pub fn html(&self) -> String {
-        html::page_of(&self.title(), &self.blocks(), (0, &maud::html! {}))
+        html::page_of(&self.title(), &self.blocks())
     }
 
     /// How far the comparison came, if it was interrupted.
@@ -96,10 +96,7 @@ impl Page<'_> {
 
     /// A leader is of no use if it serves nobody, so several scenarios with clients get a second overview.
     fn service(&mut self, of: &Comparison) {
-        let share = |cell: &Cell| match cell {
-            Cell::Runs(runs) => runs.figure(Figure::ClientAvailability).map(|it| it.figure.text(it.mean)),
-            Cell::CannotExpress(_) => None,
-        };
+        let share = |cell: &Cell| cell.figure(Figure::ClientAvailability).map(|it| it.figure.text(it.mean));
         let served = of.scenarios.iter().filter(|it| it.cells.iter().any(|cell| share(cell).is_some()));
         if served.clone().count() < 2 {
             return;
@@ -175,14 +172,9 @@ impl Page<'_> {
 
     /// The rows of a figure: its value and its difference from the first implementation, each with an interval if there is one.
     fn figure(&self, all: &Comparison, of: &OfScenario, figure: Figure, grid: &mut Grid) {
-        let known = |cell: &Cell| match cell {
-            Cell::Runs(runs) => runs.figure(figure).cloned(),
-            Cell::CannotExpress(_) => None,
-        };
-        let cells: Vec<Option<OfFigure>> = of.cells.iter().map(known).collect();
+        let cells: Vec<Option<&OfFigure>> = of.cells.iter().map(|cell| cell.figure(figure)).collect();
         let mut row = |name: &str, text: &dyn Fn(&OfFigure) -> Option<(String, Style)>, blank: &str| {
-            let shown: Vec<Option<(String, Style)>> =
-                cells.iter().map(|cell| cell.as_ref().and_then(text)).collect();
+            let shown: Vec<Option<(String, Style)>> = cells.iter().map(|cell| cell.and_then(text)).collect();
             if shown.iter().all(Option::is_none) {
                 return;
             }
@@ -255,10 +247,7 @@ fn interrupted(of: &Comparison, interruption: Interruption) -> String {
 /// A cell of the overview.
 fn in_short(cell: &Cell, seeds: u64) -> (String, Style) {
     let (text, style) = verdict(cell, seeds);
-    let share = match cell {
-        Cell::Runs(runs) => runs.figure(Figure::LeaderAvailability),
-        Cell::CannotExpress(_) => None,
-    };
+    let share = cell.figure(Figure::LeaderAvailability);
     // The share goes on a line of its own unless the verdict is a single word.
     let gap = if text.contains(char::is_whitespace) { '\n' } else { ' ' };
     (share.map_or(text.clone(), |it| format!("{text},{gap}{}", it.figure.text(it.mean))), style)

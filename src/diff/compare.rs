@@ -5,7 +5,7 @@ use super::read::{Document, IMPLEMENTATION, OfRun, Runs};
 use super::study::OfStudy;
 use super::values::{Ruling, Values};
 use crate::report::RunVerdict;
-use crate::report::format::{count, counted};
+use crate::report::format::counted;
 use crate::report::paired::Pairs;
 use serde::Serialize;
 use squall_core::statistics::{Interval, mean};
@@ -370,11 +370,4 @@ fn counters(pairs: &[Pair<'_>], scenarios: usize) -> Vec<Counted> {
         })
     });
     each.collect()
-}
-
-impl Counted {
-    /// Both sums as text.
-    pub(super) fn text(&self) -> [String; 2] {
-        [count(self.old), count(self.new)]
-    }
 }

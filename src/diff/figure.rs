@@ -1,5 +1,6 @@
 //! The figures of a run that are compared.
 
+use super::values::signed;
 use crate::report::format::percent;
 use crate::report::times::short_mean;
 use serde::Serialize;
@@ -90,12 +91,10 @@ impl Figure {
 
     /// A difference as text, with its sign; for shares in percentage points.
     pub(crate) fn difference(self, value: f64) -> String {
-        let sign = if value < 0.0 { "-" } else { "+" };
-        let text = match self {
-            Self::LeaderAvailability | Self::ClientAvailability => points(value.abs() / 1e7),
-            _ => self.text(value.abs()),
-        };
-        if value == 0.0 { "0".into() } else { format!("{sign}{text}") }
+        signed(value, |size| match self {
+            Self::LeaderAvailability | Self::ClientAvailability => points(size / 1e7),
+            _ => self.text(size),
+        })
     }
 }
 

@@ -33,7 +33,7 @@ impl Difference {
     /// The difference as a self-contained HTML page.
     pub fn html(&self, names: [&str; 2]) -> String {
         let (title, blocks) = self.blocks(names);
-        html::page_of(&title, &blocks, (0, &maud::html! {}))
+        html::page_of(&title, &blocks)
     }
 
     fn blocks(&self, [old, new]: [&str; 2]) -> (String, Vec<Block>) {
@@ -145,10 +145,10 @@ impl Page<'_> {
         self.gap();
         let names = ["figure", "old", "new", "difference", "95 % interval", "change"];
         let mut grid = Grid::with_head(names).numbers([1, 2, 3]);
-        for change in &of.figures {
-            let (word, style) = change.values.word();
-            grid.styles.push((grid.rows.len(), 5, style));
-            grid.rows.push(figure(change, word));
+        for Change { figure, values } in &of.figures {
+            let cells = values.cells(|it| figure.text(it), |it| figure.difference(it));
+            grid.styles.push((grid.rows.len(), 5, values.word().1));
+            grid.rows.push([figure.name().into()].into_iter().chain(cells).collect());
         }
         self.grid(grid);
         if of.figures.iter().any(|change| change.values.ruling == Ruling::TooFew) {
@@ -170,7 +170,7 @@ impl Page<'_> {
         let mut grid =
             Grid::with_head(["count", "old", "new", "each run", "95 % interval"]).numbers([1, 2, 3]);
         for it in shown.iter().take(COUNTERS) {
-            let [old, new] = it.text();
+            let (old, new) = (count(it.old), count(it.new));
             let interval =
                 it.interval.map_or(String::new(), |it| format!("{:+.1} to {:+.1}", it.low, it.high));
             grid.rows.push(vec![words(&it.name), old, new, format!("{:+.1}", it.difference), interval]);
@@ -203,16 +203,4 @@ fn words(name: &str) -> String {
 fn seeds(turn: &Turn) -> String {
     let more = turn.runs > turn.seeds.len() as u64;
     format!("{}{}", turn.seeds.join(", "), if more { ", .." } else { "" })
-}
-
-fn figure(change: &Change, word: &str) -> Vec<String> {
-    let Change { figure, values } = change;
-    vec![
-        figure.name().into(),
-        figure.text(values.old),
-        figure.text(values.new),
-        figure.difference(values.difference),
-        values.range(|value| figure.difference(value)),
-        word.into(),
-    ]
 }

@@ -76,8 +76,23 @@ impl Values {
         Some(Self { pairs: pairs.count() as u64, old, new, difference, interval, ruling, regressed })
     }
 
+    /// The cells of its row in a table: old, new, difference, interval and conclusion.
+    pub(super) fn cells(
+        &self,
+        value: impl Fn(f64) -> String,
+        difference: impl Fn(f64) -> String,
+    ) -> [String; 5] {
+        [
+            value(self.old),
+            value(self.new),
+            difference(self.difference),
+            self.range(difference),
+            self.word().0.into(),
+        ]
+    }
+
     /// The interval as text.
-    pub(super) fn range(&self, text: impl Fn(f64) -> String) -> String {
+    fn range(&self, text: impl Fn(f64) -> String) -> String {
         match self.interval {
             Some(it) => format!("{} to {}", text(it.low), text(it.high)),
             None if self.ruling == Ruling::Same || (self.pairs as usize) < FEWEST => String::new(),
@@ -106,6 +121,15 @@ impl Values {
             Ruling::Worse => ("worse", ODD),
             Ruling::Changed => ("changed", Style::new()),
         }
+    }
+}
+
+/// A difference with its sign; `text` words its size.
+pub(super) fn signed(difference: f64, text: impl Fn(f64) -> String) -> String {
+    match difference {
+        0.0 => "0".into(),
+        ..0.0 => format!("-{}", text(-difference)),
+        _ => format!("+{}", text(difference)),
     }
 }
 

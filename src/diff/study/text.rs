@@ -2,7 +2,7 @@
 
 use super::compare::{NAMED, OfCell, OfQuantity, OfStudy};
 use crate::diff::figure::points;
-use crate::diff::values::{FEWEST, LEGEND, Ruling};
+use crate::diff::values::{FEWEST, LEGEND, Ruling, signed};
 use crate::report::format::{count, counted};
 use crate::report::page::{FAINT, Grid, ODD, Page};
 use crate::study::{Kind, shown};
@@ -38,14 +38,19 @@ impl OfStudy {
         page.paragraph(LEGEND, FAINT);
     }
 
+    /// The values of a cell on its axes, such as " with voters 3"; empty without axes.
+    fn with(&self, place: &[String], separator: &str) -> String {
+        let values: Vec<String> =
+            self.axes.iter().zip(place).map(|(axis, value)| format!("{axis} {value}")).collect();
+        if values.is_empty() { String::new() } else { format!(" with {}", values.join(separator)) }
+    }
+
     /// A sentence about cells in which the number of panics changed.
     fn panics(&self) -> String {
         let cells = self.panicked.iter().take(NAMED).map(|it| {
             let [(old, of_old), (new, of_new)] =
                 [it.old, it.new].map(|[some, all]| (count(some), count(all)));
-            let axes = self.axes.iter().zip(&it.place).map(|(axis, value)| format!("{axis} {value}"));
-            let place = axes.collect::<Vec<_>>().join(" and ");
-            let place = if place.is_empty() { place } else { format!(" with {place}") };
+            let place = self.with(&it.place, " and ");
             format!("{new} of {of_new} trials{place} (before: {old} of {of_old})")
         });
         let cells = cells.collect::<Vec<_>>().join("; ");
@@ -67,10 +72,10 @@ impl OfStudy {
         let names = ["pairs", "old", "new", "difference", "95 % interval", ""];
         let names = self.axes.iter().map(String::as_str).chain(names);
         let mut grid = Grid::with_head(names).numbers(axes..axes + 4);
-        for cell in changed {
-            let (word, style) = cell.values.word();
-            grid.styles.push((grid.rows.len(), axes + 5, style));
-            grid.rows.push(row(cell, quantity.kind, word));
+        for OfCell { place, values } in changed {
+            let cells = values.cells(|it| shown(quantity.kind, it), |it| difference(quantity.kind, it));
+            grid.styles.push((grid.rows.len(), axes + 5, values.word().1));
+            grid.rows.push(place.iter().cloned().chain([count(values.pairs)]).chain(cells).collect());
         }
         page.grid(grid);
         if same > 0 {
@@ -82,9 +87,7 @@ impl OfStudy {
     pub(in crate::diff) fn regressions(&self) -> Vec<String> {
         let worse = self.quantities.iter().flat_map(|it| it.cells.iter().map(move |cell| (it, cell)));
         let described = worse.filter(|(_, cell)| cell.values.regressed).map(|(quantity, cell)| {
-            let place: Vec<String> =
-                self.axes.iter().zip(&cell.place).map(|(axis, value)| format!("{axis} {value}")).collect();
-            let place = if place.is_empty() { String::new() } else { format!(" with {}", place.join(", ")) };
+            let place = self.with(&cell.place, ", ");
             format!(
                 "{}: {} got worse{place}: {}",
                 self.study,
@@ -96,26 +99,11 @@ impl OfStudy {
     }
 }
 
-fn row(cell: &OfCell, kind: Kind, word: &str) -> Vec<String> {
-    let values = &cell.values;
-    let figures = [
-        count(values.pairs),
-        shown(kind, values.old),
-        shown(kind, values.new),
-        difference(kind, values.difference),
-        values.range(|value| difference(kind, value)),
-        word.into(),
-    ];
-    cell.place.iter().cloned().chain(figures).collect()
-}
-
 /// A difference with its sign; for shares and rates in percentage points.
 fn difference(kind: Kind, value: f64) -> String {
-    let sign = if value < 0.0 { "-" } else { "+" };
-    let text = match kind {
-        Kind::Share => points(value.abs() / 1e7),
-        Kind::YesNo => points(value.abs() * 100.0),
-        Kind::Time | Kind::Count => shown(kind, value.abs()),
-    };
-    if value == 0.0 { "0".into() } else { format!("{sign}{text}") }
+    signed(value, |size| match kind {
+        Kind::Share => points(size / 1e7),
+        Kind::YesNo => points(size * 100.0),
+        Kind::Time | Kind::Count => shown(kind, size),
+    })
 }

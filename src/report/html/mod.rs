@@ -59,13 +59,12 @@ pub(crate) fn render_linked(report: &Report, kind: &dyn Fn(u8) -> String, links:
 
 /// The page about a scenario that was not run because this implementation can't express it.
 pub fn render_not_run(it: &NotRun, implementation: Implementation) -> String {
-    page_of(&it.title(implementation), &it.blocks(implementation), (0, &html! {}))
+    page_of(&it.title(implementation), &it.blocks(implementation))
 }
 
-/// A page with these blocks, and a chart after the first `at` of them.
-pub(crate) fn page_of(title: &str, all: &[Block], (at, picture): (usize, &Markup)) -> String {
-    let (before, behind) = all.split_at(at.min(all.len()));
-    page(title, &html! { h1 { (title) } (blocks(before)) (picture) (blocks(behind)) })
+/// A page with these blocks.
+pub(crate) fn page_of(title: &str, all: &[Block]) -> String {
+    page(title, &html! { h1 { (title) } (blocks(all)) })
 }
 
 /// A self-contained page.
