@@ -122,7 +122,7 @@ impl Advice {
             .map(|it| OfSetting {
                 is_present: it.setting == Setting::of(plan),
                 is_advised: advised == Some(it.setting),
-                follows_rule: rule.0 <= it.setting.least && it.setting.least <= rule.1,
+                follows_rule: it.setting.follows(rule),
                 ..OfSetting::new(it, quiet_time(plan), present)
             })
             .collect();
@@ -135,7 +135,7 @@ impl Advice {
             .collect();
         settings.iter_mut().zip(front).for_each(|(it, on_front)| it.on_front = on_front);
         let best = tried.iter().filter(|it| it.trials() == trials);
-        let best = best.filter(|it| rule.0 <= it.setting.least && it.setting.least <= rule.1);
+        let best = best.filter(|it| it.setting.follows(rule));
         Self {
             scenario: plan.name.clone(),
             one_way: one_way(plan),

@@ -49,6 +49,11 @@ impl Setting {
         Self { least, most, heartbeat: plan.cluster.raft.heartbeat }
     }
 
+    /// Whether its minimum election timeout is in the range of a [`thesis_rule`].
+    pub(crate) fn follows(self, (low, high): (Duration, Duration)) -> bool {
+        (low..=high).contains(&self.least)
+    }
+
     /// The plan with these timers.
     pub fn put(self, mut plan: Plan) -> Plan {
         plan.cluster.raft.election_timeout = (self.least, self.most);

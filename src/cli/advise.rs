@@ -243,7 +243,7 @@ impl Work<'_> {
     fn try_promising(&mut self, ruled_out: &[RuledOut]) -> Result<bool, Failure> {
         let Range { start, end } = self.arguments.seeds;
         let (rule, present) = (thesis_rule(self.plan), Setting::of(self.plan));
-        let follows = |it: Setting| rule.0 <= it.least && it.least <= rule.1;
+        let follows = |it: Setting| it.follows(rule);
         let may_be = |it: &Tried| !ruled_out.iter().any(|out| out.setting == it.setting);
         let left: Vec<usize> = (0..self.tried.len()).filter(|place| may_be(&self.tried[*place])).collect();
         loop {

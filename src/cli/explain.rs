@@ -11,6 +11,7 @@ use super::shrink::{Given, read};
 use super::{Failure, Output, Status};
 use crate::fuzz;
 use crate::report::format::{count, counted, moment, short};
+use crate::report::json::versioned_sorted;
 use crate::report::page::{BAD, FAINT, GOOD, Grid, Page};
 use crate::report::times::longest;
 use crate::report::{Answer, Candidacy, Cause, Election, FaultSpan, Outage, Report, with_other};
@@ -102,7 +103,7 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
         is_sound.then(|| help::tried(&plan, &report, (arguments.trials, arguments.jobs), output)).flatten()
     };
     if arguments.json {
-        output.print(document(&plan, &report, (&broken, help().as_ref()), &all)?)?;
+        output.print(document(&plan, &report, (&broken, help().as_ref()), &all))?;
         return Ok(Status::Held);
     }
     let mut page = output.page();
@@ -347,7 +348,7 @@ fn many(arguments: &Arguments, seeds: Range<u64>, output: &Output) -> Result<Sta
         ControlFlow::Continue(())
     });
     if arguments.json {
-        output.print(causes(&tallies)?)?;
+        output.print(causes(&tallies))?;
     } else {
         let mut page = output.page();
         page.causes(&tallies, seeds.end - seeds.start);
@@ -405,7 +406,7 @@ fn document(
     report: &Report,
     (broken, help): (&BrokenRules, Option<&help::Help>),
     all: &[Explained],
-) -> Result<String, Failure> {
+) -> String {
     let spans = all.iter().map(|explained| SpanOut {
         span: explained.number,
         from_ns: explained.span.from.nanos(),
@@ -416,9 +417,7 @@ fn document(
         vacant_without_ns: explained.tried.and_then(|tried| tried.vacant).map(Duration::nanos),
         helps: explained.helps(),
     });
-    let document = serde_json::json!({
-        "format": 1,
-        "version": env!("CARGO_PKG_VERSION"),
+    versioned_sorted(serde_json::json!({
         "scenario": plan.name,
         "seed": plan.seed.to_string(),
         "implementation": plan.cluster.implementation.name(),
@@ -429,11 +428,10 @@ fn document(
         "spans": spans.collect::<Vec<_>>(),
         "outages": report.outages,
         "help": help.map(help::value),
-    });
-    Ok(serde_json::to_string_pretty(&document).map_err(anyhow::Error::from)? + "\n")
+    }))
 }
 
-fn causes(tallies: &BTreeMap<Cause, Tally>) -> Result<String, Failure> {
+fn causes(tallies: &BTreeMap<Cause, Tally>) -> String {
     let rows = tallies.iter().map(|(cause, tally)| {
         serde_json::json!({
             "cause": cause,
@@ -443,8 +441,5 @@ fn causes(tallies: &BTreeMap<Cause, Tally>) -> Result<String, Failure> {
             "helped": tally.helped,
         })
     });
-    let document = serde_json::json!({
-        "format": 1, "version": env!("CARGO_PKG_VERSION"), "causes": rows.collect::<Vec<_>>(),
-    });
-    Ok(serde_json::to_string_pretty(&document).map_err(anyhow::Error::from)? + "\n")
+    versioned_sorted(serde_json::json!({ "causes": rows.collect::<Vec<_>>() }))
 }

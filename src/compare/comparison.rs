@@ -2,6 +2,7 @@
 
 use crate::diff::{Figure, Ruling, Values, available, share};
 use crate::report::batch::Lacking;
+use crate::report::json::as_text;
 use crate::report::paired::Pairs;
 use crate::report::{Report, RunVerdict, shell_word};
 use serde::Serialize;
@@ -155,10 +156,6 @@ pub struct Against {
     pub interval: Option<Interval>,
     /// The conclusion.
     pub ruling: Ruling,
-}
-
-fn as_text<S: serde::Serializer>(seed: &u64, serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.collect_str(seed)
 }
 
 fn as_texts<S: serde::Serializer>(seeds: &[u64], serializer: S) -> Result<S::Ok, S::Error> {

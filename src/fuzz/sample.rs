@@ -79,11 +79,9 @@ impl Sample {
 
 /// Serializes a number as text: some JSON readers keep only 53 bits.
 pub(super) mod number {
-    use serde::{Deserialize, Deserializer, Serializer, de::Error};
+    use serde::{Deserialize, Deserializer, de::Error};
 
-    pub(in crate::fuzz) fn serialize<S: Serializer>(number: &u64, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_str(number)
-    }
+    pub(in crate::fuzz) use crate::report::json::as_text as serialize;
 
     pub(in crate::fuzz) fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
         let text = <std::borrow::Cow<'de, str>>::deserialize(deserializer)?;

@@ -254,7 +254,7 @@ impl Campaign {
             verdict: self.verdict(),
             lacking: self.empty.as_ref().and_then(|empty| empty.reason.as_deref()),
             digest: self.total.digest,
-            verdicts: self.verdicts.iter().map(|(verdict, runs)| (*verdict, *runs)).collect(),
+            verdicts: self.verdicts.clone(),
             simulated_ns: self.simulated.nanos(),
             faults: self.faults,
             elections: self.elections,
@@ -332,10 +332,7 @@ impl Coverage {
             let times = Times { runs: times.runs, first_seed: times.first_seed.to_string() };
             reached.entry(point.group()).or_default().insert(point.to_string(), times);
         }
-        let mut never: BTreeMap<Group, Vec<Point>> = BTreeMap::new();
-        for point in covered.never() {
-            never.entry(point.group()).or_default().push(point);
-        }
+        let never = json::by_group(covered.never());
         let missing = covered.missing().iter().map(|event| format!("{event:?}")).collect();
         Self { reached, never, missing, level_for: covered.level_for(), complete: covered.is_complete() }
     }

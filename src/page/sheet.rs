@@ -2,7 +2,7 @@
 
 use super::excerpt::{Excerpt, Extent};
 use super::recorder::{KINDS, Recorder};
-use crate::report::{Lag, Report, RunVerdict, with_other};
+use crate::report::{Lag, Report, html, with_other};
 use serde::Serialize;
 use squall_core::check::{Check, Verdict};
 use squall_core::ids::{NodeId, RecordId};
@@ -141,11 +141,7 @@ impl Sheet {
             replay: report.replay(),
             verdict: report.verdict.to_string(),
             reason: report.reason(),
-            mood: match report.verdict {
-                RunVerdict::Pass => "good",
-                RunVerdict::Vacuous | RunVerdict::Undecided => "odd",
-                _ => "bad",
-            },
+            mood: html::class(report.verdict),
             duration: end,
             extent: &extent,
             nodes: plan.cluster.nodes(),

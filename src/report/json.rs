@@ -10,11 +10,16 @@ use super::{
     Interruption, Judgement, Lag, Laggard, OfNode, OneBreaker, Outage, Point, Reached, Report, RunVerdict,
     StandstillSums, Summary,
 };
-use serde::Serialize;
+use serde::{Serialize, Serializer};
+use serde_json::Value;
 use squall_core::check::{Check, Verdict};
 use squall_core::time::Duration;
 use squall_core::trace::Digest;
 use std::collections::BTreeMap;
+
+/// The format of all documents, and the version of Squall that writes them.
+const FORMAT: u32 = 1;
+const VERSION: &str = env!("CARGO_PKG_VERSION");
 
 /// The document with these reports.
 pub fn document(reports: &[Report], host: &Host) -> String {
@@ -24,7 +29,7 @@ pub fn document(reports: &[Report], host: &Host) -> String {
 
 /// The document up to its first run. Runs are separated by commas.
 pub fn opening() -> String {
-    format!("{{\n  \"format\": 1,\n  \"version\": \"{}\",\n  \"runs\": [", env!("CARGO_PKG_VERSION"))
+    format!("{{\n  \"format\": {FORMAT},\n  \"version\": \"{VERSION}\",\n  \"runs\": [")
 }
 
 /// One run of the document.
@@ -49,7 +54,26 @@ pub(crate) fn versioned(content: &impl Serialize) -> String {
         #[serde(flatten)]
         content: &'a T,
     }
-    indented(&Document { format: 1, version: env!("CARGO_PKG_VERSION"), content }, "")
+    indented(&Document { format: FORMAT, version: VERSION, content }, "")
+}
+
+/// The same for an object of `json!`, whose keys are sorted, those two among them.
+pub(crate) fn versioned_sorted(mut object: Value) -> String {
+    object["format"] = FORMAT.into();
+    object["version"] = VERSION.into();
+    indented(&object, "") + "\n"
+}
+
+/// Serializes a seed as text.
+pub(crate) fn as_text<S: Serializer>(seed: &u64, to: S) -> Result<S::Ok, S::Error> {
+    to.collect_str(seed)
+}
+
+/// Points of coverage by their groups.
+pub(crate) fn by_group(points: impl IntoIterator<Item = Point>) -> BTreeMap<Group, Vec<Point>> {
+    let mut groups: BTreeMap<Group, Vec<Point>> = BTreeMap::new();
+    points.into_iter().for_each(|point| groups.entry(point.group()).or_default().push(point));
+    groups
 }
 
 /// Data as JSON, each line indented by `by`.
@@ -340,15 +364,10 @@ fn span(election: &Election) -> Span<'_> {
 }
 
 fn covered(reached: &Reached) -> Covered {
-    let by_group = |points: &mut dyn Iterator<Item = Point>| {
-        let mut groups: BTreeMap<Group, Vec<Point>> = BTreeMap::new();
-        points.for_each(|point| groups.entry(point.group()).or_default().push(point));
-        groups
-    };
     Covered {
-        reached: by_group(&mut reached.points.iter().copied()),
-        never: by_group(&mut reached.never()),
-        out_of_reach: by_group(&mut reached.out_of_reach.iter().copied()),
+        reached: by_group(reached.points.iter().copied()),
+        never: by_group(reached.never()),
+        out_of_reach: by_group(reached.out_of_reach.iter().copied()),
     }
 }
 

@@ -3,6 +3,7 @@
 use super::Arguments;
 use crate::cli::{Failure, Output, Status};
 use crate::report::format::{count, counted, moment, percent};
+use crate::report::json::versioned_sorted;
 use crate::report::page::{BAD, FAINT, GOOD, Grid};
 use crate::runner::gallery::{Situation, Told};
 use crate::runner::{Progress, in_order};
@@ -52,9 +53,7 @@ pub(super) fn gallery(arguments: &Arguments, output: &Output) -> Result<Status, 
     let shown: Vec<Shown> = shown.collect();
     let right = shown.iter().map(Shown::right).sum::<u64>();
     if arguments.json {
-        let text =
-            serde_json::to_string_pretty(&document(&shown, right, runs)).map_err(anyhow::Error::from)?;
-        output.print(text + "\n")?;
+        output.print(versioned_sorted(document(&shown, right, runs)))?;
     } else {
         output.print(table(&shown, seeds, (right, runs), output))?;
     }
@@ -104,11 +103,5 @@ fn document(shown: &[Shown], right: u64, runs: u64) -> Value {
             "otherwise": wrong.collect::<Vec<_>>(),
         })
     });
-    json!({
-        "format": 1,
-        "version": env!("CARGO_PKG_VERSION"),
-        "runs": runs,
-        "right": right,
-        "outages": situations.collect::<Vec<_>>(),
-    })
+    json!({ "runs": runs, "right": right, "outages": situations.collect::<Vec<_>>() })
 }

@@ -32,7 +32,7 @@ impl Batch {
             statement: self.statement(),
             verdict: self.total.verdict,
             digest: self.total.digest,
-            verdicts: self.verdicts.iter().map(|(verdict, runs)| (*verdict, *runs)).collect(),
+            verdicts: self.verdicts.clone(),
             leader_availability: Availability::new(&self.leader, intervals.leader),
             client_availability: Availability::new(&self.clients, intervals.clients),
             vacant_ns: Summary::of(self.vacant.clone()),
@@ -51,7 +51,7 @@ impl Batch {
                 self.each.iter().map(|run| u64::from(run.verdict != RunVerdict::Pass)),
                 Known { mean: Ok(intervals.failed), median: None },
             ),
-            causes: self.causes.iter().map(|(cause, sum)| (*cause, *sum)).collect(),
+            causes: self.causes.clone(),
             no_progress: NoProgress {
                 count: self.standstills.count,
                 total_ns: self.standstills.total.nanos(),
@@ -119,13 +119,11 @@ struct Mean {
 
 impl Mean {
     fn new(values: impl Iterator<Item = u64>, interval: Known) -> Self {
-        let mean = squall_core::statistics::mean(&values.collect::<Vec<_>>());
-        Self {
-            mean,
-            interval: interval.mean.ok(),
-            no_interval: interval.mean.err(),
-            median_interval: interval.median,
-        }
+        Self::with(squall_core::statistics::mean(&values.collect::<Vec<_>>()), interval)
+    }
+
+    fn with(mean: Option<f64>, known: Known) -> Self {
+        Self { mean, interval: known.mean.ok(), no_interval: known.mean.err(), median_interval: known.median }
     }
 }
 
@@ -148,14 +146,8 @@ struct NoProgress {
 
 #[derive(Serialize)]
 struct Availability {
-    mean: Option<f64>,
-    interval: Option<Interval>,
-    /// Why there is no interval.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    no_interval: Option<Missing>,
-    /// 95 % confidence interval of the median over runs.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    median_interval: Option<Interval>,
+    #[serde(flatten)]
+    mean: Mean,
     least: Option<f64>,
     seed: Option<String>,
 }
@@ -171,10 +163,7 @@ struct FailedRun<'a> {
 impl Availability {
     fn new(shares: &Shares, interval: Known) -> Self {
         Self {
-            mean: shares.all.float(),
-            interval: interval.mean.ok(),
-            no_interval: interval.mean.err(),
-            median_interval: interval.median,
+            mean: Mean::with(shares.all.float(), interval),
             least: shares.least.and_then(|(share, _)| share.float()),
             seed: shares.least.map(|(_, seed)| seed.to_string()),
         }

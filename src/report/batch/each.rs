@@ -2,14 +2,14 @@
 
 use super::Figures;
 use crate::report::RunVerdict;
-use serde::{Serialize, Serializer};
+use serde::Serialize;
 use squall_core::trace::Digest;
 
 /// The figures of a run in the JSON summary.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct OfSeed {
     /// The seed; serialized as text, since not every JSON reader keeps 64 bits.
-    #[serde(serialize_with = "write_seed")]
+    #[serde(serialize_with = "crate::report::json::as_text")]
     pub seed: u64,
     /// The verdict.
     pub verdict: RunVerdict,
@@ -64,8 +64,4 @@ impl OfSeed {
     pub fn with_leader(&self) -> (u64, u64) {
         (self.simulated_ns - self.leaderless_ns.min(self.simulated_ns), self.simulated_ns)
     }
-}
-
-fn write_seed<S: Serializer>(seed: &u64, to: S) -> Result<S::Ok, S::Error> {
-    to.collect_str(seed)
 }

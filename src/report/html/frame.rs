@@ -131,6 +131,11 @@ impl Axis {
 
     /// Grid lines and labels of the axis.
     pub(super) fn ticks(self, top: f64, bottom: f64) -> Markup {
+        self.ticks_with(top, bottom, label)
+    }
+
+    /// The same for other values than times. `label` gets a value and the step between two ticks.
+    pub(super) fn ticks_with(self, top: f64, bottom: f64, label: fn(u64, u64) -> String) -> Markup {
         let step = step(self.end, self.frame.steps);
         html! {
             path.rule d=(format!("M{} {}H{}", n(LEFT), n(bottom), n(self.frame.right()))) {}

@@ -46,14 +46,9 @@ fn draw(axis: Axis, grown: &Grown<'_>, steps: &[(u64, u64)], most: u64) -> Drawi
     }
     path += &format!("H{}", n(frame.right()));
     let each = if most > 4 { step(most, 10) * 2 } else { 1 };
-    let every = step(axis.end, frame.steps);
     let content = html! {
         @for at in (0..=most / each).map(|tick| tick * each) { (frame.level(y(at), &count(at))) }
-        path.rule d=(format!("M{} {}H{}", n(LEFT), n(BOTTOM), n(frame.right()))) {}
-        @for at in (0..=axis.end / every).map(|tick| tick * every) {
-            path.rule d=(format!("M{} {}V{}", n(axis.x(at)), n(TOP), n(BOTTOM + 4.0))) {}
-            text.faint.middle x=(n(axis.x(at))) y=(n(BOTTOM + 18.0)) { (count(at)) }
-        }
+        (axis.ticks_with(TOP, BOTTOM, |runs, _| count(runs)))
         path.line d=(path) {}
     };
     stack([frame.legend(grown.counts, &[]), (HEIGHT, content)])
