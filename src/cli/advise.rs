@@ -3,6 +3,7 @@
 use super::inputs::Scenario;
 use super::options::{Form, Jobs, Printed};
 use super::run::{printed, seeds};
+use super::stopwatch::Stopwatch;
 use super::{Failure, Output, Status};
 use crate::advise::{
     Advice, FIRST, Recommendation, Rehearsal, RuledOut, SEARCH_SEEDS, Setting, Tried, better, crash, grid,
@@ -18,7 +19,6 @@ use squall_core::plan::{Cell, Plan};
 use squall_language::scenario;
 use std::ops::{ControlFlow, Range};
 use std::path::PathBuf;
-use std::time::Instant;
 
 /// Arguments of `squall advise`.
 #[derive(Debug, clap::Args)]
@@ -77,7 +77,7 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
     let mut left_out = Vec::new();
     let (candidates, horizon) = candidates(plan, &mut left_out);
     runner::report_when_interrupted();
-    let begun = now();
+    let watch = Stopwatch::start();
     if !arguments.quiet {
         output.diagnose(&estimate(plan, &candidates, arguments)?);
     }
@@ -104,7 +104,7 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
             return interrupted(output);
         }
     }
-    let wall_ns = u64::try_from(now().duration_since(begun).as_nanos()).unwrap_or(u64::MAX);
+    let wall_ns = watch.nanos();
     let file = scenario.name();
     let whose = format!("{file}{}", with_other(scenario.plan.cluster.implementation));
     output.print(match arguments.printed.form() {
@@ -151,8 +151,8 @@ fn estimate(plan: &Plan, candidates: &[Candidate], arguments: &Arguments) -> Res
     let later = settings.div_ceil(USUAL_PART).saturating_mul(seeds - FIRST);
     let pairs = (settings * FIRST).saturating_add(later);
     let seconds_of = |work: &dyn Fn() -> Result<(), (u64, Panicked)>| {
-        let begun = now();
-        work().map_err(panicked).map(|()| now().duration_since(begun).as_secs_f64())
+        let watch = Stopwatch::start();
+        work().map_err(panicked).map(|()| watch.nanos() as f64 / 1e9)
     };
     let searched = (other_options(plan).len() + other_timers(plan, None).len() + 2) as u64 * SEARCH_SEEDS;
     let whole = if arguments.calm { 0 } else { seeds.saturating_mul(2).saturating_add(searched) };
@@ -173,11 +173,6 @@ fn estimate(plan: &Plan, candidates: &[Candidate], arguments: &Arguments) -> Res
 
 fn panicked((seed, panicked): (u64, Panicked)) -> Failure {
     Failure::Other(anyhow::anyhow!("a run with seed {seed} panicked: {panicked}"))
-}
-
-#[expect(clippy::disallowed_methods, reason = "tells how long the trials took; no record sees it")]
-fn now() -> Instant {
-    Instant::now()
 }
 
 /// The settings that make valid scenarios, and for how many nanoseconds their trials wait for a leader. The reasons against the
@@ -230,8 +225,8 @@ impl Work<'_> {
             return Ok(false);
         }
         if self.tried.iter().all(|it| it.never() == it.trials()) {
-            return Err(Failure::BadInput(format!(
-                "error: {file}: no leader was elected after a crash with any of {} settings\n\
+            return Err(Failure::bad_input(format!(
+                "{file}: no leader was elected after a crash with any of {} settings\n\
                  help: fix the cluster's links, disks or options first; `squall explain {file}` shows why there is no leader",
                 self.candidates.len()
             )));

@@ -1,18 +1,16 @@
 //! Test cases for CI: as JUnit XML, and as a job's summary on GitHub.
 
 use super::annotations::Annotations;
-use super::run::begin_reports;
+use super::files::{create_folder, write_file};
 use super::{Failure, Output, junit};
 use crate::fuzz::{Campaign, Empty, Sample, Signature};
 use crate::report::batch::{Figures, NotRun};
 use crate::report::format::{count, counted};
 use crate::report::markdown::{cell, code, prose};
 use crate::report::{Interruption, RunVerdict, with_other};
-use crate::runner::{self, NewFile};
-use anyhow::Context;
+use crate::runner;
 use squall_core::plan::Implementation;
 use std::collections::BTreeMap;
-use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -86,7 +84,7 @@ impl Cases {
     pub(super) fn refuse_unwritable(file: Option<&PathBuf>) -> Result<(), Failure> {
         let folder = file.and_then(|file| file.parent()).filter(|folder| !folder.as_os_str().is_empty());
         let Some(folder) = folder else { return Ok(()) };
-        runner::writable_folder(folder).map_err(|error| Failure::BadInput(format!("error: {error}")))
+        runner::writable_folder(folder).map_err(Failure::bad_input)
     }
 
     /// Adds a run of a scenario that took this wall time. Runs of one file are one case.
@@ -193,12 +191,9 @@ impl Cases {
     /// Writes the cases as JUnit XML.
     fn write(&self, name: &str, file: &Path) -> anyhow::Result<()> {
         if let Some(folder) = file.parent().filter(|folder| !folder.as_os_str().is_empty()) {
-            begin_reports(Some(folder))?;
+            create_folder(folder)?;
         }
-        let mut out = NewFile::create(file)?;
-        let text = junit::document(name, &self.0);
-        out.write_all(text.as_bytes()).with_context(|| format!("{} can't be written", file.display()))?;
-        Ok(out.commit()?)
+        write_file(file, &junit::document(name, &self.0))
     }
 
     /// The job's summary in at most `room` bytes: the statement, and a table of what failed.

@@ -1,9 +1,10 @@
 //! `squall compare`: runs the same scenarios with several implementations, side by side.
 
+use super::files::create_folder;
 use super::implementation::one_of_some;
 use super::inputs::{Scenario, lacking};
 use super::options::{Form, Jobs, Printed};
-use super::run::{FILED, FORMS, begin_reports, printed, seeds};
+use super::run::{FILED, FORMS, printed, seeds};
 use super::{Failure, Output, Status};
 use crate::compare::{Cell, Comparison, OfRuns, OfScenario, Ran};
 use crate::report::batch::Lacking;
@@ -59,7 +60,7 @@ pub(super) fn compare(arguments: &Arguments, output: &Output) -> Result<Status, 
         output.files().writes_into("--out", out, FORMS.map(|form| format!("comparison.{form}")))?;
     }
     runner::report_when_interrupted();
-    begin_reports(arguments.out.as_deref())?;
+    arguments.out.as_deref().map_or(Ok(()), create_folder)?;
     let work = Work::new(&scenarios, &implementations, arguments.seeds.clone());
     let ran = work.carry_out(arguments.jobs.threads(), arguments.quiet);
     let comparison = work.comparison(&ran, command(arguments, &implementations));
@@ -114,12 +115,12 @@ fn chosen(named: &[Implementation]) -> Result<Vec<Implementation>, Failure> {
         }
     }
     match all.as_slice() {
-        [only] if named.is_empty() => Err(Failure::BadInput(format!(
-            "error: this build has only `{}`\nhelp: build with `--features raft-rs,omnipaxos`, or with one of them",
+        [only] if named.is_empty() => Err(Failure::bad_input(format!(
+            "this build has only `{}`\nhelp: build with `--features raft-rs,omnipaxos`, or with one of them",
             only.name()
         ))),
-        [only] => Err(Failure::BadInput(format!(
-            "error: there is nothing to compare `{}` with\nhelp: name two or more of {}, such as --implementations Squall,RaftRs",
+        [only] => Err(Failure::bad_input(format!(
+            "there is nothing to compare `{}` with\nhelp: name two or more of {}, such as --implementations Squall,RaftRs",
             only.name(),
             Implementation::ALL.map(Implementation::name).join(", ")
         ))),

@@ -59,8 +59,7 @@ fn tolerated(text: &str) -> Result<Tolerated, String> {
 
 pub(super) fn diff(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let (old, new) = (read(&arguments.old, output)?, read(&arguments.new, output)?);
-    let difference = Difference::of(&old, &new, arguments.tolerate.0)
-        .map_err(|why| Failure::BadInput(format!("error: {why}")))?;
+    let difference = Difference::of(&old, &new, arguments.tolerate.0).map_err(Failure::bad_input)?;
     let names = [&arguments.old, &arguments.new].map(|path| path.display().to_string());
     let each = [names[0].as_str(), names[1].as_str()];
     output.print(match arguments.printed.form() {
@@ -78,8 +77,8 @@ pub(super) fn diff(arguments: &Arguments, output: &Output) -> Result<Status, Fai
 
 fn read(path: &Path, output: &Output) -> Result<Document, Failure> {
     let text = output.files().text(path, runner::LONGEST_REPORT, "report");
-    let text = text.map_err(|error| Failure::BadInput(format!("error: {error}")))?;
-    Document::parse(&text).map_err(|why| Failure::BadInput(format!("error: {}: {why}", path.display())))
+    let text = text.map_err(Failure::bad_input)?;
+    Document::parse(&text).map_err(|why| Failure::bad_input(format!("{}: {why}", path.display())))
 }
 
 fn document(difference: &Difference, [old, new]: &[String; 2]) -> String {

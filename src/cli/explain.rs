@@ -150,7 +150,7 @@ fn chosen<'a>(arguments: &Arguments, report: &'a Report) -> Result<Option<&'a Ou
     all.get(number.get() - 1).copied().map(Some).ok_or_else(|| {
         let kind = if arguments.span.is_some() { " without a leader" } else { "" };
         let outages = counted(all.len() as u64, "outage");
-        Failure::BadInput(format!("error: there is no outage {number}: the run has {outages}{kind}"))
+        Failure::bad_input(format!("there is no outage {number}: the run has {outages}{kind}"))
     })
 }
 

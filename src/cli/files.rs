@@ -1,11 +1,13 @@
 //! The files that a command reads and writes. No output may replace an input or another output.
 
 use super::Failure;
-use crate::runner::{self, TextError, is_standard_input, is_stream};
+use crate::runner::{self, NewFile, TextError, is_standard_input, is_stream};
+use anyhow::Context;
 use squall_language::scenario;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::fs::{self, File, Metadata};
+use std::io::Write;
 use std::path::{Component, Path, PathBuf};
 use std::sync::Arc;
 
@@ -92,7 +94,7 @@ impl Files {
                 (format!("{option} and {other} would both write {name}"), "give each a place of its own")
             }
         };
-        Err(Failure::BadInput(format!("error: {message}\nhelp: {help}")))
+        Err(Failure::bad_input(format!("{message}\nhelp: {help}")))
     }
 
     /// Registers files of these names that are written into a folder for an option.
@@ -143,11 +145,29 @@ impl Files {
             (None, Some((_, Use::Writes(other)))) => (whole.as_path(), option, other.as_str()),
             _ => return Ok(()),
         };
-        Err(Failure::BadInput(format!(
-            "error: {file} needs a file {}, and {folder} a folder\nhelp: give each a place of its own",
+        Err(Failure::bad_input(format!(
+            "{file} needs a file {}, and {folder} a folder\nhelp: give each a place of its own",
             place.display()
         )))
     }
+}
+
+/// Fails if nothing can be written to the folder of this option. To be called before the runs, which may take hours.
+pub(super) fn refuse_unwritable(option: &str, folder: &Path) -> Result<(), Failure> {
+    let help = format!("name a folder that can be written with `{option} DIR`");
+    runner::writable_folder(folder).map_err(|error| Failure::bad_input(format!("{error}\nhelp: {help}")))
+}
+
+/// Creates a folder and those above it.
+pub(super) fn create_folder(folder: &Path) -> anyhow::Result<()> {
+    fs::create_dir_all(folder).with_context(|| format!("{} can't be a folder", folder.display()))
+}
+
+/// Writes a file whole, or not at all.
+pub(super) fn write_file(path: &Path, text: &str) -> anyhow::Result<()> {
+    let mut file = NewFile::create(path)?;
+    file.write_all(text.as_bytes()).with_context(|| format!("{} can't be written", path.display()))?;
+    Ok(file.commit()?)
 }
 
 /// The identity of a file. Pipes and devices have none.

@@ -1,17 +1,15 @@
 //! The files written for the findings of a campaign: for each way of failing, the scenario of its smallest run with a report.
 
-use super::files::Files;
-use super::run::{FILED, begin_reports, page};
+use super::files::{Files, create_folder, write_file};
+use super::run::{FILED, page};
 use crate::fuzz::{Campaign, Group, Signature};
 use crate::report::text::Form;
 use crate::report::{Host, Report, json, shell_word, text};
-use crate::runner::{self, Hunt, NewFile};
-use anyhow::Context;
+use crate::runner::{self, Hunt};
 use squall_core::check::Verdict;
 use squall_core::plan::{Found, Plan, Profile};
 use squall_language::scenario;
 use std::collections::{BTreeMap, BTreeSet};
-use std::io::Write;
 use std::path::Path;
 
 /// The plans of the smallest runs, by seed.
@@ -78,7 +76,7 @@ pub(super) fn write_findings(
     let mut taken = BTreeSet::new();
     let mut bytes = 0;
     for (signature, group) in &campaign.groups {
-        begin_reports(Some(folder))?;
+        create_folder(folder)?;
         let base = format!("{}-{}{of}", Group::slug_of(&campaign.profile), Group::slug(signature));
         // Two panic messages may begin alike.
         let numbered = (1..).map(|n| if n == 1 { base.clone() } else { format!("{base}-{n}") });
@@ -109,11 +107,7 @@ pub(super) fn write_findings(
                 continue;
             }
             bytes += content.len() as u64;
-            let path = folder.join(&name).with_added_extension(extension);
-            let mut file = NewFile::create(&path)?;
-            file.write_all(content.as_bytes())
-                .with_context(|| format!("{} can't be written", path.display()))?;
-            file.commit()?;
+            write_file(&folder.join(&name).with_added_extension(extension), &content)?;
         }
         files.insert(signature.clone(), file.display().to_string());
     }

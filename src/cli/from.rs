@@ -4,7 +4,6 @@ use super::shrink::put;
 use super::{Failure, Output, Status};
 use crate::import::{self, System};
 use squall_language::scenario::MAX_BYTES;
-use std::fmt::Display;
 use std::path::PathBuf;
 
 const EXAMPLES: &str = "\
@@ -35,18 +34,15 @@ pub(super) struct Arguments {
 pub(super) fn from(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let mut files = Vec::new();
     for path in &arguments.files {
-        let text = output.files().text(path, MAX_BYTES as u64, "configuration").map_err(bad_input)?;
+        let text =
+            output.files().text(path, MAX_BYTES as u64, "configuration").map_err(Failure::bad_input)?;
         files.push((path.display().to_string(), text.to_string()));
     }
     if !arguments.command.is_empty() {
         files.push(("the command line".into(), arguments.command.join(" ")));
     }
     arguments.out.iter().try_for_each(|out| output.files().writes("--out", out))?;
-    let scenario = import::scenario(&files, arguments.system).map_err(bad_input)?;
+    let scenario = import::scenario(&files, arguments.system).map_err(Failure::bad_input)?;
     put(&scenario, arguments.out.as_deref(), output)?;
     Ok(Status::Held)
-}
-
-fn bad_input(error: impl Display) -> Failure {
-    Failure::BadInput(format!("error: {error}"))
 }

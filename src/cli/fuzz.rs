@@ -1,13 +1,15 @@
 //! `squall fuzz`: hunts for failures with random runs of a profile.
 
 use super::cases::{Cases, Times};
+use super::files::{create_folder, refuse_unwritable};
 use super::findings::{Plans, plans, render, write_findings};
 use super::implementation::Whose;
 use super::inputs::{Scenario, profile_and_text};
 use super::numbers::{positive, whole};
 use super::options::Jobs;
-use super::run::{begin_reports, printed, seeds, settle, status, timed};
+use super::run::{printed, seeds, settle, status};
 use super::shard::{self, Share};
+use super::stopwatch::{Stopwatch, timed};
 use super::{Failure, Output, Status};
 use crate::fuzz::{Campaign, Covered, Header, Regression, Sample, Seeds, Shard, Strategy};
 use crate::report::format::{count, counted};
@@ -19,8 +21,7 @@ use std::collections::BTreeMap;
 use std::io;
 use std::num::NonZeroU64;
 use std::ops::{ControlFlow, Range};
-use std::path::PathBuf;
-use std::time::Instant;
+use std::path::{Path, PathBuf};
 
 /// Arguments of `squall fuzz`.
 #[derive(Debug, clap::Args)]
@@ -119,10 +120,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     // Shards leave regressions out: running them on one machine is enough.
     let regressions =
         if arguments.is_shard() { Vec::new() } else { regressions(profile.implementation, output)? };
-    // A folder that can't be written is reported before the hunt, not after hours.
-    runner::writable_folder(&arguments.out).map_err(|error| {
-        Failure::BadInput(format!("error: {error}\nhelp: name a folder that can be written with `--out DIR`"))
-    })?;
+    refuse_unwritable("--out", &arguments.out)?;
     Cases::refuse_unwritable(arguments.junit.as_ref())?;
     arguments.junit.iter().try_for_each(|file| output.files().writes("--junit", file))?;
     let looks = arguments.coverage || arguments.until_covered;
@@ -136,7 +134,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let command = command(&arguments.profile, profile.implementation);
     let mut hunt = Tally {
         campaign: Campaign::new(&profile.name, command, seeds.range.start, seeds.shard),
-        begun: now(),
+        watch: Stopwatch::start(),
         held: held.len() as u64,
         asked: seeds.count(),
         arguments,
@@ -190,11 +188,11 @@ impl Arguments {
         let few = if self.learn { 10_000 } else { 1000 };
         let usual = 0..if self.has_end() { few } else { ENDLESS };
         let range = self.seeds.clone().unwrap_or(usual);
-        let bad = |why: String| Failure::BadInput(format!("error: {why}"));
         let moved = |start: u64| Some(start.checked_add(range.start)?..start.checked_add(range.end)?);
-        let range = moved(self.commit.unwrap_or(0))
-            .ok_or_else(|| bad("`--commit` counts these seeds beyond 2^64; write smaller ones".into()))?;
-        let shard = shard::shard(self.shard, self.shards, shard::variable).map_err(bad)?;
+        let range = moved(self.commit.unwrap_or(0)).ok_or_else(|| {
+            Failure::bad_input("`--commit` counts these seeds beyond 2^64; write smaller ones")
+        })?;
+        let shard = shard::shard(self.shard, self.shards, shard::variable).map_err(Failure::bad_input)?;
         Ok(Seeds { range, shard: shard.unwrap_or(Shard::WHOLE).for_strategy(self.strategy()) })
     }
 
@@ -208,15 +206,14 @@ impl Arguments {
         if !self.is_shard() {
             return Ok((None, Vec::new()));
         }
-        begin_reports(Some(&self.out))?;
+        create_folder(&self.out)?;
         let name = format!("results-{}.jsonl", seeds.shard.to_string().replace('/', "-of-"));
         let path = self.out.join(name);
         output.files().writes("--out", &path)?;
         ResultsFile::refuse_strangers(&path, header).map_err(|error| {
-            Failure::BadInput(format!("error: {error}\nhelp: name another folder for these with `--out DIR`"))
+            Failure::bad_input(format!("{error}\nhelp: name another folder for these with `--out DIR`"))
         })?;
-        let (file, held) = ResultsFile::open(&path, header, seeds)
-            .map_err(|error| Failure::BadInput(format!("error: {error}")))?;
+        let (file, held) = ResultsFile::open(&path, header, seeds).map_err(Failure::bad_input)?;
         Ok((Some(file), held))
     }
 
@@ -266,20 +263,14 @@ fn make_run(hunter: &mut Hunter<'_>, seed: u64) -> NewRun {
 
 /// The regression scenarios of an implementation, if there is a folder of them.
 fn regressions(implementation: Implementation, output: &Output) -> Result<Vec<Scenario>, Failure> {
-    let unreadable = |error: &io::Error| {
-        let help = "this folder is for regression scenarios; move away what is in its place";
-        Failure::BadInput(format!("error: {REGRESSIONS} can't be read: {error}\nhelp: {help}"))
-    };
-    let entries = match std::fs::read_dir(REGRESSIONS) {
+    let files = match runner::files_in(Path::new(REGRESSIONS), "ron") {
+        Ok(files) => files,
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
-        entries => entries.map_err(|error| unreadable(&error))?,
+        Err(error) => {
+            let help = "this folder is for regression scenarios; move away what is in its place";
+            return Err(Failure::bad_input(format!("{REGRESSIONS} can't be read: {error}\nhelp: {help}")));
+        }
     };
-    let mut files = Vec::new();
-    for entry in entries {
-        files.push(entry.map_err(|error| unreadable(&error))?.path());
-    }
-    files.retain(|file| file.extension().is_some_and(|extension| extension == "ron"));
-    files.sort();
     let mut regressions = Scenario::read_all(&files, output)?;
     let all = regressions.len();
     regressions.retain(|it| it.plan.cluster.implementation == implementation);
@@ -293,7 +284,7 @@ fn regressions(implementation: Implementation, output: &Output) -> Result<Vec<Sc
 /// The results of a hunt under way.
 struct Tally<'a> {
     campaign: Campaign,
-    begun: Instant,
+    watch: Stopwatch,
     /// Number of runs taken from an earlier results file.
     held: u64,
     /// Number of runs to make.
@@ -345,7 +336,7 @@ impl Tally<'_> {
             progress.failed(self.campaign.total.failed);
         }
         let enough = self.arguments.max_failures.is_some_and(|most| self.campaign.total.failed >= most.get());
-        let late = self.arguments.time.is_some_and(|time| self.wall_ns() >= time.nanos());
+        let late = self.arguments.time.is_some_and(|time| self.watch.nanos() >= time.nanos());
         let is_over = |covered: &Covered| covered.is_complete() || covered.is_hopeless();
         let over = self.arguments.until_covered && self.campaign.covered.as_ref().is_some_and(is_over);
         self.is_enough |= enough || over;
@@ -353,15 +344,11 @@ impl Tally<'_> {
         if ends { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     }
 
-    fn wall_ns(&self) -> u64 {
-        u64::try_from(now().duration_since(self.begun).as_nanos()).unwrap_or(u64::MAX)
-    }
-
     /// Prints the result and writes the findings.
     fn end(mut self, profile: &Profile) -> Result<Status, Failure> {
         self.progress = None;
         self.campaign.interrupted = self.interruption();
-        let wall_ns = self.wall_ns();
+        let wall_ns = self.watch.nanos();
         let (mut troubles, mut files) = (Vec::from_iter(self.trouble.take()), BTreeMap::new());
         let place = (self.arguments.out.as_path(), self.output.files());
         let plans = plans(&self.campaign, profile, std::mem::take(&mut self.plans));
@@ -465,9 +452,4 @@ impl Tally<'_> {
             self.output.diagnose(&format_args!("interrupted after {made}"));
         }
     }
-}
-
-#[expect(clippy::disallowed_methods, reason = "ends a search in time and tells its speed; no record sees it")]
-pub(super) fn now() -> Instant {
-    Instant::now()
 }

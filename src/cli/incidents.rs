@@ -43,7 +43,7 @@ pub(super) fn list(words: &[String], json: bool, output: &Output) -> Result<(), 
         let symptoms: BTreeSet<&str> = all.iter().flat_map(|it| it.symptoms.clone()).collect();
         let help = format!("help: try fewer words, or a symptom: {}", Vec::from_iter(symptoms).join(", "));
         let help = wrap(&help, output.width_of_diagnostics());
-        return Err(Failure::BadInput(format!("error: no incident has the words {query:?}\n{help}")));
+        return Err(Failure::bad_input(format!("no incident has the words {query:?}\n{help}")));
     };
     let mut page = output.page();
     for it in &incidents {

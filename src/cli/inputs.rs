@@ -107,8 +107,8 @@ fn refuse_twice(paths: &[PathBuf]) -> Result<(), Failure> {
     let real = |path: &Path| std::fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
     match paths.iter().find(|path| !seen.insert(real(path))) {
         None => Ok(()),
-        Some(twice) => Err(Failure::BadInput(format!(
-            "error: {} is named twice\nhelp: name each scenario once; patterns count, too",
+        Some(twice) => Err(Failure::bad_input(format!(
+            "{} is named twice\nhelp: name each scenario once; patterns count, too",
             twice.display()
         ))),
     }
@@ -182,7 +182,7 @@ pub(super) fn understand<T>(
     let name = path.display().to_string();
     let bad = |text: String| {
         output.annotations().bad_file(&name, &text);
-        Failure::BadInput(format!("error: {text}"))
+        Failure::bad_input(text)
     };
     let text = text_of(path, wanted, output).map_err(bad)?;
     let (width, colour) = (output.width_of_diagnostics(), output.colours_diagnostics());
@@ -281,8 +281,8 @@ pub(super) fn expand(names: &[PathBuf], wanted: Wanted, output: &Output) -> Resu
         // A folder is an error, unless it has the name of a shipped file.
         if name.is_dir() && called(name, &ANY).is_ok_and(|shipped| shipped.is_none()) {
             let pattern = name.join("**").join("*.ron");
-            return Err(Failure::BadInput(format!(
-                "error: {} is a folder; for all scenarios in it write '{}', in quotes",
+            return Err(Failure::bad_input(format!(
+                "{} is a folder; for all scenarios in it write '{}', in quotes",
                 name.display(),
                 pattern.display()
             )));
@@ -296,19 +296,18 @@ pub(super) fn expand(names: &[PathBuf], wanted: Wanted, output: &Output) -> Resu
 }
 
 fn matching(pattern: &str, wanted: Wanted, output: &Output) -> Result<Vec<PathBuf>, Failure> {
-    let bad = |what: &dyn std::fmt::Display| Failure::BadInput(format!("error: {what}"));
     let paths = glob::glob(pattern)
-        .map_err(|error| bad(&format_args!("{pattern} is not a valid pattern: {error}")))?;
+        .map_err(|error| Failure::bad_input(format!("{pattern} is not a valid pattern: {error}")))?;
     let mut files = Vec::new();
     for path in paths {
-        let path = path.map_err(|error| bad(&error))?;
+        let path = path.map_err(Failure::bad_input)?;
         if path.is_file() && (wanted == Wanted::All || language_of(&path, output) == Language::Scenario) {
             files.push(path);
         }
     }
     files.sort();
     if files.is_empty() {
-        return Err(bad(&format_args!(
+        return Err(Failure::bad_input(format!(
             "no file matches {pattern}\nhelp: * and ? match within a name, ** matches any folders; try 'scenarios/**/*.ron'"
         )));
     }

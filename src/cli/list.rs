@@ -151,11 +151,11 @@ fn file(shipped: &Shipped) -> &str {
 fn find(name: &str) -> Result<shipped::Shipped, Failure> {
     match shipped::find(name)[..] {
         [one] => Ok(one),
-        [] => Err(Failure::BadInput(format!(
-            "error: no scenario named {name} comes with Squall\nhelp: {}",
+        [] => Err(Failure::bad_input(format!(
+            "no scenario named {name} comes with Squall\nhelp: {}",
             meant(name, &ANY).map_or("`squall list` shows all".into(), |it| format!("did you mean `{it}`?"))
         ))),
-        ref some => Err(Failure::BadInput(format!("error: {}", ambiguous(name, some)))),
+        ref some => Err(Failure::bad_input(ambiguous(name, some))),
     }
 }
 

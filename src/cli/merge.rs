@@ -1,14 +1,15 @@
 //! `squall merge`: combines the results of shards into one report.
 
+use super::files::{create_folder, write_file};
 use super::findings::{Plans, plans, render, write_findings};
 use super::fuzz::command;
 use super::implementation::implementation;
-use super::run::{begin_reports, printed, settle, status};
+use super::run::{printed, settle, status};
 use super::{Failure, Output, Status};
 use crate::fuzz::{Campaign, Covered, Header, Missing, Sample, Shard, Signature, Smallest};
 use crate::report::Host;
 use crate::report::format::{count, counted};
-use crate::runner::{self, FileError, NewFile, ResultsReader};
+use crate::runner::{self, NewFile, ResultsReader};
 use anyhow::Context;
 use squall_core::plan::Profile;
 use squall_language::scenario;
@@ -62,36 +63,35 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     // Earlier results in the folder are merged, too, unless they are of another campaign, which is an error.
     files.extend(target.clone().filter(|target| target.exists() && !names(&files, target)));
     for path in &files {
-        output.files().reads(path).map_err(|error| Failure::BadInput(format!("error: {error}")))?;
-        readers.push(ResultsReader::open(path).map_err(bad_file)?);
+        output.files().reads(path).map_err(Failure::bad_input)?;
+        readers.push(ResultsReader::open(path).map_err(Failure::bad_input)?);
     }
     let header = joined(&readers)?;
     header.is_of_this_version().map_err(|why| {
         let help = "results are merged by the version that made them";
-        Failure::BadInput(format!("error: {}: {why}\nhelp: {help}", readers[0].path().display()))
+        Failure::bad_input(format!("{}: {why}\nhelp: {help}", readers[0].path().display()))
     })?;
     let (mut profile, _) = scenario::read_profile(&header.text).map_err(|errors| {
         let file = readers[0].path().display().to_string();
-        Failure::BadInput(format!("error: {file}: the profile in it is none: {errors}"))
+        Failure::bad_input(format!("{file}: the profile in it is none: {errors}"))
     })?;
     if let Some(name) = &header.implementation {
-        profile.implementation =
-            implementation(name).map_err(|why| Failure::BadInput(format!("error: {why}")))?;
+        profile.implementation = implementation(name).map_err(Failure::bad_input)?;
     }
     let (then, now) = (&header.version, profile.implementation.version());
     if *then != now {
-        return Err(Failure::BadInput(format!(
-            "error: the results were made by Squall {then}, and this is {now}\nhelp: merge them with the module that made them"
+        return Err(Failure::bad_input(format!(
+            "the results were made by Squall {then}, and this is {now}\nhelp: merge them with the module that made them"
         )));
     }
     if let Some(out) = &arguments.out {
         // The earlier merged file is an input, and part of the file that replaces it.
         let new = [MERGED, PAGE].into_iter().filter(|name| *name != MERGED || !out.join(name).exists());
         output.files().writes_into("--out", out, new)?;
-        runner::writable_folder(out).map_err(bad_file)?;
-        begin_reports(Some(out))?;
+        runner::writable_folder(out).map_err(Failure::bad_input)?;
+        create_folder(out)?;
     }
-    let mut file = target.as_deref().map(NewFile::create).transpose().map_err(bad_file)?;
+    let mut file = target.as_deref().map(NewFile::create).transpose().map_err(Failure::bad_input)?;
     let mut merged = Merged::new(&header, &profile);
     if let Some(file) = &mut file {
         write_line(file, &header.line())?;
@@ -116,19 +116,14 @@ fn files(inputs: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
             continue;
         }
         let unreadable =
-            |e: std::io::Error| Failure::BadInput(format!("error: {} can't be read: {e}", input.display()));
-        let mut inside = Vec::new();
-        for entry in std::fs::read_dir(input).map_err(unreadable)? {
-            inside.push(entry.map_err(unreadable)?.path());
-        }
-        inside.retain(|path| path.extension().is_some_and(|extension| extension == "jsonl"));
+            |e: std::io::Error| Failure::bad_input(format!("{} can't be read: {e}", input.display()));
+        let inside = runner::files_in(input, "jsonl").map_err(unreadable)?;
         if inside.is_empty() {
-            return Err(Failure::BadInput(format!(
-                "error: {} holds no file of results: no name in it ends in .jsonl",
+            return Err(Failure::bad_input(format!(
+                "{} holds no file of results: no name in it ends in .jsonl",
                 input.display()
             )));
         }
-        inside.sort();
         files.extend(inside);
     }
     Ok(files)
@@ -138,10 +133,6 @@ fn files(inputs: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
 fn names(files: &[PathBuf], file: &Path) -> bool {
     let real = |path: &Path| path.canonicalize().ok();
     files.iter().any(|other| real(other) == real(file))
-}
-
-fn bad_file(error: FileError) -> Failure {
-    Failure::BadInput(format!("error: {error}"))
 }
 
 /// The common header of these results.
@@ -155,8 +146,8 @@ fn joined(readers: &[ResultsReader]) -> Result<Header, Failure> {
                 Some(format!("{} and {}: {why}", other.path().display(), reader.path().display()))
             });
             let pair = pair.unwrap_or_else(|| reader.path().display().to_string());
-            Failure::BadInput(format!(
-                "error: these results don't belong together: {pair}\nhelp: merge files of one campaign, with the same version, \
+            Failure::bad_input(format!(
+                "these results don't belong together: {pair}\nhelp: merge files of one campaign, with the same version, \
                  profile and range of seeds; if --out contains results of another campaign, name another folder"
             ))
         })?;
@@ -234,10 +225,7 @@ fn write_page(
         smallest.insert(signature.clone(), read(file)?);
     }
     let page = campaign.page(&smallest, lacking(&campaign.missing).as_deref());
-    let mut file = NewFile::create(path).map_err(anyhow::Error::from)?;
-    file.write_all(page.as_bytes()).with_context(|| format!("{} can't be written", path.display()))?;
-    file.commit().map_err(anyhow::Error::from)?;
-    Ok(())
+    Ok(write_file(path, &page)?)
 }
 
 /// Names the seeds that are missing, if any.
@@ -267,13 +255,13 @@ fn merge_into(
     let mut ahead = BinaryHeap::new();
     let mut next: Vec<Option<(Sample, String)>> = Vec::new();
     for (at, reader) in readers.iter_mut().enumerate() {
-        let first = reader.next_run().map_err(bad_file)?;
+        let first = reader.next_run().map_err(Failure::bad_input)?;
         ahead.extend(first.iter().map(|(sample, _)| Reverse((sample.seed, at))));
         next.push(first);
     }
     let mut last: Option<(Sample, String, usize)> = None;
     while let Some(Reverse((seed, at))) = ahead.pop() {
-        let following = readers[at].next_run().map_err(bad_file)?;
+        let following = readers[at].next_run().map_err(Failure::bad_input)?;
         ahead.extend(following.iter().map(|(sample, _)| Reverse((sample.seed, at))));
         let Some((sample, line)) = std::mem::replace(&mut next[at], following) else { continue };
         match &last {
@@ -284,8 +272,8 @@ fn merge_into(
                     merged.differing.push(format!("seed {seed} has two digests, in {one} and in {other}"));
                 } else if *same != line {
                     let (one, other) = files();
-                    return Err(Failure::BadInput(format!(
-                        "error: {one} and {other} differ on seed {seed} despite equal digests: one of the files was edited"
+                    return Err(Failure::bad_input(format!(
+                        "{one} and {other} differ on seed {seed} despite equal digests: one of the files was edited"
                     )));
                 }
                 continue;

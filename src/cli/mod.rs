@@ -32,6 +32,7 @@ mod problems;
 mod run;
 mod shard;
 mod shrink;
+mod stopwatch;
 mod study;
 
 use clap::error::{ContextKind, ContextValue};
@@ -168,6 +169,11 @@ pub(crate) enum Failure {
 }
 
 impl Failure {
+    /// An error in the input or the arguments. Further lines of the message may give help.
+    fn bad_input(message: impl std::fmt::Display) -> Self {
+        Self::BadInput(format!("error: {message}"))
+    }
+
     const fn status(&self) -> Status {
         match self {
             Self::BadInput(_) => Status::BadInput,

@@ -1,21 +1,21 @@
 //! `squall resolve` writes a random run as a script; `squall shrink` finds the smallest scenario with the same failure.
 
-use super::fuzz::now;
+use super::files::write_file;
 use super::implementation::Whose;
 use super::inputs::{ANY, either, language_of, text_of};
 use super::numbers::{seed, whole};
 use super::run::kind_name;
+use super::stopwatch::Stopwatch;
 use super::{Failure, Output, Status};
 use crate::fuzz::{Shrink, Shrunk};
 use crate::report::shell_word;
 use crate::runner::shrunk;
-use crate::runner::{self, Finding, NewFile};
+use crate::runner::{self, Finding};
 use crate::{fuzz, scenario};
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_language::scenario::Meant;
 use squall_language::scenario::vocabulary::Language;
-use std::io::Write;
 use std::path::{Path, PathBuf};
 
 /// The run to work on.
@@ -109,8 +109,8 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
         output.files().writes("--out", out)?;
     }
     let (script, failure) = failing_script(&plan, &arguments.given, output)?;
-    let begun = now();
-    let is_late = || arguments.time.is_some_and(|time| (now() - begun).as_nanos() >= time.nanos().into());
+    let watch = Stopwatch::start();
+    let is_late = || arguments.time.is_some_and(|time| watch.nanos() >= time.nanos());
     let mut trouble = None;
     let Shrunk { plan: smallest, failure, runs, unfinished, .. } = {
         let mut kept = |smaller: &Plan| {
@@ -193,7 +193,7 @@ fn failing_script(plan: &Plan, given: &Given, output: &Output) -> Result<(Plan, 
 
 /// The error for a run that can't be written as a scenario.
 fn unstatable(why: String) -> Failure {
-    Failure::BadInput(format!("error: what happened can't be written as a scenario: {why}"))
+    Failure::bad_input(format!("what happened can't be written as a scenario: {why}"))
 }
 
 /// Whether the file was written by `squall shrink`, so that it can be shrunk further in place.
@@ -207,8 +207,8 @@ pub(super) fn read(given: &Given, output: &Output) -> Result<Plan, Failure> {
     match (either(&given.file, given.whose, output)?, given.seed) {
         (Meant::Scenario(plan), seed) => Ok(Plan { seed: seed.unwrap_or(plan.seed), ..*plan }),
         (Meant::Profile(profile), Some(seed)) => Ok(fuzz::draw(&profile, seed)),
-        (Meant::Profile(_), None) => Err(Failure::BadInput(format!(
-            "error: {} is a profile: each seed gives another run\nhelp: choose a run with `--seed N`, as in the `replay` line \
+        (Meant::Profile(_), None) => Err(Failure::bad_input(format!(
+            "{} is a profile: each seed gives another run\nhelp: choose a run with `--seed N`, as in the `replay` line \
              of `squall fuzz`",
             given.file.display()
         ))),
@@ -216,8 +216,5 @@ pub(super) fn read(given: &Given, output: &Output) -> Result<Plan, Failure> {
 }
 
 pub(super) fn put(text: &str, out: Option<&Path>, output: &Output) -> anyhow::Result<()> {
-    let Some(path) = out else { return output.print(text) };
-    let mut file = NewFile::create(path)?;
-    file.write_all(text.as_bytes())?;
-    Ok(file.commit()?)
+    out.map_or_else(|| output.print(text), |path| write_file(path, text))
 }

@@ -3,23 +3,22 @@
 mod folder;
 mod work;
 
+use super::files::refuse_unwritable;
 use super::implementation::Whose;
 use super::inputs::{beside, understand};
 use super::options::Jobs;
-use super::run::{FILED, FORMS, begin_reports, printed, seeds};
+use super::run::{FILED, FORMS, printed, seeds};
+use super::stopwatch::Stopwatch;
 use super::{Failure, Output, Status};
 use crate::fuzz::Group;
 use crate::report::{Host, shell_word};
-use crate::runner::{self, NewFile};
+use crate::runner;
 use crate::study::{Results, csv, html, json, markdown, markdown_linked, picture, render};
-use anyhow::Context;
 use folder::Held;
 use squall_core::plan::{Implementation, Study};
 use squall_language::scenario::{self, vocabulary::Language};
-use std::io::Write;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
-use std::time::Instant;
 use work::Work;
 
 /// Arguments of `squall study`.
@@ -105,12 +104,9 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         .into_iter()
         .chain(["results.csv".into(), folder::FILE.into()]);
     output.files().writes_into("--out", &out, results)?;
-    // A folder that can't be written is reported before the study, not after hours.
-    runner::writable_folder(&out.join("cells")).map_err(|error| {
-        Failure::BadInput(format!("error: {error}\nhelp: name a folder that can be written with `--out DIR`"))
-    })?;
+    refuse_unwritable("--out", &out.join("cells"))?;
     runner::report_when_interrupted();
-    let begun = now();
+    let watch = Stopwatch::start();
     let mut work = Work::new(&study, out.join("cells"));
     if !arguments.fresh {
         work.take_kept();
@@ -124,7 +120,7 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     }
     let missing = work.missing();
     work.carry_out(arguments.jobs.threads(), arguments.quiet)?;
-    let wall_ns = u64::try_from(now().duration_since(begun).as_nanos()).unwrap_or(u64::MAX);
+    let wall_ns = watch.nanos();
     let base = study.base.as_ref().map_or(String::new(), scenario::write);
     let results = Results { scenario: base, ..Results::new(&study, work.finished()) };
     print(&results, arguments, wall_ns, output)?;
@@ -153,8 +149,8 @@ fn read(arguments: &Arguments, output: &Output) -> Result<Study, Failure> {
         (study.first_seed, study.trials) = (seeds.start, seeds.end - seeds.start);
         if study.trials > Study::MOST_TRIALS {
             let most = Study::MOST_TRIALS;
-            return Err(Failure::BadInput(format!(
-                "error: --seeds: a cell has 1 to {most} trials, not {}\nhelp: write `--seeds {}..{}`, or less",
+            return Err(Failure::bad_input(format!(
+                "--seeds: a cell has 1 to {most} trials, not {}\nhelp: write `--seeds {}..{}`, or less",
                 study.trials,
                 seeds.start,
                 seeds.start.saturating_add(most)
@@ -162,11 +158,6 @@ fn read(arguments: &Arguments, output: &Output) -> Result<Study, Failure> {
         }
     }
     Ok(study)
-}
-
-#[expect(clippy::disallowed_methods, reason = "tells how long the study took; no record sees it")]
-fn now() -> Instant {
-    Instant::now()
 }
 
 fn print(results: &Results, arguments: &Arguments, wall_ns: u64, output: &Output) -> anyhow::Result<()> {
@@ -192,12 +183,4 @@ fn write_all(results: &Results, folder: &Path) -> anyhow::Result<()> {
     ];
     forms.extend(picture.map(|picture| ("svg", picture)));
     Ok(runner::write_together(folder, Path::new("results"), &forms)?)
-}
-
-/// Writes a file whole, or not at all.
-fn write(path: &Path, text: &str) -> anyhow::Result<()> {
-    let mut file = NewFile::create(path)?;
-    file.write_all(text.as_bytes()).with_context(|| format!("{} can't be written", path.display()))?;
-    file.commit()?;
-    Ok(())
 }

@@ -40,6 +40,15 @@ fn read(path: &Path, limit: u64, what: &str) -> Result<Vec<u8>, FileError> {
     read_limited(open(path, what)?, path, limit, what)
 }
 
+/// The paths in a folder that have this extension, in order.
+pub(crate) fn files_in(folder: &Path, extension: &str) -> io::Result<Vec<PathBuf>> {
+    let paths = fs::read_dir(folder)?.map(|entry| Ok(entry?.path()));
+    let mut paths = paths.collect::<io::Result<Vec<_>>>()?;
+    paths.retain(|path| path.extension().is_some_and(|it| it == extension));
+    paths.sort();
+    Ok(paths)
+}
+
 /// Checks that files can be written to this folder, which may not exist yet. Leaves nothing behind.
 ///
 /// # Errors

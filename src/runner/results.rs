@@ -63,12 +63,7 @@ impl ResultsFile {
         let folder = path.parent().unwrap_or(Path::new(""));
         let unreadable =
             |e: io::Error| FileError { path: folder.to_owned(), message: format!("can't be read: {e}") };
-        let mut others = Vec::new();
-        for entry in std::fs::read_dir(folder).map_err(unreadable)? {
-            others.push(entry.map_err(unreadable)?.path());
-        }
-        others.retain(|other| other.extension().is_some_and(|it| it == "jsonl"));
-        others.sort();
+        let others = super::files_in(folder, "jsonl").map_err(unreadable)?;
         for other in others.iter().filter_map(|other| ResultsReader::open(other).ok()) {
             other.header().clone().join(header.clone()).map_err(|why| FileError {
                 path: other.path().to_owned(),

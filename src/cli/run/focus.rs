@@ -11,7 +11,7 @@ use std::num::NonZeroU64;
 /// Parses the values of `--focus` for a run of this plan.
 pub(super) fn parse(texts: &[String], plan: &Plan) -> Result<Focus, Failure> {
     let condition = |text: &String| {
-        condition(text, plan).map_err(|why| Failure::BadInput(format!("error: --focus {text}: {why}")))
+        condition(text, plan).map_err(|why| Failure::bad_input(format!("--focus {text}: {why}")))
     };
     Ok(Focus { conditions: texts.iter().map(condition).collect::<Result<_, _>>()? })
 }

@@ -2,10 +2,11 @@
 
 use super::super::cases::Cases;
 use super::super::inputs::Scenario;
+use super::super::stopwatch::timed;
 use super::super::{Failure, Output, Status};
 use super::{
-    Arguments, FILED, Work, begin_report, kind_name, page, printed, second, settle, status, timed,
-    write_not_run, write_report, write_run_report,
+    Arguments, FILED, Work, begin_report, kind_name, page, printed, second, settle, status, write_not_run,
+    write_run_report,
 };
 use crate::report::batch::{self, Batch, Figures, Total};
 use crate::report::format::counted;
@@ -214,7 +215,8 @@ impl<'a> Results<'a> {
                 ("html", html::render_batch(&batch, &kind_name)),
             ];
             forms.extend(picture.map(|picture| ("svg", picture)));
-            self.troubles.extend(write_report(folder, &scenario.report_name(), &forms).err());
+            let written = runner::write_together(folder, &scenario.report_name(), &forms);
+            self.troubles.extend(written.err().map(Into::into));
         }
         if !self.arguments.json {
             self.section(&batch.render(&printed(self.output), self.arguments.quiet));

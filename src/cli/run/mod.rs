@@ -11,6 +11,7 @@ mod trace;
 pub(super) use second::{ReplayArguments, replay};
 
 use super::cases::Cases;
+use super::files::{create_folder, refuse_unwritable};
 use super::implementation::Whose;
 use super::inputs::Scenario;
 use super::numbers::{positive, seed};
@@ -20,14 +21,12 @@ use crate::report::batch::{NotRun, not_run};
 use crate::report::links::{Links, sibling};
 use crate::report::{Host, Report, RunVerdict, html, json, markdown, text};
 use crate::runner;
-use anyhow::Context;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::{Duration, Time};
 use std::collections::BTreeMap;
 use std::num::NonZeroU64;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
-use std::time::Instant;
 
 /// Arguments of `squall run`.
 #[derive(Debug, clap::Args)]
@@ -212,8 +211,8 @@ impl Work {
         let all = self.scenarios.iter().map(|it| (it.report_name(), it.name()));
         for (name, file) in all.chain(self.not_run.iter().map(|it| (report_name(it), it.file.clone()))) {
             if let Some(other) = names.insert(name.clone(), file.clone()) {
-                return Err(Failure::BadInput(format!(
-                    "error: the reports of {other} and {file} would have the same name\nhelp: write them into different folders"
+                return Err(Failure::bad_input(format!(
+                    "the reports of {other} and {file} would have the same name\nhelp: write them into different folders"
                 )));
             }
             files.writes_into(
@@ -246,8 +245,8 @@ impl Closer {
         ];
         match asked.iter().find(|(_, asked)| *asked) {
             None => Ok(()),
-            Some((option, _)) => Err(Failure::BadInput(format!(
-                "error: {option} needs exactly one run, but there are {runs}\nhelp: name one file and one --seed"
+            Some((option, _)) => Err(Failure::bad_input(format!(
+                "{option} needs exactly one run, but there are {runs}\nhelp: name one file and one --seed"
             ))),
         }
     }
@@ -256,8 +255,8 @@ impl Closer {
     fn check(&self, plan: &Plan) -> Result<(), Failure> {
         for (option, time) in [("--until", self.until), ("--at", self.at)] {
             if let Some(time) = time.filter(|time| *time > plan.duration) {
-                return Err(Failure::BadInput(format!(
-                    "error: {option} {time} is after the end of the run\nhelp: {} lasts {}",
+                return Err(Failure::bad_input(format!(
+                    "{option} {time} is after the end of the run\nhelp: {} lasts {}",
                     plan.name, plan.duration
                 )));
             }
@@ -304,27 +303,12 @@ pub(super) const FILED: text::Form<'static> =
 /// Creates the folder for reports. Fails before the first run if nothing can be written there.
 fn begin_report(folder: Option<&Path>) -> Result<(), Failure> {
     let Some(folder) = folder else { return Ok(()) };
-    runner::writable_folder(folder).map_err(|error| {
-        Failure::BadInput(format!(
-            "error: {error}\nhelp: name a folder that can be written with `--report DIR`"
-        ))
-    })?;
-    Ok(begin_reports(Some(folder))?)
-}
-
-/// Creates a folder.
-pub(super) fn begin_reports(folder: Option<&Path>) -> anyhow::Result<()> {
-    let Some(folder) = folder else { return Ok(()) };
-    std::fs::create_dir_all(folder).with_context(|| format!("{} can't be a folder", folder.display()))
+    refuse_unwritable("--report", folder)?;
+    Ok(create_folder(folder)?)
 }
 
 /// The forms of a report in a folder.
 pub(super) const FORMS: [&str; 5] = ["txt", "json", "md", "html", "svg"];
-
-/// Writes a report in several forms, each with its file extension.
-fn write_report(folder: &Path, name: &Path, forms: &[(&str, String)]) -> anyhow::Result<()> {
-    Ok(runner::write_together(folder, name, forms)?)
-}
 
 /// Writes the report of a run, and the page to move through it. They do not depend on the machine.
 fn write_run_report(folder: &Path, name: &Path, report: &Report, page: String) -> anyhow::Result<()> {
@@ -342,7 +326,7 @@ fn write_run_report(folder: &Path, name: &Path, report: &Report, page: String) -
         (page::FORM, page),
     ];
     forms.extend(picture);
-    write_report(folder, name, &forms)
+    Ok(runner::write_together(folder, name, &forms)?)
 }
 
 /// Writes why a scenario was not run, in place of its report.
@@ -354,12 +338,5 @@ fn write_not_run(folder: &Path, it: &NotRun, implementation: Implementation) -> 
         ("md", markdown::render_not_run(it, implementation)),
         ("html", html::render_not_run(it, implementation)),
     ];
-    write_report(folder, &report_name(it), &forms)
-}
-
-#[expect(clippy::disallowed_methods, reason = "tells the user how long a run took; no record sees it")]
-pub(super) fn timed<T>(work: impl FnOnce() -> T) -> (T, u64) {
-    let start = Instant::now();
-    let result = work();
-    (result, u64::try_from(start.elapsed().as_nanos()).unwrap_or(u64::MAX))
+    Ok(runner::write_together(folder, &report_name(it), &forms)?)
 }

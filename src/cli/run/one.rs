@@ -2,10 +2,9 @@
 
 use super::super::cases::Cases;
 use super::super::inputs::Scenario;
+use super::super::stopwatch::timed;
 use super::super::{Failure, Output, Status};
-use super::{
-    Arguments, begin_report, focus, page, printed, second, settle, status, timed, trace, write_run_report,
-};
+use super::{Arguments, begin_report, focus, page, printed, second, settle, status, trace, write_run_report};
 use crate::page::Recorder;
 use crate::report::batch::Figures;
 use crate::report::with_other;

@@ -6,7 +6,7 @@
 //! **A report is written in all its forms or in none**: they are written to temporary files first, then moved into place together.
 
 use super::super::Failure;
-use super::write;
+use super::super::files::{create_folder, write_file};
 use crate::report::json::indented;
 use serde::{Deserialize, Serialize};
 use squall_core::plan::Study;
@@ -75,8 +75,8 @@ pub(super) fn take(out: &Path, study: &Held, fresh: bool, goes_on: bool) -> Resu
         let is_gone_on_with = goes_on && other.name == study.name;
         if !fresh && !is_gone_on_with {
             let folder = out.display();
-            return Err(Failure::BadInput(format!(
-                "error: {folder} contains the results of {}\nhelp: name another folder with `--out DIR`, or replace them with \
+            return Err(Failure::bad_input(format!(
+                "{folder} contains the results of {}\nhelp: name another folder with `--out DIR`, or replace them with \
                  `--fresh`",
                 other.against(study)
             )));
@@ -85,8 +85,8 @@ pub(super) fn take(out: &Path, study: &Held, fresh: bool, goes_on: bool) -> Resu
             clear(out);
         }
     }
-    super::begin_reports(Some(out))?;
-    Ok(write(&file, &(indented(study, "") + "\n"))?)
+    create_folder(out)?;
+    Ok(write_file(&file, &(indented(study, "") + "\n"))?)
 }
 
 /// Removes the results and cells in a folder. Files that can't be removed are overwritten later.

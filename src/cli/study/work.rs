@@ -1,8 +1,7 @@
 //! Makes the trials of a study, and reuses those of earlier calls.
 
 use super::super::Failure;
-use super::super::run::begin_reports;
-use super::write;
+use super::super::files::{create_folder, write_file};
 use crate::report::format::counted;
 use crate::runner::{self, Panicked, Progress, trial};
 use crate::study::{Samples, Trial, key, key_with};
@@ -150,7 +149,7 @@ impl<'a> Work<'a> {
 
     /// Makes the missing trials, cell by cell, and keeps each finished cell.
     pub(super) fn carry_out(&mut self, threads: usize, quiet: bool) -> Result<(), Failure> {
-        begin_reports(Some(&self.folder))?;
+        create_folder(&self.folder)?;
         let (study, pieces) = (self.study, self.pieces());
         let progress = (!quiet).then(|| Progress::of_trials(self.missing()));
         let work = |piece: u64| {
@@ -180,7 +179,7 @@ impl<'a> Work<'a> {
         let count = trials.len() as u64;
         trials.into_iter().for_each(|trial| under.samples.add(trial));
         if under.is_finished(self.study) {
-            write(&file(&self.folder, &under.key), &under.samples.written())?;
+            write_file(&file(&self.folder, &under.key), &under.samples.written())?;
             // The new file has all its trials. It does no harm if the old one can't be removed.
             let _ = under.from.take().map(fs::remove_file);
         }
