@@ -17,7 +17,7 @@ use crate::study::Trial;
 use serde::Serialize;
 use squall_core::plan::{Cell, Plan};
 use squall_language::scenario;
-use std::ops::{ControlFlow, Range};
+use std::ops::Range;
 use std::path::PathBuf;
 
 /// Arguments of `squall advise`.
@@ -63,6 +63,9 @@ const USUAL_PART: u64 = 4;
 /// For the estimate: runs of the whole scenario for each seed, with the present setting and the recommended one. Judging them takes as long again.
 const AS_IT_STANDS: u64 = 4;
 
+const INTERRUPTED: Failure =
+    Failure::Interrupted("not all settings were tried, so there is no recommendation");
+
 /// A setting with its two trials.
 struct Candidate {
     setting: Setting,
@@ -83,13 +86,8 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
     }
     let tried = candidates.iter().map(|it| Tried::new(it.setting, horizon)).collect();
     let mut work = Work { plan, candidates: &candidates, arguments, tried };
-    if !work.carry_out(&scenario.name())? {
-        return interrupted(output);
-    }
-    let rehearsed = match work.rehearse_all()? {
-        ControlFlow::Break(()) => return interrupted(output),
-        ControlFlow::Continue(rehearsed) => rehearsed,
-    };
+    work.carry_out(&scenario.name())?;
+    let rehearsed = work.rehearse_all()?;
     let mut advice = Advice::new(plan, arguments.seeds.start, &work.tried, left_out);
     if let Some(Rehearsed { present, advised, ruled_out }) = rehearsed {
         advice = advice.rehearsed(&present, advised, ruled_out);
@@ -99,10 +97,8 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
             runner::paired_runs(plan, variants, (first, seeds), arguments.jobs.threads(), !arguments.quiet)
         };
         let calm = advice.advised().map(|it| it.setting);
-        advice.recommendation = Recommendation::search(plan, calm, &arguments.seeds, run);
-        if advice.recommendation.is_none() {
-            return interrupted(output);
-        }
+        let recommendation = Recommendation::search(plan, calm, &arguments.seeds, run);
+        advice.recommendation = Some(recommendation.ok_or(INTERRUPTED)?);
     }
     let wall_ns = watch.nanos();
     let file = scenario.name();
@@ -114,12 +110,6 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
         Form::Json => document(&advice, &file, &Host { wall_ns }),
     })?;
     Ok(Status::Held)
-}
-
-#[expect(clippy::unnecessary_wraps, reason = "it is what the command ends with")]
-fn interrupted(output: &Output) -> Result<Status, Failure> {
-    output.diagnose(&"interrupted: not all settings were tried, so there is no recommendation");
-    Ok(Status::Failed)
 }
 
 /// Rejects clusters without a majority after a crash, and too few seeds.
@@ -184,21 +174,21 @@ fn candidates(plan: &Plan, left_out: &mut Vec<String>) -> (Vec<Candidate>, u64) 
     for setting in settings {
         let candidate =
             Candidate { setting, crash: crash(plan, setting, horizon), quiet: quiet(plan, setting) };
-        let errors = [&candidate.crash, &candidate.quiet]
-            .into_iter()
-            .find_map(|cell| scenario::read(&scenario::write(&cell.plan)).err());
-        match errors {
+        match mistake(&candidate.crash.plan).or_else(|| mistake(&candidate.quiet.plan)) {
             None => candidates.push(candidate),
-            Some(errors) => {
-                let why = errors.problems().first().map_or("it is not valid", |problem| problem.message());
-                left_out.push(format!(
-                    "a heartbeat of {} with timeouts from {} to {}: {why}",
-                    setting.heartbeat, setting.least, setting.most
-                ));
-            }
+            Some(why) => left_out.push(format!(
+                "a heartbeat of {} with timeouts from {} to {}: {why}",
+                setting.heartbeat, setting.least, setting.most
+            )),
         }
     }
     (candidates, horizon.nanos())
+}
+
+/// Why a plan is no valid scenario, if it is none.
+fn mistake(plan: &Plan) -> Option<String> {
+    let errors = scenario::read(&scenario::write(plan)).err()?;
+    Some(errors.problems().first().map_or("it is not valid", |problem| problem.message()).to_owned())
 }
 
 /// What runs of the whole scenario have shown.
@@ -217,13 +207,11 @@ struct Work<'a> {
 }
 
 impl Work<'_> {
-    /// Tries every setting with the first seeds, and the promising ones with all. False if interrupted.
-    fn carry_out(&mut self, file: &str) -> Result<bool, Failure> {
+    /// Tries every setting with the first seeds, and the promising ones with all.
+    fn carry_out(&mut self, file: &str) -> Result<(), Failure> {
         let start = self.arguments.seeds.start;
         let all: Vec<usize> = (0..self.candidates.len()).collect();
-        if !self.try_out(&all, start..start + FIRST)? {
-            return Ok(false);
-        }
+        self.try_out(&all, start..start + FIRST)?;
         if self.tried.iter().all(|it| it.never() == it.trials()) {
             return Err(Failure::bad_input(format!(
                 "{file}: no leader was elected after a crash with any of {} settings\n\
@@ -234,8 +222,8 @@ impl Work<'_> {
         self.try_promising(&[])
     }
 
-    /// Tries the settings with all seeds that are promising once these are ruled out. False if interrupted.
-    fn try_promising(&mut self, ruled_out: &[RuledOut]) -> Result<bool, Failure> {
+    /// Tries the settings with all seeds that are promising once these are ruled out.
+    fn try_promising(&mut self, ruled_out: &[RuledOut]) -> Result<(), Failure> {
         let Range { start, end } = self.arguments.seeds;
         let (rule, present) = (thesis_rule(self.plan), Setting::of(self.plan));
         let follows = |it: Setting| it.follows(rule);
@@ -246,43 +234,31 @@ impl Work<'_> {
             let next = promising(&tried, end - start, present, follows);
             let next: Vec<usize> = next.into_iter().map(|place| left[place]).collect();
             if next.is_empty() {
-                return Ok(true);
+                return Ok(());
             }
-            if !self.try_out(&next, start + FIRST..end)? {
-                return Ok(false);
-            }
+            self.try_out(&next, start + FIRST..end)?;
         }
     }
 
     /// Runs the whole scenario with the best setting, then with the next best, until one holds there. None if no setting is better than the
-    /// present one; breaks off if interrupted.
-    fn rehearse_all(&mut self) -> Result<ControlFlow<(), Option<Rehearsed>>, Failure> {
+    /// present one.
+    fn rehearse_all(&mut self) -> Result<Option<Rehearsed>, Failure> {
         let mut ruled_out: Vec<RuledOut> = Vec::new();
         let mut first: Option<Rehearsal> = None;
         while let Some(setting) = better(self.plan, &self.tried, &ruled_out) {
             let present = match first.take() {
                 Some(present) => present,
-                None => match self.rehearse(Setting::of(self.plan), None) {
-                    ControlFlow::Break(()) => return Ok(ControlFlow::Break(())),
-                    ControlFlow::Continue((present, _)) => present,
-                },
+                None => self.rehearse(Setting::of(self.plan), None)?.0,
             };
-            match self.rehearse(setting, Some(&present)) {
-                ControlFlow::Break(()) => return Ok(ControlFlow::Break(())),
-                ControlFlow::Continue((_, Some(why))) => ruled_out.push(RuledOut { setting, why }),
-                ControlFlow::Continue((_, None)) => {
-                    let rehearsed = Rehearsed { present, advised: Some(setting), ruled_out };
-                    return Ok(ControlFlow::Continue(Some(rehearsed)));
-                }
-            }
+            let (_, Some(why)) = self.rehearse(setting, Some(&present))? else {
+                return Ok(Some(Rehearsed { present, advised: Some(setting), ruled_out }));
+            };
+            ruled_out.push(RuledOut { setting, why });
             first = Some(present);
             // Without the one that is ruled out, others may be promising.
-            if !self.try_promising(&ruled_out)? {
-                return Ok(ControlFlow::Break(()));
-            }
+            self.try_promising(&ruled_out)?;
         }
-        let rehearsed = first.map(|present| Rehearsed { present, advised: None, ruled_out });
-        Ok(ControlFlow::Continue(rehearsed))
+        Ok(first.map(|present| Rehearsed { present, advised: None, ruled_out }))
     }
 
     /// Runs the whole scenario with a setting: with all seeds, or until it does worse than `present`, and why.
@@ -290,12 +266,11 @@ impl Work<'_> {
         &self,
         setting: Setting,
         present: Option<&Rehearsal>,
-    ) -> ControlFlow<(), (Rehearsal, Option<String>)> {
+    ) -> Result<(Rehearsal, Option<String>), Failure> {
         let plan = setting.put(self.plan.clone());
         let mut rehearsal = Rehearsal::new(setting);
-        if let Some(errors) = scenario::read(&scenario::write(&plan)).err() {
-            let why = errors.problems().first().map_or("it is not valid", |problem| problem.message());
-            return ControlFlow::Continue((rehearsal, Some(why.to_owned())));
+        if let Some(why) = mistake(&plan) {
+            return Ok((rehearsal, Some(why)));
         }
         let Range { start, end } = self.arguments.seeds;
         let progress = (!self.arguments.quiet).then(|| Progress::of_runs(end - start));
@@ -308,18 +283,17 @@ impl Work<'_> {
                 let reason = report.reason().map_or(String::new(), |reason| format!(", {reason}"));
                 why = Some(format!("seed {}: {}{reason}", report.seed, report.verdict));
             }
-            let ends = why.is_some() || runner::was_interrupted();
-            if ends { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+            runner::go_on_unless(why.is_some())
         });
         if why.is_none() && rehearsal.runs() < end - start {
-            return ControlFlow::Break(());
+            return Err(INTERRUPTED);
         }
         let why = why.or_else(|| rehearsal.drawback(present?));
-        ControlFlow::Continue((rehearsal, why))
+        Ok((rehearsal, why))
     }
 
-    /// Makes the trials of some settings with these seeds. False if interrupted.
-    fn try_out(&mut self, places: &[usize], seeds: Range<u64>) -> Result<bool, Failure> {
+    /// Makes the trials of some settings with these seeds.
+    fn try_out(&mut self, places: &[usize], seeds: Range<u64>) -> Result<(), Failure> {
         let pieces = (seeds.end - seeds.start).div_ceil(AT_A_TIME);
         let trials = 2 * places.len() as u64 * (seeds.end - seeds.start);
         let progress = (!self.arguments.quiet).then(|| Progress::of_trials(trials));
@@ -345,11 +319,14 @@ impl Work<'_> {
                     left -= 2;
                     progress.iter().for_each(|progress| progress.steps(2));
                 }
-                let ends = failure.is_some() || runner::was_interrupted();
-                if ends { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+                runner::go_on_unless(failure.is_some())
             },
         );
-        failure.map_or(Ok(left == 0), |failure| Err(panicked(failure)))
+        match failure {
+            Some(failure) => Err(panicked(failure)),
+            None if left > 0 => Err(INTERRUPTED),
+            None => Ok(()),
+        }
     }
 }
 

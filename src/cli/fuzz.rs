@@ -340,8 +340,7 @@ impl Tally<'_> {
         let is_over = |covered: &Covered| covered.is_complete() || covered.is_hopeless();
         let over = self.arguments.until_covered && self.campaign.covered.as_ref().is_some_and(is_over);
         self.is_enough |= enough || over;
-        let ends = self.is_enough || late || runner::was_interrupted();
-        if ends { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        runner::go_on_unless(self.is_enough || late)
     }
 
     /// Prints the result and writes the findings.

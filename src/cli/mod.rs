@@ -163,6 +163,9 @@ pub(crate) enum Failure {
     /// Invalid input or arguments, with the text to print.
     #[error("{0}")]
     BadInput(String),
+    /// An interrupt left nothing to report, with the text to print.
+    #[error("interrupted: {0}")]
+    Interrupted(&'static str),
     /// Anything else.
     #[error("{0:#}")]
     Other(#[from] anyhow::Error),
@@ -177,7 +180,7 @@ impl Failure {
     const fn status(&self) -> Status {
         match self {
             Self::BadInput(_) => Status::BadInput,
-            Self::Other(_) => Status::Failed,
+            Self::Interrupted(_) | Self::Other(_) => Status::Failed,
         }
     }
 }
@@ -258,7 +261,7 @@ pub fn main() -> ExitCode {
     };
     let status = result.unwrap_or_else(|failure| {
         match &failure {
-            Failure::BadInput(text) => output.diagnose(text),
+            Failure::BadInput(_) | Failure::Interrupted(_) => output.diagnose(&failure),
             Failure::Other(error) => output.diagnose(&format_args!("error: {error:#}")),
         }
         failure.status()

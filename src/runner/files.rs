@@ -4,6 +4,7 @@ use super::{FileError, error, open, read_limited};
 use std::collections::BTreeSet;
 use std::fs::{self, File};
 use std::io::{self, BufWriter, Write};
+use std::ops::ControlFlow;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
@@ -235,6 +236,11 @@ pub fn report_when_interrupted() {
 /// Whether the user has interrupted the process.
 pub fn was_interrupted() -> bool {
     INTERRUPTED.load(Ordering::SeqCst)
+}
+
+/// Lets a series of runs go on unless it `is_over` or the user has interrupted the process.
+pub(crate) fn go_on_unless(is_over: bool) -> ControlFlow<()> {
+    if is_over || was_interrupted() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
 }
 
 /// The system's message, without the name of the temporary file.

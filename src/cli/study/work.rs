@@ -9,7 +9,7 @@ use squall_core::plan::{Cell, Study};
 use squall_language::scenario;
 use std::collections::BTreeMap;
 use std::fs;
-use std::ops::{ControlFlow, Range};
+use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 /// Trials in a piece of work.
@@ -162,8 +162,7 @@ impl<'a> Work<'a> {
                 Ok(count) => progress.iter().for_each(|progress| progress.steps(count)),
                 Err(error) => failure = Some(error),
             }
-            let ends = failure.is_some() || runner::was_interrupted();
-            if ends { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+            runner::go_on_unless(failure.is_some())
         });
         failure.map_or(Ok(()), Err)
     }
