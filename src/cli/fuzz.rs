@@ -11,7 +11,7 @@ use super::run::{printed, seeds, settle, status};
 use super::shard::{self, Share};
 use super::stopwatch::{Stopwatch, timed};
 use super::{Failure, Output, Status};
-use crate::fuzz::{Campaign, Covered, Header, Regression, Sample, Seeds, Shard, Strategy};
+use crate::fuzz::{Campaign, Covered, Header, Regression, SERIES, Sample, Seeds, Shard, Strategy};
 use crate::report::format::{count, counted};
 use crate::report::{Coverage, Host, Interruption, option_of_other, shell_word, with_other};
 use crate::runner::{self, Hunt, Hunter, Progress, RandomRun, ResultsFile};
@@ -131,6 +131,9 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let (results, held) = arguments.results(&header, &seeds, output)?;
     runner::report_when_interrupted();
     output.diagnose(&arguments.beginning(&profile, &seeds, held.len()));
+    if seeds.count() == 0 {
+        output.diagnose(&arguments.empty_shard(&seeds));
+    }
     let command = command(&arguments.profile, profile.implementation);
     let mut hunt = Tally {
         campaign: Campaign::new(&profile.name, command, seeds.range.start, seeds.shard),
@@ -215,6 +218,15 @@ impl Arguments {
         })?;
         let (file, held) = ResultsFile::open(&path, header, seeds).map_err(Failure::bad_input)?;
         Ok((Some(file), held))
+    }
+
+    /// The warning for a shard without seeds. It is no error, since the other shards have all of them.
+    fn empty_shard(&self, Seeds { range, shard }: &Seeds) -> String {
+        let series = format!("; with `--learn` a shard takes whole series of {}", counted(SERIES, "seed"));
+        let series = if self.learn { &series } else { "" };
+        format!(
+            "warning: shard {shard} has none of the seeds {range:?}, so it tests nothing\nhelp: use fewer shards or more seeds{series}"
+        )
     }
 
     /// The line printed before the first run: with it a killed hunt can be repeated.

@@ -253,6 +253,21 @@ fn what_starts_many_machines_says_which_share_is_whose() {
     exits(&squall(["merge", text(folder.path())]), 0);
 }
 
+#[test]
+fn a_shard_without_seeds_warns_and_still_merges() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let empty = shard("2/2", folder.path(), &["quick", "--seeds", "0..1"]);
+    exits(&empty, 0);
+    let warning = "warning: shard 2/2 has none of the seeds 0..1, so it tests nothing\nhelp: ";
+    assert!(stderr(&empty).contains(warning), "{}", stderr(&empty));
+    assert!(!stderr(&shard("1/2", folder.path(), &["quick", "--seeds", "0..1"])).contains("warning"));
+    merged(&[folder.path()]);
+
+    let folder = tempfile::tempdir().expect("a folder");
+    let learning = stderr(&shard("2/2", folder.path(), &["quick", "--seeds", "0..100", "--learn"]));
+    assert!(learning.contains("a shard takes whole series of 1,000 seeds"), "{learning}");
+}
+
 /// A later merge keeps the earlier results, and no shard's results replace another's.
 #[test]
 fn a_folder_of_merged_results_keeps_what_it_holds() {
