@@ -15,7 +15,7 @@ use super::{Election, Excuse, Host, Report, RunVerdict, figures, with_other};
 use crate::report::times::{longest, short_ns};
 use anstyle::Style;
 pub use brief::render_brief;
-pub(crate) use brief::render_brief_among_others;
+pub(crate) use brief::{render_brief_among_others, render_brief_of_many};
 use squall_core::check::{Check, Verdict, Violation};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Digest, FaultSource};

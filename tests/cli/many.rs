@@ -76,7 +76,7 @@ fn violations_that_are_waived_are_counted() {
 }
 
 #[test]
-fn failing_runs_are_listed_and_the_first_is_shown_in_full() {
+fn failing_runs_are_listed_and_the_first_is_shown_briefly() {
     let output = squall(["run", BROKEN, "--seeds", "5..25"]);
     exits(&output, 1);
     let text = stdout(&output);
@@ -90,11 +90,19 @@ fn failing_runs_are_listed_and_the_first_is_shown_in_full() {
     }
     assert!(text.lines().all(|line| line.chars().count() <= 100), "{text}");
     assert!(text.contains("and 10 more\n"));
-    assert!(text.contains("ack-before-flush  tests/fixtures/ack-before-flush.ron, seed 5\n"));
+    assert!(text.contains(&format!("squall run {BROKEN} --seed 5 --full")), "{text}");
+    assert!(!text.contains("\nLiveness\n"), "{text}");
     assert!(text.contains("Violation of durable commit"));
     assert!(text.contains("runs: 20, failed: 20\nverdict: safety violated\ndigest: "));
     assert_eq!(text.lines().filter(|line| line.starts_with("verdict: ")).count(), 1);
     assert_eq!(text.lines().filter(|line| line.starts_with("digest: ")).count(), 1);
+}
+
+#[test]
+fn the_first_failing_run_has_all_tables_on_request() {
+    let text = stdout(&squall(["run", BROKEN, "--seeds", "5..7", "--full"]));
+    assert!(text.contains("ack-before-flush  tests/fixtures/ack-before-flush.ron, seed 5\n"), "{text}");
+    assert!(text.contains("\nLiveness\n"), "{text}");
 }
 
 #[test]
@@ -351,7 +359,7 @@ fn what_was_expected_decides_among_many_too() {
     let text = stdout(&output);
     assert!(text.contains("expectation failed: 4"), "{text}");
     assert!(text.contains("runs: 4, failed: 4\nverdict: expectation failed\n"), "{text}");
-    assert!(text.contains("Expectation failed\n"), "the first one in full: {text}");
+    assert!(text.contains("Expectation failed\n"), "the report of the first one: {text}");
     // An expected violation ends no run early, and fails none.
     let expected = squall(["run", "scenarios/bugs/ack-before-flush.ron", "--seeds", "1..4", "--fail-fast"]);
     exits(&expected, 0);

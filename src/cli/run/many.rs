@@ -219,7 +219,9 @@ impl<'a> Results<'a> {
             self.troubles.extend(written.err().map(Into::into));
         }
         if !self.arguments.json {
-            self.section(&batch.render(&printed(self.output), self.arguments.quiet));
+            let first =
+                if self.arguments.full { text::render_among_others } else { text::render_brief_of_many };
+            self.section(&batch.render_with(&printed(self.output), self.arguments.quiet, first));
         }
     }
 

@@ -5,7 +5,7 @@ use super::{Batch, CauseSum, Figures, LISTED};
 use crate::report::format::{at_most, count, counted, percent, wrap};
 use crate::report::page::{BAD, Block, FAINT, Form, Grid, Page, blocks};
 use crate::report::times::{short_mean, short_ns};
-use crate::report::{Cause, RunVerdict, option_of_other, shell_word, text};
+use crate::report::{Cause, Report, RunVerdict, option_of_other, shell_word, text};
 use anstyle::Style;
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, has_percentile};
 use std::ops::Range;
@@ -25,6 +25,16 @@ pub(in crate::report) struct Parts {
 impl Batch {
     /// The summary as text, followed by the failed runs, the first of them in full. With `brief` only these.
     pub fn render(&self, form: &Form<'_>, brief: bool) -> String {
+        self.render_with(form, brief, text::render_among_others)
+    }
+
+    /// The same with the first failed run as `report` shows it.
+    pub(crate) fn render_with(
+        &self,
+        form: &Form<'_>,
+        brief: bool,
+        report: fn(&Report, &Form<'_>) -> String,
+    ) -> String {
         let mut page = Page::new(form);
         if !brief || self.failed() {
             page.title(&self.scenario, &format!("{}, {}{}", self.file, self.seeds_text(), self.with()));
@@ -39,7 +49,7 @@ impl Batch {
         self.failures(&mut page);
         if let Some(first) = &self.first {
             page.gap();
-            page.text += &text::render_among_others(first, form);
+            page.text += &report(first, form);
         }
         page.text
     }

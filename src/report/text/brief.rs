@@ -39,6 +39,15 @@ pub(crate) fn render_brief_among_others(report: &Report, form: &Form<'_>) -> Str
     page.text
 }
 
+/// The short report of one of many runs, with the commands that show more of it.
+pub(crate) fn render_brief_of_many(report: &Report, form: &Form<'_>) -> String {
+    let mut page = Page::new(form);
+    page.brief(report);
+    page.next(report);
+    page.replay(report);
+    page.text
+}
+
 impl Page<'_> {
     fn brief(&mut self, report: &Report) {
         self.summary(report);
