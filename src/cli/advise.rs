@@ -1,8 +1,9 @@
 //! `squall advise`: finds protocol options and timers that suit a scenario.
 
 use super::inputs::Scenario;
+use super::numbers::seeds;
 use super::options::{Form, Jobs, Printed};
-use super::run::{printed, seeds};
+use super::run::printed;
 use super::stopwatch::Stopwatch;
 use super::{Failure, Output, Status};
 use crate::advise::{

@@ -3,8 +3,9 @@
 use super::files::create_folder;
 use super::implementation::one_of_some;
 use super::inputs::{Scenario, lacking};
+use super::numbers::seeds;
 use super::options::{Form, Jobs, Printed};
-use super::run::{FILED, FORMS, printed, seeds};
+use super::run::{FILED, FORMS, printed};
 use super::{Failure, Output, Status};
 use crate::compare::{Cell, Comparison, OfRuns, OfScenario, Ran};
 use crate::report::batch::Lacking;

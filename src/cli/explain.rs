@@ -4,9 +4,8 @@
 mod help;
 
 use super::broken_rule;
-use super::numbers::{between, positive};
+use super::numbers::{between, positive, seeds};
 use super::options::Jobs;
-use super::run::seeds;
 use super::shrink::{Given, read};
 use super::{Failure, Output, Status};
 use crate::fuzz;

@@ -4,7 +4,7 @@ mod outages;
 mod race;
 
 use super::inputs::profile;
-use super::numbers::between;
+use super::numbers::{between, seeds};
 use super::options::Jobs;
 use super::{Failure, Output, Status};
 use crate::report::format::{count, counted, moment, short};
@@ -45,7 +45,7 @@ pub(super) struct Arguments {
     #[arg(long, conflicts_with_all = ["bugs", "profile", "starts", "within"])]
     outages: bool,
     /// Seeds of each outage, from A to B, B excluded.
-    #[arg(long, value_name = "A..B", value_parser = super::run::seeds, default_value = "0..20", requires = "outages")]
+    #[arg(long, value_name = "A..B", value_parser = seeds, default_value = "0..20", requires = "outages")]
     seeds: Range<u64>,
     #[command(flatten)]
     jobs: Jobs,

@@ -1,5 +1,6 @@
 //! Numbers as arguments.
 
+use std::ops::Range;
 use std::str::FromStr;
 
 /// Reads a seed.
@@ -9,6 +10,27 @@ pub(super) fn seed(text: &str) -> Result<u64, String> {
         true => format!("{form}; for a range write `--seeds {text}`"),
         false => form.to_owned(),
     })
+}
+
+/// More seeds than this are refused.
+const MOST_SEEDS: u64 = 1 << 32;
+
+/// Reads a range of seeds.
+pub(super) fn seeds(text: &str) -> Result<Range<u64>, String> {
+    let form = "write A..B, such as 0..100: from A to B, B excluded";
+    let (start, end) = text.split_once("..").ok_or(form)?;
+    let number = |text: &str| text.parse::<u64>().map_err(|_| format!("`{text}` is no seed; {form}"));
+    if let Some(last) = end.strip_prefix('=') {
+        let next = number(last)?.checked_add(1).ok_or("the last seed has to be below 2^64 - 1")?;
+        return Err(format!("B is excluded: write {start}..{next}"));
+    }
+    let (start, end) = (number(start)?, number(end)?);
+    match end.checked_sub(start) {
+        None => Err(format!("it ends before it begins; write {end}..{start}")),
+        Some(0) => Err(format!("this range is empty, since {end} is excluded; {form}")),
+        Some(MOST_SEEDS..) => Err("at most 2^32 - 1 seeds are allowed".into()),
+        Some(_) => Ok(start..end),
+    }
 }
 
 /// Reads a whole number.

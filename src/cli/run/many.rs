@@ -12,7 +12,7 @@ use crate::report::batch::{self, Batch, Figures, Total};
 use crate::report::format::counted;
 use crate::report::links::sibling;
 use crate::report::{Host, Interruption, Judges, Report, Timeline, html, json, markdown, text, with_other};
-use crate::runner::{self, Checkpoints, Options, Progress};
+use crate::runner::{self, Checkpoints, Progress};
 use anyhow::anyhow;
 use squall_core::plan::Implementation;
 use squall_core::trace::Observer;
@@ -56,11 +56,8 @@ impl Ran {
         let (scenario, plan) = work.piece(number);
         let mut judges = Judges::new(&plan).stopping_at_violation(arguments.fail_fast);
         let mut checkpoints = Checkpoints::default();
-        let again = || Options {
-            disturbance: arguments.inject_nondeterminism.then(second::wall_clock_noise),
-            ..Options::default()
-        };
-        let options = again();
+        let again = second::Again::new(arguments, &plan);
+        let options = again.options();
         let shows = arguments.report.is_some() && work.seeds.is_none();
         let mut timeline = shows.then(|| Timeline::new(&plan));
         let mut recorder = shows.then(page::recorder);
@@ -73,7 +70,7 @@ impl Ran {
         outcome.file = Some(scenario.name());
         let mut trouble = None;
         if arguments.check_determinism {
-            match second::Again::new(arguments, &plan).compare(&checkpoints.finish()) {
+            match again.compare(&checkpoints.finish()) {
                 Ok(difference) => outcome.nondeterminism = difference,
                 Err(error) => trouble = Some(error),
             }
@@ -82,7 +79,7 @@ impl Ran {
         let mut report = Report { timeline, evidence, ..Report::new(&plan, &judges, outcome) };
         if !arguments.check_determinism {
             let is_chosen = runner::is_repeated(number, plan.seed);
-            report = runner::repeat(report, &plan, (is_chosen, arguments.fail_fast), &again);
+            report = runner::repeat(report, &plan, (is_chosen, arguments.fail_fast), &|| again.options());
         }
         let wanted = report.failed() && !arguments.json || arguments.report.is_some() && work.seeds.is_none();
         Self {

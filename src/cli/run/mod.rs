@@ -14,7 +14,7 @@ use super::cases::Cases;
 use super::files::{create_folder, refuse_unwritable};
 use super::implementation::Whose;
 use super::inputs::Scenario;
-use super::numbers::{positive, seed};
+use super::numbers::{positive, seed, seeds};
 use super::options::Jobs;
 use super::{Failure, Output, Status};
 use crate::report::batch::{NotRun, not_run};
@@ -118,26 +118,6 @@ Examples:
   squall run scenarios/leader-crash.ron --trace crash.json    (open it in ui.perfetto.dev)
 
 After an interrupt the report covers the runs made so far; the exit code is 6 unless one failed.";
-
-/// More seeds than this are refused.
-const MOST_SEEDS: u64 = 1 << 32;
-
-pub(super) fn seeds(text: &str) -> Result<Range<u64>, String> {
-    let form = "write A..B, such as 0..100: from A to B, B excluded";
-    let (start, end) = text.split_once("..").ok_or(form)?;
-    let number = |text: &str| text.parse::<u64>().map_err(|_| format!("`{text}` is no seed; {form}"));
-    if let Some(last) = end.strip_prefix('=') {
-        let next = number(last)?.checked_add(1).ok_or("the last seed has to be below 2^64 - 1")?;
-        return Err(format!("B is excluded: write {start}..{next}"));
-    }
-    let (start, end) = (number(start)?, number(end)?);
-    match end.checked_sub(start) {
-        None => Err(format!("it ends before it begins; write {end}..{start}")),
-        Some(0) => Err(format!("this range is empty, since {end} is excluded; {form}")),
-        Some(MOST_SEEDS..) => Err("at most 2^32 - 1 seeds are allowed".into()),
-        Some(_) => Ok(start..end),
-    }
-}
 
 pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let (scenarios, not_run) =

@@ -11,7 +11,6 @@ use crate::report::with_other;
 use crate::report::{Coverage, Host, Judges, Reached, Report, Timeline, json, text};
 use crate::runner::{self, Checkpoints, Options, Progress};
 use squall_core::plan::Plan;
-use squall_core::time::Time;
 use squall_core::trace::{Focus, Focused, Observer, Record};
 
 pub(super) fn run(
@@ -42,14 +41,10 @@ pub(super) fn run(
     let mut timeline = arguments.report.is_some().then(|| Timeline::new(plan));
     let mut printer =
         Printer { focus: focus.clone(), output, lines: String::new(), printed: 0, failed: None };
-    let again = || Options {
-        disturbance: arguments.inject_nondeterminism.then(second::wall_clock_noise),
-        until: closer.until.map(|until| Time::ZERO + until),
-        ..Options::default()
-    };
+    let again = second::Again::new(arguments, plan);
     // A progress bar would garble printed records.
     let progress = (!arguments.quiet && !prints).then(|| Progress::of_run(&plan.name));
-    let options = Options { progress, ..again() };
+    let options = Options { progress, ..again.options() };
     let (mut outcome, wall_ns) = {
         let mut others: Vec<&mut dyn Observer> = Vec::new();
         others.extend(trace.as_mut().map(|trace| trace as &mut dyn Observer));
@@ -67,7 +62,6 @@ pub(super) fn run(
     outcome.file = Some(scenario.name());
     let mut troubles = Vec::from_iter(printer.end(prints).err());
     if arguments.check_determinism {
-        let again = second::Again::new(arguments, plan);
         match again.compare(&checkpoints.finish()) {
             Ok(None) => output.diagnose(&"determinism: the run was the same in a second process"),
             Ok(difference) => outcome.nondeterminism = difference,
@@ -78,12 +72,12 @@ pub(super) fn run(
     let timeline = timeline.map(|timeline| timeline.all(outcome.end));
     let mut report = Report { coverage, timeline, evidence, ..Report::new(plan, &judges, outcome) };
     if !arguments.check_determinism {
-        report = runner::repeat(report, plan, (true, arguments.fail_fast), &again);
+        report = runner::repeat(report, plan, (true, arguments.fail_fast), &|| again.options());
     }
     // Files that can't be written must not hide the verdict.
     troubles.extend(print(&report, &Host { wall_ns }, arguments, output).err());
     if let Some(mut trace) = trace {
-        trace.write_excerpt((plan, &judges, &report), focus, again().until, output);
+        trace.write_excerpt((plan, &judges, &report), focus, again.options().until, output);
         troubles.extend(trace.end().err());
     }
     troubles.extend(history.and_then(|history| history.end().err()));

@@ -70,14 +70,18 @@ impl<'a> Again<'a> {
         Ok(Some(format!("{shown}\n{}", runner::ADVICE)))
     }
 
-    /// Repeats the run in this process. After a panic the records up to it are compared.
-    fn here(&self, observer: &mut dyn Observer) {
-        let options = Options {
-            progress: None,
+    /// The options of the run, the same for the first time and for each repetition.
+    pub(super) fn options(&self) -> Options {
+        Options {
             disturbance: self.disturb.then(wall_clock_noise),
             until: self.until.map(|until| Time::ZERO + until),
-            software: None,
-        };
+            ..Options::default()
+        }
+    }
+
+    /// Repeats the run in this process. After a panic the records up to it are compared.
+    fn here(&self, observer: &mut dyn Observer) {
+        let options = self.options();
         if self.fail_fast {
             let mut judges = Judges::new(self.plan).stopping_at_violation(true);
             runner::judge(self.plan, &mut judges, &mut [observer], &options);
@@ -115,7 +119,7 @@ impl<'a> Again<'a> {
 
 /// A delay that differs in every process.
 #[expect(clippy::disallowed_methods, reason = "nondeterminism is what is asked for")]
-pub(super) fn wall_clock_noise() -> Duration {
+fn wall_clock_noise() -> Duration {
     let clock = SystemTime::now().duration_since(SystemTime::UNIX_EPOCH).map_or(0, |since| since.as_nanos());
     let mixed = squall_core::rng::Stream::new(clock as u64, "noise", u64::from(std::process::id()), 0).word();
     Duration::from_nanos(1 + mixed % 1_000_000)
