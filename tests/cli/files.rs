@@ -200,7 +200,11 @@ fn a_scenario_may_come_through_a_pipe() {
     {
         exits(&piped(&[command, &["-"]].concat(), &text), 0);
     }
-    assert!(!stdout(&piped(&["run", "-"], &text)).contains(" - --seed"), "the input is used up");
+    for input in ["-", "/dev/stdin", "/dev/fd/0"].into_iter().filter(|it| *it == "-" || cfg!(unix)) {
+        let report = stdout(&piped(&["run", input], &text));
+        assert!(report.contains("save the scenario to a file"), "{report}");
+        assert!(!report.contains(&format!(" {input} --seed")), "the input is used up: {report}");
+    }
     exits(&piped(&["run", "-", "-"], &text), 2);
 }
 

@@ -207,7 +207,9 @@ impl Page<'_> {
     /// The commands that lead on from here.
     fn next(&mut self, report: &Report) {
         let Some(run) = report.replay() else { return };
-        if report.file.as_deref() == Some("-") {
+        // A pipe can't be read again.
+        let is_pipe = |file: &str| ["-", "/dev/stdin"].contains(&file) || file.starts_with("/dev/fd/");
+        if report.file.as_deref().is_some_and(is_pipe) {
             self.text += "  For causes, save the scenario to a file and give that to `squall explain`.\n";
             return;
         }
