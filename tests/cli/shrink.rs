@@ -126,6 +126,19 @@ fn shrinking_that_runs_out_of_time_leaves_a_failing_scenario() {
     exits(&squall(["run", &out]), 1);
 }
 
+/// Rounding the numbers of 300 faults would take minutes.
+#[test]
+fn shrinking_proposes_nothing_once_its_time_is_over() {
+    let (_folder, file) = super::written(
+        br#"(format: 1, name: "many", duration: "60s", cluster: (voters: 5), expect: [Never(LeaderElected)],
+            storm: [(every: Exponential(mean: "200ms"), for: Uniform("50ms", "300ms"), do: Crash(Random))])"#,
+    );
+    #[expect(clippy::disallowed_methods, reason = "the limit is one of real time")]
+    let begun = std::time::Instant::now();
+    exits(&squall(["shrink", &file, "--for", "1ms"]), 0);
+    assert!(begun.elapsed().as_secs() < 20, "{:?}", begun.elapsed());
+}
+
 #[test]
 fn a_profile_needs_a_seed_and_a_name_that_exists() {
     for command in ["resolve", "shrink"] {

@@ -243,8 +243,11 @@ impl<'a> Shrink<'a> {
 
     /// Rounds each number once.
     fn round(&mut self) {
-        let numbers = rounded(&self.plan, self.failure.at).len();
+        let numbers = if self.is_exhausted() { 0 } else { rounded(&self.plan, self.failure.at).len() };
         for number in 0..numbers {
+            if self.is_exhausted() {
+                break;
+            }
             self.keep_first(rounded(&self.plan, self.failure.at).swap_remove(number));
         }
     }
