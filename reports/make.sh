@@ -28,13 +28,10 @@ for form in txt csv json md html svg; do
 done
 
 # Which timers suit a scenario. How long that took is no matter of the sample.
-advise() {
-    "$squall" advise scenarios/cold-start.ron --quiet --form "$1" | sed 's/"wall_ns": [0-9]*/"wall_ns": 0/'
-}
-advise text > "$reports/advise-cold-start.txt"
-advise markdown > "$reports/advise-cold-start.md"
-advise html > "$reports/advise-cold-start.html"
-advise json > "$reports/advise-cold-start.json"
+"$squall" advise scenarios/cold-start.ron --quiet --out "$work/advice" > /dev/null
+for form in txt md html json; do
+    sed 's/"wall_ns": [0-9]*/"wall_ns": 0/' "$work/advice/advice.$form" > "$reports/advise-cold-start.$form"
+done
 
 # What changes where timeouts are drawn from a wider range.
 mkdir "$work/before" "$work/now"

@@ -1,9 +1,10 @@
 //! `squall advise`: finds protocol options and timers that suit a scenario.
 
+use super::files::{create_folder, refuse_unwritable};
 use super::inputs::Scenario;
 use super::numbers::seeds;
 use super::options::{Form, Jobs, Printed};
-use super::run::printed;
+use super::run::{FILED, printed};
 use super::stopwatch::Stopwatch;
 use super::{Failure, Output, Status};
 use crate::advise::{
@@ -12,14 +13,14 @@ use crate::advise::{
 };
 use crate::report::format::{count, counted};
 use crate::report::json::versioned;
-use crate::report::{Host, with_other};
+use crate::report::{Host, text, with_other};
 use crate::runner::{self, Panicked, Progress, trial};
 use crate::study::Trial;
 use serde::Serialize;
 use squall_core::plan::{Cell, Plan};
 use squall_language::scenario;
 use std::ops::Range;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// Arguments of `squall advise`.
 #[derive(Debug, clap::Args)]
@@ -39,6 +40,9 @@ pub(super) struct Arguments {
     /// Show the table of all timers that were tried.
     #[arg(long)]
     all: bool,
+    /// Also write the advice to this folder, in all forms.
+    #[arg(long, value_name = "DIR")]
+    out: Option<PathBuf>,
     #[command(flatten)]
     printed: Printed,
     /// No progress, and nothing on standard error but errors and warnings.
@@ -54,6 +58,10 @@ Examples:
 
 It tries pre-vote, check-quorum, leader stickiness and other timers in the scenario with all its faults. \
 The best change is then run again with other seeds, and recommended only if outages get shorter and nothing gets worse.";
+
+/// The files of `--out`, by their extensions.
+const FILES: [(&str, Form); 4] =
+    [("txt", Form::Text), ("md", Form::Markdown), ("html", Form::Html), ("json", Form::Json)];
 
 /// Seeds of one setting in a piece of work.
 const AT_A_TIME: u64 = 8;
@@ -78,6 +86,14 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
     let scenario = Scenario::read(&arguments.file, output)?;
     let plan = &scenario.plan;
     refuse(&scenario, arguments)?;
+    if let Some(out) = &arguments.out {
+        output.files().writes_into(
+            "--out",
+            out,
+            FILES.map(|(extension, _)| format!("advice.{extension}")),
+        )?;
+        refuse_unwritable("--out", out)?;
+    }
     let mut left_out = Vec::new();
     let (candidates, horizon) = candidates(plan, &mut left_out);
     runner::report_when_interrupted();
@@ -104,12 +120,18 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
     let wall_ns = watch.nanos();
     let file = scenario.name();
     let whose = format!("{file}{}", with_other(scenario.plan.cluster.implementation));
-    output.print(match arguments.printed.form() {
-        Form::Text => advice.render(&whose, arguments.all, &printed(output)),
+    let render = |form, layout: &text::Form<'_>| match form {
+        Form::Text => advice.render(&whose, arguments.all, layout),
         Form::Markdown => advice.markdown(&whose),
         Form::Html => advice.html(&whose),
         Form::Json => document(&advice, &file, &Host { wall_ns }),
-    })?;
+    };
+    output.print(render(arguments.printed.form(), &printed(output)))?;
+    if let Some(out) = &arguments.out {
+        create_folder(out)?;
+        let files = FILES.map(|(extension, form)| (extension, render(form, &FILED)));
+        runner::write_together(out, Path::new("advice"), &files).map_err(anyhow::Error::from)?;
+    }
     Ok(Status::Held)
 }
 
