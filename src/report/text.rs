@@ -314,9 +314,14 @@ impl Page<'_> {
             self.wrapped_note(&format!("skipped {first}{more}: {why}"));
         }
         let scripted = report.faults.iter().filter(|fault| matches!(fault.source, FaultSource::Fault(_)));
-        let mut outcomes = scripted.filter_map(|fault| Some((&fault.name, fault.outcome.as_ref()?)));
-        if let Some((name, outcome)) = outcomes.find(|(_, it)| it.starts_with("refused")) {
-            self.wrapped_note(&format!("{name} was {outcome}"));
+        let outcomes = scripted.filter_map(|fault| Some((&fault.name, fault.outcome.as_ref()?)));
+        let mut refused = outcomes.filter(|(_, it)| it.starts_with("refused"));
+        if let Some((name, outcome)) = refused.next() {
+            let more = match refused.count() {
+                0 => String::new(),
+                more => format!("; {more} more refused, see --full"),
+            };
+            self.wrapped_note(&format!("{name} was {outcome}{more}"));
         }
         let of_storms = report.faults.iter().filter(|fault| matches!(fault.source, FaultSource::Storm(_)));
         let skipped = of_storms.filter(|fault| fault.from_ns.is_none()).count() as u64;

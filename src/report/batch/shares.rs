@@ -101,8 +101,8 @@ impl Standstills {
         });
         let total = short(self.total);
         format!(
-            "periods with a leader in which clients waited longer than the minimum election timeout and nothing was \
-             committed; {total} in total{longest}"
+            "periods with a leader in which clients waited longer than the minimum election timeout and no entry \
+             took effect; {total} in total{longest}"
         )
     }
 }
