@@ -254,8 +254,12 @@ func (out *Effects) Transferred(to ID, step Step) {
 func (out *Effects) Changed(change Change, step Step) {
 	out.u8(tagChange)
 	out.u8(uint8(change.What))
-	out.u32(uint32(change.Node))
-	out.u32(uint32(change.New))
+	if change.What == SetVoters {
+		out.u64(change.voters)
+	} else {
+		out.u32(uint32(change.Node))
+		out.u32(uint32(change.New))
+	}
 	out.u8(uint8(step))
 }
 

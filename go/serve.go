@@ -85,6 +85,9 @@ func (about *About) text() Text {
 	if about.Files != "" {
 		text = fmt.Appendf(text, "files %s\n", about.Files)
 	}
+	if about.MoreChanges {
+		text = append(text, "offers AddVoter, Demote, SetVoters\n"...)
+	}
 	lacks := make([]string, 0, len(about.Lacks))
 	for what, why := range about.Lacks {
 		lacks = append(lacks, oneLine(what)+"\t"+oneLine(why))

@@ -81,10 +81,22 @@ type Campaign struct{}
 // Change asks a leader for other members.
 type Change struct {
 	What ChangeKind
-	// Node is the server that is added, promoted or removed; of [Replace] the one that goes.
+	// Node is the server that is added, promoted, demoted or removed; of [Replace] the one that goes.
 	Node ID
 	// New is the server that takes its place.
 	New ID
+	// One bit for each voter of SetVoters.
+	voters uint64
+}
+
+// Voters returns the voters that [SetVoters] asks for, in ascending order.
+func (change Change) Voters() (voters []ID) {
+	for id := range ID(64) {
+		if change.voters>>id&1 == 1 {
+			voters = append(voters, id)
+		}
+	}
+	return voters
 }
 
 // ChangeKind is a way to change the members.
@@ -96,6 +108,12 @@ const (
 	Promote
 	Remove
 	Replace
+	// AddVoter makes a server a voter at once, even if it is down. It and those below come only with [About.MoreChanges].
+	AddVoter
+	// Demote makes a voter a learner.
+	Demote
+	// SetVoters makes [Change.Voters] the voters, and removes all other voters.
+	SetVoters
 )
 
 // SnapshotTaken brings what [Effects.TakeSnapshot] asked for.
@@ -130,6 +148,8 @@ type About struct {
 	// Files gives each server the folder [Folder] for its snapshots. Each Sync there is a write, and blocks a goroutine of your own
 	// until it is durable. In Step and in a boot it returns at once, and [Effects.Written] names the write.
 	Files FileSystem
+	// MoreChanges says that it takes [AddVoter], [Demote] and [SetVoters]. Without it, scenarios that ask for them are refused.
+	MoreChanges bool
 }
 
 // Folder is the only place for files: see [About.Files].

@@ -32,6 +32,23 @@ func TestMembersReadBackAsWritten(t *testing.T) {
 	}
 }
 
+func TestChangesAreReportedAsTheyCame(t *testing.T) {
+	addVoter := []byte{byte(AddVoter), 7, 0, 0, 0, 0, 0, 0, 0}
+	setVoters := []byte{byte(SetVoters), 0b1010, 0, 0, 0, 0, 0, 0, 0x80}
+	var change Change
+	for _, bytes := range [][]byte{addVoter, setVoters} {
+		var out Effects
+		change = (&reader{bytes}).input(inputChange).(Change)
+		out.Changed(change, Done)
+		if reported := out.bytes[1 : len(out.bytes)-1]; !reflect.DeepEqual(reported, bytes) {
+			t.Fatalf("%v became %v", bytes, reported)
+		}
+	}
+	if voters := change.Voters(); !reflect.DeepEqual(voters, []ID{1, 3, 63}) {
+		t.Fatalf("%v", voters)
+	}
+}
+
 // A store whose write blocks until it is durable, and a timer: what software with goroutines consists of.
 type blocking struct{ saved chan Write }
 

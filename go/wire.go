@@ -68,7 +68,11 @@ func (from *reader) input(tag uint8) Input {
 	case inputCampaign:
 		return Campaign{}
 	case inputChange:
-		return Change{ChangeKind(from.u8()), from.id(), from.id()}
+		what := ChangeKind(from.u8())
+		if what == SetVoters {
+			return Change{What: what, voters: from.u64()}
+		}
+		return Change{What: what, Node: from.id(), New: from.id()}
 	case inputSnapshotTaken:
 		return SnapshotTaken{from.u64(), slices.Clone(from.bytes)}
 	}

@@ -5,6 +5,7 @@
 //! package go.etcd.io/raft/v3 v3.7.0
 //! kind 5 RequestVote free MsgVote
 //! files journaled
+//! offers AddVoter, Demote, SetVoters
 //! lacks priorities<TAB>it has no priorities
 //! ```
 
@@ -14,8 +15,11 @@ use squall::replica::{Call, Function};
 /// The version of what is said between Squall and modules.
 const VERSION: &str = "1";
 
+/// The changes of the members that a module gets only if it offers them.
+pub(super) const MORE_CHANGES: &str = "AddVoter, Demote, SetVoters";
+
 /// What a module is.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct About {
     pub(super) package: String,
     pub(super) kinds: Vec<Kind>,
@@ -23,6 +27,8 @@ pub(super) struct About {
     pub(super) lacks: Vec<(String, String)>,
     /// The kind of file system that it wants, if any.
     pub(super) files: Option<Naming>,
+    /// Whether it offers [`MORE_CHANGES`].
+    pub(super) has_more_changes: bool,
 }
 
 /// A kind of message.
@@ -54,7 +60,7 @@ impl About {
             ),
             None => return Err("it does not say which version of Squall's interface it speaks".into()),
         }
-        let mut about = Self { package: String::new(), kinds: Vec::new(), lacks: Vec::new(), files: None };
+        let mut about = Self::default();
         for line in lines {
             let wrong = || format!("it says of itself `{line}`, which means nothing");
             let (word, rest) = line.split_once(' ').ok_or_else(wrong)?;
@@ -63,6 +69,7 @@ impl About {
                 "kind" => about.kinds.push(kind(rest).ok_or_else(wrong)?),
                 "files" if rest == "journaled" => about.files = Some(Naming::Journaled),
                 "files" if rest == "posix" => about.files = Some(Naming::Posix),
+                "offers" if rest == MORE_CHANGES => about.has_more_changes = true,
                 "lacks" => {
                     let (switch, why) = rest.split_once('\t').ok_or_else(wrong)?;
                     about.lacks.push((switch.into(), why.into()));
@@ -126,10 +133,8 @@ mod tests {
             binds: false,
         };
         let lacks = vec![("priorities".into(), "none".into())];
-        assert_eq!(
-            About::read(text),
-            Ok(About { package: "a/b v1".into(), kinds: vec![kind], lacks, files: Some(Naming::Posix) })
-        );
+        let (package, kinds, files) = ("a/b v1".into(), vec![kind], Some(Naming::Posix));
+        assert_eq!(About::read(text), Ok(About { package, kinds, lacks, files, has_more_changes: false }));
     }
 
     #[test]
@@ -142,6 +147,7 @@ mod tests {
             ("squall 1\nkind 128 Heartbeat free x\n", "`kind 128"),
             ("squall 1\nkind 7 Propose free x\n", "`kind 7 Propose"),
             ("squall 1\nfiles fat\n", "`files fat`"),
+            ("squall 1\noffers Configure\n", "`offers Configure`"),
             ("squall 1\nhello\n", "`hello`"),
         ] {
             let error = About::read(text).expect_err(text);

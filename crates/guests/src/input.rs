@@ -44,9 +44,10 @@ pub(super) fn input(now: LocalTime, input: &Input<'_>, out: &mut Vec<u8>) {
                 Change::Promote(node) => (1, node.0, 0),
                 Change::Remove(node) => (2, node.0, 0),
                 Change::Replace { old, new } => (3, old.0, new.0),
-                Change::AddVoter(_) | Change::Demote(_) | Change::SetVoters(_) => {
-                    unreachable!("scenarios ask only Squall's Raft for these")
-                }
+                Change::AddVoter(node) => (4, node.0, 0),
+                Change::Demote(node) => (5, node.0, 0),
+                // One bit for each voter takes the place of the two nodes.
+                Change::SetVoters(voters) => (6, voters.halves()[0], voters.halves()[1]),
             };
             out.extend([CHANGE, which]);
             out.extend(node.to_le_bytes());

@@ -5,7 +5,7 @@ use super::shape::Shape;
 use squall::ids::{Index, NodeId, RequestId, Term, WriteId};
 use squall::replica::{
     Abort, Bytes, Change, ChangeStep, Effect, Effects, HardState, Members, Membership, NoChange, NoTransfer,
-    ReadRight, Refusal, Role, Status, TransferStep, VoteRefusal, Write,
+    ReadRight, Refusal, Role, Status, TransferStep, VoteRefusal, Voters, Write,
 };
 use squall::time::LocalTime;
 
@@ -271,12 +271,20 @@ fn transfer_step(from: &mut Reader<'_>) -> Read<TransferStep> {
 }
 
 fn change(from: &mut Reader<'_>) -> Read<Change> {
-    let (which, node, new) = (from.u8()?, from.somebody()?, from.node()?);
+    let which = from.u8()?;
+    if which == 6 {
+        let bits = from.u64()?;
+        let nodes = (1..=Voters::LAST.0).filter(|node| bits >> node & 1 == 1).map(NodeId).collect();
+        return Ok(Change::SetVoters(Voters::new(nodes).expect("no node is above the last")));
+    }
+    let (node, new) = (from.somebody()?, from.node()?);
     match (which, new) {
         (0, _) => Ok(Change::AddLearner(node)),
         (1, _) => Ok(Change::Promote(node)),
         (2, _) => Ok(Change::Remove(node)),
         (3, Some(new)) => Ok(Change::Replace { old: node, new }),
+        (4, _) => Ok(Change::AddVoter(node)),
+        (5, _) => Ok(Change::Demote(node)),
         _ => Err(Wrong::Senseless("it speaks of a change that there is not".into())),
     }
 }

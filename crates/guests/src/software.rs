@@ -1,6 +1,6 @@
 //! A module as software for Squall.
 
-use super::about::Kind;
+use super::about::{Kind, MORE_CHANGES};
 use super::module::Loaded;
 use super::node::Node;
 use squall::adapters::{Guests, Own};
@@ -125,6 +125,10 @@ impl Software for Guest {
 
     fn lacks(&self) -> &[(&'static str, &'static str)] {
         &self.lacks
+    }
+
+    fn offers(&self) -> &[&'static str] {
+        if self.loaded.about.has_more_changes { &[MORE_CHANGES] } else { &[] }
     }
 
     fn capture_output(&self) -> Option<Receiver<Vec<u8>>> {
