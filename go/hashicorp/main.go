@@ -19,10 +19,11 @@ func main() {}
 func init() {
 	const oneCall = "the transport has one append in flight to each follower"
 	squall.Serve(squall.About{
-		Package:    "github.com/hashicorp/raft v1.8.0",
-		Kinds:      kinds,
-		Goroutines: true,
-		Files:      squall.FileSystem(files),
+		Package:     "github.com/hashicorp/raft v1.8.0",
+		Kinds:       kinds,
+		Goroutines:  true,
+		MoreChanges: true,
+		Files:       squall.FileSystem(files),
 		Lacks: map[string]string{
 			"sticky: true, check_quorum: false": "leaders always check their quorum",
 			"eager_votes: true":                 "a candidate asks for votes once its term is durable",

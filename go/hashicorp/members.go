@@ -14,7 +14,6 @@ import (
 // A new voter has this many election timeouts to catch up.
 const catchUpTimeouts = 20
 
-// The library changes one server at a time, so a replacement adds the new voter and then removes the old one.
 func (node *node) changeMembers(change squall.Change) {
 	if node.raft.State() != raft.Leader {
 		node.out.Changed(change, squall.Refused)
@@ -27,24 +26,53 @@ func (node *node) changeMembers(change squall.Change) {
 	}
 	node.isChanging = true
 	node.out.Changed(change, squall.Begun)
-	var err error
-	switch change.What {
-	case squall.AddLearner:
-		err = node.addLearner(change.Node)
-	case squall.Promote:
-		err = node.addVoter(change.Node, change)
-	case squall.Replace:
-		err = node.addVoter(change.New, change)
-	}
-	if err == nil && (change.What == squall.Remove || change.What == squall.Replace) {
-		err = node.raft.RemoveServer(serverID(change.Node), 0, 0).Error()
-	}
+	err := node.carryOutChange(change)
 	node.isChanging = false
 	if err == nil {
 		node.out.Changed(change, squall.Done)
 	} else {
 		node.out.Changed(change, squall.Aborted)
 	}
+}
+
+func (node *node) carryOutChange(change squall.Change) error {
+	id := change.Node
+	switch change.What {
+	case squall.AddLearner:
+		return node.addLearner(id)
+	case squall.Promote:
+		return node.addVoter(id, change)
+	case squall.AddVoter:
+		return node.raft.AddVoter(serverID(id), address(id), 0, 0).Error()
+	case squall.Demote:
+		return node.raft.DemoteVoter(serverID(id), 0, 0).Error()
+	case squall.Remove:
+		return node.raft.RemoveServer(serverID(id), 0, 0).Error()
+	case squall.Replace:
+		return node.exchangeVoters([]squall.ID{change.New}, []squall.ID{id}, change)
+	}
+	voters := change.Voters()
+	going := slices.DeleteFunc(slices.Clone(node.store.members().Voters), func(id squall.ID) bool { return slices.Contains(voters, id) })
+	// The leader goes last, since it steps down then.
+	if at := slices.Index(going, node.id); at >= 0 {
+		going = append(slices.Delete(going, at, at+1), node.id)
+	}
+	return node.exchangeVoters(voters, going, change)
+}
+
+// The library changes one server at a time, so this adds the new voters and then removes the old ones.
+func (node *node) exchangeVoters(coming, going []squall.ID, change squall.Change) error {
+	for _, id := range coming {
+		if err := node.addVoter(id, change); err != nil {
+			return err
+		}
+	}
+	for _, id := range going {
+		if err := node.raft.RemoveServer(serverID(id), 0, 0).Error(); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (node *node) canChange(change squall.Change) bool {
@@ -56,6 +84,12 @@ func (node *node) canChange(change squall.Change) bool {
 		return isLearner
 	case squall.Remove:
 		return isLearner || isVoter && len(node.store.members().Voters) > 1
+	case squall.AddVoter:
+		return !isVoter
+	case squall.Demote:
+		return isVoter && len(node.store.members().Voters) > 1
+	case squall.SetVoters:
+		return len(change.Voters()) > 0
 	}
 	return isVoter && change.New != change.Node
 }
