@@ -12,14 +12,14 @@ func main() {}
 
 func init() {
 	squall.Serve(squall.About{
-		Package: "go.etcd.io/raft/v3 v3.7.0",
-		Kinds:   kinds(),
+		Package:     "go.etcd.io/raft/v3 v3.7.0",
+		Kinds:       kinds(),
+		MoreChanges: true,
 		Lacks: map[string]string{
 			"sticky: true, check_quorum: false": "nodes are sticky exactly if leaders check their quorum",
 			"max_early_bytes":                   "a follower keeps no entries that come early",
 			"read: Lease, max_drift":            "leases are not shortened by what clocks may differ",
 			"priorities":                        "it has no priorities",
-			"membership: Single":                "two changes at once go through a joint configuration",
 		},
 	}, boot)
 }

@@ -38,7 +38,7 @@ type node struct {
 	snapshots  snapshots
 	reads      reads
 	transfer   squall.ID
-	change     *squall.Change
+	change     *change
 	hasStepped bool
 	scratch    []squall.Entry
 	bytes      []byte
@@ -140,11 +140,14 @@ func (node *node) Step(now time.Duration, input squall.Input, out *squall.Effect
 	case squall.Campaign:
 		node.step(&pb.Message{Type: pb.MsgTimeoutNow.Enum(), From: new(uint64(node.id)), Term: new(*node.inside.term)})
 	case squall.Change:
-		node.changeMembers(input, out)
+		node.beginChange(input, now, out)
 	case squall.SnapshotTaken:
 		node.snapshotTaken(&input, out)
 	}
 	node.carryOut(now, out)
+	for node.advanceChange(now, out) {
+		node.carryOut(now, out)
+	}
 	before := node.ticks.shown
 	node.redraw()
 	hasChanged := before != node.ticks.shown
@@ -232,8 +235,7 @@ func (node *node) lookAfterWishes(hasChanged bool, out *squall.Effects) {
 		node.transfer = 0
 	}
 	if node.change != nil && *node.inside.state != raft.StateLeader {
-		out.Changed(*node.change, squall.Aborted)
-		node.change = nil
+		node.endChange(squall.Aborted, out)
 	}
 }
 

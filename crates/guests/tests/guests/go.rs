@@ -95,6 +95,19 @@ fn etcd_changes_its_members() {
 }
 
 #[test]
+fn only_modules_that_offer_them_get_more_changes() {
+    let (Some(etcd), Some(hashicorp), Some(example)) = (etcd(), hashicorp(), example()) else { return };
+    let joint = "crates/guests/tests/more-changes.ron";
+    let single = concat!(env!("CARGO_TARGET_TMPDIR"), "/single-changes.ron");
+    std::fs::write(single, include_str!("../more-changes.ron").replace("Joint", "Single")).expect("a file");
+    for (scenario, module) in [(joint, etcd), (single, etcd), (single, hashicorp)] {
+        let (code, text) = squall(&["run", scenario], module);
+        assert_eq!(code, Some(0), "{text}");
+    }
+    assert_finds(joint, example, "`AddVoter, Demote, SetVoters`");
+}
+
+#[test]
 fn explain_names_the_voters() {
     let openraft = cfg!(feature = "openraft").then_some(Path::new("OpenRaft"));
     for implementation in [etcd(), hashicorp(), openraft].into_iter().flatten() {
