@@ -137,7 +137,7 @@ func (node *node) proposeMembers(to squall.Members, out *squall.Effects) bool {
 // Whether a learner has nine tenths of the log, as etcd wants it before it lets one vote.
 func (node *node) hasCaughtUp(learner squall.ID) (has bool) {
 	node.raw.WithProgress(func(id uint64, _ raft.ProgressType, progress tracker.Progress) {
-		has = has || id == uint64(learner) && 10*progress.Match >= 9*node.last()
+		has = has || id == uint64(learner) && 10*progress.Match >= 9*node.last
 	})
 	return has
 }

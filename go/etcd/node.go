@@ -30,8 +30,8 @@ type node struct {
 	term, vote uint64
 	members    squall.Members
 	isVoter    bool
-	// The last entry that was applied.
-	applied uint64
+	// The last entry that was written, and the last one that was applied.
+	last, applied uint64
 	// The write of a leader's snapshot, until it is durable.
 	installing squall.Write
 	incoming   incoming
@@ -40,6 +40,7 @@ type node struct {
 	transfer   squall.ID
 	change     *change
 	hasStepped bool
+	received   received
 	scratch    []squall.Entry
 	bytes      []byte
 }
@@ -70,6 +71,7 @@ func boot(boot squall.Boot, out *squall.Effects) (squall.Node, error) {
 	if node.raw, err = newRawNode(node.config()); err != nil {
 		return nil, err
 	}
+	node.last, _ = store.LastIndex()
 	node.inside = look(node.raw)
 	node.isVoter = isVoter(node.id, &node.members)
 	if node.members.Index > 0 {
@@ -173,14 +175,13 @@ func (node *node) receive(frame *squall.Receive, out *squall.Effects) {
 			return
 		}
 	}
-	message := decode(frame.Kind, frame.Term, data)
-	if message == nil || !makesSense(message, *node.inside.term, node.last()) {
+	message := node.decode(frame, data)
+	if message == nil || !makesSense(message, *node.inside.term, node.last) {
 		return
 	}
 	if node.installing != 0 && message.GetType() == pb.MsgTimeoutNow {
 		return
 	}
-	message.From, message.To = new(uint64(frame.From)), new(uint64(node.id))
 	node.noteRefusal(message, out)
 	node.step(message)
 }
@@ -209,7 +210,7 @@ func (node *node) propose(input *squall.Propose, out *squall.Effects) {
 		return
 	}
 	// Nothing was proposed since what was there was written.
-	out.Accepted(input.Request, node.last()+1, *node.inside.term)
+	out.Accepted(input.Request, node.last+1, *node.inside.term)
 }
 
 func (node *node) handOver(to squall.ID, out *squall.Effects) {
@@ -237,11 +238,6 @@ func (node *node) lookAfterWishes(hasChanged bool, out *squall.Effects) {
 	if node.change != nil && *node.inside.state != raft.StateLeader {
 		node.endChange(squall.Aborted, out)
 	}
-}
-
-func (node *node) last() uint64 {
-	last, _ := node.store.LastIndex()
-	return last
 }
 
 // Hands the library a message. What can't be used is dropped, as any message may be.
@@ -308,7 +304,7 @@ func (node *node) write(message *pb.Message, out *squall.Effects) {
 	}
 	if entries := message.GetEntries(); len(entries) > 0 {
 		first := entries[0].GetIndex()
-		if first <= node.last() {
+		if first <= node.last {
 			out.TruncateFrom(first)
 		}
 		node.nameMembers(entries)
@@ -316,6 +312,7 @@ func (node *node) write(message *pb.Message, out *squall.Effects) {
 		if err := node.store.Append(entries); err != nil {
 			panic(err)
 		}
+		node.last, _ = node.store.LastIndex()
 	}
 }
 
@@ -360,7 +357,7 @@ func (node *node) show(now time.Duration, out *squall.Effects) {
 		Role:   [...]squall.Role{squall.Follower, squall.Candidate, squall.Leader, squall.PreCandidate}[*in.state],
 		Term:   *in.term,
 		Leader: squall.ID(*in.lead),
-		Last:   node.last(),
+		Last:   node.last,
 		Commit: *in.committed,
 	}
 }

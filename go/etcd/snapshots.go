@@ -142,7 +142,7 @@ func (node *node) install(snapshot *pb.Snapshot, out *squall.Effects) {
 	node.installing = out.WriteSnapshot(whole)
 	out.RestoreSnapshot(whole)
 	out.MembersAre(node.members)
-	node.applied = whole.Index
+	node.last, node.applied = whole.Index, whole.Index
 	node.snapshots.bytes, node.snapshots.asked, node.snapshots.write = 0, 0, 0
 	node.snapshots.named = node.members.Index
 }
@@ -171,13 +171,11 @@ func (all *snapshots) reportFailures(node *node, now time.Duration) {
 	if len(all.sent) == 0 {
 		return
 	}
-	progress := node.raw.Status().Progress
 	for _, to := range sortedKeys(all.sent) {
 		it := all.sent[to]
-		isOpen := progress[uint64(to)].State == tracker.StateSnapshot
 		switch {
 		case now-it.at < it.patience:
-		case isOpen:
+		case node.raw.Status().Progress[uint64(to)].State == tracker.StateSnapshot:
 			node.raw.ReportSnapshot(uint64(to), raft.SnapshotFailure)
 			all.sent[to] = sent{it.at, 2 * it.patience}
 		default:

@@ -36,7 +36,7 @@ func (node *node) refusal(message *pb.Message, isPreVote bool) (squall.Why, bool
 			return squall.LeaderCurrent, true
 		}
 	}
-	last := node.last()
+	last := node.last
 	term, _ := node.store.Term(last)
 	isBehind := message.GetLogTerm() < term || message.GetLogTerm() == term && message.GetIndex() < last
 	return squall.LogBehind, isBehind

@@ -81,8 +81,17 @@ func encode(bytes []byte, message *pb.Message) []byte {
 	return bytes
 }
 
-// Reads a message of a sender in this term; nil for what no server sends. Any bytes may come.
-func decode(kind uint8, term uint64, bytes []byte) *pb.Message {
+// A received message, with the values that its fields point to.
+type received struct {
+	message                                            pb.Message
+	of                                                 pb.MessageType
+	from, to, term, logTerm, index, commit, rejectHint uint64
+	reject                                             bool
+}
+
+// Decodes the message in these bytes of a frame; nil for what no server sends. Any bytes may come. The message is good until the next call.
+func (node *node) decode(frame *squall.Receive, bytes []byte) *pb.Message {
+	kind, term := frame.Kind, frame.Term
 	if kind == emptyAppend {
 		kind = uint8(pb.MsgApp)
 	}
@@ -109,19 +118,16 @@ func decode(kind uint8, term uint64, bytes []byte) *pb.Message {
 	if (term == 0) != (of == pb.MsgReadIndex) {
 		return nil
 	}
-	// The numbers lie beside the message, so that all takes one allocation.
-	whole := &struct {
-		message                                  pb.Message
-		of                                       pb.MessageType
-		term, logTerm, index, commit, rejectHint uint64
-	}{of: of, term: term}
+	whole := &node.received
+	if of == pb.MsgReadIndex {
+		// The only message that the library keeps beyond the step.
+		whole = new(received)
+	}
+	*whole = received{of: of, from: uint64(frame.From), to: uint64(node.id), term: term, reject: flags&rejects != 0}
 	message := &whole.message
-	message.Type, message.Term = &whole.of, &whole.term
+	message.Type, message.From, message.To, message.Term, message.Reject = &whole.of, &whole.from, &whole.to, &whole.term, &whole.reject
 	whole.logTerm, whole.index, whole.commit, whole.rejectHint = number(), number(), number(), number()
 	message.LogTerm, message.Index, message.Commit, message.RejectHint = &whole.logTerm, &whole.index, &whole.commit, &whole.rejectHint
-	if flags&rejects != 0 {
-		message.Reject = new(true)
-	}
 	if flags&hasContext != 0 {
 		length := number()
 		if length > uint64(len(bytes)) {
@@ -135,11 +141,14 @@ func decode(kind uint8, term uint64, bytes []byte) *pb.Message {
 		if len(entries) == 0 || of != pb.MsgApp {
 			return nil
 		}
+		message.Entries = make([]*pb.Entry, len(entries))
 		for i, entry := range entries {
-			if _, ok := squall.DecodeMembers(entry.Data); entry.Kind == squall.Membership && !ok {
-				return nil
+			if entry.Kind == squall.Membership {
+				if _, ok := squall.DecodeMembers(entry.Data); !ok {
+					return nil
+				}
 			}
-			message.Entries = append(message.Entries, unwire(entry, message.GetIndex()+1+uint64(i)))
+			message.Entries[i] = unwire(entry, message.GetIndex()+1+uint64(i))
 		}
 	} else if flags&hasSnapshot != 0 {
 		message.Snapshot = &pb.Snapshot{}
@@ -208,8 +217,7 @@ func (node *node) send(message *pb.Message, after squall.Write, now time.Duratio
 		out.Transferred(to, squall.Asked)
 	case pb.MsgReadIndex, pb.MsgReadIndexResp:
 		// The library has what is asked in an entry of its own.
-		message = proto.Clone(message).(*pb.Message)
-		message.Context, message.Entries = message.GetEntries()[0].GetData(), nil
+		message = &pb.Message{Type: message.Type, Term: message.Term, Index: message.Index, Context: message.GetEntries()[0].GetData()}
 	}
 	node.bytes = encode(node.bytes[:0], message)
 	if of == pb.MsgSnap {
