@@ -12,8 +12,19 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
-// As many appends may be on their way to a follower as etcd has by default.
-const usualInflight = 512
+// Returns the maximum number of appends in flight to a follower: the scenario's, or else etcd's default of 512.
+//
+// Tiny messages get a smaller window. A leader sends its whole window again after each rejected append, so where messages overtake each
+// other a run would otherwise need millions of them.
+func maxInflight(options *squall.Options) int {
+	switch {
+	case options.MaxInflight > 0:
+		return int(options.MaxInflight)
+	case options.MaxBatchBytes < 1024:
+		return 64
+	}
+	return 512
+}
 
 type node struct {
 	id      squall.ID
@@ -98,10 +109,6 @@ func (node *node) config() *raft.Config {
 	if options.ReadBy == squall.ReadByLease {
 		readOnly = raft.ReadOnlyLeaseBased
 	}
-	inflight := int(options.MaxInflight)
-	if inflight == 0 {
-		inflight = usualInflight
-	}
 	return &raft.Config{
 		ID:                 uint64(node.id),
 		ElectionTick:       node.ticks.least,
@@ -113,7 +120,7 @@ func (node *node) config() *raft.Config {
 		MaxSizePerMsg:             min(uint64(options.MaxBatchBytes), orAll(options.MaxInflightBytes)),
 		MaxCommittedSizePerReady:  math.MaxUint64,
 		MaxUncommittedEntriesSize: orAll(options.MaxUncommittedBytes),
-		MaxInflightMsgs:           inflight,
+		MaxInflightMsgs:           maxInflight(options),
 		MaxInflightBytes:          uint64(options.MaxInflightBytes),
 		// Leases rest on it.
 		CheckQuorum:       options.CheckQuorum || options.ReadBy == squall.ReadByLease,
