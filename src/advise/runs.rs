@@ -1,13 +1,14 @@
 //! The results of a plan over some seeds, and whether they are better than those of another plan.
 //!
 //! **A change helps only if it clearly does**: over the same seeds outages are shorter by more than luck explains, and there are neither
-//! more elections nor more failed operations.
+//! more elections nor more failed operations. Nor may more scripted faults be skipped: then the runs had less to cope with.
 
 use crate::report::paired::{ERROR, Pairs};
 use crate::report::{Report, RunVerdict};
 use serde::Serialize;
 use squall_core::statistics::{Interval, mean};
 use squall_core::time::Duration;
+use squall_core::trace::FaultSource;
 
 /// The means of some runs.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
@@ -31,6 +32,8 @@ pub struct Runs {
     pub operations: Vec<(u64, u64)>,
     /// How often a node became leader.
     pub elections: Vec<u64>,
+    /// How many scripted faults never began.
+    pub skipped: Vec<u64>,
     /// Whether a rule of safety was broken in one of them, or the software panicked.
     pub is_unsafe: bool,
     /// The reason of each run that did not pass.
@@ -44,6 +47,8 @@ impl Runs {
         self.unserved.push(unserved.fold(0, u64::saturating_add));
         self.operations.push((report.service.done, report.service.invoked));
         self.elections.push(report.counters.elections);
+        let scripted = report.faults.iter().filter(|fault| matches!(fault.source, FaultSource::Fault(_)));
+        self.skipped.push(scripted.filter(|fault| fault.from_ns.is_none()).count() as u64);
         self.is_unsafe |= report.verdict >= RunVerdict::Panicked;
         self.failures.extend(report.failed().then(|| report.reason().unwrap_or_default()));
     }
@@ -93,5 +98,6 @@ impl Runs {
             && (present.is_unsafe || !self.is_unsafe)
             && !Pairs::new(&failed(present), &failed(self)).rose(0.0, ERROR / 2.0)
             && !Pairs::new(&present.elections, &self.elections).rose(0.0, ERROR / 2.0)
+            && !Pairs::new(&present.skipped, &self.skipped).rose(0.0, ERROR / 2.0)
     }
 }

@@ -282,3 +282,17 @@ fn longer_timeouts_are_no_cure_for_stalled_disks() {
     let text = stdout(&squall(["explain", &file]));
     assert!(text.contains("Nothing that was tried clearly helps."), "{text}");
 }
+
+/// With long timeouts nobody leads in time for the change, so the crash that waits for it never comes.
+#[test]
+fn a_change_that_keeps_a_fault_from_happening_does_not_help() {
+    let (_folder, file) = written(
+        r#"(format: 1, name: "early", duration: "6s", cluster: (voters: 1, spares: 1), clients: (count: 1),
+            faults: [(at: "400ms", do: AddLearner(Node(2))), (when: Changed(1), do: Crash(Node(1)))])"#,
+    );
+    let text = stdout(&squall(["explain", &file]));
+    assert!(
+        text.contains("What would have helped") && !text.contains("With election timeouts from 750ms"),
+        "{text}"
+    );
+}
