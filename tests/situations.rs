@@ -282,7 +282,7 @@ fn clients_that_wait_for_a_silent_node_are_put_down_to_its_fault() {
 #[test]
 fn a_failed_state_names_the_nodes_that_made_it_fail() {
     let plan = situation("", r#"(at: "2s", do: Crash(Node(3)))"#, "InState(state: Down, at_most: 0)");
-    let why = "at 2.000s the state held for n3; the expectation was met for 2.00s from 0.000s on";
+    let why = "at 2.000s the state held for n3";
     assert_eq!(report(&plan, 0).expectations[0].why, why);
     let plan = situation("", r#"(at: "2s", do: Crash(Node(3)))"#, "InState(state: Up)");
     assert_eq!(report(&plan, 0).expectations[0].why, why.replace("held", "did not hold"));

@@ -46,6 +46,8 @@ pub enum NodeState {
     NoProgress,
     /// Its log lacks entries that it knew to be committed before a restart.
     LostEntries,
+    /// Its own list of members lacks it: it knows of its removal, or has yet to learn that it was added.
+    Unlisted,
 }
 
 impl fmt::Display for NodeState {

@@ -141,6 +141,7 @@ impl Facts {
             NodeState::Learner => self.members.learns(id),
             NodeState::NoMember => !self.members.contains(id),
             NodeState::Lists(node) => host.members().is_some_and(|own| own.contains(node)),
+            NodeState::Unlisted => host.members().is_some_and(|own| !own.contains(id)),
             NodeState::Joint => host.members().is_some_and(|own| own.is_joint()),
             NodeState::Behind(entries) => self.members.contains(id) && lacks(self.committed, entries),
             NodeState::Backlog(entries) => host.last_entry().is_some_and(|(_, last)| lacks(last, entries)),

@@ -84,7 +84,7 @@ impl InState {
                 } else {
                     format!("held for {nodes}")
                 };
-                Err(Miss::Failed(format!("at {} the state {found}; {why}", moment(at))))
+                Err(Miss::Failed(format!("at {} the state {found}", moment(at))))
             }
             (Some(least), Some((length, _)), _) if length >= least => Ok(why),
             (Some(least), Some((length, from)), _) => Err(Miss::Failed(format!(

@@ -37,6 +37,9 @@ impl Run<'_> {
             Some((what, second)) if lasts => {
                 (format!("{what} ({}), so {obstacle} after {why}", second.name), first)
             }
+            Some((what, second)) if second.from_ns == Some(election.from.nanos()) => {
+                (format!("{why} and {what}, so {obstacle}"), Some(second))
+            }
             Some((what, second)) => (format!("{why}; then {obstacle}: {what}"), Some(second)),
             None => match self.unbootable_during(election) {
                 Some(nodes) => (format!("{why}; then {obstacle}: {nodes} could not start from disk"), first),

@@ -4,6 +4,8 @@ use super::suspects::{self, Suspicion};
 use super::{Blame, Run, half};
 use crate::report::{FaultSpan, Lag, Leadership};
 use squall_core::ids::{NodeId, NodeSet};
+use squall_core::plan::Action;
+use squall_core::replica::Traffic;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::ActionKind;
 
@@ -59,8 +61,17 @@ impl Run<'_> {
                 && lag.to.is_none())
             .then(|| Suspicion::certain(0, "its disk had rotted"))
         });
+        // Snapshots matter only to a member that is behind already.
+        let starves = |fault: &FaultSpan| {
+            let withholds =
+                matches!(self.action(fault), Some(Action::Starve { kind: Traffic::Snapshots, .. }));
+            (withholds && first.is_some() && fault.nodes.contains(lag.node) && self.plan.takes_snapshots())
+                .then(|| Suspicion::certain(3, format!("{} received no snapshots", lag.node)))
+        };
         rot.or_else(|| {
-            self.responsible((from, to), half(to.since(from)), |fault| self.holds_back(fault, lag.node, from))
+            let suspect =
+                |fault: &FaultSpan| self.holds_back(fault, lag.node, from).or_else(|| starves(fault));
+            self.responsible((from, to), half(to.since(from)), suspect)
         })
     }
 
@@ -95,15 +106,17 @@ impl Run<'_> {
         }
     }
 
-    /// Adds that the member came back without entries, if it stayed behind for long after that.
+    /// Adds that the member came back without entries, if it stayed behind under the leader that took it to have them.
     fn with_lost_entries(&self, what: String, lag: &Lag, fault: Option<&FaultSpan>) -> String {
         let end = self.before(lag.to.unwrap_or(Time::ZERO + self.plan.duration));
         let lost = fault.filter(|it| it.action.takes_down() && suspects::loses_entries(it).is_some());
-        match lost.and_then(|it| it.to_ns) {
-            Some(back) if back < end.nanos() && !self.plan.extras.raft.resend_lost_entries => {
-                format!("{what} and lost entries, which a leader does not send a second time")
-            }
-            _ => what,
+        let Some((gone, back)) = lost.and_then(|it| it.from_ns.zip(it.to_ns)) else { return what };
+        let (gone, back) = (Time::from_nanos(gone), Time::from_nanos(back));
+        let has_same_leader = self.leaderships.iter().any(|it| it.from < gone && back < self.before(it.to));
+        let stayed_member = self.members_at(end).0 < gone;
+        match back < end && has_same_leader && stayed_member && !self.plan.extras.raft.resend_lost_entries {
+            true => format!("{what} and lost entries, which a leader does not send a second time"),
+            false => what,
         }
     }
 

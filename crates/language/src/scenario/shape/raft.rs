@@ -209,7 +209,7 @@ enum Read {
 /// How voters are changed.
 #[describe("membership")]
 pub(super) struct Membership {
-    /// Whether new members count once their entry is applied, as in etcd's raft. Otherwise they count once it is in the log.
+    /// Whether new members count once a node knows their entry to be committed, as in etcd's raft. Otherwise they count once it is in the log.
     membership_when_applied: bool,
     /// How voters are changed.
     #[value(off = Joint, example = Single)]

@@ -220,4 +220,6 @@ enum State {
     NoProgress,
     /// Its log lacks entries that it knew to be committed before a restart.
     LostEntries,
+    /// Its own list of members lacks it: it knows of its removal, or has yet to learn that it was added.
+    Unlisted,
 }
