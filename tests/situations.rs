@@ -280,6 +280,23 @@ fn clients_that_wait_for_a_silent_node_are_put_down_to_its_fault() {
 }
 
 #[test]
+fn votes_that_wait_behind_a_blocking_flush_wait_for_the_disk() {
+    let slow = r#"(at: "1s", do: SlowDisk(target: All, flush: Uniform("300ms", "600ms"))),
+        (at: "2s", for: "100ms", do: Crash(Leader))"#;
+    let report = shows("disk: (blocking: true)", slow, "");
+    let longest = report.elections.iter().max_by_key(|election| election.vacant).expect("an election");
+    assert_eq!(longest.why.cause, squall::report::Cause::DiskStalled, "{:?}", longest.why.shares);
+}
+
+#[test]
+fn a_lag_by_the_last_entry_begins_with_that_entry() {
+    let faults = r#"(at: "3s", for: "1s", do: Stop(target: All)), (at: "3s", do: NewAddress(All))"#;
+    let plan = situation("", faults, "");
+    let lags: Vec<_> = (0..10).flat_map(|seed| report(&plan, seed).lags).collect();
+    assert!(!lags.is_empty() && lags.iter().all(|lag| lag.from.nanos() > 2_900_000_000), "{lags:?}");
+}
+
+#[test]
 fn a_failed_state_names_the_nodes_that_made_it_fail() {
     let plan = situation("", r#"(at: "2s", do: Crash(Node(3)))"#, "InState(state: Down, at_most: 0)");
     let why = "at 2.000s the state held for n3";

@@ -69,6 +69,8 @@ pub(super) struct Lags {
     next: Time,
     /// The highest committed entry.
     commit: Index,
+    /// When it was committed.
+    committed_at: Time,
     all: Vec<Lag>,
 }
 
@@ -82,6 +84,7 @@ impl Lags {
             apart: Duration::from_nanos(raft.election_timeout.1.nanos() / 2).max(raft.heartbeat),
             next: Time::ZERO,
             commit: Index::ZERO,
+            committed_at: Time::ZERO,
             all: Vec::new(),
         }
     }
@@ -99,7 +102,7 @@ impl Lags {
     /// This entry is committed for the first time.
     #[inline]
     pub(super) fn committed(&mut self, now: Time, index: Index) {
-        self.commit = index;
+        (self.commit, self.committed_at) = (index, now);
         if now >= self.next {
             self.mark(now, index);
         }
@@ -168,7 +171,8 @@ impl Lags {
                 Some(lag) if lag.to.is_none() => lag.entries = lag.entries.max(entries),
                 // After the last commit there is no mark. A node that has restarted may only have forgotten what is committed.
                 _ if applied < self.highest() => {
-                    let from = since.max(self.marks[0].at).max(joined);
+                    let missed = self.marks.iter().find(|mark| mark.commit > applied);
+                    let from = since.max(missed.map_or(self.committed_at, |mark| mark.at)).max(joined);
                     all.push(Lag::new(node, from, self.highest().0 - applied.0));
                 }
                 _ => {}

@@ -1,5 +1,6 @@
 //! A candidacy: the state of the candidate's request to each voter.
 
+use super::blocked::Blocked;
 use super::slow_links::SlowLinks;
 use super::{Cause, Overloads};
 use crate::report::places::Places;
@@ -291,7 +292,7 @@ impl Campaign {
         ending: Ending,
         now: Time,
         places: &Places,
-        (overloads, slow_links): (&Overloads, &SlowLinks),
+        (overloads, slow_links, blocked): (&Overloads, &SlowLinks, &Blocked),
     ) -> Option<Cause> {
         if self.waited_for_own_vote(places) {
             return Some(Cause::DiskStalled);
@@ -315,6 +316,8 @@ impl Campaign {
                 Answer::Lost(Loss::CutAtSending | Loss::CutAtArrival) => None,
                 Answer::Lost(_) | Answer::Rejected => Some(Cause::FramesLost),
                 Answer::Unsent | Answer::Held => Some(Cause::DiskStalled),
+                Answer::Awaited if blocked.contains(*voter) => Some(Cause::DiskStalled),
+                Answer::Underway if blocked.contains(self.node) => Some(Cause::DiskStalled),
                 Answer::Awaited | Answer::Underway if overloads.concern(*voter, self.node, now) => {
                     Some(Cause::Overload)
                 }

@@ -7,6 +7,7 @@
 //! **No record shows the queue of a narrow link.** It is computed from the messages sent and the plan's bandwidths, if it has
 //! any.
 
+mod blocked;
 mod campaign;
 mod cause;
 mod overloads;
@@ -17,6 +18,7 @@ pub use cause::Cause;
 pub(super) use overloads::Strain;
 
 use super::places::Places;
+use blocked::Blocked;
 use campaign::{Campaign, Ending};
 use overloads::Overloads;
 use serde::Serialize;
@@ -89,6 +91,7 @@ pub(super) struct Causes {
     delivered: Option<(NodeId, NodeId)>,
     overloads: Overloads,
     slow_links: SlowLinks,
+    blocked: Blocked,
     /// The leader that kept messages back last, and when.
     shed: Option<(NodeId, Time)>,
     /// Why leaders keep messages back: for a breaker, or else for a full send queue.
@@ -172,13 +175,15 @@ impl Span {
 
 impl Causes {
     pub(super) fn new(plan: &Plan) -> Self {
+        let overloads = Overloads::new(plan);
         Self {
             follows_candidacies: true,
             campaigns: BTreeMap::new(),
             latest: None,
             woke: None,
             delivered: None,
-            overloads: Overloads::new(plan),
+            blocked: Blocked::new(plan, overloads.patience),
+            overloads,
             slow_links: SlowLinks::new(plan),
             shed: None,
             sheds_for: if plan.cluster.breaker.is_some() { Cause::BreakerOpen } else { Cause::Overload },
@@ -268,6 +273,8 @@ impl Causes {
                     self.stalls.swap_remove(place);
                 }
             }
+            Body::FaultStarted { action: ActionKind::SlowDisk, .. }
+            | Body::FaultEnded { action: ActionKind::SlowDisk, .. } => self.blocked.take(&record.body),
             Body::Delayed { .. } => self.slow_links.take(record, places),
             Body::Believed { .. } => self.believed = Some((record.node, record.cause)),
             Body::Transfer { step, .. } => self.is_handing_over = step == TransferStep::Asked,
@@ -375,7 +382,8 @@ impl Causes {
     /// A candidacy is over.
     fn close(&mut self, campaign: &Campaign, ending: Ending, now: Time, places: &Places) {
         let Some(span) = &mut self.span else { return };
-        let hindrance = campaign.hindrance(ending, now, places, (&self.overloads, &self.slow_links));
+        let hindrance =
+            campaign.hindrance(ending, now, places, (&self.overloads, &self.slow_links, &self.blocked));
         // Messages lost before the span began prevent no election in it.
         let hindrance = hindrance.filter(|why| *why != Cause::FramesLost || campaign.from >= span.from);
         let waited = match hindrance {

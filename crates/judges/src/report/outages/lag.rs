@@ -61,11 +61,12 @@ impl Run<'_> {
                 && lag.to.is_none())
             .then(|| Suspicion::certain(0, "its disk had rotted"))
         });
-        // Snapshots matter only to a member that is behind already.
+        // Snapshots matter only to a member that is behind already, or new.
+        let is_behind = first.is_some() || !self.plan.cluster.members().contains(lag.node);
         let starves = |fault: &FaultSpan| {
             let withholds =
                 matches!(self.action(fault), Some(Action::Starve { kind: Traffic::Snapshots, .. }));
-            (withholds && first.is_some() && fault.nodes.contains(lag.node) && self.plan.takes_snapshots())
+            (withholds && is_behind && fault.nodes.contains(lag.node) && self.plan.takes_snapshots())
                 .then(|| Suspicion::certain(3, format!("{} received no snapshots", lag.node)))
         };
         rot.or_else(|| {
@@ -109,6 +110,9 @@ impl Run<'_> {
     /// Adds that the member came back without entries, if it stayed behind under the leader that took it to have them.
     fn with_lost_entries(&self, what: String, lag: &Lag, fault: Option<&FaultSpan>) -> String {
         let end = self.before(lag.to.unwrap_or(Time::ZERO + self.plan.duration));
+        if lag.to.is_none() && fault.is_some_and(|it| it.action == ActionKind::Wipe) {
+            return format!("{what} and lost its disk");
+        }
         let lost = fault.filter(|it| it.action.takes_down() && suspects::loses_entries(it).is_some());
         let Some((gone, back)) = lost.and_then(|it| it.from_ns.zip(it.to_ns)) else { return what };
         let (gone, back) = (Time::from_nanos(gone), Time::from_nanos(back));

@@ -42,7 +42,10 @@ impl Run<'_> {
         when: (Time, Time),
     ) -> Option<(String, &FaultSpan)> {
         match cause {
-            Cause::NoQuorumUp => self.responsible(when, Duration::ZERO, |fault| self.fells(fault)),
+            Cause::NoQuorumUp => self.responsible(when, Duration::ZERO, |fault| {
+                let members = fault.nodes.intersection(self.members_at(when.1).1.all());
+                self.fells(&FaultSpan { nodes: members, ..fault.clone() }).filter(|_| !members.is_empty())
+            }),
             Cause::LeaderCutOff | Cause::NoConnectedQuorum | Cause::FramesLost => {
                 self.culprit(leader, when, Duration::ZERO)
             }

@@ -370,7 +370,7 @@ struct Costs {
     /// How long it takes to apply one entry, also when the log is replayed after a start.
     #[value(off = "0s", example = "20ms")]
     apply: Duration,
-    /// How long it takes to make a snapshot. It answers no read meanwhile.
+    /// How long it takes to make a snapshot. It applies nothing and answers no read meanwhile.
     #[value(off = "0s", example = "2s")]
     save: Duration,
     /// How long it takes to load a snapshot, from the leader or at a start. The node answers no read and accepts no entries meanwhile.
