@@ -4,18 +4,15 @@
 //! again early in another run than to cut down.
 
 use super::leap::lighten_load;
-use squall_core::plan::{End, Expectation, Milestone, Plan, Start};
+use squall_core::plan::{End, Expectation, Fault, Milestone, Plan};
 use squall_core::rng::{Stream, below};
 use squall_core::time::{Duration, Time};
 
 /// Whether a plan has faults that depend on luck, and none that depend on each other.
 pub(super) fn can_reroll(plan: &Plan) -> bool {
-    let mut milestones = plan.faults.iter().filter_map(|fault| match fault.start {
-        Start::When { milestone, .. } => Some(milestone),
-        Start::At(_) => None,
-    });
-    let is_random = !plan.storms.is_empty() || milestones.clone().next().is_some();
-    is_random && !milestones.any(|it| matches!(it, Milestone::Fault(_) | Milestone::End(_)))
+    let milestones = || plan.faults.iter().flat_map(Fault::milestones);
+    let is_random = !plan.storms.is_empty() || milestones().next().is_some();
+    is_random && !milestones().any(|it| matches!(it, Milestone::Fault(_) | Milestone::End(_)))
 }
 
 /// The `number`-th reroll of a plan that fails at this time.
