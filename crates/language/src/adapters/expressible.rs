@@ -53,7 +53,7 @@ impl Row {
             Some(&(_, why)) => Meaning::Not(why),
             None if software.offers().contains(&self.switch) => Meaning::Same,
             None if self.switch == "bug" => Meaning::Not("bugs are planted in Squall's own only"),
-            None if self.means[1] == rows::ONLY_SQUALL => rows::ONLY_SQUALL,
+            None if matches!(self.means[1], rows::ONLY_SQUALL | rows::NOT_OFFERED) => self.means[1],
             None => Meaning::Same,
         }
     }

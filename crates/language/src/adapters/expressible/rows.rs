@@ -10,6 +10,9 @@ const NO_SNAPSHOTS: Meaning =
 const NO_MEMBERS: Meaning = Not("its members change by ending the cluster and beginning another one");
 /// Also holds for software that does not come with Squall.
 pub(super) const ONLY_SQUALL: Meaning = Not("it can be set only in Squall's Raft");
+/// Likewise, unless the software offers the switch.
+pub(super) const NOT_OFFERED: Meaning =
+    Not("it does not offer these changes; a Go module does so with `MoreChanges`");
 
 const NEVER: fn(&Plan) -> Vec<Place> = |_| Vec::new();
 const NOTHING: fn(&mut Plan) = |_| {};
@@ -71,7 +74,7 @@ fn does(plan: &Plan, is_it: fn(&Action) -> bool) -> Vec<Place> {
     faults.map(|(i, _)| Place::Fault(i)).chain(storms.map(|(i, _)| Place::Storm(i))).collect()
 }
 
-/// Whether it is a membership change that only Squall's Raft is asked for.
+/// Whether it is a membership change that other software has to offer.
 const fn is_own_change(action: &Action) -> bool {
     matches!(action, Action::AddVoter(_) | Action::Demote(_) | Action::SetVoters(_))
 }
@@ -419,8 +422,8 @@ pub(super) const ROWS: &[Row] = &[
         leave_out: |plan| leave_out_actions(plan, is_own_change),
         means: [
             Means("a voter is added at once or becomes a learner; several are replaced"),
-            ONLY_SQUALL,
-            ONLY_SQUALL,
+            NOT_OFFERED,
+            NOT_OFFERED,
         ],
     },
     action!(ForceVoters, "nodes restart as the only members"),
