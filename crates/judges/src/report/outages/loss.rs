@@ -185,7 +185,7 @@ impl Run<'_> {
         })
     }
 
-    /// A leader that steps down by itself was told to, was removed, or has heard from no quorum.
+    /// A leader that steps down by itself has an order to, was removed, or has heard from no quorum.
     fn gave_up(&self, leader: NodeId, at: Time) -> Blame<'_> {
         let ordered = self.ordered(ActionKind::StepDown, leader, (at, at));
         if let Some((what, fault)) = ordered.or_else(|| self.removed(leader, at)) {
