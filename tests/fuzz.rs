@@ -1,5 +1,7 @@
 //! Random runs: drawn plans are valid and a function of profile and seed, and they find what was planted.
 
+#[path = "fuzz/caught.rs"]
+mod caught;
 #[path = "fuzz/extremes.rs"]
 mod extremes;
 #[path = "fuzz/golden.rs"]
@@ -10,7 +12,7 @@ mod learning;
 mod scripted;
 
 use crate::hunt;
-use hunt::{found, planted, profile, sample, shipped};
+use hunt::{profile, sample, shipped};
 use squall::fuzz::{Campaign, Shard, draw};
 use squall::plan::{Action, Expectation, Plan, Profile};
 use squall::replica::Bug;
@@ -237,14 +239,6 @@ fn correct_raft_passes_whatever_the_number_of_jobs() {
     assert_eq!(one.drawn, two.drawn);
     assert_eq!(campaign(&shipped("cruel"), 0..60, 2).verdict(), RunVerdict::Pass);
     assert_eq!(campaign(&shipped("leases"), 0..60, 2).verdict(), RunVerdict::Pass);
-}
-
-#[test]
-fn every_planted_bug_is_found() {
-    for bug in Bug::ALL {
-        let seeds = found(&planted(bug), 0);
-        assert!(seeds < 1_000, "{bug:?} is found after {seeds} seeds");
-    }
 }
 
 /// A group is represented by its smallest run: the fewest faults, then the earliest failure.
