@@ -131,19 +131,18 @@ fn a_million_forged_frames_through_hosts_allocate_next_to_nothing() {
             faults: [(at: "500ms", do: Forge(to: All, rate: 10000.0))])"#,
     );
     let (mut forged, mut rejected, mut bytes_forged) = (0_u64, 0_u64, 0);
-    let mut count = |record: &squall::trace::Record| match record.body {
+    let (region, mut change) = (Region::new(ALLOCATOR), None);
+    let count = |record: &squall::trace::Record| match record.body {
         Body::Forged { bytes, .. } => {
             forged += 1;
             bytes_forged += bytes as usize;
         }
         Body::Rejected { .. } => rejected += 1,
+        Body::FinalStreams { .. } => change = Some(region.change()),
         _ => {}
     };
-    let mut world = World::new(&plan, &RaftSoftware, 1, Count(&mut count));
-    let region = Region::new(ALLOCATOR);
-    world.run_until(Time::ZERO + Duration::from_secs(22));
-    let change = region.change();
-    drop(world);
+    common::run(&plan, 1, &mut Count(count));
+    let change = change.expect("the run has ended");
     assert!(forged > 1_000_000 && rejected == forged, "{rejected} of {forged}");
     let (all, gone) = (change.bytes_allocated, change.bytes_deallocated);
     assert!(all < 2 * bytes_forged, "{all} bytes for frames of {bytes_forged}");

@@ -1,12 +1,12 @@
 //! Corrupted, misdirected, replayed and forged messages: which are detected, and which get through.
 
 use crate::common;
-use common::{plan, records, run};
+use common::{plan, records, report, run};
 use squall::check::Verdict;
 use squall::fuzz::Resolver;
 use squall::ids::NodeId;
 use squall::plan::{Action, Integrity, Plan};
-use squall::report::{Judges, Outcome, Report, RunVerdict};
+use squall::report::RunVerdict;
 use squall::runner::{Options, watch};
 use squall::trace::{Body, Record};
 
@@ -36,13 +36,6 @@ const OTHERS: &str = r#"
     (at: "1s", for: "2s", do: Lose(oneway: (from: [Leader], to: [Rest]), rate: 0.2)),
     (at: "1s", for: "2s", do: Duplicate(links: Random, rate: 0.3)),
     (at: "2s", for: "2s", do: Delay(links: Random, by: Uniform("1ms", "60ms"))),"#;
-
-fn report(plan: &Plan, seed: u64) -> Report {
-    let mut judges = Judges::new(plan);
-    let end = watch(plan, seed, &mut judges, &Options::default()).expect("no panic");
-    let outcome = Outcome { digest: end.digest, end: end.time, events: end.events, ..Outcome::default() };
-    Report::new(plan, &judges, outcome)
-}
 
 fn count(records: &[Record], is: impl Fn(&Body) -> bool) -> usize {
     records.iter().filter(|record| is(&record.body)).count()

@@ -1,10 +1,10 @@
 //! Hosts that serve their frames at a cost: waits, drops, refusals, and what is slow or flooded.
 
 use crate::common;
-use common::{path, plan, records, run};
+use common::{path, plan, records, report};
 use squall::ids::{Address, NodeId};
 use squall::plan::Plan;
-use squall::report::{Judges, Outcome, Report, RunVerdict};
+use squall::report::RunVerdict;
 use squall::scenario::read;
 use squall::time::{Duration, Time};
 use squall::trace::{Body, Loss, Record};
@@ -12,13 +12,6 @@ use squall::trace::{Body, Loss, Record};
 fn shipped(name: &str) -> Plan {
     let text = std::fs::read_to_string(path(&format!("scenarios/overload/{name}.ron"))).expect("a scenario");
     read(&text).expect("a valid one").0
-}
-
-fn report(plan: &Plan, seed: u64) -> Report {
-    let mut judges = Judges::new(plan);
-    let end = run(plan, seed, &mut judges);
-    let outcome = Outcome { digest: end.digest, end: end.time, events: end.events, ..Outcome::default() };
-    Report::new(plan, &judges, outcome)
 }
 
 /// One machine that nobody elects: its frames are those of a flood, 8,000 a second of 100us each. Waits are those of one

@@ -6,8 +6,7 @@ use common::{path, run};
 use squall::ids::{Index, NodeId, Term};
 use squall::plan::{Implementation, Plan};
 use squall::replica::Role;
-use squall::report::{Judgement, Judges, Outcome, Report};
-use squall::runner::{Options, watch};
+use squall::report::Judgement;
 use squall::time::{Duration, Time};
 use squall::trace::{Body, Observer, Record};
 
@@ -208,11 +207,7 @@ fn the_scenarios_of_the_table_hold_what_they_expect() {
     {
         let plan = plan(topology, variant);
         for seed in SEEDS {
-            let mut judges = Judges::new(&plan);
-            let end = watch(&plan, seed, &mut judges, &Options::default()).expect("no panic");
-            let outcome =
-                Outcome { digest: end.digest, end: end.time, events: end.events, ..Outcome::default() };
-            let report = Report::new(&plan, &judges, outcome);
+            let report = common::report(&plan, seed);
             let held = |expected: &squall::report::Expected| expected.verdict == Judgement::Held;
             assert!(report.expectations.iter().all(held), "{topology}-{variant}, seed {seed}");
         }

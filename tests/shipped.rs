@@ -1,12 +1,12 @@
 //! Each shipped scenario meets its expectations, and would fail them if something else happened.
 
 use crate::common;
+use crate::hunt::report;
 use common::{path, scenarios};
 use squall::ids::NodeId;
 use squall::plan::{Action, End, Event, Expectation, Fault, Integrity, Jitter, Plan, Shape, Start, Target};
 use squall::replica::ReadBy;
-use squall::report::{FaultSpan, Judges, Outcome, Report, RunVerdict};
-use squall::runner::{Options, watch};
+use squall::report::{FaultSpan, RunVerdict};
 use squall::scenario::{read, write};
 use squall::time::{Duration, Time};
 use squall::trace::FaultSource;
@@ -25,13 +25,6 @@ fn shipped() -> Vec<(String, Plan)> {
         }
     };
     scenarios().iter().map(|file| plan(file)).collect()
-}
-
-fn report(plan: &Plan) -> Report {
-    let mut judges = Judges::new(plan);
-    let end = watch(plan, plan.seed, &mut judges, &Options::default()).expect("no panic");
-    let outcome = Outcome { digest: end.digest, end: end.time, events: end.events, ..Outcome::default() };
-    Report::new(plan, &judges, outcome)
 }
 
 /// Which expectations a run of this plan holds.

@@ -1,12 +1,12 @@
 //! In random storms correct Raft never breaks a rule, and Raft with a planted bug always does.
 
+use crate::hunt::report;
 use squall::check::{Property, Verdict};
 use squall::ids::NodeId;
 use squall::plan::{Action, Edge, End, Fault, Integrity, Plan, Sessions, Shape, Start, Target};
 use squall::replica::Bug;
-use squall::report::{Judges, Outcome, Report, RunVerdict};
+use squall::report::RunVerdict;
 use squall::rng::{Rate, Stream, below};
-use squall::runner::{Options, watch};
 use squall::time::{Duration, Time};
 
 /// A loaded cluster with twenty faults at random; a disk is wiped now and then.
@@ -61,13 +61,6 @@ fn storm(voters: u32, seed: u64) -> Plan {
     faults.sort_by_key(|(at, _)| *at);
     plan.faults = faults.into_iter().map(|(_, fault)| fault).collect();
     plan
-}
-
-fn report(plan: &Plan) -> Report {
-    let mut judges = Judges::new(plan);
-    let end = watch(plan, plan.seed, &mut judges, &Options::default()).expect("no panic");
-    let outcome = Outcome { digest: end.digest, end: end.time, events: end.events, ..Outcome::default() };
-    Report::new(plan, &judges, outcome)
 }
 
 #[test]

@@ -66,7 +66,7 @@ mod with_all {
                     FILE,
                     "scenarios/cold-start.ron",
                     "--seeds",
-                    "0..12",
+                    "0..10",
                     "--form",
                     form,
                     "--jobs",

@@ -2,8 +2,8 @@
 #![allow(dead_code, unreachable_pub, reason = "each test uses its part")]
 
 use squall::plan::Plan;
-use squall::report::{Judges, Outcome, Report};
-use squall::runner::{Options, watch};
+use squall::report::{Judges, Report};
+use squall::runner::{Options, judge, watch};
 use squall::trace::{Observer, Record};
 use squall::world::End;
 use std::path::{Path, PathBuf};
@@ -51,8 +51,8 @@ pub fn shipped(name: &str) -> Plan {
 /// The report on a run of a plan with a seed.
 pub fn report(plan: &Plan, seed: u64) -> Report {
     let mut judges = Judges::new(plan);
-    let end = watch(plan, seed, &mut judges, &Options::default()).expect("no panic");
-    let outcome = Outcome { digest: end.digest, end: end.time, events: end.events, ..Outcome::default() };
+    let outcome = judge(&Plan { seed, ..plan.clone() }, &mut judges, &mut [], &Options::default());
+    assert_eq!(outcome.panicked, None);
     Report::new(plan, &judges, outcome)
 }
 
