@@ -212,7 +212,8 @@ impl<O: Observer> Trace<O> {
         self.push(node, cause, body)
     }
 
-    #[inline(always)]
+    // A debug build would keep the code for all kinds of record in each copy.
+    #[cfg_attr(not(debug_assertions), inline(always))]
     fn push(&mut self, node: Address, cause: Option<RecordId>, body: Body) -> RecordId {
         let id = RecordId(self.next);
         self.next = self.next.checked_add(1).expect("fewer than 2^64 records");

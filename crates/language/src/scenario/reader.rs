@@ -1,6 +1,8 @@
 //! Reads the types of the language from the values of a file, and explains what is wrong with those that it can't read.
 //!
 //! A mistake doesn't end the reading: a stand-in takes the value's place, and the next mistake is found as well.
+//!
+//! Generic functions here are compiled for more than a hundred types, so they leave the messages to functions that are not generic.
 
 use super::described::Shape;
 use super::document::{Content, Document, Value};
@@ -123,6 +125,16 @@ impl<'t> Reader<'t> {
         entries: &'static [Entry],
         read: impl FnOnce(Fields<'_, '_>, &mut Self) -> T,
     ) -> Option<T> {
+        let (around, values) = self.values_by_field(value, entries)?;
+        Some(read(Fields { around, entries, values: &values }, self))
+    }
+
+    /// A struct without needless parentheses, and the value of each of its fields.
+    fn values_by_field<'v, 'u>(
+        &mut self,
+        value: &'v Value<'u>,
+        entries: &'static [Entry],
+    ) -> Option<(&'v Value<'u>, Vec<Option<&'v Value<'u>>>)> {
         let Content::Round(items) = &value.content else {
             let found = match value.content {
                 Content::Square(_) => "; `[` begins a list",
@@ -140,7 +152,7 @@ impl<'t> Reader<'t> {
             .wrapped()
             .filter(|inner| matches!(inner.content, Content::Round(_)) && inner.word.is_empty())
         {
-            return self.fields(inner, entries, read);
+            return self.values_by_field(inner, entries);
         }
         if let Some(unnamed) = items.iter().find(|item| item.key.is_none())
             && self.notes.is_complete(&value.place)
@@ -165,37 +177,51 @@ impl<'t> Reader<'t> {
                 self.mistake(item.key_place.clone(), message, "remove one of the two");
             }
         }
-        Some(read(Fields { around: value, entries, values: &values }, self))
+        Some((value, values))
     }
 
     /// Reads the field at this place of a struct. If it is left out or can't be read, something else takes its place.
     pub(super) fn field<T: Shape>(&mut self, fields: Fields<'_, '_>, place: usize) -> T {
         let entry = &fields.entries[place];
-        if let Some(value) = fields.values[place] {
-            if matches!(value.word, "Each" | "PerNode")
-                && let Some(help) = self.single_nodes(entry.name)
-            {
-                self.mistake(
-                    value.place.clone(),
-                    format!("`{}` is one value for all nodes", entry.name),
-                    help,
-                );
-                return T::stand_in();
+        let read = match fields.values[place] {
+            Some(value) if self.is_wrongly_per_node(value, entry) => None,
+            Some(value) => {
+                let around = std::mem::replace(&mut self.entry, entry);
+                let read = T::read(value, self);
+                self.entry = around;
+                read
             }
-            let around = std::mem::replace(&mut self.entry, entry);
-            let read = T::read(value, self);
-            self.entry = around;
-            return read.unwrap_or_else(T::stand_in);
+            None => {
+                let left_out = match entry.rules.left_out {
+                    "" => T::left_out(),
+                    text => Self::read_default(text, entry),
+                };
+                if left_out.is_none() {
+                    self.missing_field(fields.around, entry);
+                }
+                left_out
+            }
+        };
+        read.unwrap_or_else(T::stand_in)
+    }
+
+    /// Whether a field that all nodes share has a value for each node. Notes it if so.
+    fn is_wrongly_per_node(&mut self, value: &Value<'_>, entry: &Entry) -> bool {
+        if matches!(value.word, "Each" | "PerNode")
+            && let Some(help) = self.single_nodes(entry.name)
+        {
+            self.mistake(value.place.clone(), format!("`{}` is one value for all nodes", entry.name), help);
+            return true;
         }
-        let default = Some(entry.rules.left_out).filter(|text| !text.is_empty());
-        let left_out = default.map_or_else(T::left_out, |text| Self::read_default(text, entry));
-        left_out.unwrap_or_else(|| {
-            let message = format!("`{}` is missing in {}", entry.name, self.name_of(fields.around));
-            if self.notes.is_complete(&fields.around.place) {
-                self.mistake(fields.around.head(), message, format!("add `{}`", entry.written()));
-            }
-            T::stand_in()
-        })
+        false
+    }
+
+    /// Notes that a struct lacks a field.
+    fn missing_field(&mut self, around: &Value<'_>, entry: &Entry) {
+        if self.notes.is_complete(&around.place) {
+            let message = format!("`{}` is missing in {}", entry.name, self.name_of(around));
+            self.mistake(around.head(), message, format!("add `{}`", entry.written()));
+        }
     }
 
     /// Reads one of the variants of an enum.
