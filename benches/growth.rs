@@ -5,6 +5,7 @@
 //! of an event. Checkers, metrics and the digest are on.
 //!
 //! A logarithmic cost grows by the same amount with each tenfold increase.
+#![expect(deprecated, reason = "it measures the queue, which is an internal")]
 
 mod growth {
     pub(super) mod plot;

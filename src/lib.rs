@@ -36,25 +36,28 @@
 //! assert_eq!(judges.metrics().counters().elections, 1);
 //! assert_eq!(World::new(&plan, &RaftSoftware, 7, ()).run().digest, end.digest);
 //! ```
+#![allow(deprecated, reason = "the internals are deprecated for other crates")]
 
 #[cfg(feature = "program")]
 #[doc(hidden)]
+#[deprecated(note = "an internal of the program: use the JSON of `squall advise`")]
 pub mod advise;
 #[cfg(feature = "program")]
 pub mod cli;
 #[cfg(feature = "program")]
 #[doc(hidden)]
+#[deprecated(note = "an internal of the program: use the JSON of `squall compare`")]
 pub mod compare;
 #[cfg(feature = "program")]
 #[doc(hidden)]
+#[deprecated(note = "an internal of the program: use the JSON of `squall diff`")]
 pub mod diff;
 #[cfg(feature = "program")]
 pub mod fuzz;
 #[cfg(feature = "program")]
 mod import;
 #[cfg(feature = "program")]
-#[doc(hidden)]
-pub mod page;
+mod page;
 #[cfg(feature = "program")]
 pub mod report;
 #[cfg(feature = "program")]

@@ -1,5 +1,6 @@
 //! How often intervals and comparisons are right, over figures that real runs have. The seeds are fixed, so nothing here passes or
 //! fails by luck.
+#![expect(deprecated, reason = "it tests `diff`, which is an internal")]
 
 use crate::common;
 use squall::diff::{Difference, Document, Figure, OfRun, Runs};

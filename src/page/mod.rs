@@ -14,8 +14,8 @@ mod recorder;
 mod sheet;
 
 use maud::{DOCTYPE, PreEscaped, html};
-pub use recorder::Recorder;
-pub use sheet::{Lesson, Proof, Sheet};
+pub(crate) use recorder::Recorder;
+pub(crate) use sheet::{Lesson, Proof, Sheet};
 
 const STYLE: &str = include_str!("page.css");
 
@@ -41,7 +41,7 @@ const POLICY: &str =
     "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:";
 
 /// The page of some runs.
-pub fn render(title: &str, sheets: &[Sheet]) -> String {
+pub(crate) fn render(title: &str, sheets: &[Sheet]) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {

@@ -78,7 +78,7 @@ const FIRST_NUMBER: usize = 6;
 
 /// Packs each record as it is made.
 #[derive(Debug)]
-pub struct Recorder {
+pub(crate) struct Recorder {
     kind_name: fn(u8) -> &'static str,
     streams: Streams,
     /// The last numbers of each node by the stream that they went into: the next ones are close to them.
@@ -93,7 +93,7 @@ pub struct Recorder {
 
 impl Recorder {
     /// A recorder for at most `most` records. `kind_name` names kinds of message.
-    pub fn new(kind_name: fn(u8) -> &'static str, most: u64) -> Self {
+    pub(crate) fn new(kind_name: fn(u8) -> &'static str, most: u64) -> Self {
         Self {
             kind_name,
             streams: Streams::default(),

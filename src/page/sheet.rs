@@ -11,7 +11,7 @@ use squall_core::trace::Observer;
 
 /// A run as the page takes it.
 #[derive(Clone, Debug)]
-pub struct Sheet {
+pub(crate) struct Sheet {
     /// The name of its lesson, or else of its scenario.
     pub(super) title: String,
     pub(super) packed: String,
@@ -19,7 +19,7 @@ pub struct Sheet {
 
 /// The records that lead to a broken rule.
 #[derive(Clone, Debug)]
-pub struct Proof {
+pub(crate) struct Proof {
     /// The record that broke it.
     pub record: RecordId,
     /// The records in order, ending with that one.
@@ -28,7 +28,7 @@ pub struct Proof {
 
 /// What a run is to teach.
 #[derive(Clone, Copy, Debug, Serialize)]
-pub struct Lesson {
+pub(crate) struct Lesson {
     /// Its name.
     pub title: &'static str,
     /// What to look at, in a few sentences.
@@ -115,7 +115,7 @@ struct Broken<'a> {
 impl Sheet {
     /// A run of this plan, with the chains to rules that it broke. If the recorder has overflowed, `repeat` is called to
     /// make the run once more for an observer.
-    pub fn new(
+    pub(crate) fn new(
         plan: &Plan,
         report: &Report,
         mut recorder: Recorder,

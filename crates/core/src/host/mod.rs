@@ -47,6 +47,7 @@ use log::Log;
 use process::Process;
 
 /// Settings shared by all hosts of a cluster.
+#[deprecated(note = "an internal of the simulator: run plans with `world` or `runner`")]
 pub struct Setup<'s> {
     /// The implementation of Raft.
     pub software: &'s dyn Software,
@@ -83,6 +84,7 @@ pub struct Setup<'s> {
 /// - The process exists from boot to crash; the disk outlives it.
 /// - The epoch rises with each boot.
 /// - `backlog` holds messages only while the process is paused. With a `cpu` they wait in its inbox instead.
+#[deprecated(note = "an internal of the simulator: run plans with `world` or `runner`")]
 pub struct Host {
     id: NodeId,
     clock: Clock,

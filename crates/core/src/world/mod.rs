@@ -42,7 +42,6 @@ mod view;
 mod withholding;
 
 #[doc(hidden)]
-#[expect(deprecated, reason = "programs may use it")]
 pub use actions::kind;
 pub use remedies::Remedy;
 pub use view::View;
