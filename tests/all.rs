@@ -1,4 +1,6 @@
 //! All integration tests as one program, so that their shared code is built only once. `cargo test NAME::` runs the tests of one file.
+//!
+//! A test that takes more than ten seconds has `#[ignore = "slow"]`, unless it writes a golden file. `.ci/run` runs these too.
 
 mod adapters;
 mod bring_your_own;

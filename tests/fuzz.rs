@@ -45,6 +45,7 @@ fn campaign(profile: &Profile, seeds: Range<u64>, jobs: usize) -> Campaign {
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_plan_drawn_is_a_scenario() {
     for name in SHIPPED {
         let profile = shipped(name);

@@ -104,6 +104,7 @@ fn split_formula_is_the_tables() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn first_timeouts_and_split_votes_follow_their_formulas() {
     let study = study("split-votes");
     for planned in study.cells.iter().filter(|cell| cell.values[1].parse::<f64>().is_ok()) {

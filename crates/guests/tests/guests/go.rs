@@ -18,6 +18,8 @@ fn module(folder: &str, name: &str, flags: &[&str]) -> Option<PathBuf> {
     match go.output() {
         Ok(Output { status, stderr, .. }) => {
             assert!(status.success(), "{}", String::from_utf8_lossy(&stderr));
+            // Fills the cache, or tests that share the module would each compile it.
+            squall(&["check", "leader-crash"], &file);
             Some(file)
         }
         Err(error) => {
