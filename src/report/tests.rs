@@ -102,7 +102,7 @@ fn faults_are_told_with_whom_they_hit() {
     assert_eq!(rows[5], "storm[0] transfer skipped: no such target, or no leader - -");
     assert!(text.contains("note: skipped faults[2]: "), "{text}");
     assert!(
-        text.contains("note: skipped 1 fault: at that moment there was no such target, or no leader"),
+        text.contains("note: skipped 1 fault of storm[0]: there was no such target, or no leader"),
         "{text}"
     );
 }

@@ -305,13 +305,8 @@ impl Page<'_> {
             self.wrapped_note(&format!("rules are waived because {why}"));
         }
         for why in report.skipped.iter().map(|(_, why)| *why).collect::<BTreeSet<_>>() {
-            let mut names = report.skipped.iter().filter(|it| it.1 == why).map(|(name, _)| name.as_str());
-            let first = names.by_ref().take(3).collect::<Vec<_>>().join(", ");
-            let more = match names.count() {
-                0 => String::new(),
-                more => format!(" and {more} more"),
-            };
-            self.wrapped_note(&format!("skipped {first}{more}: {why}"));
+            let names = report.skipped.iter().filter(|it| it.1 == why).map(|(name, _)| name.as_str());
+            self.wrapped_note(&format!("skipped {}: {why}", first_three(names)));
         }
         let scripted = report.faults.iter().filter(|fault| matches!(fault.source, FaultSource::Fault(_)));
         let outcomes = scripted.filter_map(|fault| Some((&fault.name, fault.outcome.as_ref()?)));
@@ -324,10 +319,14 @@ impl Page<'_> {
             self.wrapped_note(&format!("{name} was {outcome}{more}"));
         }
         let of_storms = report.faults.iter().filter(|fault| matches!(fault.source, FaultSource::Storm(_)));
-        let skipped = of_storms.filter(|fault| fault.from_ns.is_none()).count() as u64;
-        if skipped > 0 {
-            let faults = counted(skipped, "fault");
-            self.note(&format!("skipped {faults}: at that moment there was no such target, or no leader"));
+        let skipped: Vec<&str> =
+            of_storms.filter(|fault| fault.from_ns.is_none()).map(|fault| fault.name.as_str()).collect();
+        if !skipped.is_empty() {
+            let faults = counted(skipped.len() as u64, "fault");
+            let storms = first_three(BTreeSet::from_iter(skipped).into_iter());
+            self.wrapped_note(&format!(
+                "skipped {faults} of {storms}: there was no such target, or no leader"
+            ));
         }
     }
 
@@ -416,5 +415,14 @@ fn word(check: &Check, report: &Report) -> (&'static str, Style) {
         Verdict::Vacuous => ("vacuous", ODD),
         Verdict::Undecided(_) => ("undecided", ODD),
         Verdict::Held(_) => ("held", GOOD),
+    }
+}
+
+/// The first three names, and the number of the others.
+fn first_three<'a>(mut names: impl Iterator<Item = &'a str>) -> String {
+    let first = names.by_ref().take(3).collect::<Vec<_>>().join(", ");
+    match names.count() {
+        0 => first,
+        more => format!("{first} and {more} more"),
     }
 }
