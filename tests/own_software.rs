@@ -208,7 +208,9 @@ fn a_hash_map_is_noticed_in_random_runs() {
 }
 
 /// A replica that acts only at boot: it writes a term, and tells node 1 once that is durable.
-struct DoesAllAtBoot;
+struct DoesAllAtBoot {
+    reports_term: bool,
+}
 
 impl Software for DoesAllAtBoot {
     fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
@@ -217,7 +219,9 @@ impl Software for DoesAllAtBoot {
         let payload = out.bytes(&[]);
         out.push(Effect::Send { to: NodeId(1), kind: 1, payload, after: Some(WriteId(1)) });
         out.keep_commit(Index(state.term.0));
-        out.status.term = state.term;
+        if self.reports_term {
+            out.status.term = state.term;
+        }
         Ok(Box::new(Silent))
     }
 
@@ -248,7 +252,7 @@ fn what_a_boot_asks_for_is_done_and_a_commit_index_is_kept() {
                 faults: [(at: "1s", for: "1s", do: Crash(Node(2))), (at: "3s", for: "1s", do: Crash(Node(2)))])"#
         ));
         let mut records: Vec<Record> = Vec::new();
-        let end = World::new(&plan, &DoesAllAtBoot, 1, &mut records).run();
+        let end = World::new(&plan, &DoesAllAtBoot { reports_term: true }, 1, &mut records).run();
         assert!(!end.livelock);
         let of_two = records.iter().filter(|record| record.node == NodeId(2).into());
         let (mut booted, mut sent) = (Vec::new(), 0);
@@ -316,9 +320,111 @@ impl Software for Refuses {
 fn common_mistakes_are_named() {
     let plan = plan(r#"(format: 1, name: "test", duration: "2s", cluster: (voters: 2))"#);
     assert_eq!(report(&plan, &Refuses).mistakes, ["n1 refused to start: no licence"]);
-    let mistakes = report(&plan, &DoesAllAtBoot).mistakes.join("\n");
+    let mistakes = report(&plan, &DoesAllAtBoot { reports_term: true }).mistakes.join("\n");
     assert!(mistakes.contains("can't decode") && mistakes.contains("set a deadline"), "{mistakes}");
     assert!(report(&plan, &RaftSoftware).mistakes.is_empty());
+}
+
+/// Drops the effects of which this is true.
+struct Forgets(fn(&Effect) -> bool);
+
+impl Pass for Forgets {
+    fn pass(&mut self, _: Input<'_>, effects: &Effects, out: &mut Effects) {
+        for effect in effects.list().iter().filter(|effect| !(self.0)(effect)) {
+            let effect = copied(*effect, effects, out);
+            out.push(effect);
+        }
+    }
+}
+
+/// Squall's Raft, but it marks no message as a vote.
+struct MarksNoVotes;
+
+impl Software for MarksNoVotes {
+    fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
+        RaftSoftware.boot(boot, out)
+    }
+
+    fn classify(&self, kind: u8, payload: &[u8]) -> Option<Class> {
+        RaftSoftware.classify(kind, payload).map(|class| Class { grants_vote: false, ..class })
+    }
+
+    fn kind_name(&self, kind: u8) -> &'static str {
+        RaftSoftware.kind_name(kind)
+    }
+}
+
+/// Refuses each read instead of answering it.
+struct RefusesReads;
+
+impl Pass for RefusesReads {
+    fn pass(&mut self, input: Input<'_>, effects: &Effects, out: &mut Effects) {
+        if let Input::Read { request } = input {
+            out.push(Effect::Refuse { request, reason: Refusal::NotLeader { hint: None } });
+        }
+        Forgets(|effect| matches!(effect, Effect::Serve { .. })).pass(input, effects, out);
+    }
+}
+
+#[test]
+fn forgotten_effects_are_named_and_explain_the_outages() {
+    static NO_ACCEPTED: Wrapped = Wrapped(|| Box::new(Forgets(|it| matches!(it, Effect::Accepted { .. }))));
+    static NO_APPLY: Wrapped = Wrapped(|| Box::new(Forgets(|it| matches!(it, Effect::Apply { .. }))));
+    static NO_READS: Wrapped = Wrapped(|| Box::new(RefusesReads));
+    let with = |read: &str| {
+        plan(&format!(
+            r#"(format: 1, name: "test", duration: "9s", cluster: (voters: 3, raft: (read: {read})),
+                clients: (count: 2, arrival: OpenLoop(rate: 5.0), mix: (put: 0.5, get: 0.5, cas: 0.0)))"#
+        ))
+    };
+    let cases: [(Own, &str, &str); 3] = [
+        (&NO_ACCEPTED, "Log", "the software never named the entry of a request"),
+        (&NO_APPLY, "Log", "the software never applied an entry"),
+        (&NO_READS, "Index", "the leader refused all reads"),
+    ];
+    for (software, read, reason) in cases {
+        let report = report(&with(read), software);
+        assert!(matches!(&report.mistakes[..], [note] if note.starts_with(reason)), "{:?}", report.mistakes);
+        assert_eq!(report.outages.last().map(|outage| outage.why.as_str()), Some(reason));
+    }
+    let unmarked = report(&with("Log"), &MarksNoVotes).mistakes;
+    assert!(matches!(&unmarked[..], [note] if note.contains("votes went unchecked")), "{unmarked:?}");
+    let silent = report(&with("Log"), &DoesAllAtBoot { reports_term: false });
+    assert_eq!(silent.outages[0].why, "the software never reported a role");
+}
+
+#[test]
+fn correct_raft_forgets_nothing() {
+    let profile = crate::hunt::shipped("default");
+    let drawn = (0..100).map(|seed| squall::fuzz::draw(&profile, seed));
+    let files =
+        common::scenarios().into_iter().map(|file| std::fs::read_to_string(file).expect("a scenario"));
+    for plan in drawn.chain(files.map(|text| plan(&text))) {
+        let mistakes = crate::hunt::report(&plan).mistakes;
+        assert!(mistakes.iter().all(|it| it.contains("refused to start")), "{}: {mistakes:?}", plan.name);
+    }
+}
+
+/// Answers once its write is durable, and gives no reason for refusing a vote.
+#[derive(Default)]
+struct RefusesLater(AnswersLater);
+
+impl Pass for RefusesLater {
+    fn pass(&mut self, input: Input<'_>, effects: &Effects, out: &mut Effects) {
+        let mut plain = Effects::default();
+        Forgets(|effect| matches!(effect, Effect::VoteRefused { .. })).pass(input, effects, &mut plain);
+        self.0.pass(input, &plain, out);
+    }
+}
+
+#[test]
+fn a_refusal_after_a_write_is_not_put_down_to_the_disk() {
+    static SOFTWARE: Wrapped = Wrapped(|| Box::new(RefusesLater::default()));
+    let plan = plan(
+        r#"(format: 1, name: "test", duration: "2s", cluster: (voters: 2, first_leader: 1, logs: Each([[1], [1, 1]])))"#,
+    );
+    let first = report(&plan, &SOFTWARE).elections[0].why.candidacies[0].clone();
+    assert_eq!((first.node, first.replies[0].answer), (NodeId(1), squall::report::Answer::Refused(None)));
 }
 
 /// Squall's Raft, but it panics if it is asked for what it says it lacks.

@@ -44,6 +44,12 @@ fn it_has_the_faults_that_the_docs_name() {
 }
 
 #[test]
+fn a_slow_first_commit_is_put_down_to_the_election() {
+    let text = squall(3, "OpenRaft", "run handed-over-to-the-dead --seed 0 --json");
+    assert!(text.contains("n1 handed over; afterwards n3 was slow to replicate to a quorum"), "{text}");
+}
+
+#[test]
 fn what_it_lacks_is_refused() {
     assert!(squall(2, "OpenRaft", "run near-nodes-first").contains("it has no priorities"));
     assert!(squall(2, "OpenRaft", "run back-pressure-on").contains("no limit for uncommitted commands"));

@@ -16,7 +16,7 @@ use super::service::{Served, Service};
 use super::standstills::{Standstill, Standstills};
 use squall_core::ids::{Address, Epoch, Index, NodeId, NodeSet, OperationId, RecordId, Term};
 use squall_core::plan::Plan;
-use squall_core::replica::{Members, Refusal};
+use squall_core::replica::{Members, Refusal, Role};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Forgone, Loss, Observer, Outcome, Record, StopReason};
 use std::collections::BTreeSet;
@@ -400,6 +400,7 @@ impl Metrics {
 
     #[inline]
     fn applied(&mut self, now: Time, node: Address, index: Index) {
+        self.mistakes.seen.applied_entry = true;
         if let Some(node) = node.as_node() {
             self.laggards.applied(now, node, index);
             self.lags.applied(now, node, index);
@@ -436,6 +437,13 @@ impl Metrics {
                 self.note_start(record.time, node, true)
             }
             (Body::Refused { reason: Refusal::Busy, .. }, _) => self.standstills.refused(record.time),
+            (Body::Refused { .. }, Some(node)) => {
+                self.mistakes.seen.refusing_leader |= self.elections.leader() == Some(node);
+            }
+            (Body::RoleChanged { role: Role::Leader, .. }, Some(node)) => {
+                let alone = NodeSet::from_iter([node]);
+                self.mistakes.seen.contested_election |= !self.places.members(node).is_quorum(alone);
+            }
             (Body::Restored { at_start: false, index, .. }, Some(node)) => {
                 self.laggards.applied(record.time, node, index);
                 self.lags.installed(record.time, node, index);
@@ -506,9 +514,15 @@ impl Observer for Metrics {
             }
             Body::Flushed { .. } | Body::Appended { .. } | Body::Truncated { .. } | Body::Executed { .. } => {
             }
-            Body::HardStateWritten { .. } => self.elections.causes.written(&record.apart()),
+            Body::HardStateWritten { .. } => {
+                self.mistakes.seen.written_term = true;
+                self.elections.causes.written(&record.apart());
+            }
             Body::Applied { index, .. } => self.applied(record.time, record.node, index),
-            Body::Sent { to, .. } => self.sent(record, to),
+            Body::Sent { to, grants_vote, .. } => {
+                self.mistakes.seen.granted_vote |= grants_vote;
+                self.sent(record, to);
+            }
             Body::Delivered { from, .. } => self.delivered(record, from),
             Body::Waited { .. } => {
                 self.inboxes.take(&record.apart());

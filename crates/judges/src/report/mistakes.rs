@@ -1,6 +1,7 @@
 //! Common mistakes of a new implementation that break no rule, but keep a cluster from working.
 
-use super::Counters;
+use super::omissions::{Omission, Seen};
+use super::{Counters, Outage};
 use squall_core::ids::Address;
 use squall_core::plan::Plan;
 use squall_core::time::Time;
@@ -13,6 +14,7 @@ pub(super) struct Mistakes {
     undecodable: Option<Address>,
     /// Whether a node was woken, or something may have prevented that.
     may_have_deadlines: bool,
+    pub(super) seen: Seen,
 }
 
 impl Mistakes {
@@ -29,12 +31,23 @@ impl Mistakes {
                 self.undecodable.get_or_insert(from);
             }
             Body::FaultStarted { .. } | Body::Stopped { .. } => self.may_have_deadlines = true,
+            Body::RoleChanged { .. } => self.seen.changed_role = true,
             _ => {}
         }
     }
 
-    /// A sentence for each mistake in a run that ended at `end`.
-    pub(super) fn sentences(&self, plan: &Plan, counters: &Counters, end: Time) -> Vec<String> {
+    /// A sentence for each mistake in a run that ended at `end`. Outages that a mistake explains get it as their reason.
+    pub(super) fn report(
+        &self,
+        plan: &Plan,
+        counters: &Counters,
+        end: Time,
+        outages: &mut [Outage],
+    ) -> Vec<String> {
+        let omissions = self.seen.omissions(plan, counters);
+        for omission in &omissions {
+            outages.iter_mut().for_each(|outage| omission.explain(outage));
+        }
         let refused = self.refused.map(|(node, why)| format!("{node} refused to start: {why}"));
         let undecodable = self.undecodable.filter(|_| counters.frame_faults == Default::default()).map(|from| {
             format!("{from} sent a message that its own software can't decode: check the kinds in `classify`, or `Kinds` in Go")
@@ -45,6 +58,7 @@ impl Mistakes {
             "no node was ever woken: set a deadline when it boots, or `Goroutines: true` for timers in Go"
                 .into()
         });
-        [refused, undecodable, asleep].into_iter().flatten().collect()
+        let omitted = omissions.into_iter().map(Omission::note);
+        [refused, undecodable, asleep].into_iter().flatten().chain(omitted).collect()
     }
 }

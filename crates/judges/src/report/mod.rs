@@ -23,6 +23,7 @@ mod lags;
 mod links;
 mod metrics;
 mod mistakes;
+mod omissions;
 mod outages;
 mod outsiders;
 mod owed;
@@ -293,9 +294,9 @@ impl Report {
             strains: judges.metrics().strains(),
             is_deceived: believed != Believed::default(),
         };
-        let (outages, lags) = (run.outages(), run.explained_lags());
+        let (mut outages, lags) = (run.outages(), run.explained_lags());
         Self {
-            mistakes: judges.metrics().mistakes.sentences(plan, &counters, end),
+            mistakes: judges.metrics().mistakes.report(plan, &counters, end, &mut outages),
             scenario: plan.name.clone(),
             about: plan.about.clone(),
             file: outcome.file,

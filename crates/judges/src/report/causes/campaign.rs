@@ -52,6 +52,8 @@ struct Request {
     answer: Answer,
     /// Whether an answer on its way says yes.
     grants: bool,
+    /// Whether the voter sent something after its write. That counts as a refusal, unless a vote follows.
+    has_answered_late: bool,
     /// Its call, which its answer names; none until it is sent.
     call: Option<CallId>,
     /// Its latest record, which the next one names as its cause.
@@ -179,14 +181,17 @@ impl Campaign {
         };
         let follows = |cause: RecordId| cause == request.last || request.held_back.contains(&cause);
         // A voter that waits for its write by itself answers in a later step.
-        let is_late_vote = !by_candidate
-            && request.is_writing()
-            && matches!(record.body, Body::Sent { grants_vote: true, term, .. } if Some(term) == self.term);
+        let is_late_answer = !by_candidate
+            && matches!(record.body, Body::Sent { grants_vote, term, .. } if match grants_vote {
+                true => Some(term) == self.term && (request.is_writing() || request.has_answered_late),
+                false => self.term.is_some_and(|own| term >= own) && request.is_writing(),
+            });
         // A request is finished once its vote has arrived.
-        if request.answer == Answer::Granted || !(is_late_vote || record.cause.is_some_and(follows)) {
+        if request.answer == Answer::Granted || !(is_late_answer || record.cause.is_some_and(follows)) {
             return false;
         }
-        let refuses = matches!(request.answer, Answer::Refused(_));
+        request.has_answered_late |= is_late_answer;
+        let refuses = !is_late_answer && matches!(request.answer, Answer::Refused(_));
         match record.body {
             Body::Held { .. } => {
                 request.held_since = Some(record.time);
@@ -200,7 +205,7 @@ impl Campaign {
                 request.answer = Answer::Unsent;
             }
             // The request may also cause messages other than the answer.
-            Body::Sent { call, .. } if !by_candidate && !is_late_vote && request.call != Some(call) => {
+            Body::Sent { call, .. } if !by_candidate && !is_late_answer && request.call != Some(call) => {
                 return false;
             }
             Body::Sent { grants_vote, call, .. } => {
@@ -241,6 +246,7 @@ impl Campaign {
         let request = Request {
             answer,
             grants: false,
+            has_answered_late: false,
             call,
             last: record.id,
             held_back: Vec::new(),

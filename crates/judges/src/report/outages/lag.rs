@@ -2,6 +2,7 @@
 
 use super::suspects::{self, Suspicion};
 use super::{Blame, Run, half};
+use crate::report::format::short;
 use crate::report::{FaultSpan, Lag, Leadership};
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::Action;
@@ -30,7 +31,10 @@ impl Run<'_> {
                     .or(next.map(|(what, fault)| (what, Some(fault))))
                     .map_or((None, None), |(what, fault)| (Some(what), fault)),
             };
-            let why = why.map(|what| self.with_lost_entries(what, lag, fault));
+            let why = why.map(|what| match self.lost_entries(lag, fault) {
+                Some(lost) => format!("{what} and {lost}"),
+                None => self.with_slow_recovery(what, lag, fault),
+            });
             let why = why.map(|what| self.with_snapshot_limit(what, lag));
             let why = why.map(|what| self.with_tied_clients(what, lag.node));
             Lag { why, fault: fault.map(|fault| fault.name.clone()), ..*lag }
@@ -107,21 +111,31 @@ impl Run<'_> {
         }
     }
 
-    /// Adds that the member came back without entries, if it stayed behind under the leader that took it to have them.
-    fn with_lost_entries(&self, what: String, lag: &Lag, fault: Option<&FaultSpan>) -> String {
+    /// Adds how long the member took to catch up after the fault, if that is longer than a few elections take.
+    fn with_slow_recovery(&self, what: String, lag: &Lag, fault: Option<&FaultSpan>) -> String {
+        let over = fault.filter(|it| !it.is_done_at_once()).and_then(|it| it.to_ns).map(Time::from_nanos);
+        let Some((over, to)) = over.zip(lag.to).filter(|(over, to)| over < to) else { return what };
+        let is_undisturbed =
+            self.faults.iter().all(|it| self.overlap(it, (over, to)) <= Some(half(to.since(over))));
+        match is_undisturbed && to.since(over) > self.plan.cluster.raft.election_timeout.1.saturating_mul(4) {
+            true => format!("{what}, and afterwards took {} to catch up", short(to.since(over))),
+            false => what,
+        }
+    }
+
+    /// What the member came back without, if it stayed behind under the leader that took it to have its entries.
+    fn lost_entries(&self, lag: &Lag, fault: Option<&FaultSpan>) -> Option<&'static str> {
         let end = self.before(lag.to.unwrap_or(Time::ZERO + self.plan.duration));
         if lag.to.is_none() && fault.is_some_and(|it| it.action == ActionKind::Wipe) {
-            return format!("{what} and lost its disk");
+            return Some("lost its disk");
         }
         let lost = fault.filter(|it| it.action.takes_down() && suspects::loses_entries(it).is_some());
-        let Some((gone, back)) = lost.and_then(|it| it.from_ns.zip(it.to_ns)) else { return what };
+        let (gone, back) = lost.and_then(|it| it.from_ns.zip(it.to_ns))?;
         let (gone, back) = (Time::from_nanos(gone), Time::from_nanos(back));
         let has_same_leader = self.leaderships.iter().any(|it| it.from < gone && back < self.before(it.to));
         let stayed_member = self.members_at(end).0 < gone;
-        match back < end && has_same_leader && stayed_member && !self.plan.extras.raft.resend_lost_entries {
-            true => format!("{what} and lost entries, which a leader does not send a second time"),
-            false => what,
-        }
+        (back < end && has_same_leader && stayed_member && !self.plan.extras.raft.resend_lost_entries)
+            .then_some("lost entries, which a leader does not send a second time")
     }
 
     /// Adds the limit of snapshots if the member had reached it and never caught up.

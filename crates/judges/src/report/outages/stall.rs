@@ -70,8 +70,23 @@ impl Run<'_> {
             let (why, fault) = &earlier.blame;
             return (format!("{why}; afterwards clients took time to find {leader}"), *fault);
         }
+        let own = own.or_else(|| self.first_commit(leader, elected, standstill, &earlier.blame));
         earlier.blame = own.unwrap_or_else(|| self.without_culprit(leader, standstill));
         earlier.blame.clone()
+    }
+
+    /// A new leader that took long to commit, as one does that needs many round trips to find where the logs of its followers end.
+    fn first_commit<'a>(
+        &'a self,
+        leader: NodeId,
+        elected: &Election,
+        standstill: &Standstill,
+        (why, fault): &Blame<'a>,
+    ) -> Option<Blame<'a>> {
+        let term = self.leaderships.iter().find(|it| it.from == elected.from + elected.vacant)?;
+        let is_first = standstill.is_stuck && standstill.from == term.from && standstill.to < term.to;
+        (is_first && !self.is_deceived && self.stuck(standstill).is_none())
+            .then(|| (format!("{why}; afterwards {leader} was slow to replicate to a quorum"), *fault))
     }
 
     /// Whether the leader went on committing during this outage.
@@ -190,6 +205,18 @@ impl Run<'_> {
         })
     }
 
+    /// What kept a leader from committing that no fault hindered at the time: overload, slow links or disks, or lost entries.
+    fn stuck(&self, standstill: &Standstill) -> Option<Blame<'_>> {
+        let voters: Vec<NodeId> = self.members_at(standstill.from).1.voters.iter().collect();
+        let circumstance =
+            self.overloaded(&voters, (standstill.from, standstill.to)).or_else(|| self.slow_commits());
+        circumstance.map(|why| (self.with_full_window(why, standstill), None)).or_else(|| {
+            let (what, fault) =
+                self.responsible((Time::ZERO, standstill.to), Duration::ZERO, suspects::loses_entries)?;
+            Some((what, Some(fault)))
+        })
+    }
+
     /// The reason if no fault hindered the leader or its quorum at the time.
     fn without_culprit(&self, leader: NodeId, standstill: &Standstill) -> Blame<'_> {
         let lasted = (standstill.from, standstill.to);
@@ -205,15 +232,7 @@ impl Run<'_> {
             return (why.into(), Some(fault));
         }
         if standstill.is_stuck {
-            let forgot =
-                self.responsible((Time::ZERO, standstill.to), Duration::ZERO, suspects::loses_entries);
-            let voters: Vec<NodeId> = self.members_at(standstill.from).1.voters.iter().collect();
-            let circumstance = self.overloaded(&voters, lasted).or_else(|| self.slow_commits());
-            let (why, fault) = match (circumstance, forgot) {
-                (Some(why), _) => (self.with_full_window(why, standstill), None),
-                (None, Some((what, fault))) => (what, Some(fault)),
-                (None, None) => ("no fault stood in the way".into(), None),
-            };
+            let (why, fault) = self.stuck(standstill).unwrap_or(("no fault stood in the way".into(), None));
             return (format!("nothing was committed: {why}"), fault);
         }
         let down = self.responsible(lasted, half(standstill.length()), |fault| self.fells(fault));

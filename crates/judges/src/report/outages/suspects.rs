@@ -213,6 +213,7 @@ impl Run<'_> {
             ActionKind::NewAddress => "had moved to an unknown address",
             ActionKind::NewClusterId => "had another cluster id",
             ActionKind::SizeLimit => return Some((true, "received no long messages".into())),
+            ActionKind::Hang if self.members_at(when.0).1.all().len() == 1 => "hung",
             ActionKind::Hang => "hung while heartbeats went on",
             ActionKind::Configure if self.tightens_timers(fault) => {
                 "had new timers that left too little time for heartbeats"
