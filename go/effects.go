@@ -287,7 +287,8 @@ const (
 	LeaderCurrent
 )
 
-// VoteRefused says why a candidate does not get a vote, for people. The answer to it is a message of its own.
+// VoteRefused says why a candidate does not get a vote. Without it, reports take each refusal for a split vote. The answer to the candidate is
+// a message of its own.
 func (out *Effects) VoteRefused(candidate ID, isPreVote bool, why Why) {
 	out.u8(tagVoteRefused)
 	out.u32(uint32(candidate))

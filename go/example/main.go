@@ -28,7 +28,20 @@ func init() {
 			{Number: entries, Name: "Entries", Function: squall.AppendEntries},
 			{Number: have, Name: "Have", Function: squall.AppendEntriesReply},
 		},
-		Lacks: map[string]string{"snapshot_every": "it takes no snapshots", "learners": "whoever is a member has a say"},
+		// What a plain Raft lacks, too. Remove a line once yours has it.
+		Lacks: map[string]string{
+			"snapshot_every":                       "it takes no snapshots",
+			"read: Index":                          "reads go through the log",
+			"read: Lease":                          "reads go through the log",
+			"read: Local":                          "reads go through the log",
+			"pre_vote":                             "it has no pre-vote",
+			"check_quorum":                         "a leader never steps down by itself",
+			"sticky: true":                         "any later term deposes a leader",
+			"priorities":                           "it has no priorities",
+			"Transfer":                             "leadership is not handed over",
+			"learners":                             "every member votes",
+			"AddLearner, Promote, Remove, Replace": "the members never change",
+		},
 	}, boot)
 }
 
@@ -91,8 +104,6 @@ func (server *server) Step(now time.Duration, input squall.Input, out *squall.Ef
 		} else {
 			out.Refuse(input.Request, server.primary)
 		}
-	case squall.Read:
-		out.Refuse(input.Request, server.primary)
 	}
 	role := squall.Follower
 	if server.leads() {

@@ -32,7 +32,7 @@ impl Guest {
     /// What is wrong with it.
     pub fn new(bytes: &[u8]) -> Result<Self, String> {
         if !bytes.starts_with(b"\0asm") {
-            return Err("it is no WebAssembly module".into());
+            return Err("it is no WebAssembly module; in Go, build it with GOOS=wasip1 GOARCH=wasm".into());
         }
         let mut loaded = Loaded::new(bytes).map_err(|error| format!("{error:#}"))?;
         // Names are shown for as long as the process lasts.

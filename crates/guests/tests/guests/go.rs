@@ -200,7 +200,7 @@ fn hashicorp_has_the_faults_that_the_docs_name() {
 #[test]
 fn what_is_no_module_for_squall_is_told() {
     let (code, text) = squall(&["run", "leader-crash"], Path::new("README.md"));
-    assert!(code == Some(2) && text.contains("it is no WebAssembly module"), "{code:?}: {text}");
+    assert!(code == Some(2) && text.contains("it is no WebAssembly module; in Go"), "{code:?}: {text}");
     let (code, text) = squall(&["run", "leader-crash"], Path::new("missing.wasm"));
     assert!(code == Some(2) && text.contains("`missing.wasm` can't be read"), "{code:?}: {text}");
 }

@@ -107,5 +107,7 @@ fn other_versions_other_imports_and_broken_files_are_refused() {
         2,
         "did you mean `Transfer`?",
     );
+    let plural = module("squall 1\nlacks snapshots\tno\n", WASI, |_| {});
+    assert_ends("plural", &plural, 2, "did you mean `snapshot_every`?");
     assert_ends("cut", &module(ABOUT, WASI, |_| {})[..90], 2, "can't be run");
 }

@@ -139,7 +139,9 @@ pub fn check_lacks(software: &dyn Software) -> Result<(), (String, String)> {
     let mut names = software.lacks().iter().map(|(name, _)| *name);
     let Some(unknown) = names.find(|name| ROWS.iter().all(|row| row.switch != *name)) else { return Ok(()) };
     let letters = |name: &str| name.to_lowercase().replace(|c: char| !c.is_alphanumeric(), "");
-    let meant = ROWS.iter().find(|row| letters(row.switch).contains(&letters(unknown)));
+    let stem = letters(unknown.trim_end_matches('s'));
+    let meant = ROWS.iter().filter(|row| letters(row.switch).contains(&stem));
+    let meant = meant.min_by_key(|row| letters(row.switch).find(&stem));
     let meant = meant.map_or(String::new(), |row| format!("did you mean `{}`? ", row.switch));
     Err((
         format!("the software says that it lacks `{unknown}`, but no feature has this name"),
