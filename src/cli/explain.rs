@@ -278,6 +278,7 @@ fn candidacy_line(candidacy: &Candidacy) -> String {
     let replies = alike.iter().map(|(answer, voters)| match answer {
         Answer::Granted => format!("granted by {}", voters.join(" ")),
         Answer::Refused(Some(why)) => format!("refused by {} ({why})", voters.join(" ")),
+        Answer::Refused(None) => format!("refused by {}", voters.join(" ")),
         Answer::Awaited => format!("no answer yet from {}", voters.join(" ")),
         Answer::Lost(why) => format!("no answer from {} ({why})", voters.join(" ")),
         _ => format!("{}: {answer}", voters.join(" ")),

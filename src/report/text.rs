@@ -298,7 +298,7 @@ impl Page<'_> {
         }
         report.mistakes.iter().for_each(|mistake| self.wrapped_note(mistake));
         if let Some(lacking) = &report.lacking {
-            self.note(&format!("too little happened for a verdict: {lacking}"));
+            self.wrapped_note(&format!("too little happened for a verdict: {lacking}"));
         }
         let waivers = report.waived().filter_map(|check| report.waiver(check));
         for why in waivers.map(|waiver| waiver.why).collect::<BTreeSet<_>>() {

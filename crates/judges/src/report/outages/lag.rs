@@ -111,14 +111,15 @@ impl Run<'_> {
         }
     }
 
-    /// Adds how long the member took to catch up after the fault, if that is longer than a few elections take.
+    /// Adds how long the member took to catch up after the fault, if that was long and mostly without other faults.
     fn with_slow_recovery(&self, what: String, lag: &Lag, fault: Option<&FaultSpan>) -> String {
         let over = fault.filter(|it| !it.is_done_at_once()).and_then(|it| it.to_ns).map(Time::from_nanos);
         let Some((over, to)) = over.zip(lag.to).filter(|(over, to)| over < to) else { return what };
-        let is_undisturbed =
-            self.faults.iter().all(|it| self.overlap(it, (over, to)) <= Some(half(to.since(over))));
-        match is_undisturbed && to.since(over) > self.plan.cluster.raft.election_timeout.1.saturating_mul(4) {
-            true => format!("{what}, and afterwards took {} to catch up", short(to.since(over))),
+        let overlaps = self.faults.iter().filter_map(|it| self.overlap(it, (over, to)));
+        let (took, disturbed) = (to.since(over), overlaps.fold(Duration::ZERO, Duration::saturating_add));
+        let is_slow = took > self.plan.cluster.raft.election_timeout.1.saturating_mul(4);
+        match is_slow && disturbed <= half(half(took)) {
+            true => format!("{what}; catching up then took {}", short(took)),
             false => what,
         }
     }
