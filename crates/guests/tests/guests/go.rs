@@ -139,13 +139,14 @@ fn etcd_3_5_has_the_faults_that_3_7_has_not() {
     let (code, text) =
         squall(&["run", "one-at-a-time", "successor-away", "figure-7", "deposed-leader-index"], &old);
     assert_eq!(code, Some(0), "{text}");
-    for (name, rule) in [
-        ("commit-before-write", "durable commit"),
-        ("removed-leader-reads", "linearizability"),
-        ("repeated-read-index", "linearizability"),
+    for (name, words) in [
+        ("commit-before-write", "Violation of durable commit"),
+        ("removed-leader-reads", "Violation of linearizability"),
+        ("removed-leader-stays", "n1 was removed, but went on leading and took no commands"),
+        ("repeated-read-index", "Violation of linearizability"),
     ] {
         let scenario = format!("go/etcd35/{name}.ron");
-        assert_finds(&scenario, &old, &format!("Violation of {rule}"));
+        assert_finds(&scenario, &old, words);
         let (code, text) = squall(&["run", &scenario], new);
         assert_eq!(code, Some(0), "{text}");
     }

@@ -31,6 +31,7 @@ impl Run<'_> {
         let mut own = self
             .answered_late(leader, standstill)
             .or_else(|| self.held_up(leader, standstill))
+            .or_else(|| self.outstayed(leader, standstill))
             .or_else(|| self.out_of_reach(leader, standstill))
             .or_else(|| self.corrupted_for_clients(standstill, MOST_OPERATIONS))
             .or_else(|| self.after_takeover(elected, standstill));
@@ -120,6 +121,17 @@ impl Run<'_> {
             Some((what, fault)) => Some((what, Some(fault))),
             None => Some((self.overloaded(&[leader], lasted)?, None)),
         }
+    }
+
+    /// The change that took the vote from a leader which then neither stepped down nor took commands.
+    fn outstayed(&self, leader: NodeId, standstill: &Standstill) -> Option<Blame<'_>> {
+        let (since, members) = self.members_at(standstill.from + half(standstill.length()));
+        if standstill.is_stuck || self.has_commits(standstill) || members.voters.contains(leader) {
+            return None;
+        }
+        let asked = self.faults.iter().filter(|it| it.from_ns.is_some_and(|from| from <= since.nanos()));
+        let (how, fault) = asked.rev().find_map(|fault| Some((suspects::removes(fault, leader)?, fault)))?;
+        Some((format!("{}, but went on leading and took no commands", how.what), Some(fault)))
     }
 
     /// Why an idle leader was not asked, if all clients are tied to other nodes.
