@@ -1,7 +1,6 @@
 //! `squall access`: who may ask a server for what.
 
 use super::{Failure, Output, Status};
-use crate::report::json::versioned;
 use crate::report::page::{BAD, FAINT, GOOD, Grid, ODD};
 use anstyle::Style;
 use serde::Serialize;
@@ -24,7 +23,7 @@ pub(super) fn access(arguments: &Arguments, output: &Output) -> Result<Status, F
             access: Vec<Row>,
         }
         let roles = ROLES.iter().map(ToString::to_string).collect();
-        output.print(versioned(&Table { roles, access: rows }) + "\n")?;
+        output.print_json(&Table { roles, access: rows })?;
     } else {
         output.print(table(&rows, output))?;
     }

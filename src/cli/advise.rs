@@ -4,7 +4,6 @@ use super::files::{create_folder, refuse_unwritable};
 use super::inputs::Scenario;
 use super::numbers::seeds;
 use super::options::{Form, Jobs, Printed};
-use super::run::{FILED, printed};
 use super::stopwatch::Stopwatch;
 use super::{Failure, Output, Status};
 use crate::advise::{
@@ -20,7 +19,7 @@ use serde::Serialize;
 use squall_core::plan::{Cell, Plan};
 use squall_language::scenario;
 use std::ops::Range;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// Arguments of `squall advise`.
 #[derive(Debug, clap::Args)]
@@ -59,10 +58,6 @@ Examples:
 It tries pre-vote, check-quorum, leader stickiness and other timers in the scenario with all its faults. \
 The best change is then run again with other seeds, and recommended only if outages get shorter and nothing gets worse.";
 
-/// The files of `--out`, by their extensions.
-const FILES: [(&str, Form); 4] =
-    [("txt", Form::Text), ("md", Form::Markdown), ("html", Form::Html), ("json", Form::Json)];
-
 /// Seeds of one setting in a piece of work.
 const AT_A_TIME: u64 = 8;
 
@@ -87,11 +82,8 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
     let plan = &scenario.plan;
     refuse(&scenario, arguments)?;
     if let Some(out) = &arguments.out {
-        output.files().writes_into(
-            "--out",
-            out,
-            FILES.map(|(extension, _)| format!("advice.{extension}")),
-        )?;
+        let names = Form::FILES.map(|(extension, _)| format!("advice.{extension}"));
+        output.files.writes_into("--out", out, names)?;
         refuse_unwritable("--out", out)?;
     }
     let mut left_out = Vec::new();
@@ -126,11 +118,10 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
         Form::Html => advice.html(&whose),
         Form::Json => document(&advice, &file, &Host { wall_ns }),
     };
-    output.print(render(arguments.printed.form(), &printed(output)))?;
+    output.print(render(arguments.printed.form(), &output.form()))?;
     if let Some(out) = &arguments.out {
         create_folder(out)?;
-        let files = FILES.map(|(extension, form)| (extension, render(form, &FILED)));
-        runner::write_together(out, Path::new("advice"), &files).map_err(anyhow::Error::from)?;
+        Form::write_all(out, "advice", render)?;
     }
     Ok(Status::Held)
 }

@@ -1,6 +1,5 @@
 //! Annotations and job summaries for GitHub Actions.
 
-use super::Output;
 use super::problems::Position;
 use crate::report::batch::Figures;
 use crate::report::with_other;
@@ -20,7 +19,7 @@ const SUMMARY_BYTES: usize = (1 << 20) - 1;
 /// Prints annotations if the program runs in GitHub Actions.
 #[derive(Debug)]
 pub(super) struct Annotations {
-    wanted: bool,
+    pub(super) wanted: bool,
     failed: Cell<u64>,
 }
 
@@ -28,11 +27,6 @@ impl Annotations {
     pub(super) fn new() -> Self {
         let wanted = std::env::var_os("GITHUB_ACTIONS").is_some_and(|value| !value.is_empty());
         Self { wanted, failed: Cell::new(0) }
-    }
-
-    /// Whether annotations are printed.
-    pub(super) fn are_wanted(&self) -> bool {
-        self.wanted
     }
 
     /// Annotates a file that can't be read as a scenario.
@@ -104,7 +98,7 @@ impl Annotations {
 
     fn print(&self, level: &str, properties: &[(&str, &str)], message: &str) {
         if self.wanted {
-            Output::diagnose_plainly(&command(level, properties, message));
+            let _ = writeln!(std::io::stderr(), "{}", command(level, properties, message));
         }
     }
 }

@@ -2,7 +2,7 @@
 
 mod decisive;
 
-use super::run::kind_name;
+use super::output::kind_name;
 use crate::report::format::{counted, moment, wrap};
 use crate::report::page::{BAD, FAINT, ODD, Page};
 use crate::runner::{self, BrokenRule, BrokenRules};

@@ -231,7 +231,7 @@ impl Cases {
             troubles.extend(self.write(title, file).err());
         }
         let summary = |room| self.summary(title, statement, room);
-        troubles.extend(output.annotations().summary(summary).err());
+        troubles.extend(output.annotations.summary(summary).err());
     }
 }
 

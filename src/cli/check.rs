@@ -4,7 +4,6 @@ use super::implementation::{Whose, pointless};
 use super::inputs::{ANY, Wanted, beside, expand, language_of, text_of, understand};
 use super::problems::Told;
 use super::{Failure, Output, Status};
-use crate::report::json::versioned;
 use serde::Serialize;
 use squall_core::plan::Profile;
 use squall_language::scenario::vocabulary::Language;
@@ -83,7 +82,7 @@ fn document(paths: &[PathBuf], whose: Whose, output: &Output) -> Result<Status, 
     }
     let files: Vec<File> = paths.iter().map(|path| looked_at(path, whose, output)).collect();
     let status = if files.iter().all(|file| file.valid) { Status::Held } else { Status::BadInput };
-    output.print(versioned(&Files { files }) + "\n")?;
+    output.print_json(&Files { files })?;
     Ok(status)
 }
 
@@ -92,7 +91,7 @@ fn looked_at(path: &Path, whose: Whose, output: &Output) -> File {
     let text = match text_of(path, &ANY, output) {
         Ok(text) => text,
         Err(message) => {
-            output.annotations().bad_file(&file, &message);
+            output.annotations.bad_file(&file, &message);
             let (message, help) = message.split_once("\nhelp: ").unwrap_or((&message, ""));
             let errors = vec![Told::of_file(message.to_owned(), None).with_fix(help)];
             return File { file, valid: false, errors, more: 0, warnings: Vec::new() };
@@ -101,14 +100,14 @@ fn looked_at(path: &Path, whose: Whose, output: &Output) -> File {
     match read(&text, path, language_of(path, output), whose, output) {
         Ok((profile, warnings)) => {
             for warning in &warnings {
-                output.annotations().warning(&file, &text, warning);
+                output.annotations.warning(&file, &text, warning);
             }
             let warnings = warnings.iter().map(|warning| Told::new(&text, warning.problem())).collect();
             let errors: Vec<Told> = profile.map_or(Vec::new(), |profile| beside_the_point(profile, whose));
             File { file, valid: errors.is_empty(), errors, more: 0, warnings }
         }
         Err(errors) => {
-            output.annotations().errors(&file, &text, &errors);
+            output.annotations.errors(&file, &text, &errors);
             let (errors, more) = Told::errors(&text, &errors);
             File { file, valid: false, errors, more, warnings: Vec::new() }
         }

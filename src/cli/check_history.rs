@@ -106,7 +106,7 @@ pub(super) fn check_history(arguments: &Arguments, output: &Output) -> Result<St
     let (text, transcript) = match understood(&arguments.file, &name, output) {
         Ok(understood) => understood,
         Err(refused) if arguments.json => {
-            output.print(document(&name, "no history", &refused.document))?;
+            output.print(document(&name, "no history", &refused))?;
             return Ok(Status::BadInput);
         }
         Err(refused) => return Err(Failure::BadInput(refused.text)),
@@ -129,9 +129,7 @@ pub(super) fn check_history(arguments: &Arguments, output: &Output) -> Result<St
         output.print(document(&name, said, &verdicts))?;
     } else {
         for warning in warnings.into_iter().map(Warning::of) {
-            let (width, colour) = (output.width_of_diagnostics(), output.colours_diagnostics());
-            output.diagnose(&warning.render_to(width, &name, &text, colour));
-            output.annotations().warning(&name, &text, &warning);
+            output.warn(&name, &text, &warning);
         }
         let condition = otherwise.map_or(String::new(), |otherwise| format!(", {otherwise}"));
         output.print(render(&keys, arguments.budget) + &format!("verdict: {said}{condition}\n"))?;
@@ -169,13 +167,10 @@ fn document(file: &str, verdict: &str, rest: &impl Serialize) -> String {
 }
 
 /// Why a file can't be read as a history, as text and for the JSON document.
-struct Refused {
-    text: String,
-    document: Refusal,
-}
-
 #[derive(Serialize)]
-struct Refusal {
+struct Refused {
+    #[serde(skip)]
+    text: String,
     errors: Vec<problems::Told>,
     /// Number of errors that are not listed.
     more: usize,
@@ -186,31 +181,21 @@ fn understood(path: &Path, name: &str, output: &Output) -> Result<(Arc<str>, Tra
     let bad = |line: Option<usize>, message: String| {
         let place = line.map_or(String::new(), |line| format!("{name}: line {line}: "));
         let text = format!("error: {place}{message}");
-        output.annotations().bad_file(name, &message);
-        let document = Refusal { errors: vec![problems::Told::of_file(message, line)], more: 0 };
-        Refused { text, document }
+        output.annotations.bad_file(name, &message);
+        Refused { text, errors: vec![problems::Told::of_file(message, line)], more: 0 }
     };
-    let text = output.files().text(path, MAX_BYTES, "history").map_err(|error| match error.line {
+    let text = output.files.text(path, MAX_BYTES, "history").map_err(|error| match error.line {
         None => bad(None, error.to_string()),
         line => bad(line, "expected text in UTF-8, found something else".into()),
     })?;
-    match transcribe(&text) {
-        Ok(transcript) => Ok((text, transcript)),
-        Err(mistakes) => {
-            let more = mistakes.more;
-            let problems = mistakes.first.into_iter().map(problem).collect();
-            let Some(errors) = Errors::of_text(problems, more) else {
-                return Err(bad(None, "no history".into()));
-            };
-            output.annotations().errors(name, &text, &errors);
-            let (width, colour) = (output.width_of_diagnostics(), output.colours_diagnostics());
-            let (told, more) = problems::Told::errors(&text, &errors);
-            Err(Refused {
-                text: errors.render_to(width, name, &text, colour),
-                document: Refusal { errors: told, more },
-            })
-        }
-    }
+    let mistakes = match transcribe(&text) {
+        Ok(transcript) => return Ok((text, transcript)),
+        Err(mistakes) => mistakes,
+    };
+    let problems = mistakes.first.into_iter().map(problem).collect();
+    let errors = Errors::of_text(problems, mistakes.more).ok_or_else(|| bad(None, "no history".into()))?;
+    let (told, more) = problems::Told::errors(&text, &errors);
+    Err(Refused { text: output.reject(name, &text, &errors), errors: told, more })
 }
 
 fn problem(mistake: Mistake) -> Problem {

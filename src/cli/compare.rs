@@ -5,17 +5,17 @@ use super::implementation::one_of_some;
 use super::inputs::{Scenario, lacking};
 use super::numbers::seeds;
 use super::options::{Form, Jobs, Printed};
-use super::run::{FILED, FORMS, printed};
+use super::run::FORMS;
 use super::{Failure, Output, Status};
 use crate::compare::{Cell, Comparison, OfRuns, OfScenario, Ran};
 use crate::report::batch::Lacking;
 use crate::report::json::versioned;
-use crate::report::{Report, shell_word};
+use crate::report::{Report, shell_word, text};
 use crate::runner::{self, Progress};
 use squall_core::plan::{Implementation, Plan};
 use squall_language::adapters;
 use std::ops::{ControlFlow, Range};
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// Arguments of `squall compare`.
 #[derive(Debug, clap::Args)]
@@ -58,22 +58,23 @@ pub(super) fn compare(arguments: &Arguments, output: &Output) -> Result<Status, 
     // Squall's own Raft can express every scenario.
     let (scenarios, _) = Scenario::read_all_for(&arguments.files, Some(Implementation::Squall), output)?;
     if let Some(out) = &arguments.out {
-        output.files().writes_into("--out", out, FORMS.map(|form| format!("comparison.{form}")))?;
+        output.files.writes_into("--out", out, FORMS.map(|form| format!("comparison.{form}")))?;
     }
     runner::report_when_interrupted();
     arguments.out.as_deref().map_or(Ok(()), create_folder)?;
     let work = Work::new(&scenarios, &implementations, arguments.seeds.clone());
     let ran = work.carry_out(arguments.jobs.threads(), arguments.quiet);
     let comparison = work.comparison(&ran, command(arguments, &implementations));
-    if let Some(out) = &arguments.out {
-        write_all(&comparison, out)?;
-    }
-    output.print(match arguments.printed.form() {
-        Form::Text => comparison.render(&printed(output)),
+    let render = |form, layout: &text::Form<'_>| match form {
+        Form::Text => comparison.render(layout),
         Form::Markdown => comparison.markdown(),
         Form::Html => comparison.html(),
         Form::Json => versioned(&comparison) + "\n",
-    })?;
+    };
+    if let Some(out) = &arguments.out {
+        Form::write_all(out, "comparison", render)?;
+    }
+    output.print(render(arguments.printed.form(), &output.form()))?;
     if let Some(interruption) = comparison.interruption() {
         output.diagnose(&interruption);
         return Ok(Status::Failed);
@@ -253,20 +254,10 @@ impl<'a> Work<'a> {
     }
 }
 
-/// Writes the comparison in all forms.
-fn write_all(comparison: &Comparison, folder: &Path) -> anyhow::Result<()> {
-    let forms = [
-        ("txt", comparison.render(&FILED)),
-        ("md", comparison.markdown()),
-        ("html", comparison.html()),
-        ("json", versioned(comparison) + "\n"),
-    ];
-    Ok(runner::write_together(folder, Path::new("comparison"), &forms)?)
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::cli::output::FILED;
     use crate::report::RunVerdict;
 
     /// An interrupted comparison covers only seeds that all implementations have run.

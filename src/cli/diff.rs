@@ -1,7 +1,6 @@
 //! `squall diff`: what changed between two reports.
 
 use super::options::{Form, Printed};
-use super::run::printed;
 use super::{Failure, Output, Status};
 use crate::diff::{Difference, Document};
 use crate::report::json::versioned;
@@ -63,7 +62,7 @@ pub(super) fn diff(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let names = [&arguments.old, &arguments.new].map(|path| path.display().to_string());
     let each = [names[0].as_str(), names[1].as_str()];
     output.print(match arguments.printed.form() {
-        Form::Text => difference.render(each, &printed(output), arguments.quiet),
+        Form::Text => difference.render(each, &output.form(), arguments.quiet),
         Form::Markdown => difference.markdown(each),
         Form::Html => difference.html(each),
         Form::Json => document(&difference, &names),
@@ -76,7 +75,7 @@ pub(super) fn diff(arguments: &Arguments, output: &Output) -> Result<Status, Fai
 }
 
 fn read(path: &Path, output: &Output) -> Result<Document, Failure> {
-    let text = output.files().text(path, runner::LONGEST_REPORT, "report");
+    let text = output.files.text(path, runner::LONGEST_REPORT, "report");
     let text = text.map_err(Failure::bad_input)?;
     Document::parse(&text).map_err(|why| Failure::bad_input(format!("{}: {why}", path.display())))
 }

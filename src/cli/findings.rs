@@ -1,7 +1,8 @@
 //! The files written for the findings of a campaign: for each way of failing, the scenario of its smallest run with a report.
 
 use super::files::{Files, create_folder, write_file};
-use super::run::{FILED, page};
+use super::output::FILED;
+use super::run::page;
 use crate::fuzz::{Campaign, Group, Signature};
 use crate::report::text::Form;
 use crate::report::{Host, Report, json, shell_word, text};

@@ -1,6 +1,5 @@
 //! `squall from`: a scenario with the settings of a real cluster.
 
-use super::shrink::put;
 use super::{Failure, Output, Status};
 use crate::import::{self, System};
 use squall_language::scenario::MAX_BYTES;
@@ -34,15 +33,14 @@ pub(super) struct Arguments {
 pub(super) fn from(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let mut files = Vec::new();
     for path in &arguments.files {
-        let text =
-            output.files().text(path, MAX_BYTES as u64, "configuration").map_err(Failure::bad_input)?;
+        let text = output.files.text(path, MAX_BYTES as u64, "configuration").map_err(Failure::bad_input)?;
         files.push((path.display().to_string(), text.to_string()));
     }
     if !arguments.command.is_empty() {
         files.push(("the command line".into(), arguments.command.join(" ")));
     }
-    arguments.out.iter().try_for_each(|out| output.files().writes("--out", out))?;
+    arguments.out.iter().try_for_each(|out| output.files.writes("--out", out))?;
     let scenario = import::scenario(&files, arguments.system).map_err(Failure::bad_input)?;
-    put(&scenario, arguments.out.as_deref(), output)?;
+    output.print_or_write(&scenario, arguments.out.as_deref())?;
     Ok(Status::Held)
 }

@@ -7,7 +7,6 @@ use super::implementation::Whose;
 use super::inputs::{Scenario, profile_and_text};
 use super::numbers::{positive, seeds, whole};
 use super::options::Jobs;
-use super::run::{printed, settle, status};
 use super::shard::{self, Share};
 use super::stopwatch::{Stopwatch, timed};
 use super::{Failure, Output, Status};
@@ -122,7 +121,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         if arguments.is_shard() { Vec::new() } else { regressions(profile.implementation, output)? };
     refuse_unwritable("--out", &arguments.out)?;
     Cases::refuse_unwritable(arguments.junit.as_ref())?;
-    arguments.junit.iter().try_for_each(|file| output.files().writes("--junit", file))?;
+    arguments.junit.iter().try_for_each(|file| output.files.writes("--junit", file))?;
     let looks = arguments.coverage || arguments.until_covered;
     let mut header = Header::new(&profile.name, &arguments.profile, &text, &seeds, looks, arguments.events);
     header.implementation = (profile.implementation != own).then(|| profile.implementation.name().to_owned());
@@ -212,7 +211,7 @@ impl Arguments {
         create_folder(&self.out)?;
         let name = format!("results-{}.jsonl", seeds.shard.to_string().replace('/', "-of-"));
         let path = self.out.join(name);
-        output.files().writes("--out", &path)?;
+        output.files.writes("--out", &path)?;
         ResultsFile::refuse_strangers(&path, header).map_err(|error| {
             Failure::bad_input(format!("{error}\nhelp: name another folder for these with `--out DIR`"))
         })?;
@@ -361,7 +360,7 @@ impl Tally<'_> {
         self.campaign.interrupted = self.interruption();
         let wall_ns = self.watch.nanos();
         let (mut troubles, mut files) = (Vec::from_iter(self.trouble.take()), BTreeMap::new());
-        let place = (self.arguments.out.as_path(), self.output.files());
+        let place = (self.arguments.out.as_path(), &self.output.files);
         let plans = plans(&self.campaign, profile, std::mem::take(&mut self.plans));
         match write_findings(&self.campaign, &plans, place, self.arguments.out_limit << 20) {
             Ok((written, left_out)) => {
@@ -384,13 +383,13 @@ impl Tally<'_> {
                 &plans,
                 &files,
                 self.arguments.quiet,
-                &printed(self.output),
+                &self.output.form(),
             ))
         };
         troubles.extend(printed.err());
         let title = format!("squall fuzz {}{}", self.campaign.profile, self.campaign.with());
         let mut cases = Cases::new(&self.campaign, &self.arguments.profile, &self.times);
-        cases.annotate(self.output.annotations());
+        cases.annotate(&self.output.annotations);
         if let Some(interruption) = &self.campaign.interrupted {
             let left = interruption.planned.map(|planned| counted(planned - interruption.runs, "more seed"));
             let name = left.unwrap_or_else(|| "more seeds".into());
@@ -413,10 +412,10 @@ impl Tally<'_> {
         let status = match self.campaign.interrupted {
             // Whatever it has found, a shard is not done until all its seeds are.
             _ if self.is_unfinished_shard() => Status::Failed,
-            Some(_) => status(self.campaign.verdict()).worst(Status::Failed),
-            None => status(self.campaign.verdict()),
+            Some(_) => Status::from(self.campaign.verdict()).worst(Status::Failed),
+            None => Status::from(self.campaign.verdict()),
         };
-        Ok(settle(status, &troubles, self.output))
+        Ok(self.output.settle(status, &troubles))
     }
 
     /// A remedy if something in `sometimes` may never happen.

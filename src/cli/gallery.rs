@@ -8,7 +8,6 @@ use super::numbers::{between, seeds};
 use super::options::Jobs;
 use super::{Failure, Output, Status};
 use crate::report::format::{count, counted, moment, short};
-use crate::report::json::versioned;
 use crate::report::page::{BAD, FAINT, GOOD, Grid};
 use crate::runner::gallery::{Exhibit, Found, GALLERY, Shown, Verdict, hunt};
 use crate::runner::{Progress, in_order};
@@ -92,7 +91,7 @@ pub(super) fn gallery(arguments: &Arguments, output: &Output) -> Result<Status, 
     }
     let gallery = look(&exhibits, &profile, arguments).map_err(|errors| anyhow::anyhow!("{errors}"))?;
     if arguments.json {
-        output.print(versioned(&Document::new(arguments, profile.name, &gallery)) + "\n")?;
+        output.print_json(&Document::new(arguments, profile.name, &gallery))?;
     } else {
         output.print(table(arguments, &gallery, output))?;
     }

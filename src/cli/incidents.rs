@@ -5,7 +5,6 @@
 
 use super::{Failure, Output};
 use crate::report::format::{counted, wrap};
-use crate::report::json::versioned;
 use crate::report::page::{FAINT, Grid};
 use serde::Serialize;
 use squall_language::scenario::{self, shipped};
@@ -37,7 +36,7 @@ pub(super) fn list(words: &[String], json: bool, output: &Output) -> Result<(), 
     let (all, query) = (all(), words.join(" "));
     let incidents = search(&all, &query);
     if json {
-        return Ok(output.print(versioned(&Document { incidents }) + "\n")?);
+        return Ok(output.print_json(&Document { incidents })?);
     }
     let Some(first) = incidents.first() else {
         let symptoms: BTreeSet<&str> = all.iter().flat_map(|it| it.symptoms.clone()).collect();

@@ -181,19 +181,13 @@ pub(super) fn understand<T>(
 ) -> Result<(T, Arc<str>), Failure> {
     let name = path.display().to_string();
     let bad = |text: String| {
-        output.annotations().bad_file(&name, &text);
+        output.annotations.bad_file(&name, &text);
         Failure::bad_input(text)
     };
     let text = text_of(path, wanted, output).map_err(bad)?;
-    let (width, colour) = (output.width_of_diagnostics(), output.colours_diagnostics());
-    let (meant, warnings) = read(&text).map_err(|errors| {
-        output.annotations().errors(&name, &text, &errors);
-        Failure::BadInput(errors.render_to(width, &name, &text, colour))
-    })?;
-    for warning in &warnings {
-        output.diagnose(&warning.render_to(width, &name, &text, colour));
-        output.annotations().warning(&name, &text, warning);
-    }
+    let (meant, warnings) =
+        read(&text).map_err(|errors| Failure::BadInput(output.reject(&name, &text, &errors)))?;
+    warnings.iter().for_each(|warning| output.warn(&name, &text, warning));
     Ok((meant, text))
 }
 
@@ -202,7 +196,7 @@ pub(super) fn text_of(path: &Path, wanted: &[Language], output: &Output) -> Resu
     if let Some(shipped) = called(path, wanted)? {
         return Ok(shipped.text.into());
     }
-    let text = output.files().text(path, scenario::MAX_BYTES as u64, "scenario");
+    let text = output.files.text(path, scenario::MAX_BYTES as u64, "scenario");
     let is_missing =
         || !is_standard_input(path) && path.metadata().is_err_and(|it| it.kind() == ErrorKind::NotFound);
     text.map_err(|error| if is_missing() { unknown(path, wanted) } else { error.to_string() })

@@ -112,7 +112,7 @@ const LESSONS: [(&str, Duration, Lesson); 10] = [
 ];
 
 pub(super) fn learn(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    output.files().writes("--out", &arguments.out)?;
+    output.files.writes("--out", &arguments.out)?;
     let target = Target::begin(&arguments.out)?;
     let mut sheets = Vec::new();
     for (name, length, lesson) in LESSONS {

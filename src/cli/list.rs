@@ -1,10 +1,8 @@
 //! `squall list`: the scenarios, profiles and studies that come with Squall.
 
 use super::inputs::ANY;
-use super::run::printed;
 use super::{Failure, Output, Status};
 use crate::report::format::wrap;
-use crate::report::json::versioned;
 use crate::report::page::{FAINT, Form, Grid, Page, TITLE};
 use serde::Serialize;
 use squall_core::plan::Cluster;
@@ -71,9 +69,9 @@ pub(super) fn list(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         let apart = |Shipped { path, name, about, .. }: Shipped| Apart { path, name, about };
         let profiles = profiles().into_iter().map(apart).collect();
         let studies = studies().into_iter().map(apart).collect();
-        output.print(versioned(&Document { scenarios: scenarios(), profiles, studies }) + "\n")?;
+        output.print_json(&Document { scenarios: scenarios(), profiles, studies })?;
     } else {
-        output.print(table(&[scenarios(), profiles(), studies()].concat(), &printed(output)))?;
+        output.print(table(&[scenarios(), profiles(), studies()].concat(), &output.form()))?;
     }
     Ok(Status::Held)
 }

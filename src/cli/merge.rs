@@ -4,7 +4,6 @@ use super::files::{create_folder, write_file};
 use super::findings::{Plans, plans, render, write_findings};
 use super::fuzz::command;
 use super::implementation::implementation;
-use super::run::{printed, settle, status};
 use super::{Failure, Output, Status};
 use crate::fuzz::{Campaign, Covered, Header, Missing, Sample, Shard, Signature, Smallest};
 use crate::report::Host;
@@ -63,7 +62,7 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     // Earlier results in the folder are merged, too, unless they are of another campaign, which is an error.
     files.extend(target.clone().filter(|target| target.exists() && !names(&files, target)));
     for path in &files {
-        output.files().reads(path).map_err(Failure::bad_input)?;
+        output.files.reads(path).map_err(Failure::bad_input)?;
         readers.push(ResultsReader::open(path).map_err(Failure::bad_input)?);
     }
     let header = joined(&readers)?;
@@ -87,7 +86,7 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     if let Some(out) = &arguments.out {
         // The earlier merged file is an input, and part of the file that replaces it.
         let new = [MERGED, PAGE].into_iter().filter(|name| *name != MERGED || !out.join(name).exists());
-        output.files().writes_into("--out", out, new)?;
+        output.files.writes_into("--out", out, new)?;
         runner::writable_folder(out).map_err(Failure::bad_input)?;
         create_folder(out)?;
     }
@@ -102,7 +101,7 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         return Ok(Status::Nondeterministic);
     }
     if let Some(file) = file {
-        file.commit().map_err(anyhow::Error::from)?;
+        file.commit()?;
     }
     merged.end(&profile, arguments, output)
 }
@@ -194,19 +193,19 @@ impl Merged {
         let plans = plans(&campaign, profile, Plans::new());
         let mut written = BTreeMap::new();
         if let Some(out) = &arguments.out {
-            (written, _) = write_findings(&campaign, &plans, (out, output.files()), u64::MAX)?;
+            (written, _) = write_findings(&campaign, &plans, (out, &output.files), u64::MAX)?;
             write_page(&campaign, &written, &out.join(PAGE))?;
         }
         if arguments.json {
             let document = campaign.document(&written, &Host::default());
             output.print(document + "\n")?;
         } else {
-            output.print(render(&campaign, &plans, &written, arguments.quiet, &printed(output)))?;
+            output.print(render(&campaign, &plans, &written, arguments.quiet, &output.form()))?;
         }
         if let Some(lacking) = lacking(&campaign.missing) {
             output.diagnose(&lacking);
         }
-        Ok(settle(status(campaign.verdict()), &[], output))
+        Ok(campaign.verdict().into())
     }
 }
 

@@ -35,6 +35,8 @@ mod shrink;
 mod stopwatch;
 mod study;
 
+use crate::report::RunVerdict;
+use crate::runner::FileError;
 use clap::error::{ContextKind, ContextValue};
 use clap::{Parser, Subcommand, ValueEnum};
 use output::Output;
@@ -157,6 +159,18 @@ impl Status {
     }
 }
 
+impl From<RunVerdict> for Status {
+    fn from(verdict: RunVerdict) -> Self {
+        match verdict {
+            RunVerdict::Pass => Self::Held,
+            RunVerdict::Vacuous | RunVerdict::Undecided => Self::Vacuous,
+            RunVerdict::Expectation | RunVerdict::Livelock => Self::Liveness,
+            RunVerdict::Safety | RunVerdict::Panicked => Self::Unsafe,
+            RunVerdict::Nondeterminism => Self::Nondeterministic,
+        }
+    }
+}
+
 /// Why a command failed.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Failure {
@@ -166,8 +180,11 @@ pub(crate) enum Failure {
     /// An interrupt left nothing to report, with the text to print.
     #[error("interrupted: {0}")]
     Interrupted(&'static str),
+    /// A file can't be written.
+    #[error("error: {0}")]
+    File(#[from] FileError),
     /// Anything else.
-    #[error("{0:#}")]
+    #[error("error: {0:#}")]
     Other(#[from] anyhow::Error),
 }
 
@@ -180,7 +197,7 @@ impl Failure {
     const fn status(&self) -> Status {
         match self {
             Self::BadInput(_) => Status::BadInput,
-            Self::Interrupted(_) | Self::Other(_) => Status::Failed,
+            Self::Interrupted(_) | Self::Other(_) | Self::File(_) => Status::Failed,
         }
     }
 }
@@ -260,10 +277,7 @@ pub fn main() -> ExitCode {
         Command::Replay(arguments) => run::replay(arguments, &output),
     };
     let status = result.unwrap_or_else(|failure| {
-        match &failure {
-            Failure::BadInput(_) | Failure::Interrupted(_) => output.diagnose(&failure),
-            Failure::Other(error) => output.diagnose(&format_args!("error: {error:#}")),
-        }
+        output.diagnose(&failure);
         failure.status()
     });
     ExitCode::from(status.code())

@@ -1,7 +1,11 @@
 //! Options that several commands share.
 
+use super::output::FILED;
+use crate::report::text;
+use crate::runner::{self, FileError};
 use clap::{Args, ValueEnum};
 use std::num::NonZeroUsize;
+use std::path::Path;
 
 /// How many runs go on at a time.
 #[derive(Clone, Copy, Debug, Args)]
@@ -51,4 +55,20 @@ pub(super) enum Form {
     Html,
     /// One document for programs.
     Json,
+}
+
+impl Form {
+    /// The forms that `--out` writes, by their extensions.
+    pub(super) const FILES: [(&str, Self); 4] =
+        [("txt", Self::Text), ("md", Self::Markdown), ("html", Self::Html), ("json", Self::Json)];
+
+    /// Writes a result to a folder in all forms.
+    pub(super) fn write_all(
+        folder: &Path,
+        name: &str,
+        render: impl Fn(Self, &text::Form<'_>) -> String,
+    ) -> Result<(), FileError> {
+        let files = Self::FILES.map(|(extension, form)| (extension, render(form, &FILED)));
+        runner::write_together(folder, Path::new(name), &files)
+    }
 }

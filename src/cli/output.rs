@@ -1,20 +1,25 @@
 //! Standard output and standard error.
 
-use super::Color;
 use super::annotations::Annotations;
-use super::files::Files;
-use crate::report::page::Page;
+use super::files::{Files, write_file};
+use super::{Color, Status};
+use crate::report::json::versioned;
+use crate::report::page::{Form, Page};
+use crate::runner;
 use anstream::{AutoStream, ColorChoice};
 use anyhow::Context;
+use serde::Serialize;
+use squall_language::scenario::{Errors, USUAL_WIDTH, Warning};
 use std::fmt::Display;
 use std::io::{self, ErrorKind, IsTerminal, Write};
+use std::path::Path;
 
 /// Standard output and standard error, with colour as asked for.
 #[derive(Debug)]
 pub(super) struct Output {
     choice: ColorChoice,
-    annotations: Annotations,
-    files: Files,
+    pub(super) annotations: Annotations,
+    pub(super) files: Files,
 }
 
 /// Width of text for files and pipes.
@@ -22,6 +27,13 @@ const PIPED_WIDTH: usize = 100;
 
 /// Minimum and maximum width of a report on a terminal: tables need the one, longer lines are hard to read.
 const WIDTHS: (usize, usize) = (80, 120);
+
+/// The layout of text in files.
+pub(super) const FILED: Form<'static> = Form { width: PIPED_WIDTH, colour: false, kind: &kind_name };
+
+pub(super) fn kind_name(kind: u8) -> String {
+    runner::kind_name(kind).to_owned()
+}
 
 impl Output {
     pub(super) fn new(color: Color) -> Self {
@@ -44,6 +56,16 @@ impl Output {
         }
     }
 
+    /// Prints a result as one JSON document.
+    pub(super) fn print_json(&self, content: &impl Serialize) -> anyhow::Result<()> {
+        self.print(versioned(content) + "\n")
+    }
+
+    /// Writes a result to this file, or prints it if there is none.
+    pub(super) fn print_or_write(&self, text: &str, file: Option<&Path>) -> anyhow::Result<()> {
+        file.map_or_else(|| self.print(text), |path| write_file(path, text))
+    }
+
     /// Prints a diagnostic. Errors are ignored: there is nowhere to report them.
     pub(super) fn diagnose(&self, text: &impl Display) {
         let text = text.to_string();
@@ -51,23 +73,28 @@ impl Output {
         let _ = writeln!(out, "{}", text.trim_end());
     }
 
-    /// Prints a line without colour, for programs that read standard error.
-    pub(super) fn diagnose_plainly(line: &str) {
-        let _ = writeln!(io::stderr(), "{line}");
+    /// Prints and annotates a warning about the text of a file.
+    pub(super) fn warn(&self, file: &str, text: &str, warning: &Warning) {
+        self.diagnose(&warning.render_to(self.width_of_diagnostics(), file, text, self.has_colour()));
+        self.annotations.warning(file, text, warning);
     }
 
-    /// Annotations for GitHub Actions.
-    pub(super) fn annotations(&self) -> &Annotations {
-        &self.annotations
+    /// Annotates the errors in the text of a file, and returns them as a diagnostic.
+    pub(super) fn reject(&self, file: &str, text: &str, errors: &Errors) -> String {
+        self.annotations.errors(file, text, errors);
+        errors.render_to(self.width_of_diagnostics(), file, text, self.has_colour())
     }
 
-    /// The files that the command reads and writes.
-    pub(super) fn files(&self) -> &Files {
-        &self.files
+    /// Prints errors that happened beside the runs. They don't hide the verdict.
+    pub(super) fn settle(&self, status: Status, troubles: &[anyhow::Error]) -> Status {
+        for trouble in troubles {
+            self.diagnose(&format_args!("error: {trouble:#}"));
+        }
+        if troubles.is_empty() { status } else { status.worst(Status::Failed) }
     }
 
     /// Whether diagnostics have colour.
-    pub(super) fn colours_diagnostics(&self) -> bool {
+    fn has_colour(&self) -> bool {
         match self.choice {
             ColorChoice::Auto => AutoStream::choice(&io::stderr()) != ColorChoice::Never,
             choice => choice != ColorChoice::Never,
@@ -76,7 +103,12 @@ impl Output {
 
     /// An empty page for standard output.
     pub(super) fn page(&self) -> Page<'static> {
-        Page::new(&super::run::printed(self))
+        Page::new(&self.form())
+    }
+
+    /// The layout of text for standard output.
+    pub(super) fn form(&self) -> Form<'static> {
+        Form { width: self.width(), colour: true, kind: &kind_name }
     }
 
     /// Width of a report, in columns.
@@ -86,7 +118,7 @@ impl Output {
 
     /// Width of a diagnostic, in columns.
     pub(super) fn width_of_diagnostics(&self) -> usize {
-        Self::columns(&io::stderr()).unwrap_or(squall_language::scenario::USUAL_WIDTH)
+        Self::columns(&io::stderr()).unwrap_or(USUAL_WIDTH)
     }
 
     /// The width of a stream that is a terminal.

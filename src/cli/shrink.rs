@@ -1,10 +1,9 @@
 //! `squall resolve` writes a random run as a script; `squall shrink` finds the smallest scenario with the same failure.
 
-use super::files::write_file;
 use super::implementation::Whose;
 use super::inputs::{ANY, either, language_of, text_of};
 use super::numbers::{seed, whole};
-use super::run::kind_name;
+use super::output::kind_name;
 use super::stopwatch::Stopwatch;
 use super::{Failure, Output, Status};
 use crate::fuzz::{Shrink, Shrunk};
@@ -83,7 +82,7 @@ pub(super) struct ShrinkArguments {
 
 pub(super) fn resolve(arguments: &ResolveArguments, output: &Output) -> Result<Status, Failure> {
     let plan = read(&arguments.given, output)?;
-    arguments.out.iter().try_for_each(|out| output.files().writes("--out", out))?;
+    arguments.out.iter().try_for_each(|out| output.files.writes("--out", out))?;
     let Finding { report, script, .. } = runner::find(&plan);
     let script = runner::statable(script).map_err(unstatable)?;
     let mut head = format!(
@@ -97,7 +96,7 @@ pub(super) fn resolve(arguments: &ResolveArguments, output: &Output) -> Result<S
         0 => {}
         out => head += &format!("// Left out: {out} expectations that this script can't state.\n"),
     }
-    put(&(head + &scenario::write(&script)), arguments.out.as_deref(), output)?;
+    output.print_or_write(&(head + &scenario::write(&script)), arguments.out.as_deref())?;
     Ok(Status::Held)
 }
 
@@ -106,7 +105,7 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
     if let Some(out) =
         arguments.out.as_ref().filter(|out| !is_gone_on_with(&arguments.given.file, out, output))
     {
-        output.files().writes("--out", out)?;
+        output.files.writes("--out", out)?;
     }
     let (script, failure) = failing_script(&plan, &arguments.given, output)?;
     let watch = Stopwatch::start();
@@ -121,7 +120,7 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
                     arguments.given.file.display(),
                     scenario::write(smaller)
                 );
-                trouble = put(&text, Some(out), output).err().or(trouble.take());
+                trouble = output.print_or_write(&text, Some(out)).err().or(trouble.take());
             }
         };
         // The first smaller scenario may take long to find.
@@ -150,7 +149,7 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
     let text = shrunk::head(&from, &plan, &failure.signature, &shown, &kind_name)
         + &shrunk::cuts(&script, &smallest)
         + &scenario::write(&smallest);
-    put(&text, arguments.out.as_deref(), output)?;
+    output.print_or_write(&text, arguments.out.as_deref())?;
     let more = match unfinished {
         true if is_late() => "; it may get smaller with more time",
         true => "; it may get smaller with more --runs",
@@ -213,8 +212,4 @@ pub(super) fn read(given: &Given, output: &Output) -> Result<Plan, Failure> {
             given.file.display()
         ))),
     }
-}
-
-pub(super) fn put(text: &str, out: Option<&Path>, output: &Output) -> anyhow::Result<()> {
-    out.map_or_else(|| output.print(text), |path| write_file(path, text))
 }

@@ -8,7 +8,8 @@ use super::implementation::Whose;
 use super::inputs::{beside, understand};
 use super::numbers::seeds;
 use super::options::Jobs;
-use super::run::{FILED, FORMS, printed};
+use super::output::FILED;
+use super::run::FORMS;
 use super::stopwatch::Stopwatch;
 use super::{Failure, Output, Status};
 use crate::fuzz::Group;
@@ -104,7 +105,7 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         .map(|form| format!("results.{form}"))
         .into_iter()
         .chain(["results.csv".into(), folder::FILE.into()]);
-    output.files().writes_into("--out", &out, results)?;
+    output.files.writes_into("--out", &out, results)?;
     refuse_unwritable("--out", &out.join("cells"))?;
     runner::report_when_interrupted();
     let watch = Stopwatch::start();
@@ -164,7 +165,7 @@ fn read(arguments: &Arguments, output: &Output) -> Result<Study, Failure> {
 fn print(results: &Results, arguments: &Arguments, wall_ns: u64, output: &Output) -> anyhow::Result<()> {
     let form = if arguments.json { Printed::Json } else { arguments.form };
     match form {
-        Printed::Text => output.print(render(results, &printed(output))),
+        Printed::Text => output.print(render(results, &output.form())),
         Printed::Csv => output.print(csv(results)),
         Printed::Markdown => output.print(markdown(results)),
         Printed::Html => output.print(html(results)),

@@ -1,6 +1,6 @@
 //! The option `--focus`: which records to show.
 
-use super::super::Failure;
+use crate::cli::Failure;
 use crate::runner::{self, Options};
 use squall_core::ids::{Address, ClientId, NodeId, RecordId};
 use squall_core::plan::Plan;

@@ -1,6 +1,6 @@
 //! `squall run --at`: the state of every node at one moment.
 
-use super::super::{Failure, Output, Status};
+use crate::cli::{Failure, Output, Status};
 use crate::report::format::{count, counted, moment, wrap};
 use crate::report::page::{BAD, FAINT, GOOD, Grid, ODD, Page, TITLE};
 use crate::report::{FaultSpan, Judges, with_other};

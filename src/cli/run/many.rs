@@ -1,13 +1,11 @@
 //! Many runs, in parallel, reported in order.
 
-use super::super::cases::Cases;
-use super::super::inputs::Scenario;
-use super::super::stopwatch::timed;
-use super::super::{Failure, Output, Status};
-use super::{
-    Arguments, FILED, Work, begin_report, kind_name, page, printed, second, settle, status, write_not_run,
-    write_run_report,
-};
+use super::{Arguments, Work, begin_report, page, second, write_not_run, write_run_report};
+use crate::cli::cases::Cases;
+use crate::cli::inputs::Scenario;
+use crate::cli::output::{FILED, kind_name};
+use crate::cli::stopwatch::timed;
+use crate::cli::{Failure, Output, Status};
 use crate::report::batch::{self, Batch, Figures, Total};
 use crate::report::format::counted;
 use crate::report::links::sibling;
@@ -30,8 +28,8 @@ pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result
     results.end(wall_ns);
     let of_usage = if work.not_run.is_empty() { Status::Held } else { Status::BadInput };
     let of_work = if results.interruption().is_some() { Status::Failed } else { Status::Held };
-    let status = status(results.total.verdict).worst(of_usage).worst(of_work);
-    Ok(settle(status, &results.troubles, output))
+    let status = Status::from(results.total.verdict).worst(of_usage).worst(of_work);
+    Ok(output.settle(status, &results.troubles))
 }
 
 /// The result of a run, with the report only if it will be used.
@@ -169,9 +167,9 @@ impl<'a> Results<'a> {
     }
 
     fn tell_failure(&self, scenario: &Scenario, figures: &Figures) {
-        let annotate = || self.output.annotations().failed_run(&scenario.name(), figures);
+        let annotate = || self.output.annotations.failed_run(&scenario.name(), figures);
         match &self.progress {
-            Some(progress) if self.output.annotations().are_wanted() => progress.suspend(annotate),
+            Some(progress) if self.output.annotations.wanted => progress.suspend(annotate),
             _ => annotate(),
         }
         if let Some(progress) = &self.progress {
@@ -218,7 +216,7 @@ impl<'a> Results<'a> {
         if !self.arguments.json {
             let first =
                 if self.arguments.full { text::render_among_others } else { text::render_brief_of_many };
-            self.section(&batch.render_with(&printed(self.output), self.arguments.quiet, first));
+            self.section(&batch.render_with(&self.output.form(), self.arguments.quiet, first));
         }
     }
 
@@ -236,7 +234,7 @@ impl<'a> Results<'a> {
         self.end_batch();
         self.progress = None;
         self.print_end(wall_ns);
-        self.output.annotations().end();
+        self.output.annotations.end();
         let mut statement = format!("{} of {} failed", self.total.failed, counted(self.total.runs, "run"));
         let interruption = self.interruption();
         if let Some(interruption) = &interruption {
@@ -277,7 +275,7 @@ impl<'a> Results<'a> {
     /// Prints the totals.
     fn print_end(&mut self, wall_ns: u64) {
         let not_run = &self.work.not_run;
-        let form = printed(self.output);
+        let form = self.output.form();
         if self.arguments.json {
             let before = if self.total.runs == 0 { json::opening() } else { String::new() };
             self.print(&(before + &json::closing(not_run, self.interruption(), &Host { wall_ns }) + "\n"));

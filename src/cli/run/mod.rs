@@ -16,10 +16,11 @@ use super::implementation::Whose;
 use super::inputs::Scenario;
 use super::numbers::{positive, seed, seeds};
 use super::options::Jobs;
+use super::output::{FILED, kind_name};
 use super::{Failure, Output, Status};
 use crate::report::batch::{NotRun, not_run};
 use crate::report::links::{Links, sibling};
-use crate::report::{Host, Report, RunVerdict, html, json, markdown, text};
+use crate::report::{Host, Report, html, json, markdown, text};
 use crate::runner;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::{Duration, Time};
@@ -177,7 +178,7 @@ impl Work {
 
     /// Registers all output files, so that none replaces an input or another output.
     fn note_outputs(&self, arguments: &Arguments, output: &Output) -> Result<(), Failure> {
-        let (files, closer) = (output.files(), &arguments.closer);
+        let (files, closer) = (&output.files, &arguments.closer);
         for (option, file) in [
             ("--junit", &arguments.junit),
             ("--page", &closer.page),
@@ -244,41 +245,6 @@ impl Closer {
         Ok(())
     }
 }
-
-/// The status for a verdict.
-pub(super) const fn status(verdict: RunVerdict) -> Status {
-    match verdict {
-        RunVerdict::Pass => Status::Held,
-        RunVerdict::Vacuous | RunVerdict::Undecided => Status::Vacuous,
-        RunVerdict::Expectation | RunVerdict::Livelock => Status::Liveness,
-        RunVerdict::Safety | RunVerdict::Panicked => Status::Unsafe,
-        RunVerdict::Nondeterminism => Status::Nondeterministic,
-    }
-}
-
-/// Prints errors that happened beside the runs. They don't hide the verdict.
-pub(super) fn settle(status: Status, troubles: &[anyhow::Error], output: &Output) -> Status {
-    for trouble in troubles {
-        output.diagnose(&format_args!("error: {trouble:#}"));
-    }
-    if troubles.is_empty() { status } else { status.worst(Status::Failed) }
-}
-
-/// Width of reports in files.
-const FILE_WIDTH: usize = 100;
-
-pub(super) fn kind_name(kind: u8) -> String {
-    runner::kind_name(kind).to_owned()
-}
-
-/// The layout of text for standard output.
-pub(super) fn printed(output: &Output) -> text::Form<'static> {
-    text::Form { width: output.width(), colour: true, kind: &kind_name }
-}
-
-/// The layout of text in files.
-pub(super) const FILED: text::Form<'static> =
-    text::Form { width: FILE_WIDTH, colour: false, kind: &kind_name };
 
 /// Creates the folder for reports. Fails before the first run if nothing can be written there.
 fn begin_report(folder: Option<&Path>) -> Result<(), Failure> {

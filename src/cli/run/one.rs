@@ -1,10 +1,11 @@
 //! A single run.
 
-use super::super::cases::Cases;
-use super::super::inputs::Scenario;
-use super::super::stopwatch::timed;
-use super::super::{Failure, Output, Status};
-use super::{Arguments, begin_report, focus, page, printed, second, settle, status, trace, write_run_report};
+use super::{Arguments, begin_report, focus, page, second, trace, write_run_report};
+use crate::cli::cases::Cases;
+use crate::cli::inputs::Scenario;
+use crate::cli::output::kind_name;
+use crate::cli::stopwatch::timed;
+use crate::cli::{Failure, Output, Status};
 use crate::page::Recorder;
 use crate::report::batch::Figures;
 use crate::report::with_other;
@@ -85,7 +86,7 @@ pub(super) fn run(
         troubles.extend(write_pages((plan, &report), recorder, page, (scenario, arguments)));
     }
     troubles.extend(tell_ci((&scenario.name(), &report), wall_ns, arguments, output));
-    Ok(settle(status(report.verdict), &troubles, output))
+    Ok(output.settle(report.verdict.into(), &troubles))
 }
 
 /// Writes the page to move through the run, and the report if one is wanted. Returns errors.
@@ -112,7 +113,7 @@ fn tell_ci(
 ) -> Vec<anyhow::Error> {
     let figures = Figures::of(report);
     if report.failed() {
-        output.annotations().failed_run(file, &figures);
+        output.annotations.failed_run(file, &figures);
     }
     let mut cases = Cases::default();
     cases.add(file, &figures, std::time::Duration::from_nanos(wall_ns));
@@ -127,11 +128,11 @@ fn print(report: &Report, host: &Host, arguments: &Arguments, output: &Output) -
     if arguments.json {
         output.print(format_args!("{}\n", json::document(std::slice::from_ref(report), host)))
     } else if arguments.quiet && !report.failed() {
-        output.print(text::render_end(report, &printed(output)))
+        output.print(text::render_end(report, &output.form()))
     } else if arguments.full || arguments.closer.coverage {
-        output.print(text::render(report, None, &printed(output)))
+        output.print(text::render(report, None, &output.form()))
     } else {
-        output.print(text::render_brief(report, &printed(output)))
+        output.print(text::render_brief(report, &output.form()))
     }
 }
 
@@ -170,7 +171,7 @@ impl Observer for Printer<'_> {
     fn observe(&mut self, record: &Record) {
         const SOME: usize = 16 << 10;
         if self.focus.takes(record) {
-            self.lines += record.line(&super::kind_name).trim_end();
+            self.lines += record.line(&kind_name).trim_end();
             self.lines.push('\n');
             self.printed += 1;
             if self.lines.len() > SOME {

@@ -1,6 +1,6 @@
 //! The HTML page to move through a run.
 
-use super::super::Failure;
+use crate::cli::Failure;
 use crate::page::{self, Lesson, Proof, Recorder, Sheet};
 use crate::report::{Report, with_other};
 use crate::runner::{self, NewFile, Options};
@@ -14,28 +14,28 @@ use std::path::{Path, PathBuf};
 const MOST: u64 = 450_000;
 
 /// The suffix of a page's name in a folder of reports.
-pub(in super::super) const FORM: &str = "page.html";
+pub(in crate::cli) const FORM: &str = "page.html";
 
 /// A recorder for a page.
-pub(in super::super) fn recorder() -> Recorder {
+pub(in crate::cli) fn recorder() -> Recorder {
     Recorder::new(runner::kind_name, MOST)
 }
 
 /// A page that is to be a file.
-pub(in super::super) struct Target {
+pub(in crate::cli) struct Target {
     path: PathBuf,
     file: NewFile,
 }
 
 impl Target {
     /// Begins a page, so that an unwritable path is reported before the run.
-    pub(in super::super) fn begin(path: &Path) -> Result<Self, Failure> {
-        let file = NewFile::create(path).map_err(anyhow::Error::from)?;
+    pub(in crate::cli) fn begin(path: &Path) -> Result<Self, Failure> {
+        let file = NewFile::create(path)?;
         Ok(Self { path: path.to_owned(), file })
     }
 
     /// Puts the page in its place.
-    pub(in super::super) fn end(mut self, page: &str) -> anyhow::Result<()> {
+    pub(in crate::cli) fn end(mut self, page: &str) -> anyhow::Result<()> {
         let written = self.file.write_all(page.as_bytes());
         written.with_context(|| format!("{}: can't be written", self.path.display()))?;
         Ok(self.file.commit()?)
@@ -43,13 +43,13 @@ impl Target {
 }
 
 /// The page of a run that was recorded.
-pub(in super::super) fn of_run(plan: &Plan, report: &Report, recorder: Recorder) -> String {
+pub(in crate::cli) fn of_run(plan: &Plan, report: &Report, recorder: Recorder) -> String {
     let title = format!("{}{}, seed {}", report.scenario, with_other(report.implementation), report.seed);
     page::render(&title, &[sheet(plan, report, recorder, None)])
 }
 
 /// The page of a run that is made once more for it.
-pub(in super::super) fn again(plan: &Plan, report: &Report) -> String {
+pub(in crate::cli) fn again(plan: &Plan, report: &Report) -> String {
     let mut recorder = recorder();
     // Where the world panics, the records up to there are what counts.
     let _ = runner::watch(plan, plan.seed, &mut recorder, &Options::default());
@@ -57,7 +57,7 @@ pub(in super::super) fn again(plan: &Plan, report: &Report) -> String {
 }
 
 /// What the page shows of a run, with what led to each broken rule.
-pub(in super::super) fn sheet(
+pub(in crate::cli) fn sheet(
     plan: &Plan,
     report: &Report,
     recorder: Recorder,

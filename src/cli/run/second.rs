@@ -1,8 +1,8 @@
 //! Repeats a run in a second process and compares the records. The second process gets the scenario on its standard input, since the
 //! file may have changed.
 
-use super::super::{Failure, Output, Status};
 use super::Arguments;
+use crate::cli::{Failure, Output, Status};
 use crate::report::Judges;
 use crate::runner::{self, Checkpoints, Difference, Options, Window};
 use anyhow::{Context, anyhow};
@@ -17,7 +17,7 @@ use std::time::SystemTime;
 
 /// Arguments of the hidden `squall replay`, which reads a scenario from its standard input.
 #[derive(Debug, clap::Args)]
-pub(in super::super) struct ReplayArguments {
+pub(in crate::cli) struct ReplayArguments {
     #[arg(long)]
     until: Option<Duration>,
     #[arg(long)]
@@ -126,7 +126,7 @@ fn wall_clock_noise() -> Duration {
 }
 
 /// `squall replay`, the second process of [`Again`].
-pub(in super::super) fn replay(arguments: &ReplayArguments, output: &Output) -> Result<Status, Failure> {
+pub(in crate::cli) fn replay(arguments: &ReplayArguments, output: &Output) -> Result<Status, Failure> {
     let text = std::io::read_to_string(std::io::stdin()).context("standard input can't be read")?;
     let (plan, _) = scenario::read(&text).map_err(|errors| anyhow!("{errors}"))?;
     let again = Again {

@@ -1,6 +1,6 @@
 //! The option `--trace`: writes a run's records to a file.
 
-use super::super::{Failure, Output};
+use crate::cli::{Failure, Output};
 use crate::report::format::count;
 use crate::report::{Judges, Report};
 use crate::runner::{self, NewFile, Options};
@@ -143,7 +143,7 @@ impl Target {
     }
 
     fn new(path: &Path, format: Box<dyn trace::Format>) -> Result<Self, Failure> {
-        let file = NewFile::create(path).map_err(anyhow::Error::from)?;
+        let file = NewFile::create(path)?;
         Ok(Self { path: path.to_owned(), scribe: Scribe::new(file, format), content: Content::Records })
     }
 

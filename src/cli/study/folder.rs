@@ -5,8 +5,8 @@
 //!
 //! **A report is written in all its forms or in none**: they are written to temporary files first, then moved into place together.
 
-use super::super::Failure;
-use super::super::files::{create_folder, write_file};
+use crate::cli::Failure;
+use crate::cli::files::{create_folder, write_file};
 use crate::report::json::indented;
 use serde::{Deserialize, Serialize};
 use squall_core::plan::Study;

@@ -1,7 +1,7 @@
 //! Makes the trials of a study, and reuses those of earlier calls.
 
-use super::super::Failure;
-use super::super::files::{create_folder, write_file};
+use crate::cli::Failure;
+use crate::cli::files::{create_folder, write_file};
 use crate::report::format::counted;
 use crate::runner::{self, Panicked, Progress, trial};
 use crate::study::{Samples, Trial, key, key_with};
