@@ -39,10 +39,12 @@ fn table(rows: &[Row], output: &Output) -> String {
         if at > 0 && rows[at - 1].caller != row.caller {
             grid.rules.push(grid.rows.len());
         }
-        let styled = row.rights.iter().enumerate().map(|(role, right)| (at + 1, role + 2, style(*right)));
-        grid.styles.extend(styled);
-        let words = row.rights.iter().map(|right| word(*right).to_string());
-        grid.rows.push([row.function.clone(), row.caller.clone()].into_iter().chain(words).collect());
+        let mut cells = vec![row.function.clone(), row.caller.clone()];
+        for (word, style) in row.rights.iter().copied().map(word_and_style) {
+            grid.styles.push((at + 1, cells.len(), style));
+            cells.push(word.into());
+        }
+        grid.rows.push(cells);
     }
     page.grid(grid);
     page.paragraph(
@@ -55,19 +57,11 @@ fn table(rows: &[Row], output: &Output) -> String {
     page.text
 }
 
-const fn word(right: Right) -> &'static str {
+const fn word_and_style(right: Right) -> (&'static str, Style) {
     match right {
-        Right::Allow => "allow",
-        Right::Redirect => "redirect",
-        Right::Stale => "stale",
-        Right::Deny => "deny",
-    }
-}
-
-const fn style(right: Right) -> Style {
-    match right {
-        Right::Allow => GOOD,
-        Right::Redirect | Right::Stale => ODD,
-        Right::Deny => BAD,
+        Right::Allow => ("allow", GOOD),
+        Right::Redirect => ("redirect", ODD),
+        Right::Stale => ("stale", ODD),
+        Right::Deny => ("deny", BAD),
     }
 }

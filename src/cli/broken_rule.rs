@@ -5,7 +5,7 @@ mod decisive;
 use super::output::kind_name;
 use crate::report::format::{counted, moment, wrap};
 use crate::report::page::{BAD, FAINT, ODD, Page};
-use crate::runner::{self, BrokenRule, BrokenRules};
+use crate::runner::{BrokenRule, BrokenRules};
 use decisive::decisive;
 use serde_json::{Value, json};
 use squall_core::replica::Content;
@@ -75,11 +75,8 @@ fn description(record: &Record, broken: &BrokenRule) -> String {
         }
         Body::Delivered { from, kind, .. } => {
             let is_shown = record.cause.is_some_and(|sent| broken.contents.contains_key(&sent));
-            format!(
-                "received {} from {from}{}",
-                kind_name(kind),
-                content.filter(|_| !is_shown).unwrap_or_default()
-            )
+            let content = content.filter(|_| !is_shown).unwrap_or_default();
+            format!("received {} from {from}{content}", kind_name(kind))
         }
         _ => record.body.line(&kind_name),
     }
@@ -118,11 +115,11 @@ pub(super) fn value(broken: &BrokenRule) -> Value {
 /// The record as in JSON traces, with the record it builds upon if its cause is not in the chain.
 fn of_record(record: &Record, broken: &BrokenRule) -> Value {
     let mut value = json!(record);
-    if let (Some(earlier), Some(fields)) = (broken.built_upon.get(&record.id), value.as_object_mut()) {
-        fields.insert("builds_upon".into(), json!(earlier));
+    if let Some(earlier) = broken.built_upon.get(&record.id) {
+        value["builds_upon"] = json!(earlier);
     }
-    if let (Some(kind), Some(fields)) = (record.body.kind(), value.as_object_mut()) {
-        fields.insert("kind_name".into(), runner::kind_name(kind).into());
+    if let Some(kind) = record.body.kind() {
+        value["kind_name"] = kind_name(kind).into();
     }
     if let Some(content) = broken.contents.get(&record.id) {
         value["content"] = content.to_string().into();

@@ -21,7 +21,7 @@ pub(super) struct Arguments {
     /// How much worse a figure may get before it counts as a regression: in percentage points of availability, or, for times that a study
     /// measures, relative to the old value.
     #[arg(long, value_name = "P%", value_parser = tolerated, default_value = "0%")]
-    tolerate: Tolerated,
+    tolerate: f64,
     #[command(flatten)]
     printed: Printed,
     /// Print only regressions and the last line.
@@ -44,28 +44,25 @@ nothing can be compared.
 Two reports of a study (`squall study FILE --out DIR` writes DIR/results.json) are compared cell by \
 cell: the total time, shares, and the number of unfinished runs. The more cells there are, the clearer a change has to be.";
 
-/// A share.
-#[derive(Clone, Copy, Debug)]
-struct Tolerated(f64);
-
-fn tolerated(text: &str) -> Result<Tolerated, String> {
+/// Reads a percentage as a share.
+fn tolerated(text: &str) -> Result<f64, String> {
     let number = text.strip_suffix('%').and_then(|number| number.trim().parse::<f64>().ok());
     match number {
-        Some(percent) if (0.0..=100.0).contains(&percent) => Ok(Tolerated(percent / 100.0)),
+        Some(percent) if (0.0..=100.0).contains(&percent) => Ok(percent / 100.0),
         _ => Err("write percentage points, from 0% to 100%, such as 0.1%".into()),
     }
 }
 
 pub(super) fn diff(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let (old, new) = (read(&arguments.old, output)?, read(&arguments.new, output)?);
-    let difference = Difference::of(&old, &new, arguments.tolerate.0).map_err(Failure::bad_input)?;
+    let difference = Difference::of(&old, &new, arguments.tolerate).map_err(Failure::bad_input)?;
     let names = [&arguments.old, &arguments.new].map(|path| path.display().to_string());
-    let each = [names[0].as_str(), names[1].as_str()];
+    let names = names.each_ref().map(String::as_str);
     output.print(match arguments.printed.form() {
-        Form::Text => difference.render(each, &output.form(), arguments.quiet),
-        Form::Markdown => difference.markdown(each),
-        Form::Html => difference.html(each),
-        Form::Json => document(&difference, &names),
+        Form::Text => difference.render(names, &output.form(), arguments.quiet),
+        Form::Markdown => difference.markdown(names),
+        Form::Html => difference.html(names),
+        Form::Json => document(&difference, names),
     })?;
     Ok(match (difference.regressed(), difference.lacks) {
         (true, _) => Status::Liveness,
@@ -80,7 +77,7 @@ fn read(path: &Path, output: &Output) -> Result<Document, Failure> {
     Document::parse(&text).map_err(|why| Failure::bad_input(format!("{}: {why}", path.display())))
 }
 
-fn document(difference: &Difference, [old, new]: &[String; 2]) -> String {
+fn document(difference: &Difference, [old, new]: [&str; 2]) -> String {
     #[derive(Serialize)]
     struct Document<'a> {
         old: &'a str,

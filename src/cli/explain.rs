@@ -16,7 +16,8 @@ use crate::report::times::longest;
 use crate::report::{Answer, Candidacy, Cause, Election, FaultSpan, Outage, Report, with_other};
 use crate::runner::{self, BrokenRules, Tried};
 use anstyle::Style;
-use serde::Serialize;
+use help::Help;
+use serde_json::json;
 use squall_core::check::Verdict;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
@@ -98,11 +99,10 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let is_sound = broken.told.is_empty()
         && report.panicked.is_none()
         && (chosen.is_none() || arguments.trials.is_some());
-    let help = || {
-        is_sound.then(|| help::tried(&plan, &report, (arguments.trials, arguments.jobs), output)).flatten()
-    };
+    let help =
+        || is_sound.then(|| help::tried(&plan, &report, arguments.trials, arguments.jobs, output)).flatten();
     if arguments.json {
-        output.print(document(&plan, &report, (&broken, help().as_ref()), &all))?;
+        output.print(document(&plan, &report, &broken, help().as_ref(), &all))?;
         return Ok(Status::Held);
     }
     let mut page = output.page();
@@ -123,14 +123,9 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
             .collect();
         if !rules.is_empty() {
             page.heading("Waived", &format!("from {} on", moment(waiver.since)));
-            page.paragraph(
-                &format!(
-                    "These rules broke, but Raft does not promise them once {}: {}.",
-                    waiver.why,
-                    rules.join(", ")
-                ),
-                Style::new(),
-            );
+            let (why, rules) = (&waiver.why, rules.join(", "));
+            let text = format!("These rules broke, but Raft does not promise them once {why}: {rules}.");
+            page.paragraph(&text, Style::new());
         }
     }
     page.each_outage(&report, &all, chosen);
@@ -177,7 +172,7 @@ impl Page<'_> {
         }
         for (number, outage) in (1..).zip(&report.outages) {
             match (outage.leader, spans.iter().find(|it| it.span.from == outage.from)) {
-                (None, Some(explained)) => self.span((number, outage), explained, report),
+                (None, Some(explained)) => self.span(number, outage, explained, report),
                 (Some(leader), _) if led.contains(&outage) => {
                     let (length, from) = (short(outage.length), moment(outage.from));
                     self.heading(
@@ -191,7 +186,7 @@ impl Page<'_> {
         }
     }
 
-    fn span(&mut self, (number, outage): (usize, &Outage), explained: &Explained, report: &Report) {
+    fn span(&mut self, number: usize, outage: &Outage, explained: &Explained, report: &Report) {
         let span = &explained.span;
         let why = &span.why;
         self.heading(
@@ -275,13 +270,16 @@ fn candidacy_line(candidacy: &Candidacy) -> String {
             None => alike.push((same, vec![reply.voter.to_string()])),
         }
     }
-    let replies = alike.iter().map(|(answer, voters)| match answer {
-        Answer::Granted => format!("granted by {}", voters.join(" ")),
-        Answer::Refused(Some(why)) => format!("refused by {} ({why})", voters.join(" ")),
-        Answer::Refused(None) => format!("refused by {}", voters.join(" ")),
-        Answer::Awaited => format!("no answer yet from {}", voters.join(" ")),
-        Answer::Lost(why) => format!("no answer from {} ({why})", voters.join(" ")),
-        _ => format!("{}: {answer}", voters.join(" ")),
+    let replies = alike.iter().map(|(answer, voters)| {
+        let voters = voters.join(" ");
+        match answer {
+            Answer::Granted => format!("granted by {voters}"),
+            Answer::Refused(Some(why)) => format!("refused by {voters} ({why})"),
+            Answer::Refused(None) => format!("refused by {voters}"),
+            Answer::Awaited => format!("no answer yet from {voters}"),
+            Answer::Lost(why) => format!("no answer from {voters} ({why})"),
+            _ => format!("{voters}: {answer}"),
+        }
     });
     let replies = replies.collect::<Vec<_>>().join("; ");
     let colon = if replies.is_empty() { "" } else { ": " };
@@ -310,10 +308,9 @@ fn fault_line(fault: &FaultSpan) -> String {
     let at = |nanos: Option<u64>| nanos.map(|nanos| moment(Time::from_nanos(nanos)));
     let until = at(fault.to_ns).unwrap_or_else(|| "the end".into());
     let from = at(fault.from_ns).unwrap_or_default();
-    if fault.is_done_at_once() {
-        return format!("{} ({}{strength}) hit {whom} at {from}.", fault.name, fault.action);
-    }
-    format!("{} ({}{strength}) hit {whom} from {from} until {until}.", fault.name, fault.action)
+    let when =
+        if fault.is_done_at_once() { format!("at {from}") } else { format!("from {from} until {until}") };
+    format!("{} ({}{strength}) hit {whom} {when}.", fault.name, fault.action)
 }
 
 /// The totals of a cause over many runs.
@@ -389,35 +386,27 @@ impl Page<'_> {
     }
 }
 
-#[derive(Serialize)]
-struct SpanOut<'a> {
-    span: usize,
-    from_ns: u64,
-    vacant_ns: u64,
-    cause: Cause,
-    candidacies: &'a [Candidacy],
-    remedy: Option<&'static str>,
-    vacant_without_ns: Option<u64>,
-    helps: bool,
-}
-
 fn document(
     plan: &Plan,
     report: &Report,
-    (broken, help): (&BrokenRules, Option<&help::Help>),
+    broken: &BrokenRules,
+    help: Option<&Help>,
     all: &[Explained],
 ) -> String {
-    let spans = all.iter().map(|explained| SpanOut {
-        span: explained.number,
-        from_ns: explained.span.from.nanos(),
-        vacant_ns: explained.span.vacant.nanos(),
-        cause: explained.span.why.cause,
-        candidacies: &explained.span.why.candidacies,
-        remedy: runner::remedy(explained.span.why.cause).map(|(_, words)| words),
-        vacant_without_ns: explained.tried.and_then(|tried| tried.vacant).map(Duration::nanos),
-        helps: explained.helps(),
+    let spans = all.iter().map(|explained| {
+        let span = &explained.span;
+        json!({
+            "span": explained.number,
+            "from_ns": span.from.nanos(),
+            "vacant_ns": span.vacant.nanos(),
+            "cause": span.why.cause,
+            "candidacies": span.why.candidacies,
+            "remedy": runner::remedy(span.why.cause).map(|(_, words)| words),
+            "vacant_without_ns": explained.tried.and_then(|tried| tried.vacant).map(Duration::nanos),
+            "helps": explained.helps(),
+        })
     });
-    versioned_sorted(serde_json::json!({
+    versioned_sorted(json!({
         "scenario": plan.name,
         "seed": plan.seed.to_string(),
         "implementation": plan.cluster.implementation.name(),
@@ -433,7 +422,7 @@ fn document(
 
 fn causes(tallies: &BTreeMap<Cause, Tally>) -> String {
     let rows = tallies.iter().map(|(cause, tally)| {
-        serde_json::json!({
+        json!({
             "cause": cause,
             "spans": tally.spans,
             "vacant_ns": tally.time.nanos(),
@@ -441,5 +430,5 @@ fn causes(tallies: &BTreeMap<Cause, Tally>) -> String {
             "helped": tally.helped,
         })
     });
-    versioned_sorted(serde_json::json!({ "causes": rows.collect::<Vec<_>>() }))
+    versioned_sorted(json!({ "causes": rows.collect::<Vec<_>>() }))
 }

@@ -69,11 +69,7 @@ pub(super) fn write_findings(
 ) -> anyhow::Result<(BTreeMap<Signature, String>, u64)> {
     let mut files = BTreeMap::new();
     let mut left_out = 0;
-    let of = if campaign.shard.is_whole() {
-        String::new()
-    } else {
-        format!("-{}", campaign.shard.to_string().replace('/', "-of-"))
-    };
+    let of = if campaign.shard.is_whole() { String::new() } else { format!("-{}", campaign.shard.slug()) };
     let mut taken = BTreeSet::new();
     let mut bytes = 0;
     for (signature, group) in &campaign.groups {

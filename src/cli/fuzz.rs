@@ -209,7 +209,7 @@ impl Arguments {
             return Ok((None, Vec::new()));
         }
         create_folder(&self.out)?;
-        let name = format!("results-{}.jsonl", seeds.shard.to_string().replace('/', "-of-"));
+        let name = format!("results-{}.jsonl", seeds.shard.slug());
         let path = self.out.join(name);
         output.files.writes("--out", &path)?;
         ResultsFile::refuse_strangers(&path, header).map_err(|error| {
@@ -231,13 +231,13 @@ impl Arguments {
     /// The line printed before the first run: with it a killed hunt can be repeated.
     fn beginning(&self, profile: &Profile, seeds: &Seeds, held: usize) -> String {
         let Range { start, end } = seeds.range;
-        let seeds = if seeds.shard.is_whole() { String::new() } else { format!(", shard {}", seeds.shard) };
+        let shard = seeds.shard.suffix();
         let held = if held == 0 { String::new() } else { format!("; {held} of them are there already") };
         let version = env!("CARGO_PKG_VERSION");
         let learning = if self.learn { ", learning" } else { "" };
         let profile = format!("profile {}{}{learning}", profile.name, with_other(profile.implementation));
         match self.has_end() {
-            true => format!("squall {version}, {profile}, seeds {start}..{end}{seeds}{held}"),
+            true => format!("squall {version}, {profile}, seeds {start}..{end}{shard}{held}"),
             false => format!("squall {version}, {profile}, seeds from {start} on"),
         }
     }

@@ -90,43 +90,48 @@ pub(super) fn gallery(arguments: &Arguments, output: &Output) -> Result<Status, 
         return race::gallery(&exhibits, &profile, arguments, output);
     }
     let gallery = look(&exhibits, &profile, arguments).map_err(|errors| anyhow::anyhow!("{errors}"))?;
+    let caught = gallery.iter().all(Verdict::caught);
     if arguments.json {
-        output.print_json(&Document::new(arguments, profile.name, &gallery))?;
+        let Arguments { starts, within, .. } = *arguments;
+        let bugs = gallery.iter().map(Entry::new).collect();
+        output.print_json(&Document { profile: profile.name, starts, within, caught, bugs })?;
     } else {
         output.print(table(arguments, &gallery, output))?;
     }
-    Ok(if gallery.iter().all(Verdict::caught) { Status::Held } else { Status::Unsafe })
+    Ok(if caught { Status::Held } else { Status::Unsafe })
 }
 
-/// The result of a piece of work: a script, or a hunt.
-enum Piece {
-    Script(Result<Shown, Errors>),
-    Hunt(Found),
+/// The results of `count` pieces of work, in order. Each counts as `steps` steps of progress.
+fn results<T: Send>(
+    jobs: Jobs,
+    count: u64,
+    progress: &Progress,
+    steps: u64,
+    work: impl Fn(u64) -> T + Sync,
+) -> Vec<T> {
+    let mut results = Vec::new();
+    in_order(jobs.threads(), count, work, |_, result| {
+        results.push(result);
+        progress.steps(steps);
+        ControlFlow::Continue(())
+    });
+    results
 }
 
 /// Runs all scripts, and all hunts.
 fn look(exhibits: &[Exhibit], profile: &Profile, arguments: &Arguments) -> Result<Vec<Verdict>, Errors> {
-    let each = 1 + arguments.starts;
-    let pieces = exhibits.len() as u64 * each;
-    let progress = Progress::of_hunts(pieces);
-    let piece = |number: u64| {
-        let (bug, start) = ((number / each) as usize, number % each);
-        match start.checked_sub(1) {
-            None => Piece::Script(exhibits[bug].show()),
-            Some(start) => Piece::Hunt(hunt(profile, exhibits[bug].bug, start * APART, arguments.within)),
-        }
+    let Arguments { jobs, starts, within, .. } = *arguments;
+    let bugs = exhibits.len() as u64;
+    let progress = Progress::of_hunts(bugs * (1 + starts));
+    let shown = results(jobs, bugs, &progress, 1, |number| exhibits[number as usize].show());
+    let one_hunt = |number: u64| {
+        hunt(profile, exhibits[(number / starts) as usize].bug, number % starts * APART, within)
     };
-    let (mut shown, mut found) = (Vec::new(), vec![Vec::new(); exhibits.len()]);
-    in_order(arguments.jobs.threads(), pieces, piece, |number, piece| {
-        match piece {
-            Piece::Script(script) => shown.push(script),
-            Piece::Hunt(hunt) => found[(number / each) as usize].push(hunt),
-        }
-        progress.step();
-        ControlFlow::Continue(())
-    });
-    let all = exhibits.iter().zip(shown).zip(found);
-    all.map(|((exhibit, shown), found)| Ok(Verdict { exhibit: *exhibit, shown: shown?, found })).collect()
+    let mut hunts = results(jobs, bugs * starts, &progress, 1, one_hunt).into_iter();
+    let verdict = |(&exhibit, shown): (&Exhibit, Result<Shown, Errors>)| {
+        Ok(Verdict { exhibit, shown: shown?, found: hunts.by_ref().take(starts as usize).collect() })
+    };
+    exhibits.iter().zip(shown).map(verdict).collect()
 }
 
 fn table(arguments: &Arguments, gallery: &[Verdict], output: &Output) -> String {
@@ -134,9 +139,8 @@ fn table(arguments: &Arguments, gallery: &[Verdict], output: &Output) -> String 
     page.title("Gallery", "planted bugs, and what catches them");
     page.gap();
     let hunted = arguments.starts > 0;
-    let mut head = vec!["bug", "caught by", "after"];
-    head.extend(hunted.then_some(["seeds", "simulated"]).into_iter().flatten());
-    let columns = head.len();
+    let columns = if hunted { 5 } else { 3 };
+    let head = ["bug", "caught by", "after", "seeds", "simulated"].into_iter().take(columns);
     let mut grid = Grid::with_head(head).numbers(2..columns);
     for (at, verdict) in gallery.iter().enumerate() {
         grid.styles.push((at + 1, 1, if verdict.shown.caught { GOOD } else { BAD }));
@@ -236,18 +240,6 @@ struct Hunt {
     seeds: u64,
     simulated_ns: u64,
     by: Option<String>,
-}
-
-impl Document {
-    fn new(arguments: &Arguments, profile: String, gallery: &[Verdict]) -> Self {
-        Self {
-            profile,
-            starts: arguments.starts,
-            within: arguments.within,
-            caught: gallery.iter().all(Verdict::caught),
-            bugs: gallery.iter().map(Entry::new).collect(),
-        }
-    }
 }
 
 impl Entry {

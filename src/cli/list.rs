@@ -6,9 +6,11 @@ use crate::report::format::wrap;
 use crate::report::page::{FAINT, Form, Grid, Page, TITLE};
 use serde::Serialize;
 use squall_core::plan::Cluster;
-use squall_language::scenario::nearest;
-use squall_language::scenario::shipped;
-use squall_language::scenario::vocabulary::Language;
+use squall_core::time::Duration;
+use squall_language::scenario::shipped::{self, Shipped};
+use squall_language::scenario::vocabulary::{self, Language};
+use squall_language::scenario::{self, nearest};
+use std::num::NonZeroU32;
 
 /// Arguments of `squall list`.
 #[derive(Debug, clap::Args)]
@@ -30,123 +32,88 @@ pub(super) struct Arguments {
 /// Minimum width of the descriptions, in characters.
 const LEAST_ABOUT: usize = 40;
 
-/// A scenario or profile that comes with Squall.
-#[derive(Clone, Serialize)]
-struct Shipped {
+/// A file that comes with Squall.
+#[derive(Serialize)]
+struct Entry {
     path: String,
-    name: String,
+    name: &'static str,
     about: String,
-    duration: Option<squall_core::time::Duration>,
-    voters: Option<u32>,
+    /// None for profiles and studies.
+    #[serde(flatten)]
+    size: Option<Size>,
+}
+
+/// The size of a scenario.
+#[derive(Serialize)]
+struct Size {
+    duration: Duration,
+    voters: u32,
     #[serde(skip_serializing_if = "Option::is_none")]
-    learners: Option<u32>,
+    learners: Option<NonZeroU32>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    spares: Option<u32>,
+    spares: Option<NonZeroU32>,
 }
 
 pub(super) fn list(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     if let Some(words) = &arguments.incidents {
         super::incidents::list(words, arguments.json, output)?;
     } else if arguments.vocabulary {
-        let text = |language| squall_language::scenario::vocabulary::text(language, output.width());
-        let all = [Language::Scenario, Language::Profile, Language::Study].map(text);
-        output.print(all.join("\n\n"))?;
+        output.print(ANY.map(|language| vocabulary::text(language, output.width())).join("\n\n"))?;
     } else if let Some(name) = &arguments.name {
         output.print(find(name)?.text)?;
     } else if arguments.json {
         #[derive(Serialize)]
         struct Document {
-            scenarios: Vec<Shipped>,
-            profiles: Vec<Apart>,
-            studies: Vec<Apart>,
+            scenarios: Vec<Entry>,
+            profiles: Vec<Entry>,
+            studies: Vec<Entry>,
         }
-        #[derive(Serialize)]
-        struct Apart {
-            path: String,
-            name: String,
-            about: String,
-        }
-        let apart = |Shipped { path, name, about, .. }: Shipped| Apart { path, name, about };
-        let profiles = profiles().into_iter().map(apart).collect();
-        let studies = studies().into_iter().map(apart).collect();
-        output.print_json(&Document { scenarios: scenarios(), profiles, studies })?;
+        let [scenarios, profiles, studies] = ANY.map(entries);
+        output.print_json(&Document { scenarios, profiles, studies })?;
     } else {
-        output.print(table(&[scenarios(), profiles(), studies()].concat(), &output.form()))?;
+        output.print(table(&all(), &output.form()))?;
     }
     Ok(Status::Held)
 }
 
-/// The profiles that come with Squall, by path.
-fn profiles() -> Vec<Shipped> {
-    let read = |text: &str| squall_language::scenario::read_profile(text).map(|(profile, _)| profile).ok();
-    let describe = |it: &shipped::Shipped| {
-        let profile = read(it.text);
-        let duration = profile.as_ref().map(|profile| profile.duration);
-        Shipped { duration, ..Shipped::new(it, profile.map_or(String::new(), |profile| profile.about)) }
-    };
-    entries(Language::Profile, describe)
-}
-
-/// The studies that come with Squall, by path. Each holds its scenario.
-fn studies() -> Vec<Shipped> {
-    let describe = |it: &shipped::Shipped| {
-        let study =
-            squall_language::scenario::read_study(it.text, &|path| Err(format!("{path} is not here")));
-        Shipped::new(it, study.map_or(String::new(), |(study, _)| study.about))
-    };
-    entries(Language::Study, describe)
+/// All shipped files: scenarios, then profiles, then studies.
+fn all() -> Vec<Entry> {
+    ANY.into_iter().flat_map(entries).collect()
 }
 
 /// All shipped files in this language, by path; those in no folder first.
-fn entries(language: Language, describe: impl Fn(&shipped::Shipped) -> Shipped) -> Vec<Shipped> {
-    let all = shipped::all();
-    let mut all: Vec<Shipped> = all.iter().filter(|it| it.language == language).map(describe).collect();
+fn entries(language: Language) -> Vec<Entry> {
+    let mut all: Vec<Entry> = shipped::all().iter().filter(|it| it.language == language).map(entry).collect();
     all.sort_by_cached_key(|shipped| (folder(shipped).to_owned(), shipped.path.clone()));
     all
 }
 
-impl Shipped {
-    fn new(of: &shipped::Shipped, about: String) -> Self {
-        Self {
-            path: format!("scenarios/{}", of.path),
-            name: of.name().to_owned(),
-            about,
-            duration: None,
-            voters: None,
-            learners: None,
-            spares: None,
-        }
-    }
-}
-
-/// The scenarios that come with Squall.
-fn scenarios() -> Vec<Shipped> {
-    let describe = |it: &shipped::Shipped| {
-        let plan = squall_language::scenario::read(it.text).map(|(plan, _)| plan).ok();
-        let beside = |count: fn(&Cluster) -> u32| {
-            plan.as_ref().map(|plan| count(&plan.cluster)).filter(|count| *count > 0)
-        };
-        Shipped {
-            duration: plan.as_ref().map(|plan| plan.duration),
-            voters: plan.as_ref().map(|plan| plan.cluster.voters),
-            learners: beside(|cluster| cluster.learners),
-            spares: beside(|cluster| cluster.spares),
-            ..Shipped::new(it, plan.as_ref().map_or(String::new(), |plan| plan.about.clone()))
-        }
+fn entry(file: &Shipped) -> Entry {
+    // Each shipped study holds its scenario.
+    let fetch = |path: &str| Err(format!("{path} is not here"));
+    let read = match file.language {
+        Language::Scenario => scenario::read(file.text).map(|(plan, _)| {
+            let Cluster { voters, learners, spares, .. } = plan.cluster;
+            let [learners, spares] = [learners, spares].map(NonZeroU32::new);
+            (plan.about, Some(Size { duration: plan.duration, voters, learners, spares }))
+        }),
+        Language::Profile => scenario::read_profile(file.text).map(|(profile, _)| (profile.about, None)),
+        Language::Study => scenario::read_study(file.text, &fetch).map(|(study, _)| (study.about, None)),
     };
-    entries(Language::Scenario, describe)
+    let (about, size) = read.unwrap_or_default();
+    Entry { path: format!("scenarios/{}", file.path), name: file.name(), about, size }
 }
 
-fn folder(shipped: &Shipped) -> &str {
+fn folder(shipped: &Entry) -> &str {
     shipped.path.rsplit_once('/').map_or("", |(folder, _)| folder)
 }
 
-fn file(shipped: &Shipped) -> &str {
+fn file(shipped: &Entry) -> &str {
     shipped.path.rsplit_once('/').map_or(&shipped.path, |(_, file)| file)
 }
 
 /// The shipped file of this name.
-fn find(name: &str) -> Result<shipped::Shipped, Failure> {
+fn find(name: &str) -> Result<Shipped, Failure> {
     match shipped::find(name)[..] {
         [one] => Ok(one),
         [] => Err(Failure::bad_input(format!(
@@ -166,20 +133,19 @@ pub(super) fn meant(name: &str, wanted: &[Language]) -> Option<&'static str> {
 }
 
 /// The error for a name that several shipped files have.
-pub(super) fn ambiguous(name: &str, all: &[shipped::Shipped]) -> String {
-    let names: Vec<&str> = all.iter().map(shipped::Shipped::full_name).collect();
+pub(super) fn ambiguous(name: &str, all: &[Shipped]) -> String {
+    let names: Vec<&str> = all.iter().map(Shipped::full_name).collect();
     let kind = if all.iter().all(|it| it.language == Language::Scenario) { "scenarios" } else { "files" };
     let (count, names) = (all.len(), names.join(" or "));
     format!("{count} {kind} that come with Squall are named {name}\nhelp: write {names}")
 }
 
-fn table(all: &[Shipped], form: &Form<'_>) -> String {
+fn table(all: &[Entry], form: &Form<'_>) -> String {
     let mut page = Page::new(form);
-    let widest =
-        |name: fn(&Shipped) -> &str| all.iter().map(|it| name(it).chars().count()).max().unwrap_or(0);
+    let widest = |name: fn(&Entry) -> &str| all.iter().map(|it| name(it).chars().count()).max().unwrap_or(0);
     // In a narrow terminal only the heading shows the folder.
     let is_narrow = page.room() < widest(|shipped| &shipped.path) + 2 + LEAST_ABOUT;
-    let name: fn(&Shipped) -> &str = if is_narrow { file } else { |shipped| &shipped.path };
+    let name: fn(&Entry) -> &str = if is_narrow { file } else { |shipped| &shipped.path };
     // The descriptions of all folders are aligned.
     let width = widest(name);
     let room = page.room().min(120).saturating_sub(width + 2).max(LEAST_ABOUT);
@@ -230,7 +196,7 @@ mod tests {
 
     #[test]
     fn the_list_fits_into_its_width_and_names_each() {
-        let all = [scenarios(), profiles(), studies()].concat();
+        let all = all();
         for width in [80, 100, 120] {
             let form = Form { width, colour: false, kind: &|_| String::new() };
             let text = table(&all, &form);

@@ -2,7 +2,7 @@
 
 use super::Signature;
 use super::campaign::{Campaign, Group};
-use crate::report::format::{count, counted, moment, percent, short};
+use crate::report::format::{count, counted, moment, short};
 use crate::report::html::{self, Grown, blocks, code, growth, table};
 use crate::report::page::{self, Block, FAINT, Grid, NO_KINDS};
 use maud::{Markup, html};
@@ -14,8 +14,7 @@ pub type Smallest = BTreeMap<Signature, (String, String)>;
 impl Campaign {
     /// The summary as a self-contained page, with the smallest scenario of each way of failing. `lacking` names missing seeds, if any.
     pub fn page(&self, smallest: &Smallest, lacking: Option<&str>) -> String {
-        let title =
-            format!("{}: random runs{}, seeds {}..{}", self.profile, self.with(), self.first, self.end);
+        let title = format!("{}: random runs{}", self.profile, self.scope());
         let verdict = self.verdict();
         let body = html! {
             h1 { (title) }
@@ -48,7 +47,7 @@ impl Campaign {
             grid.rows.push(vec![
                 signature.to_string(),
                 count(group.count),
-                percent(group.count as f64 / self.total.runs.max(1) as f64),
+                self.share(group.count),
                 group.first.to_string(),
                 count(group.after),
                 short(group.simulated),

@@ -52,6 +52,16 @@ impl Shard {
     pub const fn is_whole(self) -> bool {
         self.of.get() == 1
     }
+
+    /// An addition to a title, such as `, shard 2/4`; empty if the shard has all seeds.
+    pub(crate) fn suffix(self) -> String {
+        if self.is_whole() { String::new() } else { format!(", shard {self}") }
+    }
+
+    /// The shard as part of a file name, such as `2-of-4`.
+    pub(crate) fn slug(self) -> String {
+        format!("{}-of-{}", self.number, self.of)
+    }
 }
 
 impl FromStr for Shard {

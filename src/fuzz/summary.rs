@@ -11,17 +11,14 @@ use crate::report::{Group, Host, Interruption, Point, RunVerdict, json};
 use serde::Serialize;
 use squall_core::trace::Digest;
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 impl Campaign {
     /// The summary as text. With `brief` only failures and the last lines.
     pub fn render(&self, form: &Form<'_>, brief: bool) -> String {
         let mut page = Page::new(form);
         if !brief {
-            let shard = if self.shard.is_whole() { String::new() } else { format!(", shard {}", self.shard) };
-            page.title(
-                &self.profile,
-                &format!("random runs{}, seeds {}..{}{shard}", self.with(), self.first, self.end),
-            );
+            page.title(&self.profile, &format!("random runs{}{}", self.scope(), self.shard.suffix()));
             page.package(self.implementation);
             page.gap();
             self.totals(&mut page);
@@ -91,19 +88,12 @@ impl Campaign {
 
     pub(super) fn what_was_drawn(&self, page: &mut Page<'_>) {
         page.heading("Drawn", "faults and features, and how many runs had each");
-        let cells: Vec<[String; 3]> = self
-            .drawn
-            .iter()
-            .map(|(drawn, runs)| {
-                let share = *runs as f64 / self.total.runs.max(1) as f64;
-                [drawn.name().to_owned(), count(*runs), percent(share)]
-            })
-            .collect();
+        let cell = |(drawn, &runs): (&Drawn, &u64)| [drawn.name().to_owned(), count(runs), self.share(runs)];
+        let cells: Vec<[String; 3]> = self.drawn.iter().map(cell).collect();
         let half = cells.len().div_ceil(2);
         let mut grid = Grid::default().numbers([1, 2, 4, 5]);
         for at in 0..half {
-            let right = cells.get(at + half).cloned().unwrap_or_default();
-            let [name, runs, share] = right;
+            let [name, runs, share] = cells.get(at + half).cloned().unwrap_or_default();
             let name = if name.is_empty() { name } else { format!("  {name}") };
             grid.rows.push([cells[at].to_vec(), vec![name, runs, share]].concat());
         }
@@ -119,8 +109,7 @@ impl Campaign {
         page.heading("Left out", &format!("{name} can't express it; number of runs in which it was drawn"));
         let mut grid = Grid { right: vec![1, 2], names: &["drawn", "runs", "share"], ..Grid::default() };
         for (switch, runs) in &self.left_out {
-            let share = *runs as f64 / self.total.runs.max(1) as f64;
-            grid.rows.push(vec![switch.clone(), count(*runs), percent(share)]);
+            grid.rows.push(vec![switch.clone(), count(*runs), self.share(*runs)]);
         }
         page.grid(grid);
     }
@@ -135,13 +124,8 @@ impl Campaign {
             let name = page.styled(BAD, &signature.to_string());
             page.text +=
                 &format!("  {name}: {}, first with seed {}\n", counted(group.count, "run"), group.first);
-            let smallest = format!(
-                "the smallest with seed {}: failed at {} after {}",
-                group.seed,
-                moment(group.at),
-                counted(group.faults, "fault")
-            );
-            page.paragraph(&format!("  {smallest}"), FAINT);
+            let (seed, at, faults) = (group.seed, moment(group.at), counted(group.faults, "fault"));
+            page.paragraph(&format!("  the smallest with seed {seed}: failed at {at} after {faults}"), FAINT);
             page.text += &format!("  replay: {}\n", self.replay(group.seed));
         }
     }
@@ -199,16 +183,19 @@ impl Campaign {
 
     /// The conclusion, with the runs that it is about.
     pub fn statement_with_origin(&self) -> String {
-        let shard = if self.shard.is_whole() { String::new() } else { format!(", shard {}", self.shard) };
         let version = env!("CARGO_PKG_VERSION");
-        format!(
-            "{} (squall {version}, profile {}{}, seeds {}..{}{shard})",
-            self.statement(),
-            self.profile,
-            self.with(),
-            self.first,
-            self.end
-        )
+        let origin = format!("profile {}{}{}", self.profile, self.scope(), self.shard.suffix());
+        format!("{} (squall {version}, {origin})", self.statement())
+    }
+
+    /// The implementation, the strategy and the seeds, as an addition to a title.
+    pub(super) fn scope(&self) -> String {
+        format!("{}, seeds {}..{}", self.with(), self.first, self.end)
+    }
+
+    /// The percentage of all runs that these are.
+    pub(super) fn share(&self, runs: u64) -> String {
+        percent(runs as f64 / self.total.runs.max(1) as f64)
     }
 
     /// The summary as a JSON document. Only `host` depends on the machine. `files` are the files written for each group.
@@ -236,18 +223,15 @@ impl Campaign {
             stale: regression.stale,
             digest: regression.figures.digest,
         };
+        let ends = |seeds: &Range<u64>| [seeds.start.to_string(), seeds.end.to_string()];
         json::versioned(&Document {
             profile: &self.profile,
             implementation: self.implementation.name(),
             package: self.implementation.guest_package(),
             learning: self.learns(),
-            seeds: [self.first.to_string(), self.end.to_string()],
+            seeds: ends(&(self.first..self.end)),
             shard: (!self.shard.is_whole()).then(|| self.shard.to_string()),
-            missing: self
-                .missing
-                .iter()
-                .map(|seeds| [seeds.start, seeds.end].map(|seed| seed.to_string()))
-                .collect(),
+            missing: self.missing.iter().map(ends).collect(),
             runs: self.total.runs,
             interrupted: self.interrupted,
             failed: self.total.failed,
@@ -342,20 +326,21 @@ impl Covered {
     /// Whether all required events happened, and whether coverage still grows.
     pub fn statement(&self) -> String {
         let missing: Vec<String> = self.missing().iter().map(|event| format!("{event:?}")).collect();
-        let gates = match missing.is_empty() {
-            true => String::new(),
-            false => {
-                format!("These events in the profile's `sometimes` never happened: {}. ", missing.join(", "))
-            }
-        };
-        let level = match self.is_level() {
-            true => "coverage has levelled off".to_owned(),
-            false => {
-                let left = self.level_after() - self.level_for();
-                format!("coverage has levelled off after {} more without", count(left))
-            }
-        };
-        gates + &format!("Nothing new in the last {}; {level}.", counted(self.level_for(), "run"))
+        let mut text = String::new();
+        if !missing.is_empty() {
+            text += &format!(
+                "These events in the profile's `sometimes` never happened: {}. ",
+                missing.join(", ")
+            );
+        }
+        text += &format!(
+            "Nothing new in the last {}; coverage has levelled off",
+            counted(self.level_for(), "run")
+        );
+        if !self.is_level() {
+            text += &format!(" after {} more without", count(self.level_after() - self.level_for()));
+        }
+        text + "."
     }
 }
 

@@ -55,13 +55,9 @@ pub(super) fn find(
         let stricter = Assumptions { failed_cas: FailedCas::Mismatch, ..usual };
         let differs = arguments.failed_cas.is_none()
             && verdict(rules, stricter, transcript) == Judgement::NotLinearizable;
-        return differs.then(|| Otherwise {
-            assumed: vec!["a failed cas only means that it had no effect"],
-            otherwise: Other {
-                options: vec!["--failed-cas mismatch".into()],
-                verdict: word(Judgement::NotLinearizable),
-            },
-        });
+        let assumed = vec!["a failed cas only means that it had no effect"];
+        let (options, verdict) = (vec!["--failed-cas mismatch".into()], word(Judgement::NotLinearizable));
+        return differs.then_some(Otherwise { assumed, otherwise: Other { options, verdict } });
     }
     if judgement == Judgement::Undecided {
         return None;

@@ -32,14 +32,9 @@ struct Window {
 }
 
 /// A key's value: as text, and as JSON.
-#[derive(Debug)]
-struct Held(String, Value);
-
-impl Serialize for Held {
-    fn serialize<S: serde::Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        self.1.serialize(serializer)
-    }
-}
+#[derive(Debug, Serialize)]
+#[serde(transparent)]
+struct Held(#[serde(skip)] String, Value);
 
 /// A value as JSON; as a string if JSON has no such value.
 fn json(state: State, text: &str) -> Value {
@@ -147,20 +142,16 @@ impl fmt::Display for Shown {
             None => "whatever the key held before".to_string(),
             Some(Held(text, _)) => format!("on a key that held {text}"),
         };
-        let many = if operations.len() == 1 { "operation" } else { "operations" };
+        let (count, picture) = (operations.len(), &self.picture);
+        let many = if count == 1 { "operation" } else { "operations" };
         let budget = if *may_be_shorter { "; a larger --budget may find fewer" } else { "" };
-        writeln!(
-            f,
-            "{} {many} without a valid order, {before}{budget}:\n\n{}",
-            operations.len(),
-            self.picture
-        )?;
+        writeln!(f, "{count} {many} without a valid order, {before}{budget}:\n\n{picture}")?;
         let width = operations.iter().take(LISTED).map(|it| it.name.chars().count()).max().unwrap_or(0);
         for operation in operations.iter().take(LISTED) {
             writeln!(f, "  {:width$}  {}", operation.name, places(operation))?;
         }
-        if let Some(more) = operations.len().checked_sub(LISTED).filter(|more| *more > 0) {
-            writeln!(f, "  and {more} more")?;
+        if count > LISTED {
+            writeln!(f, "  and {} more", count - LISTED)?;
         }
         if let Some(versions) = versions {
             return writeln!(f, "  The versions contradict each other: {versions}.");

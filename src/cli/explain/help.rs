@@ -40,7 +40,8 @@ pub(super) struct Help {
 pub(super) fn tried(
     plan: &Plan,
     report: &Report,
-    (seeds, jobs): (Option<u64>, Jobs),
+    seeds: Option<u64>,
+    jobs: Jobs,
     output: &Output,
 ) -> Option<Help> {
     let usual_start = plan.cluster.raft.election_timeout.1.saturating_mul(2);
@@ -90,17 +91,16 @@ impl Page<'_> {
         if *seeds < SEEDS.0 {
             self.paragraph("So few runs can miss even a large gain: use --trials 20.", ODD);
         }
-        let less = helps.iter().skip(SHOWN).map(|(measure, _)| measure.name.as_str());
-        let less: Vec<&str> = less.collect();
-        if !less.is_empty() {
-            self.paragraph(&format!("Helps less: {}.", less.join("; ")), FAINT);
-        }
-        if !others.is_empty() {
-            let names: Vec<&str> = others.iter().map(|measure| measure.name.as_str()).collect();
-            self.paragraph(
-                &format!("Did not clearly help, or made something worse: {}.", names.join("; ")),
-                FAINT,
-            );
+        let less = helps.iter().skip(SHOWN).map(|(measure, _)| measure);
+        self.measures("Helps less", less);
+        self.measures("Did not clearly help, or made something worse", others.iter());
+    }
+
+    /// Names these measures, if there are any.
+    fn measures<'a>(&mut self, label: &str, measures: impl Iterator<Item = &'a Measure>) {
+        let names: Vec<&str> = measures.map(|measure| measure.name.as_str()).collect();
+        if !names.is_empty() {
+            self.paragraph(&format!("{label}: {}.", names.join("; ")), FAINT);
         }
     }
 }

@@ -1,25 +1,25 @@
 //! `squall gallery --outages`: outages whose cause is known, and in how many runs it is named.
 
-use super::Arguments;
+use super::{Arguments, results};
 use crate::cli::{Failure, Output, Status};
 use crate::report::format::{count, counted, moment, percent};
 use crate::report::json::versioned_sorted;
 use crate::report::page::{BAD, FAINT, GOOD, Grid};
+use crate::runner::Progress;
 use crate::runner::gallery::{Situation, Told};
-use crate::runner::{Progress, in_order};
 use serde_json::{Value, json};
-use std::ops::{ControlFlow, Range};
+use std::ops::Range;
 
 /// Percentage of runs in which the right cause and fault have to be named.
 const WANTED: u64 = 95;
 
 /// A situation and the explanation of each of its runs.
-struct Shown {
-    situation: Situation,
-    told: Vec<Told>,
+struct Shown<'a> {
+    situation: &'a Situation,
+    told: &'a [Told],
 }
 
-impl Shown {
+impl Shown<'_> {
     fn right(&self) -> u64 {
         self.told.iter().filter(|told| told.is_right).count() as u64
     }
@@ -40,27 +40,20 @@ pub(super) fn gallery(arguments: &Arguments, output: &Output) -> Result<Status, 
     let seeds = &arguments.seeds;
     let each = seeds.end - seeds.start;
     let runs = each.saturating_mul(situations.len() as u64);
-    let progress = Progress::of_runs(runs);
-    let mut told = vec![Vec::new(); situations.len()];
     let run = |number: u64| situations[(number / each) as usize].tell(seeds.start + number % each);
-    in_order(arguments.jobs.threads(), runs, run, |number, one| {
-        told[(number / each) as usize].push(one);
-        progress.step();
-        ControlFlow::Continue(())
-    });
-    drop(progress);
-    let shown = situations.into_iter().zip(told).map(|(situation, told)| Shown { situation, told });
-    let shown: Vec<Shown> = shown.collect();
+    let told = results(arguments.jobs, runs, &Progress::of_runs(runs), 1, run);
+    let shown = situations.iter().zip(told.chunks(each as usize));
+    let shown: Vec<Shown<'_>> = shown.map(|(situation, told)| Shown { situation, told }).collect();
     let right = shown.iter().map(Shown::right).sum::<u64>();
     if arguments.json {
         output.print(versioned_sorted(document(&shown, right, runs)))?;
     } else {
-        output.print(table(&shown, seeds, (right, runs), output))?;
+        output.print(table(&shown, seeds, right, runs, output))?;
     }
     Ok(if right * 100 >= runs * WANTED { Status::Held } else { Status::Unsafe })
 }
 
-fn table(shown: &[Shown], seeds: &Range<u64>, (right, runs): (u64, u64), output: &Output) -> String {
+fn table(shown: &[Shown<'_>], seeds: &Range<u64>, right: u64, runs: u64, output: &Output) -> String {
     let mut page = output.page();
     page.title("Gallery", "outages whose cause is known");
     page.gap();
@@ -69,7 +62,7 @@ fn table(shown: &[Shown], seeds: &Range<u64>, (right, runs): (u64, u64), output:
     for (at, one) in shown.iter().enumerate() {
         let right = one.right();
         grid.styles.push((at + 1, 1, if right == each { GOOD } else { BAD }));
-        let Situation { name, cause, fault, .. } = one.situation;
+        let Situation { name, cause, fault, .. } = *one.situation;
         grid.rows.push(vec![name.into(), count(right), cause.into(), fault.unwrap_or("-").into()]);
     }
     page.grid(grid);
@@ -91,7 +84,7 @@ fn table(shown: &[Shown], seeds: &Range<u64>, (right, runs): (u64, u64), output:
     page.text
 }
 
-fn document(shown: &[Shown], right: u64, runs: u64) -> Value {
+fn document(shown: &[Shown<'_>], right: u64, runs: u64) -> Value {
     let situations = shown.iter().map(|one| {
         let wrong = one.told.iter().filter(|told| !told.is_right).map(|told| &told.outage);
         json!({

@@ -1,17 +1,16 @@
 //! `squall gallery --race`: how soon blind hunts and hunts that learn catch each bug.
 
-use super::Arguments;
+use super::{Arguments, results};
 use crate::cli::{Failure, Output, Status};
 use crate::fuzz::Strategy;
 use crate::report::format::{count, counted};
 use crate::report::json::versioned;
 use crate::report::page::{FAINT, Grid};
 use crate::report::times::short_ns;
+use crate::runner::Progress;
 use crate::runner::gallery::{Exhibit, Medians, race};
-use crate::runner::{Progress, in_order};
 use serde::Serialize;
 use squall_core::plan::Profile;
-use std::ops::ControlFlow;
 
 /// Distance between the first seeds of two hunts.
 const APART: u64 = 1_000_000;
@@ -39,9 +38,7 @@ pub(super) fn gallery(
     output: &Output,
 ) -> Result<Status, Failure> {
     if arguments.starts == 0 {
-        return Err(Failure::BadInput(
-            "error: `--race` needs at least one hunt\nhelp: leave out `--starts 0`".into(),
-        ));
+        return Err(Failure::bad_input("`--race` needs at least one hunt\nhelp: leave out `--starts 0`"));
     }
     let starts: Vec<u64> = (0..arguments.starts).map(|start| start * APART).collect();
     let pieces = 2 * exhibits.len() as u64;
@@ -50,12 +47,7 @@ pub(super) fn gallery(
         let strategy = [Strategy::Blind, Strategy::Learning][number as usize % 2];
         race(profile, exhibits[number as usize / 2].bug, strategy, &starts, arguments.limit)
     };
-    let mut medians = Vec::new();
-    in_order(arguments.jobs.threads(), pieces, piece, |_, median| {
-        medians.push(median);
-        starts.iter().for_each(|_| progress.step());
-        ControlFlow::Continue(())
-    });
+    let medians = results(arguments.jobs, pieces, &progress, arguments.starts, piece);
     drop(progress);
     let pairs = exhibits.iter().zip(medians.chunks(2));
     let bugs =

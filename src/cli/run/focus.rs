@@ -22,16 +22,14 @@ fn condition(text: &str, plan: &Plan) -> Result<Condition, String> {
     match what.trim() {
         "node" => address(which, plan).map(Condition::Of),
         "link" => {
-            if let Some((from, to)) = which.split_once('>') {
-                let (from, to) = (address(from, plan)?, address(to, plan)?);
-                return match from == to {
-                    true => Err("a link needs two different ends".into()),
-                    false => Ok(Condition::OneWay(from, to)),
-                };
+            let one_way = which.split_once('>');
+            let ends = one_way.or_else(|| which.split_once('-'));
+            let (a, b) = ends.ok_or("write link=1-2, or link=1>2 for one way")?;
+            match (address(a, plan)?, address(b, plan)?) {
+                (a, b) if a == b => Err("a link needs two different ends".into()),
+                (from, to) if one_way.is_some() => Ok(Condition::OneWay(from, to)),
+                (a, b) => Ok(Condition::BothWays(a, b)),
             }
-            let (a, b) = which.split_once('-').ok_or("write link=1-2, or link=1>2 for one way")?;
-            let (a, b) = (address(a, plan)?, address(b, plan)?);
-            if a == b { Err("a link needs two different ends".into()) } else { Ok(Condition::BothWays(a, b)) }
         }
         "kind" => kinds(which.trim()).map(Condition::Kinds),
         "record" => story(which.trim(), plan).map(Condition::Told),
