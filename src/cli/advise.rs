@@ -4,7 +4,7 @@ use super::files::{create_folder, refuse_unwritable};
 use super::inputs::Scenario;
 use super::numbers::seeds;
 use super::options::{Form, Jobs, Printed};
-use super::stopwatch::Stopwatch;
+use super::stopwatch::{Stopwatch, timed};
 use super::{Failure, Output, Status};
 use crate::advise::{
     Advice, FIRST, Recommendation, Rehearsal, RuledOut, SEARCH_SEEDS, Setting, Tried, better, crash, grid,
@@ -13,7 +13,7 @@ use crate::advise::{
 use crate::report::format::{count, counted};
 use crate::report::json::versioned;
 use crate::report::{Host, text, with_other};
-use crate::runner::{self, Panicked, Progress, trial};
+use crate::runner::{self, Progress};
 use crate::study::Trial;
 use serde::Serialize;
 use squall_core::plan::{Cell, Plan};
@@ -78,7 +78,7 @@ struct Candidate {
 }
 
 pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    let scenario = Scenario::read(&arguments.file, output)?;
+    let scenario = Scenario::read(&arguments.file, None, output)?;
     let plan = &scenario.plan;
     refuse(&scenario, arguments)?;
     if let Some(out) = &arguments.out {
@@ -111,7 +111,7 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
     }
     let wall_ns = watch.nanos();
     let file = scenario.name();
-    let whose = format!("{file}{}", with_other(scenario.plan.cluster.implementation));
+    let whose = format!("{file}{}", with_other(plan.cluster.implementation));
     let render = |form, layout: &text::Form<'_>| match form {
         Form::Text => advice.render(&whose, arguments.all, layout),
         Form::Markdown => advice.markdown(&whose),
@@ -130,22 +130,21 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
 fn refuse(scenario: &Scenario, arguments: &Arguments) -> Result<(), Failure> {
     let voters = scenario.plan.cluster.voters;
     let Range { start, end } = arguments.seeds;
-    let text = if voters < 3 {
-        format!(
-            "error: {}: a cluster with `voters: {voters}` can't elect a leader after a crash\nhelp: write 3 or more",
+    if voters < 3 {
+        return Err(Failure::bad_input(format!(
+            "{}: a cluster with `voters: {voters}` can't elect a leader after a crash\nhelp: write 3 or more",
             scenario.name()
-        )
-    } else if end - start < FIRST {
+        )));
+    }
+    if end - start < FIRST {
         let more =
             start.checked_add(FIRST).map_or("begin lower".into(), |end| format!("write {start}..{end}"));
-        format!(
-            "error: --seeds {start}..{end} names {}, but intervals need at least {FIRST}\nhelp: {more}, or more",
+        return Err(Failure::bad_input(format!(
+            "--seeds {start}..{end} names {}, but intervals need at least {FIRST}\nhelp: {more}, or more",
             counted(end - start, "seed")
-        )
-    } else {
-        return Ok(());
-    };
-    Err(Failure::BadInput(text))
+        )));
+    }
+    Ok(())
 }
 
 /// The number of runs and the time they will take, measured by a trial of the present setting.
@@ -154,18 +153,17 @@ fn estimate(plan: &Plan, candidates: &[Candidate], arguments: &Arguments) -> Res
     let (settings, seeds) = (candidates.len() as u64, end - start);
     let later = settings.div_ceil(USUAL_PART).saturating_mul(seeds - FIRST);
     let pairs = (settings * FIRST).saturating_add(later);
-    let seconds_of = |work: &dyn Fn() -> Result<(), (u64, Panicked)>| {
-        let watch = Stopwatch::start();
-        work().map_err(panicked).map(|()| watch.nanos() as f64 / 1e9)
-    };
     let searched = (other_options(plan).len() + other_timers(plan, None).len() + 2) as u64 * SEARCH_SEEDS;
     let whole = if arguments.calm { 0 } else { seeds.saturating_mul(2).saturating_add(searched) };
     let mut seconds = 0.0;
     if let Some(it) = candidates.iter().find(|it| it.setting == Setting::of(plan)).or(candidates.first()) {
-        seconds += seconds_of(&|| it.pair(start).map(drop))? * pairs as f64;
-        let quiet = seconds_of(&|| trial(&it.quiet, start).map(drop).map_err(|panicked| (start, panicked)))?;
+        let (pair, pair_ns) = timed(|| it.pair(start));
+        pair?;
+        let (quiet, quiet_ns) = timed(|| trial(&it.quiet, start));
+        quiet?;
+        seconds += pair_ns as f64 / 1e9 * pairs as f64;
         let longer = plan.duration.nanos() as f64 / it.quiet.plan.duration.nanos().max(1) as f64;
-        seconds += quiet * longer * (AS_IT_STANDS as f64 * seeds as f64 + whole as f64);
+        seconds += quiet_ns as f64 / 1e9 * longer * (AS_IT_STANDS as f64 * seeds as f64 + whole as f64);
     }
     let fewer = if seeds > FIRST { "; fewer --seeds take less" } else { "" };
     Ok(format!(
@@ -175,8 +173,9 @@ fn estimate(plan: &Plan, candidates: &[Candidate], arguments: &Arguments) -> Res
     ))
 }
 
-fn panicked((seed, panicked): (u64, Panicked)) -> Failure {
-    Failure::Other(anyhow::anyhow!("a run with seed {seed} panicked: {panicked}"))
+fn trial(cell: &Cell, seed: u64) -> anyhow::Result<Trial> {
+    runner::trial(cell, seed)
+        .map_err(|panicked| anyhow::anyhow!("a run with seed {seed} panicked: {panicked}"))
 }
 
 /// The settings that make valid scenarios, and for how many nanoseconds their trials wait for a leader. The reasons against the
@@ -320,24 +319,20 @@ impl Work<'_> {
         };
         let mut failure = None;
         let mut left = trials;
-        runner::in_order(
-            self.arguments.jobs.threads(),
-            pieces * places.len() as u64,
-            work,
-            |piece, pairs| {
-                for pair in pairs {
-                    match pair {
-                        Ok((crash, quiet)) => tried[place(piece)].add(&crash, &quiet),
-                        Err(error) => failure = Some(error),
-                    }
-                    left -= 2;
-                    progress.iter().for_each(|progress| progress.steps(2));
+        let threads = self.arguments.jobs.threads();
+        runner::in_order(threads, pieces * places.len() as u64, work, |piece, pairs| {
+            for pair in pairs {
+                match pair {
+                    Ok((crash, quiet)) => tried[place(piece)].add(&crash, &quiet),
+                    Err(error) => failure = Some(error),
                 }
-                runner::go_on_unless(failure.is_some())
-            },
-        );
+                left -= 2;
+                progress.iter().for_each(|progress| progress.steps(2));
+            }
+            runner::go_on_unless(failure.is_some())
+        });
         match failure {
-            Some(failure) => Err(panicked(failure)),
+            Some(failure) => Err(failure.into()),
             None if left > 0 => Err(INTERRUPTED),
             None => Ok(()),
         }
@@ -346,9 +341,8 @@ impl Work<'_> {
 
 impl Candidate {
     /// Both trials with a seed.
-    fn pair(&self, seed: u64) -> Result<(Trial, Trial), (u64, Panicked)> {
-        let run = |cell| trial(cell, seed).map_err(|panicked| (seed, panicked));
-        Ok((run(&self.crash)?, run(&self.quiet)?))
+    fn pair(&self, seed: u64) -> anyhow::Result<(Trial, Trial)> {
+        Ok((trial(&self.crash, seed)?, trial(&self.quiet, seed)?))
     }
 }
 

@@ -11,7 +11,7 @@ use crate::report::{Interruption, RunVerdict, with_other};
 use crate::runner;
 use squall_core::plan::Implementation;
 use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::Duration;
 
 /// Number of seeds named in a case that failed with many.
@@ -40,6 +40,11 @@ pub(super) struct Broken {
 }
 
 impl Broken {
+    /// A failure without runs to repeat.
+    fn new(kind: impl ToString, message: String) -> Self {
+        Self { kind: kind.to_string(), message, runs: 0, replays: Vec::new() }
+    }
+
     /// The failure's details, one on each line.
     pub(super) fn text(&self) -> String {
         let mut lines = vec![self.message.clone()];
@@ -81,18 +86,19 @@ pub(super) struct Cases(Vec<Case>);
 
 impl Cases {
     /// Fails if the file for the cases can't be written. To be called before the first run.
-    pub(super) fn refuse_unwritable(file: Option<&PathBuf>) -> Result<(), Failure> {
-        let folder = file.and_then(|file| file.parent()).filter(|folder| !folder.as_os_str().is_empty());
-        let Some(folder) = folder else { return Ok(()) };
-        runner::writable_folder(folder).map_err(Failure::bad_input)
+    pub(super) fn refuse_unwritable(file: Option<&Path>) -> Result<(), Failure> {
+        file.and_then(runner::folder_of).map_or(Ok(()), runner::writable_folder).map_err(Failure::bad_input)
+    }
+
+    fn push(&mut self, name: String, file: &str, runs: u64, time: Duration, failure: Option<Broken>) {
+        self.0.push(Case { name, file: file.to_owned(), runs, time, failure });
     }
 
     /// Adds a run of a scenario that took this wall time. Runs of one file are one case.
     pub(super) fn add(&mut self, file: &str, run: &Figures, time: Duration) {
         if self.0.last().is_none_or(|last| last.file != file) {
-            let (name, file) =
-                (format!("{}{}", run.scenario, with_other(run.implementation)), file.to_owned());
-            self.0.push(Case { name, file, runs: 0, time: Duration::ZERO, failure: None });
+            let name = format!("{}{}", run.scenario, with_other(run.implementation));
+            self.push(name, file, 0, Duration::ZERO, None);
         }
         let Some(case) = self.0.last_mut() else { return };
         case.runs += 1;
@@ -101,12 +107,8 @@ impl Cases {
             return;
         }
         let reason = run.reason.as_deref().map_or(String::new(), |reason| format!(": {reason}"));
-        let broken = case.failure.get_or_insert_with(|| Broken {
-            kind: run.verdict.to_string(),
-            message: format!("seed {}: {}{reason}", run.seed, run.verdict),
-            runs: 0,
-            replays: Vec::new(),
-        });
+        let message = format!("seed {}: {}{reason}", run.seed, run.verdict);
+        let broken = case.failure.get_or_insert(Broken::new(run.verdict, message));
         broken.runs += 1;
         if broken.replays.len() < SEEDS {
             broken.replays.extend(run.replay.clone());
@@ -118,15 +120,12 @@ impl Cases {
         let why: Vec<String> = it.cannot_express.iter().map(ToString::to_string).collect();
         let message = format!("{} can't express {}", implementation.name(), why.join("; "));
         let name = format!("{}{}", it.scenario, with_other(implementation));
-        let failure = Some(Broken { kind: "not run".into(), message, runs: 0, replays: Vec::new() });
-        self.0.push(Case { name, file: it.file.clone(), runs: 0, time: Duration::ZERO, failure });
+        self.push(name, &it.file, 0, Duration::ZERO, Some(Broken::new("not run", message)));
     }
 
     /// Adds runs that were not made because of an interrupt.
-    pub(super) fn add_not_made(&mut self, name: String, file: String, interruption: &Interruption) {
-        let (kind, message) = ("interrupted".into(), interruption.to_string());
-        let failure = Some(Broken { kind, message, runs: 0, replays: Vec::new() });
-        self.0.push(Case { name, file, runs: 0, time: Duration::ZERO, failure });
+    pub(super) fn add_not_made(&mut self, name: String, file: &str, interruption: &Interruption) {
+        self.push(name, file, 0, Duration::ZERO, Some(Broken::new("interrupted", interruption.to_string())));
     }
 
     /// The cases of a campaign: one for each way of failing, one for each regression scenario, and one for all runs that passed.
@@ -140,40 +139,28 @@ impl Cases {
             told += group.count;
             let reason = group.reason.as_deref().map_or(String::new(), |reason| format!(": {reason}"));
             let smallest = format!("{}, the smallest with seed {}", counted(group.count, "run"), group.seed);
-            cases.0.push(Case {
-                name: signature.to_string(),
-                file: profile.to_owned(),
-                runs: group.count,
-                time: times.failed.get(signature).copied().unwrap_or_default(),
-                failure: Some(Broken {
-                    kind: "finding".into(),
-                    message: format!("{smallest}{reason}"),
-                    runs: 1,
-                    replays: vec![campaign.replay(group.seed)],
-                }),
-            });
+            let replays = vec![campaign.replay(group.seed)];
+            let broken = Broken { runs: 1, replays, ..Broken::new("finding", smallest + &reason) };
+            let time = times.failed.get(signature).copied().unwrap_or_default();
+            cases.push(signature.to_string(), profile, group.count, time, Some(broken));
         }
         let vague = campaign.total.failed - told;
         if vague > 0 {
             let message = format!("{} showed too little for a verdict", counted(vague, "run"));
-            let kind = RunVerdict::Vacuous.to_string();
-            let failure = Some(Broken { kind, message, runs: 0, replays: Vec::new() });
-            let (name, file, time) = ("no verdict".into(), profile.to_owned(), times.vague);
-            cases.0.push(Case { name, file, runs: vague, time, failure });
+            let broken = Broken::new(RunVerdict::Vacuous, message);
+            cases.push("no verdict".into(), profile, vague, times.vague, Some(broken));
         }
         let passed = campaign.telling() - campaign.total.failed;
-        let empty = campaign.empty.as_ref().filter(|_| campaign.telling() == 0);
-        if let Some(Empty { runs, first, reason }) = empty {
-            let message = reason.clone().unwrap_or_default();
-            let (kind, replays) = (RunVerdict::Vacuous.to_string(), vec![campaign.replay(*first)]);
-            let failure = Some(Broken { kind, message, runs: *runs, replays });
-            let (name, file, time) = ("nothing shown".into(), profile.to_owned(), times.passed);
-            cases.0.push(Case { name, file, runs: *runs, time, failure });
+        if let Some(Empty { runs, first, reason }) =
+            campaign.empty.clone().filter(|_| campaign.telling() == 0)
+        {
+            let (message, replays) = (reason.unwrap_or_default(), vec![campaign.replay(first)]);
+            let broken = Broken { runs, replays, ..Broken::new(RunVerdict::Vacuous, message) };
+            cases.push("nothing shown".into(), profile, runs, times.passed, Some(broken));
         }
         if passed > 0 || cases.0.is_empty() {
             let name = format!("{} of seeds {}..{}", count(passed), campaign.first, campaign.end);
-            let (file, time) = (profile.to_owned(), times.passed);
-            cases.0.push(Case { name, file, runs: passed, time, failure: None });
+            cases.push(name, profile, passed, times.passed, None);
         }
         cases
     }
@@ -190,9 +177,7 @@ impl Cases {
 
     /// Writes the cases as JUnit XML.
     fn write(&self, name: &str, file: &Path) -> anyhow::Result<()> {
-        if let Some(folder) = file.parent().filter(|folder| !folder.as_os_str().is_empty()) {
-            create_folder(folder)?;
-        }
+        runner::folder_of(file).map_or(Ok(()), create_folder)?;
         write_file(file, &junit::document(name, &self.0))
     }
 
@@ -219,19 +204,17 @@ impl Cases {
         if page.len() > room { String::new() } else { page }
     }
 
-    /// Writes the JUnit file and the job's summary. Errors go to `troubles`.
+    /// Writes the JUnit file and the job's summary. Returns errors.
     pub(super) fn end(
         &self,
-        (title, statement): (&str, &str),
+        title: &str,
+        statement: &str,
         junit: Option<&Path>,
         output: &Output,
-        troubles: &mut Vec<anyhow::Error>,
-    ) {
-        if let Some(file) = junit {
-            troubles.extend(self.write(title, file).err());
-        }
-        let summary = |room| self.summary(title, statement, room);
-        troubles.extend(output.annotations.summary(summary).err());
+    ) -> Vec<anyhow::Error> {
+        let unwritten = junit.and_then(|file| self.write(title, file).err());
+        let summary = output.annotations.summary(|room| self.summary(title, statement, room));
+        unwritten.into_iter().chain(summary.err()).collect()
     }
 }
 

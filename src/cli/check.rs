@@ -1,7 +1,7 @@
 //! `squall check`: validates scenarios, profiles and studies without running them.
 
 use super::implementation::{Whose, pointless};
-use super::inputs::{ANY, Wanted, beside, expand, language_of, text_of, understand};
+use super::inputs::{ANY, beside, expand, language_of, text_of, understand};
 use super::problems::Told;
 use super::{Failure, Output, Status};
 use serde::Serialize;
@@ -36,7 +36,7 @@ struct File {
 }
 
 pub(super) fn check(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    let (paths, whose) = (expand(&arguments.files, Wanted::All, output)?, arguments.whose);
+    let (paths, whose) = (expand(&arguments.files, |_| true)?, arguments.whose);
     if arguments.json {
         return document(&paths, whose, output);
     }

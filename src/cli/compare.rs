@@ -14,7 +14,7 @@ use crate::report::{Report, shell_word, text};
 use crate::runner::{self, Progress};
 use squall_core::plan::{Implementation, Plan};
 use squall_language::adapters;
-use std::ops::{ControlFlow, Range};
+use std::ops::Range;
 use std::path::PathBuf;
 
 /// Arguments of `squall compare`.
@@ -56,7 +56,7 @@ run. After an interrupt the report covers the seeds that every implementation ha
 pub(super) fn compare(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let implementations = chosen(&arguments.implementations)?;
     // Squall's own Raft can express every scenario.
-    let (scenarios, _) = Scenario::read_all_for(&arguments.files, Some(Implementation::Squall), output)?;
+    let (scenarios, _) = Scenario::read_all(&arguments.files, Some(Implementation::Squall), output)?;
     if let Some(out) = &arguments.out {
         output.files.writes_into("--out", out, FORMS.map(|form| format!("comparison.{form}")))?;
     }
@@ -112,8 +112,8 @@ fn chosen(named: &[Implementation]) -> Result<Vec<Implementation>, Failure> {
     };
     for (at, it) in all.iter().enumerate() {
         if all[..at].contains(it) {
-            let text = format!("error: --implementations names `{}` twice\nhelp: name each once", it.name());
-            return Err(Failure::BadInput(text));
+            let text = format!("--implementations names `{}` twice\nhelp: name each once", it.name());
+            return Err(Failure::bad_input(text));
         }
     }
     match all.as_slice() {
@@ -154,8 +154,7 @@ impl<'a> Work<'a> {
         let pair = |scenario: &'a Scenario, implementation: Implementation| {
             let mut plan = scenario.plan.clone();
             plan.cluster.implementation = implementation;
-            let lacking = lacking(&plan);
-            Pairing { scenario, plan, lacking }
+            Pairing { scenario, lacking: lacking(&plan), plan }
         };
         let of = |scenario| implementations.iter().map(move |it| pair(scenario, *it));
         Self { implementations, seeds, pairings: scenarios.iter().flat_map(of).collect() }
@@ -201,7 +200,7 @@ impl<'a> Work<'a> {
                 progress.iter().for_each(Progress::step);
             }
             ran[place(piece)].extend(run);
-            if runner::was_interrupted() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+            runner::go_on_unless(false)
         });
         ran
     }
@@ -236,12 +235,8 @@ impl<'a> Work<'a> {
             })
         });
         let scenarios: Vec<OfScenario> = scenarios.collect();
-        let is_there = |pairing: &Pairing<'_>| {
-            let file = pairing.scenario.name();
-            scenarios.iter().any(|it| it.file == file)
-        };
-        let firsts = self.pairings.iter().step_by(each);
-        let not_reached = firsts.filter(|it| !is_there(it)).map(|it| it.scenario.name()).collect();
+        let files = self.pairings.iter().step_by(each).map(|it| it.scenario.name());
+        let not_reached = files.filter(|file| scenarios.iter().all(|it| it.file != *file)).collect();
         Comparison {
             implementations: self.implementations.iter().map(|it| it.name()).collect(),
             packages: self.implementations.iter().map(|it| adapters::package(*it)).collect(),

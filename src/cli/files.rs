@@ -6,8 +6,8 @@ use anyhow::Context;
 use squall_language::scenario;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
-use std::fs::{self, File, Metadata};
-use std::io::Write;
+use std::fs::{self, Metadata};
+use std::io::{self, Write};
 use std::path::{Component, Path, PathBuf};
 use std::sync::Arc;
 
@@ -37,7 +37,10 @@ type Number = (u64, u64);
 impl Files {
     /// No file yet but the standard streams.
     pub(super) fn new() -> Self {
-        let streams = streams().into_iter().flatten().filter(Metadata::is_file);
+        let streams = [of_stream(io::stdout()), of_stream(io::stderr())]
+            .into_iter()
+            .flatten()
+            .filter(Metadata::is_file);
         let output = || Use::Writes("standard output".into());
         let by_number = streams.filter_map(|it| Some((number(&it)?, output()))).collect();
         Self { by_path: RefCell::default(), by_number: RefCell::new(by_number), texts: RefCell::default() }
@@ -158,6 +161,11 @@ pub(super) fn refuse_unwritable(option: &str, folder: &Path) -> Result<(), Failu
     runner::writable_folder(folder).map_err(|error| Failure::bad_input(format!("{error}\nhelp: {help}")))
 }
 
+/// Whether two paths lead to one file that exists.
+pub(super) fn is_same_file(one: &Path, other: &Path) -> bool {
+    one.canonicalize().is_ok_and(|one| other.canonicalize().is_ok_and(|other| one == other))
+}
+
 /// Creates a folder and those above it.
 pub(super) fn create_folder(folder: &Path) -> anyhow::Result<()> {
     fs::create_dir_all(folder).with_context(|| format!("{} can't be a folder", folder.display()))
@@ -182,7 +190,7 @@ impl Place {
         if is_stream(path) {
             return Self::default();
         }
-        let metadata = if is_standard_input(path) { standard_input() } else { fs::metadata(path).ok() };
+        let metadata = if is_standard_input(path) { of_stream(io::stdin()) } else { fs::metadata(path).ok() };
         match metadata {
             Some(metadata) if !metadata.is_file() && !metadata.is_dir() => Self::default(),
             _ if is_standard_input(path) => Self { path: None, number: metadata.as_ref().and_then(number) },
@@ -217,30 +225,13 @@ fn number(_: &Metadata) -> Option<Number> {
     None
 }
 
-/// Standard output and standard error.
+/// The file behind a standard stream.
 #[cfg(unix)]
-fn streams() -> [Option<Metadata>; 2] {
-    use std::os::fd::AsFd;
-    [of_stream(std::io::stdout().as_fd()), of_stream(std::io::stderr().as_fd())]
-}
-
-#[cfg(unix)]
-fn standard_input() -> Option<Metadata> {
-    use std::os::fd::AsFd;
-    of_stream(std::io::stdin().as_fd())
-}
-
-#[cfg(unix)]
-fn of_stream(stream: std::os::fd::BorrowedFd<'_>) -> Option<Metadata> {
-    File::from(stream.try_clone_to_owned().ok()?).metadata().ok()
+fn of_stream(stream: impl std::os::fd::AsFd) -> Option<Metadata> {
+    fs::File::from(stream.as_fd().try_clone_to_owned().ok()?).metadata().ok()
 }
 
 #[cfg(not(unix))]
-fn streams() -> [Option<Metadata>; 2] {
-    [None, None]
-}
-
-#[cfg(not(unix))]
-fn standard_input() -> Option<Metadata> {
+fn of_stream<Stream>(_: Stream) -> Option<Metadata> {
     None
 }

@@ -2,9 +2,9 @@
 
 use super::cases::{Cases, Times};
 use super::files::{create_folder, refuse_unwritable};
-use super::findings::{Plans, plans, render, write_findings};
+use super::findings::{Findings, Plans};
 use super::implementation::Whose;
-use super::inputs::{Scenario, profile_and_text};
+use super::inputs::{Scenario, profile};
 use super::numbers::{positive, seeds, whole};
 use super::options::Jobs;
 use super::shard::{self, Share};
@@ -16,7 +16,6 @@ use crate::report::{Coverage, Host, Interruption, option_of_other, shell_word, w
 use crate::runner::{self, Hunt, Hunter, Progress, RandomRun, ResultsFile};
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_core::time::Duration;
-use std::collections::BTreeMap;
 use std::io;
 use std::num::NonZeroU64;
 use std::ops::{ControlFlow, Range};
@@ -111,7 +110,7 @@ const SEEDS_OF_COMMIT: u64 = 1_000_000;
 const ENDLESS: u64 = u32::MAX as u64;
 
 pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    let (mut profile, text) = profile_and_text(&arguments.profile, output)?;
+    let (mut profile, text) = profile(&arguments.profile, output)?;
     let own = profile.implementation;
     arguments.whose.run_profile(&mut profile)?;
     let seeds = arguments.chosen_seeds()?;
@@ -120,7 +119,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let regressions =
         if arguments.is_shard() { Vec::new() } else { regressions(profile.implementation, output)? };
     refuse_unwritable("--out", &arguments.out)?;
-    Cases::refuse_unwritable(arguments.junit.as_ref())?;
+    Cases::refuse_unwritable(arguments.junit.as_deref())?;
     arguments.junit.iter().try_for_each(|file| output.files.writes("--junit", file))?;
     let looks = arguments.coverage || arguments.until_covered;
     let mut header = Header::new(&profile.name, &arguments.profile, &text, &seeds, looks, arguments.events);
@@ -133,11 +132,13 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     if seeds.count() == 0 {
         output.diagnose(&arguments.empty_shard(&seeds));
     }
-    let command = command(&arguments.profile, profile.implementation);
+    let mut campaign = campaign(&header, &profile, seeds.range.start, seeds.shard);
+    campaign.until_covered = arguments.until_covered;
+    let done = held.len() as u64;
     let mut hunt = Tally {
-        campaign: Campaign::new(&profile.name, command, seeds.range.start, seeds.shard),
+        campaign,
         watch: Stopwatch::start(),
-        held: held.len() as u64,
+        held: done,
         asked: seeds.count(),
         arguments,
         output,
@@ -147,7 +148,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         is_enough: false,
         trouble: None,
         progress: (!arguments.quiet)
-            .then(|| Progress::of_seeds(arguments.has_end().then_some(seeds.count() - held.len() as u64))),
+            .then(|| Progress::of_seeds(arguments.has_end().then_some(seeds.count() - done))),
     };
     // Regressions come before new seeds.
     let again = |number: u64| {
@@ -157,12 +158,6 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         (Regression::of(path.display().to_string(), plan, &report), wall_ns)
     };
     runner::in_order(jobs, regressions.len() as u64, again, |_, regression| hunt.take_again(regression));
-    hunt.campaign.implementation = profile.implementation;
-    hunt.campaign.strategy = arguments.strategy();
-    hunt.campaign.events = arguments.events;
-    hunt.campaign.until_covered = arguments.until_covered;
-    hunt.campaign.covered = looks.then(|| Covered::new(&profile.sometimes));
-    let done = held.len() as u64;
     let enough = held.into_iter().any(|sample| hunt.take(sample).is_break());
     let mut runs = Hunt::new(&profile, arguments.strategy());
     (runs.events, runs.has_coverage) = (arguments.events, looks);
@@ -243,9 +238,16 @@ impl Arguments {
     }
 }
 
-/// The command that runs a profile.
-pub(super) fn command(profile: &str, implementation: Implementation) -> String {
-    format!("{} fuzz {}{}", implementation.program(), shell_word(profile), option_of_other(implementation))
+/// The campaign that this header describes, without runs.
+pub(super) fn campaign(header: &Header, profile: &Profile, first: u64, shard: Shard) -> Campaign {
+    let (implementation, named) = (profile.implementation, shell_word(&header.named));
+    let command = format!("{} fuzz {named}{}", implementation.program(), option_of_other(implementation));
+    let mut campaign = Campaign::new(&header.profile, command, first, shard);
+    campaign.implementation = implementation;
+    campaign.strategy = header.strategy();
+    campaign.events = header.events;
+    campaign.covered = header.coverage.then(|| Covered::new(&profile.sometimes));
+    campaign
 }
 
 /// The first seed of a commit.
@@ -282,7 +284,7 @@ fn regressions(implementation: Implementation, output: &Output) -> Result<Vec<Sc
             return Err(Failure::bad_input(format!("{REGRESSIONS} can't be read: {error}\nhelp: {help}")));
         }
     };
-    let mut regressions = Scenario::read_all(&files, output)?;
+    let (mut regressions, _) = Scenario::read_all(&files, None, output)?;
     let all = regressions.len();
     regressions.retain(|it| it.plan.cluster.implementation == implementation);
     if regressions.len() < all {
@@ -317,7 +319,7 @@ impl Tally<'_> {
     fn take_again(&mut self, (regression, wall_ns): (Regression, u64)) -> ControlFlow<()> {
         self.campaign.regressions.push(regression);
         self.times.regressions.push(std::time::Duration::from_nanos(wall_ns));
-        if runner::was_interrupted() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        runner::go_on_unless(false)
     }
 
     /// Takes the next run, and keeps its results.
@@ -330,9 +332,7 @@ impl Tally<'_> {
             self.trouble = Some(error.into());
             return ControlFlow::Break(());
         }
-        if let Some(progress) = &self.progress {
-            progress.step();
-        }
+        self.progress.iter().for_each(Progress::step);
         self.plans.extend(plan.map(|plan| (sample.seed, *plan)));
         let next = self.take(sample);
         self.plans.retain(|seed, _| self.campaign.groups.values().any(|group| group.seed == *seed));
@@ -359,44 +359,28 @@ impl Tally<'_> {
         self.progress = None;
         self.campaign.interrupted = self.interruption();
         let wall_ns = self.watch.nanos();
-        let (mut troubles, mut files) = (Vec::from_iter(self.trouble.take()), BTreeMap::new());
-        let place = (self.arguments.out.as_path(), &self.output.files);
-        let plans = plans(&self.campaign, profile, std::mem::take(&mut self.plans));
-        match write_findings(&self.campaign, &plans, place, self.arguments.out_limit << 20) {
-            Ok((written, left_out)) => {
-                files = written;
-                if left_out > 0 {
-                    let reports = counted(left_out, "report");
-                    self.output.diagnose(&format_args!(
-                        "{reports} left out by --out-limit, beside scenarios that were written"
-                    ));
-                }
-            }
+        let mut troubles = Vec::from_iter(self.trouble.take());
+        let Arguments { out, out_limit, json, quiet, .. } = self.arguments;
+        let mut findings = Findings::new(&self.campaign, profile, std::mem::take(&mut self.plans));
+        match findings.write(out, &self.output.files, out_limit << 20) {
+            Ok(0) => {}
+            Ok(left_out) => self.output.diagnose(&format_args!(
+                "{} left out by --out-limit, beside scenarios that were written",
+                counted(left_out, "report")
+            )),
             Err(trouble) => troubles.push(trouble),
         }
-        let printed = if self.arguments.json {
-            let document = self.campaign.document(&files, &Host { wall_ns });
-            self.output.print(document + "\n")
-        } else {
-            self.output.print(render(
-                &self.campaign,
-                &plans,
-                &files,
-                self.arguments.quiet,
-                &self.output.form(),
-            ))
-        };
-        troubles.extend(printed.err());
+        troubles.extend(findings.print(*json, *quiet, &Host { wall_ns }, self.output).err());
         let title = format!("squall fuzz {}{}", self.campaign.profile, self.campaign.with());
         let mut cases = Cases::new(&self.campaign, &self.arguments.profile, &self.times);
         cases.annotate(&self.output.annotations);
         if let Some(interruption) = &self.campaign.interrupted {
             let left = interruption.planned.map(|planned| counted(planned - interruption.runs, "more seed"));
             let name = left.unwrap_or_else(|| "more seeds".into());
-            cases.add_not_made(name, self.arguments.profile.clone(), interruption);
+            cases.add_not_made(name, &self.arguments.profile, interruption);
         }
         let shown = self.campaign.statement_with_origin();
-        cases.end((&title, &shown), self.arguments.junit.as_deref(), self.output, &mut troubles);
+        troubles.extend(cases.end(&title, &shown, self.arguments.junit.as_deref(), self.output));
         if !self.arguments.quiet {
             let runs = self.campaign.total.runs - self.held;
             let seconds = wall_ns as f64 / 1e9;

@@ -85,7 +85,7 @@ pub(super) fn gallery(arguments: &Arguments, output: &Output) -> Result<Status, 
         arguments.bugs.is_empty() || arguments.bugs.iter().any(is_it)
     };
     let exhibits: Vec<Exhibit> = GALLERY.into_iter().filter(asked).collect();
-    let profile = profile(&arguments.profile, output)?;
+    let (profile, _) = profile(&arguments.profile, output)?;
     if arguments.race {
         return race::gallery(&exhibits, &profile, arguments, output);
     }

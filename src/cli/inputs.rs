@@ -24,13 +24,8 @@ pub(super) struct Scenario {
 }
 
 impl Scenario {
-    /// Reads a scenario. Prints warnings to standard error.
-    pub(super) fn read(path: &Path, output: &Output) -> Result<Self, Failure> {
-        Self::read_for(path, None, output)
-    }
-
-    /// Reads a scenario for the given implementation, or its own.
-    pub(super) fn read_for(
+    /// Reads a scenario for the given implementation, or its own. Prints warnings to standard error.
+    pub(super) fn read(
         path: &Path,
         implementation: Option<Implementation>,
         output: &Output,
@@ -50,23 +45,18 @@ impl Scenario {
         Ok(Self { path: path.to_owned(), plan })
     }
 
-    /// Reads scenarios. If any has errors, all errors are printed and nothing should be run.
-    pub(super) fn read_all(files: &[PathBuf], output: &Output) -> Result<Vec<Self>, Failure> {
-        Self::read_all_for(files, None, output).map(|(scenarios, _)| scenarios)
-    }
-
     /// Reads scenarios for the given implementation, or their own. Returns those that it can't express separately, unless there are no
     /// others. If any has other errors, all errors are printed and nothing should be run.
-    pub(super) fn read_all_for(
+    pub(super) fn read_all(
         files: &[PathBuf],
         implementation: Option<Implementation>,
         output: &Output,
     ) -> Result<(Vec<Self>, Vec<NotRun>), Failure> {
         let (mut scenarios, mut aside, mut failures) = (Vec::new(), Vec::new(), Vec::new());
-        let paths = expand(files, Wanted::Scenarios, output)?;
+        let paths = expand(files, |path| language_of(path, output) == Language::Scenario)?;
         refuse_twice(&paths)?;
         for path in paths {
-            match Self::read_for(&path, implementation, output) {
+            match Self::read(&path, implementation, output) {
                 Ok(scenario) => scenarios.push(scenario),
                 Err(failure) => {
                     aside.extend(implementation.and_then(|it| not_run(&path, it, output)));
@@ -94,10 +84,8 @@ impl Scenario {
     pub(super) fn report_name(&self) -> PathBuf {
         let is_piped = is_standard_input(&self.path) || self.path.exists() && !self.path.is_file();
         let stem = self.path.file_stem().filter(|_| !is_piped).map(PathBuf::from);
-        let slug = || Group::slug_of(&self.plan.name);
-        stem.unwrap_or_else(|| {
-            Some(slug()).filter(|it| !it.is_empty()).unwrap_or_else(|| "unnamed".into()).into()
-        })
+        let slug = Group::slug_of(&self.plan.name);
+        stem.unwrap_or_else(|| if slug.is_empty() { "unnamed".into() } else { slug.into() })
     }
 }
 
@@ -152,13 +140,8 @@ fn called(name: &Path, wanted: &[Language]) -> Result<Option<Shipped>, String> {
     }
 }
 
-/// The profile in this file, or of this name.
-pub(super) fn profile(name: &str, output: &Output) -> Result<Profile, Failure> {
-    profile_and_text(name, output).map(|(profile, _)| profile)
-}
-
 /// The profile in this file, or of this name, with its text.
-pub(super) fn profile_and_text(name: &str, output: &Output) -> Result<(Profile, Arc<str>), Failure> {
+pub(super) fn profile(name: &str, output: &Output) -> Result<(Profile, Arc<str>), Failure> {
     understand(Path::new(name), &[Language::Profile], output, scenario::read_profile)
 }
 
@@ -226,15 +209,6 @@ fn unknown(path: &Path, wanted: &[Language]) -> String {
     format!("{missing}, and {others} of this name comes with Squall\nhelp: {help}")
 }
 
-/// Which files a pattern matches.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Wanted {
-    /// Scenarios, without profiles and studies.
-    Scenarios,
-    /// All files.
-    All,
-}
-
 /// Every language.
 pub(super) const ANY: [Language; 3] = [Language::Scenario, Language::Profile, Language::Study];
 
@@ -268,8 +242,8 @@ pub(super) fn beside<'a>(
     }
 }
 
-/// The files that these names stand for: patterns are replaced by the files that match, in order.
-pub(super) fn expand(names: &[PathBuf], wanted: Wanted, output: &Output) -> Result<Vec<PathBuf>, Failure> {
+/// The files that these names stand for: patterns are replaced by the wanted files that match, in order.
+pub(super) fn expand(names: &[PathBuf], is_wanted: impl Fn(&Path) -> bool) -> Result<Vec<PathBuf>, Failure> {
     let mut files = Vec::new();
     for name in names {
         // A folder is an error, unless it has the name of a shipped file.
@@ -283,19 +257,19 @@ pub(super) fn expand(names: &[PathBuf], wanted: Wanted, output: &Output) -> Resu
         }
         match name.to_str().filter(|text| text.contains(['*', '?', '[']) && !name.exists()) {
             None => files.push(name.clone()),
-            Some(pattern) => files.extend(matching(pattern, wanted, output)?),
+            Some(pattern) => files.extend(matching(pattern, &is_wanted)?),
         }
     }
     Ok(files)
 }
 
-fn matching(pattern: &str, wanted: Wanted, output: &Output) -> Result<Vec<PathBuf>, Failure> {
+fn matching(pattern: &str, is_wanted: impl Fn(&Path) -> bool) -> Result<Vec<PathBuf>, Failure> {
     let paths = glob::glob(pattern)
         .map_err(|error| Failure::bad_input(format!("{pattern} is not a valid pattern: {error}")))?;
     let mut files = Vec::new();
     for path in paths {
         let path = path.map_err(Failure::bad_input)?;
-        if path.is_file() && (wanted == Wanted::All || language_of(&path, output) == Language::Scenario) {
+        if path.is_file() && is_wanted(&path) {
             files.push(path);
         }
     }

@@ -1,22 +1,21 @@
 //! `squall merge`: combines the results of shards into one report.
 
-use super::files::{create_folder, write_file};
-use super::findings::{Plans, plans, render, write_findings};
-use super::fuzz::command;
+use super::files::{create_folder, is_same_file, write_file};
+use super::findings::{Findings, Plans};
+use super::fuzz::campaign;
 use super::implementation::implementation;
 use super::{Failure, Output, Status};
-use crate::fuzz::{Campaign, Covered, Header, Missing, Sample, Shard, Signature, Smallest};
+use crate::fuzz::{Campaign, Header, Missing, Sample, Shard, Smallest};
 use crate::report::Host;
 use crate::report::format::{count, counted};
 use crate::runner::{self, NewFile, ResultsReader};
 use anyhow::Context;
 use squall_core::plan::Profile;
 use squall_language::scenario;
-use std::cmp::Reverse;
-use std::collections::{BTreeMap, BinaryHeap};
+use std::collections::BTreeMap;
 use std::io::Write;
 use std::ops::Range;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 /// Arguments of `squall merge`.
 #[derive(Debug, clap::Args)]
@@ -60,7 +59,9 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     let target = arguments.out.as_ref().map(|out| out.join(MERGED));
     let mut files = files(&arguments.inputs)?;
     // Earlier results in the folder are merged, too, unless they are of another campaign, which is an error.
-    files.extend(target.clone().filter(|target| target.exists() && !names(&files, target)));
+    files.extend(
+        target.clone().filter(|target| target.exists() && !files.iter().any(|it| is_same_file(it, target))),
+    );
     for path in &files {
         output.files.reads(path).map_err(Failure::bad_input)?;
         readers.push(ResultsReader::open(path).map_err(Failure::bad_input)?);
@@ -91,19 +92,22 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         create_folder(out)?;
     }
     let mut file = target.as_deref().map(NewFile::create).transpose().map_err(Failure::bad_input)?;
-    let mut merged = Merged::new(&header, &profile);
-    if let Some(file) = &mut file {
-        write_line(file, &header.line())?;
-    }
-    merge_into(&mut merged, &mut readers, file.as_mut())?;
-    if !merged.differing.is_empty() {
-        output.diagnose(&merged.differences());
+    write_line(&mut file, &header.line())?;
+    let first = header.ranges().first().map_or(0, |range| range.start);
+    let mut campaign = campaign(&header, &profile, first, Shard::WHOLE);
+    let mut missing = Missing::of(header.ranges());
+    let differing = merge_runs(&mut readers, |sample, line| {
+        missing.is_there(sample.seed);
+        campaign.add(sample);
+        write_line(&mut file, line)
+    })?;
+    if !differing.is_empty() {
+        output.diagnose(&differences(&differing));
         return Ok(Status::Nondeterministic);
     }
-    if let Some(file) = file {
-        file.commit()?;
-    }
-    merged.end(&profile, arguments, output)
+    file.map_or(Ok(()), NewFile::commit)?;
+    campaign.missing = missing.end();
+    report(&campaign, &profile, arguments, output)
 }
 
 /// The results files: those named, and those in the folders named.
@@ -128,12 +132,6 @@ fn files(inputs: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
     Ok(files)
 }
 
-/// Whether the list contains this file.
-fn names(files: &[PathBuf], file: &Path) -> bool {
-    let real = |path: &Path| path.canonicalize().ok();
-    files.iter().any(|other| real(other) == real(file))
-}
-
 /// The common header of these results.
 fn joined(readers: &[ResultsReader]) -> Result<Header, Failure> {
     let mut header = readers[0].header().clone().whole();
@@ -154,77 +152,38 @@ fn joined(readers: &[ResultsReader]) -> Result<Header, Failure> {
     Ok(header)
 }
 
-/// The merged results.
-struct Merged {
-    campaign: Campaign,
-    missing: Missing,
-    /// Seeds with two digests, and their files.
-    differing: Vec<String>,
+/// The error for seeds with two digests.
+fn differences(differing: &[String]) -> String {
+    let mut text: String = differing.iter().take(LISTED).map(|line| format!("error: {line}\n")).collect();
+    if differing.len() > LISTED {
+        text += &format!("error: and {} more seeds\n", differing.len() - LISTED);
+    }
+    text + "help: the same version, profile and seed must give the same run: either one of the files comes from another build, or \
+            runs depend on the machine. Nothing was written"
 }
 
-impl Merged {
-    fn new(header: &Header, profile: &Profile) -> Self {
-        let ranges = header.ranges();
-        let first = ranges.first().map_or(0, |range| range.start);
-        let command = command(&header.named, profile.implementation);
-        let mut campaign = Campaign::new(&header.profile, command, first, Shard::WHOLE);
-        campaign.implementation = profile.implementation;
-        campaign.strategy = header.strategy();
-        campaign.events = header.events;
-        campaign.covered = header.coverage.then(|| Covered::new(&profile.sometimes));
-        Self { campaign, missing: Missing::of(ranges), differing: Vec::new() }
-    }
-
-    fn differences(&self) -> String {
-        let mut lines: Vec<String> = self.differing.iter().take(LISTED).cloned().collect();
-        if let Some(more) = self.differing.len().checked_sub(LISTED).filter(|more| *more > 0) {
-            lines.push(format!("and {more} more seeds"));
-        }
-        let lines: Vec<String> = lines.into_iter().map(|line| format!("error: {line}\n")).collect();
-        let help = "the same version, profile and seed must give the same run: either one of the files comes from another build, or \
-                    runs depend on the machine. Nothing was written";
-        format!("{}help: {help}", lines.concat())
-    }
-
-    /// Prints the report and writes the findings.
-    fn end(self, profile: &Profile, arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-        let Self { mut campaign, missing, .. } = self;
-        campaign.missing = missing.end();
-        let plans = plans(&campaign, profile, Plans::new());
-        let mut written = BTreeMap::new();
-        if let Some(out) = &arguments.out {
-            (written, _) = write_findings(&campaign, &plans, (out, &output.files), u64::MAX)?;
-            write_page(&campaign, &written, &out.join(PAGE))?;
-        }
-        if arguments.json {
-            let document = campaign.document(&written, &Host::default());
-            output.print(document + "\n")?;
-        } else {
-            output.print(render(&campaign, &plans, &written, arguments.quiet, &output.form()))?;
-        }
-        if let Some(lacking) = lacking(&campaign.missing) {
-            output.diagnose(&lacking);
-        }
-        Ok(campaign.verdict().into())
-    }
-}
-
-/// Writes the summary as a page, with the scenario of each way of failing.
-fn write_page(
+/// Prints the report and writes the findings.
+fn report(
     campaign: &Campaign,
-    written: &BTreeMap<Signature, String>,
-    path: &Path,
-) -> Result<(), Failure> {
-    let read = |file: &String| {
-        let text = std::fs::read_to_string(file).with_context(|| format!("{file} can't be read again"))?;
-        Ok::<_, anyhow::Error>((file.clone(), text))
-    };
-    let mut smallest = Smallest::new();
-    for (signature, file) in written {
-        smallest.insert(signature.clone(), read(file)?);
+    profile: &Profile,
+    arguments: &Arguments,
+    output: &Output,
+) -> Result<Status, Failure> {
+    let lacking = lacking(&campaign.missing);
+    let mut findings = Findings::new(campaign, profile, Plans::new());
+    if let Some(out) = &arguments.out {
+        findings.write(out, &output.files, u64::MAX)?;
+        let mut smallest = Smallest::new();
+        for (signature, file) in &findings.files {
+            let text =
+                std::fs::read_to_string(file).with_context(|| format!("{file} can't be read again"))?;
+            smallest.insert(signature.clone(), (file.clone(), text));
+        }
+        write_file(&out.join(PAGE), &campaign.page(&smallest, lacking.as_deref()))?;
     }
-    let page = campaign.page(&smallest, lacking(&campaign.missing).as_deref());
-    Ok(write_file(path, &page)?)
+    findings.print(arguments.json, arguments.quiet, &Host::default(), output)?;
+    lacking.iter().for_each(|lacking| output.diagnose(lacking));
+    Ok(campaign.verdict().into())
 }
 
 /// Names the seeds that are missing, if any.
@@ -245,60 +204,42 @@ fn lacking(missing: &[Range<u64>]) -> Option<String> {
     Some(format!("missing: {}: {}{more}", counted(seeds, "seed"), some.join(", ")))
 }
 
-/// Takes the runs of all files in order of their seeds.
-fn merge_into(
-    merged: &mut Merged,
+/// Takes the runs of all files in order of their seeds. Returns the seeds with two digests, and their files.
+fn merge_runs(
     readers: &mut [ResultsReader],
-    mut file: Option<&mut NewFile>,
-) -> Result<(), Failure> {
-    let mut ahead = BinaryHeap::new();
-    let mut next: Vec<Option<(Sample, String)>> = Vec::new();
+    mut take: impl FnMut(Sample, &str) -> Result<(), Failure>,
+) -> Result<Vec<String>, Failure> {
+    let next = |reader: &mut ResultsReader, at: usize| {
+        let run = reader.next_run().map_err(Failure::bad_input)?;
+        Ok::<_, Failure>(run.map(|(sample, line)| ((sample.seed, at), (sample, line))))
+    };
+    // The next run of each file, by its seed and the file's index.
+    let mut ahead = BTreeMap::new();
     for (at, reader) in readers.iter_mut().enumerate() {
-        let first = reader.next_run().map_err(Failure::bad_input)?;
-        ahead.extend(first.iter().map(|(sample, _)| Reverse((sample.seed, at))));
-        next.push(first);
+        ahead.extend(next(reader, at)?);
     }
-    let mut last: Option<(Sample, String, usize)> = None;
-    while let Some(Reverse((seed, at))) = ahead.pop() {
-        let following = readers[at].next_run().map_err(Failure::bad_input)?;
-        ahead.extend(following.iter().map(|(sample, _)| Reverse((sample.seed, at))));
-        let Some((sample, line)) = std::mem::replace(&mut next[at], following) else { continue };
-        match &last {
-            Some((before, same, other)) if before.seed == seed => {
-                let files = || (readers[*other].path().display(), readers[at].path().display());
-                if before.digest != sample.digest {
-                    let (one, other) = files();
-                    merged.differing.push(format!("seed {seed} has two digests, in {one} and in {other}"));
-                } else if *same != line {
-                    let (one, other) = files();
-                    return Err(Failure::bad_input(format!(
-                        "{one} and {other} differ on seed {seed} despite equal digests: one of the files was edited"
-                    )));
-                }
-                continue;
+    let mut differing = Vec::new();
+    while let Some(((seed, at), (sample, line))) = ahead.pop_first() {
+        ahead.extend(next(&mut readers[at], at)?);
+        while let Some(same_seed) = ahead.first_entry().filter(|entry| entry.key().0 == seed) {
+            let ((_, other_at), (other_sample, other_line)) = same_seed.remove_entry();
+            ahead.extend(next(&mut readers[other_at], other_at)?);
+            let (one, other) = (readers[at].path().display(), readers[other_at].path().display());
+            if sample.digest != other_sample.digest {
+                differing.push(format!("seed {seed} has two digests, in {one} and in {other}"));
+            } else if line != other_line {
+                return Err(Failure::bad_input(format!(
+                    "{one} and {other} differ on seed {seed} despite equal digests: one of the files was edited"
+                )));
             }
-            _ => {}
         }
-        if let Some((sample, line, _)) = last.replace((sample, line, at)) {
-            take(merged, sample, &line, file.as_deref_mut())?;
-        }
+        take(sample, &line)?;
     }
-    match last {
-        Some((sample, line, _)) => take(merged, sample, &line, file),
-        None => Ok(()),
-    }
+    Ok(differing)
 }
 
-fn take(merged: &mut Merged, sample: Sample, line: &str, file: Option<&mut NewFile>) -> Result<(), Failure> {
-    if let Some(file) = file {
-        write_line(file, line)?;
-    }
-    merged.missing.is_there(sample.seed);
-    merged.campaign.add(sample);
-    Ok(())
-}
-
-fn write_line(file: &mut NewFile, line: &str) -> Result<(), Failure> {
-    let written = file.write_all(line.as_bytes()).and_then(|()| file.write_all(b"\n"));
-    written.map_err(|error| Failure::Other(anyhow::anyhow!("the merged results can't be written: {error}")))
+/// Adds a line to the merged file, if there is one.
+fn write_line(file: &mut Option<NewFile>, line: &str) -> Result<(), Failure> {
+    let Some(file) = file else { return Ok(()) };
+    Ok(writeln!(file, "{line}").context("the merged results can't be written")?)
 }

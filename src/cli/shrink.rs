@@ -1,5 +1,6 @@
 //! `squall resolve` writes a random run as a script; `squall shrink` finds the smallest scenario with the same failure.
 
+use super::files::is_same_file;
 use super::implementation::Whose;
 use super::inputs::{ANY, either, language_of, text_of};
 use super::numbers::{seed, whole};
@@ -108,18 +109,14 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
         output.files.writes("--out", out)?;
     }
     let (script, failure) = failing_script(&plan, &arguments.given, output)?;
+    let from = arguments.given.file.display().to_string();
     let watch = Stopwatch::start();
     let is_late = || arguments.time.is_some_and(|time| watch.nanos() >= time.nanos());
     let mut trouble = None;
     let Shrunk { plan: smallest, failure, runs, unfinished, .. } = {
         let mut kept = |smaller: &Plan| {
             if let Some(out) = &arguments.out {
-                let text = format!(
-                    "{}{}, on its way.\n{}",
-                    shrunk::BEGINNING,
-                    arguments.given.file.display(),
-                    scenario::write(smaller)
-                );
+                let text = format!("{}{from}, on its way.\n{}", shrunk::BEGINNING, scenario::write(smaller));
                 trouble = output.print_or_write(&text, Some(out)).err().or(trouble.take());
             }
         };
@@ -145,7 +142,6 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
         found.digest = shown.digest.value();
         found.version = shown.implementation.version();
     }
-    let from = arguments.given.file.display().to_string();
     let text = shrunk::head(&from, &plan, &failure.signature, &shown, &kind_name)
         + &shrunk::cuts(&script, &smallest)
         + &scenario::write(&smallest);
@@ -162,32 +158,25 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
 
 /// The run of a plan as a script, with its failure.
 fn failing_script(plan: &Plan, given: &Given, output: &Output) -> Result<(Plan, fuzz::Failure), Failure> {
+    let file = given.file.display();
     let Finding { report, failure, script } = runner::find(plan);
     let Some(failure) = failure else {
-        let text = format!(
-            "error: {} does not fail with seed {}: its verdict is {}\nhelp: only failures can be shrunk; find a failing seed \
+        return Err(Failure::bad_input(format!(
+            "{file} does not fail with seed {}: its verdict is {}\nhelp: only failures can be shrunk; find a failing seed \
              with `{}`",
-            given.file.display(),
             plan.seed,
             report.verdict,
             given.search(output)
-        );
-        return Err(Failure::BadInput(text));
+        )));
     };
     let script = runner::statable(script).map_err(unstatable)?;
     let scripted = runner::find(&script);
     // With a limit on events the script may end at another time: its faults are other events.
     let is_same = scripted.report.digest == report.digest;
     assert!(is_same || plan.events.is_some(), "a script gives the same run");
-    let Some(failure) = scripted.failure.filter(|scripted| scripted.is_alike(&failure)) else {
-        let text = format!(
-            "error: {} fails by {}, which a script of its run can't state",
-            given.file.display(),
-            failure.signature
-        );
-        return Err(Failure::BadInput(text));
-    };
-    Ok((script, failure))
+    let alike = scripted.failure.filter(|scripted| scripted.is_alike(&failure));
+    let why = || format!("{file} fails by {}, which a script of its run can't state", failure.signature);
+    Ok((script, alike.ok_or_else(|| Failure::bad_input(why()))?))
 }
 
 /// The error for a run that can't be written as a scenario.
@@ -197,9 +186,8 @@ fn unstatable(why: String) -> Failure {
 
 /// Whether the file was written by `squall shrink`, so that it can be shrunk further in place.
 fn is_gone_on_with(file: &Path, out: &Path, output: &Output) -> bool {
-    let real = |path: &Path| std::fs::canonicalize(path).ok();
-    let is_shrunk = || text_of(file, &ANY, output).is_ok_and(|text| text.starts_with(shrunk::BEGINNING));
-    real(file).is_some_and(|file| Some(file) == real(out)) && is_shrunk()
+    is_same_file(file, out)
+        && text_of(file, &ANY, output).is_ok_and(|text| text.starts_with(shrunk::BEGINNING))
 }
 
 pub(super) fn read(given: &Given, output: &Output) -> Result<Plan, Failure> {

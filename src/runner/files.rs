@@ -50,6 +50,11 @@ pub(crate) fn files_in(folder: &Path, extension: &str) -> io::Result<Vec<PathBuf
     Ok(paths)
 }
 
+/// The folder in a file's path; none for a bare name.
+pub(crate) fn folder_of(file: &Path) -> Option<&Path> {
+    file.parent().filter(|folder| !folder.as_os_str().is_empty())
+}
+
 /// Checks that files can be written to this folder, which may not exist yet. Leaves nothing behind.
 ///
 /// # Errors
@@ -116,8 +121,7 @@ impl NewFile {
                 Place::Device(File::options().write(true).open(&target).map_err(unwritable)?)
             }
             _ => {
-                let folder = target.parent().filter(|folder| !folder.as_os_str().is_empty());
-                let file = new_file_in(folder.unwrap_or(Path::new("."))).map_err(unwritable)?;
+                let file = new_file_in(folder_of(&target).unwrap_or(Path::new("."))).map_err(unwritable)?;
                 let unfinished = Unfinished::new(file.path());
                 Place::Aside(file, unfinished)
             }

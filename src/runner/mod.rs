@@ -10,7 +10,7 @@ pub use files::{
     LONGEST_REPORT, NewFile, is_stream, read_history, read_report, read_scenario,
     remove_unfinished_when_interrupted, report_when_interrupted, was_interrupted, writable_folder,
 };
-pub(crate) use files::{files_in, go_on_unless};
+pub(crate) use files::{files_in, folder_of, go_on_unless};
 pub use paired::paired_runs;
 pub use results::{ResultsFile, ResultsReader};
 pub use squall_judges::runner::*;

@@ -1,10 +1,9 @@
 //! Runs variants of a plan with the same seeds.
 
-use super::{Options, Progress, in_order, judge, was_interrupted};
+use super::{Options, Progress, go_on_unless, in_order, judge, was_interrupted};
 use crate::advise::Runs;
 use crate::report::{Judges, Report};
 use squall_core::plan::Plan;
-use std::ops::ControlFlow;
 
 /// Runs each variant of `original` with `seeds` seeds from `first` on. None if interrupted.
 ///
@@ -29,7 +28,7 @@ pub fn paired_runs(
     in_order(threads, runs, one, |number, report| {
         all[(number / seeds) as usize].add(&report);
         progress.iter().for_each(Progress::step);
-        if was_interrupted() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+        go_on_unless(false)
     });
     (!was_interrupted()).then_some(all)
 }

@@ -1,7 +1,6 @@
 //! Reads and writes results files of random runs. They are written line by line and can be continued after a kill.
 
-use super::FileError;
-use super::{MARK, Text, open_text};
+use super::{FileError, MARK, Text, error, open_text};
 use crate::fuzz::{Header, Sample, Seeds};
 use serde::de::IgnoredAny;
 use std::fs::{File, TryLockError};
@@ -21,15 +20,12 @@ impl ResultsFile {
     /// # Errors
     /// If it can't be written, another process is writing it, or it has other content.
     pub fn open(path: &Path, header: &Header, seeds: &Seeds) -> Result<(Self, Vec<Sample>), FileError> {
-        let error = |message: String| FileError { path: path.to_owned(), message };
-        let unusable = |e: io::Error| error(format!("can't be written: {e}"));
+        let unusable = |e: io::Error| error(path, format!("can't be written: {e}"));
         let options = File::options().read(true).write(true).create(true).truncate(false).open(path);
         let mut file = options.map_err(unusable)?;
         match file.try_lock() {
             Ok(()) => {}
-            Err(TryLockError::WouldBlock) => {
-                return Err(error("another process is writing it".into()));
-            }
+            Err(TryLockError::WouldBlock) => return Err(error(path, "another process is writing it")),
             Err(TryLockError::Error(e)) => return Err(unusable(e)),
         }
         let mut text = Vec::new();
@@ -37,11 +33,11 @@ impl ResultsFile {
         let whole = text.iter().rposition(|byte| *byte == b'\n').map_or(0, |last| last + 1);
         let first = header.line() + "\n";
         if whole == 0 && !first.as_bytes().starts_with(&text) {
-            return Err(error("this is not a results file of `squall fuzz`; it was not changed".into()));
+            return Err(error(path, "this is not a results file of `squall fuzz`; it was not changed"));
         }
         let held = match whole {
             0 => Vec::new(),
-            _ => runs(&text[..whole], header, seeds).map_err(error)?,
+            _ => runs(&text[..whole], header, seeds).map_err(|why| error(path, why))?,
         };
         file.set_len(whole as u64).map_err(unusable)?;
         file.seek(SeekFrom::End(0)).map_err(unusable)?;
@@ -61,13 +57,11 @@ impl ResultsFile {
             return Ok(());
         }
         let folder = path.parent().unwrap_or(Path::new(""));
-        let unreadable =
-            |e: io::Error| FileError { path: folder.to_owned(), message: format!("can't be read: {e}") };
-        let others = super::files_in(folder, "jsonl").map_err(unreadable)?;
+        let others =
+            super::files_in(folder, "jsonl").map_err(|e| error(folder, format!("can't be read: {e}")))?;
         for other in others.iter().filter_map(|other| ResultsReader::open(other).ok()) {
-            other.header().clone().join(header.clone()).map_err(|why| FileError {
-                path: other.path().to_owned(),
-                message: format!("contains results that can't be merged with new ones: {why}"),
+            other.header().clone().join(header.clone()).map_err(|why| {
+                error(other.path(), format!("contains results that can't be merged with new ones: {why}"))
             })?;
         }
         Ok(())
@@ -82,9 +76,7 @@ impl ResultsFile {
     }
 
     fn write(&mut self, line: &str) -> Result<(), FileError> {
-        self.file
-            .write_all(line.as_bytes())
-            .map_err(|e| FileError { path: self.path.clone(), message: format!("can't be written: {e}") })
+        self.file.write_all(line.as_bytes()).map_err(|e| error(&self.path, format!("can't be written: {e}")))
     }
 }
 
@@ -126,14 +118,13 @@ impl ResultsReader {
     /// # Errors
     /// If it can't be read or is not a results file.
     pub fn open(path: &Path) -> Result<Self, FileError> {
-        let error = |message: String| FileError { path: path.to_owned(), message };
         let mut lines = BufReader::with_capacity(1 << 16, open_text(path, "results")?);
         let mut number = 0;
-        let first =
-            whole_line(&mut lines, &mut number).map_err(|why| error(format!("line {number}: {why}")))?;
-        let first = first.ok_or_else(|| error("is empty, not a results file".into()))?;
+        let first = whole_line(&mut lines, &mut number)
+            .map_err(|why| error(path, format!("line {number}: {why}")))?;
+        let first = first.ok_or_else(|| error(path, "is empty, not a results file"))?;
         let header = Header::parse(first.trim_start_matches(MARK))
-            .map_err(|why| error(format!("line {number}: {why}")))?;
+            .map_err(|why| error(path, format!("line {number}: {why}")))?;
         Ok(Self { path: path.to_owned(), lines, header, number, last: None })
     }
 
@@ -165,8 +156,7 @@ impl ResultsReader {
             }
             Ok(Some((sample, line)))
         });
-        let number = self.number;
-        read.map_err(|why| FileError { path: self.path.clone(), message: format!("line {number}: {why}") })
+        read.map_err(|why| error(&self.path, format!("line {}: {why}", self.number)))
     }
 }
 

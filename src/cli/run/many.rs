@@ -4,14 +4,13 @@ use super::{Arguments, Work, begin_report, page, second, write_not_run, write_ru
 use crate::cli::cases::Cases;
 use crate::cli::inputs::Scenario;
 use crate::cli::output::{FILED, kind_name};
-use crate::cli::stopwatch::timed;
+use crate::cli::stopwatch::Stopwatch;
 use crate::cli::{Failure, Output, Status};
 use crate::report::batch::{self, Batch, Figures, Total};
 use crate::report::format::counted;
 use crate::report::links::sibling;
 use crate::report::{Host, Interruption, Judges, Report, Timeline, html, json, markdown, text, with_other};
 use crate::runner::{self, Checkpoints, Progress};
-use anyhow::anyhow;
 use squall_core::plan::Implementation;
 use squall_core::trace::Observer;
 use std::ops::ControlFlow;
@@ -21,11 +20,10 @@ pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result
     runner::report_when_interrupted();
     let jobs = arguments.jobs.threads();
     let mut results = Results::new(work, arguments, output);
-    let ((), wall_ns) = timed(|| {
-        let piece = |number| Ran::new(work, number, arguments);
-        runner::in_order(jobs, work.count(), piece, |number, ran| results.take(number, ran));
-    });
-    results.end(wall_ns);
+    let watch = Stopwatch::start();
+    let piece = |number| Ran::new(work, number, arguments);
+    runner::in_order(jobs, work.count(), piece, |number, ran| results.take(number, ran));
+    results.end(watch.nanos());
     let of_usage = if work.not_run.is_empty() { Status::Held } else { Status::BadInput };
     let of_work = if results.interruption().is_some() { Status::Failed } else { Status::Held };
     let status = Status::from(results.total.verdict).worst(of_usage).worst(of_work);
@@ -46,11 +44,7 @@ struct Ran {
 impl Ran {
     /// Makes a run.
     fn new(work: &Work, number: u64, arguments: &Arguments) -> Self {
-        let (ran, wall_ns) = timed(|| Self::untimed(work, number, arguments));
-        Self { wall: std::time::Duration::from_nanos(wall_ns), ..ran }
-    }
-
-    fn untimed(work: &Work, number: u64, arguments: &Arguments) -> Self {
+        let watch = Stopwatch::start();
         let (scenario, plan) = work.piece(number);
         let mut judges = Judges::new(&plan).stopping_at_violation(arguments.fail_fast);
         let mut checkpoints = Checkpoints::default();
@@ -79,14 +73,14 @@ impl Ran {
             let is_chosen = runner::is_repeated(number, plan.seed);
             report = runner::repeat(report, &plan, (is_chosen, arguments.fail_fast), &|| again.options());
         }
-        let wanted = report.failed() && !arguments.json || arguments.report.is_some() && work.seeds.is_none();
+        let wanted = report.failed() && !arguments.json || shows;
         Self {
             figures: Figures::of(&report),
             page: recorder.map(|recorder| page::of_run(&plan, &report, recorder)),
             element: arguments.json.then(|| json::element(&report)),
             report: wanted.then_some(report),
             trouble,
-            wall: std::time::Duration::ZERO,
+            wall: std::time::Duration::from_nanos(watch.nanos()),
         }
     }
 }
@@ -149,9 +143,7 @@ impl<'a> Results<'a> {
         if failed {
             self.tell_failure(scenario, &figures);
         }
-        if let Some(progress) = &self.progress {
-            progress.step();
-        }
+        self.progress.iter().for_each(Progress::step);
         let ends = failed && self.arguments.fail_fast;
         match &self.work.seeds {
             None => self.take_row(scenario, figures, report, page),
@@ -167,13 +159,18 @@ impl<'a> Results<'a> {
     }
 
     fn tell_failure(&self, scenario: &Scenario, figures: &Figures) {
-        let annotate = || self.output.annotations.failed_run(&scenario.name(), figures);
-        match &self.progress {
-            Some(progress) if self.output.annotations.wanted => progress.suspend(annotate),
-            _ => annotate(),
+        let annotations = &self.output.annotations;
+        if annotations.wanted {
+            self.without_bar(|| annotations.failed_run(&scenario.name(), figures));
         }
-        if let Some(progress) = &self.progress {
-            progress.failed(self.total.failed);
+        self.progress.iter().for_each(|progress| progress.failed(self.total.failed));
+    }
+
+    /// Hides the progress bar while `print` runs.
+    fn without_bar<T>(&self, print: impl FnOnce() -> T) -> T {
+        match &self.progress {
+            Some(progress) => progress.suspend(print),
+            None => print(),
         }
     }
 
@@ -243,7 +240,7 @@ impl<'a> Results<'a> {
         }
         statement += &self.tell_not_run();
         let junit = self.arguments.junit.as_deref();
-        self.cases.end(("squall run", &statement), junit, self.output, &mut self.troubles);
+        self.troubles.extend(self.cases.end("squall run", &statement, junit, self.output));
         if self.arguments.check_determinism && self.troubles.is_empty() {
             let runs = self.total.runs;
             self.output.diagnose(&format_args!("determinism: {runs} runs were the same in a second process"));
@@ -259,15 +256,13 @@ impl<'a> Results<'a> {
         for scenario in &self.work.scenarios {
             let of_these = made.min(seeds);
             made -= of_these;
-            let Scenario { plan, .. } = scenario;
-            let name = format!("{}{}", plan.name, with_other(plan.cluster.implementation));
-            match seeds - of_these {
-                0 => {}
-                left if left == seeds => self.cases.add_not_made(name, scenario.name(), interruption),
-                left => {
-                    let name = format!("{name}, {}", counted(left, "more seed"));
-                    self.cases.add_not_made(name, scenario.name(), interruption);
+            if of_these < seeds {
+                let plan = &scenario.plan;
+                let mut name = format!("{}{}", plan.name, with_other(plan.cluster.implementation));
+                if of_these > 0 {
+                    name += &format!(", {}", counted(seeds - of_these, "more seed"));
                 }
+                self.cases.add_not_made(name, &scenario.name(), interruption);
             }
         }
     }
@@ -333,17 +328,11 @@ impl<'a> Results<'a> {
     }
 
     fn print(&mut self, text: &str) {
-        if self.is_mute {
-            return;
-        }
-        let print = || self.output.print(text);
-        let printed = match &self.progress {
-            Some(progress) => progress.suspend(print),
-            None => print(),
-        };
-        if let Err(error) = printed {
+        if !self.is_mute
+            && let Err(error) = self.without_bar(|| self.output.print(text))
+        {
             self.is_mute = true;
-            self.troubles.push(anyhow!(error));
+            self.troubles.push(error);
         }
     }
 }

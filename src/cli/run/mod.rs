@@ -121,9 +121,8 @@ Examples:
 After an interrupt the report covers the runs made so far; the exit code is 6 unless one failed.";
 
 pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    let (scenarios, not_run) =
-        Scenario::read_all_for(&arguments.files, arguments.whose.implementation, output)?;
-    Cases::refuse_unwritable(arguments.junit.as_ref())?;
+    let (scenarios, not_run) = Scenario::read_all(&arguments.files, arguments.whose.implementation, output)?;
+    Cases::refuse_unwritable(arguments.junit.as_deref())?;
     let work = Work { scenarios, not_run, seed: arguments.seed, seeds: arguments.seeds.clone() };
     if work.asked() > 1 {
         arguments.closer.refuse(work.asked())?;
@@ -196,11 +195,8 @@ impl Work {
                     "the reports of {other} and {file} would have the same name\nhelp: write them into different folders"
                 )));
             }
-            files.writes_into(
-                "--report",
-                folder,
-                FORMS.into_iter().chain([page::FORM]).map(|form| name.with_added_extension(form)),
-            )?;
+            let forms = FORMS.into_iter().chain([page::FORM]);
+            files.writes_into("--report", folder, forms.map(|form| name.with_added_extension(form)))?;
         }
         Ok(())
     }

@@ -6,10 +6,8 @@ use crate::cli::inputs::Scenario;
 use crate::cli::output::kind_name;
 use crate::cli::stopwatch::timed;
 use crate::cli::{Failure, Output, Status};
-use crate::page::Recorder;
 use crate::report::batch::Figures;
-use crate::report::with_other;
-use crate::report::{Coverage, Host, Judges, Reached, Report, Timeline, json, text};
+use crate::report::{Coverage, Host, Judges, Reached, Report, Timeline, json, text, with_other};
 use crate::runner::{self, Checkpoints, Options, Progress};
 use squall_core::plan::Plan;
 use squall_core::trace::{Focus, Focused, Observer, Record};
@@ -24,14 +22,12 @@ pub(super) fn run(
     let focus = focus::parse(&closer.focus, plan)?;
     let prints = closer.trace.is_none() && !closer.focus.is_empty();
     if prints && arguments.json {
-        let text =
-            "error: --focus prints records, which can't be part of a JSON document\nhelp: add --trace FILE";
-        return Err(Failure::BadInput(text.into()));
+        let text = "--focus prints records, which can't be part of a JSON document\nhelp: add --trace FILE";
+        return Err(Failure::bad_input(text));
     }
     let trace = closer.trace.as_deref().map(|path| trace::Target::begin(path, closer.trace_format, plan));
     let mut trace = trace.transpose()?.map(|target| Focused::new(focus.clone(), target));
-    let history = closer.history.as_deref().map(trace::Target::history);
-    let mut history = history.transpose()?;
+    let mut history = closer.history.as_deref().map(trace::Target::history).transpose()?;
     let page = closer.page.as_deref().map(page::Target::begin).transpose()?;
     let mut recorder = (page.is_some() || arguments.report.is_some()).then(page::recorder);
     begin_report(arguments.report.as_deref())?;
@@ -83,30 +79,20 @@ pub(super) fn run(
     }
     troubles.extend(history.and_then(|history| history.end().err()));
     if let Some(recorder) = recorder {
-        troubles.extend(write_pages((plan, &report), recorder, page, (scenario, arguments)));
+        let text = page::of_run(plan, &report, recorder);
+        troubles.extend(page.and_then(|page| page.end(&text).err()));
+        if let Some(folder) = &arguments.report {
+            troubles.extend(write_run_report(folder, &scenario.report_name(), &report, text).err());
+        }
     }
-    troubles.extend(tell_ci((&scenario.name(), &report), wall_ns, arguments, output));
+    troubles.extend(tell_ci(&scenario.name(), &report, wall_ns, arguments, output));
     Ok(output.settle(report.verdict.into(), &troubles))
-}
-
-/// Writes the page to move through the run, and the report if one is wanted. Returns errors.
-fn write_pages(
-    (plan, report): (&Plan, &Report),
-    recorder: Recorder,
-    page: Option<page::Target>,
-    (scenario, arguments): (&Scenario, &Arguments),
-) -> Vec<anyhow::Error> {
-    let text = page::of_run(plan, report, recorder);
-    let mut troubles = Vec::from_iter(page.and_then(|page| page.end(&text).err()));
-    if let Some(folder) = &arguments.report {
-        troubles.extend(write_run_report(folder, &scenario.report_name(), report, text).err());
-    }
-    troubles
 }
 
 /// Reports the run to CI. Returns errors.
 fn tell_ci(
-    (file, report): (&str, &Report),
+    file: &str,
+    report: &Report,
     wall_ns: u64,
     arguments: &Arguments,
     output: &Output,
@@ -119,9 +105,7 @@ fn tell_ci(
     cases.add(file, &figures, std::time::Duration::from_nanos(wall_ns));
     let Report { scenario, seed, implementation, verdict, .. } = report;
     let statement = format!("{scenario}, seed {seed}{}: {verdict}", with_other(*implementation));
-    let mut troubles = Vec::new();
-    cases.end(("squall run", &statement), arguments.junit.as_deref(), output, &mut troubles);
-    troubles
+    cases.end("squall run", &statement, arguments.junit.as_deref(), output)
 }
 
 fn print(report: &Report, host: &Host, arguments: &Arguments, output: &Output) -> anyhow::Result<()> {

@@ -1,10 +1,10 @@
 //! Makes the trials of a study, and reuses those of earlier calls.
 
-use crate::cli::Failure;
 use crate::cli::files::{create_folder, write_file};
 use crate::report::format::counted;
-use crate::runner::{self, Panicked, Progress, trial};
+use crate::runner::{self, Progress, trial};
 use crate::study::{Samples, Trial, key, key_with};
+use anyhow::anyhow;
 use squall_core::plan::{Cell, Study};
 use squall_language::scenario;
 use std::collections::BTreeMap;
@@ -26,7 +26,6 @@ pub(super) struct Work<'a> {
 /// A cell in progress.
 struct Under<'a> {
     cell: &'a Cell,
-    key: String,
     samples: Samples,
     /// The file whose trials it started from.
     from: Option<PathBuf>,
@@ -60,7 +59,7 @@ impl<'a> Work<'a> {
     pub(super) fn new(study: &'a Study, folder: PathBuf) -> Self {
         let under = |cell: &'a Cell| {
             let key = key(study, cell, &scenario::write(&cell.plan));
-            Under { cell, samples: Samples::new(key.clone(), cell), key, from: None }
+            Under { cell, samples: Samples::new(key, cell), from: None }
         };
         Self { study, cells: study.cells.iter().map(under).collect(), folder }
     }
@@ -72,16 +71,18 @@ impl<'a> Work<'a> {
 
     /// The keys of all cells.
     pub(super) fn keys(&self) -> impl Iterator<Item = &str> {
-        self.cells.iter().map(|cell| cell.key.as_str())
+        self.cells.iter().map(|under| under.samples.key())
     }
 
     /// Loads trials of earlier calls, also of those with more or fewer trials.
     pub(super) fn take_kept(&mut self) {
         let study = self.study;
         for under in &mut self.cells {
-            let text = fs::read_to_string(file(&self.folder, &under.key)).ok();
-            let kept = text.and_then(|text| Samples::read(&text, &under.key, study, under.cell));
-            under.samples = kept.unwrap_or_else(|| Samples::new(under.key.clone(), under.cell));
+            let key = under.samples.key();
+            let text = fs::read_to_string(file(&self.folder, key)).ok();
+            if let Some(kept) = text.and_then(|text| Samples::read(&text, key, study, under.cell)) {
+                under.samples = kept;
+            }
         }
         if self.cells.iter().any(|under| !under.is_finished(study)) {
             self.take_from_others();
@@ -99,7 +100,7 @@ impl<'a> Work<'a> {
             let of_trials = places.entry(kept.trials).or_insert_with(|| self.places(kept.trials));
             let Some(place) = of_trials.get(kept.key()) else { continue };
             let under = &mut self.cells[*place];
-            let Some(kept) = kept.first(self.study.trials, under.key.clone()) else { continue };
+            let Some(kept) = kept.first(self.study.trials, under.samples.key().to_owned()) else { continue };
             if kept.trials > under.samples.trials {
                 under.from = (kept.trials < self.study.trials).then_some(path);
                 under.samples = kept;
@@ -148,7 +149,7 @@ impl<'a> Work<'a> {
     }
 
     /// Makes the missing trials, cell by cell, and keeps each finished cell.
-    pub(super) fn carry_out(&mut self, threads: usize, quiet: bool) -> Result<(), Failure> {
+    pub(super) fn carry_out(&mut self, threads: usize, quiet: bool) -> anyhow::Result<()> {
         create_folder(&self.folder)?;
         let (study, pieces) = (self.study, self.pieces());
         let progress = (!quiet).then(|| Progress::of_trials(self.missing()));
@@ -158,7 +159,7 @@ impl<'a> Work<'a> {
         };
         let mut failure = None;
         runner::in_order(threads, pieces.count, work, |piece, made| {
-            match self.take(pieces.at(piece).0, made) {
+            match made.and_then(|trials| self.take(pieces.at(piece).0, trials)) {
                 Ok(count) => progress.iter().for_each(|progress| progress.steps(count)),
                 Err(error) => failure = Some(error),
             }
@@ -168,17 +169,12 @@ impl<'a> Work<'a> {
     }
 
     /// Adds trials to a cell and returns their number.
-    fn take(&mut self, place: usize, made: Result<Vec<Trial>, (u64, Panicked)>) -> Result<u64, Failure> {
+    fn take(&mut self, place: usize, trials: Vec<Trial>) -> anyhow::Result<u64> {
         let under = &mut self.cells[place];
-        let trials = made.map_err(|(seed, panicked)| {
-            let cell = under.cell.values.join(", ");
-            let cell = if cell.is_empty() { String::new() } else { format!(" of the cell {cell}") };
-            Failure::Other(anyhow::anyhow!("the run with seed {seed}{cell} panicked: {panicked}"))
-        })?;
         let count = trials.len() as u64;
         trials.into_iter().for_each(|trial| under.samples.add(trial));
         if under.is_finished(self.study) {
-            write_file(&file(&self.folder, &under.key), &under.samples.written())?;
+            write_file(&file(&self.folder, under.samples.key()), &under.samples.written())?;
             // The new file has all its trials. It does no harm if the old one can't be removed.
             let _ = under.from.take().map(fs::remove_file);
         }
@@ -197,8 +193,11 @@ fn file(folder: &Path, key: &str) -> PathBuf {
     folder.join(key).with_extension("json")
 }
 
-/// Makes trials of a cell. Stops at the first panic and returns its seed.
-fn some_trials(study: &Study, cell: &Cell, trials: Range<u64>) -> Result<Vec<Trial>, (u64, Panicked)> {
-    let seeds = trials.map(|number| study.first_seed + number);
-    seeds.map(|seed| trial(cell, seed).map_err(|panicked| (seed, panicked))).collect()
+/// Makes trials of a cell. Stops at the first panic.
+fn some_trials(study: &Study, cell: &Cell, trials: Range<u64>) -> anyhow::Result<Vec<Trial>> {
+    let values = cell.values.join(", ");
+    let of_cell = if values.is_empty() { String::new() } else { format!(" of the cell {values}") };
+    let run =
+        |seed| trial(cell, seed).map_err(|why| anyhow!("the run with seed {seed}{of_cell} panicked: {why}"));
+    trials.map(|number| run(study.first_seed + number)).collect()
 }
