@@ -36,7 +36,7 @@ impl ActionKind {
 macro_rules! kinds {
     ($($(#[$about:meta])* $kind:ident = $number:literal, $name:literal, $noun:literal, $course:ident;)*) => {
         /// The kinds of faults. Flapping links count as partitions.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
         #[serde(rename_all = "snake_case")]
         pub enum ActionKind {
             $($(#[$about])* $kind = $number,)*

@@ -2,14 +2,13 @@
 
 use super::cluster::Node;
 use super::finding::{Findings, Property};
-use crate::ids::{NodeId, Term};
+use crate::ids::{IdMap, NodeId, Term};
 use crate::trace::Record;
-use std::collections::BTreeMap;
 
 /// The leader of each term, for the whole run: two leaders of a term may follow one another.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ElectionSafety {
-    leaders: BTreeMap<Term, NodeId>,
+    leaders: IdMap<Term, NodeId>,
 }
 
 impl ElectionSafety {

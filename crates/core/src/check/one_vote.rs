@@ -1,21 +1,20 @@
 //! One vote: a node gives at most one vote in a term.
 
 use super::finding::{Findings, Property};
-use crate::ids::{NodeId, Term};
+use crate::ids::{IdMap, NodeId, Term};
 use crate::trace::Record;
-use std::collections::BTreeMap;
 
 /// The votes that count: those that were sent, and a candidate's own once it is durable. A vote that was lost in a
 /// crash before that was never given.
 #[derive(Clone, Debug)]
 pub(super) struct OneVote {
     /// For each node, the candidate that it voted for in each term, across restarts.
-    votes: Vec<BTreeMap<Term, NodeId>>,
+    votes: Vec<IdMap<Term, NodeId>>,
 }
 
 impl OneVote {
     pub(super) fn new(voters: usize) -> Self {
-        Self { votes: vec![BTreeMap::new(); voters] }
+        Self { votes: vec![IdMap::default(); voters] }
     }
 
     /// A vote counts from here on.

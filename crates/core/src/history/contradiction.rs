@@ -104,8 +104,8 @@ pub(super) fn find_contradiction(operations: &[Operation], states: &[State]) -> 
     let mut begun: Vec<(Act<State>, usize)> = acts;
     begun.retain(|(_, at)| operations[*at].outcome != Outcome::Open);
     let mut over = begun.clone();
-    begun.sort_unstable_by_key(|(_, at)| operations[*at].invoked);
-    over.sort_unstable_by_key(|(_, at)| operations[*at].returned);
+    begun.sort_by_cached_key(|(_, at)| operations[*at].invoked);
+    over.sort_by_cached_key(|(_, at)| operations[*at].returned);
     let mut over = over.into_iter().peekable();
     let mut shown = Shown::default();
     let mut first: Option<Contradiction> = None;

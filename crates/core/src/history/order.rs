@@ -13,7 +13,7 @@ pub(super) fn sort(events: &mut [Event]) -> Option<Mistake> {
         indexes.sort_unstable();
         if indexes.windows(2).all(|pair| pair[0] != pair[1]) {
             let warning = warning(events, at, "index");
-            events.sort_unstable_by_key(|event| event.index);
+            events.sort_by_cached_key(|event| event.index);
             return Some(warning);
         }
     } else if has_indexes {
@@ -24,7 +24,7 @@ pub(super) fn sort(events: &mut [Event]) -> Option<Mistake> {
     }
     let at = first_out_of_order(events, |event| event.time)?;
     let warning = warning(events, at, "time");
-    events.sort_by_key(|event| event.time);
+    events.sort_by_cached_key(|event| event.time);
     for at_once in events.chunk_by_mut(|one, other| one.time == other.time) {
         put_invocations_first(at_once);
     }

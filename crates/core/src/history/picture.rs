@@ -23,7 +23,7 @@ pub fn rows(operations: &[Operation], of: &str) -> String {
 /// The same with other names for the operations.
 pub fn drawn(operations: &[Operation], of: &str, name: &dyn Fn(&Operation) -> String) -> String {
     let mut order: Vec<Bar> = operations.iter().map(|it| Bar { operation: *it, name: name(it) }).collect();
-    order.sort_unstable_by_key(|bar| bar.operation.invoked);
+    order.sort_by_cached_key(|bar| bar.operation.invoked);
     let columns = columns(&order);
     let end = columns.values().max().map_or(0, |last| last + 2);
     let mut rows: BTreeMap<u64, String> = BTreeMap::new();

@@ -155,7 +155,7 @@ impl Problem {
             events.push((operation.invoked, Event::Invoke(number)));
             events.push((operation.returned, Event::Return(number)));
         }
-        events.sort_unstable_by_key(|(position, _)| *position);
+        events.sort_by_cached_key(|(position, _)| *position);
         let kinds = kinds(&open, id, misses);
         // Open operations may need a state until the end.
         kinds.iter().filter_map(|kind| kind.needs).for_each(|state| wanted[state as usize] += 1);
@@ -273,6 +273,6 @@ pub(super) fn relevant(operations: &[Operation]) -> Vec<Operation> {
     };
     let mut relevant: Vec<Operation> =
         acts.iter().filter(|(act, it)| !is_open(it) || explains(act)).map(|(_, it)| **it).collect();
-    relevant.sort_unstable_by_key(|it| it.invoked);
+    relevant.sort_by_cached_key(|it| it.invoked);
     relevant
 }

@@ -382,7 +382,7 @@ impl Reader {
             self.mistakes.note(nothing(text, 0));
         }
         if self.mistakes != Mistakes::default() {
-            self.mistakes.first.sort_by_key(|mistake| mistake.place.start);
+            self.mistakes.first.sort_by_cached_key(|mistake| mistake.place.start as u64);
             return Err(self.mistakes);
         }
         let open = self.under_way.into_iter().map(|(process, begun)| (process, begun, u64::MAX, End::Open));
@@ -401,7 +401,7 @@ impl Reader {
             by_key[begun.key as usize].push(Operation { process, request, invoked, returned, outcome });
         }
         for (key, mut operations) in (0..).zip(by_key) {
-            operations.sort_unstable_by_key(|it| it.invoked);
+            operations.sort_by_cached_key(|it| it.invoked);
             if !operations.is_empty() {
                 keys.insert(self.keys.text(key).to_owned(), operations);
             }

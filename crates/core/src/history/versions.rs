@@ -62,7 +62,7 @@ pub(super) fn evidence(operations: &[Operation], initial: State) -> Evidence {
     if let Some((reason, first, second)) = contradiction(&order, initial).or_else(|| gaps.too_large(&order)) {
         let mut operations: Vec<Operation> =
             first.into_iter().chain([second]).map(|it| *it.operation).collect();
-        operations.sort_unstable_by_key(|it| it.invoked);
+        operations.sort_by_cached_key(|it| it.invoked);
         let until = operations.iter().map(|it| it.returned).max().unwrap_or_default();
         let from = if first.is_some() { None } else { Some(initial) };
         return Evidence::Contradiction(Window { operations, from, until, may_be_shorter: false }, reason);
@@ -129,7 +129,10 @@ impl Gaps {
             };
             open.entry((needs, operation.request.writes())).or_default().push(operation.invoked);
         }
-        open.values_mut().for_each(|begun| begun.sort_unstable_by(|one, other| other.cmp(one)));
+        for begun in open.values_mut() {
+            begun.sort_unstable();
+            begun.reverse();
+        }
         let mut deadlines: Vec<u64> = order.iter().map(|it| it.operation.returned).collect();
         for at in (1..deadlines.len()).rev() {
             deadlines[at - 1] = deadlines[at - 1].min(deadlines[at]);

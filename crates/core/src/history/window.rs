@@ -101,7 +101,7 @@ pub(super) fn first_states(operations: &[Operation]) -> Vec<State> {
 fn before(operations: &[Operation], until: u64) -> Vec<Operation> {
     let begun = operations.iter().filter(|it| it.invoked <= until && it.outcome != Outcome::Failed);
     let mut operations: Vec<Operation> = begun.copied().collect();
-    operations.sort_unstable_by_key(|it| it.invoked);
+    operations.sort_by_cached_key(|it| it.invoked);
     operations
 }
 
@@ -180,7 +180,7 @@ pub(super) fn without(operations: &[Operation], part: Range<usize>) -> Vec<Opera
             left.push(*operation);
         }
     }
-    left.sort_unstable_by_key(|it| it.invoked);
+    left.sort_by_cached_key(|it| it.invoked);
     left
 }
 

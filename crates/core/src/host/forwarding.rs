@@ -6,10 +6,10 @@
 use super::Setup;
 use super::process::Process;
 use super::requests::Asker;
-use crate::ids::{Address, CallId, Term};
+use crate::ids::{Address, CallId, IdMap, Term};
 use crate::net::Wire;
 use crate::trace::{FORWARDED_REQUEST, Observer, Rejection};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// The requests that a process has forwarded, and those that it was forwarded.
 #[derive(Default)]
@@ -17,7 +17,7 @@ pub(super) struct Forwarding {
     /// The term in which the process booted. It leads only later ones.
     booted_in: Term,
     /// The client that waits for each call to a leader.
-    open: BTreeMap<(Address, CallId), Asker>,
+    open: IdMap<(Address, CallId), Asker>,
     received: BTreeSet<(Address, CallId)>,
 }
 

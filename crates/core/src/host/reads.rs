@@ -7,7 +7,7 @@
 use super::Setup;
 use super::process::Process;
 use super::requests::Asker;
-use crate::ids::{Address, Index, RequestId};
+use crate::ids::{Address, IdMap, Index, RequestId};
 use crate::net::Wire;
 use crate::replica::{Input, ReadRight};
 use crate::rpc::store::Reply;
@@ -20,7 +20,7 @@ pub(super) struct Reads {
     /// The clients whose reads are answered without asking the replica.
     pub(super) local_readers: Vec<Address>,
     /// Reads that the replica has not decided on.
-    undecided: BTreeMap<RequestId, Read>,
+    undecided: IdMap<RequestId, Read>,
     /// Reads that wait for an entry to be applied, by its index.
     waiting: BTreeMap<(Index, RequestId), (Read, ReadRight)>,
 }

@@ -3,6 +3,8 @@
 use std::hash::{BuildHasherDefault, Hash, Hasher};
 
 /// A map with constant cost for each access. Its inner order can't be seen, so it can't reach a record.
+///
+/// Prefer it where entries are only looked up: each `BTreeMap` of other types adds three times as much code to compile.
 #[derive(Clone)]
 #[expect(clippy::disallowed_types, reason = "entries come out only by key, or sorted")]
 pub struct IdMap<K, V>(std::collections::HashMap<K, V, BuildHasherDefault<Fibonacci>>);
@@ -50,6 +52,11 @@ impl<K: Copy + Ord + Hash, V> IdMap<K, V> {
         self.0.remove(key)
     }
 
+    /// Removes all keys.
+    pub fn clear(&mut self) {
+        self.0.clear();
+    }
+
     /// The number of keys.
     pub fn len(&self) -> usize {
         self.0.len()
@@ -63,8 +70,20 @@ impl<K: Copy + Ord + Hash, V> IdMap<K, V> {
     /// All entries, sorted by key.
     pub fn sorted(&self) -> impl Iterator<Item = (K, &V)> {
         let mut entries: Vec<_> = self.0.iter().map(|(key, value)| (*key, value)).collect();
-        entries.sort_unstable_by_key(|(key, _)| *key);
+        entries.sort_by_cached_key(|(key, _)| *key);
         entries.into_iter()
+    }
+}
+
+impl<K: Eq + Hash, V> Extend<(K, V)> for IdMap<K, V> {
+    fn extend<I: IntoIterator<Item = (K, V)>>(&mut self, entries: I) {
+        self.0.extend(entries);
+    }
+}
+
+impl<K: Eq + Hash, V> FromIterator<(K, V)> for IdMap<K, V> {
+    fn from_iter<I: IntoIterator<Item = (K, V)>>(entries: I) -> Self {
+        Self(entries.into_iter().collect())
     }
 }
 

@@ -5,11 +5,11 @@
 //! expands to one for each, in the order in which they began.
 
 use super::{LinkId, Slot};
-use crate::ids::Address;
+use crate::ids::{Address, IdMap};
 use crate::plan::{Corruption, FrameFault};
 use crate::rng::{Distribution, Expansion, Stream, below};
 use crate::time::Duration;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 /// Number of words for each message in the second stream. More than there are kinds of faults, to leave room for new
 /// ones.
@@ -43,7 +43,7 @@ pub struct Plight {
 #[derive(Debug)]
 pub(super) struct FrameFaults {
     seed: u64,
-    links: BTreeMap<LinkId, FaultyLink>,
+    links: IdMap<LinkId, FaultyLink>,
 }
 
 #[derive(Debug, Default)]
@@ -63,8 +63,8 @@ impl FaultyLink {
 }
 
 impl FrameFaults {
-    pub(super) const fn new(seed: u64) -> Self {
-        Self { seed, links: BTreeMap::new() }
+    pub(super) fn new(seed: u64) -> Self {
+        Self { seed, links: IdMap::default() }
     }
 
     pub(super) fn add(&mut self, id: LinkId, fault: FrameFault) {

@@ -42,7 +42,7 @@ pub enum Fate {
 }
 
 /// The number of a directed link.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LinkId(u32);
 
 /// All links between nodes, and between nodes and clients.

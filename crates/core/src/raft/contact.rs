@@ -6,10 +6,9 @@
 
 use super::node::Raft;
 use super::quorum;
-use crate::ids::{NodeId, NodeSet};
+use crate::ids::{IdMap, NodeId, NodeSet};
 use crate::replica::Role;
 use crate::time::{Duration, LocalTime};
-use std::collections::BTreeMap;
 
 /// When a leader last heard from a majority.
 #[derive(Debug, Default)]
@@ -17,7 +16,7 @@ pub(super) struct QuorumContact {
     /// When it was elected. A peer that has not replied since counts as heard then.
     elected: LocalTime,
     /// When it added voters that it had not waited for. Until its first reply each counts as heard then.
-    added: BTreeMap<NodeId, LocalTime>,
+    added: IdMap<NodeId, LocalTime>,
     /// The earliest time at which the quorum can be lost, as of the last check.
     due: LocalTime,
     /// A buffer for the times at which peers were heard.

@@ -35,10 +35,10 @@
 use super::message::{Contact, ContactReply, Message, ReadIndex, ReadIndexReply};
 use super::node::Raft;
 use super::quorum::reached_by_majority;
-use crate::ids::{Index, NodeId, NodeSet, RequestId, Term, WriteId};
+use crate::ids::{IdMap, Index, NodeId, NodeSet, RequestId, Term, WriteId};
 use crate::replica::{Effect, Effects, Members, Options, ReadBy, ReadRight, Refusal, Role};
 use crate::time::{Duration, LocalTime};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 /// The number of rounds whose sending time is kept. Replies to older rounds count for reads, but not for the lease.
 const REMEMBERED: usize = 64;
@@ -68,7 +68,7 @@ pub(super) struct Reads {
     /// The first entry of the leader's own term.
     first: Index,
     /// The last round of this term that each peer has answered.
-    answered: BTreeMap<NodeId, u64>,
+    answered: IdMap<NodeId, u64>,
     /// The rounds that are not confirmed, and when they were sent.
     sent: VecDeque<(u64, LocalTime)>,
     /// When the last round of this term that a majority has answered was sent.
@@ -107,7 +107,7 @@ impl Reads {
             confirmed: 0,
             life: now.nanos(),
             first: Index::ZERO,
-            answered: BTreeMap::new(),
+            answered: IdMap::default(),
             sent: VecDeque::new(),
             lease_from: None,
             handed_over: false,

@@ -206,7 +206,7 @@ pub enum StopReason {
 }
 
 /// The place of a fault in the plan.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum FaultSource {
     /// A scripted fault, by its place from 0.
     Fault(u32),

@@ -7,7 +7,7 @@
 mod tests;
 
 use super::{ActionKind, Body, Observer, Outcome, Record};
-use crate::ids::{Address, Index, NodeId, OperationId, RecordId, Term};
+use crate::ids::{Address, IdMap, Index, NodeId, OperationId, RecordId, Term};
 use crate::replica::Role;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
@@ -45,29 +45,29 @@ enum Mark {
 /// The latest records that later ones may build upon.
 #[derive(Clone, Debug, Default)]
 struct Past {
-    faults: BTreeMap<RecordId, ActionKind>,
+    faults: IdMap<RecordId, ActionKind>,
     /// Faults that affect single messages, by link and kind.
-    link_faults: BTreeMap<(Address, Address, ActionKind), RecordId>,
+    link_faults: IdMap<(Address, Address, ActionKind), RecordId>,
     /// Messages (by their `Sent`) that were corrupted, misdirected, duplicated or replayed.
-    altered: BTreeMap<RecordId, RecordId>,
+    altered: IdMap<RecordId, RecordId>,
     /// The last loss of memory or data of a node.
-    lost: BTreeMap<Address, RecordId>,
+    lost: IdMap<Address, RecordId>,
     /// The last damage to a node's disk.
-    disks: BTreeMap<Address, RecordId>,
+    disks: IdMap<Address, RecordId>,
     /// The last boot of a node that had lost something.
-    booted: BTreeMap<Address, RecordId>,
+    booted: IdMap<Address, RecordId>,
     /// The record that isolated each node: a cut link, a pause or a crash.
-    isolated: BTreeMap<Address, RecordId>,
-    leaders: BTreeMap<Address, NodeId>,
-    terms: BTreeMap<Address, Term>,
-    logs: BTreeMap<Address, Log>,
+    isolated: IdMap<Address, RecordId>,
+    leaders: IdMap<Address, NodeId>,
+    terms: IdMap<Address, Term>,
+    logs: IdMap<Address, Log>,
     /// The record that removed an entry from a log, by the entry's index and the chained hash of the log up to it.
-    dropped: BTreeMap<(Index, u64), RecordId>,
-    granted: BTreeMap<(Address, Term), Vec<RecordId>>,
+    dropped: IdMap<(Index, u64), RecordId>,
+    granted: IdMap<(Address, Term), Vec<RecordId>>,
     /// The beginning of each operation, and its key.
-    invoked: BTreeMap<OperationId, (RecordId, u32)>,
+    invoked: IdMap<OperationId, (RecordId, u32)>,
     /// The answers for each key: the entry that had written the previous value, and whether the operation wrote.
-    returned: BTreeMap<u32, Vec<(RecordId, Index, bool)>>,
+    returned: IdMap<u32, Vec<(RecordId, Index, bool)>>,
     firsts: Firsts,
 }
 
@@ -83,14 +83,14 @@ struct Log {
 /// First occurrence of each event that must be unique.
 #[derive(Clone, Debug, Default)]
 struct Firsts {
-    leaders: BTreeMap<Term, (RecordId, Address)>,
-    votes: BTreeMap<(Address, Term), (RecordId, Address)>,
+    leaders: IdMap<Term, (RecordId, Address)>,
+    votes: IdMap<(Address, Term), (RecordId, Address)>,
     entries: BTreeMap<(Index, Term), (RecordId, u64)>,
     committed: BTreeMap<Index, Commit>,
     /// The fate of the command of each entry.
-    fates: BTreeMap<Index, (RecordId, Fate)>,
+    fates: IdMap<Index, (RecordId, Fate)>,
     /// The entry at which each operation took effect.
-    effects: BTreeMap<OperationId, (RecordId, Index)>,
+    effects: IdMap<OperationId, (RecordId, Index)>,
 }
 
 /// What happened to a command.

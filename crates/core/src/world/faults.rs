@@ -6,7 +6,7 @@ use super::storms::{Flap, StormFaults};
 use super::targets::{Choice, Hit, Links};
 use super::{Event, World};
 use crate::disk::Backup;
-use crate::ids::{Address, Epoch, NodeId, NodeSet, RecordId};
+use crate::ids::{Address, Epoch, IdMap, NodeId, NodeSet, RecordId};
 use crate::plan::{Action, Core, End, Fault, Milestone, Plan, Start, Target};
 use crate::rng::{Stream, below};
 use crate::time::{Duration, Time};
@@ -41,7 +41,7 @@ pub(super) struct Faults<'p> {
     /// Kinds of faults that no longer begin: a counterfactual has removed them.
     lifted: &'static [ActionKind],
     /// The random stream for forged messages to each node, made at its first use.
-    pub(super) forgers: BTreeMap<NodeId, Stream>,
+    pub(super) forgers: IdMap<NodeId, Stream>,
     /// The nodes among which no more faults occur, if the run has settled for a core.
     pub(super) core: NodeSet,
     /// Copies of all disks, by the time at which they were made.
@@ -137,7 +137,7 @@ impl Faults<'_> {
             lifted: &[],
             stopping: Vec::new(),
             cluster_ids: Vec::new(),
-            forgers: BTreeMap::new(),
+            forgers: IdMap::default(),
             core: NodeSet::EMPTY,
             backups: BTreeMap::new(),
         }

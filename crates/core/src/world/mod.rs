@@ -48,16 +48,16 @@ pub use view::View;
 
 use crate::client::{Client, Timer};
 use crate::host::{Host, Setup};
-use crate::ids::{Address, ClientId, Epoch, NodeId, OperationId};
+use crate::ids::{Address, ClientId, Epoch, IdMap, NodeId, OperationId};
 use crate::net::{Frames, Network, Slot, Wire};
 use crate::plan::Plan;
 use crate::queue::Queue;
+use crate::replica::Status;
 use crate::time::{Duration, Time};
 use crate::trace::digest::content;
 use crate::trace::{Body, Digest, Observer, Trace};
 use faults::Faults;
 use floods::Floods;
-use std::collections::BTreeMap;
 use withholding::Withheld;
 
 /// The cluster id in every message.
@@ -125,7 +125,7 @@ pub struct World<'p, O> {
     /// The traffic withheld from nodes, one item for each active fault that does so.
     withheld: Vec<(NodeId, Withheld)>,
     /// The nodes that have failed to reach a peer, by caller and peer.
-    backoffs: BTreeMap<(NodeId, NodeId), reconnecting::Backoff>,
+    backoffs: IdMap<(NodeId, NodeId), reconnecting::Backoff>,
     /// Whether clients and floods have stopped sending requests for good.
     has_no_load: bool,
     /// Whether only leaders are woken at their deadlines.
@@ -310,8 +310,15 @@ impl<'p, O: Observer> World<'p, O> {
         let before = if watched { self.watch(slot) } else { None };
         let Self { now, setup, trace, frames, out, hosts, .. } = self;
         let mut wire = Wire { now: *now, trace, frames, out };
-        let host = &mut hosts[slot];
-        let result = act(host, setup, &mut wire);
+        let result = act(&mut hosts[slot], setup, &mut wire);
+        self.schedule_host(slot, watched, before);
+        result
+    }
+
+    /// Not part of [`with_host`](Self::with_host), which is compiled anew for each caller.
+    #[inline]
+    fn schedule_host(&mut self, slot: usize, watched: bool, before: Option<Status>) {
+        let host = &mut self.hosts[slot];
         if let Some(due) = host.take_flush() {
             let flush = Event::Flush(host.id(), host.epoch());
             self.queue.push(due, flush.class(), flush);
@@ -330,7 +337,6 @@ impl<'p, O: Observer> World<'p, O> {
         if self.plan.extras.serial_calls || self.hosts[slot].has_slow_state() {
             self.schedule_turn_and_work(slot);
         }
-        result
     }
 
     #[cold]

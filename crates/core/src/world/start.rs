@@ -18,7 +18,6 @@ use crate::rng::{Rate, Stream};
 use crate::rpc::Integrity;
 use crate::time::Time;
 use crate::trace::{Observer, Trace};
-use std::collections::BTreeMap;
 use std::num::NonZeroU64;
 
 impl<'p, O: Observer> World<'p, O> {
@@ -66,7 +65,7 @@ impl<'p, O: Observer> World<'p, O> {
             livelock: false,
             most_events: plan.events.map_or(u64::MAX, NonZeroU64::get),
             withheld: Vec::new(),
-            backoffs: BTreeMap::new(),
+            backoffs: Default::default(),
             has_no_load: false,
             wakes_only_leaders: false,
             quiet_until: Time::ZERO,

@@ -11,7 +11,7 @@ use super::agenda::Step;
 use super::faults::INSTANT;
 use super::milestones::EventNodes;
 use super::targets::{Choice, Hit, Links};
-use crate::ids::NodeId;
+use crate::ids::{IdMap, NodeId};
 use crate::plan::{Action, Hits, NodeState, Plan, Storm, StormTrigger, Target, Trigger};
 use crate::rng::{Distribution, Expansion, Stream};
 use crate::time::Time;
@@ -26,7 +26,7 @@ pub(super) struct StormFaults {
     /// The faults to come by their beginning, each with the word for its length.
     ahead: BTreeMap<Time, (u64, Choice)>,
     /// Events before these times set nothing off: those of one node, or without a node those of all.
-    ignored_until: BTreeMap<Option<NodeId>, Time>,
+    ignored_until: IdMap<Option<NodeId>, Time>,
 }
 
 impl StormFaults {
@@ -51,7 +51,7 @@ impl StormFaults {
             Self {
                 stream: Stream::new(seed, &label, *number, 0),
                 ahead: BTreeMap::new(),
-                ignored_until: BTreeMap::new(),
+                ignored_until: IdMap::default(),
             }
         };
         (0..).zip(&plan.storms).map(new).collect()

@@ -84,7 +84,7 @@ pub(super) fn lighten_load(plan: &mut Plan) {
 /// Draws `keep` of the faults that began before this time, in order.
 fn choose_faults(plan: &Plan, at: Time, keep: usize, stream: &mut Stream) -> Vec<Fault> {
     let mut faults: Vec<&Fault> = plan.faults.iter().filter(|fault| begin(fault) < at).collect();
-    faults.sort_by_key(|fault| begin(fault));
+    faults.sort_by_cached_key(|fault| begin(fault).nanos());
     let mut places: Vec<usize> = (0..faults.len()).collect();
     let mut kept: Vec<usize> = (0..keep.min(places.len()))
         .map(|_| places.swap_remove(below(stream.word(), places.len() as u64) as usize))

@@ -202,7 +202,7 @@ impl Learner {
             let rarity: u64 = kept.reached.iter().map(|situation| rarity(situation, &part.visits)).sum();
             kept.worth = (rarity << 16) / kept.events / (HALVED_AFTER + kept.varied);
         }
-        part.kept.sort_by_key(|kept| std::cmp::Reverse(kept.worth));
+        part.kept.sort_by_cached_key(|kept| std::cmp::Reverse(kept.worth));
         part.kept.truncate(KEPT);
     }
 }

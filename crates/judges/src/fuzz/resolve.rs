@@ -224,7 +224,7 @@ fn shape(links: &BTreeSet<(NodeId, NodeId)>, voters: u32) -> Shape {
         return Shape::Keep(pairs.collect());
     }
     if let Some(mut groups) = kept_apart(links, voters) {
-        groups.sort_by_key(Vec::len);
+        groups.sort_by_cached_key(|group| group.len() as u64);
         if let [alone, _] = &groups[..]
             && let [alone] = alone[..]
         {

@@ -45,7 +45,11 @@ pub(super) fn rounded(plan: &Plan, at: Time) -> Vec<Vec<Plan>> {
             STEPS.iter().filter_map(|step| changed(plan, |plan| round_end(plan, place, *step))).collect(),
         );
     }
-    all.push(changed(plan, |plan| plan.faults.sort_by_key(begin)).into_iter().collect());
+    all.push(
+        changed(plan, |plan| plan.faults.sort_by_cached_key(|fault| begin(fault).nanos()))
+            .into_iter()
+            .collect(),
+    );
     all.push(ends(plan, at));
     all
 }

@@ -109,7 +109,7 @@ impl EachBreaker {
             breaker.so_far
         };
         let mut all: Vec<OneBreaker> = self.all.values().map(ended).collect();
-        all.sort_by_key(|breaker| Reverse(breaker.open_ns));
+        all.sort_by_cached_key(|breaker| Reverse(breaker.open_ns));
         all
     }
 }

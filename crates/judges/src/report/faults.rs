@@ -3,12 +3,12 @@
 use super::links::{Links, words};
 use super::strengths::Strengths;
 use serde::Serialize;
-use squall_core::ids::{Address, NodeId, NodeSet, RecordId, Term};
+use squall_core::ids::{Address, IdMap, NodeId, NodeSet, RecordId, Term};
 use squall_core::plan::{Action, Fault, Hits, Plan, Start, Target};
 use squall_core::replica::{Change, ChangeStep, Role, TransferStep};
 use squall_core::time::Time;
 use squall_core::trace::{ActionKind, Body, FaultSource, Record};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
 /// One fault, as it happened. Links that flap are a fault each time they are cut.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -160,9 +160,9 @@ pub(super) struct Faults {
     /// The plan's faults and storms whose links flap.
     flap: BTreeSet<FaultSource>,
     /// For each active flapping fault, the index of its first cut.
-    flapping: BTreeMap<FaultSource, usize>,
+    flapping: IdMap<FaultSource, usize>,
     /// For each node, the place of the fault whose membership change it began last.
-    changes: BTreeMap<Address, Option<usize>>,
+    changes: IdMap<Address, Option<usize>>,
     /// The leadership transfer under way.
     handover: Option<Handover>,
     /// The highest term that has had a leader.

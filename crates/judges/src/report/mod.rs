@@ -423,7 +423,7 @@ impl Report {
             *share = *share + *time;
         }
         let mut all: Vec<_> = all.into_iter().collect();
-        all.sort_by_key(|(cause, time)| (std::cmp::Reverse(*time), *cause));
+        all.sort_by_cached_key(|(_, time)| std::cmp::Reverse(time.nanos()));
         all
     }
 

@@ -9,12 +9,11 @@
 //! from the parameters (`fuzz/overload`).
 
 use super::takings::{OfNode, Taking, Takings, step};
-use squall_core::ids::{Address, NodeId, NodeSet, RecordId, Term};
+use squall_core::ids::{Address, IdMap, NodeId, NodeSet, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::{Members, Role};
 use squall_core::rng::Rate;
 use squall_core::trace::{ActionKind, Body, MembersPart, Record};
-use std::collections::BTreeMap;
 
 /// The nodes and links of a cluster at one moment, as the records show them.
 #[derive(Clone, Debug)]
@@ -25,9 +24,9 @@ pub(super) struct Places {
     /// The initial members.
     initial: Members,
     /// The initial members of the nodes that may have their own.
-    own_initial: BTreeMap<NodeId, Members>,
+    own_initial: IdMap<NodeId, Members>,
     /// The members according to each node that has reported them.
-    told: BTreeMap<NodeId, Members>,
+    told: IdMap<NodeId, Members>,
     /// The parts of a membership that are reported before its voters.
     part: Members,
     /// The messages that the plan's faults are certain to block.
@@ -104,7 +103,7 @@ impl Places {
             links: vec![link(plan.network.default.loss); nodes * nodes],
             initial: plan.cluster.members(),
             own_initial: plan.extras.nodes.keys().map(|node| (*node, plan.initial_members(*node))).collect(),
-            told: BTreeMap::new(),
+            told: IdMap::default(),
             part: Members::default(),
             takings: Takings::new(plan),
             fault: None,

@@ -1,12 +1,11 @@
 //! Each node's state and the finished operations over time. Only pictures need this.
 
 use super::statistics::Summary;
-use squall_core::ids::{NodeId, OperationId};
+use squall_core::ids::{IdMap, NodeId, OperationId};
 use squall_core::plan::Plan;
 use squall_core::replica::Role;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Outcome, Record};
-use std::collections::BTreeMap;
 
 /// In how many buckets of time operations are counted.
 const BUCKETS: u64 = 100;
@@ -99,7 +98,7 @@ pub struct Timelines {
 pub struct Timeline {
     nodes: Vec<Watched>,
     bucket: u64,
-    open: BTreeMap<OperationId, Time>,
+    open: IdMap<OperationId, Time>,
     invoked: bool,
     ended: Vec<Ended>,
 }
@@ -131,7 +130,7 @@ impl Timeline {
         Self {
             nodes: vec![down; plan.cluster.nodes() as usize],
             bucket: plan.duration.nanos().div_ceil(BUCKETS).max(1),
-            open: BTreeMap::new(),
+            open: IdMap::default(),
             invoked: false,
             ended: vec![Ended::default(); BUCKETS as usize],
         }
@@ -236,7 +235,7 @@ fn longest(all: &[Stretch], most: usize) -> Vec<Stretch> {
         return all.to_vec();
     }
     let mut places: Vec<usize> = (1..all.len()).collect();
-    places.sort_by_key(|place| std::cmp::Reverse(all[*place].to.since(all[*place].from)));
+    places.sort_by_cached_key(|place| std::cmp::Reverse(all[*place].to.since(all[*place].from).nanos()));
     places.truncate(most.saturating_sub(1));
     places.push(0);
     places.sort_unstable();

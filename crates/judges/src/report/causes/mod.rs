@@ -535,11 +535,11 @@ impl Causes {
             end.close(&campaign, Ending::Overtaken, now, places);
         }
         let span = end.span?;
-        let mut shares: Vec<(Cause, Duration)> = span.shares.into_iter().collect();
-        shares.sort_by_key(|(cause, time)| std::cmp::Reverse((*time, *cause)));
+        let mut shares: Vec<(Cause, Duration)> = span.shares.into_iter().rev().collect();
+        shares.sort_by_cached_key(|(_, time)| std::cmp::Reverse(time.nanos()));
         let cause = shares.first().map_or(Cause::Unexplained, |(cause, _)| *cause);
         let mut candidacies = span.candidacies;
-        candidacies.sort_by_key(|candidacy| candidacy.at);
+        candidacies.sort_by_cached_key(|candidacy| candidacy.at.nanos());
         let Span { before, loss: lost, deposed_by, more, .. } = span;
         Some(Explanation { cause, lost, deposed_by, shares, before, candidacies, more })
     }

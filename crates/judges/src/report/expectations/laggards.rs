@@ -2,11 +2,10 @@
 
 use super::roster::Roster;
 use super::{Judged, Miss, Run};
-use squall_core::ids::{Index, NodeId};
+use squall_core::ids::{IdMap, Index, NodeId};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Record};
-use std::collections::BTreeMap;
 
 #[derive(Clone, Debug)]
 pub(super) struct NoLaggards {
@@ -15,14 +14,14 @@ pub(super) struct NoLaggards {
     due: Time,
     /// The highest entry that was committed by then.
     committed: Index,
-    applied: BTreeMap<NodeId, Index>,
+    applied: IdMap<NodeId, Index>,
     roster: Roster,
 }
 
 impl NoLaggards {
     pub(super) fn new(within: Duration, plan: &Plan) -> Self {
         let due = Time::from_nanos(plan.duration.nanos().saturating_sub(within.nanos()));
-        let (committed, applied) = (Index::ZERO, BTreeMap::new());
+        let (committed, applied) = (Index::ZERO, IdMap::default());
         Self { within, due, committed, applied, roster: Roster::new(plan) }
     }
 

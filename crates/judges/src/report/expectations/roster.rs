@@ -1,11 +1,10 @@
 //! The members according to the latest leader.
 
 use super::{Judged, Miss};
-use squall_core::ids::{NodeId, Term};
+use squall_core::ids::{IdMap, NodeId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::{Members, Role};
 use squall_core::trace::{Body, MembersPart, Record};
-use std::collections::BTreeMap;
 
 /// Tracks the members.
 #[derive(Clone, Debug)]
@@ -13,7 +12,7 @@ pub(super) struct Roster {
     /// The initial members.
     initial: Members,
     /// The members according to each node that has reported them.
-    told: BTreeMap<NodeId, Members>,
+    told: IdMap<NodeId, Members>,
     /// The parts of a membership that are reported before its voters.
     part: Members,
     /// The leader of the highest term.
@@ -23,7 +22,7 @@ pub(super) struct Roster {
 impl Roster {
     pub(super) fn new(plan: &Plan) -> Self {
         let initial = plan.cluster.members();
-        Self { initial, told: BTreeMap::new(), part: Members::default(), leader: None }
+        Self { initial, told: IdMap::default(), part: Members::default(), leader: None }
     }
 
     pub(super) fn take(&mut self, record: &Record) {

@@ -82,7 +82,7 @@ impl Run<'_> {
         // Commits are progress as long as their clients may still get the answers.
         let in_vain = self.unanswered.iter().filter(|it| it.length() > self.client_timeout());
         let mut standstills: Vec<_> = self.standstills.iter().chain(in_vain).collect();
-        standstills.sort_by_key(|it| it.from);
+        standstills.sort_by_cached_key(|it| it.from.nanos());
         let mut standstills = standstills.into_iter().peekable();
         for (place, election) in self.elections.iter().enumerate() {
             let blame = self.with_delay(election, self.began(election));
