@@ -3,7 +3,7 @@
 use super::limits::Limits;
 use super::moments::Moments;
 use super::{Judged, Miss, Run};
-use crate::report::format::{moment, short};
+use crate::report::format::{counted, moment, short};
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{NodeState, Plan};
 use squall_core::time::{Duration, Time};
@@ -21,6 +21,8 @@ pub(super) struct InState {
     fits_since: Option<Time>,
     /// The length and the beginning of the longest such period.
     longest: Option<(Duration, Time)>,
+    /// The least and the greatest number of nodes in the state.
+    seen: (u32, u32),
     /// The nodes in the state when their number was first outside the limits.
     first_miss: Option<(NodeSet, Time)>,
 }
@@ -36,8 +38,18 @@ impl InState {
         if limits.at_most.is_none() {
             limits.at_least.get_or_insert(nodes.len().into());
         }
-        let current = (NodeSet::EMPTY, Time::ZERO);
-        Self { state, nodes, limits, lasting, current, fits_since: None, longest: None, first_miss: None }
+        let (current, seen) = ((NodeSet::EMPTY, Time::ZERO), (u32::MAX, 0));
+        Self {
+            state,
+            nodes,
+            limits,
+            lasting,
+            current,
+            fits_since: None,
+            longest: None,
+            seen,
+            first_miss: None,
+        }
     }
 
     pub(super) fn take(&mut self, record: &Record, moments: &Moments) {
@@ -57,7 +69,9 @@ impl InState {
         else {
             return;
         };
-        if self.limits.allow(self.current.0.len().into()) {
+        let count = self.current.0.len();
+        self.seen = (self.seen.0.min(count), self.seen.1.max(count));
+        if self.limits.allow(count.into()) {
             let from = *self.fits_since.get_or_insert(from);
             self.longest = self.longest.max(Some((to.since(from), from)));
         } else {
@@ -70,12 +84,11 @@ impl InState {
         let span = run.moments.lasted(self.limits.during, run.end)?;
         let mut ended = self.clone();
         ended.pass(run.end, run.moments);
-        let why = ended.longest.map_or(format!("the expectation was never met {span}"), |(length, from)| {
-            format!("the expectation was met for {} from {} on", short(length), moment(from))
-        });
+        let met =
+            |length, from| format!("the expectation was met for {} from {} on", short(length), moment(from));
         match (self.lasting, ended.longest, ended.first_miss) {
             (_, None, None) => Err(Miss::Vacuous(format!("no time passed {span}"))),
-            (None, _, None) => Ok(why),
+            (None, Some((length, from)), None) => Ok(met(length, from)),
             (None, _, Some((nodes, at))) => {
                 let others: NodeSet = self.nodes.iter().filter(|node| !nodes.contains(*node)).collect();
                 let are_too_few = self.limits.at_least.is_some_and(|least| u64::from(nodes.len()) < least);
@@ -86,13 +99,20 @@ impl InState {
                 };
                 Err(Miss::Failed(format!("at {} the state {found}", moment(at))))
             }
-            (Some(least), Some((length, _)), _) if length >= least => Ok(why),
+            (Some(least), Some((length, from)), _) if length >= least => Ok(met(length, from)),
             (Some(least), Some((length, from)), _) => Err(Miss::Failed(format!(
                 "it held for at most {} without a break, from {} on, not for {least}",
                 short(length),
                 moment(from)
             ))),
-            (Some(_), None, _) => Err(Miss::Failed(why)),
+            (Some(_), None, _) => {
+                let (least, most) = ended.seen;
+                let from = if least < most { format!("{least} to ") } else { String::new() };
+                let nodes = counted(most.into(), "node");
+                Err(Miss::Failed(format!(
+                    "the expectation was never met {span}: the state held for {from}{nodes}"
+                )))
+            }
         }
     }
 }
