@@ -303,6 +303,23 @@ fn a_failed_state_names_the_nodes_that_made_it_fail() {
     assert_eq!(report(&plan, 0).expectations[0].why, why);
     let plan = situation("", r#"(at: "2s", do: Crash(Node(3)))"#, "InState(state: Up)");
     assert_eq!(report(&plan, 0).expectations[0].why, why.replace("held", "did not hold"));
+    let plan = situation("", r#"(at: "2s", do: Crash(Node(3)))"#, r#"InState(state: Down, lasting: "1s")"#);
+    let why = &report(&plan, 0).expectations[0].why;
+    assert!(why.ends_with("the state held for 0 to 1 node"), "{why}");
+}
+
+#[test]
+fn only_a_leader_with_a_quorum_of_its_own_is_a_rival() {
+    let rivals = |faults: &str| {
+        let all = report(&situation("", faults, ""), 0).rivals;
+        all.iter().map(|it| (it.leader.0, it.to.nanos())).collect::<Vec<_>>()
+    };
+    assert_eq!(rivals(r#"(at: "2s", do: Partition(isolate: Node(1)))"#), []);
+    // The old leader reaches n2, which follows n3.
+    assert_eq!(rivals(r#"(at: "2s", for: "1s", do: Partition(isolate: Node(1)))"#), []);
+    let forced = r#"(at: "2s", do: Partition(isolate: Node(3))), (at: "3s", do: ForceVoters(Node(3)))"#;
+    assert_eq!(rivals(forced), [(1, 10_000_000_000)]);
+    assert_eq!(rivals(&format!(r#"{forced}, (at: "5s", do: Crash(Node(2)))"#)), [(1, 5_000_000_000)]);
 }
 
 #[test]

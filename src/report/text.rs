@@ -300,6 +300,14 @@ impl Page<'_> {
         if let Some(lacking) = &report.lacking {
             self.wrapped_note(&format!("too little happened for a verdict: {lacking}"));
         }
+        if let Some(rival) = report.rivals.iter().max_by_key(|it| it.to.since(it.from)) {
+            self.wrapped_note(&format!(
+                "split brain: {} led a quorum of its own for {} from {} on; figures follow the leader of the highest term",
+                rival.leader,
+                short(rival.to.since(rival.from)),
+                moment(rival.from)
+            ));
+        }
         let waivers = report.waived().filter_map(|check| report.waiver(check));
         for why in waivers.map(|waiver| waiver.why).collect::<BTreeSet<_>>() {
             self.wrapped_note(&format!("rules are waived because {why}"));

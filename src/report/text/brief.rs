@@ -238,7 +238,7 @@ type Drawn = (Time, Time, char);
 fn rows(report: &Report) -> Vec<(String, Vec<Drawn>)> {
     let end = Time::ZERO + report.simulated;
     let mut rows: Vec<(String, Vec<Drawn>)> = Vec::new();
-    for &Leadership { leader, from, to, .. } in &report.leaderships {
+    for &Leadership { leader, from, to, .. } in report.leaderships.iter().chain(&report.rivals) {
         let name = format!("{leader} leads");
         match rows.iter_mut().find(|(other, _)| *other == name) {
             Some((_, spans)) => spans.push((from, to, '━')),

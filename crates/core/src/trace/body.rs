@@ -114,7 +114,7 @@ pub enum Body {
         /// Whether it is over for good. Flapping links are cut again.
         last: bool,
     },
-    /// A fault was skipped because its milestone or its target never came.
+    /// A fault was skipped because its milestone or its target never came. It has a cause only if the milestone came.
     FaultSkipped {
         /// Its place in the plan.
         source: FaultSource,

@@ -12,6 +12,7 @@ use crate::rng::{Stream, below};
 use crate::time::{Duration, Time};
 use crate::trace::{ActionKind, Body, FaultSource, Observer};
 use std::collections::BTreeMap;
+use std::num::NonZeroU64;
 
 /// The smallest step of time: a fault that waits for another event begins this much after it.
 pub(super) const INSTANT: Duration = Duration::from_nanos(1);
@@ -55,6 +56,8 @@ struct Scripted {
     /// Drawn delay of its beginning.
     late: Duration,
     choice: Choice,
+    /// The last record when its milestone was reached.
+    reached: Option<RecordId>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -176,7 +179,7 @@ fn scripted(faults: &[Fault], seed: u64) -> Vec<Scripted> {
         *alike += 1;
         let late = below(stream.word(), fault.spread.nanos().saturating_add(1));
         let choice = Choice { word: stream.word(), event: EventNodes::default() };
-        Scripted { state: State::Ahead, late: Duration::from_nanos(late), choice }
+        Scripted { state: State::Ahead, late: Duration::from_nanos(late), choice, reached: None }
     };
     faults.iter().map(draw).collect()
 }
@@ -370,13 +373,14 @@ impl<'p, O: Observer> World<'p, O> {
     fn give_up(&mut self, place: u32) {
         if self.faults.scripted[place as usize].state != State::Done {
             self.faults.set_state(place, State::Done);
-            self.skip(FaultSource::Fault(place), &self.plan.faults[place as usize].action);
+            let reached = self.faults.scripted[place as usize].reached;
+            self.skip(FaultSource::Fault(place), &self.plan.faults[place as usize].action, reached);
         }
     }
 
-    pub(super) fn skip(&mut self, source: FaultSource, action: &Action) {
+    pub(super) fn skip(&mut self, source: FaultSource, action: &Action, cause: Option<RecordId>) {
         let body = Body::FaultSkipped { source, action: action.kind() };
-        self.trace.event(self.now, Address::WORLD, None, body);
+        self.trace.event(self.now, Address::WORLD, cause, body);
     }
 
     /// At the end of the run, ends the faults that last until then. Nothing else happens at that instant.
@@ -436,8 +440,9 @@ impl<'p, O: Observer> World<'p, O> {
 
     /// Schedules a scripted fault whose milestone these nodes have reached.
     pub(super) fn schedule_after_milestone(&mut self, place: u32, event: EventNodes) {
-        let Scripted { state, late, ref mut choice } = self.faults.scripted[place as usize];
+        let Scripted { state, late, ref mut choice, ref mut reached } = self.faults.scripted[place as usize];
         choice.event = event;
+        *reached = NonZeroU64::new(self.trace.len()).map(RecordId);
         if let (State::Ahead, Start::When { after, .. }) = (state, self.plan.faults[place as usize].start) {
             self.schedule_step(self.now + after + late + INSTANT, Step::Start(place));
         }

@@ -164,7 +164,7 @@ impl<'p, O: Observer> World<'p, O> {
         let until = self.now + storm.length.sample(length).max(INSTANT);
         let source = FaultSource::Storm(place);
         if !self.bind_and_start(source, &storm.action, targets, Some(until)) {
-            self.skip(source, &storm.action);
+            self.skip(source, &storm.action, None);
         }
         self.schedule_storm_fault(place, self.now);
     }

@@ -2,6 +2,7 @@
 
 use super::causes::{Causes, Explanation};
 use super::places::Places;
+use super::rivals::Rivals;
 use squall_core::ids::{Index, NodeId, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
@@ -96,6 +97,7 @@ pub(super) struct Elections {
     led: BTreeSet<Term>,
     /// Why nobody leads.
     pub(super) causes: Causes,
+    pub(super) rivals: Rivals,
     instant: Instant,
 }
 
@@ -208,6 +210,7 @@ impl Elections {
             announced: None,
             led: BTreeSet::new(),
             causes: Causes::new(plan),
+            rivals: Rivals::default(),
             instant: Instant::default(),
         }
     }
@@ -227,6 +230,7 @@ impl Elections {
 
     /// Determines the effective leader at the end of an instant.
     pub(super) fn settle(&mut self, at: Time, places: &Places) {
+        self.rivals.settle(at, places);
         let now = places.effective_leader();
         if now.is_none() {
             self.causes.vacant(at, self.latest, places);

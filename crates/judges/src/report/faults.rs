@@ -73,22 +73,8 @@ impl FaultSpan {
     }
 }
 
-/// The names of the scripted faults that never began, each with the reason.
-pub(super) fn skipped(faults: &[FaultSpan], plan: &Plan) -> Vec<(String, &'static str)> {
-    let named = |span: &FaultSpan| {
-        let (FaultSource::Fault(place), None) = (span.source, span.from_ns) else { return None };
-        Some((
-            span.name.clone(),
-            plan.faults
-                .get(place as usize)
-                .map_or(span.source.why_skipped(), |fault| why_skipped(fault, plan)),
-        ))
-    };
-    faults.iter().filter_map(named).collect()
-}
-
-/// What a fault can have waited for in vain.
-fn why_skipped(fault: &Fault, plan: &Plan) -> &'static str {
+/// What a fault waited for in vain. `came` is whether its `when` came.
+fn why_skipped(fault: &Fault, came: bool, plan: &Plan) -> &'static str {
     let asks = fault.action.changes_members() || matches!(fault.action, Action::Transfer(_));
     let hits = fault.action.hits();
     let exists =
@@ -102,9 +88,11 @@ fn why_skipped(fault: &Fault, plan: &Plan) -> &'static str {
         (Start::At(_), ..) if matches!(hits, Hits::Nodes(Target::Leader)) => "there was no leader",
         (Start::At(_), true, false) => "there was no leader to ask, or no such target",
         (Start::At(_), false, _) => "there was no such target",
-        (Start::When { .. }, true, _) => "`when` never came, or there was no leader to ask after it",
-        (Start::When { .. }, false, true) => "`when` never came",
-        (Start::When { .. }, false, false) => "`when` never came, or there was no such target after it",
+        (Start::When { .. }, ..) if !came => "`when` never came",
+        (Start::When { .. }, true, true) => "`when` came, but there was no leader to ask in time",
+        (Start::When { .. }, true, false) => "`when` came, but no leader to ask or no such target in time",
+        (Start::When { .. }, false, true) => "`when` came too late",
+        (Start::When { .. }, false, false) => "`when` came, but there was no such target in time",
     }
 }
 
@@ -153,6 +141,8 @@ pub(super) struct Faults {
     all: Vec<FaultSpan>,
     /// The index in `all` of each fault that began, in that order.
     begun: Vec<usize>,
+    /// The places of the skipped faults of the script, and whether their `when` had come.
+    skipped: Vec<(u32, bool)>,
     /// The record of the one that began last: its links name it as their cause.
     latest: Option<RecordId>,
     /// The links that this fault has hit.
@@ -178,6 +168,16 @@ impl Faults {
         let flap = faults.map(|(place, _)| FaultSource::Fault(place));
         let flap = flap.chain(storms.map(|(place, _)| FaultSource::Storm(place))).collect();
         Self { voters: plan.cluster.nodes(), ids, strengths: Strengths::new(plan), flap, ..Self::default() }
+    }
+
+    /// The names of the scripted faults that never began, each with the reason.
+    pub(super) fn skipped(&self, plan: &Plan) -> Vec<(String, &'static str)> {
+        let named = |&(place, came): &(u32, bool)| {
+            let source = FaultSource::Fault(place);
+            let why = plan.faults.get(place as usize).map(|fault| why_skipped(fault, came, plan));
+            (self.name(source), why.unwrap_or(source.why_skipped()))
+        };
+        self.skipped.iter().map(named).collect()
     }
 
     /// Handles records of faults, of links, and of the outcomes of faults.
@@ -207,6 +207,9 @@ impl Faults {
                 self.finish_links();
                 let (who, what) = ((self.name(source), source), (action, self.strengths.get(source)));
                 self.all.push(FaultSpan::new(who, what, NodeSet::EMPTY, None, Some(now)));
+                if let FaultSource::Fault(place) = source {
+                    self.skipped.push((place, record.cause.is_some()));
+                }
             }
             Body::Change { change, step } => {
                 let (action, nodes) = fault_of(change);

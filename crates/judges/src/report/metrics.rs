@@ -145,6 +145,16 @@ impl Metrics {
         self.settled().reigns().to_vec()
     }
 
+    /// The periods of split brain in a run that ended at `end`.
+    pub(super) fn rivals(&self, end: Time) -> Vec<super::Leadership> {
+        self.settled().rivals.all(end)
+    }
+
+    /// The names of the scripted faults that never began, each with the reason.
+    pub(super) fn skipped(&self, plan: &Plan) -> Vec<(String, &'static str)> {
+        self.faults.skipped(plan)
+    }
+
     /// The plan's faults as they happened.
     pub fn faults(&self) -> Vec<FaultSpan> {
         self.faults.all()

@@ -31,6 +31,7 @@ mod owed;
 pub mod parameters;
 mod places;
 mod reasons;
+mod rivals;
 mod service;
 mod standstills;
 mod statistics;
@@ -118,6 +119,8 @@ pub struct Report {
     pub elections: Vec<Election>,
     /// The periods with an effective leader.
     pub leaderships: Vec<Leadership>,
+    /// The periods in which a node led with a quorum of its own beside the leader of a higher term: a split brain.
+    pub rivals: Vec<Leadership>,
     /// The periods in which no client could be served or none was, with their causes.
     pub outages: Vec<Outage>,
     /// The members that lacked, at the end, entries that had been committed for longer than the maximum election timeout.
@@ -314,11 +317,12 @@ impl Report {
             panicked: outcome.panicked,
             livelock: outcome.livelock,
             nondeterminism: outcome.nondeterminism,
-            skipped: faults::skipped(&faults, plan),
+            skipped: judges.metrics().skipped(plan),
             faults,
             cut: outcome.cut,
             elections,
             leaderships,
+            rivals: judges.metrics().rivals(end),
             outages,
             laggards: judges.metrics().laggards(end),
             lags,

@@ -128,12 +128,25 @@ impl Places {
     /// This is the one definition: all figures, expectations and causes go by it.
     pub(super) fn effective_leader(&self) -> Option<(NodeId, Term)> {
         let leader = self.highest_leader()?;
-        let answers =
-            |(node, hears): (NodeId, bool)| (hears && !self.nodes[node.slot()].blank).then_some(node);
-        let quorum =
-            (1..).map(NodeId).zip(self.hearing(leader)).filter_map(answers).chain([leader]).collect();
-        let is_effective = self.can_act(leader) && self.members(leader).is_quorum(quorum);
-        is_effective.then(|| (leader, self.nodes[leader.slot()].term))
+        self.is_answered(leader, Term(u64::MAX)).then(|| (leader, self.term(leader)))
+    }
+
+    /// Whether this node leads beside the leader of the highest term, with a quorum that has seen no term above its own.
+    pub(super) fn is_rival(&self, node: NodeId) -> bool {
+        self.leads(node) && self.highest_leader() != Some(node) && self.is_answered(node, self.term(node))
+    }
+
+    /// All nodes that are [rivals](Self::is_rival).
+    pub(super) fn rivals(&self) -> impl Iterator<Item = NodeId> {
+        (1..=self.nodes.len() as u32).map(NodeId).filter(|node| self.is_rival(*node))
+    }
+
+    /// Whether this leader runs, and a quorum of its members whose terms are at most `term` can answer it.
+    fn is_answered(&self, leader: NodeId, term: Term) -> bool {
+        let nodes = (1..).map(NodeId).zip(&self.nodes).zip(self.hearing(leader));
+        let answering = nodes.filter(|((_, place), hears)| *hears && !place.blank && place.term <= term);
+        let quorum = answering.map(|((node, _), _)| node).chain([leader]).collect();
+        self.can_act(leader) && self.members(leader).is_quorum(quorum)
     }
 
     /// The leader with the highest term among the nodes that are up.
