@@ -147,19 +147,20 @@ impl Total {
 }
 
 /// The runs of one scenario with many seeds.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub struct Batch {
-    scenario: String,
-    file: String,
+    pub(super) scenario: String,
+    pub(super) file: String,
     implementation: Implementation,
     seeds: Range<u64>,
     /// Whether the user interrupted the runs.
     was_interrupted: bool,
     total: Total,
-    verdicts: BTreeMap<RunVerdict, u64>,
+    pub(super) verdicts: BTreeMap<RunVerdict, u64>,
     leader: Shares,
     clients: Shares,
-    vacant: Vec<u64>,
+    /// The lengths of all periods without a leader, in nanoseconds.
+    pub(super) vacant: Vec<u64>,
     longest: Option<(Duration, u64)>,
     elections: u64,
     most_elections: Option<(u64, u64)>,
@@ -188,29 +189,8 @@ pub struct CauseSum {
 impl Batch {
     /// A summary without runs, for a plan from this file with these seeds.
     pub fn new(plan: &Plan, file: String, seeds: Range<u64>) -> Self {
-        Self {
-            scenario: plan.name.clone(),
-            file,
-            implementation: plan.cluster.implementation,
-            seeds,
-            was_interrupted: false,
-            total: Total::default(),
-            verdicts: BTreeMap::new(),
-            leader: Shares::default(),
-            clients: Shares::default(),
-            vacant: Vec::new(),
-            longest: None,
-            elections: 0,
-            most_elections: None,
-            terms: None,
-            standstills: Standstills::default(),
-            waived: Waived::default(),
-            failing: Vec::new(),
-            first: None,
-            causes: BTreeMap::new(),
-            each: Vec::new(),
-            intervals: OnceCell::new(),
-        }
+        let implementation = plan.cluster.implementation;
+        Self { scenario: plan.name.clone(), file, implementation, seeds, ..Self::default() }
     }
 
     /// Adds a run. Keeps the report of the first one that failed.
@@ -275,25 +255,9 @@ impl Batch {
         &self.each
     }
 
-    pub(super) fn scenario(&self) -> &str {
-        &self.scenario
-    }
-
-    pub(super) fn file(&self) -> &str {
-        &self.file
-    }
-
     /// The implementation as an addition to a name; empty for Squall's own.
     pub(super) fn with(&self) -> String {
         with_other(self.implementation)
-    }
-
-    pub(super) fn lengths(&self) -> &[u64] {
-        &self.vacant
-    }
-
-    pub(super) fn verdicts(&self) -> impl Iterator<Item = (RunVerdict, u64)> {
-        self.verdicts.iter().map(|(verdict, runs)| (*verdict, *runs))
     }
 }
 
@@ -301,18 +265,13 @@ impl Batch {
 pub fn table(runs: &[Figures], form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     let wide = form.width >= WIDE + 12;
-    // A column for the implementation, unless all runs use Squall's own.
-    let others = usize::from(runs.iter().any(|run| run.implementation.other().is_some()));
-    let mut names = vec!["scenario", "with"];
-    names.truncate(1 + others);
-    names.extend(["seed", "verdict", "elections", "vacant", "leader", "clients", "digest"]);
-    let mut grid = Grid::with_head(names).numbers([1, 3, 4, 5, 6].map(|column| column + others));
+    let names = ["scenario", "with", "seed", "verdict", "elections", "vacant", "leader", "clients", "digest"];
+    let mut grid = Grid::with_head(names).numbers([2, 4, 5, 6, 7]);
     for run in runs {
-        grid.styles.push((grid.rows.len(), 2 + others, verdict_style(run.verdict)));
         let digest = run.digest.to_string();
-        let mut row = vec![run.scenario.clone(), run.implementation.name().to_owned()];
-        row.truncate(1 + others);
-        row.extend([
+        let row = vec![
+            run.scenario.clone(),
+            run.implementation.name().to_owned(),
             run.seed.to_string(),
             run.verdict.to_string(),
             count(run.elections),
@@ -320,10 +279,11 @@ pub fn table(runs: &[Figures], form: &Form<'_>) -> String {
             run.with_leader().text(),
             run.served().text(),
             if wide { digest } else { digest[..8].to_owned() },
-        ]);
-        grid.rows.push(row);
+        ];
+        grid.push_styled(row, [(3, verdict_style(run.verdict))]);
     }
-    page.grid(grid);
+    let has_others = runs.iter().any(|run| run.implementation.other().is_some());
+    page.grid(if has_others { grid } else { grid.without(&[1]) });
     page.paragraph(
         &format!(
             "elections: number of elections won. vacant: longest period without a leader. leader: share of the run with one. \

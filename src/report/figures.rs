@@ -1,62 +1,40 @@
 //! The figures of a run, each with its definition.
 
-use super::FrameFaults;
-use super::format::{count, counted, moment, percent, short};
-use super::{Breakers, Counters, Flooded, Inbox, Report};
-use crate::report::times::short_ns;
+use super::format::{count, counted, moment, percent, short, wrap};
+use super::page::{FAINT, Grid};
+use super::times::short_ns;
+use super::{Breakers, Counters, Flooded, FrameFaults, Inbox, Lag, Report};
 use squall_core::replica::NoChange;
 use squall_core::time::{Duration, Time};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::fmt::Display;
 
-/// A figure with its definition.
-pub(super) struct Figure {
-    pub(super) name: &'static str,
-    pub(super) value: String,
-    pub(super) meaning: String,
-}
-
-/// All figures of a run, in the order of the report. Those about clients are left out if there were none.
-pub(super) fn figures(report: &Report) -> Vec<Figure> {
-    let mut all = leadership(report);
-    if report.service.invoked > 0 {
-        all.extend(service(report));
+/// The table of a run's figures, with definitions wrapped to `room` characters. Features that the run did not use are left out.
+pub(super) fn table(report: &Report, room: usize) -> Grid {
+    let grid = Grid { right: vec![1], names: &["figure", "value", "definition"], ..Grid::default() };
+    let mut table = Table { grid, room };
+    let (counters, has_clients) = (&report.counters, report.service.invoked > 0);
+    table.leadership(report);
+    if has_clients {
+        table.service(report);
+        table.standstills(report);
+        table.latency(report);
     }
-    all.extend(traffic(report));
-    all.extend(report.inboxes.iter().flat_map(inboxes));
-    all
-}
-
-fn figure(name: &'static str, value: String, meaning: impl Into<String>) -> Figure {
-    Figure { name, value, meaning: meaning.into() }
-}
-
-fn leadership(report: &Report) -> Vec<Figure> {
-    let counters = &report.counters;
-    let longest = report.elections.iter().map(|election| election.vacant).max().unwrap_or_default();
-    let or_none = |share: Option<f64>| share.map_or("-".into(), percent);
-    let mut all = vec![
-        figure(
-            "leader availability",
-            or_none(report.leader_availability()),
-            "share of the run with a leader that can reach a quorum",
-        ),
-        figure(
-            "without a leader",
-            short(report.leaderless()),
-            format!("in total; the longest period lasted {}", short(longest)),
-        ),
-        figure("terms", count(counters.terms), "highest term of any node"),
-        figure("candidacies", count(counters.candidacies), "how often a node started an election"),
-        figure("elections", count(counters.elections), "how often a node won one"),
-        figure("leader changes", count(counters.leader_changes), "including the same leader in a later term"),
-    ];
-    let lagging = lagging(report);
-    if !lagging.is_empty() {
-        all.push(figure("members that lagged", count(lagging.len() as u64), lagging.join("; ")));
+    table.messages(counters);
+    table.message_faults(&counters.frame_faults);
+    if has_clients {
+        table.requests(report);
     }
-    all
+    table.floods(&counters.floods);
+    table.defences(counters);
+    table.reads(counters);
+    table.sessions(counters);
+    table.transfers(counters);
+    table.changes(counters);
+    table.snapshots(counters);
+    report.inboxes.iter().for_each(|inbox| table.inboxes(inbox));
+    table.grid
 }
 
 /// For how long and how far each member lagged, the longest first.
@@ -76,14 +54,15 @@ pub(super) fn lagging(report: &Report) -> Vec<String> {
         let never = if lags().any(|lag| lag.to.is_none()) { ", still behind at the end" } else { "" };
         // A fault that caused an outage is explained there.
         let longest = lags().max_by_key(|lag| lag.to.unwrap_or(end).since(lag.from));
-        let cause = longest
-            .filter(|lag| {
-                lag.fault.is_none() || report.outages.iter().all(|outage| outage.fault != lag.fault)
-            })
-            .and_then(|lag| Some((lag.why.as_ref()?, lag.fault.as_ref().map(|it| format!(" (fault: {it})")))))
-            .map_or(String::new(), |(why, fault)| {
-                format!("; it fell behind when {why}{}", fault.unwrap_or_default())
-            });
+        let is_explained =
+            |lag: &Lag| lag.fault.is_some() && report.outages.iter().any(|it| it.fault == lag.fault);
+        let cause = match longest {
+            Some(lag @ Lag { why: Some(why), fault, .. }) if !is_explained(lag) => {
+                let fault = fault.as_ref().map_or(String::new(), |fault| format!(" (fault: {fault})"));
+                format!("; it fell behind when {why}{fault}")
+            }
+            _ => String::new(),
+        };
         (Reverse(time), format!("{node} for {} by up to {entries}{snapshots}{never}{cause}", short(time)))
     };
     let sorted: BTreeSet<_> = nodes.into_iter().map(describe).collect();
@@ -94,367 +73,276 @@ fn counted_entries(entries: u64) -> String {
     if entries == 1 { "1 entry".into() } else { format!("{} entries", count(entries)) }
 }
 
-fn service(report: &Report) -> Vec<Figure> {
-    let service = &report.service;
-    let longest = service.windows.iter().max_by_key(|window| (window.length(), Reverse(window.from)));
-    let longest = longest.map_or(String::new(), |window| {
-        format!(", the longest from {} to {}", moment(window.from), moment(window.to))
-    });
-    let unserved = service.windows.iter().fold(Duration::ZERO, |sum, window| sum + window.length());
-    let mut all = vec![
-        figure(
-            "client availability",
-            report.client_availability().map_or("-".into(), percent),
-            format!("{} completed, of {}", count(service.done), counted(service.invoked, "operation")),
-        ),
-        figure(
-            "not done",
-            count(service.invoked - service.done),
-            format!(
-                "refused: {}; without an answer in time: {}; open at the end: {}",
-                count(service.refused),
-                count(service.unknown),
-                count(service.open)
-            ),
-        ),
-        figure(
-            "unavailable windows",
-            count(service.windows.len() as u64),
-            format!(
-                "periods of more than {} (the minimum election timeout) in which clients had open operations and none completed; {} \
-                 in total{longest}",
-                service.threshold,
-                short(unserved)
-            ),
-        ),
-        standstills(report),
-    ];
-    if let Some(latency) = service.latency {
-        all.extend([
-            figure("client latency mean", short_ns(latency.mean), "of completed operations"),
-            figure("client latency p50", short_ns(latency.p50), "percentiles are samples, by nearest rank"),
-            figure("client latency p90", short_ns(latency.p90), ""),
-            figure("client latency p99", short_ns(latency.p99), ""),
-            figure("client latency max", short_ns(latency.max), ""),
-        ]);
-    }
-    all
+struct Table {
+    grid: Grid,
+    /// Width of the definitions.
+    room: usize,
 }
 
-/// The periods with a leader but without progress.
-fn standstills(report: &Report) -> Figure {
-    let sums = report.standstill_sums();
-    let longest = sums.longest_from_ns.map_or(String::new(), |from| {
-        format!(", the longest {} from {} on", short_ns(sums.longest_ns), moment(Time::from_nanos(from)))
-    });
-    figure(
-        "leader, no progress",
-        count(sums.count),
-        format!(
+impl Table {
+    fn add(&mut self, name: &str, value: String, meaning: &str) {
+        let style = (!meaning.is_empty()).then_some((2, FAINT));
+        self.grid.push_styled(vec![name.into(), value, wrap(meaning, self.room)], style);
+    }
+
+    fn count(&mut self, name: &str, number: u64, meaning: &str) {
+        self.add(name, count(number), meaning);
+    }
+
+    fn count_if_any(&mut self, name: &str, number: u64, meaning: &str) {
+        if number > 0 {
+            self.count(name, number, meaning);
+        }
+    }
+
+    /// Adds a total with the reasons that occurred, or with `otherwise` if none did.
+    fn by_reason(&mut self, name: &str, reasons: &[(impl Display, u64)], otherwise: &str) {
+        self.count(name, total(reasons), occurred(reasons).as_deref().unwrap_or(otherwise));
+    }
+
+    fn leadership(&mut self, report: &Report) {
+        let counters = &report.counters;
+        let available = report.leader_availability().map_or("-".into(), percent);
+        self.add("leader availability", available, "share of the run with a leader that can reach a quorum");
+        let longest = report.elections.iter().map(|election| election.vacant).max().unwrap_or_default();
+        let meaning = format!("in total; the longest period lasted {}", short(longest));
+        self.add("without a leader", short(report.leaderless()), &meaning);
+        self.count("terms", counters.terms, "highest term of any node");
+        self.count("candidacies", counters.candidacies, "how often a node started an election");
+        self.count("elections", counters.elections, "how often a node won one");
+        self.count("leader changes", counters.leader_changes, "including the same leader in a later term");
+        let lagging = lagging(report);
+        self.count_if_any("members that lagged", lagging.len() as u64, &lagging.join("; "));
+    }
+
+    fn service(&mut self, report: &Report) {
+        let service = &report.service;
+        let available = report.client_availability().map_or("-".into(), percent);
+        let meaning =
+            format!("{} completed, of {}", count(service.done), counted(service.invoked, "operation"));
+        self.add("client availability", available, &meaning);
+        let [refused, unknown, open] = [service.refused, service.unknown, service.open].map(count);
+        let meaning =
+            format!("refused: {refused}; without an answer in time: {unknown}; open at the end: {open}");
+        self.count("not done", service.invoked - service.done, &meaning);
+        let longest = service.windows.iter().max_by_key(|window| (window.length(), Reverse(window.from)));
+        let longest = longest.map_or(String::new(), |window| {
+            format!(", the longest from {} to {}", moment(window.from), moment(window.to))
+        });
+        let unserved = service.windows.iter().fold(Duration::ZERO, |sum, window| sum + window.length());
+        let meaning = format!(
+            "periods of more than {} (the minimum election timeout) in which clients had open operations and none completed; {} \
+             in total{longest}",
+            service.threshold,
+            short(unserved)
+        );
+        self.count("unavailable windows", service.windows.len() as u64, &meaning);
+    }
+
+    /// The periods with a leader but without progress.
+    fn standstills(&mut self, report: &Report) {
+        let sums = report.standstill_sums();
+        let longest = sums.longest_from_ns.map_or(String::new(), |from| {
+            format!(", the longest {} from {} on", short_ns(sums.longest_ns), moment(Time::from_nanos(from)))
+        });
+        let meaning = format!(
             "periods of more than {} with a leader in which clients waited, but no entry took effect and no operation \
              completed; {} in total{longest}",
             report.service.threshold,
             short_ns(sums.total_ns)
-        ),
-    )
-}
-
-/// Faults that hit messages, and how many of the altered ones were believed.
-fn done_to_frames(faults: &FrameFaults) -> Vec<Figure> {
-    let altered = faults.corrupted + faults.forged;
-    let all = [
-        ("messages corrupted", faults.corrupted, "number of changes on their way"),
-        ("messages misdirected", faults.misdirected, "delivered to the wrong node"),
-        ("messages replayed", faults.replayed, "old ones of the same link, delivered again"),
-        ("messages delayed", faults.delayed, "by faults"),
-    ];
-    let hit = all.into_iter().filter(|(_, times, _)| *times > 0);
-    let mut figures: Vec<Figure> = hit.map(|(name, times, what)| figure(name, count(times), what)).collect();
-    if faults.forged > 0 {
-        let what = format!("sent by a stranger; delivered: {}", count(faults.forged_delivered));
-        figures.push(figure("messages forged", count(faults.forged), what));
+        );
+        self.count("leader, no progress", sums.count, &meaning);
     }
-    if altered > 0 {
-        let what = "corrupted or forged ones that passed every check";
-        figures.push(figure("messages believed", count(faults.believed), what));
-    }
-    figures
-}
 
-fn traffic(report: &Report) -> Vec<Figure> {
-    let counters = &report.counters;
-    let lost = counters.frames_lost.by_reason();
-    let rejected = counters.frames_rejected.by_reason();
-    let mut all = vec![
-        figure("messages sent", count(counters.frames_sent), "between nodes"),
-        figure("messages delivered", count(counters.frames_delivered), "including duplicates"),
-        figure("messages lost", sum(&lost), reasons(&lost, "on their way")),
-        figure("messages duplicated", count(counters.frames_duplicated), "on their way"),
-        figure(
-            "messages rejected",
-            sum(&rejected),
-            reasons(&rejected, "by the receiver, before Raft saw them"),
-        ),
-        figure(
+    fn latency(&mut self, report: &Report) {
+        let Some(latency) = report.service.latency else { return };
+        self.add("client latency mean", short_ns(latency.mean), "of completed operations");
+        self.add("client latency p50", short_ns(latency.p50), "percentiles are samples, by nearest rank");
+        self.add("client latency p90", short_ns(latency.p90), "");
+        self.add("client latency p99", short_ns(latency.p99), "");
+        self.add("client latency max", short_ns(latency.max), "");
+    }
+
+    fn messages(&mut self, counters: &Counters) {
+        self.count("messages sent", counters.frames_sent, "between nodes");
+        self.count("messages delivered", counters.frames_delivered, "including duplicates");
+        self.by_reason("messages lost", &counters.frames_lost.by_reason(), "on their way");
+        self.count("messages duplicated", counters.frames_duplicated, "on their way");
+        let rejected = counters.frames_rejected.by_reason();
+        self.by_reason("messages rejected", &rejected, "by the receiver, before Raft saw them");
+        self.count(
             "stale replies",
-            count(counters.replies_stale),
+            counters.replies_stale,
             "arrived when the node no longer waited for them",
-        ),
-        figure(
-            "calls failed",
-            count(counters.calls_failed),
-            "requests between nodes without an answer in time",
-        ),
-        figure("entries committed", count(counters.entries_committed), "highest index known to be committed"),
-    ];
-    all.extend(with_clients(counters));
-    all.extend(done_to_frames(&counters.frame_faults));
-    all.extend(asked(report));
-    all.extend(flooded(&counters.floods));
-    if counters.requests_put_off > 0 {
-        let note = "by leaders that were handing over or had reached a limit";
-        all.push(figure("requests put off", count(counters.requests_put_off), note));
-    }
-    let denied = counters.frames_denied.by_reason();
-    if denied.iter().any(|(_, times)| *times > 0) {
-        let why = "their senders had no right to the function";
-        all.push(figure("messages denied", sum(&denied), reasons(&denied, why)));
-    }
-    all.extend(breakers(counters));
-    all.extend(reads(counters));
-    all.extend(sessions(counters));
-    all.extend(transfers(counters));
-    all.extend(changes(counters));
-    all.extend(snapshots(counters));
-    all
-}
-
-/// Rejected messages between clients and nodes, if any.
-fn with_clients(counters: &Counters) -> Option<Figure> {
-    let rejected = counters.client_frames_rejected.by_reason();
-    (total(&rejected) > 0).then(|| {
-        let why = reasons(&rejected, "");
-        figure("client messages rejected", sum(&rejected), format!("to or from clients; {why}"))
-    })
-}
-
-/// Requests of floods, if any.
-fn flooded(floods: &Flooded) -> Option<Figure> {
-    let Flooded { sent, lost, turned_away, refused, accepted, acknowledged } = *floods;
-    let parts = [
-        ("made entries", accepted),
-        ("acknowledged", acknowledged),
-        ("refused", refused),
-        ("turned away", turned_away),
-        ("lost", lost),
-    ];
-    let parts: Vec<String> = parts
-        .iter()
-        .filter(|(_, times)| *times > 0)
-        .map(|(what, times)| format!("{what}: {}", count(*times)))
-        .collect();
-    let parts = if parts.is_empty() { String::new() } else { format!("; {}", parts.join("; ")) };
-    (sent > 0)
-        .then(|| figure("requests of floods", count(sent), format!("sent by faults, not by clients{parts}")))
-}
-
-/// Requests of clients, if any.
-fn asked(report: &Report) -> Vec<Figure> {
-    let counters = &report.counters;
-    if report.service.invoked == 0 {
-        return Vec::new();
-    }
-    let is_busy = counters.requests_put_off > 0;
-    let refusers =
-        if is_busy { "by nodes that were no leader, or busy" } else { "by nodes that were no leader" };
-    let commands = counters.requests_acknowledged + counters.floods.acknowledged;
-    let per_command = match commands {
-        0 => "-".into(),
-        commands => format!("{:.2}", counters.frames_delivered as f64 / commands as f64),
-    };
-    let of_which = match counters.floods.acknowledged {
-        0 => "messages delivered for each acknowledged request",
-        _ => "messages delivered for each acknowledged request, including those of floods",
-    };
-    let each = match report.service.done {
-        0 => "-".into(),
-        done => format!("{:.2}", counters.requests_sent as f64 / done as f64),
-    };
-    let mut all = vec![
-        figure("requests refused", count(counters.requests_refused), refusers),
-        figure("messages per command", per_command, of_which),
-        figure(
-            "requests sent",
-            count(counters.requests_sent),
-            format!("by clients; {each} for each completed operation"),
-        ),
-    ];
-    if counters.operations_forgone > 0 {
-        all.push(figure(
-            "operations given up",
-            count(counters.operations_forgone),
-            format!(
-                "early, since clients had reached their limit of retries; budgets spent: {}",
-                count(counters.retry_budgets_spent)
-            ),
-        ));
-    }
-    all
-}
-
-/// Queues at the nodes.
-fn inboxes(inbox: &Inbox) -> Vec<Figure> {
-    let mut all = vec![figure(
-        "longest inbox",
-        count(inbox.longest),
-        "most messages that waited at one node, without the one being processed",
-    )];
-    let lanes = [
-        ("inbox wait of nodes", "inbox drops of nodes", &inbox.nodes),
-        ("inbox wait of clients", "inbox drops of clients", &inbox.clients),
-    ];
-    for (wait, drops, lane) in lanes {
-        if let Some(waited) = lane.waited {
-            let meaning = format!(
-                "mean time from a message's arrival until its processing began; p99 {}, max {}",
-                short_ns(waited.p99),
-                short_ns(waited.max)
-            );
-            all.push(figure(wait, short_ns(waited.mean), meaning));
+        );
+        self.count("calls failed", counters.calls_failed, "requests between nodes without an answer in time");
+        self.count("entries committed", counters.entries_committed, "highest index known to be committed");
+        let rejected = counters.client_frames_rejected.by_reason();
+        if let Some(why) = occurred(&rejected) {
+            self.count("client messages rejected", total(&rejected), &format!("to or from clients; {why}"));
         }
-        all.push(figure(drops, count(lane.dropped), "messages dropped because the inbox was full"));
     }
-    all.push(figure(
-        "turned away",
-        count(inbox.turned_away),
-        "requests rejected at once because the inbox was full, as busy or with the leader's address",
-    ));
-    all
-}
 
-/// Circuit breakers, if any opened.
-fn breakers(counters: &Counters) -> Vec<Figure> {
-    let Breakers { opened, probes_failed, probes_succeeded } = counters.breakers;
-    if opened == 0 {
-        return Vec::new();
+    /// Faults that hit messages, and how many of the altered ones were believed.
+    fn message_faults(&mut self, faults: &FrameFaults) {
+        self.count_if_any("messages corrupted", faults.corrupted, "number of changes on their way");
+        self.count_if_any("messages misdirected", faults.misdirected, "delivered to the wrong node");
+        self.count_if_any("messages replayed", faults.replayed, "old ones of the same link, delivered again");
+        self.count_if_any("messages delayed", faults.delayed, "by faults");
+        let meaning = format!("sent by a stranger; delivered: {}", count(faults.forged_delivered));
+        self.count_if_any("messages forged", faults.forged, &meaning);
+        if faults.corrupted + faults.forged > 0 {
+            self.count(
+                "messages believed",
+                faults.believed,
+                "corrupted or forged ones that passed every check",
+            );
+        }
     }
-    vec![
-        figure(
-            "breakers opened",
-            count(opened),
-            format!(
-                "after failed calls; probes succeeded: {}, failed: {}",
-                count(probes_succeeded),
-                count(probes_failed)
-            ),
-        ),
-        figure("messages shed", count(counters.frames_shed), "not sent: open breaker or full queue"),
-    ]
-}
 
-/// Reads without a log entry, if any.
-fn reads(counters: &Counters) -> Vec<Figure> {
-    let served = counters.reads_served.by_right();
-    if served.iter().any(|(_, times)| *times > 0) {
-        return vec![
-            figure("reads served", sum(&served), reasons(&served, "from the store of a node")),
-            figure("read rounds", count(counters.read_rounds), "in which a leader confirmed its leadership"),
+    /// Requests of clients.
+    fn requests(&mut self, report: &Report) {
+        let counters = &report.counters;
+        let ratio = |part: u64, whole: u64| match whole {
+            0 => "-".into(),
+            _ => format!("{:.2}", part as f64 / whole as f64),
+        };
+        let busy = if counters.requests_put_off > 0 { ", or busy" } else { "" };
+        let meaning = format!("by nodes that were no leader{busy}");
+        self.count("requests refused", counters.requests_refused, &meaning);
+        let commands = counters.requests_acknowledged + counters.floods.acknowledged;
+        let floods = if counters.floods.acknowledged > 0 { ", including those of floods" } else { "" };
+        let meaning = format!("messages delivered for each acknowledged request{floods}");
+        self.add("messages per command", ratio(counters.frames_delivered, commands), &meaning);
+        let each = ratio(counters.requests_sent, report.service.done);
+        let meaning = format!("by clients; {each} for each completed operation");
+        self.count("requests sent", counters.requests_sent, &meaning);
+        let spent = count(counters.retry_budgets_spent);
+        let meaning =
+            format!("early, since clients had reached their limit of retries; budgets spent: {spent}");
+        self.count_if_any("operations given up", counters.operations_forgone, &meaning);
+    }
+
+    fn floods(&mut self, floods: &Flooded) {
+        let Flooded { sent, lost, turned_away, refused, accepted, acknowledged } = *floods;
+        let parts = [
+            ("made entries", accepted),
+            ("acknowledged", acknowledged),
+            ("refused", refused),
+            ("turned away", turned_away),
+            ("lost", lost),
         ];
+        let parts = occurred(&parts).map_or(String::new(), |parts| format!("; {parts}"));
+        self.count_if_any("requests of floods", sent, &format!("sent by faults, not by clients{parts}"));
     }
-    Vec::new()
-}
 
-/// Client sessions, if any.
-fn sessions(counters: &Counters) -> Vec<Figure> {
-    if counters.sessions_opened > 0 {
-        return vec![
-            figure(
-                "sessions opened",
-                count(counters.sessions_opened),
-                format!("by clients; expired: {}", count(counters.sessions_expired)),
-            ),
-            figure(
-                "repeats answered",
-                count(counters.repeats_answered),
-                format!(
-                    "repeated commands, answered from the session without effect; refused because the session was gone: {}",
-                    count(counters.commands_disowned)
-                ),
-            ),
-        ];
+    /// What limits, access rights and circuit breakers kept away.
+    fn defences(&mut self, counters: &Counters) {
+        let meaning = "by leaders that were handing over or had reached a limit";
+        self.count_if_any("requests put off", counters.requests_put_off, meaning);
+        let denied = counters.frames_denied.by_reason();
+        if let Some(why) = occurred(&denied) {
+            self.count("messages denied", total(&denied), &why);
+        }
+        let Breakers { opened, probes_failed, probes_succeeded } = counters.breakers;
+        if opened > 0 {
+            let [succeeded, failed] = [probes_succeeded, probes_failed].map(count);
+            let meaning = format!("after failed calls; probes succeeded: {succeeded}, failed: {failed}");
+            self.count("breakers opened", opened, &meaning);
+            self.count("messages shed", counters.frames_shed, "not sent: open breaker or full queue");
+        }
     }
-    Vec::new()
-}
 
-/// Leadership transfers, if any.
-fn transfers(counters: &Counters) -> Vec<Figure> {
-    let refused = counters.transfers_refused.by_reason();
-    if counters.transfers_begun == 0 && total(&refused) == 0 {
-        return Vec::new();
+    /// Reads without a log entry.
+    fn reads(&mut self, counters: &Counters) {
+        let served = counters.reads_served.by_right();
+        if let Some(how) = occurred(&served) {
+            self.count("reads served", total(&served), &how);
+            self.count("read rounds", counters.read_rounds, "in which a leader confirmed its leadership");
+        }
     }
-    vec![
-        figure(
-            "transfers begun",
-            count(counters.transfers_begun),
-            format!(
-                "of leadership; successors told to start an election: {}, aborted: {}",
-                count(counters.transfers_asked),
-                count(counters.transfers_aborted),
-            ),
-        ),
-        figure("transfers refused", sum(&refused), reasons(&refused, "by the leader")),
-    ]
-}
 
-/// Membership changes, if any.
-fn changes(counters: &Counters) -> Vec<Figure> {
-    if counters.changes_asked == 0 {
-        return Vec::new();
+    fn sessions(&mut self, counters: &Counters) {
+        if counters.sessions_opened == 0 {
+            return;
+        }
+        let [expired, disowned] = [counters.sessions_expired, counters.commands_disowned].map(count);
+        self.count("sessions opened", counters.sessions_opened, &format!("by clients; expired: {expired}"));
+        let meaning = format!(
+            "repeated commands, answered from the session without effect; refused because the session was gone: {disowned}"
+        );
+        self.count("repeats answered", counters.repeats_answered, &meaning);
     }
-    let (refused, aborted) = (counters.changes_refused.by_reason(), counters.changes_aborted.by_reason());
-    // One counter stands for both reasons.
-    let refused = refused.map(|(why, number)| match why {
-        NoChange::AnotherOpen => (format!("{why} (or max_learners is reached)"), number),
-        _ => (why.to_string(), number),
-    });
-    vec![
-        figure("changes requested", count(counters.changes_asked), "of the members, by operators"),
-        figure("changes refused", sum(&refused), reasons(&refused, "by the node that got the request")),
-        figure("changes begun", count(counters.changes_begun), "by leaders"),
-        figure("changes done", count(counters.changes_done), "completed by the leader that began them"),
-        figure("changes aborted", sum(&aborted), reasons(&aborted, "by the leader that began them")),
-    ]
-}
 
-/// Snapshots, if any.
-fn snapshots(counters: &Counters) -> Option<Figure> {
-    (counters.snapshots_taken + counters.snapshots_installed > 0).then(|| {
-        figure(
-            "snapshots taken",
-            count(counters.snapshots_taken),
-            format!(
-                "by nodes, of their own state; installed from a leader: {}, logs compacted: {}",
-                count(counters.snapshots_installed),
-                count(counters.logs_cut)
-            ),
-        )
-    })
-}
+    fn transfers(&mut self, counters: &Counters) {
+        let refused = counters.transfers_refused.by_reason();
+        if counters.transfers_begun == 0 && total(&refused) == 0 {
+            return;
+        }
+        let [asked, aborted] = [counters.transfers_asked, counters.transfers_aborted].map(count);
+        let meaning =
+            format!("of leadership; successors told to start an election: {asked}, aborted: {aborted}");
+        self.count("transfers begun", counters.transfers_begun, &meaning);
+        self.by_reason("transfers refused", &refused, "by the leader");
+    }
 
-fn sum<R>(reasons: &[(R, u64)]) -> String {
-    count(total(reasons))
+    /// Membership changes.
+    fn changes(&mut self, counters: &Counters) {
+        if counters.changes_asked == 0 {
+            return;
+        }
+        // One counter stands for both reasons.
+        let refused = counters.changes_refused.by_reason().map(|(why, number)| match why {
+            NoChange::AnotherOpen => (format!("{why} (or max_learners is reached)"), number),
+            _ => (why.to_string(), number),
+        });
+        self.count("changes requested", counters.changes_asked, "of the members, by operators");
+        self.by_reason("changes refused", &refused, "by the node that got the request");
+        self.count("changes begun", counters.changes_begun, "by leaders");
+        self.count("changes done", counters.changes_done, "completed by the leader that began them");
+        let aborted = counters.changes_aborted.by_reason();
+        self.by_reason("changes aborted", &aborted, "by the leader that began them");
+    }
+
+    fn snapshots(&mut self, counters: &Counters) {
+        if counters.snapshots_taken + counters.snapshots_installed == 0 {
+            return;
+        }
+        let [installed, cut] = [counters.snapshots_installed, counters.logs_cut].map(count);
+        let meaning = format!(
+            "by nodes, of their own state; installed from a leader: {installed}, logs compacted: {cut}"
+        );
+        self.count("snapshots taken", counters.snapshots_taken, &meaning);
+    }
+
+    fn inboxes(&mut self, inbox: &Inbox) {
+        let meaning = "most messages that waited at one node, without the one being processed";
+        self.count("longest inbox", inbox.longest, meaning);
+        for (senders, lane) in [("nodes", &inbox.nodes), ("clients", &inbox.clients)] {
+            if let Some(waited) = lane.waited {
+                let [mean, p99, max] = [waited.mean, waited.p99, waited.max].map(short_ns);
+                let meaning = format!(
+                    "mean time from a message's arrival until its processing began; p99 {p99}, max {max}"
+                );
+                self.add(&format!("inbox wait of {senders}"), mean, &meaning);
+            }
+            let meaning = "messages dropped because the inbox was full";
+            self.count(&format!("inbox drops of {senders}"), lane.dropped, meaning);
+        }
+        let meaning =
+            "requests rejected at once because the inbox was full, as busy or with the leader's address";
+        self.count("turned away", inbox.turned_away, meaning);
+    }
 }
 
 fn total<R>(reasons: &[(R, u64)]) -> u64 {
     reasons.iter().map(|(_, times)| times).sum()
 }
 
-/// The reasons that occurred, or `otherwise` if none did.
-fn reasons<R: Display>(reasons: &[(R, u64)], otherwise: &str) -> String {
-    let occurred: Vec<String> = reasons
-        .iter()
-        .filter(|(_, times)| *times > 0)
-        .map(|(reason, times)| format!("{reason}: {}", count(*times)))
-        .collect();
-    if occurred.is_empty() { otherwise.into() } else { occurred.join("; ") }
+/// The reasons that occurred, each with its number; none if none did.
+fn occurred(reasons: &[(impl Display, u64)]) -> Option<String> {
+    let occurred = reasons.iter().filter(|(_, times)| *times > 0);
+    let occurred: Vec<String> =
+        occurred.map(|(reason, times)| format!("{reason}: {}", count(*times))).collect();
+    (!occurred.is_empty()).then(|| occurred.join("; "))
 }

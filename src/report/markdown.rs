@@ -28,20 +28,19 @@ pub(crate) fn render_linked(report: &Report, kind: &dyn Fn(u8) -> String, links:
     if let Some(url) = &links.page {
         page += &format!("[{PAGE_LINK}]({url})\n\n");
     }
-    blocks(&mut page, &parts.notes);
+    page += &blocks(&parts.notes);
     if !report.about.is_empty() {
         page += &format!("{}\n\n", prose(&report.about));
     }
     if let Some(url) = &links.picture {
         page += &format!("![Timeline: roles of the nodes, faults, and periods without a leader]({url})\n\n");
     }
-    let order = [&parts.failures, &parts.faults, &parts.elections];
-    order.into_iter().for_each(|part| blocks(&mut page, part));
+    page += &blocks(&parts.failures);
+    page += &blocks(&parts.events);
     over_time(&mut page, report);
-    let order = [&parts.liveness, &parts.waiting, &parts.safety, &parts.expectations, &parts.coverage];
-    order.into_iter().for_each(|part| blocks(&mut page, part));
+    page += &blocks(&parts.results);
     page += "## Parameters\n\n";
-    blocks(&mut page, &parts.parameters);
+    page += &blocks(&parts.parameters);
     format!("{}\n", page.trim_end())
 }
 
@@ -59,10 +58,8 @@ fn over_time(page: &mut String, report: &Report) {
         *page += &folded("All role changes", &each);
         if !timelines.buckets.is_empty() {
             let each = format!("Operations by when they ended, for each {}", short(timelines.bucket));
-            *page += &format!(
-                "## Client operations over time\n\n{}",
-                folded(&each, &over_time::service(timelines))
-            );
+            *page += "## Client operations over time\n\n";
+            *page += &folded(&each, &over_time::service(timelines));
         }
     }
     let frames = over_time::frames(report);
@@ -84,23 +81,22 @@ pub(crate) fn render_batch_linked(
 ) -> String {
     let parts = batch.parts(kind);
     let total = batch.total();
-    let mut page = format!("# {}\n\n", prose(batch.scenario()));
+    let mut page = format!("# {}\n\n", prose(&batch.scenario));
     page += &format!(
         "**Verdict: {}** ({}), digest `{}`; {}, {}{}.\n\n",
         total.verdict,
         prose(&batch.statement()),
         total.digest,
-        code(batch.file()),
+        code(&batch.file),
         batch.seeds_text(),
         batch.with()
     );
     page += &format!("Repeat these runs: {}\n\n", code(&batch.replay()));
-    let order = [&parts.summary, &parts.failed, &parts.spans];
-    order.into_iter().for_each(|part| blocks(&mut page, part));
+    page.extend([&parts.summary, &parts.failed, &parts.spans].map(|part| blocks(part)));
     if let Some(url) = picture {
         page += &format!("![Distribution of the periods without a leader]({url})\n\n");
     }
-    blocks(&mut page, &parts.causes);
+    page += &blocks(&parts.causes);
     format!("{}\n", page.trim_end())
 }
 
@@ -111,22 +107,20 @@ pub fn render_not_run(it: &NotRun, implementation: Implementation) -> String {
 
 /// A page with these blocks.
 pub(crate) fn page_of(title: &str, all: &[Block]) -> String {
-    let mut page = format!("# {}\n\n", prose(title));
-    blocks(&mut page, all);
+    let page = format!("# {}\n\n{}", prose(title), blocks(all));
     format!("{}\n", page.trim_end())
 }
 
-fn blocks(page: &mut String, blocks: &[Block]) {
-    for block in blocks {
-        *page += &match block {
-            Block::Heading(title, more) if more.is_empty() => format!("## {}\n\n", prose(title)),
-            Block::Heading(title, more) => format!("## {}\n\n{}.\n\n", prose(title), prose(more)),
-            Block::Paragraph(text, style) if [BAD, ODD].contains(style) => format!("**{}**\n\n", prose(text)),
-            Block::Paragraph(text, _) => format!("{}\n\n", prose(text)),
-            Block::Table(grid) => table(grid),
-            Block::Lines(lines) => fenced(lines),
-        };
-    }
+fn blocks(blocks: &[Block]) -> String {
+    let text = |block: &Block| match block {
+        Block::Heading(title, more) if more.is_empty() => format!("## {}\n\n", prose(title)),
+        Block::Heading(title, more) => format!("## {}\n\n{}.\n\n", prose(title), prose(more)),
+        Block::Paragraph(text, style) if [BAD, ODD].contains(style) => format!("**{}**\n\n", prose(text)),
+        Block::Paragraph(text, _) => format!("{}\n\n", prose(text)),
+        Block::Table(grid) => table(grid),
+        Block::Lines(lines) => fenced(lines),
+    };
+    blocks.iter().map(text).collect()
 }
 
 /// A table and an empty line.

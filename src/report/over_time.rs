@@ -1,9 +1,8 @@
 //! A run over time as tables: roles, client operations and messages.
 
-use super::Summary;
 use super::format::{count, moment, percent, short};
 use super::page::Grid;
-use super::{Bucket, Report, State, Timelines};
+use super::{Bucket, Report, State, Stretch, Timelines};
 use crate::report::times::{longest, short_ns};
 use squall_core::time::Time;
 
@@ -32,16 +31,10 @@ pub(super) fn stretches(timelines: &Timelines) -> (Grid, usize) {
     let more = all.clone().count().saturating_sub(LISTED);
     let all = longest(all, LISTED, |(_, it)| it.to.since(it.from), |(lane, it)| (it.from, lane.node));
     let mut grid = Grid::with_head(["node", "from", "until", "length", "role"]).numbers([1, 2, 3]);
-    grid.rows.extend(all.iter().map(|(lane, stretch)| {
-        let length = short(stretch.to.since(stretch.from));
-        vec![
-            lane.node.to_string(),
-            moment(stretch.from),
-            moment(stretch.to),
-            length,
-            stretch.state.name().into(),
-        ]
-    }));
+    for (lane, &Stretch { from, to, state }) in all {
+        let length = short(to.since(from));
+        grid.rows.push(vec![lane.node.to_string(), moment(from), moment(to), length, state.name().into()]);
+    }
     (grid, more)
 }
 
@@ -60,16 +53,12 @@ pub(super) fn spans(timelines: &Timelines) -> impl Iterator<Item = (u64, u64, &B
 pub(super) fn service(timelines: &Timelines) -> Grid {
     let mut grid = Grid::with_head(["from", "done", "failed", "mean", "p50", "p99"]).numbers(0..6);
     for (begin, _, bucket) in spans(timelines) {
-        let time =
-            |of: &dyn Fn(&Summary) -> u64| bucket.latency.as_ref().map_or("-".into(), |it| short_ns(of(it)));
-        grid.rows.push(vec![
-            moment(Time::from_nanos(begin)),
-            count(bucket.done),
-            count(bucket.failed),
-            time(&|it| it.mean),
-            time(&|it| it.p50),
-            time(&|it| it.p99),
-        ]);
+        let mut row = vec![moment(Time::from_nanos(begin)), count(bucket.done), count(bucket.failed)];
+        row.extend(match bucket.latency {
+            Some(latency) => [latency.mean, latency.p50, latency.p99].map(short_ns),
+            None => ["-"; 3].map(String::from),
+        });
+        grid.rows.push(row);
     }
     grid
 }
@@ -80,14 +69,14 @@ pub(super) type Whole = (&'static str, Vec<(String, u64)>);
 /// What became of the messages between nodes, and why some were lost or rejected.
 pub(super) fn frames(report: &Report) -> Vec<Whole> {
     let counters = &report.counters;
-    let named =
-        |reasons: Vec<(String, u64)>| reasons.into_iter().filter(|(_, times)| *times > 0).collect::<Vec<_>>();
     let lost = counters.frames_lost.by_reason().map(|(why, times)| (why.to_string(), times)).to_vec();
     let rejected = counters.frames_rejected.by_reason().map(|(why, times)| (why.to_string(), times)).to_vec();
     let all_lost = lost.iter().map(|(_, times)| times).sum();
     let ends = vec![("delivered".to_string(), counters.frames_delivered), ("lost".into(), all_lost)];
-    let bars = [("sent", named(ends)), ("lost", named(lost)), ("rejected", named(rejected))];
-    bars.into_iter().filter(|(_, parts)| !parts.is_empty()).collect()
+    let mut bars = vec![("sent", ends), ("lost", lost), ("rejected", rejected)];
+    bars.iter_mut().for_each(|(_, parts)| parts.retain(|(_, times)| *times > 0));
+    bars.retain(|(_, parts)| !parts.is_empty());
+    bars
 }
 
 /// The same as a table.

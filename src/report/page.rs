@@ -169,8 +169,14 @@ impl Grid {
         }
     }
 
-    pub(crate) fn faint_first(&mut self, row: Vec<String>) {
-        self.styles.push((self.rows.len(), 0, FAINT));
+    /// Adds a row with styles for some of its columns.
+    pub(crate) fn push_styled(&mut self, row: Vec<String>, styles: impl IntoIterator<Item = (usize, Style)>) {
+        let at = self.rows.len();
+        self.styles.extend(styles.into_iter().map(|(column, style)| (at, column, style)));
         self.rows.push(row);
+    }
+
+    pub(crate) fn faint_first(&mut self, row: Vec<String>) {
+        self.push_styled(row, [(0, FAINT)]);
     }
 }

@@ -28,7 +28,10 @@ const SPANS: usize = 20;
 pub fn render(report: &Report, host: Option<&Host>, form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     page.body(report, host);
-    page.end(report);
+    page.gap();
+    page.notes(report);
+    page.replay(report);
+    page.verdict(report.verdict, report.digest);
     page.text
 }
 
@@ -49,70 +52,63 @@ pub fn render_among_others(report: &Report, form: &Form<'_>) -> String {
     page.text
 }
 
-/// The parts of the report as blocks.
+/// The report as blocks, cut where Markdown and HTML put their own content.
 pub(super) struct Parts {
-    pub(super) parameters: Vec<Block>,
-    pub(super) faults: Vec<Block>,
-    pub(super) elections: Vec<Block>,
-    pub(super) liveness: Vec<Block>,
-    pub(super) waiting: Vec<Block>,
-    pub(super) safety: Vec<Block>,
-    pub(super) expectations: Vec<Block>,
-    pub(super) failures: Vec<Block>,
-    pub(super) coverage: Vec<Block>,
     pub(super) notes: Vec<Block>,
+    pub(super) failures: Vec<Block>,
+    /// Faults, outages and elections.
+    pub(super) events: Vec<Block>,
+    /// Figures, verdicts and coverage.
+    pub(super) results: Vec<Block>,
+    pub(super) parameters: Vec<Block>,
 }
 
-/// The parts of a report.
 pub(super) fn parts(report: &Report, kind: &dyn Fn(u8) -> String) -> Parts {
-    let part = |fill: &dyn Fn(&mut Page<'_>)| blocks(kind, fill);
     Parts {
-        parameters: part(&|page| page.parameters(report, None)),
-        faults: part(&|page| page.faults(report)),
-        elections: part(&|page| {
-            page.outages(report);
-            page.elections(report);
-        }),
-        liveness: part(&|page| page.liveness(report)),
-        waiting: part(&|page| {
-            page.inboxes(report);
-            page.breakers(report);
-        }),
-        safety: part(&|page| page.checks(report)),
-        expectations: part(&|page| page.expectations(report)),
-        failures: part(&|page| {
+        notes: blocks(kind, |page| page.notes(report)),
+        failures: blocks(kind, |page| {
             page.violations(report);
             page.missed(report);
         }),
-        coverage: part(&|page| report.coverage.iter().for_each(|reached| page.coverage(reached))),
-        notes: part(&|page| page.notes(report)),
+        events: blocks(kind, |page| page.events(report)),
+        results: blocks(kind, |page| {
+            page.results(report);
+            report.coverage.iter().for_each(|reached| page.coverage(reached));
+        }),
+        parameters: blocks(kind, |page| page.parameters(report, None)),
     }
 }
 
 impl Page<'_> {
     fn body(&mut self, report: &Report, host: Option<&Host>) {
         self.header(report, host);
+        self.events(report);
+        self.results(report);
+        self.violations(report);
+        report.coverage.iter().for_each(|reached| self.coverage(reached));
+        self.missed(report);
+    }
+
+    fn events(&mut self, report: &Report) {
         self.faults(report);
         self.outages(report);
         self.elections(report);
-        self.liveness(report);
+    }
+
+    fn results(&mut self, report: &Report) {
+        self.heading("Liveness", "");
+        self.grid(figures::table(report, self.room() - 35));
         self.inboxes(report);
         self.breakers(report);
         self.checks(report);
         self.expectations(report);
-        self.violations(report);
-        if let Some(reached) = &report.coverage {
-            self.coverage(reached);
-        }
-        self.missed(report);
     }
 
     fn header(&mut self, report: &Report, host: Option<&Host>) {
         let title = self.styled(TITLE, &report.scenario);
         let file = report.file.as_ref().map_or(String::new(), |file| format!("{file}, "));
         let whence = format!("{file}seed {}{}", report.seed, with_other(report.implementation));
-        let fits =
-            [&report.scenario, &whence].map(|it| it.chars().count()).iter().sum::<usize>() <= self.room();
+        let fits = report.scenario.chars().count() + whence.chars().count() <= self.room();
         self.text += &format!("{title}{}{whence}\n", if fits { "  " } else { "\n  " });
         if !report.about.is_empty() {
             self.paragraph(&report.about, Style::new());
@@ -152,19 +148,15 @@ impl Page<'_> {
             return;
         }
         let shown = longest(&report.elections, SPANS, |it| it.vacant, |it| it.from);
-        let wide = self.form.width >= WIDE;
-        let mut names = vec!["from", "vacant", "detect", "elect", "announce", "recover", "terms", "split"];
-        names.extend(["leader", "term"]);
-        names.extend(wide.then_some("cause"));
+        let times = ["from", "vacant", "detect", "elect", "announce", "recover"];
+        let names = times.into_iter().chain(["terms", "split", "leader", "term", "cause"]);
         let mut grid = Grid::with_head(names).numbers(0..10);
-        for election in &shown {
-            grid.rows.push(span(election, wide));
-        }
+        grid.rows.extend(shown.iter().copied().map(election_row));
         if spans > 1 {
             grid.rules.push(grid.rows.len());
             summaries(report, &mut grid);
         }
-        self.grid(grid);
+        self.grid(if self.form.width < WIDE { grid.without(&[10]) } else { grid });
         if shown.len() < spans {
             self.paragraph(&format!("The {SPANS} longest are shown, in order of time."), Style::new());
         }
@@ -181,49 +173,27 @@ impl Page<'_> {
         );
     }
 
-    fn liveness(&mut self, report: &Report) {
-        self.heading("Liveness", "");
-        let room = self.room() - 35;
-        let names = &["figure", "value", "definition"];
-        let mut grid = Grid { right: vec![1], names, ..Grid::default() };
-        for figure in figures::figures(report) {
-            if !figure.meaning.is_empty() {
-                grid.styles.push((grid.rows.len(), 2, FAINT));
-            }
-            grid.rows.push(vec![figure.name.into(), figure.value, wrap(&figure.meaning, room)]);
-        }
-        self.grid(grid);
-    }
-
     fn checks(&mut self, report: &Report) {
         self.heading("Safety", "");
         let room = self.room() - 42;
         let mut grid = Grid::with_head(["property", "verdict", "examined", "demands that"]).numbers([2]);
         for check in &report.checks {
             let (word, style) = word(check, report);
-            let row = grid.rows.len();
-            grid.styles.extend([(row, 1, style), (row, 3, FAINT)]);
-            grid.rows.push(vec![
-                check.name.into(),
-                word.into(),
-                count(check.examined()),
-                wrap(check.about, room),
-            ]);
+            let row = vec![check.name.into(), word.into(), count(check.examined()), wrap(check.about, room)];
+            grid.push_styled(row, [(1, style), (3, FAINT)]);
         }
         self.grid(grid);
         if report.checks.iter().any(|check| check.verdict == Verdict::Vacuous) {
-            let text = "vacuous: nothing in this run tested the rule.";
-            self.paragraph(text, FAINT);
+            self.paragraph("vacuous: nothing in this run tested the rule.", FAINT);
         }
         if report.checks.iter().any(|check| matches!(check.verdict, Verdict::Undecided(_))) {
             let text = "undecided: the search for a valid order took too long, or needs data that is no longer kept.";
             self.paragraph(text, FAINT);
         }
         for waiver in &report.waivers {
-            let since = if waiver.since == Time::ZERO {
-                String::new()
-            } else {
-                format!("from {} on ", moment(waiver.since))
+            let since = match waiver.since {
+                Time::ZERO => String::new(),
+                since => format!("from {} on ", moment(since)),
             };
             self.paragraph(&format!("waived: {since}{}, because {}.", waiver.what, waiver.why), FAINT);
         }
@@ -283,25 +253,18 @@ impl Page<'_> {
         self.paragraph(&violation.message, Style::new());
     }
 
-    fn end(&mut self, report: &Report) {
-        self.gap();
-        self.notes(report);
-        self.replay(report);
-        self.verdict(report.verdict, report.digest);
-    }
-
     /// Notes on the verdict.
     fn notes(&mut self, report: &Report) {
         if report.cut {
             let at = moment(Time::ZERO + report.simulated);
             self.note(&format!("stopped at {at}, so expectations were not judged"));
         }
-        report.mistakes.iter().for_each(|mistake| self.wrapped_note(mistake));
+        report.mistakes.iter().for_each(|mistake| self.note(mistake));
         if let Some(lacking) = &report.lacking {
-            self.wrapped_note(&format!("too little happened for a verdict: {lacking}"));
+            self.note(&format!("too little happened for a verdict: {lacking}"));
         }
         if let Some(rival) = report.rivals.iter().max_by_key(|it| it.to.since(it.from)) {
-            self.wrapped_note(&format!(
+            self.note(&format!(
                 "split brain: {} led a quorum of its own for {} from {} on; figures follow the leader of the highest term",
                 rival.leader,
                 short(rival.to.since(rival.from)),
@@ -310,11 +273,11 @@ impl Page<'_> {
         }
         let waivers = report.waived().filter_map(|check| report.waiver(check));
         for why in waivers.map(|waiver| waiver.why).collect::<BTreeSet<_>>() {
-            self.wrapped_note(&format!("rules are waived because {why}"));
+            self.note(&format!("rules are waived because {why}"));
         }
         for why in report.skipped.iter().map(|(_, why)| *why).collect::<BTreeSet<_>>() {
             let names = report.skipped.iter().filter(|it| it.1 == why).map(|(name, _)| name.as_str());
-            self.wrapped_note(&format!("skipped {}: {why}", first_three(names)));
+            self.note(&format!("skipped {}: {why}", first_three(names)));
         }
         let scripted = report.faults.iter().filter(|fault| matches!(fault.source, FaultSource::Fault(_)));
         let outcomes = scripted.filter_map(|fault| Some((&fault.name, fault.outcome.as_ref()?)));
@@ -324,7 +287,7 @@ impl Page<'_> {
                 0 => String::new(),
                 more => format!("; {more} more refused, see --full"),
             };
-            self.wrapped_note(&format!("{name} was {outcome}{more}"));
+            self.note(&format!("{name} was {outcome}{more}"));
         }
         let of_storms = report.faults.iter().filter(|fault| matches!(fault.source, FaultSource::Storm(_)));
         let skipped: Vec<&str> =
@@ -332,19 +295,13 @@ impl Page<'_> {
         if !skipped.is_empty() {
             let faults = counted(skipped.len() as u64, "fault");
             let storms = first_three(BTreeSet::from_iter(skipped).into_iter());
-            self.wrapped_note(&format!(
-                "skipped {faults} of {storms}: there was no such target, or no leader"
-            ));
+            self.note(&format!("skipped {faults} of {storms}: there was no such target, or no leader"));
         }
     }
 
-    fn wrapped_note(&mut self, text: &str) {
+    fn note(&mut self, text: &str) {
         let lines = format!("note: {}\n", wrap(text, self.room() - 4).replace('\n', "\n      "));
         self.add_as(Block::Paragraph(format!("note: {text}"), Style::new()), &lines);
-    }
-
-    fn note(&mut self, text: &str) {
-        self.add_as(Block::Paragraph(format!("note: {text}"), Style::new()), &format!("note: {text}\n"));
     }
 
     /// The command that repeats a failed run.
@@ -361,12 +318,12 @@ impl Page<'_> {
     }
 }
 
-fn span(election: &Election, wide: bool) -> Vec<String> {
+fn election_row(election: &Election) -> Vec<String> {
     let phase = |duration: Option<Duration>| duration.map_or("-".into(), short);
     let (leader, term) = election
         .leader
         .map_or(("none".into(), "-".into()), |(leader, term)| (leader.to_string(), term.to_string()));
-    let mut row = vec![
+    vec![
         moment(election.from),
         short(election.vacant),
         phase(election.detect),
@@ -377,11 +334,8 @@ fn span(election: &Election, wide: bool) -> Vec<String> {
         count(election.split_votes),
         leader,
         term,
-    ];
-    if wide {
-        row.push(election.why.cause.to_string());
-    }
-    row
+        election.why.cause.to_string(),
+    ]
 }
 
 /// Adds statistics over all periods.
@@ -395,8 +349,7 @@ fn summaries(report: &Report, grid: &mut Grid) {
     ];
     let mut row = |name: &str, figure: &dyn Fn(&super::Summary) -> String| {
         let figures = phases.iter().map(|phase| phase.as_ref().map_or("-".into(), figure));
-        grid.styles.push((grid.rows.len(), 0, FAINT));
-        grid.rows.push(std::iter::once(name.to_string()).chain(figures).collect());
+        grid.faint_first(std::iter::once(name.to_string()).chain(figures).collect());
     };
     row("count", &|phase| count(phase.count));
     row("mean", &|phase| short_ns(phase.mean));

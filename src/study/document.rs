@@ -20,11 +20,8 @@ pub fn json(results: &Results, host: Option<&Host>) -> String {
         #[serde(skip_serializing_if = "Option::is_none")]
         host: Option<&'a Host>,
     }
-    let text = versioned(&Document {
-        study: results,
-        percentiles: PERCENTILES.iter().map(|(name, _)| *name).collect(),
-        host,
-    });
+    let percentiles = PERCENTILES.map(|(name, _)| name).to_vec();
+    let text = versioned(&Document { study: results, percentiles, host });
     format!("{},\n  \"each\": {}\n}}\n", text.trim_end_matches("\n}"), each(results))
 }
 
@@ -55,12 +52,8 @@ pub fn csv(results: &Results) -> String {
             let mut line = cell.values.clone();
             let (unit, kind) = (kind.unit(), format!("{kind:?}").to_lowercase());
             line.extend([name.to_string(), kind, cell.trials.to_string(), cell.unfinished.to_string()]);
-            line.extend([
-                figures.count.to_string(),
-                float(figures.mean),
-                float(figures.low),
-                float(figures.high),
-            ]);
+            line.push(figures.count.to_string());
+            line.extend([figures.mean, figures.low, figures.high].map(float));
             let percentiles = (0..PERCENTILES.len()).map(|at| figures.percentiles.get(at).copied().flatten());
             line.extend(percentiles.chain([figures.max]).map(whole));
             let why = figures.no_interval.map_or("", Missing::text);
@@ -114,7 +107,7 @@ pub(crate) fn markdown_linked(results: &Results, picture: Option<&str>) -> Strin
         let table = super::text::table(results, (place, quantity), results.cells.len());
         text += &format!("\n## {}\n\n{}.\n\n{}", quantity.name, sentence(quantity), table_with(&table, ""));
     }
-    for note in super::text::notes_of(results) {
+    for note in super::text::notes(results) {
         text += &format!("\n{note}\n");
     }
     text
@@ -154,11 +147,8 @@ pub(super) fn row(results: &Results, cell: &CellResult, place: usize) -> Vec<Str
     }
     let at_least = figures.mean_at_least.map(|mean| format!("≥ {}", shown(kind, mean)));
     row.push(figures.mean.map(|mean| shown(kind, mean)).or(at_least).unwrap_or(NONE.to_string()));
-    row.push(if results.have_medians_alone() && kind != Kind::YesNo {
-        of_median(figures)
-    } else {
-        interval(figures)
-    });
+    let is_median = results.have_medians_alone() && kind != Kind::YesNo;
+    row.push(if is_median { of_median(figures) } else { interval(figures) });
     if kind != Kind::YesNo {
         let numbers = figures.percentiles.iter().copied().chain([figures.max]);
         row.extend(numbers.map(|value| value.map_or(NONE.into(), |it| whole(kind, it))));

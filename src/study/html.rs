@@ -5,8 +5,7 @@ use super::quantity::{Kind, Quantity};
 use super::results::{CellResult, Results};
 use super::text::{notes, size, table};
 use crate::report::format::{count, counted};
-use crate::report::html::{self, Axes, Curve, MOST_CURVES, blocks, code, curves, curves_alone};
-use crate::report::page::{self, NO_KINDS};
+use crate::report::html::{self, Axes, Curve, MOST_CURVES, code, curves};
 use crate::report::times::short_ns;
 use maud::{Markup, html};
 
@@ -19,12 +18,11 @@ const ROWS: usize = 500;
 
 /// The results as a self-contained HTML page.
 pub fn html(results: &Results) -> String {
-    let notes = page::blocks(NO_KINDS, |page| notes(results, page));
     let body = html! {
         h1 { (results.name) }
         p { (size(results)) "." }
         @if !results.about.is_empty() { p { (code(&results.about)) } }
-        (blocks(&notes))
+        @for note in notes(results) { p.faint { (code(&note)) } }
         @for (place, quantity) in results.quantities() { (section(results, (place, quantity))) }
     };
     html::page(&format!("{}: {}", results.name, size(results)), &body)
@@ -37,7 +35,8 @@ pub fn picture(results: &Results) -> Option<String> {
     let all = group.curves(place);
     let axes = Axes::around(all.iter())?;
     let title = format!("{}: {}", results.name, group.title);
-    Some(curves_alone(("distribution", &title, &group.description(results, place)), &by(results), axes, &all))
+    let about = group.description(results, place);
+    Some(curves(("distribution", &title, &about), by(results), axes, &all).file())
 }
 
 /// The section about a quantity.
@@ -86,27 +85,21 @@ fn pictures(results: &Results, (place, quantity): (usize, Quantity)) -> Markup {
     let groups = groups(results, quantity);
     let all: Vec<Vec<Curve<'_>>> = groups.iter().map(|group| group.curves(place)).collect();
     let Some(axes) = Axes::around(all.iter().flatten()) else { return html! {} };
-    let drawn: Vec<Markup> = groups
-        .iter()
-        .zip(&all)
-        .take(PICTURES)
-        .enumerate()
-        .map(|(nth, (group, all))| {
-            let id = format!("{}-{}", quantity.name.replace(' ', "-"), nth + 1);
-            let about = group.description(results, place);
-            curves((&id, &group.title, &about), &by(results), axes, all)
-        })
-        .collect();
+    let draw = |nth: usize| {
+        let (group, id) = (&groups[nth], format!("{}-{}", quantity.name.replace(' ', "-"), nth + 1));
+        let chart =
+            curves((&id, &group.title, &group.description(results, place)), by(results), axes, &all[nth]);
+        html! { @if groups.len() > 1 { h3 { (group.title) } } (chart.picture()) }
+    };
+    let drawn: Vec<Markup> = (0..groups.len().min(PICTURES)).map(draw).collect();
     let (shown, hidden) = drawn.split_at(SHOWN.min(drawn.len()));
-    let titles = groups.len() > 1;
-    let title = |nth: usize| html! { @if titles { h3 { (groups[nth].title) } } };
     let left_out = groups.len().saturating_sub(PICTURES) as u64;
     html! {
-        @for (nth, picture) in shown.iter().enumerate() { (title(nth)) (picture) }
+        @for picture in shown { (picture) }
         @if !hidden.is_empty() {
             details {
                 summary { (counted(hidden.len() as u64, "more picture")) }
-                @for (nth, picture) in hidden.iter().enumerate() { (title(SHOWN + nth)) (picture) }
+                @for picture in hidden { (picture) }
             }
         }
         p.faint {

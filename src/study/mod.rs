@@ -10,9 +10,8 @@ mod results;
 mod samples;
 mod text;
 
-pub(crate) use document::markdown_linked;
-pub(crate) use document::shown;
 pub use document::{csv, json, markdown};
+pub(crate) use document::{markdown_linked, shown};
 pub use html::{html, picture};
 pub use quantity::{Kind, Quantity, quantities};
 pub use results::{CellResult, Figures, PERCENTILES, Results};

@@ -122,10 +122,7 @@ impl Results {
             about: study.about.clone(),
             first_seed: study.first_seed.to_string(),
             trials: study.trials,
-            implementation: study
-                .base
-                .as_ref()
-                .map_or_else(Implementation::default, |it| it.cluster.implementation),
+            implementation: study.base.as_ref().map(|it| it.cluster.implementation).unwrap_or_default(),
             axes: study.axes.clone(),
             parameters: study.base.as_ref().map_or(Vec::new(), parameters::of),
             scenario: String::new(),

@@ -16,26 +16,25 @@ pub fn render(results: &Results, form: &Form<'_>) -> String {
     if !results.about.is_empty() {
         page.paragraph(&results.about, FAINT);
     }
-    tables(results, &mut page);
-    page.text.trim_start().to_string()
-}
-
-/// The number of cells and trials.
-pub(super) fn size(results: &Results) -> String {
-    let with = with_other(results.implementation);
-    format!("{}, {} each{with}", cells(results), counted(results.trials, "trial"))
-}
-
-/// A table for each quantity, and notes on all of them.
-fn tables(results: &Results, page: &mut Page<'_>) {
     for (place, quantity) in results.quantities() {
         page.heading(quantity.name, "");
         page.paragraph(quantity.meaning, FAINT);
         let table = table(results, (place, quantity), results.cells.len());
-        page.grid(if page.form.width < WIDE { narrow(table) } else { table });
+        page.grid(if form.width < WIDE { narrow(table) } else { table });
     }
     page.gap();
-    notes(results, page);
+    for note in notes(results) {
+        page.paragraph(&note, FAINT);
+    }
+    page.text.trim_start().to_string()
+}
+
+/// The number of finished cells, of all if some are missing, and of trials.
+pub(super) fn size(results: &Results) -> String {
+    let with = with_other(results.implementation);
+    let finished = results.cells.len() as u64;
+    let some = if results.are_complete() { String::new() } else { format!("{} of ", count(finished)) };
+    format!("{some}{}, {} each{with}", counted(results.planned, "cell"), counted(results.trials, "trial"))
 }
 
 /// The table of a quantity, with at most `most` rows.
@@ -56,15 +55,8 @@ fn narrow(table: Grid) -> Grid {
     table.without(&left_out)
 }
 
-/// Notes on all tables.
-pub(super) fn notes(results: &Results, page: &mut Page<'_>) {
-    for note in notes_of(results) {
-        page.paragraph(&note, FAINT);
-    }
-}
-
 /// Notes on all tables, as sentences.
-pub(super) fn notes_of(results: &Results) -> Vec<String> {
+pub(super) fn notes(results: &Results) -> Vec<String> {
     let unfinished: u64 = results.cells.iter().map(|cell| cell.unfinished).sum();
     let panicked: u64 = results.cells.iter().map(|cell| cell.panicked).sum();
     let mut notes = Vec::new();
@@ -104,14 +96,4 @@ pub(super) fn notes_of(results: &Results) -> Vec<String> {
         );
     }
     notes
-}
-
-/// The number of finished cells, and of all if some are missing.
-fn cells(results: &Results) -> String {
-    let finished = results.cells.len() as u64;
-    if results.are_complete() {
-        counted(finished, "cell")
-    } else {
-        format!("{} of {}", count(finished), counted(results.planned, "cell"))
-    }
 }

@@ -1,11 +1,11 @@
 //! The summary of many runs as JSON.
 
 use super::intervals::{Known, PERCENTILES};
-use super::{Batch, CauseSum, OfSeed, Shares};
+use super::{Batch, CauseSum, OfSeed, Shares, Standstills, Waived};
 use crate::report::json::versioned;
 use crate::report::{Cause, Interruption, RunVerdict, Summary};
 use serde::Serialize;
-use squall_core::statistics::{Interval, Missing};
+use squall_core::statistics::{Interval, Missing, mean};
 use squall_core::trace::Digest;
 use std::collections::BTreeMap;
 
@@ -13,13 +13,14 @@ impl Batch {
     /// The summary as a JSON document.
     pub fn document(&self) -> String {
         let intervals = self.intervals();
-        let failing = self.failing.iter();
-        let failing = failing.map(|run| FailedRun {
+        let failing = self.failing.iter().map(|run| FailedRun {
             seed: run.seed.to_string(),
             verdict: run.verdict,
             reason: run.reason.as_deref(),
             replay: run.replay.as_deref(),
         });
+        let percentiles = PERCENTILES.into_iter().map(|(name, _)| name);
+        let per_run = |of: fn(&OfSeed) -> u64| mean(&self.each.iter().map(of).collect::<Vec<_>>());
         versioned(&Document {
             scenario: &self.scenario,
             file: &self.file,
@@ -37,30 +38,18 @@ impl Batch {
             client_availability: Availability::new(&self.clients, intervals.clients),
             vacant_ns: Summary::of(self.vacant.clone()),
             vacant_mean_interval_ns: intervals.span.ok(),
-            vacant_intervals_ns: PERCENTILES
-                .iter()
-                .zip(&intervals.spans)
-                .map(|((name, _), interval)| (*name, *interval))
-                .collect(),
-            leaderless_ns_per_run: Mean::new(
-                self.each.iter().map(|run| run.leaderless_ns),
-                intervals.leaderless,
-            ),
-            elections_per_run: Mean::new(self.each.iter().map(|run| run.elections), intervals.elections),
+            vacant_intervals_ns: percentiles.zip(intervals.spans.iter().copied()).collect(),
+            leaderless_ns_per_run: Mean::new(per_run(|run| run.leaderless_ns), intervals.leaderless),
+            elections_per_run: Mean::new(per_run(|run| run.elections), intervals.elections),
             failed_share: Mean::new(
-                self.each.iter().map(|run| u64::from(run.verdict != RunVerdict::Pass)),
+                per_run(|run| u64::from(run.verdict != RunVerdict::Pass)),
                 Known { mean: Ok(intervals.failed), median: None },
             ),
             causes: self.causes.clone(),
-            no_progress: NoProgress {
-                count: self.standstills.count,
-                total_ns: self.standstills.total.nanos(),
-                longest_ns: self.standstills.longest.map_or(0, |(longest, _)| longest.nanos()),
-                seed: self.standstills.longest.map(|(_, seed)| seed.to_string()),
-            },
+            no_progress: &self.standstills,
             elections: self.elections,
             highest_term: self.terms.map_or(0, |(terms, _)| terms),
-            waived: WaivedRuns { runs: self.waived.runs, rules: &self.waived.rules },
+            waived: &self.waived,
             first_failing: failing.collect(),
             each: &self.each,
         })
@@ -95,10 +84,10 @@ struct Document<'a> {
     elections_per_run: Mean,
     failed_share: Mean,
     causes: BTreeMap<Cause, CauseSum>,
-    no_progress: NoProgress,
+    no_progress: &'a Standstills,
     elections: u64,
     highest_term: u64,
-    waived: WaivedRuns<'a>,
+    waived: &'a Waived,
     first_failing: Vec<FailedRun<'a>>,
     /// Every run, in order.
     each: &'a [OfSeed],
@@ -118,30 +107,9 @@ struct Mean {
 }
 
 impl Mean {
-    fn new(values: impl Iterator<Item = u64>, interval: Known) -> Self {
-        Self::with(squall_core::statistics::mean(&values.collect::<Vec<_>>()), interval)
-    }
-
-    fn with(mean: Option<f64>, known: Known) -> Self {
+    fn new(mean: Option<f64>, known: Known) -> Self {
         Self { mean, interval: known.mean.ok(), no_interval: known.mean.err(), median_interval: known.median }
     }
-}
-
-/// Runs that broke waived safety rules, and the number for each rule.
-#[derive(Serialize)]
-struct WaivedRuns<'a> {
-    runs: u64,
-    rules: &'a BTreeMap<&'static str, u64>,
-}
-
-/// Periods with a leader but without progress.
-#[derive(Serialize)]
-struct NoProgress {
-    count: u64,
-    total_ns: u64,
-    longest_ns: u64,
-    /// Seed of the run with the longest.
-    seed: Option<String>,
 }
 
 #[derive(Serialize)]
@@ -163,7 +131,7 @@ struct FailedRun<'a> {
 impl Availability {
     fn new(shares: &Shares, interval: Known) -> Self {
         Self {
-            mean: Mean::with(shares.all.float(), interval),
+            mean: Mean::new(shares.all.float(), interval),
             least: shares.least.and_then(|(share, _)| share.float()),
             seed: shares.least.map(|(_, seed)| seed.to_string()),
         }

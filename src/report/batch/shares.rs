@@ -2,8 +2,9 @@
 
 use super::Figures;
 use crate::report::StandstillSums;
-use crate::report::format::{count, percent, short};
-use squall_core::time::Duration;
+use crate::report::format::{count, percent};
+use crate::report::times::short_ns;
+use serde::Serialize;
 use std::collections::BTreeMap;
 
 /// A share as two integers.
@@ -14,11 +15,6 @@ pub(super) struct Share {
 }
 
 impl Share {
-    pub(super) fn add(&mut self, other: Self) {
-        self.part += other.part;
-        self.whole += other.whole;
-    }
-
     pub(super) fn is_below(self, other: Self) -> bool {
         // The factors are sums of 64-bit numbers of a single run each.
         self.part * other.whole < other.part * self.whole
@@ -42,7 +38,8 @@ pub(super) struct Shares {
 
 impl Shares {
     pub(super) fn add(&mut self, share: Share, seed: u64) {
-        self.all.add(share);
+        self.all.part += share.part;
+        self.all.whole += share.whole;
         if share.whole > 0 && self.least.is_none_or(|(least, _)| share.is_below(least)) {
             self.least = Some((share, seed));
         }
@@ -55,11 +52,11 @@ impl Shares {
 }
 
 /// Runs in which waived safety rules were broken.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Waived {
     pub(super) runs: u64,
     /// Number of runs for each rule.
-    pub(super) rules: BTreeMap<&'static str, u64>,
+    rules: BTreeMap<&'static str, u64>,
 }
 
 impl Waived {
@@ -78,28 +75,29 @@ impl Waived {
 }
 
 /// Periods with a leader but without progress, over all runs.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug, Default, Serialize)]
 pub(super) struct Standstills {
     pub(super) count: u64,
-    pub(super) total: Duration,
-    /// The longest, and the seed of its run.
-    pub(super) longest: Option<(Duration, u64)>,
+    total_ns: u64,
+    longest_ns: u64,
+    /// Seed of the first run with the longest, as text.
+    seed: Option<String>,
 }
 
 impl Standstills {
     pub(super) fn add(&mut self, sums: &StandstillSums, seed: u64) {
         self.count += sums.count;
-        self.total = self.total + Duration::from_nanos(sums.total_ns);
-        if sums.count > 0 {
-            greatest(&mut self.longest, Duration::from_nanos(sums.longest_ns), seed);
+        self.total_ns += sums.total_ns;
+        if sums.count > 0 && (self.seed.is_none() || sums.longest_ns > self.longest_ns) {
+            (self.longest_ns, self.seed) = (sums.longest_ns, Some(seed.to_string()));
         }
     }
 
     pub(super) fn text(&self) -> String {
-        let longest = self.longest.map_or(String::new(), |(longest, seed)| {
-            format!("; the longest {}, with seed {seed}", short(longest))
+        let longest = self.seed.as_ref().map_or(String::new(), |seed| {
+            format!("; the longest {}, with seed {seed}", short_ns(self.longest_ns))
         });
-        let total = short(self.total);
+        let total = short_ns(self.total_ns);
         format!(
             "periods with a leader in which clients waited longer than the minimum election timeout and no entry \
              took effect; {total} in total{longest}"

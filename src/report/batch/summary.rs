@@ -56,19 +56,18 @@ impl Batch {
 
     /// The parts of the summary.
     pub(in crate::report) fn parts(&self, kind: &dyn Fn(u8) -> String) -> Parts {
-        let part = |fill: &dyn Fn(&mut Page<'_>)| blocks(kind, fill);
-        let mut failed = part(&|page| self.failures(page));
+        let mut failed = blocks(kind, |page| self.failures(page));
         if let Some(first) = &self.first {
             failed.push(Block::Heading("The first that failed".into(), format!("seed {}", first.seed)));
             failed.extend(text::parts(first, kind).failures);
         }
         Parts {
-            summary: part(&|page| {
+            summary: blocks(kind, |page| {
                 page.heading("All runs", "");
                 self.summary(page);
             }),
-            spans: part(&|page| self.spans(page)),
-            causes: part(&|page| self.causes(page)),
+            spans: blocks(kind, |page| self.spans(page)),
+            causes: blocks(kind, |page| self.causes(page)),
             failed,
         }
     }
@@ -96,46 +95,43 @@ impl Batch {
     }
 
     fn summary(&self, page: &mut Page<'_>) {
-        let room = page.room() - 55;
-        let interval = if self.has_medians_alone() { "median, 95 %" } else { "95 % interval" };
-        let mut grid = Grid::with_head(["figure", "value", interval, "what it is"]).numbers([1]);
-        let rows = self.rows();
-        let has = |why: Missing| rows.iter().any(|row| row.interval == why.text());
-        let notes = [
-            self.has_medians_alone().then(|| {
-                format!(
-                    "median, 95 %: confidence interval of the median. The interval of a mean needs {FEWEST} runs."
-                )
-            }),
-            has(Missing::TooFew).then(|| {
-                format!("too few: the interval of a median needs {FEWEST_FOR_MEDIAN} runs, that of a mean {FEWEST}.")
-            }),
-            has(Missing::AllTheSame)
-                .then(|| "all the same: every run had this value, so there is no estimate of the variation.".into()),
-        ];
-        for Row { name, value, interval, meaning } in rows {
-            grid.styles.push((grid.rows.len(), 3, FAINT));
-            grid.rows.push(vec![name.into(), value, interval, wrap(&meaning, room)]);
-        }
+        let grid = self.figures(page.room() - 55);
+        let has = |why: Missing| grid.rows.iter().any(|row| row[2] == why.text());
+        let (has_too_few, has_all_the_same) = (has(Missing::TooFew), has(Missing::AllTheSame));
         page.grid(grid);
-        for note in notes.iter().flatten() {
+        if self.has_medians_alone() {
+            let note = format!(
+                "median, 95 %: confidence interval of the median. The interval of a mean needs {FEWEST} runs."
+            );
+            page.paragraph(&note, FAINT);
+        }
+        if has_too_few {
+            let note = format!(
+                "too few: the interval of a median needs {FEWEST_FOR_MEDIAN} runs, that of a mean {FEWEST}."
+            );
+            page.paragraph(&note, FAINT);
+        }
+        if has_all_the_same {
+            let note = "all the same: every run had this value, so there is no estimate of the variation.";
             page.paragraph(note, FAINT);
         }
         page.paragraph(&format!("Shown: {}.", self.statement()), Style::new());
     }
 
-    fn rows(&self) -> Vec<Row> {
+    /// The table of figures, with definitions wrapped to `room` characters.
+    fn figures(&self, room: usize) -> Grid {
         let runs = self.total.runs;
         let intervals = self.intervals();
-        let mut rows =
-            vec![Row { name: "runs", value: count(runs), interval: String::new(), meaning: self.ended() }];
+        let interval = if self.has_medians_alone() { "median, 95 %" } else { "95 % interval" };
+        let mut grid = Grid::with_head(["figure", "value", interval, "what it is"]).numbers([1]);
         let known = |it: Known, text: &dyn Fn(f64) -> String| match it.median {
             Some(median) if self.has_medians_alone() => range(median, text),
             _ => range_or_why(it.mean, text),
         };
-        let mut row = |name, value: String, interval: String, meaning: String| {
-            rows.push(Row { name, value, interval, meaning });
+        let mut row = |name: &str, value: String, interval: String, meaning: String| {
+            grid.push_styled(vec![name.into(), value, interval, wrap(&meaning, room)], [(3, FAINT)]);
         };
+        row("runs", count(runs), String::new(), self.ended());
         let meaning = format!("share of time with a leader{}", self.leader.least_text());
         row("leader availability", self.leader.all.text(), known(intervals.leader, &percent), meaning);
         if self.clients.all.whole > 0 {
@@ -161,7 +157,7 @@ impl Batch {
         let highest = self.terms.map_or("-".into(), |(terms, _)| count(terms));
         let seed = self.terms.map_or(String::new(), |(_, seed)| format!(", with seed {seed}"));
         row("highest term", highest, String::new(), format!("of any node{seed}"));
-        rows
+        grid
     }
 
     /// Whether there are enough runs for intervals of medians, but not of means.
@@ -191,11 +187,8 @@ impl Batch {
         let mut sorted = self.vacant.clone();
         sorted.sort_unstable();
         let mean = sorted.iter().map(|length| u128::from(*length)).sum::<u128>() / u128::from(spans);
-        grid.rows.push(vec![
-            "mean".into(),
-            short_ns(mean as u64),
-            range_or_why(self.intervals().span, &short_mean),
-        ]);
+        let interval = range_or_why(self.intervals().span, &short_mean);
+        grid.rows.push(vec!["mean".into(), short_ns(mean as u64), interval]);
         for ((name, tenths), interval) in PERCENTILES.iter().zip(&self.intervals().spans) {
             let rank = (u128::from(spans) * u128::from(*tenths)).div_ceil(1_000) as usize;
             let length = has_percentile(spans, *tenths).then(|| short_ns(sorted[rank - 1]));
@@ -253,12 +246,11 @@ impl Batch {
 
     /// Confidence intervals of the percentiles: the share of longer periods, and the interval in nanoseconds.
     pub(in crate::report) fn marks(&self) -> Vec<(f64, (u64, u64))> {
-        let known = PERCENTILES.iter().zip(&self.intervals().spans);
-        let known = known.filter_map(|((_, tenths), interval)| Some((*tenths, (*interval)?)));
-        let mark = |(tenths, it): (u64, Interval)| {
-            (1.0 - tenths as f64 / 1_000.0, (it.low.max(0.0) as u64, it.high.max(0.0) as u64))
-        };
-        known.map(mark).collect()
+        let marks = PERCENTILES.iter().zip(&self.intervals().spans).filter_map(|((_, tenths), interval)| {
+            let Interval { low, high } = (*interval)?;
+            Some((1.0 - *tenths as f64 / 1_000.0, (low.max(0.0) as u64, high.max(0.0) as u64)))
+        });
+        marks.collect()
     }
 
     /// The command that repeats all runs.
@@ -281,14 +273,6 @@ impl Batch {
     }
 }
 
-/// A row of the summary.
-struct Row {
-    name: &'static str,
-    value: String,
-    interval: String,
-    meaning: String,
-}
-
 /// An interval as text; one number if its ends are the same.
 fn range(interval: Interval, text: &dyn Fn(f64) -> String) -> String {
     let (low, high) = (text(interval.low), text(interval.high));
@@ -302,18 +286,14 @@ fn range_or_why(interval: Result<Interval, Missing>, text: &dyn Fn(f64) -> Strin
 
 /// A line for each failed run. If it is too long the command goes below it, unbroken, so that it can be copied.
 fn failing(page: &mut Page<'_>, runs: &[Figures]) {
-    let rows: Vec<[String; 3]> = runs
-        .iter()
-        .map(|run| {
-            let replay = run.replay.as_ref().map_or(String::new(), |replay| format!("replay: {replay}"));
-            [run.verdict.to_string(), run.reason.clone().unwrap_or_default(), replay]
-        })
-        .collect();
     let mut grid = Grid { names: &["verdict", "reason", "command to repeat it"], ..Grid::default() };
+    let mut rows = Vec::new();
     for run in runs {
-        let replay = run.replay.as_ref().map_or(String::new(), |replay| format!("`{replay}`"));
-        grid.rows.push(vec![run.verdict.to_string(), run.reason.clone().unwrap_or_default(), replay]);
-        grid.styles.push((grid.rows.len() - 1, 1, BAD));
+        let (verdict, reason) = (run.verdict.to_string(), run.reason.clone().unwrap_or_default());
+        let [code, line] =
+            run.replay.as_ref().map(|it| [format!("`{it}`"), format!("replay: {it}")]).unwrap_or_default();
+        grid.push_styled(vec![verdict.clone(), reason.clone(), code], [(1, BAD)]);
+        rows.push([verdict, reason, line]);
     }
     let mut text = String::new();
     let widest = |column: usize| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0);

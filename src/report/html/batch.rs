@@ -1,5 +1,6 @@
 //! The summary of many runs as an HTML page.
 
+use super::charts::VACANCIES;
 use super::tables::blocks;
 use super::{charts, class, page};
 use crate::report::batch::Batch;
@@ -16,7 +17,7 @@ pub fn render(batch: &Batch, kind: &dyn Fn(u8) -> String) -> String {
         (outcomes(batch))
         (blocks(&parts.failed))
         (blocks(&parts.spans))
-        (charts::vacancies_of(batch.lengths().to_vec(), &batch.marks()))
+        @if let Some(chart) = charts::vacancies(VACANCIES, batch.vacant.clone(), batch.marks()) { (chart.captioned()) }
         (blocks(&parts.causes))
         (causes(batch))
     };
@@ -25,21 +26,21 @@ pub fn render(batch: &Batch, kind: &dyn Fn(u8) -> String) -> String {
 
 /// The distribution of periods without a leader as an SVG file; none if there are too few.
 pub fn picture(batch: &Batch) -> Option<String> {
-    let title = format!("Outages without a leader: {}", title(batch));
-    charts::vacancies_alone(&title, batch.lengths().to_vec(), &batch.marks())
+    let title = format!("{VACANCIES}: {}", title(batch));
+    charts::vacancies(&title, batch.vacant.clone(), batch.marks()).map(|chart| chart.file())
 }
 
 fn title(batch: &Batch) -> String {
-    format!("{}{}, {}", batch.scenario(), batch.with(), batch.seeds_text())
+    format!("{}{}, {}", batch.scenario, batch.with(), batch.seeds_text())
 }
 
 /// The verdict and how to repeat the runs.
 fn opening(batch: &Batch) -> Markup {
     let total = batch.total();
     html! {
-        h1 { (batch.scenario()) }
+        h1 { (batch.scenario) }
         p.verdict { "Verdict: " strong class=(class(total.verdict)) { (total.verdict) } " (" (batch.statement()) ")" }
-        p { "digest: " code { (total.digest) } "; " code { (batch.file()) } ", " (batch.seeds_text()) (batch.with()) }
+        p { "digest: " code { (total.digest) } "; " code { (batch.file) } ", " (batch.seeds_text()) (batch.with()) }
         div.scroll tabindex="0" role="region" aria-label="How to run it again" { pre { (batch.replay()) } }
     }
 }
@@ -47,14 +48,9 @@ fn opening(batch: &Batch) -> Markup {
 /// A chart of the verdicts, if there are several.
 fn outcomes(batch: &Batch) -> Markup {
     let parts: Vec<(String, u64)> =
-        batch.verdicts().map(|(verdict, runs)| (verdict.to_string(), runs)).collect();
+        batch.verdicts.iter().map(|(verdict, runs)| (verdict.to_string(), *runs)).collect();
     let about = "Number of runs with each verdict. The table above has the numbers.";
-    html! {
-        @if parts.len() > 1 {
-            (charts::bar("outcomes", "Verdicts", about, ("runs", (&parts, &count))))
-            p.faint { (about) }
-        }
-    }
+    charts::bar(("outcomes", "Verdicts", about), "runs", (&parts, &count))
 }
 
 /// A chart of the causes, if there are several.
@@ -62,10 +58,5 @@ fn causes(batch: &Batch) -> Markup {
     let parts: Vec<(String, u64)> =
         batch.causes_by_time().into_iter().map(|(cause, sum)| (cause.to_string(), sum.time_ns)).collect();
     let about = "Time without a leader in all runs, by cause. The table above has the numbers.";
-    html! {
-        @if parts.len() > 1 {
-            (charts::bar("causes", "Causes of the time without a leader", about, ("time", (&parts, &short_ns))))
-            p.faint { (about) }
-        }
-    }
+    charts::bar(("causes", "Causes of the time without a leader", about), "time", (&parts, &short_ns))
 }

@@ -1,12 +1,15 @@
 //! Charts: periods without a leader, client operations over time, and what became of messages.
 
 use super::frame::{Axis, Drawing, Frame, LEFT, area_symbol, label, line_symbol, n, stack, step};
+use super::scatter::Scale;
 use super::{PICTURE_STYLE, tables};
 use crate::report::format::{count, short};
 use crate::report::times::short_ns;
 use crate::report::{Bucket, Report, Timelines, over_time};
 use maud::{Markup, PreEscaped, html};
 
+/// The title of the distribution of periods without a leader.
+pub(super) const VACANCIES: &str = "Outages without a leader";
 /// A distribution needs this many periods.
 const LEAST: usize = 2;
 /// Top and bottom of a plot.
@@ -17,80 +20,72 @@ pub(super) const HEIGHT: f64 = 210.0;
 /// Id, title and description of a chart.
 pub(super) type Labels<'a> = (&'a str, &'a str, &'a str);
 
-/// A chart in both widths. The style sheet shows the one that fits.
-pub(super) fn picture(labels: Labels<'_>, draw: &dyn Fn(Frame) -> Drawing) -> Markup {
-    html! { div.picture { @for frame in [Frame::WIDE, Frame::NARROW] { (svg(labels, frame, draw(frame))) } } }
+/// A chart that can be drawn in any width.
+pub(crate) struct Chart<'a> {
+    id: String,
+    title: String,
+    about: String,
+    draw: Box<dyn Fn(Frame) -> Drawing + 'a>,
 }
 
-/// A chart as an SVG file, with its own colours and a light background.
-pub(super) fn alone(labels: Labels<'_>, draw: &dyn Fn(Frame) -> Drawing) -> String {
-    let (height, content) = draw(Frame::WIDE);
-    let content = html! {
-        style { (PreEscaped(PICTURE_STYLE)) }
-        rect.ground width=(n(Frame::WIDE.width)) height=(n(height)) {}
-        (content)
-    };
-    svg(labels, Frame::WIDE, (height, content)).into_string() + "\n"
-}
+impl<'a> Chart<'a> {
+    pub(super) fn new((id, title, about): Labels<'_>, draw: impl Fn(Frame) -> Drawing + 'a) -> Self {
+        Self { id: id.into(), title: title.into(), about: about.into(), draw: Box::new(draw) }
+    }
 
-fn svg((id, title, about): Labels<'_>, frame: Frame, (height, content): Drawing) -> Markup {
-    let view = format!("0 0 {} {}", n(frame.width), n(height));
-    let (title_id, about_id) = (format!("{id}-title-{}", frame.name), format!("{id}-about-{}", frame.name));
-    html! {
-        svg xmlns="http://www.w3.org/2000/svg" class=(frame.name) viewBox=(view) role="img" aria-labelledby=(format!("{title_id} {about_id}")) {
-            title id=(title_id) { (title) }
-            desc id=(about_id) { (about) }
+    /// The chart in both widths. The style sheet shows the one that fits.
+    pub(crate) fn picture(&self) -> Markup {
+        html! { div.picture { @for frame in [Frame::WIDE, Frame::NARROW] { (self.svg(frame, (self.draw)(frame))) } } }
+    }
+
+    /// The same with its description below it.
+    pub(super) fn captioned(&self) -> Markup {
+        html! { (self.picture()) p.faint { (self.about) } }
+    }
+
+    /// The chart as an SVG file, with its own colours and a light background.
+    pub(crate) fn file(&self) -> String {
+        let (height, content) = (self.draw)(Frame::WIDE);
+        let content = html! {
+            style { (PreEscaped(PICTURE_STYLE)) }
+            rect.ground width=(n(Frame::WIDE.width)) height=(n(height)) {}
             (content)
+        };
+        self.svg(Frame::WIDE, (height, content)).into_string() + "\n"
+    }
+
+    fn svg(&self, frame: Frame, (height, content): Drawing) -> Markup {
+        let view = format!("0 0 {} {}", n(frame.width), n(height));
+        let [title_id, about_id] =
+            ["title", "about"].map(|part| format!("{}-{part}-{}", self.id, frame.name));
+        html! {
+            svg xmlns="http://www.w3.org/2000/svg" class=(frame.name) viewBox=(view) role="img" aria-labelledby=(format!("{title_id} {about_id}")) {
+                title id=(title_id) { (self.title) }
+                desc id=(about_id) { (self.about) }
+                (content)
+            }
         }
     }
 }
 
-/// The y coordinate of a value on a logarithmic axis from `least` to `most`, both positive.
-fn logarithmic(value: f64, (least, most): (f64, f64)) -> f64 {
-    let share = (libm::log10(value) - libm::log10(least)) / (libm::log10(most) - libm::log10(least));
-    BOTTOM - (BOTTOM - TOP) * share.clamp(0.0, 1.0)
-}
-
-/// The distribution of a run's periods without a leader, if there are enough.
-pub(super) fn vacancies(report: &Report) -> Markup {
-    let lengths: Vec<u64> = report.elections.iter().map(|election| election.vacant.nanos()).collect();
-    html! {
-        @if lengths.len() >= LEAST { h3 { "Outages without a leader" } }
-        (vacancies_of(lengths, &[]))
-    }
-}
-
-/// The distribution of periods without a leader as an SVG file; none if there are too few.
-pub(super) fn vacancies_alone(title: &str, lengths: Vec<u64>, marks: &[(f64, (u64, u64))]) -> Option<String> {
-    let (about, lengths) = describe_and_sort(lengths)?;
-    Some(alone(("vacancies", title, &about), &|frame| distribution(frame, &lengths, marks)))
-}
-
-/// The distribution of periods without a leader, if there are enough. `marks` are confidence intervals: the share of longer periods, and two
-/// lengths.
-pub(super) fn vacancies_of(lengths: Vec<u64>, marks: &[(f64, (u64, u64))]) -> Markup {
-    html! {
-        @if let Some((about, lengths)) = describe_and_sort(lengths) {
-            (picture(("vacancies", "Outages without a leader", &about), &|frame| distribution(frame, &lengths, marks)))
-            p.faint { (about) }
-        }
-    }
-}
-
-/// The description of that chart, and the lengths in order; none if there are too few.
-fn describe_and_sort(mut lengths: Vec<u64>) -> Option<(String, Vec<u64>)> {
+/// The distribution of periods without a leader; none if there are too few. `marks` are confidence intervals: the share of longer periods,
+/// and two lengths.
+pub(super) fn vacancies(
+    title: &str,
+    mut lengths: Vec<u64>,
+    marks: Vec<(f64, (u64, u64))>,
+) -> Option<Chart<'static>> {
     if lengths.len() < LEAST {
         return None;
     }
     lengths.sort_unstable();
-    let median = lengths[(lengths.len() - 1) / 2];
     let about = format!(
         "The share of {} periods that lasted longer than a given time. Half lasted at most {}, the longest {}.",
         count(lengths.len() as u64),
-        short_ns(median),
-        short_ns(*lengths.last().unwrap_or(&0))
+        short_ns(lengths[(lengths.len() - 1) / 2]),
+        short_ns(lengths[lengths.len() - 1])
     );
-    Some((about, lengths))
+    Some(Chart::new(("vacancies", title, &about), move |frame| distribution(frame, &lengths, &marks)))
 }
 
 /// The chart of sorted lengths.
@@ -100,7 +95,7 @@ fn distribution(frame: Frame, lengths: &[u64], marks: &[(f64, (u64, u64))]) -> D
     while least > 1.0 / all {
         least /= 10.0;
     }
-    let scale = (least, 1.0);
+    let scale = Scale { values: (least, 1.0), places: (BOTTOM, TOP) };
     let axis = frame.axis(lengths.last().map_or(1, |last| last.saturating_add(last / 20)));
     let mut path = format!("M{} {}", n(LEFT), n(TOP));
     let mut drawn = LEFT;
@@ -108,24 +103,21 @@ fn distribution(frame: Frame, lengths: &[u64], marks: &[(f64, (u64, u64))]) -> D
         let (x, left) = (axis.x(*length), all - shorter as f64 - 1.0);
         // Smaller steps are invisible.
         if x - drawn >= 0.3 || left <= 20.0 {
-            let y = if left > 0.0 { logarithmic(left / all, scale) } else { BOTTOM };
+            let y = if left > 0.0 { scale.at(left / all) } else { BOTTOM };
             path += &format!("H{}V{}", n(x), n(y));
             drawn = x;
         }
     }
-    let mut levels = vec![1.0];
-    while levels.last().is_some_and(|last| *last > least * 1.5) {
-        levels.push(levels[levels.len() - 1] / 10.0);
-    }
+    let levels = std::iter::successors(Some(1.0), |share| (*share > least * 1.5).then(|| share / 10.0));
     let whiskers: String = marks
         .iter()
         .map(|(share, (low, high))| {
-            let (y, (low, width)) = (logarithmic(*share, scale), axis.span(*low, *high));
+            let (y, (low, width)) = (scale.at(*share), axis.span(*low, *high));
             format!("M{0} {1}v8M{0} {2}h{3}M{4} {1}v8", n(low), n(y - 4.0), n(y), n(width), n(low + width))
         })
         .collect();
     let content = html! {
-        @for share in levels { (axis.frame.level(logarithmic(share, scale), &tidy(share))) }
+        @for share in levels { (axis.frame.level(scale.at(share), &tidy(share))) }
         (axis.ticks(TOP, BOTTOM))
         path.line d=(path) {}
         @if !whiskers.is_empty() { path.lead d=(whiskers) {} }
@@ -138,9 +130,9 @@ fn distribution(frame: Frame, lengths: &[u64], marks: &[(f64, (u64, u64))]) -> D
 /// Named parts of a whole, and a function that formats their sizes.
 pub(super) type Parts<'a> = (&'a [(String, u64)], &'a dyn Fn(u64) -> String);
 
-/// A bar divided into parts.
-pub(super) fn bar(id: &str, title: &str, about: &str, (name, parts): (&str, Parts<'_>)) -> Markup {
-    picture((id, title, about), &|frame| stacked(frame, name, parts))
+/// A bar with this name, divided into parts; nothing unless there are several.
+pub(super) fn bar(labels: Labels<'_>, name: &str, parts: Parts<'_>) -> Markup {
+    html! { @if parts.0.len() > 1 { (Chart::new(labels, |frame| stacked(frame, name, parts)).captioned()) } }
 }
 
 /// A share in percent, without trailing zeros.
@@ -157,20 +149,16 @@ pub(super) fn service(report: &Report) -> Markup {
     };
     let end = report.simulated.nanos();
     let each = short(timelines.bucket);
-    let sums = timelines.buckets.iter().fold((0, 0), |sum, it| (sum.0 + it.done, sum.1 + it.failed));
-    let about = format!(
-        "Client operations by when they ended, for each {each}: {} completed, {} failed.",
-        count(sums.0),
-        count(sums.1)
-    );
+    let done = count(timelines.buckets.iter().map(|it| it.done).sum());
+    let failed = count(timelines.buckets.iter().map(|it| it.failed).sum());
+    let about =
+        format!("Client operations by when they ended, for each {each}: {done} completed, {failed} failed.");
     let latency = format!("Latency of completed operations, for each {each}: median and 99th percentile.");
     html! {
         h2 { "Service over time" }
-        (picture(("operations", "Operations over time", &about), &|frame| operations(timelines, frame.axis(end))))
-        p.faint { (about) }
+        (Chart::new(("operations", "Operations over time", &about), |frame| operations(timelines, frame.axis(end))).captioned())
         @if timelines.buckets.iter().any(|bucket| bucket.latency.is_some()) {
-            (picture(("latency", "Latency over time", &latency), &|frame| latencies(timelines, frame.axis(end))))
-            p.faint { (latency) }
+            (Chart::new(("latency", "Latency over time", &latency), |frame| latencies(timelines, frame.axis(end))).captioned())
         }
         details {
             summary { "The same as a table" }
@@ -210,13 +198,13 @@ fn latencies(timelines: &Timelines, axis: Axis) -> Drawing {
     let least = known.map(|it| it.p50).min().unwrap_or(1).max(1);
     let decade = |nanos: u64| 10_u64.pow(nanos.ilog10());
     let (low, high) = (decade(least), decade(most).saturating_mul(10));
-    let scale = (low as f64, high as f64);
+    let scale = Scale { values: (low as f64, high as f64), places: (BOTTOM, TOP) };
     let line = |of: &dyn Fn(&crate::report::Summary) -> u64| {
         let mut path = String::new();
         let mut is_on = false;
         for (begin, end, bucket) in over_time::spans(timelines) {
             if let Some(latency) = &bucket.latency {
-                let y = n(logarithmic(of(latency).max(1) as f64, scale));
+                let y = n(scale.at(of(latency).max(1) as f64));
                 let start = if is_on { format!("V{y}") } else { format!("M{} {y}", n(axis.x(begin))) };
                 path += &format!("{start}H{}", n(axis.x(end)));
             }
@@ -226,7 +214,7 @@ fn latencies(timelines: &Timelines, axis: Axis) -> Drawing {
     };
     let levels = std::iter::successors(Some(low), |at| at.checked_mul(10).filter(|next| *next <= high));
     let content = html! {
-        @for at in levels { (axis.frame.level(logarithmic(at as f64, scale), &label(at, at))) }
+        @for at in levels { (axis.frame.level(scale.at(at as f64), &label(at, at))) }
         (axis.ticks(TOP, BOTTOM))
         path.line.tail d=(line(&|it| it.p99)) {}
         path.line d=(line(&|it| it.p50)) {}
@@ -246,8 +234,7 @@ pub(super) fn frames(report: &Report) -> Markup {
     let draw = |frame| stack(bars.iter().map(|(bar, parts)| stacked(frame, bar, (parts, &count))));
     html! {
         h2 { "Messages between nodes" }
-        (picture(("frames", "Messages between nodes", about), &draw))
-        p.faint { (about) }
+        (Chart::new(("frames", "Messages between nodes", about), draw).captioned())
         (tables::table("The same as a table", &over_time::frames_table(&bars)))
     }
 }

@@ -3,10 +3,10 @@
 //! **Both axes are logarithmic, to show the tails.** Only cells that differ on one axis share a chart, and all charts of a quantity have the same
 //! scales, so that they can be compared by eye.
 
-use super::charts::{Labels, TOP, alone, picture, tidy};
+use super::charts::{Chart, Labels, TOP, tidy};
 use super::frame::{Drawing, Frame, LEFT, line_symbol, n, stack};
 use super::scatter::Scale;
-use maud::{Markup, html};
+use maud::html;
 
 /// Maximum number of curves in a chart: six colours, solid and dashed.
 pub(crate) const MOST: usize = 12;
@@ -56,13 +56,8 @@ impl Axes {
 }
 
 /// A chart of at most [`MOST`] distributions; `by` says how they differ.
-pub(crate) fn curves(labels: Labels<'_>, by: &str, axes: Axes, all: &[Curve<'_>]) -> Markup {
-    picture(labels, &|frame| draw(frame, by, axes, all))
-}
-
-/// The same as an SVG file.
-pub(crate) fn curves_alone(labels: Labels<'_>, by: &str, axes: Axes, all: &[Curve<'_>]) -> String {
-    alone(labels, &|frame| draw(frame, by, axes, all))
+pub(crate) fn curves<'a>(labels: Labels<'_>, by: String, axes: Axes, all: &'a [Curve<'_>]) -> Chart<'a> {
+    Chart::new(labels, move |frame| draw(frame, &by, axes, all))
 }
 
 fn draw(frame: Frame, by: &str, axes: Axes, all: &[Curve<'_>]) -> Drawing {

@@ -149,15 +149,9 @@ impl Axis {
 
 /// A round number that divides `end` into at most `parts` parts.
 pub(super) fn step(end: u64, parts: u64) -> u64 {
-    let mut decade = 1_u64;
-    loop {
-        for step in [1, 2, 5] {
-            if decade.saturating_mul(step).saturating_mul(parts) >= end {
-                return decade.saturating_mul(step);
-            }
-        }
-        decade = decade.saturating_mul(10);
-    }
+    let decades = std::iter::successors(Some(1_u64), |decade| Some(decade.saturating_mul(10)));
+    let mut steps = decades.flat_map(|decade| [1, 2, 5].map(|step| decade.saturating_mul(step)));
+    steps.find(|step| step.saturating_mul(parts) >= end).expect("the steps never end")
 }
 
 /// The label of a tick, in the unit of the steps.
@@ -172,9 +166,9 @@ pub(super) fn label(at: u64, step: u64) -> String {
 }
 
 /// Assigns each extent to one of at most `most` rows so that none overlap; none for those without room.
-pub(super) fn rows(extents: &[(f64, f64)], most: usize) -> Vec<Option<usize>> {
+pub(super) fn rows(extents: impl Iterator<Item = (f64, f64)>, most: usize) -> Vec<Option<usize>> {
     let mut taken: Vec<Vec<(f64, f64)>> = Vec::new();
-    let place = |&(from, to): &(f64, f64)| {
+    let place = |(from, to): (f64, f64)| {
         let is_free =
             |row: &Vec<(f64, f64)>| row.iter().all(|(begin, end)| to + 6.0 <= *begin || *end + 6.0 <= from);
         let free = taken.iter().position(is_free);
@@ -185,5 +179,5 @@ pub(super) fn rows(extents: &[(f64, f64)], most: usize) -> Vec<Option<usize>> {
         taken[row].push((from, to));
         Some(row)
     };
-    extents.iter().map(place).collect()
+    extents.map(place).collect()
 }

@@ -1,6 +1,6 @@
 //! A chart of a number that grows from run to run.
 
-use super::charts::{BOTTOM, HEIGHT, TOP, picture};
+use super::charts::{BOTTOM, Chart, HEIGHT, TOP};
 use super::frame::{Axis, Drawing, LEFT, n, stack, step};
 use super::tables::table;
 use crate::report::format::count;
@@ -28,8 +28,7 @@ pub(crate) fn growth(grown: &Grown<'_>, steps: &[(u64, u64)], runs: u64) -> Mark
         count(runs)
     );
     html! {
-        (picture((grown.id, grown.title, &about), &|frame| draw(frame.axis(runs.max(last)), grown, steps, most)))
-        p.faint { (about) }
+        (Chart::new((grown.id, grown.title, &about), |frame| draw(frame.axis(runs.max(last)), grown, steps, most)).captioned())
         details {
             summary { "The same as a table" }
             (table(grown.title, &listed(grown, steps)))

@@ -14,7 +14,7 @@ use super::links::{Links, PAGE_LINK};
 use super::page::Block;
 use super::{Report, RunVerdict, text, with_other};
 pub use batch::{picture as picture_batch, render as render_batch};
-pub(crate) use curves::{Axes, Curve, MOST as MOST_CURVES, curves, curves_alone};
+pub(crate) use curves::{Axes, Curve, MOST as MOST_CURVES, curves};
 pub(crate) use growth::{Grown, growth};
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 pub(crate) use scatter::{Dot, Look, scatter};
@@ -34,23 +34,26 @@ pub fn render(report: &Report, kind: &dyn Fn(u8) -> String) -> String {
 /// The same with links to the files beside it.
 pub(crate) fn render_linked(report: &Report, kind: &dyn Fn(u8) -> String, links: &Links) -> String {
     let parts = text::parts(report, kind);
+    let lengths = report.elections.iter().map(|election| election.vacant.nanos()).collect();
     let body = html! {
         (opening(report))
         @if let Some(page) = &links.page { p { a href=(page) { (PAGE_LINK) } } }
         (blocks(&parts.notes))
         @if !report.about.is_empty() { p { (code(&report.about)) } }
-        (over_time(report))
+        @if let Some(timelines) = &report.timeline {
+            h2 { "Timeline" }
+            (timeline::chart(report, timelines).picture())
+            (timeline::table(timelines))
+        }
         (blocks(&parts.failures))
-        (blocks(&parts.faults))
-        (blocks(&parts.elections))
-        (charts::vacancies(report))
+        (blocks(&parts.events))
+        @if let Some(chart) = charts::vacancies(charts::VACANCIES, lengths, Vec::new()) {
+            h3 { (charts::VACANCIES) }
+            (chart.captioned())
+        }
         (charts::service(report))
         (charts::frames(report))
-        (blocks(&parts.liveness))
-        (blocks(&parts.waiting))
-        (blocks(&parts.safety))
-        (blocks(&parts.expectations))
-        (blocks(&parts.coverage))
+        (blocks(&parts.results))
         h2 { "Parameters" }
         (blocks(&parts.parameters))
     };
@@ -87,16 +90,15 @@ pub(crate) fn page(title: &str, body: &Markup) -> String {
 
 /// The timeline of a run as an SVG file; none if it was not recorded.
 pub fn picture(report: &Report) -> Option<String> {
-    report.timeline.as_ref().map(|timelines| timeline::chart(report, timelines, charts::alone))
+    report.timeline.as_ref().map(|timelines| timeline::chart(report, timelines).file())
 }
 
 /// The verdict and how to repeat the run.
 fn opening(report: &Report) -> Markup {
-    let class = class(report.verdict);
     html! {
         h1 { (report.scenario) }
         p.verdict {
-            "Verdict: " strong class=(class) { (report.verdict) }
+            "Verdict: " strong class=(class(report.verdict)) { (report.verdict) }
             @if let Some(reason) = report.reason() { " (" (reason) ")" }
         }
         p {
@@ -116,14 +118,5 @@ pub(crate) fn class(verdict: RunVerdict) -> &'static str {
         RunVerdict::Pass => "good",
         RunVerdict::Vacuous | RunVerdict::Undecided => "odd",
         _ => "bad",
-    }
-}
-
-fn over_time(report: &Report) -> Markup {
-    let Some(timelines) = &report.timeline else { return html! {} };
-    html! {
-        h2 { "Timeline" }
-        (timeline::chart(report, timelines, charts::picture))
-        (timeline::table(timelines))
     }
 }

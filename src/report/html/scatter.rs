@@ -1,6 +1,6 @@
 //! Scatter charts of a time and a rate, both on logarithmic axes.
 
-use super::charts::{Labels, picture};
+use super::charts::{Chart, Labels};
 use super::frame::{Drawing, Frame, LEFT, line_symbol, n, stack, wide};
 use crate::report::format::count;
 use maud::{Markup, html};
@@ -42,8 +42,9 @@ pub(crate) enum Look {
 /// A logarithmic scale for positive values.
 #[derive(Clone, Copy)]
 pub(super) struct Scale {
-    values: (f64, f64),
-    places: (f64, f64),
+    pub(super) values: (f64, f64),
+    /// The coordinates of these values.
+    pub(super) places: (f64, f64),
 }
 
 impl Scale {
@@ -111,7 +112,7 @@ pub(crate) fn scatter(labels: Labels<'_>, axes: (&str, &str), dots: &[Dot]) -> M
         [time.max(1.0), range[0], range[1]]
     });
     let Some(x) = Scale::around(times, (LEFT + 12.0, Frame::WIDE.right())) else { return html! {} };
-    picture(labels, &|frame| draw(frame, x.within(frame), axes, dots))
+    Chart::new(labels, |frame| draw(frame, x.within(frame), axes, dots)).picture()
 }
 
 fn draw(frame: Frame, x: Scale, axes: (&str, &str), dots: &[Dot]) -> Drawing {
@@ -189,16 +190,12 @@ fn drawn(dot: &Dot, ((x, y), (from, above)): ((f64, f64), (f64, f64)), scale: Sc
 }
 
 fn shape(look: Look, (x, y): (f64, f64), about: &str) -> Markup {
-    let circle = |r: &str, class: &str| {
-        html! { circle class=(class) cx=(n(x)) cy=(n(y)) r=(r) { @if !about.is_empty() { title { (about) } } } }
-    };
+    let tooltip = html! { @if !about.is_empty() { title { (about) } } };
     match look {
-        Look::Front => circle("5", "leader mark"),
-        Look::Other => circle("3.5", "edge"),
-        Look::Marked => html! {
-            path.candidate.mark d=(format!("M{} {}l7 7l-7 7l-7 -7z", n(x), n(y - 7.0))) {
-                @if !about.is_empty() { title { (about) } }
-            }
-        },
+        Look::Front => html! { circle.leader.mark cx=(n(x)) cy=(n(y)) r="5" { (tooltip) } },
+        Look::Other => html! { circle.edge cx=(n(x)) cy=(n(y)) r="3.5" { (tooltip) } },
+        Look::Marked => {
+            html! { path.candidate.mark d=(format!("M{} {}l7 7l-7 7l-7 -7z", n(x), n(y - 7.0))) { (tooltip) } }
+        }
     }
 }

@@ -90,15 +90,10 @@ fn letters(grid: &Grid, head: &[String], first: usize) -> usize {
 fn cell(grid: &Grid, (row, column): (usize, usize), name: Option<&String>, text: &str) -> Markup {
     let style = grid.styles.iter().find(|(r, c, _)| (*r, *c) == (row, column)).map(|(_, _, style)| *style);
     let is_number = grid.right.contains(&column);
+    let looks = [(GOOD, "good"), (ODD, "odd"), (BAD, "bad"), (FAINT, "faint")];
     let classes = [
         is_number.then_some("number"),
-        style
-            .and_then(|style| {
-                [(GOOD, "good"), (ODD, "odd"), (BAD, "bad"), (FAINT, "faint")]
-                    .into_iter()
-                    .find(|it| it.0 == style)
-            })
-            .map(|it| it.1),
+        looks.into_iter().find(|(look, _)| Some(*look) == style).map(|(_, class)| class),
         (!is_number && text.len() > PROSE && column > 0).then_some("prose"),
     ];
     let classes = classes.into_iter().flatten().collect::<Vec<_>>().join(" ");

@@ -1,11 +1,11 @@
 //! The timeline of a run: roles of the nodes, faults, and periods without a leader.
 
-use super::charts::Labels;
+use super::charts::Chart;
 use super::frame::{Axis, Drawing, Frame, LEFT, area_symbol, n, rows, stack, wide};
 use super::tables;
-use crate::report::format::{count, counted, moment, short};
+use crate::report::format::{counted, moment, short};
 use crate::report::over_time;
-use crate::report::{FaultSpan, Lane, Report, State, Stretch, Timelines};
+use crate::report::{Election, FaultSpan, Lane, Report, State, Stretch, Timelines};
 use maud::{Markup, html};
 use squall_core::replica::Role;
 use squall_core::time::Time;
@@ -39,21 +39,15 @@ struct Layout {
     bottom: f64,
 }
 
-/// The chart in a `form`: as a part of a page, or as a file.
-pub(super) fn chart<T>(
-    report: &Report,
-    timelines: &Timelines,
-    form: impl Fn(Labels<'_>, &dyn Fn(Frame) -> Drawing) -> T,
-) -> T {
+pub(super) fn chart<'a>(report: &'a Report, timelines: &'a Timelines) -> Chart<'a> {
     let about = format!(
         "{} over {}: a lane for each node with its role, the faults, and {} without a leader. The tables have the same data.",
         report.scenario,
         short(report.simulated),
         counted(report.elections.len() as u64, "period")
     );
-    form(("timeline", &format!("Timeline of {}", report.scenario), &about), &|frame| {
-        draw(frame, report, timelines)
-    })
+    let title = format!("Timeline of {}", report.scenario);
+    Chart::new(("timeline", &title, &about), |frame| draw(frame, report, timelines))
 }
 
 fn draw(frame: Frame, report: &Report, timelines: &Timelines) -> Drawing {
@@ -109,15 +103,12 @@ fn vacancies(report: &Report, axis: Axis) -> (Vec<Vacancy>, usize) {
     spans.sort_by_key(|span| std::cmp::Reverse(span.vacant));
     let left_out = spans.len().saturating_sub(SPANS);
     spans.truncate(SPANS);
-    let extents: Vec<(f64, f64)> = spans
-        .iter()
-        .map(|span| {
-            let width = wide(span.why.cause.name());
-            let x = axis.x(span.from.nanos()).min(axis.frame.right() - width);
-            (x, x + width)
-        })
-        .collect();
-    let places = rows(&extents, ROWS.0);
+    let extent = |span: &&Election| {
+        let width = wide(span.why.cause.name());
+        let x = axis.x(span.from.nanos()).min(axis.frame.right() - width);
+        (x, x + width)
+    };
+    let places = rows(spans.iter().map(extent), ROWS.0);
     let all = spans.iter().zip(places).map(|(span, row)| Vacancy {
         from: span.from.nanos(),
         to: (span.from + span.vacant).nanos(),
@@ -170,50 +161,39 @@ struct Mark<'a> {
 
 /// The faults to draw, and the number left out.
 fn faults(report: &Report, axis: Axis) -> (Vec<Mark<'_>>, usize) {
-    let end = axis.end;
-    let mut marks: Vec<Mark<'_>> = report
-        .faults
-        .iter()
-        .filter_map(|fault| {
-            let from = fault.from_ns?;
-            // A request to the leader has no duration.
-            let to = if fault.outcome.is_some() { from } else { fault.to_ns.unwrap_or(end) };
-            let name = if fault.name == fault.source.to_string() {
-                fault.action.to_string()
-            } else {
-                fault.name.clone()
-            };
-            let ((x, width), length) = (axis.span(from, to), wide(&name));
-            let right = x + width + 5.0;
-            let name_at = match () {
-                () if width > length + 10.0 => x + 5.0,
-                () if right + length < axis.frame.right() => right,
-                () => (x - 5.0 - length).max(LEFT),
-            };
-            Some(Mark { fault, name, from, to, name_at, row: None })
-        })
-        .collect();
+    let marks = report.faults.iter().filter_map(|fault| {
+        let from = fault.from_ns?;
+        // A request to the leader has no duration.
+        let to = if fault.outcome.is_some() { from } else { fault.to_ns.unwrap_or(axis.end) };
+        let has_id = fault.name != fault.source.to_string();
+        let name = if has_id { fault.name.clone() } else { fault.action.to_string() };
+        let ((x, width), length) = (axis.span(from, to), wide(&name));
+        let right = x + width + 5.0;
+        let name_at = match () {
+            () if width > length + 10.0 => x + 5.0,
+            () if right + length < axis.frame.right() => right,
+            () => (x - 5.0 - length).max(LEFT),
+        };
+        Some(Mark { fault, name, from, to, name_at, row: None })
+    });
+    let mut marks: Vec<Mark<'_>> = marks.collect();
     marks.sort_by_key(|mark| (std::cmp::Reverse(mark.to - mark.from), mark.from));
     let left_out = marks.len().saturating_sub(FAULTS);
     marks.truncate(FAULTS);
     marks.sort_by_key(|mark| mark.from);
-    let extents: Vec<(f64, f64)> = marks
-        .iter()
-        .map(|mark| {
-            let (x, width) = axis.span(mark.from, mark.to);
-            (x.min(mark.name_at), (x + width).max(mark.name_at + wide(&mark.name)))
-        })
-        .collect();
-    let places = rows(&extents, ROWS.1);
+    let extent = |mark: &Mark<'_>| {
+        let (x, width) = axis.span(mark.from, mark.to);
+        (x.min(mark.name_at), (x + width).max(mark.name_at + wide(&mark.name)))
+    };
+    let places = rows(marks.iter().map(extent), ROWS.1);
     marks.iter_mut().zip(places).for_each(|(mark, row)| mark.row = row);
     (marks, left_out)
 }
 
 fn draw_faults(layout: &Layout, marks: &[Mark<'_>], lanes: usize) -> Markup {
-    let whole = (0, lanes);
     let bands = |mark: &Mark<'_>| -> Vec<(usize, usize)> {
         let nodes = mark.fault.nodes.iter().map(|node| (node.slot(), node.slot() + 1));
-        if mark.fault.nodes.is_empty() { vec![whole] } else { nodes.collect() }
+        if mark.fault.nodes.is_empty() { vec![(0, lanes)] } else { nodes.collect() }
     };
     html! {
         @if !marks.is_empty() {
@@ -298,17 +278,13 @@ fn legend(frame: Frame) -> Drawing {
 fn notes(timelines: &Timelines, vacancies: usize, faults: usize, unnamed: usize) -> Vec<String> {
     let changes = timelines.lanes.iter().map(|lane| lane.left_out).sum::<u64>();
     let all = [
-        (changes, "short role change", "s", ""),
-        (vacancies as u64, "short period", "s", " without a leader"),
-        (faults as u64, "short fault", "s", ""),
-        (unnamed as u64, "fault name", "s", ""),
+        (changes, "short role change", ""),
+        (vacancies as u64, "short period", " without a leader"),
+        (faults as u64, "short fault", ""),
+        (unnamed as u64, "fault name", ""),
     ];
     let left_out = all.into_iter().filter(|(number, ..)| *number > 0);
-    left_out
-        .map(|(number, one, many, what)| {
-            format!("Left out: {} {one}{}{what}.", count(number), if number == 1 { "" } else { many })
-        })
-        .collect()
+    left_out.map(|(number, noun, rest)| format!("Left out: {}{rest}.", counted(number, noun))).collect()
 }
 
 /// The same as tables.

@@ -171,14 +171,12 @@ fn all_forms_show_the_same_figures() {
     let report = drawn(&leader_lost(), at(2000));
     let (page, markdown) = (html::render(&report, &name), markdown::render(&report, &name));
     let plain = shown(&report, 160, false);
-    for figure in figures::figures(&report) {
-        let row = format!(
-            "scope=\"row\">{}</th><td data-name=\"value\" class=\"number\">{}</td>",
-            figure.name, figure.value
-        );
+    for figure in figures::table(&report, usize::MAX).rows {
+        let (name, value) = (&figure[0], &figure[1]);
+        let row = format!("scope=\"row\">{name}</th><td data-name=\"value\" class=\"number\">{value}</td>");
         assert!(page.contains(&row), "{row}");
-        assert!(markdown.contains(&format!("| {} | {} |", figure.name, figure.value)), "{}", figure.name);
-        assert!(plain.lines().any(|line| line.contains(figure.name) && line.contains(&figure.value)));
+        assert!(markdown.contains(&format!("| {name} | {value} |")), "{name}");
+        assert!(plain.lines().any(|line| line.contains(name) && line.contains(value)));
     }
     for election in &report.elections {
         let vacant = super::super::format::short(election.vacant);

@@ -82,7 +82,7 @@ impl Page<'_> {
         let width = self.room().min(100) - names - 2;
         let strip = Strip { end: report.simulated, width };
         self.text.push('\n');
-        let axis = format!("  {:names$}  {}\n", "", strip.axis());
+        let axis = format!("  {:names$}  {}", "", strip.axis());
         self.text += &self.styled(FAINT, axis.trim_end());
         self.text.push('\n');
         for (name, spans) in rows {
@@ -182,18 +182,9 @@ impl Page<'_> {
         let led = evidence.records.iter().filter(|record| evidence.chain.contains(&record.id));
         let line = |record: &Record| {
             let what = record.body.line(self.form.kind);
-            let end = [", call ", ", hash "]
-                .iter()
-                .filter_map(|detail| what.find(detail))
-                .min()
-                .unwrap_or(what.len());
-            format!(
-                "  {:>7} {:>8}  {} {}",
-                record.id.to_string(),
-                moment(record.time),
-                record.node,
-                &what[..end]
-            )
+            let details = [", call ", ", hash "].iter().filter_map(|detail| what.find(detail)).min();
+            let what = &what[..details.unwrap_or(what.len())];
+            format!("  {:>7} {:>8}  {} {what}", record.id.to_string(), moment(record.time), record.node)
         };
         let led: Vec<String> = led.map(line).collect();
         let room = self.form.width.max(80);
@@ -246,10 +237,8 @@ fn rows(report: &Report) -> Vec<(String, Vec<Drawn>)> {
         }
     }
     if !report.outages.is_empty() {
-        rows.push((
-            "outages".into(),
-            report.outages.iter().map(|it| (it.from, it.from + it.length, '×')).collect(),
-        ));
+        let spans = report.outages.iter().map(|it| (it.from, it.from + it.length, '×'));
+        rows.push(("outages".into(), spans.collect()));
     }
     let lagging: NodeSet = report.lags.iter().map(|lag| lag.node).collect();
     let lags = |nodes: NodeSet| {
@@ -261,8 +250,7 @@ fn rows(report: &Report) -> Vec<(String, Vec<Drawn>)> {
     } else {
         rows.extend(lagging.iter().map(|node| (format!("{node} lags"), lags(NodeSet::from_iter([node])))));
     }
-    let hit = |fault: &&FaultSpan| fault.from_ns.is_some();
-    let faults: Vec<&FaultSpan> = report.faults.iter().filter(hit).collect();
+    let faults: Vec<&FaultSpan> = report.faults.iter().filter(|fault| fault.from_ns.is_some()).collect();
     let drawn = |fault: &FaultSpan| -> Drawn {
         let from = fault.from_ns.map_or(Time::ZERO, Time::from_nanos);
         let to = if fault.is_done_at_once() { from } else { fault.to_ns.map_or(end, Time::from_nanos) };

@@ -26,10 +26,8 @@ impl Page<'_> {
         let mut grid = Grid::with_head(["expectation", "verdict", "reason"]);
         for expected in &report.expectations {
             let (word, style) = word(expected.verdict);
-            let row = grid.rows.len();
-            grid.styles.extend([(row, 1, style), (row, 2, FAINT)]);
             let text = wrap(&expected.text, text - 2).replace('\n', "\n  ");
-            grid.rows.push(vec![text, word.into(), wrap(&expected.why, room)]);
+            grid.push_styled(vec![text, word.into(), wrap(&expected.why, room)], [(1, style), (2, FAINT)]);
         }
         self.grid(grid);
         if number(Judgement::Vacuous) > 0 {
@@ -41,12 +39,12 @@ impl Page<'_> {
     /// Repeats the expectations that did not hold, at the end, where they are seen first.
     pub(super) fn missed(&mut self, report: &Report) {
         for expected in &report.expectations {
-            let title = match expected.verdict {
+            let (style, title) = match expected.verdict {
                 Judgement::Held | Judgement::Waived => continue,
                 Judgement::Failed => (BAD, "Expectation failed"),
                 Judgement::Vacuous => (ODD, "Expectation not tested"),
             };
-            self.alert(title.0, title.1, "");
+            self.alert(style, title, "");
             self.paragraph(&format!("{}: {}", expected.text, expected.why), Style::new());
         }
     }
