@@ -42,12 +42,9 @@ impl Ran {
         let file = report.file.as_ref().filter(|_| report.failed());
         let replay = file.map(|file| {
             let (file, name) = (shell_word(file), report.implementation.name());
+            let (program, seed) = (report.implementation.program(), report.seed);
             // The file may name another implementation.
-            format!(
-                "{} run {file} --seed {} --implementation {name}",
-                report.implementation.program(),
-                report.seed
-            )
+            format!("{program} run {file} --seed {seed} --implementation {name}")
         });
         Self { seed: report.seed, verdict: report.verdict, reason: report.reason(), replay, figures }
     }
@@ -195,13 +192,8 @@ impl OfRuns {
             came.runs += 1;
             came.seeds.push(run.seed);
         }
-        let figures = FIGURES.into_iter().enumerate();
-        Self {
-            verdicts: verdicts.into_values().rev().collect(),
-            figures: figures
-                .filter_map(|(place, figure)| OfFigure::new(figure, place, runs, first))
-                .collect(),
-        }
+        let figures = (0..FIGURES.len()).filter_map(|place| OfFigure::new(place, runs, first));
+        Self { verdicts: verdicts.into_values().rev().collect(), figures: figures.collect() }
     }
 
     /// A figure; none if no run has it.
@@ -211,7 +203,9 @@ impl OfRuns {
 }
 
 impl OfFigure {
-    fn new(figure: Figure, place: usize, runs: &[Ran], first: Option<&[Ran]>) -> Option<Self> {
+    /// The figure at this place of [`FIGURES`]; none if no run has it.
+    fn new(place: usize, runs: &[Ran], first: Option<&[Ran]>) -> Option<Self> {
+        let figure = FIGURES[place];
         let known: Vec<u64> = runs.iter().filter_map(|run| run.figures[place]).collect();
         let against = first.and_then(|first| {
             let pairs = first.iter().zip(runs);
@@ -225,9 +219,7 @@ impl OfFigure {
             runs: known.len() as u64,
             mean: mean(&known)?,
             interval: Interval::of_mean(&known),
-            median_interval: Interval::of_median(
-                &known.iter().map(|value| *value as f64).collect::<Vec<_>>(),
-            ),
+            median_interval: Interval::of_median(&Vec::from_iter(known.iter().map(|value| *value as f64))),
             against,
         })
     }

@@ -83,13 +83,11 @@ impl Page<'_> {
         self.heading("Overview", "verdict, and the share of the time with a leader");
         let mut grid = of.head("scenario");
         for scenario in &of.scenarios {
-            let mut row = vec![scenario.scenario.clone()];
-            for cell in &scenario.cells {
-                let (text, style) = in_short(cell, scenario.seeds);
-                grid.styles.push((grid.rows.len(), row.len(), style));
-                row.push(text);
-            }
-            grid.rows.push(row);
+            push_row(
+                &mut grid,
+                &scenario.scenario,
+                scenario.cells.iter().map(|it| in_short(it, scenario.seeds)),
+            );
         }
         self.grid(grid);
     }
@@ -121,13 +119,7 @@ impl Page<'_> {
             self.paragraph(&of.about, FAINT);
         }
         let mut grid = all.head("");
-        let mut verdicts = vec!["verdict".to_owned()];
-        for cell in &of.cells {
-            let (text, style) = verdict(cell, of.seeds);
-            grid.styles.push((1, verdicts.len(), style));
-            verdicts.push(text);
-        }
-        grid.rows.push(verdicts);
+        push_row(&mut grid, "verdict", of.cells.iter().map(|cell| verdict(cell, of.seeds)));
         for figure in FIGURES {
             self.figure(all, of, figure, &mut grid);
         }
@@ -152,10 +144,8 @@ impl Page<'_> {
             Cell::Runs(runs) => {
                 for it in &runs.verdicts {
                     let Some(reason) = &it.reason else { continue };
-                    self.paragraph(
-                        &format!("{name}: {} with {}{reason}", it.verdict, seeds(&it.seeds)),
-                        FAINT,
-                    );
+                    let seeds = seeds(&it.seeds);
+                    self.paragraph(&format!("{name}: {} with {seeds}{reason}", it.verdict), FAINT);
                     it.replay.iter().for_each(|replay| self.command("replay", replay));
                 }
             }
@@ -175,16 +165,9 @@ impl Page<'_> {
         let cells: Vec<Option<&OfFigure>> = of.cells.iter().map(|cell| cell.figure(figure)).collect();
         let mut row = |name: &str, text: &dyn Fn(&OfFigure) -> Option<(String, Style)>, blank: &str| {
             let shown: Vec<Option<(String, Style)>> = cells.iter().map(|cell| cell.and_then(text)).collect();
-            if shown.iter().all(Option::is_none) {
-                return;
+            if shown.iter().any(Option::is_some) {
+                push_row(grid, name, shown.into_iter().map(|it| it.unwrap_or((blank.into(), Style::new()))));
             }
-            let mut row = vec![name.to_owned()];
-            for it in shown {
-                let (text, style) = it.unwrap_or_else(|| (blank.to_owned(), Style::new()));
-                grid.styles.push((grid.rows.len(), row.len(), style));
-                row.push(text);
-            }
-            grid.rows.push(row);
         };
         let plain = |text: String| Some((text, Style::new()));
         row(figure.name(), &|it| plain(figure.text(it.mean)), "-");
@@ -192,14 +175,12 @@ impl Page<'_> {
         if cells.iter().flatten().any(|it| it.interval.is_some()) {
             row("  95 %", &|it| plain(it.interval.map(between)?), "");
         } else {
-            row(
-                "  median, 95 %",
-                &|it| plain(it.median_interval.filter(|it| it.low < it.high).map(between)?),
-                "",
-            );
+            let median =
+                |it: &OfFigure| plain(it.median_interval.filter(|it| it.low < it.high).map(between)?);
+            row("  median, 95 %", &median, "");
         }
         let first = all.implementations.first().unwrap_or(&"");
-        let against = |it: &OfFigure| it.against.map(|it| (versus(figure, it), style(it.ruling)));
+        let against = |it: &OfFigure| it.against.map(|it| versus(figure, it));
         row(&format!("  against {first}"), &against, "");
         let range = |it: Interval| format!("{} to {}", figure.difference(it.low), figure.difference(it.high));
         let ranges = |it: &OfFigure| plain(it.against?.interval.filter(|it| it.low < it.high).map(range)?);
@@ -229,6 +210,13 @@ impl Page<'_> {
         };
         self.paragraph(&note, FAINT);
     }
+}
+
+/// Adds a row with a name and a styled cell for each implementation.
+fn push_row(grid: &mut Grid, name: &str, cells: impl Iterator<Item = (String, Style)>) {
+    let (mut row, styles): (Vec<String>, Vec<Style>) = cells.unzip();
+    row.insert(0, name.into());
+    grid.push_styled(row, (1..).zip(styles));
 }
 
 /// What an interrupted comparison covers.
@@ -298,24 +286,15 @@ fn seeds(all: &[u64]) -> String {
 }
 
 /// A difference and its conclusion.
-fn versus(figure: Figure, of: Against) -> String {
+fn versus(figure: Figure, of: Against) -> (String, Style) {
     let difference = figure.difference(of.difference);
     match of.ruling {
-        Ruling::Same => "the same".into(),
-        Ruling::TooFew => difference,
-        Ruling::NoneShown => format!("{difference}, no clear change"),
-        Ruling::Better => format!("{difference}, better"),
-        Ruling::Worse => format!("{difference}, worse"),
-        Ruling::Changed => format!("{difference}, changed"),
-    }
-}
-
-fn style(ruling: Ruling) -> Style {
-    match ruling {
-        Ruling::Same | Ruling::NoneShown | Ruling::TooFew => FAINT,
-        Ruling::Better => GOOD,
-        Ruling::Worse => ODD,
-        Ruling::Changed => Style::new(),
+        Ruling::Same => ("the same".into(), FAINT),
+        Ruling::TooFew => (difference, FAINT),
+        Ruling::NoneShown => (format!("{difference}, no clear change"), FAINT),
+        Ruling::Better => (format!("{difference}, better"), GOOD),
+        Ruling::Worse => (format!("{difference}, worse"), ODD),
+        Ruling::Changed => (format!("{difference}, changed"), Style::new()),
     }
 }
 

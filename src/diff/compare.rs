@@ -147,8 +147,8 @@ impl Difference {
     }
 
     fn of_runs(old: &Document, new: &Document, tolerated: f64) -> Result<Self, String> {
-        let both = |name: &&String| new.scenarios.contains_key(*name);
-        if !old.scenarios.keys().any(|name| both(&name)) {
+        let together = old.scenarios.keys().filter(|name| new.scenarios.contains_key(*name)).count();
+        if together == 0 {
             let names = |of: &Document| of.scenarios.keys().cloned().collect::<Vec<_>>().join(", ");
             return Err(format!(
                 "the reports are about different scenarios: {} in the old one, {} in the new one\nhelp: compare reports of the same \
@@ -158,26 +158,21 @@ impl Difference {
             ));
         }
         let all: BTreeSet<&String> = old.scenarios.keys().chain(new.scenarios.keys()).collect();
-        let together = old.scenarios.keys().filter(both).count();
-        let none = Runs::new();
         let (mut scenarios, mut unpaired) = (Vec::new(), Vec::new());
         for name in all {
-            let of = |document: &Document| document.scenarios.get(name).cloned();
-            let (before, after) = (of(old), of(new));
-            let compared = OfScenario::new(
-                name,
-                (before.as_ref().unwrap_or(&none), after.as_ref().unwrap_or(&none)),
-                (tolerated, together),
-            );
-            match (compared, &before, &after) {
-                (Some(compared), ..) => scenarios.push(compared),
-                (None, Some(before), Some(after)) => unpaired.push(format!(
-                    "no seed of {name} is in both: {} in the old report, {} in the new one",
-                    seeds(before),
-                    seeds(after)
-                )),
-                (None, Some(_), None) => unpaired.push(format!("{name} is in the old report only")),
-                (None, ..) => unpaired.push(format!("{name} is in the new report only")),
+            match (old.scenarios.get(name), new.scenarios.get(name)) {
+                (Some(before), Some(after)) => {
+                    match OfScenario::new(name, before, after, tolerated, together) {
+                        Some(compared) => scenarios.push(compared),
+                        None => unpaired.push(format!(
+                            "no seed of {name} is in both: {} in the old report, {} in the new one",
+                            seeds(before),
+                            seeds(after)
+                        )),
+                    }
+                }
+                (Some(_), None) => unpaired.push(format!("{name} is in the old report only")),
+                (None, _) => unpaired.push(format!("{name} is in the new report only")),
             }
         }
         if scenarios.is_empty() {
@@ -210,14 +205,11 @@ impl Difference {
 
 /// Seeds as text: `0..100`, or `9 seeds from 0 to 20` if some are missing.
 fn seeds(runs: &Runs) -> String {
-    match (runs.first_key_value(), runs.last_key_value()) {
-        (Some((first, _)), Some((last, _))) if last - first == runs.len() as u64 - 1 => {
-            format!("{first}..{}", u128::from(*last) + 1)
-        }
-        (Some((first, _)), Some((last, _))) => {
-            format!("{} from {first} to {last}", counted(runs.len() as u64, "seed"))
-        }
-        _ => "none".into(),
+    let Some((first, last)) = runs.keys().next().zip(runs.keys().next_back()) else { return "none".into() };
+    if last - first == runs.len() as u64 - 1 {
+        format!("{first}..{}", u128::from(*last) + 1)
+    } else {
+        format!("{} from {first} to {last}", counted(runs.len() as u64, "seed"))
     }
 }
 
@@ -229,7 +221,7 @@ type Pair<'a> = (u64, &'a OfRun, &'a OfRun);
 
 impl OfScenario {
     /// Compares the runs of a scenario, of `together` that are compared at once; none if they have no common seed.
-    fn new(name: &str, (old, new): (&Runs, &Runs), (tolerated, together): (f64, usize)) -> Option<Self> {
+    fn new(name: &str, old: &Runs, new: &Runs, tolerated: f64, together: usize) -> Option<Self> {
         let pairs: Vec<Pair<'_>> =
             old.iter().filter_map(|(seed, run)| Some((*seed, run, new.get(seed)?))).collect();
         let (_, first_old, first_new) = *pairs.first()?;
@@ -238,7 +230,7 @@ impl OfScenario {
             run.judged.iter().map(|(name, verdict)| (Some(name.clone()), verdict.clone())).collect()
         };
         let figures =
-            Figure::ALL.iter().filter_map(|figure| Change::new(*figure, &pairs, (tolerated, together)));
+            Figure::ALL.iter().filter_map(|figure| Change::new(*figure, &pairs, tolerated, together));
         let others = parameters(&first_old.parameters, &first_new.parameters);
         Some(Self {
             scenario: name.to_owned(),
@@ -262,13 +254,11 @@ impl OfScenario {
     fn regressions(&self) -> Vec<String> {
         let failing = self.verdicts.iter().filter(|turn| turn.regressed);
         let failing = failing.map(|turn| {
-            let fail = if turn.runs == 1 { "that passed fails now" } else { "that passed fail now" };
+            let fail = if turn.runs == 1 { "fails" } else { "fail" };
+            let (runs, seed) = (counted(turn.runs, "run"), turn.seeds.first().map_or("", String::as_str));
             format!(
-                "{}: {} {fail} ({}), the first with seed {}",
-                self.scenario,
-                counted(turn.runs, "run"),
-                turn.new,
-                turn.seeds.first().map_or("", String::as_str)
+                "{}: {runs} that passed {fail} now ({}), the first with seed {seed}",
+                self.scenario, turn.new
             )
         });
         let worse = self.figures.iter().filter(|change| change.values.regressed);
@@ -333,7 +323,7 @@ fn turns(pairs: &[Pair<'_>], of: &dyn Fn(&OfRun) -> Vec<Verdict>) -> Vec<Turn> {
 
 impl Change {
     /// Compares a figure; `scenarios` is how many are compared at once. None if no pair has it.
-    fn new(figure: Figure, pairs: &[Pair<'_>], (tolerated, scenarios): (f64, usize)) -> Option<Self> {
+    fn new(figure: Figure, pairs: &[Pair<'_>], tolerated: f64, scenarios: usize) -> Option<Self> {
         let of = |run: &OfRun| run.figures.get(&figure).copied();
         let values = Pairs::known(pairs.iter().map(|(_, old, new)| (of(old), of(new))));
         let whole = match figure {
@@ -360,14 +350,8 @@ fn counters(pairs: &[Pair<'_>], scenarios: usize) -> Vec<Counted> {
         let Values { difference, interval, ruling, .. } =
             Values::new(&values, Wish::Neither, together, None)?;
         let [old, new] = [values.old, values.new].map(|all| all.into_iter().fold(0, u64::saturating_add));
-        (ruling != Ruling::Same).then(|| Counted {
-            name: name.clone(),
-            old,
-            new,
-            difference,
-            interval,
-            ruling,
-        })
+        let counted = Counted { name: name.clone(), old, new, difference, interval, ruling };
+        (ruling != Ruling::Same).then_some(counted)
     });
     each.collect()
 }

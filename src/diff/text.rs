@@ -51,16 +51,16 @@ impl Difference {
 
     /// The outcome in a few words.
     fn outcome(&self) -> &'static str {
-        match (self.regressed(), self.is_nothing()) {
-            (true, _) => "regression",
-            _ if self.lacks => {
-                "no regression in what both reports contain; part of the old one is missing from the new one"
-            }
-            (false, true) => "no change",
-            (false, false) if self.has_too_few() => {
-                "no regression in the verdicts; too few seeds to judge the figures"
-            }
-            (false, false) => "no regression",
+        if self.regressed() {
+            "regression"
+        } else if self.lacks {
+            "no regression in what both reports contain; part of the old one is missing from the new one"
+        } else if self.is_nothing() {
+            "no change"
+        } else if self.has_too_few() {
+            "no regression in the verdicts; too few seeds to judge the figures"
+        } else {
+            "no regression"
         }
     }
 }
@@ -126,12 +126,10 @@ impl Page<'_> {
         let mut grid = Grid::with_head(["verdict on", "change", "runs", "seeds"]).numbers([2]);
         for turn in of.verdicts.iter().chain(&of.judged) {
             let on = turn.on.as_deref().unwrap_or("the run");
-            if turn.on.is_none() {
-                let style = if turn.regressed { BAD } else { ODD };
-                grid.styles.push((grid.rows.len(), 1, style));
-            }
             let change = format!("{} -> {}", turn.old, turn.new);
-            grid.rows.push(vec![wrap(on, room), wrap(&change, room), count(turn.runs), seeds(turn)]);
+            let row = vec![wrap(on, room), wrap(&change, room), count(turn.runs), seeds(turn)];
+            let style = if turn.regressed { BAD } else { ODD };
+            grid.push_styled(row, turn.on.is_none().then_some((1, style)));
         }
         self.grid(grid);
         for turn in &of.verdicts {
@@ -147,8 +145,8 @@ impl Page<'_> {
         let mut grid = Grid::with_head(names).numbers([1, 2, 3]);
         for Change { figure, values } in &of.figures {
             let cells = values.cells(|it| figure.text(it), |it| figure.difference(it));
-            grid.styles.push((grid.rows.len(), 5, values.word().1));
-            grid.rows.push([figure.name().into()].into_iter().chain(cells).collect());
+            let row = [figure.name().into()].into_iter().chain(cells).collect();
+            grid.push_styled(row, [(5, values.word().1)]);
         }
         self.grid(grid);
         if of.figures.iter().any(|change| change.values.ruling == Ruling::TooFew) {

@@ -82,22 +82,12 @@ impl Values {
         value: impl Fn(f64) -> String,
         difference: impl Fn(f64) -> String,
     ) -> [String; 5] {
-        [
-            value(self.old),
-            value(self.new),
-            difference(self.difference),
-            self.range(difference),
-            self.word().0.into(),
-        ]
-    }
-
-    /// The interval as text.
-    fn range(&self, text: impl Fn(f64) -> String) -> String {
-        match self.interval {
-            Some(it) => format!("{} to {}", text(it.low), text(it.high)),
+        let interval = match self.interval {
+            Some(it) => format!("{} to {}", difference(it.low), difference(it.high)),
             None if self.ruling == Ruling::Same || (self.pairs as usize) < FEWEST => String::new(),
             None => "the same for every seed".into(),
-        }
+        };
+        [value(self.old), value(self.new), difference(self.difference), interval, self.word().0.into()]
     }
 
     /// The difference and its interval as text.

@@ -3,7 +3,7 @@
 use super::read::{Columns, Measured, Study};
 use crate::diff::compare::{Parameter, parameters};
 use crate::diff::figure::Wish;
-use crate::diff::values::{FEWEST, Ruling, Values};
+use crate::diff::values::{Ruling, Values};
 use crate::report::format::counted;
 use crate::report::paired::Pairs;
 use crate::study::Kind;
@@ -76,9 +76,6 @@ pub struct OfCell {
     pub values: Values,
 }
 
-/// Cells in both reports, each with its old and new columns.
-type CommonCells<'a> = Vec<(&'a [String], &'a [Vec<Option<u64>>], &'a [Vec<Option<u64>>])>;
-
 impl OfStudy {
     /// Compares two reports of a study. `tolerated` is how much a figure may get worse before it counts as a regression.
     ///
@@ -89,17 +86,11 @@ impl OfStudy {
         let (from, to) = shared_seeds(old, new)?;
         let part = |of: &Study| (from - of.first_seed) as usize..(to - of.first_seed) as usize;
         let (old_part, new_part) = (part(old), part(new));
-        let before: BTreeMap<&[String], &Columns> =
-            old.cells.iter().map(|(values, columns)| (values.as_slice(), columns)).collect();
-        let pairs: CommonCells<'_> = new
-            .cells
-            .iter()
-            .filter_map(|(values, columns)| {
-                let values = values.as_slice();
-                Some((values, before.get(values)?.as_slice(), columns.as_slice()))
-            })
-            .collect();
-        if pairs.is_empty() {
+        let before: BTreeMap<_, _> = old.cells.iter().map(|(place, columns)| (place, columns)).collect();
+        let common =
+            new.cells.iter().filter_map(|(place, columns)| Some((place, *before.get(place)?, columns)));
+        let common: Vec<(&Vec<String>, &Columns, &Columns)> = common.collect();
+        if common.is_empty() {
             return Err(format!(
                 "the grids have no cell in common: {} in the old report, {} in the new one\n{GRIDS}",
                 some(old.cells.iter()),
@@ -111,26 +102,21 @@ impl OfStudy {
             kind: Kind::YesNo,
             meaning: "whether the run ended before what is measured had happened".into(),
         };
-        let ended = |column: &[Option<u64>]| -> Vec<Option<u64>> {
-            column.iter().map(|value| Some(u64::from(value.is_none()))).collect()
-        };
-        let whole = |column: &[Option<u64>]| column.to_vec();
         // Whether runs finish is judged, too.
-        let judged = pairs.len() * (1 + new.quantities.iter().filter(|it| is_judged(it)).count());
-        let told = pairs.len() * (1 + new.quantities.len());
-        let of = |quantity: &Measured, place: usize, sight: Sight<'_>| {
-            let cells = pairs.iter().filter_map(|(values, old, new)| {
-                let old = sight(&old[place][old_part.clone()]);
-                let new = sight(&new[place][new_part.clone()]);
-                let pairs = Pairs::known(old.into_iter().zip(new));
-                let together = if is_judged(quantity) { judged } else { told };
-                OfCell::new(values, quantity, &pairs, tolerated, together)
+        let judged = common.len() * (1 + new.quantities.iter().filter(|it| is_judged(it)).count());
+        let shown = common.len() * (1 + new.quantities.len());
+        let compare = |quantity: &Measured, column: usize, value: fn(Option<u64>) -> Option<u64>| {
+            let together = if is_judged(quantity) { judged } else { shown };
+            let cells = common.iter().filter_map(|(place, old, new)| {
+                let seeds = old[column][old_part.clone()].iter().zip(&new[column][new_part.clone()]);
+                let pairs = Pairs::known(seeds.map(|(old, new)| (value(*old), value(*new))));
+                OfCell::new(place, quantity, &pairs, tolerated, together)
             });
             let Measured { name, kind, meaning } = quantity.clone();
             OfQuantity { name, kind, meaning, cells: cells.collect() }
         };
-        let first = of(&unfinished, 0, &ended);
-        let others = new.quantities.iter().enumerate().map(|(place, it)| of(it, place, &whole));
+        let first = compare(&unfinished, 0, |value| Some(u64::from(value.is_none())));
+        let others = new.quantities.iter().enumerate().map(|(column, it)| compare(it, column, |value| value));
         let has = |all: &Study, values: &[String]| all.cells.iter().any(|(it, _)| it == values);
         let gone = old.cells.iter().filter(|(values, _)| !has(new, values));
         let added = new.cells.iter().filter(|(values, _)| !has(old, values));
@@ -141,7 +127,7 @@ impl OfStudy {
             scenario_differs: old.scenario != new.scenario
                 && !old.scenario.is_empty()
                 && !new.scenario.is_empty(),
-            cells: pairs.len() as u64,
+            cells: common.len() as u64,
             seeds: to - from,
             panicked: panicked(old, new),
             lacks: gone.clone().next().is_some(),
@@ -206,21 +192,16 @@ fn shared_seeds(old: &Study, new: &Study) -> Result<(u64, u64), String> {
 
 /// The common cells in which the number of panics changed.
 fn panicked(old: &Study, new: &Study) -> Vec<Panicked> {
-    let places = |of: &Study| of.cells.iter().map(|(values, _)| values.clone()).collect::<Vec<_>>();
-    let before: BTreeMap<Vec<String>, [u64; 2]> =
-        places(old).into_iter().zip(old.panicked.iter().copied()).collect();
-    let both = places(new).into_iter().zip(&new.panicked).filter_map(|(place, new)| {
-        let old = *before.get(&place)?;
-        (old[0] != new[0]).then_some(Panicked { place, old, new: *new })
+    let before: BTreeMap<_, _> = old.cells.iter().map(|(place, _)| place).zip(&old.panicked).collect();
+    let both = new.cells.iter().zip(&new.panicked).filter_map(|((place, _), new)| {
+        let old = **before.get(place)?;
+        (old[0] != new[0]).then(|| Panicked { place: place.clone(), old, new: *new })
     });
     both.collect()
 }
 
 /// A cell's values on the axes, and its columns.
 type Cell = (Vec<String>, Columns);
-
-/// Turns a column into the values that are compared.
-type Sight<'a> = &'a dyn Fn(&[Option<u64>]) -> Vec<Option<u64>>;
 
 /// The first few cells as text.
 fn some<'a>(cells: impl Iterator<Item = &'a Cell>) -> String {
@@ -266,10 +247,5 @@ impl OfCell {
         };
         let tolerated = is_judged(quantity).then_some(tolerated * whole);
         Some(Self { place: place.to_vec(), values: Values::new(pairs, wish(quantity), together, tolerated)? })
-    }
-
-    /// Whether there are too few pairs for an interval.
-    pub(super) fn has_too_few(&self) -> bool {
-        (self.values.pairs as usize) < FEWEST
     }
 }

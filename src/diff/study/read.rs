@@ -86,7 +86,7 @@ impl Study {
         let damaged = |why: &str| format!("this report of a study is damaged: {why}\n{HELP}");
         let Whole { study, each } =
             serde_json::from_str(text).map_err(|error| damaged(&error.to_string()))?;
-        let each = each.ok_or_else(|| {
+        let Each { seeds, cells: values } = each.ok_or_else(|| {
             format!(
                 "this report was made by an older version of Squall and lacks the values of single seeds\n{HELP}"
             )
@@ -95,35 +95,22 @@ impl Study {
             study.first_seed.parse().map_err(|_| damaged(&format!("`{}` is no seed", study.first_seed)))?;
         let quantities = study.cells.first().map(|cell| cell.figures.clone());
         let quantities = quantities.ok_or_else(|| format!("no cell of this study is finished\n{HELP}"))?;
-        let is_whole = each.cells.len() == study.cells.len()
-            && study
-                .cells
-                .iter()
-                .all(|cell| cell.figures == quantities && cell.values.len() == study.axes.len())
-            && each.cells.iter().all(|columns| {
-                columns.len() == quantities.len()
-                    && columns.iter().all(|column| column.len() as u64 == each.seeds)
-            });
-        if !is_whole {
+        let is_alike = |cell: &OfCell| cell.figures == quantities && cell.values.len() == study.axes.len();
+        let is_whole = |columns: &Columns| {
+            columns.len() == quantities.len() && columns.iter().all(|it| it.len() as u64 == seeds)
+        };
+        if values.len() != study.cells.len()
+            || !study.cells.iter().all(is_alike)
+            || !values.iter().all(is_whole)
+        {
             return Err(damaged("some cells lack values"));
         }
-        let values = study.cells.iter().map(|cell| cell.values.clone());
-        let cells = values.zip(each.cells).collect();
+        let cells = study.cells.iter().map(|cell| cell.values.clone()).zip(values).collect();
         let panicked = study.cells.iter().map(|cell| [cell.panicked, cell.trials]).collect();
         let OfStudy { name, axes, mut parameters, scenario, .. } = study;
         if !parameters.is_empty() {
             parameters.entry(IMPLEMENTATION.into()).or_insert_with(squall);
         }
-        Ok(Self {
-            name,
-            first_seed,
-            seeds: each.seeds,
-            axes,
-            parameters,
-            scenario,
-            quantities,
-            cells,
-            panicked,
-        })
+        Ok(Self { name, first_seed, seeds, axes, parameters, scenario, quantities, cells, panicked })
     }
 }

@@ -31,7 +31,7 @@ impl OfStudy {
             self.quantity(quantity, page);
         }
         page.gap();
-        if self.quantities.iter().flat_map(|it| &it.cells).any(OfCell::has_too_few) {
+        if self.quantities.iter().flat_map(|it| &it.cells).any(|it| (it.values.pairs as usize) < FEWEST) {
             let text = format!("too few: an interval needs {FEWEST} seeds with a value in both reports.");
             page.paragraph(&text, FAINT);
         }
@@ -74,8 +74,8 @@ impl OfStudy {
         let mut grid = Grid::with_head(names).numbers(axes..axes + 4);
         for OfCell { place, values } in changed {
             let cells = values.cells(|it| shown(quantity.kind, it), |it| difference(quantity.kind, it));
-            grid.styles.push((grid.rows.len(), axes + 5, values.word().1));
-            grid.rows.push(place.iter().cloned().chain([count(values.pairs)]).chain(cells).collect());
+            let row = place.iter().cloned().chain([count(values.pairs)]).chain(cells).collect();
+            grid.push_styled(row, [(axes + 5, values.word().1)]);
         }
         page.grid(grid);
         if same > 0 {
@@ -88,12 +88,8 @@ impl OfStudy {
         let worse = self.quantities.iter().flat_map(|it| it.cells.iter().map(move |cell| (it, cell)));
         let described = worse.filter(|(_, cell)| cell.values.regressed).map(|(quantity, cell)| {
             let place = self.with(&cell.place, ", ");
-            format!(
-                "{}: {} got worse{place}: {}",
-                self.study,
-                quantity.name,
-                cell.values.by(|value| difference(quantity.kind, value))
-            )
+            let by = cell.values.by(|value| difference(quantity.kind, value));
+            format!("{}: {} got worse{place}: {by}", self.study, quantity.name)
         });
         described.collect()
     }
