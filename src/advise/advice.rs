@@ -117,15 +117,8 @@ impl Advice {
         let advised = better(plan, tried, &[]);
         let rule = thesis_rule(plan);
         let trials = tried.iter().map(Tried::trials).max().unwrap_or(0);
-        let mut settings: Vec<OfSetting> = tried
-            .iter()
-            .map(|it| OfSetting {
-                is_present: it.setting == Setting::of(plan),
-                is_advised: advised == Some(it.setting),
-                follows_rule: it.setting.follows(rule),
-                ..OfSetting::new(it, quiet_time(plan), present)
-            })
-            .collect();
+        let mut settings: Vec<_> =
+            tried.iter().map(|it| OfSetting::new(it, plan, present, advised)).collect();
         let whole = |it: &&OfSetting| it.trials == trials;
         let never = settings.iter().filter(whole).map(|it| it.unfinished).min();
         let may_be = |it: &&OfSetting| whole(it) && Some(it.unfinished) == never;
@@ -134,8 +127,7 @@ impl Advice {
             .map(|it| may_be(&it) && !settings.iter().filter(may_be).any(|other| other.dominates(it)))
             .collect();
         settings.iter_mut().zip(front).for_each(|(it, on_front)| it.on_front = on_front);
-        let best = tried.iter().filter(|it| it.trials() == trials);
-        let best = best.filter(|it| it.setting.follows(rule));
+        let best = tried.iter().filter(|it| it.trials() == trials && it.setting.follows(rule));
         Self {
             scenario: plan.name.clone(),
             one_way: one_way(plan),
@@ -199,9 +191,9 @@ impl Advice {
 }
 
 impl OfSetting {
-    fn new(tried: &Tried, quiet: Duration, present: Option<&Tried>) -> Self {
+    fn new(tried: &Tried, plan: &Plan, present: Option<&Tried>, advised: Option<Setting>) -> Self {
         let times = tried.times();
-        let hours = quiet.nanos().max(1) as f64 / HOUR;
+        let hours = quiet_time(plan).nanos().max(1) as f64 / HOUR;
         let trials = tried.needless.len().max(1) as f64;
         let needless_interval = if tried.needless.iter().all(|times| *times == 0) {
             // The rule of three: with this rate the probability of seeing nothing is 5 %.
@@ -216,10 +208,10 @@ impl OfSetting {
         });
         Self {
             setting: tried.setting,
-            is_present: false,
-            follows_rule: false,
+            is_present: tried.setting == Setting::of(plan),
+            follows_rule: tried.setting.follows(thesis_rule(plan)),
             on_front: false,
-            is_advised: false,
+            is_advised: advised == Some(tried.setting),
             trials: tried.trials(),
             without_ns: tried.mean_time(),
             without_interval: Interval::of_mean(&times),

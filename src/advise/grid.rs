@@ -108,14 +108,11 @@ pub fn grid(plan: &Plan) -> Vec<Setting> {
     let by_rule = [rule.0, rule.1].map(Duration::nanos).into_iter().filter(|least| *least >= FINEST);
     for least in LEAST.iter().map(|times| round(unit.saturating_mul(*times) / 2)).chain(by_rule) {
         for spread in SPREADS {
+            let most = round(least.saturating_add((least / 2).saturating_mul(spread)));
             for part in HEARTBEATS {
-                all.push(Setting {
-                    least: Duration::from_nanos(least),
-                    most: Duration::from_nanos(round(
-                        least.saturating_add((least / 2).saturating_mul(spread)),
-                    )),
-                    heartbeat: Duration::from_nanos(round(least / part).max(1)),
-                });
+                let [least, most, heartbeat] =
+                    [least, most, round(least / part).max(1)].map(Duration::from_nanos);
+                all.push(Setting { least, most, heartbeat });
             }
         }
     }

@@ -38,14 +38,9 @@ pub fn other_options(plan: &Plan) -> Vec<Measure> {
 pub fn other_timers(plan: &Plan, calm: Option<Setting>) -> Vec<Measure> {
     valid(plan, |add| {
         timers(plan, add);
-        if let Some(Setting { least, most, heartbeat }) = calm {
-            add(
-                format!("election timeouts from {least} to {most} and a heartbeat every {heartbeat}"),
-                &|plan| {
-                    (plan.cluster.raft.election_timeout, plan.cluster.raft.heartbeat) =
-                        ((least, most), heartbeat);
-                },
-            );
+        if let Some(setting @ Setting { least, most, heartbeat }) = calm {
+            let name = format!("election timeouts from {least} to {most} and a heartbeat every {heartbeat}");
+            add(name, &|plan| *plan = setting.put(plan.clone()));
         }
     })
 }

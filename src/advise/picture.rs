@@ -9,10 +9,9 @@ use maud::{Markup, html};
 /// All settings by their two costs.
 pub(super) fn picture(advice: &Advice) -> Markup {
     let best = advice.by_rule();
-    // The important ones are drawn last, on top.
-    let order = |it: &&OfSetting| (it.is_present, it.on_front);
     let mut settings: Vec<&OfSetting> = advice.settings.iter().collect();
-    settings.sort_by_key(order);
+    // The important ones are drawn last, on top.
+    settings.sort_by_key(|it| (it.is_present, it.on_front));
     let dots: Vec<Dot> =
         settings.into_iter().map(|it| dot(it, best.is_some_and(|best| best.setting == it.setting))).collect();
     let front = match advice.front().len() {

@@ -129,17 +129,17 @@ impl Page<'_> {
                 (false, true) => TITLE,
                 (false, false) => FAINT,
             };
-            grid.styles.push((grid.rows.len(), 7, style));
-            grid.rows.push(vec![
+            let row = vec![
                 it.setting.heartbeat.to_string(),
                 timeout(it.setting),
                 short_mean(it.without_ns),
-                times(it.without_interval),
+                range(it.without_interval, short_mean),
                 rate(it.needless_per_hour),
-                rates(it),
+                range(it.needless_interval, rate),
                 count(it.trials),
                 marks(it, advice).join(", "),
-            ]);
+            ];
+            grid.push_styled(row, [(7, style)]);
         }
         if self.form.width < WIDE {
             // The interval stands in for the rate, and the seeds go.
@@ -161,15 +161,15 @@ const LEGEND: [&str; 2] = [
 
 /// The marks of a setting.
 fn marks(it: &OfSetting, advice: &Advice) -> Vec<String> {
-    let mut marks = vec![if it.on_front { "front" } else { "off" }.to_owned()];
     let flags = [
+        (it.on_front, "front"),
+        (!it.on_front, "off"),
         (it.is_present, "present"),
         (it.is_advised && advice.recommendation.is_none(), "advised"),
         (it.follows_rule, "rule"),
+        (advice.ruled_out.iter().any(|out| out.setting == it.setting), "ruled out"),
     ];
-    marks.extend(flags.iter().filter(|(is, _)| *is).map(|(_, mark)| (*mark).to_owned()));
-    let is_ruled_out = advice.ruled_out.iter().any(|out| out.setting == it.setting);
-    marks.extend(is_ruled_out.then(|| "ruled out".to_owned()));
+    let mut marks: Vec<String> = flags.iter().filter(|(is, _)| *is).map(|(_, mark)| (*mark).into()).collect();
     marks.extend((it.unfinished > 0).then(|| format!("{} never", count(it.unfinished))));
     marks
 }
@@ -212,9 +212,7 @@ fn ruled_out_text(advice: &Advice) -> Option<String> {
     let runs = counted(runs, "run");
     let present = match failed {
         0 => format!("In the whole scenario all {runs} pass with the present setting"),
-        _ => {
-            format!("In the whole scenario {} of {runs} fail with the present setting", count(failed))
-        }
+        _ => format!("In the whole scenario {} of {runs} fail with the present setting", count(failed)),
     };
     let advised = match (advice.advised(), failed) {
         (None, _) => "",
@@ -278,8 +276,8 @@ fn signed(value: f64) -> String {
     format!("{sign}{}", short_mean(value.abs()))
 }
 
-fn times(interval: Option<Interval>) -> String {
-    interval.map_or("–".into(), |it| format!("{}-{}", short_mean(it.low), short_mean(it.high)))
+fn range(interval: Option<Interval>, text: fn(f64) -> String) -> String {
+    interval.map_or("–".into(), |it| format!("{}-{}", text(it.low), text(it.high)))
 }
 
 /// A rate per hour.
@@ -289,8 +287,4 @@ pub(super) fn rate(value: f64) -> String {
         small if small < 9.995 => format!("{small:.2}"),
         more => count(more.round() as u64),
     }
-}
-
-fn rates(it: &OfSetting) -> String {
-    it.needless_interval.map_or("–".into(), |it| format!("{}-{}", rate(it.low), rate(it.high)))
 }
