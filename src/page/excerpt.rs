@@ -175,19 +175,12 @@ impl Excerpt {
     pub(super) fn finish(mut self, recorder: &mut Recorder) -> Extent {
         self.periods.retain(|(from, _)| *from <= self.end);
         let ids = Some(self.kept.keys().copied().collect());
-        let extent = Extent {
-            end: self.end,
-            periods: self.periods,
-            tallies: self.tallies.into_values().collect(),
-            ids,
-        };
+        let tallies = self.tallies.into_values().collect();
+        let extent = Extent { end: self.end, periods: self.periods, tallies, ids };
         for record in self.kept.into_values() {
             let id = extent.number(record.id).expect("it was kept");
-            recorder.observe(&Record {
-                id,
-                cause: record.cause.and_then(|cause| extent.number(cause)),
-                ..record
-            });
+            let cause = record.cause.and_then(|cause| extent.number(cause));
+            recorder.observe(&Record { id, cause, ..record });
         }
         extent
     }

@@ -10,21 +10,12 @@ const LEVEL: u8 = 8;
 pub(super) struct Streams(Vec<Vec<u8>>);
 
 impl Streams {
-    fn stream(&mut self, stream: usize) -> &mut Vec<u8> {
+    /// Appends a number to a stream.
+    pub(super) fn push(&mut self, stream: usize, number: u64) {
         if self.0.len() <= stream {
             self.0.resize(stream + 1, Vec::new());
         }
-        &mut self.0[stream]
-    }
-
-    /// Appends a number to a stream: seven bits a byte, the lowest first.
-    pub(super) fn push(&mut self, stream: usize, mut number: u64) {
-        let bytes = self.stream(stream);
-        while number >= 0x80 {
-            bytes.push(number as u8 | 0x80);
-            number >>= 7;
-        }
-        bytes.push(number as u8);
+        push_number(&mut self.0[stream], number);
     }
 
     /// Appends by how much a number differs from another one: small differences take few bits, whatever their sign.
@@ -35,15 +26,22 @@ impl Streams {
 
     /// All streams behind this text, each with its length before it, deflated, in letters that HTML takes as they are.
     pub(super) fn pack(&self, head: &str) -> String {
-        let mut all = Self::default();
         let mut whole = Vec::new();
         for bytes in std::iter::once(head.as_bytes()).chain(self.0.iter().map(Vec::as_slice)) {
-            all.push(0, bytes.len() as u64);
-            whole.append(all.stream(0));
+            push_number(&mut whole, bytes.len() as u64);
             whole.extend_from_slice(bytes);
         }
         base64(&compress_to_vec_zlib(&whole, LEVEL))
     }
+}
+
+/// Appends a number: seven bits a byte, the lowest first.
+fn push_number(bytes: &mut Vec<u8>, mut number: u64) {
+    while number >= 0x80 {
+        bytes.push(number as u8 | 0x80);
+        number >>= 7;
+    }
+    bytes.push(number as u8);
 }
 
 /// Bytes as text (RFC 4648, section 4).

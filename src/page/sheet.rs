@@ -5,7 +5,7 @@ use super::recorder::{KINDS, Recorder};
 use crate::report::{Lag, Report, html, with_other};
 use serde::Serialize;
 use squall_core::check::{Check, Verdict};
-use squall_core::ids::{NodeId, RecordId};
+use squall_core::ids::RecordId;
 use squall_core::plan::Plan;
 use squall_core::trace::Observer;
 
@@ -133,6 +133,7 @@ impl Sheet {
         } else {
             Extent::whole(end)
         };
+        let (least, most) = plan.cluster.raft.election_timeout;
         let head = Head {
             scenario: &report.scenario,
             about: &report.about,
@@ -147,10 +148,7 @@ impl Sheet {
             nodes: plan.cluster.nodes(),
             voters: plan.cluster.voters,
             clients: plan.clients.as_ref().map_or(0, |clients| clients.count),
-            election_timeout: (
-                plan.cluster.raft.election_timeout.0.nanos(),
-                plan.cluster.raft.election_timeout.1.nanos(),
-            ),
+            election_timeout: (least.nanos(), most.nanos()),
             record_kinds: KINDS,
             message_kinds: (0..=u8::MAX).map(name).collect(),
             texts: recorder.texts(),
@@ -165,10 +163,6 @@ impl Sheet {
         let title = lesson.map_or(report.scenario.as_str(), |lesson| lesson.title).to_owned();
         Self { title, packed: recorder.pack(&head) }
     }
-}
-
-fn numbers(nodes: impl Iterator<Item = NodeId>) -> Vec<u32> {
-    nodes.map(|node| node.0).collect()
 }
 
 fn reigns(report: &Report) -> Vec<Reign> {
@@ -196,7 +190,7 @@ fn faults(report: &Report) -> Vec<Fault<'_>> {
             action: fault.action.name(),
             noun: fault.action.noun(),
             strength: fault.strength.as_deref(),
-            nodes: numbers(fault.nodes.iter()),
+            nodes: fault.nodes.iter().map(|node| node.0).collect(),
             between: &fault.between,
             from: fault.from_ns?,
             to: fault.to_ns,
