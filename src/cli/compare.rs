@@ -5,7 +5,6 @@ use super::implementation::one_of_some;
 use super::inputs::{Scenario, lacking};
 use super::numbers::seeds;
 use super::options::{Form, Jobs, Printed};
-use super::run::FORMS;
 use super::{Failure, Output, Status};
 use crate::compare::{Cell, Comparison, OfRuns, OfScenario, Ran};
 use crate::report::batch::Lacking;
@@ -58,7 +57,7 @@ pub(super) fn compare(arguments: &Arguments, output: &Output) -> Result<Status, 
     // Squall's own Raft can express every scenario.
     let (scenarios, _) = Scenario::read_all(&arguments.files, Some(Implementation::Squall), output)?;
     if let Some(out) = &arguments.out {
-        output.files.writes_into("--out", out, FORMS.map(|form| format!("comparison.{form}")))?;
+        output.files.writes_into("--out", out, Form::FILES.map(|(form, _)| format!("comparison.{form}")))?;
     }
     runner::report_when_interrupted();
     arguments.out.as_deref().map_or(Ok(()), create_folder)?;

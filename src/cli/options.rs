@@ -69,6 +69,6 @@ impl Form {
         render: impl Fn(Self, &text::Form<'_>) -> String,
     ) -> Result<(), FileError> {
         let files = Self::FILES.map(|(extension, form)| (extension, render(form, &FILED)));
-        runner::write_together(folder, Path::new(name), &files)
+        runner::write_forms(folder, Path::new(name), &files)
     }
 }

@@ -9,14 +9,24 @@ use std::path::Path;
 const OPTIONAL: [&str; 2] = ["svg", "page.html"];
 
 /// Writes a report in several forms to a folder, each with its file extension. Old files are replaced only when all forms are complete.
+/// An old picture or page of that name is removed if the report has none.
 ///
 /// # Errors
 /// If one can't be written; then no old file is changed.
 pub fn write_together(folder: &Path, name: &Path, forms: &[(&str, String)]) -> Result<(), FileError> {
-    let path = |form: &str| folder.join(name).with_added_extension(form);
+    write_forms(folder, name, forms)?;
+    for form in OPTIONAL.into_iter().filter(|optional| forms.iter().all(|(form, _)| form != optional)) {
+        // There may be none; if it can't be removed nothing is worse than before.
+        let _ = std::fs::remove_file(folder.join(name).with_added_extension(form));
+    }
+    Ok(())
+}
+
+/// [`write_together`] for results that always have the same forms: it removes nothing.
+pub(crate) fn write_forms(folder: &Path, name: &Path, forms: &[(&str, String)]) -> Result<(), FileError> {
     let mut files = Vec::new();
     for (form, content) in forms {
-        let place = path(form);
+        let place = folder.join(name).with_added_extension(form);
         let mut file = NewFile::create(&place)?;
         let written = file.write_all(content.as_bytes()).and_then(|()| file.flush());
         written.map_err(|error| FileError {
@@ -25,12 +35,7 @@ pub fn write_together(folder: &Path, name: &Path, forms: &[(&str, String)]) -> R
         })?;
         files.push(file);
     }
-    files.into_iter().try_for_each(NewFile::commit)?;
-    for form in OPTIONAL.into_iter().filter(|optional| forms.iter().all(|(form, _)| form != optional)) {
-        // There may be none; if it can't be removed nothing is worse than before.
-        let _ = std::fs::remove_file(path(form));
-    }
-    Ok(())
+    files.into_iter().try_for_each(NewFile::commit)
 }
 
 #[cfg(test)]

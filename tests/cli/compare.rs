@@ -236,11 +236,14 @@ mod with_all {
         let folder = tempfile::tempdir().expect("a folder");
         let out = folder.path().join("compared");
         let name = out.to_str().expect("a plain name");
+        std::fs::create_dir(&out).expect("a folder");
+        std::fs::write(out.join("comparison.svg"), "the user's").expect("written");
         for (form, extension) in [("markdown", "md"), ("html", "html"), ("json", "json")] {
             let printed = compared(&[FILE, "--out", name, "--form", form]);
             let written = std::fs::read_to_string(out.join("comparison").with_extension(extension));
             assert_eq!(written.expect("a file"), printed, "{form}");
         }
         assert!(out.join("comparison.txt").is_file());
+        assert!(out.join("comparison.svg").is_file(), "it is no form of a comparison");
     }
 }
