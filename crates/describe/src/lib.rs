@@ -23,6 +23,7 @@
 //! - `flat` puts the fields of another struct beside the others. `skip` leaves out a field of the plan that the language doesn't have.
 //! - `is` names the plan's field where the language calls it otherwise, `form` describes a value for which the type's name says too little.
 //! - `#[describe("breaker", of = plan::Breaker)]` describes a type of the plan itself, with the same fields or variants.
+//!   With `non_exhaustive` such a struct is read by setting the fields of its default.
 //!
 //! Values are written as in a scenario: `example = (from: "40s")`.
 
@@ -221,6 +222,7 @@ fn range(arguments: &Arguments, ty: &str) -> (TokenStream, String, String) {
 /// How some fields are described, read and written.
 struct Described {
     entries: TokenStream,
+    /// For each field the expression that reads it.
     reading: Vec<TokenStream>,
     writing: Vec<TokenStream>,
 }
@@ -229,21 +231,21 @@ struct Described {
 fn describe_fields(fields: &[Field], entries: &TokenStream, is_of_plan: bool) -> Described {
     let (mut parts, mut reading, mut writing) = (Vec::new(), Vec::new(), Vec::new());
     let mut place = quote!(0);
-    for (number, Field { member, ty, arguments, .. }) in fields.iter().enumerate() {
+    for (number, field @ Field { ty, arguments, .. }) in fields.iter().enumerate() {
         let value = borrowed(ty, &format_ident!("value_{number}"), is_of_plan);
         if arguments.has("skip") {
-            reading.push(quote!(#member: ::core::default::Default::default()));
+            reading.push(quote!(::core::default::Default::default()));
         } else if arguments.has("flat") {
             let inner = quote!(<#ty as Group>::ENTRIES);
-            reading.push(quote!(#member: <#ty as Group>::read(fields.part(#place, #inner), reader).into()));
+            reading.push(quote!(<#ty as Group>::read(&fields.part(#place, #inner), reader).into()));
             writing.push(quote!(written.extend(Group::write(#value, names));));
             place = quote!(#place + #inner.len());
             parts.push(inner);
         } else {
-            reading.push(quote!(#member: reader.field::<#ty>(fields, #place).into()));
+            reading.push(quote!(reader.field::<#ty>(fields, #place).into()));
             writing.push(quote!((#entries)[#place].write(Shape::write(#value, names), &mut written);));
             place = quote!(#place + 1);
-            let entry = fields[number].entry();
+            let entry = field.entry();
             parts.push(quote!(&[#entry]));
         }
     }
@@ -265,9 +267,7 @@ fn described(arguments: &Arguments, item: DeriveInput) -> syn::Result<TokenStrea
     };
     let target = arguments.get("of").cloned().unwrap_or(quote!(#ident));
     let implementation = match &item.data {
-        Data::Struct(data) => {
-            describe_struct(&name, &about, &target, &fields(&data.fields)?, arguments.has("of"))
-        }
+        Data::Struct(data) => describe_struct(&name, &about, &target, &fields(&data.fields)?, arguments),
         Data::Enum(data) => describe_enum(&name, &about, &target, data, arguments.has("of"))?,
         Data::Union(_) => return Err(syn::Error::new_spanned(&item, "the language has no unions")),
     };
@@ -306,19 +306,23 @@ fn describe_struct(
     about: &str,
     target: &TokenStream,
     fields: &[Field],
-    is_of_plan: bool,
+    arguments: &Arguments,
 ) -> TokenStream {
+    let is_of_plan = arguments.has("of");
     let Described { entries, reading, writing } = describe_fields(fields, &quote!(Self::ENTRIES), is_of_plan);
-    let read = fields.iter().enumerate().filter(|(_, field)| !field.arguments.has("skip"));
-    let (members, values): (Vec<_>, Vec<_>) =
-        read.map(|(number, field)| (&field.member, format_ident!("value_{number}"))).unzip();
+    let members: Vec<_> = fields.iter().map(|field| &field.member).collect();
+    let values = (0..fields.len()).map(|number| format_ident!("value_{number}"));
+    let read = match arguments.has("non_exhaustive") {
+        true => quote!(let mut read = Self::default(); #(read.#members = #reading;)* read),
+        false => quote!(Self { #(#members: #reading),* }),
+    };
     let list = format!("list of {name}");
     quote! {
         const SECTION: Section = Section::new(#name, Kind::Struct, #about, <#target as Group>::ENTRIES);
         impl Group for #target {
             const ENTRIES: &'static [Entry] = #entries;
-            fn read(fields: Fields<'_, '_>, reader: &mut Reader<'_>) -> Self {
-                Self { #(#reading),* }
+            fn read(fields: &Fields<'_>, reader: &mut Reader<'_>) -> Self {
+                #read
             }
             fn write(&self, names: &Names<'_>) -> Vec<(&'static str, Text)> {
                 let Self { #(#members: #values,)* .. } = self;
@@ -332,10 +336,10 @@ fn describe_struct(
             const LIST: &'static str = #list;
             const SECTION: Option<&'static Section> = Some(&SECTION);
             fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
-                reader.fields(value, <Self as Group>::ENTRIES, <Self as Group>::read)
+                Some(Group::read(&reader.fields(value, <Self as Group>::ENTRIES)?, reader))
             }
             fn stand_in() -> Self {
-                Reader::without_text(<Self as Group>::ENTRIES, <Self as Group>::read)
+                Group::read(&Fields::left_out(<Self as Group>::ENTRIES), &mut Reader::without_text())
             }
             fn write(&self, names: &Names<'_>) -> Text {
                 Text::fields("", Group::write(self, names))
@@ -375,7 +379,10 @@ fn describe_variant(number: usize, variant: &syn::Variant, is_of_plan: bool) -> 
             const #section: Section = Section::new(#word, Kind::Struct, #about, #own);
         };
         inner = quote!(Some(&#section));
-        reading = quote!(reader.fields(value, #own, |fields, reader| Self::#ident { #(#read),* })?);
+        reading = quote!({
+            let fields = &reader.fields(value, #own)?;
+            Self::#ident { #(#members: #read),* }
+        });
         writing = quote!({ let mut written = Vec::new(); #(#write)* Text::fields(#word, written) });
         inside = fields.iter().map(|field| field.name.clone()).collect();
     } else if count > 0 {
@@ -385,7 +392,7 @@ fn describe_variant(number: usize, variant: &syn::Variant, is_of_plan: bool) -> 
         }
         reading = quote!({
             let items = reader.items(value, #count)?;
-            Self::#ident { #(#members: reader.item::<#types>(&items[#places])?.into()),* }
+            Self::#ident { #(#members: <#types as Shape>::read(&items[#places], reader)?.into()),* }
         });
         let written = types.iter().zip(&values).map(|(ty, value)| borrowed(ty, value, is_of_plan));
         writing = quote!(Text::items(#word, vec![#(Shape::write(#written, names)),*]));

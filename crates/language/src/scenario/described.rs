@@ -15,7 +15,7 @@ pub(super) trait Shape: Sized {
     const PAIR: &'static str = "";
     /// Its fields or variants; none for plain values.
     const SECTION: Option<&'static Section> = None;
-    /// Whether a field of this type may be left out.
+    /// Whether a field of this type may be left out. If so, it means the stand-in.
     const IF_LEFT_OUT: Default = Default::Required;
 
     /// Reads a value. None if that is impossible; the reason is noted.
@@ -23,11 +23,6 @@ pub(super) trait Shape: Sized {
 
     /// A valid value, with which reading goes on where there is none.
     fn stand_in() -> Self;
-
-    /// What a field of this type means if it is left out.
-    fn left_out() -> Option<Self> {
-        None
-    }
 
     /// As scenarios write it.
     fn write(&self, names: &Names<'_>) -> Text;
@@ -39,7 +34,7 @@ pub(super) trait Group: Sized {
     const ENTRIES: &'static [Entry];
 
     /// Reads them; of a field that can't be read, a stand-in.
-    fn read(fields: Fields<'_, '_>, reader: &mut Reader<'_>) -> Self;
+    fn read(fields: &Fields<'_>, reader: &mut Reader<'_>) -> Self;
 
     /// The fields as scenarios write them, without those that say nothing.
     fn write(&self, names: &Names<'_>) -> Vec<(&'static str, Text)>;

@@ -4,8 +4,7 @@ use super::described::{Default, Names, Reader, Section, Shape, Text, Value};
 use super::document::Content;
 use crate::adapters;
 use squall_core::ids::{Index, NodeId, NodeSet, Term};
-use squall_core::plan::Between;
-use squall_core::plan::Guest;
+use squall_core::plan::{Between, Guest};
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
 use std::num::{NonZeroU32, NonZeroU64};
@@ -163,7 +162,11 @@ impl Shape for Rate {
             }
             return Some(rate);
         }
-        let (message, help) = no_rate(number);
+        let message = format!("a rate is a number from 0 to 1, not {number}");
+        let help = match number > 1.0 && number <= 100.0 {
+            true => rate_of_percent(number),
+            false => "for one in a hundred write 0.01".to_string(),
+        };
         reader.notes.error_at(value.place.clone(), message, help);
         Some(if number > 1.0 { Self::ONE } else { Self::ZERO })
     }
@@ -177,15 +180,7 @@ impl Shape for Rate {
     }
 }
 
-/// What is wrong with a number that is no rate, and how a rate is written: perhaps percent were meant.
-pub(super) fn no_rate(number: f64) -> (String, String) {
-    let message = format!("a rate is a number from 0 to 1, not {number}");
-    match number {
-        percent if percent > 1.0 && percent <= 100.0 => (message, rate_of_percent(percent)),
-        _ => (message, "for one in a hundred write 0.01".to_string()),
-    }
-}
-
+/// The help for a rate that was written in percent.
 pub(super) fn rate_of_percent(percent: f64) -> String {
     // A division would show the digits that binary adds.
     format!("for {percent} percent write {}", (percent * 1e10).round() / 1e12)
@@ -349,10 +344,6 @@ impl<T: Shape> Shape for Option<T> {
 
     fn stand_in() -> Self {
         None
-    }
-
-    fn left_out() -> Option<Self> {
-        Some(None)
     }
 
     fn write(&self, names: &Names<'_>) -> Text {

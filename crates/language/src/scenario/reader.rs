@@ -2,17 +2,15 @@
 //!
 //! A mistake doesn't end the reading: a stand-in takes the value's place, and the next mistake is found as well.
 //!
-//! Generic functions here are compiled for more than a hundred types, so they leave the messages to functions that are not generic.
+//! Generic functions here are compiled for more than a hundred types, so they leave the work to functions that are not generic.
 
 use super::described::Shape;
 use super::document::{Content, Document, Value};
 use super::nearest::nearest;
 use super::notes::Notes;
-use super::path::Step;
 use super::problem::excerpt;
 use super::suggest::{candidates, for_single_nodes, meant, whom};
-use super::vocabulary::{Entry, Language, Rules, Section, homes, in_words};
-use std::cell::OnceCell;
+use super::vocabulary::{self, Entry, Language, Rules, Section, homes, in_words};
 use std::collections::BTreeMap;
 use std::fmt::Display;
 use std::ops::Range;
@@ -26,133 +24,106 @@ pub(super) struct Reader<'t> {
     document: &'t Document<'t>,
     /// The field or variant whose value is being read.
     pub(super) entry: &'static Entry,
-    references: OnceCell<References>,
+    pub(super) references: References<'t>,
 }
 
-/// The names that can be referred to, each with its index.
+/// The names that a file defines, whether they have been read or not, each with its index.
 #[derive(Debug, Default)]
-pub(super) struct References {
+pub(super) struct References<'t> {
     /// The faults that have an id.
-    pub(super) ids: BTreeMap<String, u32>,
+    pub(super) ids: BTreeMap<&'t str, usize>,
     /// The names for targets.
-    pub(super) names: BTreeMap<String, u32>,
+    pub(super) names: BTreeMap<&'t str, usize>,
     /// Whether one of them can't be read, so that any unknown one may be meant.
     pub(super) are_in_part: bool,
 }
 
-/// The values of a struct's fields.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Fields<'v, 't> {
-    /// The struct itself.
-    pub(super) around: &'v Value<'t>,
-    entries: &'static [Entry],
-    /// One for each entry; none where the field is left out.
-    values: &'v [Option<&'v Value<'t>>],
+impl<'t> References<'t> {
+    fn new(file: &'t Value<'t>) -> Self {
+        let mut references = Self::default();
+        let names = file.field("names");
+        references.are_in_part = names.is_some_and(|names| !matches!(names.content, Content::Curly(_)));
+        for (place, name) in names.map_or(&[][..], Value::items).iter().enumerate() {
+            references.names.entry(name.key.as_deref().unwrap_or_default()).or_insert(place);
+        }
+        for (place, fault) in file.field("faults").map_or(&[][..], Value::items).iter().enumerate() {
+            match fault.field("id").map(|id| &id.content) {
+                Some(Content::Text(id)) => {
+                    references.ids.entry(id).or_insert(place);
+                }
+                id => references.are_in_part |= id.is_some(),
+            }
+        }
+        references
+    }
 }
 
-impl Fields<'_, '_> {
-    /// The fields from this one on that another struct has.
-    pub(super) fn part(self, start: usize, entries: &'static [Entry]) -> Self {
-        Self { entries, values: &self.values[start..start + entries.len()], ..self }
+/// A struct of which nothing is written.
+static NOTHING: LazyLock<Document<'static>> = LazyLock::new(|| Document::new("()"));
+
+/// The values of a struct's fields.
+#[derive(Debug)]
+pub(super) struct Fields<'v> {
+    /// The struct itself.
+    pub(super) around: &'v Value<'v>,
+    entries: &'static [Entry],
+    /// One for each entry; none where the field is left out.
+    values: Vec<Option<&'v Value<'v>>>,
+}
+
+impl Fields<'_> {
+    /// These fields, of which none is written.
+    pub(super) fn left_out(entries: &'static [Entry]) -> Self {
+        Self { around: &NOTHING.root, entries, values: vec![None; entries.len()] }
     }
 
-    pub(super) fn has(self, name: &str) -> bool {
-        self.entries.iter().any(|entry| entry.name == name)
+    /// The fields from this one on that another struct has.
+    pub(super) fn part(&self, start: usize, entries: &'static [Entry]) -> Self {
+        Self { around: self.around, entries, values: self.values[start..start + entries.len()].to_vec() }
+    }
+
+    pub(super) fn has(&self, name: &str) -> bool {
+        position(self.entries, name).is_some()
     }
 
     /// Where the value of this field stands; of one that is left out the struct's place.
-    pub(super) fn place(self, name: &str) -> Range<usize> {
-        let place = self.entries.iter().position(|entry| entry.name == name);
-        place.and_then(|place| self.values[place]).unwrap_or(self.around).place.clone()
+    pub(super) fn place(&self, name: &str) -> Range<usize> {
+        position(self.entries, name).and_then(|place| self.values[place]).unwrap_or(self.around).place.clone()
     }
 
     /// The names of those that are written.
-    pub(super) fn written(self) -> impl Iterator<Item = &'static str> {
-        self.entries.iter().zip(self.values).filter(|(_, value)| value.is_some()).map(|(entry, _)| entry.name)
+    pub(super) fn written(&self) -> Vec<&'static str> {
+        let written = self.entries.iter().zip(&self.values).filter(|(_, value)| value.is_some());
+        written.map(|(entry, _)| entry.name).collect()
     }
 }
 
 impl<'t> Reader<'t> {
     pub(super) fn new(document: &'t Document<'t>, language: Language) -> Self {
-        let (notes, references) = (Notes::new(document), OnceCell::new());
+        let (notes, references) = (Notes::new(document), References::new(&document.root));
         Self { notes, language, document, entry: &Entry::NONE, references }
     }
 
-    /// What the file defines, whether it has been read or not.
-    pub(super) fn references(&self) -> &References {
-        self.references.get_or_init(|| {
-            let mut references = References::default();
-            let names = self.document.value(&[Step::Field("names")]);
-            references.are_in_part = names.is_some_and(|names| !matches!(names.content, Content::Curly(_)));
-            for (name, place) in names.map_or(&[][..], Value::items).iter().zip(0..) {
-                references.names.entry(name.key.clone().unwrap_or_default().into_owned()).or_insert(place);
-            }
-            let faults = self.document.value(&[Step::Field("faults")]);
-            for (fault, place) in faults.map_or(&[][..], Value::items).iter().zip(0..) {
-                match fault.field("id").map(|id| &id.content) {
-                    Some(Content::Text(id)) => {
-                        references.ids.entry(id.to_string()).or_insert(place);
-                    }
-                    id => references.are_in_part |= id.is_some(),
-                }
-            }
-            references
-        })
+    /// A reader for [`Fields::left_out`].
+    pub(super) fn without_text() -> Self {
+        Self::new(&NOTHING, Language::Scenario)
     }
 
-    /// Reads the text of a default, which is right.
-    fn read_default<T: Shape>(text: &str, entry: &'static Entry) -> Option<T> {
-        let document = Document::new(text);
-        let mut reader = Reader { entry, ..Reader::new(&document, Language::Scenario) };
-        T::read(&document.root, &mut reader)
-    }
-
-    /// A struct of which nothing is written.
-    pub(super) fn without_text<T>(
-        entries: &'static [Entry],
-        read: impl FnOnce(Fields<'_, '_>, &mut Reader<'_>) -> T,
-    ) -> T {
-        static NOTHING: LazyLock<Document<'static>> = LazyLock::new(|| Document::new("()"));
-        let values = vec![None; entries.len()];
-        let fields = Fields { around: &NOTHING.root, entries, values: &values };
-        read(fields, &mut Reader::new(&NOTHING, Language::Scenario))
-    }
-
-    /// Reads a struct, of which these are all fields.
-    pub(super) fn fields<T>(
+    /// Finds the value of each field of a struct, which may have needless parentheses.
+    pub(super) fn fields<'v>(
         &mut self,
-        value: &Value<'_>,
+        value: &'v Value<'v>,
         entries: &'static [Entry],
-        read: impl FnOnce(Fields<'_, '_>, &mut Self) -> T,
-    ) -> Option<T> {
-        let (around, values) = self.values_by_field(value, entries)?;
-        Some(read(Fields { around, entries, values: &values }, self))
-    }
-
-    /// A struct without needless parentheses, and the value of each of its fields.
-    fn values_by_field<'v, 'u>(
-        &mut self,
-        value: &'v Value<'u>,
-        entries: &'static [Entry],
-    ) -> Option<(&'v Value<'u>, Vec<Option<&'v Value<'u>>>)> {
+    ) -> Option<Fields<'v>> {
         let Content::Round(items) = &value.content else {
-            let found = match value.content {
-                Content::Square(_) => "; `[` begins a list",
-                Content::Curly(_) => "; `{` begins a map of names",
-                _ => "",
-            };
-            self.mistake(
-                value.place.clone(),
-                format!("an opening `(` has to stand here{found}"),
-                self.example(),
-            );
+            self.mistake(value.place.clone(), no_opening(value), self.example());
             return None;
         };
         if let Some(inner) = value
             .wrapped()
             .filter(|inner| matches!(inner.content, Content::Round(_)) && inner.word.is_empty())
         {
-            return self.values_by_field(inner, entries);
+            return self.fields(inner, entries);
         }
         if let Some(unnamed) = items.iter().find(|item| item.key.is_none())
             && self.notes.is_complete(&value.place)
@@ -167,7 +138,7 @@ impl<'t> Reader<'t> {
                 let help = format!("write it without quotes: `{key}: ..`");
                 self.mistake(item.key_place.clone(), "the name of a field stands without quotes", help);
             }
-            let named = |name: &str| entries.iter().position(|entry| entry.name == name);
+            let named = |name: &str| position(entries, name);
             let place = named(key).or_else(|| named(self.unknown_field(value, item, entries)?));
             let Some(place) = place else { continue };
             if values[place].is_none() {
@@ -177,48 +148,38 @@ impl<'t> Reader<'t> {
                 self.mistake(item.key_place.clone(), message, "remove one of the two");
             }
         }
-        Some((value, values))
+        Some(Fields { around: value, entries, values })
     }
 
     /// Reads the field at this place of a struct. If it is left out or can't be read, something else takes its place.
-    pub(super) fn field<T: Shape>(&mut self, fields: Fields<'_, '_>, place: usize) -> T {
-        let entry = &fields.entries[place];
-        let read = match fields.values[place] {
-            Some(value) if self.is_wrongly_per_node(value, entry) => None,
-            Some(value) => {
-                let around = std::mem::replace(&mut self.entry, entry);
-                let read = T::read(value, self);
-                self.entry = around;
-                read
-            }
-            None => {
-                let left_out = match entry.rules.left_out {
-                    "" => T::left_out(),
-                    text => Self::read_default(text, entry),
-                };
-                if left_out.is_none() {
-                    self.missing_field(fields.around, entry);
-                }
-                left_out
-            }
-        };
+    pub(super) fn field<T: Shape>(&mut self, fields: &Fields<'_>, place: usize) -> T {
+        let mut read = None;
+        self.visit_field(fields, place, &mut |value, reader| read = T::read(value, reader));
         read.unwrap_or_else(T::stand_in)
     }
 
-    /// Whether a field that all nodes share has a value for each node. Notes it if so.
-    fn is_wrongly_per_node(&mut self, value: &Value<'_>, entry: &Entry) -> bool {
-        if matches!(value.word, "Each" | "PerNode")
-            && let Some(help) = self.single_nodes(entry.name)
-        {
-            self.mistake(value.place.clone(), format!("`{}` is one value for all nodes", entry.name), help);
-            return true;
-        }
-        false
-    }
-
-    /// Notes that a struct lacks a field.
-    fn missing_field(&mut self, around: &Value<'_>, entry: &Entry) {
-        if self.notes.is_complete(&around.place) {
+    /// Calls `read` with the value of a field, or with its default. Notes a required field that is left out.
+    fn visit_field(
+        &mut self,
+        fields: &Fields<'_>,
+        place: usize,
+        read: &mut dyn FnMut(&Value<'_>, &mut Reader<'_>),
+    ) {
+        let (entry, around) = (&fields.entries[place], fields.around);
+        if let Some(value) = fields.values[place] {
+            if matches!(value.word, "Each" | "PerNode")
+                && let Some(help) = self.single_nodes(entry.name)
+            {
+                let message = format!("`{}` is one value for all nodes", entry.name);
+                return self.mistake(value.place.clone(), message, help);
+            }
+            let outer = std::mem::replace(&mut self.entry, entry);
+            read(value, self);
+            self.entry = outer;
+        } else if !entry.rules.left_out.is_empty() {
+            let default = Document::new(entry.rules.left_out);
+            read(&default.root, &mut Reader { entry, ..Reader::new(&default, Language::Scenario) });
+        } else if entry.default == vocabulary::Default::Required && self.notes.is_complete(&around.place) {
             let message = format!("`{}` is missing in {}", entry.name, self.name_of(around));
             self.mistake(around.head(), message, format!("add `{}`", entry.written()));
         }
@@ -231,37 +192,35 @@ impl<'t> Reader<'t> {
         section: &'static Section,
         read: impl FnOnce(usize, &mut Self) -> Option<T>,
     ) -> Option<T> {
-        let Some(number) = section.entries.iter().position(|entry| entry.name == value.word) else {
+        let number = self.variant_number(value, section)?;
+        let outer = std::mem::replace(&mut self.entry, &section.entries[number]);
+        let read = read(number, self);
+        self.entry = outer;
+        read
+    }
+
+    /// The number of the variant that a value is, if it has the brackets that this needs.
+    fn variant_number(&mut self, value: &Value<'_>, section: &'static Section) -> Option<usize> {
+        let Some(number) = position(section.entries, value.word) else {
             self.unknown_variant(value, section);
             return None;
         };
         let entry = &section.entries[number];
-        let around = std::mem::replace(&mut self.entry, entry);
-        let read = match (&value.content, entry.form == entry.name) {
-            (Content::Word, false) => {
-                let message = format!("`{}` needs values in `(` and `)`", entry.name);
-                self.mistake(value.place.clone(), message, self.example());
-                None
-            }
-            (Content::Word, true) | (Content::Round(_), false) => read(number, self),
-            (Content::Round(_), true) => {
-                self.mistake(
-                    value.place.clone(),
-                    format!("`{}` takes no values", entry.name),
-                    self.example(),
-                );
-                None
-            }
-            _ => self.fields(value, &[], |_, _| None).flatten(),
+        let has_values = entry.form != entry.name;
+        let message = match (&value.content, has_values) {
+            (Content::Word, false) | (Content::Round(_), true) => return Some(number),
+            (Content::Word, true) => format!("`{}` needs values in `(` and `)`", entry.name),
+            (Content::Round(_), false) => format!("`{}` takes no values", entry.name),
+            _ => no_opening(value),
         };
-        self.entry = around;
-        read
+        self.mistake(value.place.clone(), message, entry.help());
+        None
     }
 
     /// The `count` unnamed values of a variant or a tuple.
     pub(super) fn items<'v, 'u>(&mut self, value: &'v Value<'u>, count: usize) -> Option<&'v [Value<'u>]> {
         let Content::Round(items) = &value.content else {
-            self.mistake(value.place.clone(), "an opening `(` has to stand here", self.example());
+            self.expected("an opening `(`", value);
             return None;
         };
         let first_named = items.iter().position(|item| item.key.is_some());
@@ -282,11 +241,6 @@ impl<'t> Reader<'t> {
         None
     }
 
-    /// Reads a value of a variant, a tuple or a list.
-    pub(super) fn item<T: Shape>(&mut self, value: &Value<'_>) -> Option<T> {
-        T::read(value, self)
-    }
-
     /// Notes a value that can't be read.
     pub(super) fn mistake(
         &mut self,
@@ -304,7 +258,7 @@ impl<'t> Reader<'t> {
 
     /// How to write the field or variant whose value is being read.
     pub(super) fn example(&self) -> String {
-        format!("write it like this: `{}`", self.entry.written())
+        self.entry.help()
     }
 
     /// Notes a number or a time that is out of its field's range. The nearest one that is allowed.
@@ -375,7 +329,7 @@ impl<'t> Reader<'t> {
         entries: &'static [Entry],
     ) -> Option<&'static str> {
         let found = item.key.as_deref().unwrap_or_default();
-        let names: Vec<&'static str> = entries.iter().map(|entry| entry.name).collect();
+        let names = names(entries);
         let is_fault = self.entry.rules.is_variant;
         let message = format!("unknown field `{}` in {}", excerpt(found), self.name_of(around));
         let meant = meant(found, &names, is_fault);
@@ -401,10 +355,9 @@ impl<'t> Reader<'t> {
     /// Notes a value that stands among fields without the name of one.
     fn value_without_name(&mut self, around: &Value<'_>, item: &Value<'_>, entries: &[Entry]) {
         let found = excerpt(self.document_text(item));
-        let names: Vec<&str> = entries.iter().map(|entry| entry.name).collect();
         let is_target = <squall_core::plan::Target as Shape>::SECTION
-            .is_some_and(|section| section.entries.iter().any(|entry| entry.name == item.word));
-        let help = match whom(&names).filter(|_| is_target) {
+            .is_some_and(|section| position(section.entries, item.word).is_some());
+        let help = match whom(&names(entries)).filter(|_| is_target) {
             Some(field) => format!("to name these nodes write `{field}: {found}`"),
             None => self.example(),
         };
@@ -415,11 +368,10 @@ impl<'t> Reader<'t> {
     /// Notes a variant that doesn't exist, or something else where one has to be.
     fn unknown_variant(&mut self, value: &Value<'_>, section: &'static Section) {
         let name = in_words(section.name);
-        let names: Vec<&str> = section.entries.iter().map(|entry| entry.name).collect();
+        let names = names(section.entries);
         if value.word.starts_with(char::is_alphabetic) {
-            let place = value.place.start..value.place.start + value.word.len();
             let message = format!("unknown {name} `{}`", excerpt(value.word));
-            return self.mistake(place, message, candidates(value.word, &names, false));
+            return self.mistake(value.head(), message, candidates(value.word, &names, false));
         }
         let article = if name.starts_with(['a', 'e', 'i', 'o']) { "an" } else { "a" };
         let help = match &value.content {
@@ -438,6 +390,24 @@ impl<'t> Reader<'t> {
         };
         self.mistake(value.place.clone(), format!("{article} {name} has to stand here"), help);
     }
+}
+
+fn position(entries: &[Entry], name: &str) -> Option<usize> {
+    entries.iter().position(|entry| entry.name == name)
+}
+
+fn names(entries: &[Entry]) -> Vec<&'static str> {
+    entries.iter().map(|entry| entry.name).collect()
+}
+
+/// The message for a value that has no round brackets around its fields.
+fn no_opening(value: &Value<'_>) -> String {
+    let found = match value.content {
+        Content::Square(_) => "; `[` begins a list",
+        Content::Curly(_) => "; `{` begins a map of names",
+        _ => "",
+    };
+    format!("an opening `(` has to stand here{found}")
 }
 
 /// The range of a field, in a sentence: `from 1 to 5`.

@@ -71,7 +71,7 @@ fn cluster(cluster: &plan::Cluster, extras: &Extras) -> Cluster {
         first_leader: cluster.first_leader,
         priorities: cluster.priorities.clone(),
         logs: cluster.logs.clone(),
-        raft: Raft::new(cluster.raft.clone(), extras.raft),
+        raft: Raft { options: cluster.raft.clone(), variations: extras.raft },
         nodes: extras.nodes.iter().map(|(node, own)| Node::new(*node, own)).collect(),
         clock: Some(Clock { drift: cluster.drifts_ppm.clone() }).filter(|clock| !clock.drift.is_empty()),
         host: Some(cluster.cpu).filter(|cpu| *cpu != Cpu::FREE),

@@ -19,7 +19,7 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
     let (cluster, path) = (&scenario.cluster, Path::Root.field("cluster"));
     let mut extras = Extras::default();
     extras.nodes = overrides(&path.field("nodes"), cluster, notes);
-    extras.raft = cluster.raft.variations();
+    extras.raft = cluster.raft.variations;
     extras.serial_calls = cluster.rpc.serial;
     extras.torn_when_full = cluster.disk.torn_when_full;
     extras.refuse_torn_tail = cluster.disk.refuse_torn_tail;

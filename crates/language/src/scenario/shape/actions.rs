@@ -416,20 +416,8 @@ enum Change {
 }
 
 /// By how many nanoseconds wall clocks are ahead.
-#[derive(Clone, Copy)]
 struct Ahead(i64);
-
-impl From<Ahead> for i64 {
-    fn from(ahead: Ahead) -> Self {
-        ahead.0
-    }
-}
-
-impl From<i64> for Ahead {
-    fn from(nanos: i64) -> Self {
-        Self(nanos)
-    }
-}
+wraps!(Ahead, i64);
 
 /// Where wall clocks are put.
 #[describe]
@@ -445,10 +433,10 @@ struct Put {
 impl Group for Ahead {
     const ENTRIES: &'static [Entry] = Put::ENTRIES;
 
-    fn read(fields: Fields<'_, '_>, reader: &mut Reader<'_>) -> Self {
+    fn read(fields: &Fields<'_>, reader: &mut Reader<'_>) -> Self {
         let nanos = |time: Duration| i64::try_from(time.nanos()).unwrap_or(i64::MAX);
         let put = <Put as Group>::read(fields, reader);
-        let (message, help) = match (put.ahead, put.back, fields.written().next()) {
+        let (message, help) = match (put.ahead, put.back, fields.written().first()) {
             (Some(ahead), None, _) => return Self(nanos(ahead)),
             (None, Some(back), _) => return Self(-nanos(back)),
             // What is written can't be read.

@@ -194,11 +194,12 @@ pub(in crate::scenario) fn shares(weights: [f64; 3]) -> plan::Mix {
     let sum: f64 = weights.iter().sum();
     let exact = weights.map(|weight| weight / sum * WHOLE);
     let mut parts = exact.map(|part| part as u64);
-    let mut order = [0, 1, 2];
-    order.sort_by(|&a, &b| exact[b].fract().total_cmp(&exact[a].fract()));
+    let mut remainders = exact.map(f64::fract);
     let missing = (1_u64 << 32).saturating_sub(parts.iter().sum());
-    for &i in order.iter().take(missing as usize) {
-        parts[i] += 1;
+    for _ in 0..missing.min(3) {
+        let largest = (1..3).fold(0, |best, i| if remainders[i] > remainders[best] { i } else { best });
+        parts[largest] += 1;
+        remainders[largest] = -1.0;
     }
     plan::Mix { put: parts[0], get: parts[1], cas: parts[2] }
 }

@@ -45,25 +45,13 @@ struct Begins {
 }
 
 /// When drawn faults begin, which two fields say together.
-#[derive(Clone)]
 struct Beginning(StartRanges);
-
-impl From<Beginning> for StartRanges {
-    fn from(it: Beginning) -> Self {
-        it.0
-    }
-}
-
-impl From<StartRanges> for Beginning {
-    fn from(start: StartRanges) -> Self {
-        Self(start)
-    }
-}
+wraps!(Beginning, StartRanges);
 
 impl Group for Beginning {
     const ENTRIES: &'static [Entry] = Begins::ENTRIES;
 
-    fn read(fields: Fields<'_, '_>, reader: &mut Reader<'_>) -> Self {
+    fn read(fields: &Fields<'_>, reader: &mut Reader<'_>) -> Self {
         let Begins { at, elected, after } = <Begins as Group>::read(fields, reader);
         if elected.is_none() && after.is_some() {
             let help = "say after which election: `elected: (1, 10)`";
@@ -75,7 +63,7 @@ impl Group for Beginning {
                 let message = "faults begin `at` a time or after an election, not both";
                 reader.notes.error_at(fields.place("elected"), message, "remove one of the two");
             }
-            (None, None) if fields.written().next().is_none() => {
+            (None, None) if fields.written().is_empty() => {
                 let help = "add times, `at: (\"1s\", \"10s\")`, or elections, `elected: (1, 10)`";
                 reader.notes.error_at(fields.around.place.clone(), "these faults have no beginning", help);
             }

@@ -239,20 +239,8 @@ enum Expected {
 }
 
 /// How much service has to return.
-#[derive(Clone)]
 struct Restored(Option<Goodput>);
-
-impl From<Restored> for Option<Goodput> {
-    fn from(it: Restored) -> Self {
-        it.0
-    }
-}
-
-impl From<Option<Goodput>> for Restored {
-    fn from(goodput: Option<Goodput>) -> Self {
-        Self(goodput)
-    }
-}
+wraps!(Restored, Option<Goodput>);
 
 /// How much service has to return.
 #[describe]
@@ -268,7 +256,7 @@ struct Compared {
 impl Group for Restored {
     const ENTRIES: &'static [Entry] = Compared::ENTRIES;
 
-    fn read(fields: Fields<'_, '_>, reader: &mut Reader<'_>) -> Self {
+    fn read(fields: &Fields<'_>, reader: &mut Reader<'_>) -> Self {
         let Compared { to, before } = <Compared as Group>::read(fields, reader);
         if to.is_none() && before.is_some() {
             let help = "say how much of it has to return: `to: 0.9`";

@@ -66,7 +66,7 @@ pub(in crate::scenario) struct Ending(pub End);
 impl Group for Beginning {
     const ENTRIES: &'static [Entry] = Begins::ENTRIES;
 
-    fn read(fields: Fields<'_, '_>, reader: &mut Reader<'_>) -> Self {
+    fn read(fields: &Fields<'_>, reader: &mut Reader<'_>) -> Self {
         let Begins { at, when, after } = <Begins as Group>::read(fields, reader);
         if let (None, Some(after)) = (when, after) {
             let help = match at {
@@ -84,7 +84,7 @@ impl Group for Beginning {
                 let help = "remove one of the two; `after` is how long after `when` it begins";
                 reader.mistake(fields.place("when"), "a fault begins by `at` or by `when`, not both", help);
             }
-            (None, None) if fields.written().next().is_none() => {
+            (None, None) if fields.written().is_empty() => {
                 let help = "add a time, `at: \"5s\"`, or what it waits for, `when: Elected(1)`";
                 reader.mistake(fields.around.place.clone(), "this fault has no beginning", help);
             }
@@ -112,7 +112,7 @@ impl Group for Beginning {
 impl Group for Ending {
     const ENTRIES: &'static [Entry] = Ends::ENTRIES;
 
-    fn read(fields: Fields<'_, '_>, reader: &mut Reader<'_>) -> Self {
+    fn read(fields: &Fields<'_>, reader: &mut Reader<'_>) -> Self {
         Self(match <Ends as Group>::read(fields, reader) {
             Ends { until: Some(_), r#for: Some(_), .. } => {
                 let help = "remove one of the two";

@@ -6,6 +6,7 @@ use squall_describe::describe;
 
 /// The ways to name links that all faults have.
 #[describe]
+#[derive(Default)]
 struct Ways {
     /// All links between nodes of different groups. A node in no group is alone.
     #[value(example = [[Leader, Follower(1)], [Rest]], form = "list of lists of Target")]
@@ -62,29 +63,19 @@ struct Hitting {
 }
 
 /// The links that are cut or held.
-#[derive(Clone)]
 pub(super) struct CutLinks(Links);
 
 /// The links on which messages are hit.
-#[derive(Clone)]
 pub(super) struct HitLinks(Links);
 
 macro_rules! links {
     ($type:ident, $described:ident, $all:ident) => {
-        impl From<$type> for Links {
-            fn from(links: $type) -> Self {
-                links.0
-            }
-        }
-        impl From<Links> for $type {
-            fn from(links: Links) -> Self {
-                Self(links)
-            }
-        }
+        wraps!($type, Links);
+
         impl Group for $type {
             const ENTRIES: &'static [Entry] = $described::ENTRIES;
 
-            fn read(fields: Fields<'_, '_>, reader: &mut Reader<'_>) -> Self {
+            fn read(fields: &Fields<'_>, reader: &mut Reader<'_>) -> Self {
                 let $described { ways, $all: all } = $described::read(fields, reader);
                 Self(one_way_of(ways, all, fields, reader))
             }
@@ -100,9 +91,8 @@ links!(CutLinks, Cutting, isolate);
 links!(HitLinks, Hitting, links);
 
 /// The links, if they are named in just one way.
-fn one_way_of(ways: Ways, all: Option<Target>, fields: Fields<'_, '_>, reader: &mut Reader<'_>) -> Links {
-    let given: Vec<&str> = fields.written().collect();
-    let message = match given[..] {
+fn one_way_of(ways: Ways, all: Option<Target>, fields: &Fields<'_>, reader: &mut Reader<'_>) -> Links {
+    let message = match fields.written()[..] {
         [_] => None,
         [] => Some("nothing says which links are meant".to_string()),
         [one, other, ..] => Some(format!("`{one}` and `{other}` both say which links are meant")),
@@ -124,10 +114,7 @@ fn one_way_of(ways: Ways, all: Option<Target>, fields: Fields<'_, '_>, reader: &
 
 /// The fields with which links are written.
 fn ways(links: &Links) -> (Ways, Option<Target>) {
-    let (mut ways, mut all) = (
-        Ways { groups: None, keep: None, cut: None, oneway: None, bridge: None, chain: None, ring: None },
-        None,
-    );
+    let (mut ways, mut all) = (Ways::default(), None);
     match links.clone() {
         Links::Groups(groups) => ways.groups = Some(groups),
         Links::Keep(links) => ways.keep = Some(links),

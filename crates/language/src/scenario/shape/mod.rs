@@ -6,6 +6,23 @@
 //!
 //! What a value means together with others is checked in `meaning`.
 
+/// The conversions between a type of the plan and a wrapper that says how it is written.
+macro_rules! wraps {
+    ($wrapper:ident, $inner:ty) => {
+        impl From<$wrapper> for $inner {
+            fn from(wrapper: $wrapper) -> Self {
+                wrapper.0
+            }
+        }
+
+        impl From<$inner> for $wrapper {
+            fn from(inner: $inner) -> Self {
+                Self(inner)
+            }
+        }
+    };
+}
+
 mod actions;
 mod clients;
 mod cluster;

@@ -340,20 +340,8 @@ struct Sessions {
 /// A range that the plan keeps in smaller units: here how many of them make 1.
 macro_rules! fractions {
     ($($type:ident, $units:literal;)*) => {$(
-        #[derive(Clone, Copy)]
         struct $type(Between<u32>);
-
-        impl From<$type> for Between<u32> {
-            fn from(it: $type) -> Self {
-                it.0
-            }
-        }
-
-        impl From<Between<u32>> for $type {
-            fn from(range: Between<u32>) -> Self {
-                Self(range)
-            }
-        }
+        wraps!($type, Between<u32>);
 
         impl Shape for $type {
             const FORM: &'static str = f64::PAIR;
@@ -382,20 +370,8 @@ fractions! {
 }
 
 /// Numbers of voters with their weights, as parts of about 2^30.
-#[derive(Clone)]
 struct Voters(Vec<(u32, u32)>);
-
-impl From<Voters> for Vec<(u32, u32)> {
-    fn from(it: Voters) -> Self {
-        it.0
-    }
-}
-
-impl From<Vec<(u32, u32)>> for Voters {
-    fn from(voters: Vec<(u32, u32)>) -> Self {
-        Self(voters)
-    }
-}
+wraps!(Voters, Vec<(u32, u32)>);
 
 /// A number of voters, and its weight.
 struct Weighted(u32, f64);

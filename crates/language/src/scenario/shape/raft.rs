@@ -12,6 +12,13 @@ use std::num::NonZeroU32;
 pub(in crate::scenario) struct Raft {
     #[value(flat)]
     pub options: Options,
+    #[value(flat)]
+    pub variations: Variations,
+}
+
+/// The ways in which Squall's Raft can imitate other implementations.
+#[describe("variations", of = Variations, non_exhaustive)]
+struct Imitations {
     /// The shortest and the longest time after which a candidate or pre-candidate tries again.
     #[value(without = "`election_timeout`", example = ("1s", "2s"), limit = "longer than 0s")]
     candidate_timeout: Option<(Duration, Duration)>,
@@ -64,31 +71,6 @@ pub(in crate::scenario) struct Raft {
     refuse_early_promotion: bool,
 }
 
-/// Copies these fields from and to [`Variations`], which can't be built field by field outside its crate.
-macro_rules! variations {
-    ($($field:ident),*) => {
-        impl Raft {
-            pub(in crate::scenario) fn new(options: Options, variations: Variations) -> Self {
-                Self { options, $($field: variations.$field),* }
-            }
-
-            pub(in crate::scenario) fn variations(&self) -> Variations {
-                let mut variations = Variations::default();
-                $(variations.$field = self.$field;)*
-                variations
-            }
-        }
-    };
-}
-
-variations! {
-    candidate_timeout, wait_for_own_disk, resend_lost_entries, quorum_timeout, trailing_bytes, unchecked_changes,
-    leader_not_sticky, sticky_against_transfers, pre_vote_ignores_logs, only_voters_campaign,
-    ignore_unknown_candidates, unchecked_transfers, snapshot_transfer, snapshot_timeout, max_learners,
-    keep_log_for_followers, compact_during_transfers, max_snapshots_sent, snapshot_bytes, demote_old_voters,
-    refuse_early_promotion
-}
-
 /// The same fields as [`Raft`], of which only the written ones count.
 impl Shape for Box<Tuning> {
     const FORM: &'static str = Raft::FORM;
@@ -96,12 +78,11 @@ impl Shape for Box<Tuning> {
     const SECTION: Option<&'static Section> = Raft::SECTION;
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
-        reader.fields(value, Raft::ENTRIES, |fields, reader| {
-            if value.items().is_empty() {
-                reader.expected("at least one setting", value);
-            }
-            tuning(fields.written().collect(), Group::read(fields, reader))
-        })
+        let fields = reader.fields(value, Raft::ENTRIES)?;
+        if value.items().is_empty() {
+            reader.expected("at least one setting", value);
+        }
+        Some(tuning(fields.written(), Group::read(&fields, reader)))
     }
 
     fn stand_in() -> Self {
@@ -109,19 +90,20 @@ impl Shape for Box<Tuning> {
     }
 
     fn write(&self, names: &Names<'_>) -> Text {
-        let mut all = Group::write(&Raft::new(self.options.clone(), self.variations), names);
+        let mut all =
+            Group::write(&Raft { options: self.options.clone(), variations: self.variations }, names);
         let field = |entry: &Entry| match all.iter().position(|(name, _)| *name == entry.name) {
             Some(place) => all.swap_remove(place),
             None if entry.rules.left_out.is_empty() => (entry.name, Text::word("None")),
             None => (entry.name, Text::word(entry.rules.left_out)),
         };
         let changed = Raft::ENTRIES.iter().filter(|entry| self.names.contains(&entry.name));
-        Text::fields("", changed.map(field).collect::<Vec<_>>())
+        Text::fields("", changed.map(field).collect())
     }
 }
 
 fn tuning(names: Vec<&'static str>, raft: Raft) -> Box<Tuning> {
-    Box::new(Tuning { names, variations: raft.variations(), options: raft.options })
+    Box::new(Tuning { names, variations: raft.variations, options: raft.options })
 }
 
 /// The parameters that every implementation is given.

@@ -11,28 +11,12 @@ use squall_core::plan::{Edge, Target};
 const MOST_COMPARED: usize = 50;
 
 /// The place of a fault, which is written by its id.
-#[derive(Clone, Copy)]
 pub(super) struct FaultId(u32);
+wraps!(FaultId, u32);
 
 /// The place of a name for a target, which is written as it is.
-#[derive(Clone, Copy)]
 pub(super) struct TargetName(u32);
-
-macro_rules! numbers {
-    ($($type:ident),*) => {$(
-        impl From<$type> for u32 {
-            fn from(place: $type) -> Self {
-                place.0
-            }
-        }
-        impl From<u32> for $type {
-            fn from(place: u32) -> Self {
-                Self(place)
-            }
-        }
-    )*};
-}
-numbers!(FaultId, TargetName);
+wraps!(TargetName, u32);
 
 impl Shape for FaultId {
     const FORM: &'static str = "id";
@@ -40,11 +24,10 @@ impl Shape for FaultId {
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let id = String::read(value, reader)?;
-        if let Some(place) = reader.references().ids.get(&id) {
-            return Some(Self(*place));
+        if let Some(place) = reader.references.ids.get(id.as_str()) {
+            return Some(Self(*place as u32));
         }
-        let known: Vec<&str> =
-            reader.references().ids.keys().map(String::as_str).take(MOST_COMPARED).collect();
+        let known: Vec<&str> = reader.references.ids.keys().copied().take(MOST_COMPARED).collect();
         let help = match nearest(&id, &known) {
             Some(near) => format!("did you mean \"{near}\"?"),
             None if known.is_empty() => {
@@ -52,7 +35,7 @@ impl Shape for FaultId {
             }
             None => format!("there are {}", in_quotes(&known)),
         };
-        if !reader.references().are_in_part {
+        if !reader.references.are_in_part {
             reader.mistake(value.place.clone(), format!("no fault has the id `{}`", excerpt(&id)), help);
         }
         None
@@ -74,11 +57,10 @@ impl Shape for TargetName {
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let name = String::read(value, reader)?;
-        if let Some(place) = reader.references().names.get(&name) {
-            return Some(Self(*place));
+        if let Some(place) = reader.references.names.get(name.as_str()) {
+            return Some(Self(*place as u32));
         }
-        let known: Vec<&str> =
-            reader.references().names.keys().map(String::as_str).take(MOST_COMPARED).collect();
+        let known: Vec<&str> = reader.references.names.keys().copied().take(MOST_COMPARED).collect();
         let help = match nearest(&name, &known) {
             Some(near) => format!("did you mean \"{near}\"?"),
             None if known.is_empty() => {
@@ -86,7 +68,7 @@ impl Shape for TargetName {
             }
             None => format!("`names` has {}", in_quotes(&known)),
         };
-        if !reader.references().are_in_part {
+        if !reader.references.are_in_part {
             reader.mistake(value.place.clone(), format!("nothing has the name `{}`", excerpt(&name)), help);
         }
         None
@@ -97,12 +79,8 @@ impl Shape for TargetName {
     }
 
     fn write(&self, names: &Names<'_>) -> Text {
-        Text::quoted(name(*self, names))
+        Text::quoted(&names.plan.names[self.0 as usize].name)
     }
-}
-
-fn name<'p>(TargetName(place): TargetName, names: &Names<'p>) -> &'p str {
-    &names.plan.names[place as usize].name
 }
 
 /// The first of some names, in quotes.
@@ -182,7 +160,7 @@ impl Shape for Edge {
             Target::EventNode => "event_node".to_string(),
             Target::EventPeer => "event_peer".to_string(),
             Target::Random => "random".to_string(),
-            Target::Named(place) => name(TargetName(place), names).to_string(),
+            Target::Named(place) => names.plan.names[place as usize].name.clone(),
             _ => panic!("a link ends at one node, not at {target:?}"),
         };
         let arrow = if self.one_way { '>' } else { '-' };
@@ -207,8 +185,8 @@ fn link_end(text: &str, value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Ta
     if let Some(k) = text.strip_prefix("follower").and_then(number) {
         return Some(Target::Follower(k));
     }
-    if let Some(place) = reader.references().names.get(text) {
-        return Some(Target::Named(*place));
+    if let Some(place) = reader.references.names.get(text) {
+        return Some(Target::Named(*place as u32));
     }
     // A scenario may have these among its own names.
     match text {
@@ -216,7 +194,7 @@ fn link_end(text: &str, value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Ta
         "event_peer" => return Some(Target::EventPeer),
         _ => {}
     }
-    let names = reader.references().names.keys().map(String::as_str).take(MOST_COMPARED);
+    let names = reader.references.names.keys().copied().take(MOST_COMPARED);
     let known: Vec<&str> =
         ["leader", "follower1", "random", "event_node", "event_peer"].into_iter().chain(names).collect();
     let help = match nearest(text, &known) {
@@ -230,20 +208,8 @@ fn link_end(text: &str, value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Ta
 }
 
 /// The digest of a run, in hexadecimal digits.
-#[derive(Clone, Copy)]
 pub(super) struct Digest(u128);
-
-impl From<Digest> for u128 {
-    fn from(digest: Digest) -> Self {
-        digest.0
-    }
-}
-
-impl From<u128> for Digest {
-    fn from(digest: u128) -> Self {
-        Self(digest)
-    }
-}
+wraps!(Digest, u128);
 
 impl Shape for Digest {
     const FORM: &'static str = String::FORM;

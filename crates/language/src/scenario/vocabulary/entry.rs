@@ -121,6 +121,11 @@ impl Entry {
         all
     }
 
+    /// The help that shows how to write it.
+    pub(in crate::scenario) fn help(&self) -> String {
+        format!("write it like this: `{}`", self.written())
+    }
+
     /// Its example as it stands in a scenario: a field with its name.
     pub(in crate::scenario) fn written(&self) -> String {
         if self.rules.is_variant {
