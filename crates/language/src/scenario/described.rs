@@ -10,7 +10,7 @@ pub(super) trait Shape: Sized {
     /// What the manual calls such a value: `time`, `Target`.
     const FORM: &'static str;
     /// What it calls a list of them.
-    const LIST: &'static str;
+    const LIST: &'static str = "list";
     /// What it calls two of them in brackets.
     const PAIR: &'static str = "";
     /// Its fields or variants; none for plain values.

@@ -53,8 +53,6 @@ macro_rules! numbered {
     ($($type:ty, $plain:ty, $form:literal, $make:expr, $number:expr;)*) => {$(
         impl Shape for $type {
             const FORM: &'static str = $form;
-            const LIST: &'static str = concat!("list of ", $form, "s");
-            const PAIR: &'static str = concat!("(", $form, ", ", $form, ")");
 
             fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
                 <$plain>::read(value, reader).and_then($make)
@@ -97,7 +95,6 @@ fn whole(text: &str) -> Option<i128> {
 
 impl Shape for NodeId {
     const FORM: &'static str = "node number";
-    const LIST: &'static str = "list of node numbers";
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let Some(number) = whole(value.word) else {
@@ -123,7 +120,6 @@ impl Shape for NodeId {
 
 impl Shape for f64 {
     const FORM: &'static str = "number";
-    const LIST: &'static str = "list of numbers";
     const PAIR: &'static str = "(number, number)";
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
@@ -147,8 +143,6 @@ impl Shape for f64 {
 
 impl Shape for Rate {
     const FORM: &'static str = "rate";
-    const LIST: &'static str = "list of rates";
-    const PAIR: &'static str = "(rate, rate)";
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let Ok(number) = value.word.replace('_', "").parse::<f64>() else {
@@ -188,7 +182,6 @@ pub(super) fn rate_of_percent(percent: f64) -> String {
 
 impl Shape for bool {
     const FORM: &'static str = "true or false";
-    const LIST: &'static str = "list of true or false";
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let read = value.word.parse().ok();
@@ -239,7 +232,6 @@ impl Shape for String {
 /// A guest, written as its name.
 impl Shape for &'static Guest {
     const FORM: &'static str = String::FORM;
-    const LIST: &'static str = String::LIST;
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         String::read(value, reader).map(|name| adapters::guest(&name))
@@ -267,7 +259,6 @@ fn as_time(found: &str, example: &str) -> Option<String> {
 
 impl Shape for Duration {
     const FORM: &'static str = "time";
-    const LIST: &'static str = "list of times";
     const PAIR: &'static str = "(time, time)";
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
@@ -311,7 +302,6 @@ impl Shape for Duration {
 
 impl Shape for Time {
     const FORM: &'static str = Duration::FORM;
-    const LIST: &'static str = Duration::LIST;
     const PAIR: &'static str = Duration::PAIR;
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
@@ -329,7 +319,6 @@ impl Shape for Time {
 
 impl<T: Shape> Shape for Option<T> {
     const FORM: &'static str = T::FORM;
-    const LIST: &'static str = T::LIST;
     const SECTION: Option<&'static Section> = T::SECTION;
     const IF_LEFT_OUT: Default = Default::Absent;
 
@@ -353,7 +342,6 @@ impl<T: Shape> Shape for Option<T> {
 
 impl<T: Shape> Shape for Vec<T> {
     const FORM: &'static str = T::LIST;
-    const LIST: &'static str = "list of lists";
     const SECTION: Option<&'static Section> = T::SECTION;
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
@@ -379,7 +367,6 @@ impl<T: Shape> Shape for Vec<T> {
 
 impl<T: Shape> Shape for (T, T) {
     const FORM: &'static str = T::PAIR;
-    const LIST: &'static str = "list of pairs";
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let items = reader.items(value, 2)?;
@@ -398,7 +385,6 @@ impl<T: Shape> Shape for (T, T) {
 
 impl<T: Shape + Copy + PartialOrd + std::fmt::Display> Shape for Between<T> {
     const FORM: &'static str = T::PAIR;
-    const LIST: &'static str = "list of ranges";
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let (least, most) = <(T, T)>::read(value, reader)?;
@@ -420,7 +406,6 @@ impl<T: Shape + Copy + PartialOrd + std::fmt::Display> Shape for Between<T> {
 
 impl Shape for NodeSet {
     const FORM: &'static str = "list of node numbers";
-    const LIST: &'static str = "list of lists of node numbers";
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let nodes = Vec::<NodeId>::read(value, reader)?;

@@ -83,7 +83,6 @@ struct SomeClients {
 
 impl Shape for GroupName {
     const FORM: &'static str = String::FORM;
-    const LIST: &'static str = String::LIST;
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         String::read(value, reader).map(|name| Self::new(&name))
@@ -147,7 +146,6 @@ const ROUNDING: f64 = 0.011;
 
 impl Shape for plan::Mix {
     const FORM: &'static str = "weights";
-    const LIST: &'static str = "list of weights";
     const SECTION: Option<&'static Section> = Weights::SECTION;
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {

@@ -96,7 +96,6 @@ const USUAL_MOST: u64 = 20;
 
 impl Shape for rng::Distribution {
     const FORM: &'static str = Distribution::FORM;
-    const LIST: &'static str = Distribution::LIST;
     const SECTION: Option<&'static Section> = Distribution::SECTION;
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {

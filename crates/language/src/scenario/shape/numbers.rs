@@ -10,7 +10,6 @@ wraps!(Thousandths, u32);
 
 impl Shape for Thousandths {
     const FORM: &'static str = f64::FORM;
-    const LIST: &'static str = f64::LIST;
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         Some(Self((f64::read(value, reader)? * 1e3).round() as u32))
@@ -31,7 +30,6 @@ wraps!(PerSecond, Duration);
 
 impl Shape for PerSecond {
     const FORM: &'static str = f64::FORM;
-    const LIST: &'static str = f64::LIST;
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         Some(Self(mean_gap(f64::read(value, reader)?)))

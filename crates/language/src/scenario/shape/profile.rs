@@ -345,7 +345,6 @@ macro_rules! fractions {
 
         impl Shape for $type {
             const FORM: &'static str = f64::PAIR;
-            const LIST: &'static str = "list of ranges";
 
             fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
                 let Between { least, most } = Between::<f64>::read(value, reader)?;
@@ -378,7 +377,6 @@ struct Weighted(u32, f64);
 
 impl Shape for Weighted {
     const FORM: &'static str = "(whole number, number)";
-    const LIST: &'static str = "list of (whole number, number)";
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let items = reader.items(value, 2)?;
@@ -404,8 +402,7 @@ impl Shape for Weighted {
 }
 
 impl Shape for Voters {
-    const FORM: &'static str = Weighted::LIST;
-    const LIST: &'static str = "list of lists";
+    const FORM: &'static str = "list of (whole number, number)";
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         const WHOLE: f64 = 1_073_741_824.0;

@@ -74,7 +74,6 @@ struct Imitations {
 /// The same fields as [`Raft`], of which only the written ones count.
 impl Shape for Box<Tuning> {
     const FORM: &'static str = Raft::FORM;
-    const LIST: &'static str = Raft::LIST;
     const SECTION: Option<&'static Section> = Raft::SECTION;
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {

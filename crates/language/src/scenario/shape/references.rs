@@ -20,7 +20,6 @@ wraps!(TargetName, u32);
 
 impl Shape for FaultId {
     const FORM: &'static str = "id";
-    const LIST: &'static str = "list of ids";
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let id = String::read(value, reader)?;
@@ -53,7 +52,6 @@ impl Shape for FaultId {
 
 impl Shape for TargetName {
     const FORM: &'static str = "name";
-    const LIST: &'static str = "list of names";
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let name = String::read(value, reader)?;
@@ -95,7 +93,6 @@ pub(in crate::scenario) struct Targets(pub Vec<(String, Target)>);
 
 impl Shape for Targets {
     const FORM: &'static str = "map of Target";
-    const LIST: &'static str = "list of maps";
     const SECTION: Option<&'static Section> = Target::SECTION;
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
@@ -213,7 +210,6 @@ wraps!(Digest, u128);
 
 impl Shape for Digest {
     const FORM: &'static str = String::FORM;
-    const LIST: &'static str = String::LIST;
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let text = String::read(value, reader)?;

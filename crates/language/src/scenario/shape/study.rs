@@ -81,7 +81,6 @@ pub(in crate::scenario) struct Part {
 
 impl Shape for Part {
     const FORM: &'static str = "value";
-    const LIST: &'static str = "list of values";
 
     fn read(value: &Value<'_>, _: &mut Reader<'_>) -> Option<Self> {
         let text = match &value.content {
