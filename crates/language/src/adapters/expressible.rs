@@ -52,7 +52,7 @@ impl Row {
         match lacks {
             Some(&(_, why)) => Meaning::Not(why),
             None if software.offers().contains(&self.switch) => Meaning::Same,
-            None if self.switch == "bug" => Meaning::Not("bugs are planted in Squall's own only"),
+            None if self.switch == "bug" => rows::NO_BUGS,
             None if matches!(self.means[1], rows::ONLY_SQUALL | rows::NOT_OFFERED) => self.means[1],
             None => Meaning::Same,
         }

@@ -3,8 +3,7 @@
 //! **Scenarios, profiles and studies have one reader**: only their descriptions differ.
 
 use super::MAX_BYTES;
-use super::document::Document;
-use super::path::Step;
+use super::document::{Document, Value};
 use super::problem::Problem;
 use super::vocabulary::Language;
 
@@ -41,18 +40,15 @@ pub(super) fn other(document: &Document<'_>, wanted: Language) -> Option<Problem
 /// The language by its fields: a profile has a time to `settle` and numbers of voters with weights, a scenario one
 /// number of voters, and a study has a scenario or something to measure.
 fn sign(document: &Document<'_>) -> Option<Language> {
-    const SETTLE: &[Step<'_>] = &[Step::Field("settle")];
-    const SCENARIO: [&[Step<'_>]; 2] = [&[Step::Field("scenario")], &[Step::Field("measure")]];
-    const VOTERS: &[Step<'_>] = &[Step::Field("cluster"), Step::Field("voters")];
-    let found = |steps: &[Step<'_>]| -> Option<String> {
-        Some(document.text.get(document.place(steps)?)?.split_whitespace().take(4).collect())
+    let file = &document.root;
+    let beginning = |value: &Value<'_>| -> String {
+        document.text[value.place.clone()].split_whitespace().take(4).collect()
     };
-    let Some(voters) = found(VOTERS) else {
-        let is_study = SCENARIO.iter().any(|steps| document.value(steps).is_some());
-        return is_study.then_some(Language::Study);
+    let Some(voters) = file.field("cluster").and_then(|cluster| cluster.field("voters")).map(beginning)
+    else {
+        return file.field("scenario").or(file.field("measure")).map(|_| Language::Study);
     };
-    let settle = found(SETTLE).unwrap_or_default();
-    let is_time = settle.starts_with('"');
+    let is_time = file.field("settle").is_some_and(|settle| beginning(settle).starts_with('"'));
     match voters.chars().next()? {
         '[' if is_time || voters.starts_with("[(") => Some(Language::Profile),
         '0'..='9' if !is_time => Some(Language::Scenario),

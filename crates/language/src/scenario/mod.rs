@@ -42,6 +42,7 @@ pub mod vocabulary;
 mod write;
 
 pub use language::language;
+pub use meaning::is_possible;
 pub use nearest::nearest;
 pub use problem::{Errors, Problem, USUAL_WIDTH, Warning};
 pub use study::{Fetch, read_study, read_study_for};
@@ -50,15 +51,9 @@ pub use write::write;
 use described::Shape;
 use document::{Document, Mistake};
 use notes::Notes;
-use path::Step;
 use reader::Reader;
-use squall_core::plan::{Event, Implementation, Plan, Profile};
+use squall_core::plan::{Implementation, Plan, Profile};
 use vocabulary::Language;
-
-/// Whether this event can happen in some run of a plan, as far as that is known before the run.
-pub fn is_possible(event: Event, plan: &Plan) -> bool {
-    meaning::is_possible(event, plan)
-}
 
 /// The longest scenario that is read, in bytes.
 pub const MAX_BYTES: usize = 1 << 20;
@@ -140,7 +135,7 @@ fn meaning_of<S: Shape, T>(
     language: Language,
     meaning: impl FnOnce(S, &mut Notes<'_>) -> T,
 ) -> Result<(T, Vec<Warning>), Errors> {
-    let refuse = |problem| Err(Errors::new(vec![problem]));
+    let refuse = |problem| Err(Errors { problems: vec![problem], more: 0, warnings: Vec::new() });
     if text.len() > MAX_BYTES {
         let error = DecodeError::TooLong { bytes: text.len() };
         let help = "a scenario describes a run, and doesn't list its events".to_string();
@@ -163,7 +158,9 @@ fn meaning_of<S: Shape, T>(
         let help = format!("move `format: 1` to the top of the {}", language.name());
         notes.error_at(fields[0].key_place.clone(), "`format` has to come first", help);
     }
-    document.mistake.clone().map(problem).into_iter().for_each(|problem| notes.push(problem));
+    if let Some(mistake) = &document.mistake {
+        notes.push(problem(mistake.clone()));
+    }
     if notes.is_clean()
         && let Some(mistake) = parse::rejected_by_ron(text)
     {
@@ -179,10 +176,13 @@ fn meaning_of<S: Shape, T>(
 
 /// Another format is refused before anything else: whatever seems wrong may be right in it.
 fn unknown_format(document: &Document<'_>) -> Option<Mistake> {
-    let place =
-        document.place(&[Step::Field("format")]).filter(|place| &document.text[place.clone()] != "1")?;
+    let place = document.root.field("format")?.place.clone();
     let help = "this version of Squall reads `format: 1`".to_string();
-    Some(Mistake { place, message: "this format is unknown".to_string(), help })
+    (&document.text[place.clone()] != "1").then(|| Mistake {
+        place,
+        message: "this format is unknown".to_string(),
+        help,
+    })
 }
 
 /// Why the bytes of a file are no text of a scenario.

@@ -4,7 +4,7 @@
 //! a value for which a stand-in was read.
 
 use super::document::Document;
-use super::path::{Path, Step};
+use super::path::Path;
 use super::problem::{Errors, Problem, Warning};
 use std::ops::Range;
 
@@ -22,7 +22,7 @@ const ALONE: [&str; 4] = ["name", "about", "seed", "cluster.bug"];
 pub(super) struct Notes<'t> {
     document: &'t Document<'t>,
     errors: Vec<Problem>,
-    warnings: Vec<Warning>,
+    warnings: Vec<Problem>,
     /// How many errors there are beside those that are kept.
     more: usize,
     /// The places of values for which stand-ins were read; of an item of a list the whole item.
@@ -79,8 +79,11 @@ impl<'t> Notes<'t> {
 
     /// Whether the value at `path`, or a part of it, is a stand-in.
     pub(super) fn is_unread(&self, path: &Path<'_>) -> bool {
-        let place = self.document.place(&path.steps());
-        place.is_some_and(|place| self.unread.iter().any(|unread| overlap(unread, &place)))
+        self.place(path).is_some_and(|place| self.touches_unread(&place))
+    }
+
+    fn touches_unread(&self, place: &Range<usize>) -> bool {
+        self.unread.iter().any(|unread| overlap(unread, place))
     }
 
     /// None yet, about the same text: for a try that may fail.
@@ -137,14 +140,13 @@ impl<'t> Notes<'t> {
             self.more += usize::from(!is_warning);
             return;
         }
-        let place = |path: &Path<'_>| self.document.place(&path.steps());
-        let beside = beside.and_then(|(path, label)| Some((place(path)?, label.to_string())));
-        let problem = Problem::new(path.to_string(), place(path), message, help).beside(beside);
-        let touches = |place: &Range<usize>| self.unread.iter().any(|unread| overlap(unread, place));
+        let beside = beside.and_then(|(path, label)| Some((self.place(path)?, label.to_string())));
+        let problem = Problem::new(path.to_string(), self.place(path), message, help).beside(beside);
+        let touches = |place| self.touches_unread(place);
         if self.are_in_part() && (problem.place().is_none() || problem.places().any(touches)) {
             return;
         }
-        if is_warning { self.warnings.push(Warning(problem)) } else { self.errors.push(problem) }
+        if is_warning { self.warnings.push(problem) } else { self.errors.push(problem) }
     }
 
     /// Notes an error at a place.
@@ -181,13 +183,13 @@ impl<'t> Notes<'t> {
     /// Notes what is doubtful and was found elsewhere.
     pub(super) fn doubt(&mut self, problem: Problem) {
         if self.warnings.len() < MOST_KEPT {
-            self.warnings.push(Warning(problem));
+            self.warnings.push(problem);
         }
     }
 
-    /// Where the value at these steps stands.
-    pub(super) fn place(&self, steps: &[Step<'_>]) -> Option<Range<usize>> {
-        self.document.place(steps)
+    /// Where the value at `path` stands.
+    pub(super) fn place(&self, path: &Path<'_>) -> Option<Range<usize>> {
+        self.document.place(&path.steps())
     }
 
     /// How many errors were noted.
@@ -206,12 +208,9 @@ impl<'t> Notes<'t> {
     }
 
     /// The warnings, or if there are errors all of both; in the order of the text.
-    pub(super) fn finish(mut self) -> Result<Vec<Warning>, Errors> {
-        self.errors.sort_by_key(Problem::order);
-        self.warnings.sort_by_key(|warning| warning.0.order());
-        self.errors.dedup();
-        self.warnings.dedup();
-        let Self { errors: problems, mut warnings, more, .. } = self;
+    pub(super) fn finish(self) -> Result<Vec<Warning>, Errors> {
+        let (problems, more) = (in_order(self.errors), self.more);
+        let mut warnings: Vec<Warning> = in_order(self.warnings).into_iter().map(Warning).collect();
         if problems.is_empty() && more == 0 {
             return Ok(warnings);
         }
@@ -220,6 +219,13 @@ impl<'t> Notes<'t> {
         warnings.retain(|Warning(doubt)| doubt.place().is_some() && !doubt.places().any(is_wrong));
         Err(Errors { problems, more, warnings })
     }
+}
+
+/// Problems in the order of the text, without repetitions.
+fn in_order(mut problems: Vec<Problem>) -> Vec<Problem> {
+    problems.sort_by_key(|problem| problem.place().map_or(0, |place| place.start));
+    problems.dedup();
+    problems
 }
 
 fn overlap(one: &Range<usize>, other: &Range<usize>) -> bool {

@@ -7,76 +7,58 @@ use std::fmt;
 pub(super) enum Path<'a> {
     /// The scenario as a whole.
     Root,
-    /// A named field of a struct.
-    Field(&'a Path<'a>, &'a str),
-    /// An element of a list, from 0.
-    Item(&'a Path<'a>, usize),
-    /// The name of what stands there, rather than its value.
-    Key(&'a Path<'a>),
-    /// An entry of a map: its key, and its place, since a key may be there twice.
-    Entry(&'a Path<'a>, &'a str, usize),
+    /// One step further than another path.
+    Below(&'a Path<'a>, Step<'a>),
 }
+
+pub(super) const CLUSTER: Path<'_> = Path::Root.field("cluster");
+pub(super) const NETWORK: Path<'_> = Path::Root.field("network");
+pub(super) const CLIENTS: Path<'_> = Path::Root.field("clients");
+pub(super) const NAMES: Path<'_> = Path::Root.field("names");
+pub(super) const FAULTS: Path<'_> = Path::Root.field("faults");
+pub(super) const STORM: Path<'_> = Path::Root.field("storm");
+pub(super) const SETTLE: Path<'_> = Path::Root.field("settle");
+pub(super) const EXPECT: Path<'_> = Path::Root.field("expect");
 
 /// One link of a path, as the locator follows it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Step<'a> {
     /// Into the field of this name.
     Field(&'a str),
-    /// Into the element at this place.
+    /// Into the element at this place, from 0.
     Item(usize),
-    /// Into the map's entry of this key at this place.
+    /// Into the map's entry of this key at this place, since a key may be there twice.
     Entry(&'a str, usize),
-    /// To its name.
+    /// To the name of what stands there, rather than its value.
     Key,
 }
 
 impl<'a> Path<'a> {
     /// The field `name` of what stands here.
-    pub(super) fn field(&'a self, name: &'a str) -> Self {
-        Self::Field(self, name)
+    pub(super) const fn field(&'a self, name: &'a str) -> Self {
+        Self::Below(self, Step::Field(name))
     }
 
     /// The element `index` of what stands here.
     pub(super) fn item(&'a self, index: usize) -> Self {
-        Self::Item(self, index)
+        Self::Below(self, Step::Item(index))
     }
 
     /// The entry `index` of what stands here, of this key.
     pub(super) fn entry(&'a self, key: &'a str, index: usize) -> Self {
-        Self::Entry(self, key, index)
+        Self::Below(self, Step::Entry(key, index))
     }
 
     /// The name of what stands here.
     pub(super) fn key(&'a self) -> Self {
-        Self::Key(self)
+        Self::Below(self, Step::Key)
     }
 
     /// The links from the root on.
     pub(super) fn steps(&self) -> Vec<Step<'a>> {
-        let mut steps = Vec::new();
-        let mut here = self;
-        loop {
-            here = match here {
-                Self::Root => break,
-                Self::Field(parent, name) => {
-                    steps.push(Step::Field(name));
-                    parent
-                }
-                Self::Item(parent, index) => {
-                    steps.push(Step::Item(*index));
-                    parent
-                }
-                Self::Key(parent) => {
-                    steps.push(Step::Key);
-                    parent
-                }
-                Self::Entry(parent, key, index) => {
-                    steps.push(Step::Entry(key, *index));
-                    parent
-                }
-            };
-        }
-        steps.reverse();
+        let Self::Below(parent, step) = self else { return Vec::new() };
+        let mut steps = parent.steps();
+        steps.push(*step);
         steps
     }
 }

@@ -42,7 +42,7 @@ pub struct Problem {
 impl Problem {
     /// A problem with what stands in this place of the text, and the path to it.
     pub(super) fn new(path: String, place: Option<Range<usize>>, message: String, help: String) -> Self {
-        let [path, message, help] = [path, message, help].map(shortened);
+        let [path, message, help] = [path, message, help].map(|text| shortened(&text, LONGEST_TEXT));
         Self { path, message, help, place, beside: None }
     }
 
@@ -91,16 +91,11 @@ impl Problem {
         self.beside.as_ref()
     }
 
-    /// In the order of the text.
-    pub(super) fn order(&self) -> usize {
-        self.place.as_ref().map_or(0, |place| place.start)
-    }
-
-    fn render(&self, level: Level<'_>, file: &str, text: &str, form: Form) -> String {
-        let renderer = if form.colour { Renderer::styled() } else { Renderer::plain() };
-        let renderer = renderer.term_width(form.width);
+    fn render(&self, level: Level<'_>, file: &str, text: &str, colour: bool, width: usize) -> String {
+        let renderer = if colour { Renderer::styled() } else { Renderer::plain() };
+        let renderer = renderer.term_width(width);
         let title = level.primary_title(self.message.as_str());
-        let help = folded(&normalize_untrusted_str(&self.help), form.width);
+        let help = folded(&normalize_untrusted_str(&self.help), width);
         let help = Level::HELP.message(help);
         let about =
             (!self.path.is_empty()).then(|| Level::NOTE.message(format!("this is about `{}`", self.path)));
@@ -143,14 +138,6 @@ impl Problem {
     }
 }
 
-/// How problems are shown.
-#[derive(Clone, Copy, Debug)]
-struct Form {
-    colour: bool,
-    /// How many characters fit on a line.
-    width: usize,
-}
-
 /// The line around a place, without its end.
 fn line_around(text: &str, at: usize) -> Range<usize> {
     let start = text[..at].rfind('\n').map_or(0, |at| at + 1);
@@ -182,21 +169,12 @@ fn folded(text: &str, width: usize) -> String {
 
 /// The first part of a text that is quoted from a scenario.
 pub(super) fn excerpt(text: &str) -> String {
-    let text = text.lines().next().unwrap_or_default();
-    let mut shown: String = text.chars().take(LONGEST_EXCERPT).collect();
-    if shown.len() < text.len() {
-        shown.push_str("..");
-    }
-    shown
+    shortened(text.lines().next().unwrap_or_default(), LONGEST_EXCERPT)
 }
 
-/// A text without the bulk of what it quotes.
-fn shortened(mut text: String) -> String {
-    if let Some((end, _)) = text.char_indices().nth(LONGEST_TEXT) {
-        text.truncate(end);
-        text.push_str("..");
-    }
-    text
+/// At most `most` characters of a text, and `..` if it has more.
+pub(super) fn shortened(text: &str, most: usize) -> String {
+    text.char_indices().nth(most).map_or_else(|| text.to_string(), |(end, _)| format!("{}..", &text[..end]))
 }
 
 impl fmt::Display for Problem {
@@ -220,13 +198,6 @@ pub struct Errors {
 }
 
 impl Errors {
-    /// # Panics
-    /// If there are none.
-    pub(super) fn new(problems: Vec<Problem>) -> Self {
-        assert!(!problems.is_empty(), "there is a reason");
-        Self { problems, more: 0, warnings: Vec::new() }
-    }
-
     /// The problems of a text of another kind, in its order, and how many others there are. None if there are none.
     pub fn of_text(problems: Vec<Problem>, more: usize) -> Option<Self> {
         (!problems.is_empty()).then_some(Self { problems, more, warnings: Vec::new() })
@@ -255,16 +226,15 @@ impl Errors {
 
     /// As [`Self::render`], with excerpts and help fitted to this width of a terminal, in characters.
     pub fn render_to(&self, width: usize, file: &str, text: &str, colour: bool) -> String {
-        let form = Form { colour, width };
         let shown = self.problems.iter().take(MOST_SHOWN);
         let mut parts: Vec<String> =
-            shown.map(|problem| problem.render(Level::ERROR, file, text, form)).collect();
+            shown.map(|problem| problem.render(Level::ERROR, file, text, colour, width)).collect();
         let more = self.more + self.problems.len().saturating_sub(MOST_SHOWN);
         if more > 0 {
             parts.push(format!("error: and {more} more errors"));
         }
         let warnings = self.warnings.iter().take(MOST_SHOWN);
-        parts.extend(warnings.map(|warning| warning.0.render(Level::WARNING, file, text, form)));
+        parts.extend(warnings.map(|warning| warning.0.render(Level::WARNING, file, text, colour, width)));
         parts.join("\n\n")
     }
 }
@@ -306,7 +276,7 @@ impl Warning {
 
     /// As [`Self::render`], with the excerpt and the help fitted to this width of a terminal.
     pub fn render_to(&self, width: usize, file: &str, text: &str, colour: bool) -> String {
-        self.0.render(Level::WARNING, file, text, Form { colour, width })
+        self.0.render(Level::WARNING, file, text, colour, width)
     }
 }
 

@@ -21,8 +21,8 @@ pub fn write(plan: &Plan) -> String {
         start: Beginning(fault.start),
         end: Ending(fault.end),
         spread: fault.spread,
-        overlap: overlapping.contains(&place),
-        refused: refused.contains(&place),
+        overlap: overlapping[place],
+        refused: refused[place],
         r#do: fault.action.clone(),
     };
     let trigger = |place| plan.extras.storm_triggers.get(&place);

@@ -8,18 +8,16 @@ use squall_core::replica::{Changes, ReadBy, Reads, Traffic, Variations};
 const NO_SNAPSHOTS: Meaning =
     Not("its snapshots are made of the log alone, and not of the state machine's contents");
 const NO_MEMBERS: Meaning = Not("its members change by ending the cluster and beginning another one");
+pub(super) const NO_BUGS: Meaning = Not("bugs are planted in Squall's own only");
 /// Also holds for software that does not come with Squall.
 pub(super) const ONLY_SQUALL: Meaning = Not("it can be set only in Squall's Raft");
 /// Likewise, unless the software offers the switch.
 pub(super) const NOT_OFFERED: Meaning =
     Not("it does not offer these changes; a Go module does so with `MoreChanges`");
 
-const NEVER: fn(&Plan) -> Vec<Place> = |_| Vec::new();
-const NOTHING: fn(&mut Plan) = |_| {};
-
 /// A row about what is never too much to ask.
 const fn always(switch: &'static str, means: [Meaning; 3]) -> Row {
-    Row { switch, asked: NEVER, leave_out: NOTHING, means }
+    Row { switch, asked: |_| Vec::new(), leave_out: |_| {}, means }
 }
 
 /// The row of a field of [`Variations`].
@@ -489,11 +487,7 @@ pub(super) const ROWS: &[Row] = &[
         switch: "bug",
         asked: |plan| cluster(plan.cluster.raft.bug.is_some(), "bug"),
         leave_out: |plan| plan.cluster.raft.bug = None,
-        means: [
-            Means("a known mistake, planted"),
-            Not("bugs are planted in Squall's own only"),
-            Not("bugs are planted in Squall's own only"),
-        ],
+        means: [Means("a known mistake, planted"), NO_BUGS, NO_BUGS],
     },
 ];
 

@@ -2,38 +2,28 @@
 
 use super::setting::Setting;
 use crate::scenario::notes::Notes;
-use crate::scenario::path::Path;
+use crate::scenario::path::FAULTS;
 use squall_core::ids::NodeId;
-use squall_core::plan::{Action, Cluster, Fault, Plan, Storm, Target};
-use std::collections::BTreeSet;
+use squall_core::plan::{Action, Cluster, Plan, Target};
 
 /// Everything that the changes of a plan can do, whatever is drawn and in whatever order they come.
 struct Changes<'a> {
-    cluster: &'a Cluster,
-    setting: &'a Setting<'a>,
-    actions: Vec<&'a Action>,
+    plan: &'a Plan,
+    setting: Setting<'a>,
 }
 
 /// Notes an error for each scripted change or transfer that is certainly refused, unless it is `meant` to be; and for each that is meant to
 /// be refused where that isn't certain.
-pub(super) fn check(
-    path: &Path<'_>,
-    (cluster, faults, storms): (&Cluster, &[Fault], &[Storm]),
-    meant: impl Fn(usize) -> bool,
-    setting: &Setting<'_>,
-    notes: &mut Notes<'_>,
-) {
-    let found = find(cluster, (faults, storms), setting);
-    for (place, fault) in faults.iter().enumerate() {
-        let problem = found.iter().find(|(found, ..)| *found == place);
-        match (problem, meant(place)) {
-            (Some((_, message, help)), false) => {
+pub(super) fn check(plan: &Plan, meant: &[bool], notes: &mut Notes<'_>) {
+    for (place, problem) in problems(plan).into_iter().enumerate() {
+        match (problem, meant[place]) {
+            (Some((message, help)), false) => {
                 let help = format!("{help}; or write `refused: true` if it is meant to be refused");
-                notes.error(&path.item(place).field("do"), message, help);
+                notes.error(&FAULTS.item(place).field("do"), message, help);
             }
             (None, true) => {
-                let (message, help) = not_known(&fault.action);
-                notes.error(&path.item(place).field("refused"), message, help);
+                let (message, help) = not_known(&plan.faults[place].action);
+                notes.error(&FAULTS.item(place).field("refused"), message, help);
             }
             (Some(_), true) | (None, false) => {}
         }
@@ -59,30 +49,19 @@ fn not_known(action: &Action) -> (&'static str, &'static str) {
     }
 }
 
-/// The places of the changes of a plan that need `refused: true`.
-pub(in crate::scenario) fn refused(plan: &Plan) -> BTreeSet<usize> {
-    let setting = Setting { names: &plan.names, ..Setting::new(&plan.cluster) };
-    let found = find(&plan.cluster, (&plan.faults, &plan.storms), &setting);
-    found.into_iter().map(|(place, ..)| place).collect()
+/// For each fault of a plan whether it needs `refused: true`.
+pub(in crate::scenario) fn refused(plan: &Plan) -> Vec<bool> {
+    problems(plan).iter().map(Option::is_some).collect()
 }
 
-/// The changes that can't be made, each with the reason and what to do.
-fn find(
-    cluster: &Cluster,
-    (faults, storms): (&[Fault], &[Storm]),
-    setting: &Setting<'_>,
-) -> Vec<(usize, String, String)> {
-    let actions = faults.iter().map(|fault| &fault.action).chain(storms.iter().map(|storm| &storm.action));
-    let changes = Changes { cluster, setting, actions: actions.collect() };
+/// For each fault that is a change that can't be made, the reason and what to do.
+fn problems(plan: &Plan) -> Vec<Option<(String, String)>> {
     // After a forced membership, nodes may disagree about who is a member.
-    if changes.actions.iter().any(|action| matches!(action, Action::ForceVoters(_))) {
-        return Vec::new();
+    if plan.actions().any(|action| matches!(action, Action::ForceVoters(_))) {
+        return vec![None; plan.faults.len()];
     }
-    let problem = |(place, fault): (usize, &Fault)| {
-        let (message, help) = changes.problem(&fault.action)?;
-        Some((place, message, help))
-    };
-    faults.iter().enumerate().filter_map(problem).collect()
+    let changes = Changes { plan, setting: Setting::of_plan(plan) };
+    plan.faults.iter().map(|fault| changes.problem(&fault.action)).collect()
 }
 
 /// The node that a change is about; of a replacement the old one.
@@ -100,116 +79,96 @@ pub(super) fn target(action: &Action) -> Option<Target> {
     }
 }
 
+const fn promotes(action: &Action) -> bool {
+    matches!(action, Action::Promote(_) | Action::AddVoter(_) | Action::SetVoters(_))
+}
+
+const fn adds(action: &Action) -> bool {
+    matches!(action, Action::AddLearner(_) | Action::AddVoter(_) | Action::SetVoters(_))
+}
+
 impl Changes<'_> {
-    /// The node of this number, if the target is one.
-    fn named(&self, target: Target) -> Option<NodeId> {
-        match self.setting.unnamed(target) {
-            Target::Node(node) => Some(node),
-            _ => None,
-        }
+    /// Whether a change may be about a node.
+    fn may_be_about(&self, action: &Action, node: NodeId) -> bool {
+        target(action).is_some_and(|target| self.setting.node(target).is_none_or(|named| named == node))
     }
 
-    /// Whether some action may make a node a voter.
-    fn may_vote(&self, node: NodeId) -> bool {
-        let takes_place = |action: &&Action| matches!(action, Action::Replace { new, .. } if *new == node);
-        self.may(node, |action| {
-            matches!(action, Action::Promote(_) | Action::AddVoter(_) | Action::SetVoters(_))
-        }) || self.actions.iter().any(takes_place)
-    }
-
-    /// Whether some action of this kind may be about a node.
-    fn may(&self, node: NodeId, is_kind: impl Fn(&Action) -> bool) -> bool {
-        let about = |target| self.named(target).is_none_or(|named| named == node);
-        self.actions.iter().any(|action| is_kind(action) && target(action).is_some_and(about))
-    }
-
-    fn may_come(&self, node: NodeId) -> bool {
-        let takes_place = |action: &&Action| matches!(action, Action::Replace { new, .. } if *new == node);
-        self.may(node, |action| {
-            matches!(action, Action::AddLearner(_) | Action::AddVoter(_) | Action::SetVoters(_))
-        }) || self.actions.iter().any(takes_place)
+    /// Whether a replacement, or some change of this kind, may bring a node in.
+    fn may_come(&self, node: NodeId, is_kind: fn(&Action) -> bool) -> bool {
+        self.plan.actions().any(|action| match action {
+            Action::Replace { new, .. } => *new == node,
+            _ => is_kind(action) && self.may_be_about(action, node),
+        })
     }
 
     fn may_go(&self, node: NodeId) -> bool {
-        self.may(node, |action| {
-            matches!(action, Action::Remove(_) | Action::Replace { .. } | Action::Demote(_))
-        }) || self.actions.iter().any(|action| matches!(action, Action::SetVoters(_)))
+        self.plan.actions().any(|action| match action {
+            Action::Remove(_) | Action::Replace { .. } | Action::Demote(_) => self.may_be_about(action, node),
+            _ => matches!(action, Action::SetVoters(_)),
+        })
     }
 
     /// Why a change can't be made, and what to do.
     fn problem(&self, action: &Action) -> Option<(String, String)> {
-        let members = self.cluster.members();
+        const ALWAYS_VOTES: &str = "is a voter from the beginning";
+        const NEVER_VOTES: &str = "is no voter, and nothing makes it one";
+        const NEVER_MEMBER: &str = "is no member, and nothing makes it one";
+        const NAME_A_VOTER: &str = "name a voter: `Node(1)`, `Follower(1)`";
+        const ADD_A_SPARE: &str = "add a node that is none: ask for some with `cluster: (spares: 1)`";
         if let Some(problem) = self.of_a_voter(action) {
             return Some(problem);
         }
-        let node = self.named(target(action)?)?;
-        let never = || !members.contains(node) && !self.may_come(node);
-        match action {
-            Action::Transfer(_) if !members.votes(node) && !self.may_vote(node) => Some((
-                format!("node {} is no voter, and nothing makes it one: it can't lead", node.0),
-                "name a voter: `Node(1)`, `Follower(1)`".into(),
-            )),
-            Action::AddVoter(_) if members.votes(node) && !self.may_go(node) => Some((
-                format!("node {} is a voter from the beginning", node.0),
-                "add a node that is none: ask for some with `cluster: (spares: 1)`".into(),
-            )),
-            Action::Demote(_) if !members.votes(node) && !self.may_vote(node) => Some((
-                format!("node {} is no voter, and nothing makes it one", node.0),
-                "name a voter: `Node(1)`, `Follower(1)`".into(),
-            )),
-            Action::AddLearner(_) if members.contains(node) && !self.may_go(node) => Some((
-                format!("node {} is a member from the beginning", node.0),
-                "add a node that is none: ask for some with `cluster: (spares: 1)`".into(),
-            )),
-            Action::Promote(_) if members.votes(node) && !self.may_go(node) => Some((
-                format!("node {} is a voter from the beginning", node.0),
-                "promote a learner: one of `cluster: (learners: 1)`, or one that is added before".into(),
-            )),
-            Action::Promote(_) if never() => Some((
-                format!("node {} is no member, and nothing makes it one", node.0),
-                format!(
+        let (node, members) = (self.setting.node(target(action)?)?, self.plan.cluster.members());
+        let always_votes = |node| members.votes(node) && !self.may_go(node);
+        let never_votes = || !members.votes(node) && !self.may_come(node, promotes);
+        let never_member = || !members.contains(node) && !self.may_come(node, adds);
+        let others_come =
+            || self.plan.actions().any(|it| promotes(it) || matches!(it, Action::Replace { .. }));
+        let refuse =
+            |node: NodeId, why: &str, help: &str| Some((format!("node {} {why}", node.0), help.into()));
+        match *action {
+            Action::Transfer(_) if never_votes() => {
+                refuse(node, &format!("{NEVER_VOTES}: it can't lead"), NAME_A_VOTER)
+            }
+            Action::AddVoter(_) if always_votes(node) => refuse(node, ALWAYS_VOTES, ADD_A_SPARE),
+            Action::Demote(_) if never_votes() => refuse(node, NEVER_VOTES, NAME_A_VOTER),
+            Action::AddLearner(_) if members.contains(node) && !self.may_go(node) => {
+                refuse(node, "is a member from the beginning", ADD_A_SPARE)
+            }
+            Action::Promote(_) if always_votes(node) => {
+                let help = "promote a learner: one of `cluster: (learners: 1)`, or one that is added before";
+                refuse(node, ALWAYS_VOTES, help)
+            }
+            Action::Promote(_) if never_member() => {
+                let help = format!(
                     "add it before with `AddLearner(Node({0}))`, or at once: `AddVoter(Node({0}))`",
                     node.0
-                ),
-            )),
-            Action::Remove(_) if never() => Some((
-                format!("node {} is no member, and nothing makes it one", node.0),
-                format!("add it before: `(at: \"1s\", do: AddLearner(Node({})))`", node.0),
-            )),
-            Action::Remove(_) | Action::Demote(_)
-                if members.voters.len() == 1 && members.votes(node) && !self.others_come() =>
-            {
-                Some((
-                    format!("node {} is the only voter, and without it there is no quorum", node.0),
-                    "make another node a voter first, or put one in its place with `Replace`".into(),
-                ))
+                );
+                refuse(node, NEVER_MEMBER, &help)
             }
-            Action::Replace { new, .. } => self.replacement(node, *new),
+            Action::Remove(_) if never_member() => {
+                let help = format!("add it before: `(at: \"1s\", do: AddLearner(Node({})))`", node.0);
+                refuse(node, NEVER_MEMBER, &help)
+            }
+            Action::Remove(_) | Action::Demote(_)
+                if members.voters.len() == 1 && members.votes(node) && !others_come() =>
+            {
+                let help = "make another node a voter first, or put one in its place with `Replace`";
+                refuse(node, "is the only voter, and without it there is no quorum", help)
+            }
+            Action::Replace { new, .. } if new == node => {
+                refuse(node, "can't take its own place", "name another node as `new`")
+            }
+            Action::Replace { new, .. } if always_votes(new) => refuse(
+                new,
+                ALWAYS_VOTES,
+                "name a node that is none: ask for some with `cluster: (spares: 1)`",
+            ),
+            Action::Replace { .. } if never_votes() => {
+                refuse(node, NEVER_VOTES, "name a voter as `old`: `Node(1)`, `Follower(1)`")
+            }
             _ => None,
         }
-    }
-
-    /// Why one node can't take another's place.
-    fn replacement(&self, old: NodeId, new: NodeId) -> Option<(String, String)> {
-        let members = self.cluster.members();
-        if new == old {
-            return Some((
-                format!("node {} can't take its own place", old.0),
-                "name another node as `new`".into(),
-            ));
-        }
-        if members.votes(new) && !self.may_go(new) {
-            return Some((
-                format!("node {} is a voter from the beginning", new.0),
-                "name a node that is none: ask for some with `cluster: (spares: 1)`".into(),
-            ));
-        }
-        (!members.votes(old) && !self.may_vote(old)).then(|| {
-            (
-                format!("node {} is no voter, and nothing makes it one", old.0),
-                "name a voter as `old`: `Node(1)`, `Follower(1)`".into(),
-            )
-        })
     }
 
     /// The leader and its followers are always voters, which can't be added or promoted.
@@ -221,7 +180,7 @@ impl Changes<'_> {
         else {
             return None;
         };
-        let Cluster { voters, learners, spares, .. } = *self.cluster;
+        let Cluster { voters, learners, spares, .. } = self.plan.cluster;
         let (what, named, ask, (count, first)) = match action {
             Action::Promote(_) => ("promoted", "a learner", "learners: 1", (learners, voters + 1)),
             _ => ("added", "a spare", "spares: 1", (spares, voters + learners + 1)),
@@ -232,14 +191,5 @@ impl Changes<'_> {
         };
         let message = format!("the leader and its followers are voters, which can't be {what}");
         Some((message, help))
-    }
-
-    fn others_come(&self) -> bool {
-        self.actions.iter().any(|action| {
-            matches!(
-                action,
-                Action::Promote(_) | Action::Replace { .. } | Action::AddVoter(_) | Action::SetVoters(_)
-            )
-        })
     }
 }

@@ -2,33 +2,31 @@
 
 use super::{MOST_DRIFT, hosts, logs, node};
 use crate::scenario::notes::Notes;
-use crate::scenario::path::Path;
+use crate::scenario::path::{CLUSTER, Path};
 use crate::scenario::plain::MOST_NODES;
 use crate::scenario::shape::{self, Integrity};
-use squall_core::ids::NodeId;
 use squall_core::plan::{self, Cluster, Cpu, Expectation, Network, Plan, Property};
 use squall_core::replica::{Options, ReadBy};
 use squall_core::time::Duration;
 
-/// The nodes.
-pub(super) fn cluster(path: &Path<'_>, mut cluster: shape::Cluster, notes: &mut Notes<'_>) -> Cluster {
-    let nodes = cluster.voters + cluster.learners + cluster.spares;
+pub(super) fn cluster(mut cluster: shape::Cluster, notes: &mut Notes<'_>) -> Cluster {
+    let nodes = cluster.size();
     if nodes > MOST_NODES {
         let field = if cluster.spares > 0 { "spares" } else { "learners" };
         let message = format!("with {field} there are {nodes} nodes, and a cluster has at most {MOST_NODES}");
-        notes.error(&path.field(field), message, "ask for fewer of them, or for fewer `voters`");
+        notes.error(&CLUSTER.field(field), message, "ask for fewer of them, or for fewer `voters`");
         (cluster.learners, cluster.spares) = (0, 0);
     }
-    let nodes = cluster.voters + cluster.learners + cluster.spares;
-    let integrity = integrity(path, &cluster, notes);
+    let nodes = cluster.size();
+    let integrity = integrity(&cluster, notes);
     let each = |name: &str, given: usize, notes: &mut Notes<'_>| {
         if given != 0 && given != nodes as usize {
             let message = format!("there are {nodes} nodes, but {given} values");
-            notes.error(&path.field(name), message, "give one for each node, in order, or none");
+            notes.error(&CLUSTER.field(name), message, "give one for each node, in order, or none");
         }
     };
     each("priorities", cluster.priorities.len(), notes);
-    let mut drifts = cluster.clock.map_or(Vec::new(), |clock| clock.drift);
+    let mut drifts = cluster.clock.take().map_or(Vec::new(), |clock| clock.drift);
     each("clock", drifts.len(), notes);
     drifts.resize(nodes as usize, 0);
     for own in cluster.nodes.iter().filter(|own| (1..=nodes).contains(&own.node.0)) {
@@ -42,11 +40,9 @@ pub(super) fn cluster(path: &Path<'_>, mut cluster: shape::Cluster, notes: &mut 
     if drifts.iter().all(|drift| *drift == 0) {
         drifts.clear();
     }
-    if let Some(first) = cluster.first_leader {
-        first_leader(&path.field("first_leader"), first, (cluster.voters, cluster.learners, nodes), notes);
-    }
-    logs::check(&path.field("logs"), &cluster.logs, cluster.voters, notes);
-    check_raft(&path.field("raft"), &cluster.raft.options, notes);
+    first_leader(&cluster, notes);
+    logs::check(&CLUSTER.field("logs"), &cluster.logs, cluster.voters, notes);
+    check_raft(&CLUSTER.field("raft"), &cluster.raft.options, notes);
     let may_wait = |own: plan::Overrides| {
         own.cost_per_frame.or(own.cost_per_kib).is_some() || own.blocking == Some(true)
     };
@@ -69,21 +65,21 @@ pub(super) fn cluster(path: &Path<'_>, mut cluster: shape::Cluster, notes: &mut 
         breaker: cluster.rpc.breaker,
         integrity,
     };
-    hosts::doubtful(&path.field("host"), &cluster, some_wait, notes);
+    hosts::doubtful(&CLUSTER.field("host"), &cluster, some_wait, notes);
     cluster
 }
 
 /// How messages are checked, with the secret where that needs one.
-fn integrity(path: &Path<'_>, cluster: &shape::Cluster, notes: &mut Notes<'_>) -> plan::Integrity {
+fn integrity(cluster: &shape::Cluster, notes: &mut Notes<'_>) -> plan::Integrity {
     match (cluster.integrity, &cluster.secret) {
         (Integrity::Keyed, Some(secret)) => return plan::Integrity::Keyed { secret: secret.clone() },
         (Integrity::Keyed, None) => {
             let message = "keys are made from a secret, and there is none";
-            notes.error(&path.field("integrity"), message, "add one beside it: `secret: \"storm\"`");
+            notes.error(&CLUSTER.field("integrity"), message, "add one beside it: `secret: \"storm\"`");
         }
         (_, Some(_)) => {
             let help = "write `integrity: Keyed`, or remove the secret";
-            notes.error(&path.field("secret"), "nothing uses this secret", help);
+            notes.error(&CLUSTER.field("secret"), "nothing uses this secret", help);
         }
         (Integrity::Unchecked, None) => return plan::Integrity::Unchecked,
         (Integrity::Crc32c, None) => {}
@@ -92,14 +88,11 @@ fn integrity(path: &Path<'_>, cluster: &shape::Cluster, notes: &mut Notes<'_>) -
 }
 
 /// Notes a first leader that is no voter.
-fn first_leader(
-    path: &Path<'_>,
-    first: NodeId,
-    (voters, learners, nodes): (u32, u32, u32),
-    notes: &mut Notes<'_>,
-) {
-    if first.0 > voters && node(path, first, nodes, notes) {
-        let what = if first.0 <= voters + learners { "a learner" } else { "a spare" };
+fn first_leader(cluster: &shape::Cluster, notes: &mut Notes<'_>) {
+    let (path, voters) = (&CLUSTER.field("first_leader"), cluster.voters);
+    let Some(first) = cluster.first_leader else { return };
+    if first.0 > voters && node(path, first, cluster.size(), notes) {
+        let what = if first.0 <= voters + cluster.learners { "a learner" } else { "a spare" };
         let message = format!("node {} is {what}, and only a voter can lead", first.0);
         notes.error(path, message, format!("the nearest voter is {voters}"));
     }
@@ -157,7 +150,7 @@ pub(super) fn election_margin(cluster: &Cluster, network: &Network, notes: &mut 
             "the shortest election timeout, {least}, is not above a slow round trip with its flush, {slowest}"
         );
         let help = "elections may fail or start without need; lengthen the timeout, or shorten the latency or the flush";
-        notes.warn(&Path::Root.field("cluster").field("raft").field("election_timeout"), message, help);
+        notes.warn(&CLUSTER.field("raft").field("election_timeout"), message, help);
     }
 }
 
@@ -166,17 +159,16 @@ pub(super) fn doubtful_reads(plan: &Plan, notes: &mut Notes<'_>) {
     if plan.expectations.contains(&Expectation::Violates(Property::Linearizability)) {
         return;
     }
-    let cluster = Path::Root.field("cluster");
     let reads = plan.cluster.raft.reads;
     let expect = "expect it: `Violates(Linearizability)`";
     if reads.by == ReadBy::Local && plan.clients.is_some() {
         let message = "a node that answers reads without asking anybody may miss what was written";
         let help = format!("write `read: Index`, or {expect}");
-        notes.warn(&cluster.field("raft").field("read"), message, help);
+        notes.warn(&CLUSTER.field("raft").field("read"), message, help);
     }
     if reads.by == ReadBy::Lease && plan.timeouts_differ() {
         let message = "nodes have different election timeouts: leases may last too long";
-        notes.warn(&cluster.field("nodes"), message, format!("write `read: Index`, or {expect}"));
+        notes.warn(&CLUSTER.field("nodes"), message, format!("write `read: Index`, or {expect}"));
     }
     let drifts = || plan.cluster.drifts_ppm.iter().copied().map(i64::from);
     let (slowest, fastest) = (drifts().min().unwrap_or(0), drifts().max().unwrap_or(0));
@@ -184,6 +176,6 @@ pub(super) fn doubtful_reads(plan: &Plan, notes: &mut Notes<'_>) {
         let most = slowest.abs().max(fastest.abs());
         let message = format!("a clock drifts by {most} parts per million: leases may last too long");
         let help = format!("write `max_drift: {}` in `raft`, or {expect}", most.min(MOST_DRIFT as i64));
-        notes.warn(&cluster.field("clock").field("drift"), message, help);
+        notes.warn(&CLUSTER.field("clock").field("drift"), message, help);
     }
 }

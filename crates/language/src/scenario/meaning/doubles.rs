@@ -1,49 +1,36 @@
 //! Scripted faults that repeat what another one does at the same time.
 
-use super::moments::{beginnings, called};
+use super::moments::{called, in_order};
+use super::names::targets_of;
 use super::overlaps::latest_end;
 use super::setting::Setting;
 use crate::scenario::notes::Notes;
-use crate::scenario::path::Path;
-use squall_core::plan::{Action, Edge, Fault, Hits, Shape, Target};
+use crate::scenario::path::FAULTS;
+use squall_core::plan::{Action, Plan, Target};
 use squall_core::time::Time;
 use std::collections::BTreeMap;
 
 /// Warns of faults that do the same to the same nodes at the same time, without `overlap: true`.
-pub(super) fn warn(
-    path: &Path<'_>,
-    faults: &[Fault],
-    may: impl Fn(usize) -> bool,
-    setting: &Setting<'_>,
-    notes: &mut Notes<'_>,
-) {
-    for (later, earlier) in find(faults, may, setting) {
-        let message = format!("{} does the same in this time", called(faults, earlier));
+pub(super) fn warn(plan: &Plan, may: &[bool], notes: &mut Notes<'_>) {
+    for (later, earlier) in find(plan, may) {
+        let message = format!("{} does the same in this time", called(&plan.faults, earlier));
         let help = "remove one of the two, let it end before the other begins, or write `overlap: true` if it is intended";
-        let (later, earlier) = (path.item(later), path.item(earlier));
+        let (later, earlier) = (FAULTS.item(later), FAULTS.item(earlier));
         notes.warn_beside(&later.field("do"), message, help, (&earlier.field("do"), "the same"));
     }
 }
 
 /// The places of pairs of faults that do the same at the same time, the later one first. Only faults whose times and nodes are known
 /// count.
-pub(super) fn find(
-    faults: &[Fault],
-    may: impl Fn(usize) -> bool,
-    setting: &Setting<'_>,
-) -> Vec<(usize, usize)> {
-    let mut ordered: Vec<(Time, usize)> = Vec::new();
-    for (place, begins) in beginnings(faults, setting).into_iter().enumerate() {
-        let action = &faults[place].action;
-        if !may(place) && lasts(action) && are_known(action, setting) {
-            ordered.extend(begins.map(|at| (at, place)));
-        }
-    }
-    ordered.sort_unstable();
+pub(super) fn find(plan: &Plan, may: &[bool]) -> Vec<(usize, usize)> {
+    let (faults, setting) = (&plan.faults, &Setting::of_plan(plan));
+    let counts = |place: usize| {
+        !may[place] && lasts(&faults[place].action) && are_known(&faults[place].action, setting)
+    };
     // Actions have no order, but their debug texts do.
     let mut lasting: BTreeMap<String, (Time, usize)> = BTreeMap::new();
     let mut found = Vec::new();
-    for (at, place) in ordered {
+    for (at, place) in in_order(faults, setting, counts) {
         let until = latest_end(&faults[place], at);
         let before = lasting.entry(format!("{:?}", faults[place].action)).or_insert((until, place));
         let (end, other) = *before;
@@ -75,19 +62,7 @@ const fn lasts(action: &Action) -> bool {
 
 /// Whether it is known before the run which nodes it hits.
 fn are_known(action: &Action, setting: &Setting<'_>) -> bool {
-    let is_known = |target: &Target| {
-        matches!(setting.unnamed(*target), Target::Node(_) | Target::Nodes(_) | Target::All | Target::Rest)
-    };
-    let edges = |edges: &[Edge]| edges.iter().all(|edge| is_known(&edge.from) && is_known(&edge.to));
-    let shape = |shape: &Shape| match shape {
-        Shape::Groups(groups) => groups.iter().flatten().all(is_known),
-        Shape::Keep(list) | Shape::Cut(list) => edges(list),
-        Shape::Isolate(target) | Shape::Bridge(target) => is_known(target),
-        Shape::OneWay { from, to } => from.iter().chain(to).all(is_known),
-        Shape::Chain(order) | Shape::Ring(order) => order.iter().all(is_known),
-    };
-    match action.hits() {
-        Hits::Links(links) => shape(links),
-        Hits::Nodes(target) => is_known(target),
-    }
+    targets_of(action).into_iter().all(|target| {
+        matches!(setting.unnamed(target), Target::Node(_) | Target::Nodes(_) | Target::All | Target::Rest)
+    })
 }

@@ -3,59 +3,46 @@
 use super::changes::target;
 use super::setting::Setting;
 use crate::scenario::notes::Notes;
-use crate::scenario::path::Path;
+use crate::scenario::path::{EXPECT, FAULTS};
 use squall_core::ids::NodeId;
-use squall_core::plan::{Action, Cluster, Expectation, Fault, Milestone, Moment, Plan, Start, Storm, Target};
+use squall_core::plan::{Action, Expectation, Fault, Milestone, Moment, Plan, Start};
 use squall_core::replica::{Bug, Members};
 use squall_core::time::{Duration, Time};
 
 /// Warns of them, unless they are `meant` to be refused.
-pub(super) fn warn(
-    path: &Path<'_>,
-    (cluster, faults, storms): (&Cluster, &[Fault], &[Storm]),
-    meant: impl Fn(usize) -> bool,
-    setting: &Setting<'_>,
-    notes: &mut Notes<'_>,
-) {
-    let ordered = in_order(faults);
-    let mut members = cluster.members();
+pub(super) fn warn(plan: &Plan, meant: &[bool], notes: &mut Notes<'_>) {
+    let setting = &Setting::of_plan(plan);
+    let mut members = plan.cluster.members();
     let mut last: Option<(Time, usize)> = None;
-    for &(at, place) in &ordered {
-        let action = &faults[place].action;
-        let item = path.item(place);
-        if let Some((message, help)) = problem(action, &members, setting).filter(|_| !meant(place)) {
-            let retry = if last.is_some() {
-                "; if an earlier change is meant to fail, write `refused: true`"
-            } else {
-                ""
-            };
-            notes.warn(&item.field("do"), message, help + retry);
-        } else if let Some((before, other)) = last.filter(|_| !meant(place) && action.changes_members())
-            && before == at
-        {
-            let message =
-                "two changes of the members at one instant: the second is refused, as the first is open";
-            let help = "let it come later, or wait for the first: `when: Changed(1)`";
-            notes.warn_beside(&item.field("do"), message, help, (&path.item(other).field("do"), "the first"));
-        }
-        if action.changes_members() && !meant(place) && problem(action, &members, setting).is_none() {
+    for (at, place) in in_order(&plan.faults).into_iter().filter(|(_, place)| !meant[*place]) {
+        let (action, item) = (&plan.faults[place].action, FAULTS.item(place));
+        if let Some((message, mut help)) = problem(action, &members, setting) {
+            if last.is_some() {
+                help += "; if an earlier change is meant to fail, write `refused: true`";
+            }
+            notes.warn(&item.field("do"), message, help);
+        } else if action.changes_members() {
+            if let Some((_, other)) = last.filter(|(before, _)| *before == at) {
+                let message =
+                    "two changes of the members at one instant: the second is refused, as the first is open";
+                let help = "let it come later, or wait for the first: `when: Changed(1)`";
+                let other = FAULTS.item(other);
+                notes.warn_beside(&item.field("do"), message, help, (&other.field("do"), "the first"));
+            }
             last = Some((at, place));
             carry_out(action, &mut members, setting);
         }
     }
-    let mut actions =
-        faults.iter().map(|fault| &fault.action).chain(storms.iter().map(|storm| &storm.action));
-    if !actions.any(Action::changes_members) {
-        faults.iter().enumerate().filter(|(_, fault)| waits_for_a_change(fault)).for_each(|(place, _)| {
+    let has_changes = plan.actions().any(Action::changes_members);
+    let refuses_early_changes = plan.cluster.raft.bug != Some(Bug::ChangeBeforeOwnCommit);
+    for (place, fault) in plan.faults.iter().enumerate() {
+        if !has_changes && matches!(fault.start, Start::When { milestone: Milestone::Changed(_), .. }) {
             let message = "nobody changes the members, so this never happens";
-            notes.warn(&path.item(place).field("when"), message, "add a change: `Remove(Node(1))`");
-        });
-    }
-    if cluster.raft.bug != Some(Bug::ChangeBeforeOwnCommit) {
-        faults.iter().enumerate().filter(|(place, fault)| !meant(*place) && is_hasty(fault)).for_each(|(place, _)| {
+            notes.warn(&FAULTS.item(place).field("when"), message, "add a change: `Remove(Node(1))`");
+        } else if refuses_early_changes && !meant[place] && is_hasty(fault) {
             let message = "a leader refuses changes until an entry of its own term is committed, and it has just been elected";
-            notes.warn(&path.item(place).field("when"), message, "wait a little: `after: \"100ms\"`");
-        });
+            notes.warn(&FAULTS.item(place).field("when"), message, "wait a little: `after: \"100ms\"`");
+        }
     }
 }
 
@@ -78,10 +65,6 @@ fn in_order(faults: &[Fault]) -> Vec<(Time, usize)> {
     ordered
 }
 
-fn waits_for_a_change(fault: &Fault) -> bool {
-    matches!(fault.start, Start::When { milestone: Milestone::Changed(_), .. })
-}
-
 /// Whether it asks for other members at the instant at which a leader is elected.
 fn is_hasty(fault: &Fault) -> bool {
     let at_once = |after| after == Duration::ZERO && fault.spread == Duration::ZERO;
@@ -92,17 +75,9 @@ fn is_hasty(fault: &Fault) -> bool {
         )
 }
 
-/// The node of this number, if the target is one.
-fn named(target: Target, setting: &Setting<'_>) -> Option<NodeId> {
-    match setting.unnamed(target) {
-        Target::Node(node) => Some(node),
-        _ => None,
-    }
-}
-
 /// Why a change is refused with these members, and what to do.
 fn problem(action: &Action, members: &Members, setting: &Setting<'_>) -> Option<(String, String)> {
-    let node = named(target(action)?, setting)?;
+    let node = setting.node(target(action)?)?;
     let before = |what: &str| format!("let it come after the change that makes node {} {what}", node.0);
     match action {
         Action::Transfer(_) if !members.votes(node) => {
@@ -139,7 +114,7 @@ fn carry_out(action: &Action, members: &mut Members, setting: &Setting<'_>) {
         members.voters = voters;
         voters.iter().for_each(|node| members.learners.remove(node));
     }
-    let Some(node) = target(action).and_then(|target| named(target, setting)) else { return };
+    let Some(node) = target(action).and_then(|target| setting.node(target)) else { return };
     let mut comes = |node: NodeId, as_voter: bool| {
         members.learners.remove(node);
         let set = if as_voter { &mut members.voters } else { &mut members.learners };
@@ -165,7 +140,7 @@ fn carry_out(action: &Action, members: &mut Members, setting: &Setting<'_>) {
 }
 
 /// Warns of a leader that is expected soon after a transfer or a change began: the old one still leads then.
-pub(super) fn leader_all_along(path: &Path<'_>, plan: &Plan, notes: &mut Notes<'_>) {
+pub(super) fn leader_all_along(plan: &Plan, notes: &mut Notes<'_>) {
     for (place, expectation) in plan.expectations.iter().enumerate() {
         let Expectation::LeaderWithin { after: Moment::Fault(fault), .. } = expectation else { continue };
         let action = &plan.faults[*fault as usize].action;
@@ -177,7 +152,7 @@ pub(super) fn leader_all_along(path: &Path<'_>, plan: &Plan, notes: &mut Notes<'
                 }
                 _ => "expect `Sometimes(ChangeDone)`, and what follows: `LeaderChanges(at_least: 1)`",
             };
-            notes.warn(&path.item(place), message, help);
+            notes.warn(&EXPECT.item(place), message, help);
         }
     }
 }

@@ -1,9 +1,12 @@
 //! Scripted faults that together let a clock drift too much.
 
 use super::MOST_DRIFT;
+use super::moments::end;
 use super::setting::Setting;
+use crate::scenario::notes::Notes;
+use crate::scenario::path::FAULTS;
 use squall_core::ids::NodeId;
-use squall_core::plan::{Action, End, Fault, Start, Target};
+use squall_core::plan::{Action, Plan, Start, Target};
 use squall_core::time::Time;
 
 /// A fault with which a clock drifts too much.
@@ -11,39 +14,49 @@ pub(super) struct TooMuch {
     /// Its place.
     pub(super) place: usize,
     /// The place of the last drift before it that still lasts; none if that is the clock's own.
-    pub(super) before: Option<usize>,
+    before: Option<usize>,
     /// The node whose clock drifts.
-    pub(super) node: NodeId,
+    node: NodeId,
     /// By how much it drifts then.
-    pub(super) ppm: i64,
+    ppm: i64,
+}
+
+/// Notes them, unless they `may` overlap.
+pub(super) fn check(plan: &Plan, may: &[bool], notes: &mut Notes<'_>) {
+    for TooMuch { place, before, node, ppm } in find(plan, may) {
+        let message = format!(
+            "together with other drifts the clock of node {} is off by {ppm} parts per million; at most {MOST_DRIFT} are allowed",
+            node.0
+        );
+        let help =
+            "lower `ppm`, let the other end before this begins, or write `overlap: true` if it is intended";
+        let fault = FAULTS.item(place);
+        if let Some(before) = before {
+            let before = FAULTS.item(before);
+            notes.error_beside(&fault.field("do"), message, help, (&before.field("do"), "drifts already"));
+        } else {
+            notes.error(&fault.field("do"), message, help);
+        }
+    }
 }
 
 /// Finds them, as far as times and nodes are known. Those that `may` overlap are left out.
-pub(super) fn find(
-    faults: &[Fault],
-    own_ppm: &[i32],
-    may: impl Fn(usize) -> bool,
-    setting: &Setting<'_>,
-) -> Vec<TooMuch> {
+pub(super) fn find(plan: &Plan, may: &[bool]) -> Vec<TooMuch> {
+    let (faults, setting) = (&plan.faults, &Setting::of_plan(plan));
     // Beginnings and ends, those of one instant in the order: ends, beginnings.
     let mut turns: Vec<(Time, bool, usize)> = Vec::new();
     for (place, fault) in faults.iter().enumerate() {
-        let (Action::Drift { .. }, Start::At(at), false) = (&fault.action, fault.start, may(place)) else {
+        let (Action::Drift { .. }, Start::At(at), false) = (&fault.action, fault.start, may[place]) else {
             continue;
         };
-        let begins = at + fault.spread;
-        let ends = match fault.end {
-            End::Never | End::When(_) => None,
-            End::Until(until) => Some(until),
-            End::For(length) => Some(at + length),
-        };
+        let (begins, ends) = (at + fault.spread, end(fault, at));
         if ends.is_none_or(|ends| begins < ends) {
             turns.push((begins, true, place));
             turns.extend(ends.map(|ends| (ends, false, place)));
         }
     }
     turns.sort_unstable();
-    let own = |slot: usize| own_ppm.get(slot).copied().unwrap_or(0).into();
+    let own = |slot: usize| plan.cluster.drifts_ppm.get(slot).copied().unwrap_or(0).into();
     let mut sums: Vec<i64> = (0..setting.nodes as usize).map(own).collect();
     let mut last: Vec<Option<usize>> = vec![None; sums.len()];
     let mut found = Vec::new();

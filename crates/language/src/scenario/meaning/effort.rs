@@ -5,11 +5,15 @@
 //! happen at one instant ends as a livelock.
 
 use super::mean;
+use super::setting::Setting;
 use crate::scenario::notes::Notes;
-use crate::scenario::path::Path;
+use crate::scenario::path::{FAULTS, Path, STORM};
 use squall_core::plan::{Action, Arrival, Clients, End, Hits, Plan, Start, Target};
 use squall_core::replica::ReadBy;
 use squall_core::time::Time;
+
+/// The field that errors about the whole run point at.
+const DURATION: Path<'_> = Path::Root.field("duration");
 
 /// The longest that a run may be expected to take, in seconds: a day.
 const LONGEST: f64 = 86_400.0;
@@ -55,11 +59,7 @@ pub(in crate::scenario) fn limit(plan: &Plan, notes: &mut Notes<'_>) {
     let seconds = time(plan, &load, LONGEST, notes);
     if notes.is_clean() && seconds > LONG {
         let message = format!("a run takes about {}", in_words(seconds));
-        notes.warn(
-            &Path::Root.field("duration"),
-            message,
-            "shorten `duration` or ask for less load, unless it is meant",
-        );
+        notes.warn(&DURATION, message, "shorten `duration` or ask for less load, unless it is meant");
     }
     memory(plan, &load, notes);
 }
@@ -89,7 +89,7 @@ fn time(plan: &Plan, load: &Load, longest: f64, notes: &mut Notes<'_>) -> f64 {
         } else {
             "shorten `duration`, lengthen `heartbeat` and `election_timeout`, or ask for less load"
         };
-        notes.error(&Path::Root.field("duration"), message, help);
+        notes.error(&DURATION, message, help);
     }
     seconds
 }
@@ -199,13 +199,13 @@ fn memory(plan: &Plan, load: &Load, notes: &mut Notes<'_>) {
                 "let `snapshot_every` be less, shorten `duration`, or ask for fewer operations, `keys` or smaller values"
             }
         };
-        notes.error(&Path::Root.field("duration"), message, help);
+        notes.error(&DURATION, message, help);
     }
 }
 
 /// How many requests all floods bring, and how many bytes these take in a log.
 fn floods(plan: &Plan) -> (f64, f64) {
-    let stop = plan.settle.map_or(plan.duration, |settle| settle.from.since(Time::ZERO)).as_secs_f64();
+    let stop = Setting::of_plan(plan).stop().as_secs_f64();
     let (mut requests, mut bytes) = (0.0, 0.0);
     let mut add = |action: &Action, seconds: f64| {
         let Action::Flood { target, mean, bytes: value } = action else { return };
@@ -246,21 +246,19 @@ fn floods(plan: &Plan) -> (f64, f64) {
 /// be kept.
 fn faults(plan: &Plan, longest: f64, notes: &mut Notes<'_>) -> f64 {
     let nodes = f64::from(plan.cluster.nodes());
-    let stop = plan.settle.map_or(plan.duration, |settle| settle.from.since(Time::ZERO)).as_secs_f64();
+    let stop = Setting::of_plan(plan).stop().as_secs_f64();
     let mut all = 0.0;
     for (i, fault) in plan.faults.iter().enumerate() {
         let lasts = match fault.end {
             End::For(length) => length.as_secs_f64(),
             End::Until(_) | End::Never | End::When(_) => stop,
         };
-        let item = Path::Root.field("faults");
-        all += changes(&item.item(i), steps(&fault.action, lasts.min(stop), nodes), longest, notes);
+        all += changes(&FAULTS.item(i), steps(&fault.action, lasts.min(stop), nodes), longest, notes);
     }
     for (i, storm) in plan.storms.iter().enumerate() {
         let lasts = mean(&storm.length).as_secs_f64().min(stop);
         let times = storm.during.1.since(storm.during.0).as_secs_f64() / mean(&storm.every).as_secs_f64();
-        let item = Path::Root.field("storm");
-        let item = item.item(i);
+        let item = STORM.item(i);
         all += changes(&item, times * steps(&storm.action, lasts, nodes), longest, notes);
         let each =
             if let Action::Flap { .. } = storm.action { steps(&storm.action, lasts, 1.0) / 2.0 } else { 1.0 };

@@ -3,18 +3,18 @@
 use super::possible::impossible;
 use super::setting::Setting;
 use crate::scenario::notes::Notes;
-use crate::scenario::path::Path;
+use crate::scenario::path::{EXPECT, Path};
 use squall_core::plan::{End, Event, Expectation, Goodput, Implementation, Logs, Moment, Plan, Span, Start};
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
 
 /// Notes the expectations that can't be met.
-pub(super) fn check(path: &Path<'_>, plan: &Plan, setting: &Setting<'_>, notes: &mut Notes<'_>) {
+pub(super) fn check(plan: &Plan, notes: &mut Notes<'_>) {
+    let setting = &Setting::of_plan(plan);
     for (i, expectation) in plan.expectations.iter().enumerate() {
-        Check { setting, plan, path: path.item(i) }.expectation(*expectation, notes);
+        Check { setting, plan, path: EXPECT.item(i) }.expectation(*expectation, notes);
     }
-    let expected: Vec<(usize, Expectation)> = plan.expectations.iter().copied().enumerate().collect();
-    contradictions(path, &expected, notes);
+    contradictions(&plan.expectations, notes);
 }
 
 /// Checks one expectation.
@@ -92,11 +92,8 @@ impl Check<'_> {
         }
         if let Expectation::Members { voters, learners } = expectation {
             let learners = learners.unwrap_or_default();
-            for (field, nodes) in [("voters", voters), ("learners", learners)] {
-                if let Some(highest) = nodes.iter().max() {
-                    super::node(&self.path.field(field), highest, self.setting.nodes, notes);
-                }
-            }
+            super::node_set(&self.path.field("voters"), voters, self.setting.nodes, notes);
+            super::node_set(&self.path.field("learners"), learners, self.setting.nodes, notes);
             if let Some(node) = voters.intersection(learners).iter().next() {
                 let message = format!("node {} can't be both a voter and a learner", node.0);
                 notes.error(&self.path.field("learners"), message, "remove it from one of the lists");
@@ -288,44 +285,42 @@ impl Check<'_> {
 }
 
 /// Notes pairs of expectations that can't both be met. The first of each kind is held against all others.
-fn contradictions(path: &Path<'_>, read: &[(usize, Expectation)], notes: &mut Notes<'_>) {
-    let mut pair = |(later, earlier): (usize, usize), message: String| {
-        let (first, second) = (later.min(earlier), later.max(earlier));
-        let help = "one of the two can't be met; remove it";
-        notes.error_beside(&path.item(second), message, help, (&path.item(first), "the other one"));
+fn contradictions(expectations: &[Expectation], notes: &mut Notes<'_>) {
+    let mut pair = |one: usize, other: usize, message: &str| {
+        let (first, second) = (EXPECT.item(one.min(other)), EXPECT.item(one.max(other)));
+        notes.error_beside(
+            &second,
+            message,
+            "one of the two can't be met; remove it",
+            (&first, "the other one"),
+        );
     };
+    let first = |wanted| expectations.iter().position(|it| *it == wanted);
+    for &event in Event::ALL {
+        if let Some(never) = first(Expectation::Never(event))
+            && let Some(sometimes) = first(Expectation::Sometimes(event))
+        {
+            pair(never, sometimes, &format!("`{event:?}` can't happen both sometimes and never"));
+        }
+    }
     let mut nothing_commits = Vec::new();
-    let (mut never, mut sometimes) = ([None; Event::ALL.len()], [None; Event::ALL.len()]);
-    for (place, expectation) in read {
-        match expectation {
-            Expectation::NoProgress { during } => nothing_commits.push((*place, *during)),
-            Expectation::Never(event) => drop(never[*event as usize].get_or_insert(*place)),
-            Expectation::Sometimes(event) => drop(sometimes[*event as usize].get_or_insert(*place)),
-            _ => {}
+    for (place, expectation) in expectations.iter().enumerate() {
+        if let Expectation::NoProgress { during } = expectation {
+            nothing_commits.push((place, during));
+        } else if let Some(property) = expectation.holds()
+            && let Some(other) = first(Expectation::Violates(property))
+        {
+            pair(place, other, &format!("`{property:?}` can't both hold and be violated"));
         }
     }
-    for event in Event::ALL {
-        if let (Some(never), Some(sometimes)) = (never[*event as usize], sometimes[*event as usize]) {
-            pair((never, sometimes), format!("`{event:?}` can't happen both sometimes and never"));
-        }
-    }
-    for (place, expectation) in read {
-        let Some(property) = expectation.holds() else { continue };
-        let opposite = read.iter().find(|(_, it)| *it == Expectation::Violates(property));
-        if let Some((other, _)) = opposite {
-            pair((*place, *other), format!("`{property:?}` can't both hold and be violated"));
-        }
-    }
-    for (place, expectation) in read {
+    let no_leader = first(Expectation::Never(Event::LeaderElected));
+    for (place, expectation) in expectations.iter().enumerate() {
         let wants_leader = match expectation {
             Expectation::Progress { during } => {
                 // Nothing in the whole run is nothing in any part of it.
-                let denied = nothing_commits.iter().find(|(_, none)| none == during || *none == Span::Run);
+                let denied = nothing_commits.iter().find(|(_, none)| *none == during || **none == Span::Run);
                 if let Some((other, _)) = denied {
-                    pair(
-                        (*place, *other),
-                        "progress is expected at a time at which there must be none".to_string(),
-                    );
+                    pair(place, *other, "progress is expected at a time at which there must be none");
                 }
                 true
             }
@@ -336,8 +331,8 @@ fn contradictions(path: &Path<'_>, read: &[(usize, Expectation)], notes: &mut No
             Expectation::LeaderChanges { at_least, .. } => at_least.is_some_and(|least| least > 0),
             _ => false,
         };
-        if let Some(never) = never[Event::LeaderElected as usize].filter(|_| wants_leader) {
-            pair((*place, never), "this needs a leader, and none may ever be elected".to_string());
+        if let Some(never) = no_leader.filter(|_| wants_leader) {
+            pair(place, never, "this needs a leader, and none may ever be elected");
         }
     }
 }

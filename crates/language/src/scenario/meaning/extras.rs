@@ -1,24 +1,23 @@
 //! Nodes that differ from the cluster, and the other settings that most scenarios leave out.
 
 use super::cluster::check_timers;
-use super::node;
+use super::{node, node_set};
 use crate::scenario::notes::Notes;
-use crate::scenario::path::Path;
+use crate::scenario::path::{CLIENTS, CLUSTER, Path};
 use crate::scenario::shape::{self, Scenario};
 use squall_core::ids::NodeId;
 use squall_core::plan::{Action, Extras, Overrides};
 use squall_core::replica::{Options, Variations};
 use squall_core::time::{Duration, Time};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// The most chunks that `snapshot_bytes` may ask for.
 const MOST_CHUNKS: u64 = 100_000_000;
 
-/// The extras of a scenario.
 pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
-    let (cluster, path) = (&scenario.cluster, Path::Root.field("cluster"));
+    let cluster = &scenario.cluster;
     let mut extras = Extras::default();
-    extras.nodes = overrides(&path.field("nodes"), cluster, notes);
+    extras.nodes = overrides(&CLUSTER.field("nodes"), cluster, notes);
     extras.raft = cluster.raft.variations;
     extras.serial_calls = cluster.rpc.serial;
     extras.torn_when_full = cluster.disk.torn_when_full;
@@ -26,42 +25,34 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
     extras.forwards = cluster.rpc.forward;
     (extras.send_queue, extras.refuse_when_down) = (cluster.rpc.send_queue, cluster.rpc.refuse_when_down);
     extras.reconnect_backoff = cluster.rpc.reconnect_backoff;
-    check_waits(&path.field("rpc").field("reconnect_backoff"), "a node", extras.reconnect_backoff, notes);
+    check_waits(&CLUSTER.field("rpc").field("reconnect_backoff"), "a node", extras.reconnect_backoff, notes);
     if cluster.first_leader.is_some_and(|first| extras.is_witness(first)) {
-        notes.error(&path.field("first_leader"), "a witness can't lead", "name another voter");
+        notes.error(&CLUSTER.field("first_leader"), "a witness can't lead", "name another voter");
     }
     extras.joiners = cluster.joiners.unwrap_or_default();
-    if let Some(highest) = extras.joiners.iter().last() {
-        node(&path.field("joiners"), highest, cluster.voters + cluster.learners + cluster.spares, notes);
-    }
+    node_set(&CLUSTER.field("joiners"), extras.joiners, cluster.size(), notes);
     if cluster.first_leader.is_some_and(|first| extras.joiners.contains(first)) {
         notes.error(
-            &path.field("joiners"),
+            &CLUSTER.field("joiners"),
             "the `first_leader` can't wait to join",
             "take it out of this list",
         );
     }
     if let Some(clients) = &scenario.clients {
-        check_groups(clients, cluster.voters + cluster.learners + cluster.spares, notes);
+        check_groups(clients, cluster.size(), notes);
         extras.groups.clone_from(&clients.groups);
-    }
-    extras.clients_start = scenario.clients.as_ref().map_or(Time::ZERO, |clients| clients.start);
-    if let Some(clients) = &scenario.clients {
+        extras.clients_start = clients.start;
         (extras.deletes, extras.leave_busy) = (clients.deletes, clients.leave_busy);
         extras.discover_members = clients.discover_members;
     }
     let mut actions =
         scenario.faults.iter().map(|it| &it.r#do).chain(scenario.storm.iter().map(|it| &it.r#do));
     let orders_snapshots = actions.any(|it| matches!(it, Action::TakeSnapshot(_)));
-    check_variations(&path.field("raft"), (&cluster.raft.options, &extras.raft), orders_snapshots, notes);
+    check_variations(&CLUSTER.field("raft"), (&cluster.raft.options, &extras.raft), orders_snapshots, notes);
     let (start, run) = (extras.clients_start, scenario.duration);
     if start > Time::ZERO && start >= Time::ZERO + run {
         let message = format!("the clients start at {start}, but the run ends at {run}");
-        notes.error(
-            &Path::Root.field("clients").field("start"),
-            message,
-            "let them start earlier, or lengthen `duration`",
-        );
+        notes.error(&CLIENTS.field("start"), message, "let them start earlier, or lengthen `duration`");
     }
     extras
 }
@@ -123,27 +114,24 @@ pub(super) fn check_variations(
 }
 
 fn check_groups(clients: &shape::Clients, nodes: u32, notes: &mut Notes<'_>) {
-    let path = Path::Root.field("clients");
     let grouped: u64 = clients.groups.iter().map(|group| u64::from(group.count)).sum();
     if grouped > u64::from(clients.count) {
         let message = format!("the groups have {grouped} clients, but `count` is {}", clients.count);
         notes.error(
-            &path.field("count"),
+            &CLIENTS.field("count"),
             message,
             format!("it counts all clients: write `count: {grouped}`"),
         );
     }
-    let (path, mut names) = (path.field("groups"), BTreeSet::new());
+    let (path, mut names) = (CLIENTS.field("groups"), BTreeMap::new());
     for (place, group) in clients.groups.iter().enumerate() {
         let path = path.item(place);
-        if !names.insert(group.name.as_str()) {
+        if names.insert(group.name.as_str(), place).is_some() {
             notes.error(&path.field("name"), "another group has this name", "give each group its own");
         }
-        let highest = group.nodes.and_then(|nodes| nodes.iter().last());
-        for (field, named) in [("nodes", highest), ("beside", group.beside)] {
-            if let Some(named) = named {
-                node(&path.field(field), named, nodes, notes);
-            }
+        node_set(&path.field("nodes"), group.nodes.unwrap_or_default(), nodes, notes);
+        if let Some(beside) = group.beside {
+            node(&path.field("beside"), beside, nodes, notes);
         }
     }
 }
@@ -153,7 +141,7 @@ fn overrides(
     cluster: &shape::Cluster,
     notes: &mut Notes<'_>,
 ) -> BTreeMap<NodeId, Overrides> {
-    let (count, raft) = (cluster.voters + cluster.learners + cluster.spares, &cluster.raft.options);
+    let (count, raft) = (cluster.size(), &cluster.raft.options);
     let mut all = BTreeMap::new();
     for (place, written) in cluster.nodes.iter().enumerate() {
         let (path, own) = (path.item(place), written.overrides());
@@ -164,9 +152,7 @@ fn overrides(
             let message = format!("node {} is listed twice", written.node.0);
             notes.error(&path.field("node"), message, "put all its settings into one item");
         }
-        if let Some(highest) = own.voters.and_then(|voters| voters.iter().last()) {
-            node(&path.field("voters"), highest, count, notes);
-        }
+        node_set(&path.field("voters"), own.voters.unwrap_or_default(), count, notes);
         if own.heartbeat.is_some() || own.election_timeout.is_some() {
             let timeout = own.election_timeout.unwrap_or(raft.election_timeout);
             check_timers(&path, own.heartbeat.unwrap_or(raft.heartbeat), timeout, notes);

@@ -1,49 +1,42 @@
 //! Scripted faults: when each begins and ends, and for which others it waits.
 
 use super::moments::called;
-use super::overlaps::overlaps;
 use super::setting::Setting;
 use super::targets::check_action;
 use crate::scenario::notes::Notes;
-use crate::scenario::path::Path;
+use crate::scenario::path::{FAULTS, Path};
 use squall_core::plan::{Action, End, Fault, Hits, Milestone, Start, Target};
 use squall_core::time::Time;
 use std::collections::BTreeMap;
 
 /// Notes what is wrong with the faults, by themselves and together.
-pub(super) fn check(
-    path: &Path<'_>,
-    faults: &mut [Fault],
-    may_overlap: impl Fn(usize) -> bool,
-    setting: &Setting<'_>,
-    notes: &mut Notes<'_>,
-) {
-    let mut ids: BTreeMap<String, usize> = BTreeMap::new();
-    for (place, fault) in faults.iter_mut().enumerate() {
-        let item = path.item(place);
-        if let Some(id) = &fault.id
-            && let Some(first) = ids.get(id)
-        {
+pub(super) fn check(faults: &mut [Fault], setting: &Setting<'_>, notes: &mut Notes<'_>) {
+    let mut ids: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut without_nodes = Vec::new();
+    for (place, fault) in faults.iter().enumerate() {
+        let item = FAULTS.item(place);
+        let first = fault.id.as_ref().map_or(place, |id| *ids.entry(id).or_insert(place));
+        if first != place {
             let message = format!("two faults have this id: faults[{first}] and faults[{place}]");
-            let first = path.item(*first);
+            let first = FAULTS.item(first);
             let beside = (&first.field("id"), "given here first");
             notes.error_beside(&item.field("id"), message, "give each its own id", beside);
-        } else if let Some(id) = &fault.id {
-            ids.insert(id.clone(), place);
         }
         begin(&item, place, fault, setting, notes);
         super::triggers::check_fault(&item, fault, setting, notes);
         end(&item, fault, setting, notes);
-        if !check_action(&item.field("do"), &fault.action, setting, notes)
-            && let Hits::Nodes(target) = fault.action.hits_mut()
-        {
-            // The other checks go on as if it hit any node.
+        if !check_action(&item.field("do"), &fault.action, setting, notes) {
+            without_nodes.push(place);
+        }
+    }
+    // The other checks go on as if these hit any node.
+    for place in without_nodes {
+        if let Hits::Nodes(target) = faults[place].action.hits_mut() {
             *target = Target::Random;
         }
     }
-    chains(path, faults, notes);
-    too_late(path, faults, setting, notes);
-    overlaps(path, faults, may_overlap, setting, notes);
+    chains(faults, notes);
+    too_late(faults, setting, notes);
 }
 
 /// Until when faults can happen, for people.
@@ -136,7 +129,7 @@ fn end(path: &Path<'_>, fault: &Fault, setting: &Setting<'_>, notes: &mut Notes<
 }
 
 /// Notes faults that wait for each other, or for the end of one that has none.
-fn chains(path: &Path<'_>, faults: &[Fault], notes: &mut Notes<'_>) {
+fn chains(faults: &[Fault], notes: &mut Notes<'_>) {
     let awaited = |place: usize| match faults[place].start {
         Start::When { milestone: Milestone::Fault(other) | Milestone::End(other), .. } => {
             Some(other as usize)
@@ -152,7 +145,7 @@ fn chains(path: &Path<'_>, faults: &[Fault], notes: &mut Notes<'_>) {
             here = awaited(place);
         }
         if let Some(again) = here.filter(|place| met[*place] == first) {
-            let item = path.item(again);
+            let item = FAULTS.item(again);
             let other = awaited(again).unwrap_or(again);
             let other = called(faults, other);
             let message = format!("this waits for {other}, which in the end waits for this");
@@ -162,9 +155,9 @@ fn chains(path: &Path<'_>, faults: &[Fault], notes: &mut Notes<'_>) {
     for (place, fault) in faults.iter().enumerate() {
         if let Start::When { milestone: Milestone::End(other), .. } = fault.start
             && faults[other as usize].end == End::Never
-            && !notes.is_unread(&path.item(other as usize))
+            && !notes.is_unread(&FAULTS.item(other as usize))
         {
-            let item = path.item(place);
+            let item = FAULTS.item(place);
             let action = &faults[other as usize].action;
             let other = called(faults, other as usize);
             let at_once = format!("this waits for the end of {other}, which has none: it is only a request");
@@ -188,7 +181,7 @@ fn chains(path: &Path<'_>, faults: &[Fault], notes: &mut Notes<'_>) {
 }
 
 /// Warns of faults that wait for the end of one that lasts until no fault may begin.
-fn too_late(path: &Path<'_>, faults: &[Fault], setting: &Setting<'_>, notes: &mut Notes<'_>) {
+fn too_late(faults: &[Fault], setting: &Setting<'_>, notes: &mut Notes<'_>) {
     let stop = Time::ZERO + setting.stop();
     for (place, fault) in faults.iter().enumerate() {
         let Start::When { milestone: Milestone::End(other), after } = fault.start else { continue };
@@ -202,7 +195,7 @@ fn too_late(path: &Path<'_>, faults: &[Fault], setting: &Setting<'_>, notes: &mu
             let what = if setting.settle.is_some() { "the run settles" } else { "the run ends" };
             let message = format!("this never begins: {other} ends at {end}, and {what} at {stop}");
             let help = format!("let {other} end earlier");
-            notes.warn(&path.item(place).field("when"), message, help);
+            notes.warn(&FAULTS.item(place).field("when"), message, help);
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use super::setting::Setting;
 use crate::scenario::notes::Notes;
-use crate::scenario::path::Path;
+use crate::scenario::path::{FAULTS, Path, STORM};
 use squall_core::plan::{Action, Cluster, DiskPart, Event, Plan, Start, StateCosts, Target, Trigger, Tuning};
 use squall_core::time::{Duration, Time};
 
@@ -40,7 +40,8 @@ pub(super) fn doubtful(path: &Path<'_>, cluster: &Cluster, some_wait: bool, note
 }
 
 /// Notes faults that can have no effect, and copies that are made too late to be restored.
-pub(super) fn check_faults(plan: &Plan, setting: &Setting<'_>, notes: &mut Notes<'_>) {
+pub(super) fn check_faults(plan: &Plan, notes: &mut Notes<'_>) {
+    let setting = Setting::of_plan(plan);
     let costs = |target| match setting.unnamed(target) {
         Target::Node(node) => plan.machine(node).cpu.costs(),
         Target::Nodes(nodes) => nodes.iter().all(|node| plan.machine(node).cpu.costs()),
@@ -100,10 +101,10 @@ pub(super) fn check_faults(plan: &Plan, setting: &Setting<'_>, notes: &mut Notes
     };
     for (place, fault) in plan.faults.iter().enumerate() {
         let latest = if let Start::At(at) = fault.start { at } else { Time::ZERO + setting.stop() };
-        check(&Path::Root.field("faults").item(place), &fault.action, latest);
+        check(&FAULTS.item(place), &fault.action, latest);
     }
     for (place, storm) in plan.storms.iter().enumerate() {
-        check(&Path::Root.field("storm").item(place), &storm.action, storm.during.1);
+        check(&STORM.item(place), &storm.action, storm.during.1);
     }
     check_restart_loop(plan, notes);
 }
@@ -116,7 +117,7 @@ fn check_restart_loop(plan: &Plan, notes: &mut Notes<'_>) {
         && plan.expectations.iter().any(|it| it.event() == Some(Event::NodeRestarted))
     {
         notes.warn(
-            &Path::Root.field("storm").item(*place as usize).field("on"),
+            &STORM.item(*place as usize).field("on"),
             "a node with a rotten disk fails to start, which is not `NodeRestarted`",
             "to repeat and count its attempts, write `NodeStopped`",
         );

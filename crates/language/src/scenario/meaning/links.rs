@@ -89,7 +89,7 @@ fn list(path: &Path<'_>, targets: &[Target], setting: &Setting<'_>, notes: &mut 
         if !listed(&path.item(i), *target, setting, notes) {
             continue;
         }
-        if let Some(first) = mark(&mut seen, *target, i, setting) {
+        if let Some((_, first)) = mark(&mut seen, *target, (0, i), setting) {
             let beside = (&path.item(first), "named here first");
             notes.error_beside(&path.item(i), "named twice in this list", ONE_PLACE, beside);
         } else if *target == Target::All && targets.len() > 1 {
@@ -128,7 +128,7 @@ fn groups(path: &Path<'_>, groups: &[Vec<Target>], setting: &Setting<'_>, notes:
     }
     if let [only] = groups
         && notes.count() == before
-        && (only.contains(&Target::Rest) || named(only.iter(), setting) >= setting.nodes)
+        && (only.contains(&Target::Rest) || named(only, setting) >= setting.nodes)
     {
         let help = "add another group, or leave nodes out of this one";
         notes.error(path, "a single group of all nodes cuts no link", help);
@@ -137,14 +137,7 @@ fn groups(path: &Path<'_>, groups: &[Vec<Target>], setting: &Setting<'_>, notes:
 
 /// Warns of groups that leave two nodes or more out: each of them is alone, where they are most likely meant to stay together.
 fn left_alone(path: &Path<'_>, groups: &[Vec<Target>], setting: &Setting<'_>, notes: &mut Notes<'_>) {
-    let size = |target: &Target| match setting.unnamed(*target) {
-        Target::Nodes(nodes) => nodes.len(),
-        Target::Majority => setting.majority(),
-        Target::Minority => setting.voters - setting.majority(),
-        Target::All | Target::Rest => setting.nodes,
-        _ => 1,
-    };
-    let named: u32 = groups.iter().flatten().map(size).sum();
+    let named: u32 = groups.iter().flatten().map(|target| setting.size(*target)).sum();
     let left = setting.nodes.saturating_sub(named);
     if left >= 2 {
         let message = format!("each of the {left} nodes in no group is alone");
@@ -180,7 +173,7 @@ fn one_way(
 /// Notes a fault that names more nodes than there are.
 fn enough_nodes(path: &Path<'_>, links: &Shape, setting: &Setting<'_>, notes: &mut Notes<'_>) {
     let targets = targets_in(links);
-    let named = named(targets.iter(), setting);
+    let named = named(&targets, setting);
     if named <= setting.nodes {
         return;
     }
@@ -199,7 +192,7 @@ fn enough_nodes(path: &Path<'_>, links: &Shape, setting: &Setting<'_>, notes: &m
 /// How many different nodes some targets name at least. Roles and numbers may be the same nodes; what is drawn is
 /// drawn from those that are left. A name may be bound long before, so of those that it stands for by role nothing is
 /// known.
-fn named<'a>(targets: impl Iterator<Item = &'a Target>, setting: &Setting<'_>) -> u32 {
+fn named(targets: &[Target], setting: &Setting<'_>) -> u32 {
     let (mut numbers, mut roles, mut names) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
     let mut drawn = 0;
     for &target in targets {
@@ -209,14 +202,12 @@ fn named<'a>(targets: impl Iterator<Item = &'a Target>, setting: &Setting<'_>) -
             continue;
         }
         match setting.unnamed(target) {
-            Target::Node(node) => drop(numbers.insert(node)),
-            Target::Nodes(nodes) => numbers.extend(nodes.iter()),
+            Target::Node(node) => drop(numbers.insert(node.0)),
+            Target::Nodes(nodes) => numbers.extend(nodes.iter().map(|node| node.0)),
             Target::Leader | Target::Follower(_) if matches!(target, Target::Named(_)) => {}
             Target::Leader => drop(roles.insert(0)),
             Target::Follower(k) => drop(roles.insert(k)),
-            Target::Random => drawn += 1,
-            Target::Majority => drawn += setting.majority(),
-            Target::Minority => drawn += setting.voters - setting.majority(),
+            Target::Random | Target::Majority | Target::Minority => drawn += setting.size(target),
             Target::All | Target::Rest | Target::Named(_) | Target::EventNode | Target::EventPeer => {}
         }
     }

@@ -1,7 +1,7 @@
 //! The load: who begins which operations when.
 
 use crate::scenario::notes::Notes;
-use crate::scenario::path::Path;
+use crate::scenario::path::CLIENTS;
 use crate::scenario::plain::LONGEST;
 use crate::scenario::shape::{self, mean_between};
 use squall_core::plan::{Arrival, Clients, Expectation, Plan, Property, Sessions};
@@ -10,20 +10,19 @@ use squall_core::plan::{Arrival, Clients, Expectation, Plan, Property, Sessions}
 /// scenarios have clients.
 const USUAL_SESSIONS: u32 = 10_000;
 
-/// The clients.
-pub(super) fn clients(path: &Path<'_>, clients: shape::Clients, notes: &mut Notes<'_>) -> Clients {
+pub(super) fn clients(clients: shape::Clients, notes: &mut Notes<'_>) -> Clients {
     let backoff = clients.backoff;
     if backoff.base > backoff.cap {
         let message = format!("the first wait, {}, is above the longest, {}", backoff.base, backoff.cap);
-        notes.error(&path.field("backoff"), message, format!("make `cap` at least \"{}\"", backoff.base));
+        notes.error(&CLIENTS.field("backoff"), message, format!("make `cap` at least \"{}\"", backoff.base));
     }
     if clients.retry_after.is_some_and(|wait| wait >= clients.timeout) {
         let message = format!("no client asks again: operations are given up after {}", clients.timeout);
-        notes.warn(&path.field("retry_after"), message, "make it shorter than `timeout`, or remove it");
+        notes.warn(&CLIENTS.field("retry_after"), message, "make it shorter than `timeout`, or remove it");
     }
     if clients.most_sessions.is_some() && !clients.sessions {
         let help = "add `sessions: true`, or remove it";
-        notes.warn(&path.field("most_sessions"), "there are no sessions to keep", help);
+        notes.warn(&CLIENTS.field("most_sessions"), "there are no sessions to keep", help);
     }
     let arrival = match clients.arrival {
         shape::Arrival::OpenLoop { rate } => {
@@ -31,7 +30,7 @@ pub(super) fn clients(path: &Path<'_>, clients: shape::Clients, notes: &mut Note
             if mean > LONGEST && rate > 0.0 {
                 let message = format!("at this rate each client begins only one operation in {mean}");
                 let help = "raise `rate`, or leave `clients` out for no load";
-                notes.error(&path.field("arrival").field("rate"), message, help);
+                notes.error(&CLIENTS.field("arrival").field("rate"), message, help);
             }
             Arrival::OpenLoop { mean }
         }
@@ -54,12 +53,12 @@ pub(super) fn clients(path: &Path<'_>, clients: shape::Clients, notes: &mut Note
 }
 
 /// Warns of clients that ask twice without sessions, unless that is what the scenario is about.
-pub(super) fn doubtful_retries(path: &Path<'_>, plan: &Plan, notes: &mut Notes<'_>) {
+pub(super) fn doubtful_retries(plan: &Plan, notes: &mut Notes<'_>) {
     let is_point = plan.expectations.contains(&Expectation::Violates(Property::ExactlyOnce));
     let asks_twice = |clients: &Clients| clients.retry_after.is_some() && clients.sessions.is_none();
     if plan.clients.as_ref().is_some_and(asks_twice) && !is_point {
         let message = "without sessions a repeated operation may take effect twice";
         let help = "add `sessions: true`, or expect it: `Violates(ExactlyOnce)`";
-        notes.warn(&path.field("retry_after"), message, help);
+        notes.warn(&CLIENTS.field("retry_after"), message, help);
     }
 }

@@ -35,18 +35,13 @@ pub(super) fn check(path: &Path<'_>, logs: &Logs, voters: u32, notes: &mut Notes
 }
 
 /// Holds the logs against each other: where two have the same term at the same index, they agree up to there (Raft
-/// paper, figure 3). Each log walks a trie of terms, so an index and term that stands in two places of the trie is the
-/// end of two different logs.
+/// paper, figure 3). It is enough to compare the entry before: the earlier ones were compared with that.
 fn matching(path: &Path<'_>, logs: &[Vec<Term>], notes: &mut Notes<'_>) {
-    let mut trie: BTreeMap<(usize, Term), usize> = BTreeMap::new();
-    let mut ends: BTreeMap<(usize, Term), (usize, usize)> = BTreeMap::new();
+    let mut first_with: BTreeMap<(usize, Term), usize> = BTreeMap::new();
     for (node, log) in logs.iter().enumerate() {
-        let mut at = 0;
         for (index, &term) in log.iter().enumerate() {
-            let fresh = trie.len() + 1;
-            at = *trie.entry((at, term)).or_insert(fresh);
-            let (first_at, first) = *ends.entry((index, term)).or_insert((at, node));
-            if first_at != at {
+            let first = *first_with.entry((index, term)).or_insert(node);
+            if index > 0 && logs[first][index - 1] != log[index - 1] {
                 let (one, two, index_shown) = (first + 1, node + 1, index + 1);
                 let message = format!(
                     "the logs of nodes {one} and {two} both have an entry of term {term} at index {index_shown}, but differ \

@@ -31,14 +31,15 @@ mod waits;
 pub(super) use changes::refused;
 pub(super) use effort::limit;
 pub(super) use overlaps::overlapping;
+pub use possible::is_possible;
 pub(super) use profile::profile;
 
 use super::notes::Notes;
-use super::path::Path;
+use super::path::{FAULTS, Path};
 use super::shape::Scenario;
 use setting::Setting;
-use squall_core::ids::NodeId;
-use squall_core::plan::{Event, Fault, Implementation, Plan};
+use squall_core::ids::{NodeId, NodeSet};
+use squall_core::plan::{Fault, Implementation, Plan};
 use squall_core::rng::Distribution;
 use squall_core::time::Duration;
 
@@ -51,55 +52,37 @@ const SHORTEST_MEAN: Duration = Duration::from_millis(1);
 /// By how many parts per million a clock drifts at most.
 const MOST_DRIFT: u64 = 500_000;
 
-/// Whether this can happen in some run of a plan, as far as that is known beforehand.
-pub(super) fn is_possible(event: Event, plan: &Plan) -> bool {
-    possible::impossible(event, plan).is_none()
-}
-
 /// The plan of a scenario; `implementation` overrides the scenario's. Valid only if no error was noted.
 pub(super) fn plan(
     scenario: Scenario,
     implementation: Option<Implementation>,
     notes: &mut Notes<'_>,
 ) -> Plan {
-    let root = Path::Root;
     about(&scenario.about, notes);
     let mut extras = extras::extras(&scenario, notes);
-    let mut cluster = cluster::cluster(&root.field("cluster"), scenario.cluster, notes);
+    let mut cluster = cluster::cluster(scenario.cluster, notes);
     cluster.implementation = implementation.unwrap_or(cluster.implementation);
-    let network = network::network(&root.field("network"), scenario.network, cluster.nodes(), notes);
+    let network = network::network(scenario.network, cluster.nodes(), notes);
     cluster::election_margin(&cluster, &network, notes);
-    let clients = scenario.clients.map(|clients| load::clients(&root.field("clients"), clients, notes));
+    let clients = scenario.clients.map(|clients| load::clients(clients, notes));
     network::duplicates(&network, clients.as_ref(), notes);
-    let names = names::names(&root.field("names"), &scenario.names, &cluster, notes);
-    let settle = settle::settle(&root.field("settle"), scenario.settle, (scenario.duration, &cluster), notes);
+    let names = names::names(&scenario.names, &cluster, notes);
+    let settle = settle::settle(scenario.settle, scenario.duration, cluster.nodes(), notes);
     let setting = Setting {
         run: scenario.duration,
         settle: settle.map(|settle| settle.from),
         names: &names,
         ..Setting::new(&cluster)
     };
-    let path = root.field("faults");
     let may_overlap: Vec<bool> = (scenario.faults.iter().enumerate())
-        .map(|(place, fault)| fault.overlap || notes.is_unread(&path.item(place)))
+        .map(|(place, fault)| fault.overlap || notes.is_unread(&FAULTS.item(place)))
         .collect();
-    let may_overlap = |place: usize| may_overlap[place];
     let refused: Vec<bool> = scenario.faults.iter().map(|fault| fault.refused).collect();
-    let refused = |place: usize| refused[place];
     let mut faults: Vec<Fault> = scenario.faults.into_iter().map(fault).collect();
-    faults::check(&path, &mut faults, may_overlap, &setting, notes);
-    let storms = storms::storms(&root.field("storm"), scenario.storm, &mut extras, &setting, notes);
-    if !notes.are_in_part() {
-        changes::check(&path, (&cluster, &faults, &storms), refused, &setting, notes);
-        waits::changes(&path, (&faults, &storms), refused, notes);
-    }
-    if notes.is_clean() {
-        doubtful_changes::warn(&path, (&cluster, &faults, &storms), refused, &setting, notes);
-        names::unused(&root.field("names"), &names, (&faults, &storms), notes);
-    }
-    doubles::warn(&path, &faults, may_overlap, &setting, notes);
-    overlaps::drifts(&path, &faults, &cluster, may_overlap, &setting, notes);
-    let mut plan = Plan {
+    faults::check(&mut faults, &setting, notes);
+    overlaps::check(&faults, &may_overlap, &setting, notes);
+    let storms = storms::storms(scenario.storm, &mut extras, &setting, notes);
+    let plan = Plan {
         name: scenario.name,
         about: scenario.about,
         seed: scenario.seed,
@@ -112,17 +95,26 @@ pub(super) fn plan(
         storms,
         settle,
         expectations: scenario.expect,
-        names: Vec::new(),
+        names,
         found: scenario.found,
         extras,
     };
-    hosts::check_faults(&plan, &setting, notes);
-    settle::quorum(&root.field("settle").field("core"), &plan, notes);
-    expectations::check(&root.field("expect"), &plan, &setting, notes);
-    plan.names = names;
-    doubtful_changes::leader_all_along(&root.field("expect"), &plan, notes);
+    if !notes.are_in_part() {
+        changes::check(&plan, &refused, notes);
+        waits::changes(&plan, &refused, notes);
+    }
+    if notes.is_clean() {
+        doubtful_changes::warn(&plan, &refused, notes);
+        names::unused(&plan, notes);
+    }
+    doubles::warn(&plan, &may_overlap, notes);
+    drifts::check(&plan, &may_overlap, notes);
+    hosts::check_faults(&plan, notes);
+    settle::quorum(&plan, notes);
+    expectations::check(&plan, notes);
+    doubtful_changes::leader_all_along(&plan, notes);
     cluster::doubtful_reads(&plan, notes);
-    load::doubtful_retries(&root.field("clients"), &plan, notes);
+    load::doubtful_retries(&plan, notes);
     if !notes.are_in_part() {
         adapters::check(&plan, implementation.is_some(), notes);
     }
@@ -165,4 +157,9 @@ fn node(path: &Path<'_>, node: NodeId, nodes: u32, notes: &mut Notes<'_>) -> boo
         notes.error(path, message, help);
     }
     is_there
+}
+
+/// Whether all these nodes are there. If not, notes an error about the highest.
+fn node_set(path: &Path<'_>, set: NodeSet, nodes: u32, notes: &mut Notes<'_>) -> bool {
+    set.iter().last().is_none_or(|highest| node(path, highest, nodes, notes))
 }

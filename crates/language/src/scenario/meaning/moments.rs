@@ -7,9 +7,27 @@ use squall_core::time::Time;
 /// How many faults that wait for later ones in the list are followed. More would take too long.
 const LONGEST_CHAIN: usize = 16;
 
+/// The beginnings and places of the faults that count and whose beginnings are known, in order.
+pub(super) fn in_order(
+    faults: &[Fault],
+    setting: &Setting<'_>,
+    counts: impl Fn(usize) -> bool,
+) -> Vec<(Time, usize)> {
+    let mut ordered = Vec::new();
+    for (place, begins) in beginnings(faults, setting).into_iter().enumerate() {
+        if let Some(at) = begins
+            && counts(place)
+        {
+            ordered.push((at, place));
+        }
+    }
+    ordered.sort_unstable();
+    ordered
+}
+
 /// The earliest beginning of each fault: its own time, or counted from another fault whose times are known exactly. None where only the run
 /// shows it.
-pub(super) fn beginnings(faults: &[Fault], setting: &Setting<'_>) -> Vec<Option<Time>> {
+fn beginnings(faults: &[Fault], setting: &Setting<'_>) -> Vec<Option<Time>> {
     let mut known: Vec<Option<Time>> = vec![None; faults.len()];
     for _ in 0..LONGEST_CHAIN {
         let before = known.clone();
@@ -42,12 +60,16 @@ fn exact(
     let fault = faults.get(place as usize)?;
     let from =
         known[place as usize].filter(|_| fault.spread.nanos() == 0 && never_waits(&fault.action, setting))?;
-    let to = match fault.end {
+    Some((from, end(fault, from)))
+}
+
+/// When a fault ends that begins at this time; none if only the run shows it.
+pub(super) fn end(fault: &Fault, begins: Time) -> Option<Time> {
+    match fault.end {
         End::Never | End::When(_) => None,
         End::Until(until) => Some(until),
-        End::For(length) => Some(from + length),
-    };
-    Some((from, to))
+        End::For(length) => Some(begins + length),
+    }
 }
 
 /// Whether it takes nodes that are always there, so that it never waits.

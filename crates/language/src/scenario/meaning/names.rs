@@ -3,24 +3,24 @@
 use super::setting::Setting;
 use super::targets::several;
 use crate::scenario::notes::Notes;
-use crate::scenario::path::Path;
+use crate::scenario::path::{NAMES, Path};
 use crate::scenario::shape::Targets;
-use squall_core::plan::{Action, Cluster, Fault, Hits, Name, Shape, Storm, Target};
+use squall_core::plan::{Action, Cluster, Hits, Name, Plan, Shape, Target};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// The most characters of a name.
 const LONGEST_NAME: usize = 100;
 
 /// The names, in the order of the file, each once.
-pub(super) fn names(path: &Path<'_>, names: &Targets, cluster: &Cluster, notes: &mut Notes<'_>) -> Vec<Name> {
+pub(super) fn names(names: &Targets, cluster: &Cluster, notes: &mut Notes<'_>) -> Vec<Name> {
     let setting = Setting::new(cluster);
     let mut first: BTreeMap<&str, usize> = BTreeMap::new();
     let mut read = Vec::new();
     for (i, (name, target)) in names.0.iter().enumerate() {
-        let path_of_name = path.entry(name, i);
+        let path_of_name = NAMES.entry(name, i);
         if let Some(&first) = first.get(name.as_str()) {
             let message = format!("`{name}` is defined twice");
-            let other = path.entry(name, first);
+            let other = NAMES.entry(name, first);
             let beside = (&other.key(), "defined here first");
             notes.error_beside(&path_of_name.key(), message, "give one of the two another name", beside);
             continue;
@@ -57,20 +57,16 @@ fn check(path: &Path<'_>, name: &str, notes: &mut Notes<'_>) {
 }
 
 /// Warns of names that nothing uses.
-pub(super) fn unused(
-    path: &Path<'_>,
-    names: &[Name],
-    (faults, storms): (&[Fault], &[Storm]),
-    notes: &mut Notes<'_>,
-) {
-    let actions = faults.iter().map(|fault| &fault.action).chain(storms.iter().map(|storm| &storm.action));
-    let used: BTreeSet<u32> = actions
-        .flat_map(targets_of)
-        .filter_map(|target| if let Target::Named(place) = target { Some(place) } else { None })
-        .collect();
-    for (Name { name, .. }, place) in names.iter().zip(0..).filter(|(_, place)| !used.contains(place)) {
+pub(super) fn unused(plan: &Plan, notes: &mut Notes<'_>) {
+    let mut used = BTreeSet::new();
+    for target in plan.actions().flat_map(targets_of) {
+        if let Target::Named(place) = target {
+            used.insert(place);
+        }
+    }
+    for (Name { name, .. }, place) in plan.names.iter().zip(0..).filter(|(_, place)| !used.contains(place)) {
         let help = format!("use it as `Named(\"{name}\")` or as the end of a link, or remove it");
-        notes.warn(&path.entry(name, place as usize).key(), format!("nothing uses the name `{name}`"), help);
+        notes.warn(&NAMES.entry(name, place as usize).key(), format!("nothing uses the name `{name}`"), help);
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::node;
 use crate::scenario::notes::Notes;
-use crate::scenario::path::Path;
+use crate::scenario::path::NETWORK;
 use crate::scenario::shape;
 use squall_core::plan::{Clients, Link, Network};
 use squall_core::rng::{Distribution, Rate};
@@ -10,12 +10,7 @@ use squall_core::time::Duration;
 use std::collections::BTreeMap;
 
 /// The links of a cluster of this size.
-pub(super) fn network(
-    path: &Path<'_>,
-    network: shape::Network,
-    nodes: u32,
-    notes: &mut Notes<'_>,
-) -> Network {
+pub(super) fn network(network: shape::Network, nodes: u32, notes: &mut Notes<'_>) -> Network {
     let usual = Link {
         latency: Distribution::Uniform(Duration::from_millis(1), Duration::from_millis(5)),
         loss: Rate::ZERO,
@@ -26,7 +21,7 @@ pub(super) fn network(
     let default = link(&network.default, &usual);
     let mut links = Vec::with_capacity(network.links.len());
     let mut seen = BTreeMap::new();
-    let list = path.field("links");
+    let list = NETWORK.field("links");
     for (i, shape::DirectedLink { from, to, link: own }) in network.links.into_iter().enumerate() {
         let path = list.item(i);
         let are_there =
@@ -59,9 +54,8 @@ fn link(link: &shape::Link, usual: &Link) -> Link {
 pub(super) fn duplicates(network: &Network, clients: Option<&Clients>, notes: &mut Notes<'_>) {
     let have_sessions = clients.is_none_or(|clients| clients.sessions.is_some());
     if network.clients.duplicate != Rate::ZERO && !have_sessions {
-        let path = Path::Root.field("network");
         let message = "without sessions a duplicated request of a client would be carried out twice";
         let help = "add `sessions: true` to `clients`, or remove it";
-        notes.error(&path.field("clients").field("duplicate"), message, help);
+        notes.error(&NETWORK.field("clients").field("duplicate"), message, help);
     }
 }

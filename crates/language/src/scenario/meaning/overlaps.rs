@@ -3,15 +3,14 @@
 //! **Two scripted faults that take the same node down are an error unless one has `overlap: true`.** The simulator can handle them,
 //! since faults of storms overlap too, but in a file written by hand it is nearly always a slip.
 
-use super::moments::{beginnings, called};
+use super::moments::{called, in_order};
 use super::setting::Setting;
-use super::{MOST_DRIFT, doubles, drifts};
+use super::{doubles, drifts};
 use crate::scenario::notes::Notes;
-use crate::scenario::path::Path;
+use crate::scenario::path::FAULTS;
 use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::{Action, Cluster, End, Fault, Hits, Plan, Target};
+use squall_core::plan::{Action, End, Fault, Hits, Plan, Target};
 use squall_core::time::Time;
-use std::collections::BTreeSet;
 
 /// Until when a node is down or paused at the latest, and by which fault.
 type Until = Option<(Time, usize)>;
@@ -71,18 +70,12 @@ struct Overlap {
 }
 
 /// Notes faults that overlap without `overlap: true`.
-pub(super) fn overlaps(
-    path: &Path<'_>,
-    faults: &[Fault],
-    may: impl Fn(usize) -> bool,
-    setting: &Setting<'_>,
-    notes: &mut Notes<'_>,
-) {
+pub(super) fn check(faults: &[Fault], may: &[bool], setting: &Setting<'_>, notes: &mut Notes<'_>) {
     let help = "let one of the two end before the other begins, or write `overlap: true` if it is intended";
     for Overlap { places: (later, earlier), held, node } in find(faults, may, setting) {
         let who = node.map_or("some node".to_string(), |node| format!("node {}", node.0));
         let other_fault = called(faults, earlier);
-        let (place, other) = (path.item(later), path.item(earlier));
+        let (place, other) = (FAULTS.item(later), FAULTS.item(earlier));
         let (place, other) = (place.field("do"), other.field("do"));
         let beside = (&other, "by this fault");
         let already = |what: &str| format!("{who} is {what} already in this time, by {other_fault}");
@@ -105,70 +98,31 @@ pub(super) fn overlaps(
     }
 }
 
-/// Notes faults that together let a clock drift too much, without `overlap: true`.
-pub(super) fn drifts(
-    path: &Path<'_>,
-    faults: &[Fault],
-    cluster: &Cluster,
-    may: impl Fn(usize) -> bool,
-    setting: &Setting<'_>,
-    notes: &mut Notes<'_>,
-) {
-    for drifts::TooMuch { place, before, node, ppm } in
-        drifts::find(faults, &cluster.drifts_ppm, may, setting)
-    {
-        let message = format!(
-            "together with other drifts the clock of node {} is off by {ppm} parts per million; at most {MOST_DRIFT} are allowed",
-            node.0
-        );
-        let help =
-            "lower `ppm`, let the other end before this begins, or write `overlap: true` if it is intended";
-        let place = path.item(place);
-        match before {
-            Some(before) => {
-                let before = path.item(before);
-                notes.error_beside(
-                    &place.field("do"),
-                    message,
-                    help,
-                    (&before.field("do"), "drifts already"),
-                );
-            }
-            None => notes.error(&place.field("do"), message, help),
-        }
+/// For each fault of a plan whether it needs `overlap: true`.
+pub(in crate::scenario) fn overlapping(plan: &Plan) -> Vec<bool> {
+    let mut may = vec![false; plan.faults.len()];
+    for drift in drifts::find(plan, &may) {
+        may[drift.place] = true;
     }
-}
-
-/// The places of the faults of a plan that need `overlap: true`.
-pub(in crate::scenario) fn overlapping(plan: &Plan) -> BTreeSet<usize> {
-    let setting = Setting { names: &plan.names, ..Setting::new(&plan.cluster) };
-    let drifts = drifts::find(&plan.faults, &plan.cluster.drifts_ppm, |_| false, &setting);
-    let mut may: BTreeSet<usize> = drifts.into_iter().map(|drift| drift.place).collect();
     loop {
-        let found = find(&plan.faults, |place| may.contains(&place), &setting);
-        let doubles = doubles::find(&plan.faults, |place| may.contains(&place), &setting);
-        if found.is_empty() && doubles.is_empty() {
+        let mut pairs = doubles::find(plan, &may);
+        pairs.extend(find(&plan.faults, &may, &Setting::of_plan(plan)).iter().map(|overlap| overlap.places));
+        if pairs.is_empty() {
             return may;
         }
-        may.extend(found.into_iter().map(|overlap| overlap.places.0));
-        may.extend(doubles.into_iter().map(|(later, _)| later));
+        for (later, _) in pairs {
+            may[later] = true;
+        }
     }
 }
 
 /// Finds faults that overlap, as far as their times and nodes are known. Those that `may` overlap are left out: it is enough if one of two
 /// says so.
-fn find(faults: &[Fault], may: impl Fn(usize) -> bool, setting: &Setting<'_>) -> Vec<Overlap> {
-    let mut ordered: Vec<(Time, usize)> = Vec::new();
-    for (place, begins) in beginnings(faults, setting).into_iter().enumerate() {
-        if !may(place) && exclusive(&faults[place].action, setting).is_some() {
-            ordered.extend(begins.map(|at| (at, place)));
-        }
-    }
-    ordered.sort_unstable();
+fn find(faults: &[Fault], may: &[bool], setting: &Setting<'_>) -> Vec<Overlap> {
     let state = || State { nodes: vec![None; setting.nodes as usize], ..State::default() };
     let (mut down, mut paused, mut full) = (state(), state(), state());
     let mut found = Vec::new();
-    for (at, place) in ordered {
+    for (at, place) in in_order(faults, setting, |place| !may[place]) {
         let Some((kind, whom)) = exclusive(&faults[place].action, setting) else { continue };
         let overlap = |held| {
             move |(other, node): (usize, _)| Overlap {

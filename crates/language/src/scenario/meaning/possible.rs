@@ -4,12 +4,16 @@ use squall_core::plan::{Action, Clients, Event, Integrity, Plan};
 use squall_core::replica::ReadBy;
 use squall_core::rng::Rate;
 
+/// Whether this event can happen in some run of a plan, as far as that is known before the run.
+pub fn is_possible(event: Event, plan: &Plan) -> bool {
+    impossible(event, plan).is_none()
+}
+
 /// Why this can never happen in a run of the plan, and how it could.
 #[expect(clippy::too_many_lines, reason = "a table: one row for each kind of event")]
 pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'static str)> {
     let (cluster, raft, clients) = (&plan.cluster, &plan.cluster.raft, plan.clients.as_ref());
-    let actions = || plan.faults.iter().map(|it| &it.action).chain(plan.storms.iter().map(|it| &it.action));
-    let some = |is_it: fn(&Action) -> bool| actions().any(is_it);
+    let some = |is_it: fn(&Action) -> bool| plan.actions().any(is_it);
     let unless = |is_possible: bool, why, help| (!is_possible).then_some((why, help));
     let has = |is_it: fn(&Clients) -> bool| clients.is_some_and(is_it);
     let load = unless(clients.is_some(), "there are no clients", "add a load: `clients: (count: 4)`");
@@ -144,7 +148,7 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
             "add a `DiskFull` to `faults` or `storm`",
         ),
         Event::FaultSkipped => unless(
-            actions().next().is_some(),
+            plan.actions().next().is_some(),
             "there are no faults",
             "add some: `faults: [(at: \"5s\", do: Crash(Leader))]`",
         ),

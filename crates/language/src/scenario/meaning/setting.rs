@@ -1,7 +1,7 @@
 //! What faults, storms and expectations are checked against.
 
-use squall_core::ids::NodeSet;
-use squall_core::plan::{Cluster, Name, Target};
+use squall_core::ids::{NodeId, NodeSet};
+use squall_core::plan::{Cluster, Name, Plan, Target};
 use squall_core::time::{Duration, Time};
 
 /// The rest of the scenario, as far as it matters for what goes wrong.
@@ -19,7 +19,7 @@ pub(super) struct Setting<'a> {
     pub(super) names: &'a [Name],
 }
 
-impl Setting<'_> {
+impl<'a> Setting<'a> {
     /// Only the nodes, all of them voters.
     pub(super) const fn of_voters(voters: u32) -> Self {
         Self { voters, nodes: voters, run: Duration::ZERO, settle: None, names: &[] }
@@ -28,6 +28,11 @@ impl Setting<'_> {
     /// Only the nodes of a cluster.
     pub(super) fn new(cluster: &Cluster) -> Self {
         Self { nodes: cluster.nodes(), ..Self::of_voters(cluster.voters) }
+    }
+
+    pub(super) fn of_plan(plan: &'a Plan) -> Self {
+        let settle = plan.settle.map(|settle| settle.from);
+        Self { run: plan.duration, settle, names: &plan.names, ..Self::new(&plan.cluster) }
     }
 
     /// When the last fault has to be over.
@@ -43,6 +48,11 @@ impl Setting<'_> {
         }
     }
 
+    /// The node of a target that names one by number.
+    pub(super) fn node(&self, target: Target) -> Option<NodeId> {
+        if let Target::Node(node) = self.unnamed(target) { Some(node) } else { None }
+    }
+
     /// The nodes of a target that names them by number.
     pub(super) fn numbered(&self, target: Target) -> Option<NodeSet> {
         match self.unnamed(target) {
@@ -52,8 +62,14 @@ impl Setting<'_> {
         }
     }
 
-    /// How many nodes make a majority.
-    pub(super) const fn majority(&self) -> u32 {
-        self.voters / 2 + 1
+    /// How many nodes a target is, at most.
+    pub(super) fn size(&self, target: Target) -> u32 {
+        match self.unnamed(target) {
+            Target::Nodes(nodes) => nodes.len(),
+            Target::Majority => self.voters / 2 + 1,
+            Target::Minority => (self.voters - 1) / 2,
+            Target::All | Target::Rest => self.nodes,
+            _ => 1,
+        }
     }
 }

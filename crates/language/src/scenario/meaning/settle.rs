@@ -2,48 +2,47 @@
 
 use super::node;
 use crate::scenario::notes::Notes;
-use crate::scenario::path::Path;
-use squall_core::plan::{Action, Cluster, Core, Plan, Settle};
+use crate::scenario::path::SETTLE;
+use squall_core::plan::{Action, Core, Plan, Settle};
 use squall_core::time::{Duration, Time};
 
 /// When nothing goes wrong any more, and for whom.
 pub(super) fn settle(
-    path: &Path<'_>,
     settle: Option<Settle>,
-    (run, cluster): (Duration, &Cluster),
+    run: Duration,
+    size: u32,
     notes: &mut Notes<'_>,
 ) -> Option<Settle> {
     let settle = settle?;
     let end = Time::ZERO + run;
     if settle.from >= end {
         let message = format!("the run settles at {}, but it ends at {run}", settle.from);
-        notes.error(&path.field("from"), message, "let it settle earlier, or lengthen `duration`");
+        notes.error(&SETTLE.field("from"), message, "let it settle earlier, or lengthen `duration`");
         // It settles all the same, so that nothing else seems wrong because of this.
         return Some(Settle::at(end));
     }
     if settle.loaded() >= end {
         let message =
             format!("clients pause for {} from {} on, but the run ends at {run}", settle.quiet, settle.from);
-        notes.error(&path.field("quiet"), message, "let them go on earlier, or lengthen `duration`");
+        notes.error(&SETTLE.field("quiet"), message, "let them go on earlier, or lengthen `duration`");
         return Some(Settle::at(settle.from));
     }
     if let Core::Nodes(nodes) = settle.core {
-        let path = path.field("core");
-        let are_there = nodes.iter().all(|it| node(&path, it, cluster.nodes(), notes));
+        let path = SETTLE.field("core");
+        let are_there = nodes.iter().all(|it| node(&path, it, size, notes));
         return Some(if are_there { settle } else { Settle { core: Core::All, ..settle } });
     }
     Some(settle)
 }
 
 /// Notes a core that is no quorum of the voters while these stay the same: nothing could settle for it.
-pub(super) fn quorum(path: &Path<'_>, plan: &Plan, notes: &mut Notes<'_>) {
+pub(super) fn quorum(plan: &Plan, notes: &mut Notes<'_>) {
     let Some(Settle { core: Core::Nodes(nodes), .. }) = plan.settle else { return };
     let members = plan.cluster.members();
-    let mut actions = plan.actions();
-    if !notes.are_in_part() && !members.is_quorum(nodes) && !actions.any(Action::changes_members) {
+    if !notes.are_in_part() && !members.is_quorum(nodes) && !plan.actions().any(Action::changes_members) {
         let needed = plan.cluster.voters / 2 + 1;
         let message =
             format!("{nodes} are no quorum: that needs {needed} of the {} voters", plan.cluster.voters);
-        notes.error(path, message, "name more voters, or let the core be `Random`");
+        notes.error(&SETTLE.field("core"), message, "name more voters, or let the core be `Random`");
     }
 }

@@ -5,7 +5,7 @@ use super::targets::check_action;
 use super::triggers::storm_trigger;
 use super::{SHORTEST_MEAN, mean};
 use crate::scenario::notes::Notes;
-use crate::scenario::path::Path;
+use crate::scenario::path::{Path, STORM};
 use crate::scenario::shape;
 use squall_core::plan::{Extras, Storm};
 use squall_core::rng::Distribution;
@@ -13,7 +13,6 @@ use squall_core::time::{Duration, Time};
 
 /// The storms, in the order of the file. Their triggers go into `extras`.
 pub(super) fn storms(
-    path: &Path<'_>,
     storms: Vec<shape::Storm>,
     extras: &mut Extras,
     setting: &Setting<'_>,
@@ -21,7 +20,7 @@ pub(super) fn storms(
 ) -> Vec<Storm> {
     let mut read = Vec::with_capacity(storms.len());
     for (i, storm) in storms.into_iter().enumerate() {
-        let path = path.item(i);
+        let path = STORM.item(i);
         let during = during(&path.field("during"), storm.during, setting, notes);
         extras.storm_triggers.extend(storm_trigger(&path, &storm, setting, notes).map(|it| (i as u32, it)));
         let is_read = notes.is_clean() || !(notes.is_unread(&path) || notes.is_written(&path.field("every")));

@@ -2,7 +2,7 @@
 
 use super::links::check_links;
 use super::setting::Setting;
-use super::{SHORTEST_MEAN, mean, node};
+use super::{SHORTEST_MEAN, mean, node, node_set};
 use crate::scenario::notes::Notes;
 use crate::scenario::path::Path;
 use squall_core::plan::{Action, Corruption, Hits, Target};
@@ -39,7 +39,7 @@ pub(super) fn check_action(
         return false;
     }
     if let Action::StaleAddress { callers, .. } = action
-        && callers.iter().last().is_some_and(|last| !node(&path.field("callers"), last, setting.nodes, notes))
+        && !node_set(&path.field("callers"), *callers, setting.nodes, notes)
     {
         return false;
     }
@@ -175,15 +175,21 @@ fn identities(target: Target, setting: &Setting<'_>) -> Vec<(u8, u32)> {
     }]
 }
 
+/// Where a target is named: the number of its group, and its number there.
+type Place = (usize, usize);
+
 /// Marks a target as named at this place. The place where it, or a part of it, was named before.
-pub(super) fn mark<P: Copy>(
-    seen: &mut BTreeMap<(u8, u32), P>,
+pub(super) fn mark(
+    seen: &mut BTreeMap<(u8, u32), Place>,
     target: Target,
-    place: P,
+    place: Place,
     setting: &Setting<'_>,
-) -> Option<P> {
-    let before = identities(target, setting).into_iter().map(|identity| seen.insert(identity, place));
-    before.collect::<Vec<_>>().into_iter().flatten().next()
+) -> Option<Place> {
+    let mut before = None;
+    for identity in identities(target, setting) {
+        before = before.or(seen.insert(identity, place));
+    }
+    before
 }
 
 /// Whether two targets are certainly the same nodes.

@@ -18,9 +18,8 @@ pub(super) fn check_fault(path: &Path<'_>, fault: &Fault, setting: &Setting<'_>,
         Start::When { milestone, .. } => check_milestone(&path.field("when"), milestone, setting, notes),
     };
     if let End::When(milestone) = fault.end {
-        let event = check_milestone(&path.field("ends_when"), milestone, setting, notes);
-        event.into_iter().for_each(|event| check_possible(&path.field("ends_when"), event, notes));
         let path = path.field("ends_when");
+        check_possible(&path, check_milestone(&path, milestone, setting, notes), notes);
         if fault.action.is_done_at_once() || matches!(fault.action, Action::Flap { .. }) {
             notes.error(
                 &path,
@@ -134,18 +133,19 @@ pub(super) fn check_event(
     if notes.is_unread(path) {
         return;
     }
-    event.into_iter().for_each(|event| check_possible(&path.field(field), event, notes));
+    check_possible(&path.field(field), event, notes);
     let targets = targets_of(action);
     let needs_peer = targets.contains(&Target::EventPeer);
+    let needs_node = needs_peer || targets.contains(&Target::EventNode);
     match event {
-        None if needs_peer || targets.contains(&Target::EventNode) => {
+        None if needs_node => {
             notes.error(
                 &path.field("do"),
                 "this hits a node of an event, but waits for no event of a node",
                 help,
             );
         }
-        Some(event) if !event.has_node() && (needs_peer || targets.contains(&Target::EventNode)) => {
+        Some(event) if !event.has_node() && needs_node => {
             let help = "hit `Leader` or `Node(1)`, or wait for one node: `Stays(Leaderless, \"2s\")`";
             notes.error(&path.field("do"), "`InState` is no event of one node", help);
         }
@@ -157,11 +157,11 @@ pub(super) fn check_event(
 }
 
 /// Notes an event that can't be waited for.
-fn check_possible(path: &Path<'_>, event: Trigger, notes: &mut Notes<'_>) {
-    if event == Trigger::Sent(Traffic::Requests) {
+fn check_possible(path: &Path<'_>, event: Option<Trigger>, notes: &mut Notes<'_>) {
+    if event == Some(Trigger::Sent(Traffic::Requests)) {
         let help = "wait for the entries that they become: `Sent(Entries)`";
         notes.error(path, "requests are sent by clients, not by nodes", help);
-    } else if event.state().is_some_and(|(_, length)| length < super::SHORTEST_MEAN) {
+    } else if event.and_then(Trigger::state).is_some_and(|(_, length)| length < super::SHORTEST_MEAN) {
         notes.error(path, "this stay is too short", "write \"1ms\" or more");
     }
 }
@@ -175,9 +175,7 @@ pub(super) fn check_count(
     notes: &mut Notes<'_>,
 ) {
     check_state(&path.field("state"), state, setting, notes);
-    if let Some(highest) = nodes.and_then(|nodes| nodes.iter().last()) {
-        super::node(&path.field("nodes"), highest, setting.nodes, notes);
-    }
+    super::node_set(&path.field("nodes"), nodes.unwrap_or_default(), setting.nodes, notes);
     let count = nodes.map_or(setting.nodes, |nodes| nodes.len());
     if at_least > Some(count.into()) {
         notes.error(

@@ -65,6 +65,13 @@ pub(in crate::scenario) struct Cluster {
     pub bug: Option<Bug>,
 }
 
+impl Cluster {
+    /// How many nodes there are.
+    pub(in crate::scenario) const fn size(&self) -> u32 {
+        self.voters + self.learners + self.spares
+    }
+}
+
 /// Whose Raft the nodes run.
 #[describe("Implementation", of = Implementation)]
 enum Software {

@@ -2,7 +2,6 @@
 
 use super::{Traced, prefix};
 use crate::scenario::notes::Notes;
-use crate::scenario::problem::Problem;
 use std::collections::BTreeMap;
 
 /// The warnings, by their places and messages.
@@ -19,16 +18,16 @@ struct Doubt {
 impl Doubts {
     /// Takes a warning of a cell.
     pub(super) fn add(&mut self, traced: Traced, about: Option<&str>) {
-        let start = traced.place.as_ref().map_or(0, |place| place.start);
-        let fresh = |traced| Doubt { traced, about: about.map(str::to_owned), cells: 0 };
-        let doubt = self.0.entry((start, traced.message.clone())).or_insert_with(|| fresh(traced));
-        doubt.cells += 1;
+        let key = traced.key();
+        self.0
+            .entry(key)
+            .or_insert_with(|| Doubt { traced, about: about.map(str::to_owned), cells: 0 })
+            .cells += 1;
     }
 
     /// Notes them all, for a grid with this number of cells.
     pub(super) fn note(self, cells: usize, notes: &mut Notes<'_>) {
         for Doubt { traced, about, cells: of } in self.0.into_values() {
-            let Traced { place, message, help, beside } = traced;
             let about = match about.as_deref() {
                 Some(first) if of > 1 && of < cells => {
                     format!("in {of} of {cells} cells, first {}", prefix(Some(first)))
@@ -36,7 +35,7 @@ impl Doubts {
                 about if of == 1 && cells > 1 => prefix(about),
                 _ => String::new(),
             };
-            notes.doubt(Problem::of_text(place, format!("{about}{message}"), help, beside));
+            notes.doubt(traced.with_prefix(&about));
         }
     }
 }

@@ -11,7 +11,7 @@ use super::meaning;
 use super::nearest::nearest;
 use super::notes::Notes;
 use super::path::{Path, Step};
-use super::problem::{Errors, Problem, Warning};
+use super::problem::{Errors, Problem, Warning, shortened};
 use super::shape;
 use super::vocabulary::Language;
 use doubts::Doubts;
@@ -75,6 +75,17 @@ struct Traced {
     beside: Option<(Range<usize>, String)>,
 }
 
+impl Traced {
+    /// Where it begins and what it says: the same for all cells that have this problem.
+    fn key(&self) -> (usize, String) {
+        (self.place.as_ref().map_or(0, |place| place.start), self.message.clone())
+    }
+
+    fn with_prefix(self, prefix: &str) -> Problem {
+        Problem::of_text(self.place, format!("{prefix}{}", self.message), self.help, self.beside)
+    }
+}
+
 /// An axis: what it is called, the fields that it varies, and its values.
 struct Axis {
     /// Its place in the grid.
@@ -123,55 +134,56 @@ impl Reading<'_, '_, '_> {
 
     /// Notes fields that vary twice, and the seed, which varies anyway.
     fn check_fields(&mut self, axes: &[Axis]) {
-        let mut seen: BTreeMap<&str, &Range<usize>> = BTreeMap::new();
-        for (field, place) in axes.iter().flat_map(|axis| &axis.fields) {
+        let fields: Vec<&(String, Range<usize>)> = axes.iter().flat_map(|axis| &axis.fields).collect();
+        let mut seen: BTreeMap<&str, usize> = BTreeMap::new();
+        for (i, (field, place)) in fields.iter().enumerate() {
+            let mut error = |message: &str, help: &str, first: Option<&usize>| {
+                let beside = first.map(|&first| (fields[first].1.clone(), "here first".to_string()));
+                self.notes.push(Problem::of_text(Some(place.clone()), message.into(), help.into(), beside));
+            };
             if field == "seed" {
-                let message = "the seed varies from trial to trial, by `seeds`".to_string();
-                let help = "remove this field from the grid".to_string();
-                self.notes.push(Problem::of_text(Some(place.clone()), message, help, None));
+                error(
+                    "the seed varies from trial to trial, by `seeds`",
+                    "remove this field from the grid",
+                    None,
+                );
             }
             if field == "cluster.implementation" && self.implementation.is_some() {
-                let message = "the implementation varies, and one is named for all cells".to_string();
-                let help = "name none, or remove this field from the grid".to_string();
-                self.notes.push(Problem::of_text(Some(place.clone()), message, help, None));
+                let help = "name none, or remove this field from the grid";
+                error("the implementation varies, and one is named for all cells", help, None);
             }
             if let Some(first) = seen.get(field.as_str()) {
-                let message = format!("`{field}` varies twice");
-                let help = "let one of the two go, or vary them together with `fields`".to_string();
-                let beside = Some(((*first).clone(), "here first".to_string()));
-                self.notes.push(Problem::of_text(Some(place.clone()), message, help, beside));
+                let help = "let one of the two go, or vary them together with `fields`";
+                error(&format!("`{field}` varies twice"), help, Some(first));
             }
-            let inside = |(outer, inner): (&str, &str)| {
-                let rest = inner.strip_prefix(outer);
-                rest.is_some_and(|rest| rest.starts_with(['.', '[']))
+            let holds = |outer: &str, inner: &str| {
+                inner.strip_prefix(outer).is_some_and(|rest| rest.starts_with(['.', '[']))
             };
-            if let Some((other, first)) =
-                seen.iter().find(|(other, _)| inside((field, other)) || inside((other, field)))
+            if let Some((&other, first)) =
+                seen.iter().find(|(other, _)| holds(field, other) || holds(other, field))
             {
                 let (outer, inner) =
-                    if inside((field, other)) { (field.as_str(), *other) } else { (*other, field.as_str()) };
+                    if holds(field, other) { (field.as_str(), other) } else { (other, field.as_str()) };
                 let message = format!("`{inner}` varies, and so does `{outer}`, which it is a part of");
-                let help = "one would replace the other: name the fields in it one by one".to_string();
-                let beside = Some(((*first).clone(), "here first".to_string()));
-                self.notes.push(Problem::of_text(Some(place.clone()), message, help, beside));
+                error(&message, "one would replace the other: name the fields in it one by one", Some(first));
             }
-            seen.insert(field, place);
+            seen.insert(field, i);
         }
     }
 
     /// Notes axes, and values of one axis, with the same name: their cells would look the same.
     fn check_names(&mut self, axes: &[Axis]) {
         let grid = Path::Root.field("grid");
-        let mut names = BTreeSet::new();
+        let mut names = BTreeMap::new();
         for axis in axes {
-            if !names.insert(axis.name.as_str()) {
+            if names.insert(axis.name.as_str(), axis.number).is_some() {
                 let help = "give one of them a `name`";
                 let message = format!("two axes are called `{}`", axis.name);
                 self.notes.error(&grid.item(axis.number), message, help);
             }
-            let mut labels = BTreeSet::new();
-            for (value, j) in axis.values.iter().zip(0..) {
-                if !labels.insert(value.label.as_str()) {
+            let mut labels = BTreeMap::new();
+            for (j, value) in axis.values.iter().enumerate() {
+                if labels.insert(value.label.as_str(), j).is_some() {
                     let of_axis = grid.item(axis.number);
                     let place = of_axis.field(if axis.is_labelled { "labels" } else { "values" });
                     let message = format!("two values of this axis are called `{}`", value.label);
@@ -188,30 +200,20 @@ impl Reading<'_, '_, '_> {
     fn axis(&mut self, i: usize, axis: &shape::Axis) -> Option<Axis> {
         let grid = Path::Root.field("grid");
         let path = grid.item(i);
-        let steps = |rest: &[Step<'static>]| [&[Step::Field("grid"), Step::Item(i)], rest].concat();
-        let places: Vec<Vec<Step<'static>>> = match (&axis.field, axis.fields.len()) {
-            (Some(_), 0) => vec![steps(&[Step::Field("field")])],
-            (None, fields @ 1..) => {
-                (0..fields).map(|k| steps(&[Step::Field("fields"), Step::Item(k)])).collect()
-            }
-            _ => {
-                let help = "write `field: \"cluster.voters\"`, or `fields: [..]` for some that vary together";
-                self.notes.error(&path, "an axis names a `field`, or `fields`, and not both", help);
-                return None;
-            }
-        };
-        let names = axis.field.iter().chain(&axis.fields).cloned();
-        let fields: Vec<(String, Range<usize>)> = names
-            .zip(places)
-            .map(|(name, steps)| (name, self.notes.place(&steps).unwrap_or_default()))
-            .collect();
-        for ((name, _), k) in fields.iter().zip(0..) {
+        if axis.field.is_some() != axis.fields.is_empty() {
+            let help = "write `field: \"cluster.voters\"`, or `fields: [..]` for some that vary together";
+            self.notes.error(&path, "an axis names a `field`, or `fields`, and not both", help);
+            return None;
+        }
+        let list = path.field("fields");
+        let mut fields = Vec::new();
+        for (k, name) in axis.field.iter().chain(&axis.fields).enumerate() {
+            let at = if axis.field.is_some() { path.field("field") } else { list.item(k) };
             if parsed(name).is_none() {
-                let fields = path.field("fields");
-                let at = if axis.field.is_some() { path.field("field") } else { fields.item(k) };
                 let help = "write it as errors do: \"cluster.raft.heartbeat\", \"faults[0].at\"";
                 self.notes.error(&at, format!("`{name}` is no path of a field"), help);
             }
+            fields.push((name.clone(), self.notes.place(&at).unwrap_or_default()));
         }
         if axis.values.is_empty() {
             let help = "put at least one value into the list, or remove the axis";
@@ -250,12 +252,7 @@ impl Reading<'_, '_, '_> {
         }
         let written =
             self.text[place.clone()].split_whitespace().collect::<Vec<_>>().join(" ").replace('"', "");
-        let label = axis.labels.get(j).cloned().unwrap_or(written);
-        let mut short: String = label.chars().take(LONGEST_LABEL).collect();
-        if short.len() < label.len() {
-            short += "..";
-        }
-        Some(Value { label: short, parts })
+        Some(Value { label: shortened(axis.labels.get(j).unwrap_or(&written), LONGEST_LABEL), parts })
     }
 
     /// The scenario as it stands, and the cells. If the scenario itself is wrong, the cells aren't read.
@@ -271,13 +268,7 @@ impl Reading<'_, '_, '_> {
             return (None, Vec::new());
         };
         let Some(base) = self.scenario(&shape.scenario) else { return (None, Vec::new()) };
-        let plan = match super::read_for(base.text(), self.implementation) {
-            Ok((plan, _)) => plan,
-            Err(errors) => {
-                errors.problems().iter().for_each(|problem| self.report(problem, &base, None));
-                return (None, Vec::new());
-            }
-        };
+        let Some((plan, _)) = self.read(&base, None) else { return (None, Vec::new()) };
         let mut cells = Vec::new();
         for number in 0..count {
             let mut rest = number;
@@ -329,25 +320,17 @@ impl Reading<'_, '_, '_> {
                 let put = text.put(&steps, (&self.text[part.clone()], part.start), place);
                 if let Err((message, help)) = put {
                     is_whole = false;
-                    self.push(Some(place.clone()), (None, message), help, None);
+                    self.report(Traced { place: Some(place.clone()), message, help, beside: None }, None);
                 }
             }
         }
         if !is_whole {
             return None;
         }
-        let plan = match super::read_for(text.text(), self.implementation) {
-            Ok((plan, warnings)) => {
-                let doubtful = warnings.iter().map(|warning| self.traced(warning.problem(), &text));
-                let doubtful: Vec<_> = doubtful.collect();
-                doubtful.into_iter().for_each(|doubt| self.doubts.add(doubt, about.as_deref()));
-                plan
-            }
-            Err(errors) => {
-                errors.problems().iter().for_each(|problem| self.report(problem, &text, about.as_deref()));
-                return None;
-            }
-        };
+        let (plan, warnings) = self.read(&text, about.as_deref())?;
+        for warning in warnings {
+            self.doubts.add(self.traced(warning.problem(), &text), about.as_deref());
+        }
         let measure = self.measure(&shape.measure, &plan, about.as_deref())?;
         Some(Cell { values: chosen.iter().map(|value| value.label.clone()).collect(), plan, measure })
     }
@@ -370,20 +353,23 @@ impl Reading<'_, '_, '_> {
             None => format!("there are {}", ids.join(", ")),
         };
         let message = format!("no fault of the scenario has the id `{after}`");
-        let place = self.notes.place(&[Step::Field("measure"), Step::Field("after")]);
-        self.push(place, (about, message), help, None);
+        let place = self.notes.place(&Path::Root.field("measure").field("after"));
+        self.report(Traced { place, message, help, beside: None }, about);
         None
     }
 
-    /// Reports a problem with the scenario of a cell, or of all cells.
-    fn report(&mut self, problem: &Problem, text: &Patchwork, about: Option<&str>) {
-        let Traced { place, message, help, beside } = self.traced(problem, text);
-        self.push(place, (about, message), help, beside);
+    /// Reads the scenario of a cell, or of all cells, and reports its errors.
+    fn read(&mut self, text: &Patchwork, about: Option<&str>) -> Option<(Plan, Vec<Warning>)> {
+        let read = super::read_for(text.text(), self.implementation);
+        for problem in read.as_ref().err().map_or(&[][..], Errors::problems) {
+            self.report(self.traced(problem, text), about);
+        }
+        read.ok()
     }
 
     /// A problem with the scenario of a cell, with its places in the study.
     fn traced(&self, problem: &Problem, text: &Patchwork) -> Traced {
-        let whole = self.notes.place(&[Step::Field("scenario")]);
+        let whole = self.notes.place(&Path::Root.field("scenario"));
         let place = problem.place().and_then(|place| text.origin(&place)).or(whole);
         let other = problem.other_place().cloned();
         let beside = other.and_then(|(place, how)| Some((text.origin(&place)?, how)));
@@ -395,17 +381,9 @@ impl Reading<'_, '_, '_> {
     }
 
     /// Notes an error of a cell, unless another cell has the same one.
-    fn push(
-        &mut self,
-        place: Option<Range<usize>>,
-        (about, message): (Option<&str>, String),
-        help: String,
-        beside: Option<(Range<usize>, String)>,
-    ) {
-        let start = place.as_ref().map_or(0, |place| place.start);
-        if self.reported.insert((start, message.clone())) {
-            let message = format!("{}{message}", prefix(about));
-            self.notes.push(Problem::of_text(place, message, help, beside));
+    fn report(&mut self, traced: Traced, about: Option<&str>) {
+        if self.reported.insert(traced.key()) {
+            self.notes.push(traced.with_prefix(&prefix(about)));
         }
     }
 }

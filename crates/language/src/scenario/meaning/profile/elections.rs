@@ -1,7 +1,7 @@
 //! Whether leaders can be elected at all.
 
 use crate::scenario::notes::Notes;
-use crate::scenario::path::Path;
+use crate::scenario::path::{CLUSTER, NETWORK};
 use crate::scenario::plain::LONGEST;
 use squall_core::plan::Profile;
 use squall_core::time::Duration;
@@ -12,8 +12,7 @@ const SHORTEST_HEARTBEAT: Duration = Duration::from_nanos(10);
 /// Notes an error if a timeout may be no longer than its heartbeat, or if no run can elect a leader.
 pub(super) fn possible(profile: &Profile, notes: &mut Notes<'_>) {
     let cluster = &profile.cluster;
-    let field = Path::Root.field("cluster");
-    let (heartbeat, timeout) = (field.field("heartbeat"), field.field("election_timeout"));
+    let (heartbeat, timeout) = (CLUSTER.field("heartbeat"), CLUSTER.field("election_timeout"));
     if cluster.heartbeat.least < SHORTEST_HEARTBEAT {
         let message = "the heartbeat may be so short that a timeout is equal to it";
         return notes.error(&heartbeat, message, format!("begin with \"{SHORTEST_HEARTBEAT}\" or more"));
@@ -46,8 +45,7 @@ pub(super) fn possible(profile: &Profile, notes: &mut Notes<'_>) {
             "{largest} nodes could never elect a leader: votes take at least {fastest}, and candidates give up after at most \
              {greatest}"
         );
-        let path = Path::Root.field("network");
-        let latency = path.field("latency");
+        let latency = NETWORK.field("latency");
         let written = if notes.is_written(&latency) { &latency } else { &timeout };
         let written = if notes.is_written(written) { written } else { &heartbeat };
         notes.error(written, message, "draw shorter latencies, or longer timeouts");

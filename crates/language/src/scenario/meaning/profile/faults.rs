@@ -4,36 +4,31 @@ use crate::scenario::meaning::setting::Setting;
 use crate::scenario::meaning::targets::check_action;
 use crate::scenario::meaning::triggers::{STORM_HELP, check_event};
 use crate::scenario::notes::Notes;
-use crate::scenario::path::Path;
+use crate::scenario::path::{FAULTS, Path, STORM};
 use crate::scenario::shape::DrawnStorm;
-use squall_core::plan::{Action, FaultRanges, Profile, StartRanges, Target, Trigger};
+use squall_core::plan::{Action, FaultRanges, Profile, StartRanges, Trigger};
 use squall_core::rng::Rate;
 use squall_core::time::Time;
 
 /// Checks the faults that come a number of times.
-pub(super) fn check_faults(path: &Path<'_>, profile: &Profile, notes: &mut Notes<'_>) {
+pub(super) fn check_faults(profile: &Profile, notes: &mut Notes<'_>) {
     for (i, fault) in profile.faults.iter().enumerate() {
-        let path = path.item(i);
+        let path = FAULTS.item(i);
         begin(&path, fault, profile, notes);
         let event = matches!(fault.start, StartRanges::Elected { .. }).then_some(Trigger::LeaderElected);
         check_event((&path, "elected"), event, &fault.action, "put it into a `storm` with `on`", notes);
         possible(&path, (&fault.action, fault.least_voters), profile, notes);
     }
     if notes.is_clean() {
-        wipes(path, &profile.faults, profile, notes);
+        wipes(profile, notes);
     }
 }
 
 /// Checks the storms.
-pub(super) fn check_storms(
-    path: &Path<'_>,
-    written: &[DrawnStorm],
-    profile: &Profile,
-    notes: &mut Notes<'_>,
-) {
+pub(super) fn check_storms(written: &[DrawnStorm], profile: &Profile, notes: &mut Notes<'_>) {
     let stop = profile.settle.from.since(Time::ZERO);
     for (i, storm) in profile.storms.iter().enumerate() {
-        let path = path.item(i);
+        let path = STORM.item(i);
         let DrawnStorm { on, after, .. } = written[i];
         check_event((&path, "on"), on, &storm.action, STORM_HELP, notes);
         if on.and_then(Trigger::state).is_some() {
@@ -154,37 +149,20 @@ fn setting(voters: u32, profile: &Profile) -> Setting<'static> {
 
 /// Notes faults that may take the disks of more nodes than a quorum can spare: what was committed would be lost, and
 /// no protocol could help it.
-fn wipes(path: &Path<'_>, faults: &[FaultRanges], profile: &Profile, notes: &mut Notes<'_>) {
+fn wipes(profile: &Profile, notes: &mut Notes<'_>) {
     for voters in sizes(profile, 1) {
         let spared = (voters - 1) / 2;
         let mut wiped = 0_u64;
-        for (i, fault) in faults.iter().enumerate().filter(|(_, fault)| fault.least_voters <= voters) {
+        for (i, fault) in profile.faults.iter().enumerate().filter(|(_, fault)| fault.least_voters <= voters)
+        {
             let (Action::Wipe(target) | Action::Rot(target)) = fault.action else { continue };
-            wiped += u64::from(fault.count.most) * u64::from(hit(target, voters));
+            wiped += u64::from(fault.count.most) * u64::from(Setting::of_voters(voters).size(target));
             if wiped > u64::from(spared) {
                 let message =
                     format!("of {voters} disks {wiped} may be lost, and a quorum can spare {spared}");
                 let help = "let fewer be lost, or in larger clusters only, with `least_voters`";
-                let item = path.item(i);
-                return notes.error(&item.field("do"), message, help);
+                return notes.error(&FAULTS.item(i).field("do"), message, help);
             }
         }
-    }
-}
-
-/// How many nodes a target is.
-fn hit(target: Target, voters: u32) -> u32 {
-    match target {
-        Target::Nodes(nodes) => nodes.len(),
-        Target::Majority => voters / 2 + 1,
-        Target::Minority => (voters - 1) / 2,
-        Target::All | Target::Rest => voters,
-        Target::Node(_)
-        | Target::Leader
-        | Target::Follower(_)
-        | Target::Random
-        | Target::Named(_)
-        | Target::EventNode
-        | Target::EventPeer => 1,
     }
 }

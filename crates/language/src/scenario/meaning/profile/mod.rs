@@ -8,7 +8,7 @@ mod mixture;
 
 use super::effort;
 use crate::scenario::notes::Notes;
-use crate::scenario::path::Path;
+use crate::scenario::path::{CLIENTS, CLUSTER, Path, SETTLE};
 use crate::scenario::plain::{LONGEST, MOST_NODES};
 use crate::scenario::shape::{self, DrawnStorm, mean_between};
 use squall_core::plan::{ClientRanges, ClusterRanges, Implementation, Profile, Settle};
@@ -17,18 +17,17 @@ use squall_core::time::Time;
 
 /// The profile. Valid only if no error was noted.
 pub(in crate::scenario) fn profile(profile: shape::Profile, notes: &mut Notes<'_>) -> Profile {
-    let root = Path::Root;
     super::about(&profile.about, notes);
-    let (settle, end) = (root.field("settle"), Time::ZERO + profile.duration);
+    let end = Time::ZERO + profile.duration;
     if profile.settle >= end {
         let message = format!("runs settle at {}, but they end at {end}", profile.settle);
-        notes.error(&settle, message, "let them settle earlier, or lengthen `duration`");
+        notes.error(&SETTLE, message, "let them settle earlier, or lengthen `duration`");
     } else if profile.settle == Time::ZERO {
-        notes.error(&settle, "runs would settle before they begin", "let them settle later");
+        notes.error(&SETTLE, "runs would settle before they begin", "let them settle later");
     }
-    nodes(&root.field("cluster"), &profile.cluster, notes);
+    nodes(&profile.cluster, notes);
     if let Some(clients) = &profile.clients {
-        load(&root.field("clients"), clients, notes);
+        load(clients, notes);
     }
     let mut read = Profile {
         name: profile.name,
@@ -37,7 +36,7 @@ pub(in crate::scenario) fn profile(profile: shape::Profile, notes: &mut Notes<'_
         settle: Settle::at(profile.settle),
         core: profile.core,
         mixture: mixture::with_bug(
-            mixture::mixture(&root.field("mixture"), &profile.mixture, notes),
+            mixture::mixture(&Path::Root.field("mixture"), &profile.mixture, notes),
             profile.cluster.bug,
         ),
         implementation: Implementation::Squall,
@@ -51,8 +50,8 @@ pub(in crate::scenario) fn profile(profile: shape::Profile, notes: &mut Notes<'_
     if notes.is_clean() {
         elections::possible(&read, notes);
     }
-    faults::check_faults(&root.field("faults"), &read, notes);
-    faults::check_storms(&root.field("storm"), &profile.storm, &read, notes);
+    faults::check_faults(&read, notes);
+    faults::check_storms(&profile.storm, &read, notes);
     // The first that would take too long says enough.
     for plan in if notes.is_clean() { costliest::plans(&read) } else { Vec::new() } {
         effort::limit_drawn(&plan, notes);
@@ -67,7 +66,7 @@ pub(in crate::scenario) fn profile(profile: shape::Profile, notes: &mut Notes<'_
 }
 
 /// Notes an error if there may be too many nodes.
-fn nodes(path: &Path<'_>, cluster: &ClusterRanges, notes: &mut Notes<'_>) {
+fn nodes(cluster: &ClusterRanges, notes: &mut Notes<'_>) {
     let Some(changes) = cluster.changes else { return };
     let largest = cluster.voters.iter().map(|(number, _)| *number).max().unwrap_or(0);
     let nodes = largest + changes.learners.most + changes.spares.most;
@@ -75,15 +74,15 @@ fn nodes(path: &Path<'_>, cluster: &ClusterRanges, notes: &mut Notes<'_>) {
         let message = format!(
             "with learners and spares there may be {nodes} nodes, and a cluster has at most {MOST_NODES}"
         );
-        notes.error(&path.field("changes"), message, "ask for fewer of them, or for smaller clusters");
+        notes.error(&CLUSTER.field("changes"), message, "ask for fewer of them, or for smaller clusters");
     }
 }
 
 /// Notes limits for clients that no run has, and a load that is next to nothing.
-fn load(path: &Path<'_>, clients: &ClientRanges, notes: &mut Notes<'_>) {
+fn load(clients: &ClientRanges, notes: &mut Notes<'_>) {
     if clients.attempts.is_some() && clients.restraint == Rate::ZERO {
         let message = "no run has clients with random `backoff`, and only these are limited";
-        notes.warn(&path.field("attempts"), message, "say in what share of the runs: `restraint: 1`");
+        notes.warn(&CLIENTS.field("attempts"), message, "say in what share of the runs: `restraint: 1`");
     }
     let rate = f64::from(clients.rate_milli.least) / 1e3;
     if notes.is_clean() && mean_between(clients.count.most, rate) > LONGEST {
@@ -91,6 +90,6 @@ fn load(path: &Path<'_>, clients: &ClientRanges, notes: &mut Notes<'_>) {
             "at this rate each of {} clients begins an operation in more than 30 days",
             clients.count.most
         );
-        notes.error(&path.field("rate"), message, "raise the lowest rate, or ask for fewer clients");
+        notes.error(&CLIENTS.field("rate"), message, "raise the lowest rate, or ask for fewer clients");
     }
 }
