@@ -21,7 +21,7 @@ impl Clocks {
     /// The clocks at the beginning of a run.
     pub(super) fn new(plan: &Plan) -> Self {
         let cluster = &plan.cluster;
-        let members_change = actions(plan).any(Action::changes_members);
+        let members_change = plan.actions().any(Action::changes_members);
         let voters = if members_change { cluster.nodes() } else { cluster.voters };
         let mut drifts: Vec<i64> = cluster.drifts_ppm.iter().copied().map(i64::from).collect();
         drifts.resize(voters as usize, 0);
@@ -62,10 +62,6 @@ pub(super) fn may_part(plan: &Plan) -> bool {
     }
     plan.storms.iter().any(|storm| matches!(storm.action, Action::Drift { .. }))
         || !plan.cluster.raft.reads.leases_hold(slowest, fastest)
-}
-
-fn actions(plan: &Plan) -> impl Iterator<Item = &Action> {
-    plan.faults.iter().map(|fault| &fault.action).chain(plan.storms.iter().map(|storm| &storm.action))
 }
 
 #[cfg(test)]

@@ -4,7 +4,7 @@ use super::outsiders::Flooded;
 use super::reasons::{Aborts, NoChanges, NoTransfers};
 use serde::Serialize;
 use squall_core::replica::{ChangeStep, ReadRight, TransferStep};
-use squall_core::trace::{Body, BreakerState, Denial, Loss, Rejection};
+use squall_core::trace::{BreakerState, Denial, Loss, Rejection};
 
 /// Counts of a whole run. `frames_*` counts messages between nodes; those of clients, floods and strangers are counted
 /// separately.
@@ -245,22 +245,6 @@ impl Counters {
                 self.changes_asked += 1;
                 self.changes_refused.count(why);
             }
-        }
-    }
-}
-
-impl FrameFaults {
-    /// Counts the fault in this record, if any.
-    #[cold]
-    pub(super) fn count(&mut self, body: &Body) {
-        match body {
-            Body::Corrupted { .. } => self.corrupted += 1,
-            Body::Misdirected { .. } => self.misdirected += 1,
-            Body::Replayed { .. } => self.replayed += 1,
-            Body::Delayed { .. } => self.delayed += 1,
-            Body::Forged { .. } => self.forged += 1,
-            Body::Believed { .. } => self.believed += 1,
-            _ => {}
         }
     }
 }

@@ -6,6 +6,7 @@
 //! ten times as many runs are given up, because there is no list of what each implementation never does.
 
 use super::expectations::{Happening, Happenings, What};
+use super::{Aborts, NoTransfers, Rejections};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use squall_core::plan::Event;
 use squall_core::replica::{Abort, ChangeStep, NoChange, NoTransfer, Role, TransferStep, VoteRefusal};
@@ -89,28 +90,6 @@ const VOTES: [VoteRefusal; 6] = [
     VoteRefusal::Lease,
 ];
 
-const REJECTIONS: [Rejection; 11] = [
-    Rejection::Length,
-    Rejection::Checksum,
-    Rejection::Magic,
-    Rejection::Cluster,
-    Rejection::Address,
-    Rejection::Undecodable,
-    Rejection::Late,
-    Rejection::Indexes,
-    Rejection::Entries,
-    Rejection::TermJump,
-    Rejection::TooLong,
-];
-
-const TRANSFERS: [NoTransfer; 5] = [
-    NoTransfer::NotLeader,
-    NoTransfer::Down,
-    NoTransfer::HandingOver,
-    NoTransfer::Leads,
-    NoTransfer::NoVoter,
-];
-
 const CHANGES: [NoChange; 14] = [
     NoChange::NotLeader,
     NoChange::Down,
@@ -128,19 +107,20 @@ const CHANGES: [NoChange; 14] = [
     NoChange::LearnerBehind,
 ];
 
-const ABORTS: [Abort; 4] = [Abort::TooSlow, Abort::Silent, Abort::Deposed, Abort::Overtaken];
-
 impl Point {
     /// All of them, in order.
     pub fn all() -> BTreeSet<Self> {
-        let events = Event::ALL.iter().copied().map(Self::Event);
-        let faults = ActionKind::ALL.iter().copied().map(Self::Fault);
-        let turns = TURNS.map(|(from, to)| Self::Turn(from, to));
-        let frames = REJECTIONS.map(Self::Frame).into_iter().chain(Denial::ALL.map(Self::Right));
-        let members = CHANGES.map(Self::Change).into_iter().chain(ABORTS.map(Self::Aborted));
-        let refusals = VOTES.map(Self::Vote).into_iter().chain(frames);
-        let refusals = refusals.chain(TRANSFERS.map(Self::Transfer)).chain(members);
-        events.chain(faults).chain(turns).chain(refusals).collect()
+        let mut all = BTreeSet::new();
+        all.extend(Event::ALL.iter().copied().map(Self::Event));
+        all.extend(ActionKind::ALL.iter().copied().map(Self::Fault));
+        all.extend(TURNS.map(|(from, to)| Self::Turn(from, to)));
+        all.extend(VOTES.map(Self::Vote));
+        all.extend(Rejections::default().by_reason().map(|(why, _)| Self::Frame(why)));
+        all.extend(Denial::ALL.map(Self::Right));
+        all.extend(NoTransfers::default().by_reason().map(|(why, _)| Self::Transfer(why)));
+        all.extend(CHANGES.map(Self::Change));
+        all.extend(Aborts::default().by_reason().map(|(why, _)| Self::Aborted(why)));
+        all
     }
 
     /// The group that it belongs to.
@@ -217,23 +197,22 @@ impl Coverage {
         self.reached
     }
 
-    /// The point for a node's change to this role, if it is a change.
-    fn turn(&mut self, record: &Record, role: Role, of_later_term: bool) -> Option<Point> {
-        let before = self.roles.get_mut(record.node.as_node()?.slot())?;
-        let turn = (std::mem::replace(before, role), role);
-        let is_one = turn.0 != turn.1 || of_later_term && role == Role::Candidate;
-        is_one.then_some(Point::Turn(turn.0, turn.1))
+    /// Sets the role of a record's node, and returns the role before.
+    fn set_role(&mut self, record: &Record, role: Role) -> Option<Role> {
+        Some(std::mem::replace(self.roles.get_mut(record.node.as_node()?.slot())?, role))
     }
 
     /// The point that this record alone shows.
     fn point(&mut self, record: &Record) -> Option<Point> {
         match record.body {
             Body::FaultStarted { action, .. } => Some(Point::Fault(action)),
-            Body::RoleChanged { role, .. } => self.turn(record, role, true),
+            Body::RoleChanged { role, .. } => {
+                let before = self.set_role(record, role)?;
+                (before != role || role == Role::Candidate).then_some(Point::Turn(before, role))
+            }
             Body::Booted { .. } => {
                 // A role ends with its process; that is no change to another.
-                let slot = record.node.as_node()?.slot();
-                self.roles.get_mut(slot).map(|role| *role = Role::Follower)?;
+                self.set_role(record, Role::Follower);
                 None
             }
             Body::VoteRefused { why, .. } => Some(Point::Vote(why)),

@@ -85,14 +85,15 @@ pub(super) struct Elections {
     closed: Vec<(Election, BTreeSet<Term>)>,
     open: Option<Span>,
     leader: Option<(NodeId, Term)>,
-    /// Each change of the effective leader.
-    reigns: Vec<Reign>,
+    /// Each change of the effective leader, in order; before the first nobody led.
+    pub(super) reigns: Vec<Reign>,
     /// The last effective leader, whether or not it still is.
     latest: Option<(NodeId, Term)>,
-    changes: u64,
+    /// How often another effective leader followed, or the same one in a later term.
+    pub(super) changes: u64,
     watch: Option<Watch>,
     /// The last election of which everybody has heard.
-    announced: Option<Announced>,
+    pub(super) announced: Option<Announced>,
     /// The terms that had a leader, effective or not.
     led: BTreeSet<Term>,
     /// Why nobody leads.
@@ -140,7 +141,7 @@ impl Instant {
 }
 
 /// The current span.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 struct Span {
     from: Time,
     first_candidacy: Option<Time>,
@@ -164,10 +165,6 @@ struct Watch {
 }
 
 impl Span {
-    fn new(from: Time) -> Self {
-        Self { from, first_candidacy: None, candidates: Vec::new(), terms: BTreeSet::new() }
-    }
-
     fn candidacy(&mut self, time: Time, node: NodeId, term: Option<Term>) {
         let first = self.first_candidacy.get_or_insert(time);
         *first = time.min(*first);
@@ -201,7 +198,7 @@ impl Elections {
     pub(super) fn new(plan: &Plan) -> Self {
         Self {
             closed: Vec::new(),
-            open: Some(Span::new(Time::ZERO)),
+            open: Some(Span::default()),
             leader: None,
             reigns: Vec::new(),
             latest: None,
@@ -236,7 +233,7 @@ impl Elections {
             self.causes.vacant(at, self.latest, places);
         }
         if now == self.leader {
-            self.still(at, places);
+            self.forget_unreachable(at, places);
             return;
         }
         let why = if now.is_some() { self.causes.filled(at, places) } else { None };
@@ -244,17 +241,15 @@ impl Elections {
         self.reigns.push(Reign { from: at, leader: now });
         self.watch = None;
         let Some((leader, term)) = now else {
-            let mut span = Span::new(at);
+            let mut span = Span { from: at, ..Span::default() };
             for (node, term) in self.instant.at(at).candidacies.drain(..) {
                 span.candidacy(at, node, term);
             }
             self.open = Some(span);
             return;
         };
-        if self.latest.is_some_and(|latest| latest != (leader, term)) {
-            self.changes += 1;
-        }
         let is_new = self.latest != now;
+        self.changes += u64::from(is_new && self.latest.is_some());
         self.latest = now;
         if let (Some(mut span), Some(why)) = (self.open.take(), why)
             && span.from < at
@@ -282,13 +277,13 @@ impl Elections {
             accepted: None,
         });
         delivered.into_iter().for_each(|arrival| self.hear(arrival));
-        self.announced(at);
+        self.note_announcement(at);
         accepted.into_iter().for_each(|(node, index)| self.accepted(at, node, index));
         committed.into_iter().for_each(|(node, index)| self.committed(at, node, index));
     }
 
     /// Stops waiting for nodes that the unchanged leader can no longer reach.
-    fn still(&mut self, at: Time, places: &Places) {
+    fn forget_unreachable(&mut self, at: Time, places: &Places) {
         let Some(watch) = &mut self.watch else { return };
         if watch.left == 0 {
             return;
@@ -299,7 +294,7 @@ impl Elections {
                 watch.left -= 1;
             }
         }
-        self.announced(at);
+        self.note_announcement(at);
     }
 
     /// Whether acceptances and commits are of interest.
@@ -321,7 +316,7 @@ impl Elections {
             return self.instant.at(time).delivered.push(arrival);
         }
         self.hear(arrival);
-        self.announced(time);
+        self.note_announcement(time);
     }
 
     /// Stops waiting for a node once it has a message from the new leader.
@@ -338,7 +333,7 @@ impl Elections {
         }
     }
 
-    fn announced(&mut self, time: Time) {
+    fn note_announcement(&mut self, time: Time) {
         if let (Some(watch), Some((election, _))) = (&self.watch, self.closed.last_mut())
             && watch.left == 0
             && election.announce.is_none()
@@ -387,22 +382,6 @@ impl Elections {
     /// The effective leader.
     pub(super) fn leader(&self) -> Option<NodeId> {
         self.leader.map(|(leader, _)| leader)
-    }
-
-    /// The last election of which everybody has heard.
-    #[inline]
-    pub(super) fn last_announced(&self) -> Option<Announced> {
-        self.announced
-    }
-
-    /// How often another effective leader followed, or the same one in a later term.
-    pub(super) fn changes(&self) -> u64 {
-        self.changes
-    }
-
-    /// Each change of the effective leader, in order; before the first nobody led.
-    pub(super) fn reigns(&self) -> &[Reign] {
-        &self.reigns
     }
 
     /// All spans of a run that ended now.

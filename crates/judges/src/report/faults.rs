@@ -1,7 +1,8 @@
 //! The plan's faults as they happened.
 
 use super::links::{Links, words};
-use super::strengths::Strengths;
+use super::sources;
+use super::strengths::strength;
 use serde::Serialize;
 use squall_core::ids::{Address, IdMap, NodeId, NodeSet, RecordId, Term};
 use squall_core::plan::{Action, Fault, Hits, Plan, Start, Target};
@@ -47,29 +48,6 @@ impl FaultSpan {
     /// Whether it is over as soon as it has begun, whatever comes of it.
     pub const fn is_done_at_once(&self) -> bool {
         self.action.is_done_at_once()
-    }
-
-    fn new(
-        (name, source): (String, FaultSource),
-        (action, strength): (ActionKind, Option<String>),
-        nodes: NodeSet,
-        from_ns: Option<u64>,
-        to_ns: Option<u64>,
-    ) -> Self {
-        Self {
-            name,
-            source,
-            flapping: None,
-            action,
-            strength,
-            nodes,
-            links: 0,
-            between: String::new(),
-            directed: BTreeSet::new(),
-            outcome: None,
-            from_ns,
-            to_ns,
-        }
     }
 }
 
@@ -137,7 +115,8 @@ pub(super) struct Faults {
     voters: u32,
     /// The ids of the plan's scripted faults.
     ids: Vec<Option<String>>,
-    strengths: Strengths,
+    /// The strengths of the faults and storms that are not only on or off.
+    strengths: IdMap<FaultSource, String>,
     all: Vec<FaultSpan>,
     /// The index in `all` of each fault that began, in that order.
     begun: Vec<usize>,
@@ -148,7 +127,7 @@ pub(super) struct Faults {
     /// The links that this fault has hit.
     links: Links,
     /// The plan's faults and storms whose links flap.
-    flap: BTreeSet<FaultSource>,
+    flap: Vec<FaultSource>,
     /// For each active flapping fault, the index of its first cut.
     flapping: IdMap<FaultSource, usize>,
     /// For each node, the place of the fault whose membership change it began last.
@@ -161,13 +140,14 @@ pub(super) struct Faults {
 
 impl Faults {
     pub(super) fn new(plan: &Plan) -> Self {
-        let ids = plan.faults.iter().map(|fault| fault.id.clone()).collect();
-        let flaps = |action: &Action| matches!(action, Action::Flap { .. });
-        let faults = (0..).zip(&plan.faults).filter(|(_, fault)| flaps(&fault.action));
-        let storms = (0..).zip(&plan.storms).filter(|(_, storm)| flaps(&storm.action));
-        let flap = faults.map(|(place, _)| FaultSource::Fault(place));
-        let flap = flap.chain(storms.map(|(place, _)| FaultSource::Storm(place))).collect();
-        Self { voters: plan.cluster.nodes(), ids, strengths: Strengths::new(plan), flap, ..Self::default() }
+        let strengths = sources::actions(plan).filter_map(|(source, it)| Some((source, strength(it)?)));
+        Self {
+            voters: plan.cluster.nodes(),
+            ids: plan.faults.iter().map(|fault| fault.id.clone()).collect(),
+            strengths: strengths.collect(),
+            flap: sources::matching(plan, |action| matches!(action, Action::Flap { .. })),
+            ..Self::default()
+        }
     }
 
     /// The names of the scripted faults that never began, each with the reason.
@@ -188,8 +168,7 @@ impl Faults {
                 self.finish_links();
                 self.latest = Some(record.id);
                 self.begun.push(self.all.len());
-                let what = (action, self.strengths.get(source));
-                let mut span = FaultSpan::new((self.name(source), source), what, nodes, Some(now), None);
+                let mut span = FaultSpan { nodes, from_ns: Some(now), ..self.span(source, action) };
                 if self.flap.contains(&source) {
                     span.flapping = Some(*self.flapping.entry(source).or_insert(self.all.len()));
                 }
@@ -205,15 +184,14 @@ impl Faults {
             }
             Body::FaultSkipped { source, action } => {
                 self.finish_links();
-                let (who, what) = ((self.name(source), source), (action, self.strengths.get(source)));
-                self.all.push(FaultSpan::new(who, what, NodeSet::EMPTY, None, Some(now)));
+                self.all.push(FaultSpan { to_ns: Some(now), ..self.span(source, action) });
                 if let FaultSource::Fault(place) = source {
                     self.skipped.push((place, record.cause.is_some()));
                 }
             }
             Body::Change { change, step } => {
                 let (action, nodes) = fault_of(change);
-                let latest = self.latest_wish(action, nodes);
+                let latest = self.latest_request(action, nodes);
                 if step == ChangeStep::Begun {
                     self.changes.insert(record.node, latest);
                 }
@@ -221,7 +199,7 @@ impl Faults {
                 let begun =
                     self.changes.get(&record.node).filter(|_| !matches!(step, ChangeStep::Refused(_)));
                 let fault = begun.copied().unwrap_or(latest);
-                self.came_of(fault, &outcome(step), record.time);
+                self.set_outcome(fault, &outcome(step), record.time);
             }
             Body::Transfer { to, step } => self.transfer(to, step, record.time),
             Body::RoleChanged { role: Role::Leader, term, .. } if term > self.led => {
@@ -240,26 +218,26 @@ impl Faults {
     /// Handles a step of a leadership transfer. The transfer is done only once the successor leads.
     #[cold]
     fn transfer(&mut self, to: NodeId, step: TransferStep, now: Time) {
-        let latest = self.latest_wish(ActionKind::Transfer, NodeSet::from_iter([to]));
+        let latest = self.latest_request(ActionKind::Transfer, NodeSet::from_iter([to]));
         let begun = self.handover.filter(|handover| handover.to == to);
         match step {
             TransferStep::Begun => {
                 self.handover = Some(Handover { fault: latest, to, asked: false });
-                self.came_of(latest, "begun", now);
+                self.set_outcome(latest, "begun", now);
             }
             TransferStep::Asked => {
                 let fault = begun.map_or(latest, |handover| handover.fault);
                 self.handover = Some(Handover { fault, to, asked: true });
-                self.came_of(fault, "asked to campaign", now);
+                self.set_outcome(fault, "asked to campaign", now);
             }
             // A leader that can't hear its successor gives up a transfer that is done.
             TransferStep::Aborted => {
                 if let Some(Handover { fault, .. }) = begun {
                     self.handover = None;
-                    self.came_of(fault, "given up", now);
+                    self.set_outcome(fault, "given up", now);
                 }
             }
-            TransferStep::Refused(why) => self.came_of(latest, &format!("refused: {why}"), now),
+            TransferStep::Refused(why) => self.set_outcome(latest, &format!("refused: {why}"), now),
         }
     }
 
@@ -268,22 +246,40 @@ impl Faults {
     fn elected(&mut self, node: NodeId, now: Time) {
         let Some(Handover { fault, to, asked }) = self.handover.take() else { return };
         if asked && node == to {
-            self.came_of(fault, "handed over", now);
+            self.set_outcome(fault, "handed over", now);
         } else {
-            self.came_of(fault, &format!("overtaken: {node} was elected"), now);
+            self.set_outcome(fault, &format!("overtaken: {node} was elected"), now);
         }
     }
 
     /// The place of the last fault that asked a leader for this.
-    fn latest_wish(&self, action: ActionKind, nodes: NodeSet) -> Option<usize> {
+    fn latest_request(&self, action: ActionKind, nodes: NodeSet) -> Option<usize> {
         self.all.iter().rposition(|span| span.action == action && span.nodes == nodes)
     }
 
     /// Records the outcome of a fault's request to the leader.
     #[cold]
-    fn came_of(&mut self, fault: Option<usize>, outcome: &str, now: Time) {
+    fn set_outcome(&mut self, fault: Option<usize>, outcome: &str, now: Time) {
         if let Some(place) = fault {
             self.all[place].outcome = Some(format!("{outcome} at {now}"));
+        }
+    }
+
+    /// A fault that has neither begun nor hit anything.
+    fn span(&self, source: FaultSource, action: ActionKind) -> FaultSpan {
+        FaultSpan {
+            name: self.name(source),
+            source,
+            flapping: None,
+            action,
+            strength: self.strengths.get(&source).cloned(),
+            nodes: NodeSet::EMPTY,
+            links: 0,
+            between: String::new(),
+            directed: BTreeSet::new(),
+            outcome: None,
+            from_ns: None,
+            to_ns: None,
         }
     }
 

@@ -28,11 +28,8 @@ struct Lane {
 /// The totals of one node's inbox.
 #[derive(Clone, Copy, Debug, Default)]
 struct Seen {
-    longest: u32,
-    served: u64,
+    totals: OfNode,
     waited_ns: u128,
-    dropped: u64,
-    turned_away: u64,
 }
 
 /// The inbox statistics of a whole run.
@@ -113,23 +110,23 @@ impl Inboxes {
             Body::Delivered { kind, .. } => {
                 self.of_nodes = kind < FIRST_CLIENT_KIND;
                 self.lane(self.of_nodes).served += 1;
-                self.each[slot].served += 1;
+                self.each[slot].totals.served += 1;
             }
             Body::Waited { waited, ahead } => {
                 let longest = self.with_it(ahead);
                 self.lane(self.of_nodes).waits.add(waited.nanos());
                 let seen = &mut self.each[slot];
-                seen.longest = seen.longest.max(longest);
+                seen.totals.longest = seen.totals.longest.max(longest.into());
                 seen.waited_ns += u128::from(waited.nanos());
             }
             Body::Lost { why: Loss::InboxFull, kind, .. } => {
                 self.found_full(slot);
                 self.lane(kind < FIRST_CLIENT_KIND).dropped += 1;
-                self.each[slot].dropped += 1;
+                self.each[slot].totals.dropped += 1;
             }
             Body::TurnedAway { .. } => {
                 self.found_full(slot);
-                self.each[slot].turned_away += 1;
+                self.each[slot].totals.turned_away += 1;
             }
             _ => {}
         }
@@ -142,8 +139,8 @@ impl Inboxes {
     }
 
     fn found_full(&mut self, slot: usize) {
-        let longest = &mut self.each[slot].longest;
-        *longest = (*longest).max(self.bound.unwrap_or(0));
+        let longest = &mut self.each[slot].totals.longest;
+        *longest = (*longest).max(self.bound.unwrap_or(0).into());
     }
 
     /// The statistics of a run that ends with the queue lengths `waiting`; none without inboxes.
@@ -169,16 +166,9 @@ impl Inboxes {
 impl Seen {
     /// The statistics of this node. The `left` messages that still wait count towards the longest queue.
     fn summary(&self, node: u32, left: u64) -> OfNode {
-        let mean = self.waited_ns.checked_div(u128::from(self.served));
-        OfNode {
-            node,
-            longest: u64::from(self.longest).max(left),
-            served: self.served,
-            mean_wait_ns: mean.map(|mean| u64::try_from(mean).unwrap_or(u64::MAX)),
-            dropped: self.dropped,
-            turned_away: self.turned_away,
-            left,
-        }
+        let mean = self.waited_ns.checked_div(u128::from(self.totals.served));
+        let mean_wait_ns = mean.map(|mean| u64::try_from(mean).unwrap_or(u64::MAX));
+        OfNode { node, longest: self.totals.longest.max(left), mean_wait_ns, left, ..self.totals }
     }
 }
 

@@ -89,7 +89,7 @@ impl Judges {
 
     /// The results of the plan's expectations in a run that ended at `end`, given the checkers' verdicts.
     pub(super) fn expected(&self, end: Time, checks: &[Check]) -> Vec<Expected> {
-        let judged = |it: &Expectations| it.judged(end, &self.metrics.reigns(), checks);
+        let judged = |it: &Expectations| it.judged(end, &self.metrics.settled().reigns, checks);
         self.expectations.as_deref().map(judged).unwrap_or_default()
     }
 

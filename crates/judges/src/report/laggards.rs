@@ -68,11 +68,7 @@ impl Laggards {
     #[cold]
     fn remember(&mut self, now: Time) {
         if self.moments.len() == MOMENTS {
-            let mut place = 0;
-            self.moments.retain(|_| {
-                place += 1;
-                place % 2 == 1
-            });
+            self.moments = self.moments.iter().copied().step_by(2).collect();
             self.apart = self.apart.saturating_add(self.apart);
         }
         self.moments.push((now, self.highest));

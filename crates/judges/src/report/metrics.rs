@@ -1,10 +1,9 @@
 //! The metrics of a run, taken from its records as they are made.
 
 use super::breakers::{EachBreaker, OneBreaker};
-use super::causes::Strain;
 use super::clocks::Clocks;
 use super::counters::Counters;
-use super::elections::{Announced, Arrival, Election, Elections, Reign};
+use super::elections::{Announced, Arrival, Election, Elections};
 use super::faults::{FaultSpan, Faults};
 use super::inboxes::{Inbox, Inboxes};
 use super::laggards::{Laggard, Laggards};
@@ -45,7 +44,7 @@ pub struct Metrics {
     pub(super) mistakes: Mistakes,
     places: Places,
     elections: Elections,
-    faults: Faults,
+    pub(super) faults: Faults,
     service: Service,
     standstills: Standstills,
     /// The same if only answers count as progress, and commits don't.
@@ -55,14 +54,14 @@ pub struct Metrics {
     laggards: Laggards,
     lags: Lags,
     /// The members as leaders had them, and from when on.
-    memberships: Vec<(Time, Members)>,
+    pub(super) memberships: Vec<(Time, Members)>,
     /// The nodes that could not start from their disks, and from when on.
     pub(super) unbootable: Vec<(Time, NodeSet)>,
     floods: Floods,
     forgeries: Forgeries,
     /// When an altered or forged message was first accepted.
     first_believed: Believed,
-    clocks: Clocks,
+    pub(super) clocks: Clocks,
     /// The hosts that stopped by themselves and have not started successfully since.
     stopped: BTreeSet<Address>,
     /// The last delivery of a forged message.
@@ -113,7 +112,7 @@ impl Metrics {
     /// The counts so far.
     pub fn counters(&self) -> Counters {
         Counters {
-            leader_changes: self.settled().changes(),
+            leader_changes: self.settled().changes,
             floods: self.floods.counts,
             ..self.counters.clone()
         }
@@ -137,22 +136,7 @@ impl Metrics {
 
     /// The last election that every reachable member has heard of.
     pub fn announced(&self) -> Option<Announced> {
-        self.elections.last_announced()
-    }
-
-    /// Each change of the effective leader.
-    pub(super) fn reigns(&self) -> Vec<Reign> {
-        self.settled().reigns().to_vec()
-    }
-
-    /// The periods of split brain in a run that ended at `end`.
-    pub(super) fn rivals(&self, end: Time) -> Vec<super::Leadership> {
-        self.settled().rivals.all(end)
-    }
-
-    /// The names of the scripted faults that never began, each with the reason.
-    pub(super) fn skipped(&self, plan: &Plan) -> Vec<(String, &'static str)> {
-        self.faults.skipped(plan)
+        self.elections.announced
     }
 
     /// The plan's faults as they happened.
@@ -165,11 +149,6 @@ impl Metrics {
         self.first_believed
     }
 
-    /// When clocks first drifted further apart than leases allow for; none if they never did.
-    pub(super) fn clocks_apart(&self) -> Option<Time> {
-        self.clocks.apart()
-    }
-
     /// The service in a run that ended at `end`.
     pub fn service(&self, end: Time) -> Served {
         self.service.all(end)
@@ -177,25 +156,21 @@ impl Metrics {
 
     /// The spans with an effective leader and without progress, in a run that ended at `end`.
     pub fn standstills(&self, end: Time) -> Vec<Standstill> {
-        let mut standstills = self.standstills.clone();
-        if let Some(at) = self.unsettled {
-            standstills.led(at, self.settled().leader());
-        }
-        standstills.all(end)
+        self.with_last_leader(&self.standstills).all(end)
     }
 
     /// The spans in which a leader committed, but no operation was done.
     pub(super) fn unanswered(&self, standstills: &[Standstill], end: Time) -> Vec<Standstill> {
-        let mut unanswered = self.unanswered.clone();
-        if let Some(at) = self.unsettled {
-            unanswered.led(at, self.settled().leader());
-        }
-        unanswered.all_outside(standstills, end)
+        self.with_last_leader(&self.unanswered).all_outside(standstills, end)
     }
 
-    /// The periods in which nodes were overloaded.
-    pub(super) fn strains(&self) -> &[Strain] {
-        self.elections.causes.strains()
+    /// A copy of these standstills that knows the leader of the last instant.
+    fn with_last_leader(&self, standstills: &Standstills) -> Standstills {
+        let mut standstills = standstills.clone();
+        if let Some(at) = self.unsettled {
+            standstills.led(at, self.settled().leader());
+        }
+        standstills
     }
 
     /// The circuit breakers that ever opened, in a run that ended at `end`.
@@ -218,13 +193,9 @@ impl Metrics {
         self.lags.all(&self.laggards(end))
     }
 
-    pub(super) fn memberships(&self) -> &[(Time, Members)] {
-        &self.memberships
-    }
-
     pub(super) fn set_outage_threshold(&mut self, threshold: Duration) {
-        self.standstills.set_threshold(threshold);
-        self.unanswered.set_threshold(threshold);
+        self.standstills.threshold = threshold;
+        self.unanswered.threshold = threshold;
     }
 
     /// The members according to the leader of the highest term, or else to the last leader.
@@ -234,7 +205,7 @@ impl Metrics {
     }
 
     /// The elections, including the last instant.
-    fn settled(&self) -> Elections {
+    pub(super) fn settled(&self) -> Elections {
         let mut elections = self.elections.clone();
         if let Some(at) = self.unsettled {
             elections.settle(at, &self.places);
@@ -354,16 +325,16 @@ impl Metrics {
                 counters.operations_forgone += 1;
                 counters.retry_budgets_spent += u64::from(why == Forgone::Budget);
             }
-            Body::Corrupted { .. }
-            | Body::Misdirected { .. }
-            | Body::Replayed { .. }
-            | Body::Delayed { .. } => counters.frame_faults.count(&record.body),
+            Body::Corrupted { .. } => counters.frame_faults.corrupted += 1,
+            Body::Misdirected { .. } => counters.frame_faults.misdirected += 1,
+            Body::Replayed { .. } => counters.frame_faults.replayed += 1,
+            Body::Delayed { .. } => counters.frame_faults.delayed += 1,
             Body::Forged { .. } => {
-                counters.frame_faults.count(&record.body);
+                counters.frame_faults.forged += 1;
                 self.forgeries.begin(record.id);
             }
             Body::Believed { .. } => {
-                counters.frame_faults.count(&record.body);
+                counters.frame_faults.believed += 1;
                 let is_forged = self.forged.is_some() && self.forged == record.cause;
                 self.first_believed.note(is_forged, record.time);
             }
@@ -487,20 +458,19 @@ impl Metrics {
 
     /// Updates the state of nodes and links, and notes candidacies and elections.
     fn weigh(&mut self, record: &Record) {
-        if let Some(change) = self.places.take(record) {
-            self.unsettled = Some(record.time);
-            self.elections.causes.place(record, &self.places);
-            match change {
-                Change::Something => {}
-                Change::PreCandidacy(node) => self.elections.candidacy(record.time, node, None),
-                Change::Candidacy(node, term) => {
-                    self.counters.candidacies += 1;
-                    self.elections.candidacy(record.time, node, Some(term));
-                }
-                Change::Elected(term) => {
-                    self.counters.elections += 1;
-                    self.elections.elected(term);
-                }
+        let Some(change) = self.places.take(record) else { return };
+        self.unsettled = Some(record.time);
+        self.elections.causes.place(record, &self.places);
+        match change {
+            Change::Something => {}
+            Change::PreCandidacy(node) => self.elections.candidacy(record.time, node, None),
+            Change::Candidacy(node, term) => {
+                self.counters.candidacies += 1;
+                self.elections.candidacy(record.time, node, Some(term));
+            }
+            Change::Elected(term) => {
+                self.counters.elections += 1;
+                self.elections.elected(term);
             }
         }
     }

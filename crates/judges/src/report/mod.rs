@@ -33,6 +33,7 @@ mod places;
 mod reasons;
 mod rivals;
 mod service;
+mod sources;
 mod standstills;
 mod statistics;
 mod strengths;
@@ -260,46 +261,51 @@ fn gravest(
     }
 }
 
+/// The results of the expectations that apply to a run.
+fn expectations_of(judges: &Judges, checks: &[Check], outcome: &Outcome) -> Vec<Expected> {
+    let mut all = judges.expected(outcome.end, checks);
+    if outcome.cut {
+        // Expectations are about the whole run. Keep only those that excuse a violation.
+        all.retain(|it| matches!(it.expectation, Expectation::Violates(_)) && it.verdict == Judgement::Held);
+    }
+    all
+}
+
 impl Report {
     /// The report on a run of `plan` that is over.
     pub fn new(plan: &Plan, judges: &Judges, outcome: Outcome) -> Self {
-        let end = outcome.end;
+        let (metrics, end) = (judges.metrics(), outcome.end);
         let checks = judges.verdicts();
-        let counters = judges.metrics().counters();
-        let mut expectations = judges.expected(end, &checks);
-        if outcome.cut {
-            // Expectations are about the whole run. Keep only those that excuse a violation.
-            expectations.retain(|it| {
-                matches!(it.expectation, Expectation::Violates(_)) && it.verdict == Judgement::Held
-            });
-        }
-        let faults = judges.metrics().faults();
-        let (believed, apart) = (judges.metrics().first_believed(), judges.metrics().clocks_apart());
-        let waivers = owed::waivers(plan, &faults, believed, apart);
-        let service = judges.metrics().service(end);
+        let counters = metrics.counters();
+        let expectations = expectations_of(judges, &checks, &outcome);
+        let faults = metrics.faults();
+        let believed = metrics.first_believed();
+        let waivers = owed::waivers(plan, &faults, believed, metrics.clocks.apart());
+        let service = metrics.service(end);
         let lacking =
             emptiness::lacking(plan, (&counters, &service), &checks, &expectations).filter(|_| !outcome.cut);
         let verdict = gravest(&outcome, (&checks, &expectations, &waivers), lacking.is_some());
-        let elections = judges.metrics().elections(end);
-        let standstills = judges.metrics().standstills(end);
-        let leaderships = elections::leaderships(&judges.metrics().reigns(), end);
-        let lags = judges.metrics().lags(end);
+        let elections = metrics.elections(end);
+        let standstills = metrics.standstills(end);
+        let settled = metrics.settled();
+        let leaderships = elections::leaderships(&settled.reigns, end);
+        let lags = metrics.lags(end);
         let run = outages::Run {
             plan,
-            memberships: judges.metrics().memberships(),
-            unbootable: &judges.metrics().unbootable,
+            memberships: &metrics.memberships,
+            unbootable: &metrics.unbootable,
             faults: &faults,
             elections: &elections,
             lags: &lags,
             leaderships: &leaderships,
             standstills: &standstills,
-            unanswered: &judges.metrics().unanswered(&standstills, end),
-            strains: judges.metrics().strains(),
+            unanswered: &metrics.unanswered(&standstills, end),
+            strains: settled.causes.strains(),
             is_deceived: believed != Believed::default(),
         };
         let (mut outages, lags) = (run.outages(), run.explained_lags());
         Self {
-            mistakes: judges.metrics().mistakes.report(plan, &counters, end, &mut outages),
+            mistakes: metrics.mistakes.report(plan, &counters, end, &mut outages),
             scenario: plan.name.clone(),
             about: plan.about.clone(),
             file: outcome.file,
@@ -317,19 +323,19 @@ impl Report {
             panicked: outcome.panicked,
             livelock: outcome.livelock,
             nondeterminism: outcome.nondeterminism,
-            skipped: judges.metrics().skipped(plan),
+            skipped: metrics.faults.skipped(plan),
             faults,
             cut: outcome.cut,
             elections,
             leaderships,
-            rivals: judges.metrics().rivals(end),
+            rivals: settled.rivals.all(end),
             outages,
-            laggards: judges.metrics().laggards(end),
+            laggards: metrics.laggards(end),
             lags,
             service,
             standstills,
-            breakers: judges.metrics().breakers(end),
-            inboxes: judges.metrics().inboxes(&outcome.waiting),
+            breakers: metrics.breakers(end),
+            inboxes: metrics.inboxes(&outcome.waiting),
             counters,
             simulated: end.since(Time::ZERO),
             events: outcome.events,

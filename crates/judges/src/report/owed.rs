@@ -23,17 +23,16 @@
 //!
 //! For liveness, `Settled` is waived under a leader outside the core that has a lasting fault: the core can't make up for it.
 
-use super::clocks;
 use super::elections::Reign;
 use super::faults::FaultSpan;
 use super::metrics::Believed;
+use super::{clocks, sources};
 use squall_core::check::{Check, Verdict};
 use squall_core::ids::{NodeId, NodeSet, Term};
 use squall_core::plan::{Action, Expectation, Integrity, Plan};
 use squall_core::property::Property;
 use squall_core::replica::ReadBy;
 use squall_core::time::Time;
-use squall_core::trace::FaultSource;
 use std::fmt;
 
 /// A guarantee that does not apply to a run.
@@ -118,10 +117,7 @@ pub(super) fn waivers(
         waivers.push(Waiver { what: Waived::Reads, since, why: DRIFT });
     }
     for fault in faults {
-        let action = match fault.source {
-            FaultSource::Fault(place) => plan.faults.get(place as usize).map(|fault| &fault.action),
-            FaultSource::Storm(place) => plan.storms.get(place as usize).map(|storm| &storm.action),
-        };
+        let action = sources::action(plan, fault.source);
         let waived = action.and_then(|action| by_fault(action, plan));
         let since = match action {
             Some(Action::Corrupt { .. }) => believed.changed,
@@ -151,12 +147,10 @@ pub(super) fn not_held_up_to((core, beset): (NodeSet, NodeSet), reigns: &[Reign]
 
 /// Whether a run of this plan may have a safety waiver.
 pub(super) fn may_waive(plan: &Plan) -> bool {
-    let scripted = plan.faults.iter().map(|fault| &fault.action);
-    let mut actions = scripted.chain(plan.storms.iter().map(|storm| &storm.action));
     by_reads(plan).is_some()
         || plan.initial_members_differ()
         || plan.cluster.raft.reads.by == ReadBy::Lease && clocks::may_part(plan)
-        || actions.any(|action| by_fault(action, plan).is_some())
+        || plan.actions().any(|action| by_fault(action, plan).is_some())
 }
 
 const DRIFT: &str = "clocks drift beyond what leases allow for";
@@ -174,39 +168,25 @@ fn by_reads(plan: &Plan) -> Option<(Waived, &'static str)> {
 
 /// The waiver that begins with this fault.
 fn by_fault(action: &Action, plan: &Plan) -> Option<(Waived, &'static str)> {
-    let integrity = &plan.cluster.integrity;
+    use Waived::{Reads, Safety, SafetyAndEarlierWrites, SafetyOfTheLiving};
+    let is_unchecked = plan.cluster.integrity == Integrity::Unchecked;
+    let is_keyed = matches!(plan.cluster.integrity, Integrity::Keyed { .. });
     let has_leases = plan.cluster.raft.reads.by == ReadBy::Lease;
-    match action {
-        Action::Corrupt { .. } if *integrity == Integrity::Unchecked => {
-            Some((Waived::SafetyOfTheLiving, "a corrupted message was accepted"))
-        }
-        Action::Forge { .. } if !matches!(integrity, Integrity::Keyed { .. }) => {
-            Some((Waived::SafetyOfTheLiving, "a forged message was accepted"))
-        }
-        Action::Suspend(_) if has_leases => {
-            Some((Waived::Reads, "a lease lasts while its clock stands still"))
-        }
-        Action::Campaign(_) if has_leases => {
-            Some((Waived::Reads, "a node gave up its leader during a lease"))
-        }
-        Action::Diverge(_) => Some((Waived::Safety, "a state machine dropped writes")),
-        Action::LoseFlush(_) => Some((Waived::Safety, "a disk said that it had flushed what it had not")),
-        Action::ForceVoters(_) => Some((Waived::SafetyAndEarlierWrites, "the members were forced by hand")),
-        Action::Amnesia(_) => {
-            Some((Waived::SafetyAndEarlierWrites, "a node lost its disk and kept its right to vote"))
-        }
-        Action::Reinstall(_) => {
-            Some((Waived::SafetyAndEarlierWrites, "a node lost its disk and kept its id"))
-        }
-        Action::CopyDisk { .. } => Some((Waived::SafetyAndEarlierWrites, "a node got the disk of another")),
-        Action::TruncateLog { .. } => {
-            Some((Waived::SafetyAndEarlierWrites, "a node's log was truncated by hand"))
-        }
-        Action::Restore { .. } => {
-            Some((Waived::SafetyAndEarlierWrites, "a node's disk was replaced by an old copy"))
-        }
-        _ => None,
-    }
+    Some(match action {
+        Action::Corrupt { .. } if is_unchecked => (SafetyOfTheLiving, "a corrupted message was accepted"),
+        Action::Forge { .. } if !is_keyed => (SafetyOfTheLiving, "a forged message was accepted"),
+        Action::Suspend(_) if has_leases => (Reads, "a lease lasts while its clock stands still"),
+        Action::Campaign(_) if has_leases => (Reads, "a node gave up its leader during a lease"),
+        Action::Diverge(_) => (Safety, "a state machine dropped writes"),
+        Action::LoseFlush(_) => (Safety, "a disk said that it had flushed what it had not"),
+        Action::ForceVoters(_) => (SafetyAndEarlierWrites, "the members were forced by hand"),
+        Action::Amnesia(_) => (SafetyAndEarlierWrites, "a node lost its disk and kept its right to vote"),
+        Action::Reinstall(_) => (SafetyAndEarlierWrites, "a node lost its disk and kept its id"),
+        Action::CopyDisk { .. } => (SafetyAndEarlierWrites, "a node got the disk of another"),
+        Action::TruncateLog { .. } => (SafetyAndEarlierWrites, "a node's log was truncated by hand"),
+        Action::Restore { .. } => (SafetyAndEarlierWrites, "a node's disk was replaced by an old copy"),
+        _ => return None,
+    })
 }
 
 #[cfg(test)]

@@ -18,10 +18,8 @@ pub fn of(plan: &Plan) -> Vec<(&'static str, String)> {
     let mut all = vec![("duration", plan.duration.to_string()), ("voters", plan.cluster.voters.to_string())];
     all.extend(plan.cluster.implementation.other().map(|name| ("implementation", name.into())));
     all.extend(plan.cluster.implementation.guest_package().map(|package| ("package", package.into())));
-    let beside = [("learners", plan.cluster.learners), ("spares", plan.cluster.spares)];
-    all.extend(
-        beside.into_iter().filter(|(_, count)| *count > 0).map(|(name, count)| (name, count.to_string())),
-    );
+    all.extend((plan.cluster.learners > 0).then(|| ("learners", plan.cluster.learners.to_string())));
+    all.extend((plan.cluster.spares > 0).then(|| ("spares", plan.cluster.spares.to_string())));
     all.extend(genesis(&plan.cluster));
     if plan.members_vary() {
         all.push(("changes of voters", voters_changed(raft.changes)));
@@ -34,9 +32,7 @@ pub fn of(plan: &Plan) -> Vec<(&'static str, String)> {
         ("flush", distribution(&plan.cluster.flush)),
         ("links", link(&plan.network.default)),
     ]);
-    if let Some(it) = &plan.cluster.breaker {
-        all.push(("breakers", breaker(it)));
-    }
+    all.extend(plan.cluster.breaker.as_ref().map(|it| ("breakers", breaker(it))));
     if let Some(every) = raft.snapshot_every {
         let chunk = raft.snapshot_chunk;
         all.push((
@@ -61,9 +57,7 @@ pub fn of(plan: &Plan) -> Vec<(&'static str, String)> {
         }
     }
     all.push(("faults", faults(plan)));
-    if let Some(bug) = raft.bug {
-        all.push(("planted bug", format!("{bug:?}")));
-    }
+    all.extend(raft.bug.map(|bug| ("planted bug", format!("{bug:?}"))));
     all
 }
 
@@ -105,22 +99,19 @@ fn switches(plan: &Plan) -> String {
 
 /// Variations of Raft, the nodes that differ, and a late start of the clients.
 fn extras(plan: &Plan) -> impl Iterator<Item = (&'static str, String)> {
-    let extras = &plan.extras;
+    let (extras, raft) = (&plan.extras, &plan.extras.raft);
     let groups: Vec<String> = extras.groups.iter().map(group).collect();
     let nodes: Vec<String> =
         extras.nodes.iter().map(|(node, own)| format!("{node}: {}", overrides(own))).collect();
     let all = [
-        extras
-            .raft
-            .candidate_timeout
-            .map(|(least, most)| ("candidate timeout", format!("{least} to {most}"))),
-        extras.raft.quorum_timeout.map(|timeout| ("quorum timeout", timeout.to_string())),
-        extras.raft.trailing_bytes.map(|bytes| ("trailing log", format!("{bytes} bytes"))),
-        extras.raft.snapshot_transfer.map(|time| ("snapshot transfer", time.to_string())),
-        extras.raft.snapshot_timeout.map(|time| ("snapshot timeout", time.to_string())),
-        extras.raft.max_learners.map(|most| ("learner limit", most.to_string())),
-        extras.raft.snapshot_bytes.map(|bytes| ("snapshot size", format!("{bytes} bytes"))),
-        extras.raft.max_snapshots_sent.map(|most| ("snapshot limit", format!("{most} for a follower"))),
+        raft.candidate_timeout.map(|(least, most)| ("candidate timeout", format!("{least} to {most}"))),
+        raft.quorum_timeout.map(|timeout| ("quorum timeout", timeout.to_string())),
+        raft.trailing_bytes.map(|bytes| ("trailing log", format!("{bytes} bytes"))),
+        raft.snapshot_transfer.map(|time| ("snapshot transfer", time.to_string())),
+        raft.snapshot_timeout.map(|time| ("snapshot timeout", time.to_string())),
+        raft.max_learners.map(|most| ("learner limit", most.to_string())),
+        raft.snapshot_bytes.map(|bytes| ("snapshot size", format!("{bytes} bytes"))),
+        raft.max_snapshots_sent.map(|most| ("snapshot limit", format!("{most} for a follower"))),
         extras
             .reconnect_backoff
             .map(|(first, longest)| ("reconnect backoff", format!("{first} to {longest}"))),
@@ -306,7 +297,7 @@ fn clients(clients: &Clients) -> String {
         }
         Arrival::ClosedLoop { think } => format!("each begins an operation {think} after its last has ended"),
     };
-    let of = |part: u64| share_of(part, 1 << 32);
+    let of = |part: u64| format!("{:.0} %", part as f64 * 100.0 / (1_u64 << 32) as f64);
     let mix = clients.mix;
     let jitter = match clients.backoff.jitter {
         Jitter::NoJitter => "no jitter",
@@ -352,8 +343,4 @@ fn breaker(breaker: &Breaker) -> String {
         "breakers that open when {} of {window} calls had no answer, for {cool_down}; {probes} have to succeed then",
         share(*open_at)
     )
-}
-
-fn share_of(part: u64, whole: u64) -> String {
-    format!("{:.0} %", part as f64 * 100.0 / whole as f64)
 }

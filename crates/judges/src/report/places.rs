@@ -8,12 +8,12 @@
 //! **An effective leader may be overloaded.** Only its links and its process matter here. The service required under load follows
 //! from the parameters (`fuzz/overload`).
 
-use super::takings::{OfNode, Taking, Takings, step};
+use super::takings::{Taking, Withheld, step, takings};
 use squall_core::ids::{Address, IdMap, NodeId, NodeSet, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::{Members, Role};
 use squall_core::rng::Rate;
-use squall_core::trace::{ActionKind, Body, MembersPart, Record};
+use squall_core::trace::{ActionKind, Body, FaultSource, MembersPart, Record};
 
 /// The nodes and links of a cluster at one moment, as the records show them.
 #[derive(Clone, Debug)]
@@ -30,7 +30,7 @@ pub(super) struct Places {
     /// The parts of a membership that are reported before its voters.
     part: Members,
     /// The messages that the plan's faults are certain to block.
-    takings: Takings,
+    takings: IdMap<FaultSource, Taking>,
     /// The fault that began or ended last: its record, what it blocks, and whether it began.
     fault: Option<(RecordId, Taking, bool)>,
     /// The nodes whose processes wait for their disks.
@@ -48,7 +48,7 @@ struct Place {
     /// The event in which it became leader. Messages sent since have higher record numbers.
     elected: Option<RecordId>,
     /// The traffic that faults withhold from it.
-    withheld: OfNode,
+    withheld: Withheld,
     /// How many faults stall its disk, where its process waits for that.
     stalls: u32,
 }
@@ -93,7 +93,7 @@ impl Places {
             role: Role::Follower,
             term: Term::ZERO,
             elected: None,
-            withheld: OfNode::default(),
+            withheld: Withheld::default(),
             stalls: 0,
         };
         let nodes = plan.cluster.nodes() as usize;
@@ -105,7 +105,7 @@ impl Places {
             own_initial: plan.extras.nodes.keys().map(|node| (*node, plan.initial_members(*node))).collect(),
             told: IdMap::default(),
             part: Members::default(),
-            takings: Takings::new(plan),
+            takings: takings(plan),
             fault: None,
             blocking: plan.machines().filter(|machine| machine.blocking).map(|machine| machine.id).collect(),
         };
@@ -138,7 +138,7 @@ impl Places {
 
     /// All nodes that are [rivals](Self::is_rival).
     pub(super) fn rivals(&self) -> impl Iterator<Item = NodeId> {
-        (1..=self.nodes.len() as u32).map(NodeId).filter(|node| self.is_rival(*node))
+        self.ids().filter(|node| self.is_rival(*node))
     }
 
     /// Whether this leader runs, and a quorum of its members whose terms are at most `term` can answer it.
@@ -173,7 +173,7 @@ impl Places {
 
     /// Whether this node's process waits for a disk that is stalled.
     pub(super) fn is_held_up(&self, node: NodeId) -> bool {
-        self.nodes.get(node.slot()).is_some_and(Place::is_held_up)
+        self.nodes.get(node.slot()).is_some_and(|place| place.up && place.stalls > 0)
     }
 
     /// Whether messages pass between these two, both ways.
@@ -211,8 +211,12 @@ impl Places {
             && self.links[from.slot() * self.nodes.len() + to.slot()].stale_addresses == 0
     }
 
+    fn ids(&self) -> impl Iterator<Item = NodeId> + use<> {
+        (1..=self.nodes.len() as u32).map(NodeId)
+    }
+
     fn able(&self) -> impl Iterator<Item = NodeId> {
-        (1..=self.nodes.len() as u32).map(NodeId).filter(|node| self.can_act(*node))
+        self.ids().filter(|node| self.can_act(*node))
     }
 
     /// For each node in order, whether `from` knows it as another member and can reach its replica. For that its process has to
@@ -275,7 +279,7 @@ impl Places {
         let (source, action, hit, begins) = match record.body {
             Body::FaultStarted { source, action, nodes, .. } => (source, action, nodes, true),
             Body::FaultEnded { source, action, nodes, .. } => (source, action, nodes, false),
-            Body::Settled => return Some(self.settle((1..=self.nodes.len() as u32).map(NodeId).collect())),
+            Body::Settled => return Some(self.settle(self.ids().collect())),
             Body::SettledFor { nodes } => return Some(self.settle(nodes)),
             _ => return None,
         };
@@ -285,13 +289,12 @@ impl Places {
             }
             return Some(Change::Something);
         }
-        let taking = self.takings.get(source)?;
+        let taking = *self.takings.get(&source)?;
         self.fault = Some((record.id, taking, begins));
         for node in hit.iter() {
             self.nodes.get_mut(node.slot())?.withheld.count(taking, begins);
             if let Taking::Calls(callers) = taking {
-                let all = (1..=self.nodes.len() as u32).map(NodeId);
-                for caller in all.filter(|it| callers.is_none_or(|callers| callers.contains(*it))) {
+                for caller in self.ids().filter(|it| callers.is_none_or(|callers| callers.contains(*it))) {
                     step(&mut self.link(caller, node.into())?.stale_addresses, begins);
                 }
             }
@@ -304,7 +307,7 @@ impl Places {
         let nodes = self.nodes.len();
         let among = || core.iter().map(NodeId::slot).filter(|slot| *slot < nodes);
         for slot in among() {
-            (self.nodes[slot].withheld, self.nodes[slot].stalls) = (OfNode::default(), 0);
+            (self.nodes[slot].withheld, self.nodes[slot].stalls) = (Withheld::default(), 0);
             among().for_each(|other| self.links[slot * nodes + other].takings = 0);
             (0..nodes).for_each(|caller| self.links[caller * nodes + slot].stale_addresses = 0);
         }
@@ -336,11 +339,6 @@ impl Place {
     /// Whether its process is up, not paused, and does not wait for a stalled disk.
     const fn runs(&self) -> bool {
         self.up && !self.paused && self.stalls == 0
-    }
-
-    /// Whether its process waits for a disk that is stalled.
-    const fn is_held_up(&self) -> bool {
-        self.up && self.stalls > 0
     }
 
     fn turn(&mut self, node: NodeId, role: Role, term: Term, record: &Record) -> Change {

@@ -22,7 +22,7 @@ impl Window {
 }
 
 /// Tracks the operations of all clients.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Service {
     threshold: Duration,
     open: IdMap<OperationId, Time>,
@@ -58,16 +58,7 @@ pub struct Served {
 
 impl Service {
     pub(super) fn new(threshold: Duration) -> Self {
-        Self {
-            threshold,
-            open: IdMap::default(),
-            waiting: None,
-            windows: Vec::new(),
-            latencies: Samples::default(),
-            invoked: 0,
-            refused: 0,
-            unknown: 0,
-        }
+        Self { threshold, ..Self::default() }
     }
 
     pub(super) fn invoked(&mut self, time: Time, operation: OperationId) {

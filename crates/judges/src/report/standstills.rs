@@ -60,9 +60,10 @@ impl StandstillSums {
 }
 
 /// Tracks whether there is a leader, whether clients wait and when something is done.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Standstills {
-    threshold: Duration,
+    /// Clients count as unserved after this time.
+    pub(super) threshold: Duration,
     /// The effective leader.
     leader: Option<NodeId>,
     /// The index of the last command that it appended.
@@ -91,42 +92,17 @@ pub(super) struct Standstills {
 impl Standstills {
     /// Tracks standstills longer than `threshold`.
     pub(super) fn new(threshold: Duration) -> Self {
-        Self {
-            threshold,
-            leader: None,
-            accepted: Index::ZERO,
-            commit: Index::ZERO,
-            hung: BTreeMap::new(),
-            read_only: BTreeMap::new(),
-            busy: None,
-            stuck: None,
-            backlog: 0,
-            open: 0,
-            given_up: Time::ZERO,
-            since: None,
-            all: Vec::new(),
-        }
+        Self { threshold, ..Self::default() }
     }
 
     /// Tracks the faults that stall state machines, or make nodes refuse commands.
     pub(super) fn note_fault(&mut self, body: &Body) {
         match *body {
-            Body::FaultStarted {
-                fault,
-                action: ActionKind::ApplyStall | ActionKind::SlowStateMachine,
-                nodes,
-                ..
-            } => {
-                self.hung.insert(fault, nodes);
-            }
-            Body::FaultStarted {
-                fault,
-                action: ActionKind::WriteErrors | ActionKind::QuotaAlarm,
-                nodes,
-                ..
-            } => {
-                self.read_only.insert(fault, nodes);
-            }
+            Body::FaultStarted { fault, action, nodes, .. } => match action {
+                ActionKind::ApplyStall | ActionKind::SlowStateMachine => _ = self.hung.insert(fault, nodes),
+                ActionKind::WriteErrors | ActionKind::QuotaAlarm => _ = self.read_only.insert(fault, nodes),
+                _ => {}
+            },
             Body::FaultEnded { fault, .. } => {
                 self.hung.remove(&fault);
                 self.read_only.remove(&fault);
@@ -181,11 +157,6 @@ impl Standstills {
     pub(super) fn copy_backlog(&mut self, other: &Self) {
         self.backlog = self.backlog.max(other.accepted.0.saturating_sub(other.commit.0));
         self.busy = other.busy;
-    }
-
-    /// Clients count as unserved after this time.
-    pub(super) fn set_threshold(&mut self, threshold: Duration) {
-        self.threshold = threshold;
     }
 
     /// Notes a commit or a completed operation.

@@ -92,13 +92,12 @@ impl Samples {
         let sample = |rank: u64| match rank.checked_sub(zeroes + 1) {
             None => 0,
             Some(before) if self.rounded.is_empty() => exact[before as usize],
-            Some(mut before) => {
-                let is_it = |(_, times): &(&u64, &u64)| {
-                    let is_it = before < **times;
-                    before = before.saturating_sub(**times);
-                    is_it
-                };
-                let found = self.rounded.iter().find(is_it);
+            Some(before) => {
+                let mut seen = 0;
+                let found = self.rounded.iter().find(|(_, times)| {
+                    seen += **times;
+                    seen > before
+                });
                 *found.expect("a rank is not above the count").0
             }
         };

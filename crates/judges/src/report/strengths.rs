@@ -2,35 +2,9 @@
 
 use super::parameters::{distribution, share};
 use squall_core::ids::NodeId;
-use squall_core::plan::{Action, Corruption, DiskPart, Plan};
+use squall_core::plan::{Action, Corruption, DiskPart};
 use squall_core::replica::Traffic;
 use squall_core::time::Duration;
-use squall_core::trace::FaultSource;
-
-/// The strengths of a plan's faults and storms, in order; none for those that are only on or off.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Strengths {
-    faults: Vec<Option<String>>,
-    storms: Vec<Option<String>>,
-}
-
-impl Strengths {
-    pub(super) fn new(plan: &Plan) -> Self {
-        Self {
-            faults: plan.faults.iter().map(|fault| strength(&fault.action)).collect(),
-            storms: plan.storms.iter().map(|storm| strength(&storm.action)).collect(),
-        }
-    }
-
-    /// The strength of this fault or storm.
-    pub(super) fn get(&self, source: FaultSource) -> Option<String> {
-        let (list, place) = match source {
-            FaultSource::Fault(place) => (&self.faults, place),
-            FaultSource::Storm(place) => (&self.storms, place),
-        };
-        list.get(place as usize).cloned().flatten()
-    }
-}
 
 /// A kind of traffic, in plain words.
 const fn traffic(kind: Traffic) -> &'static str {
@@ -48,7 +22,7 @@ const fn traffic(kind: Traffic) -> &'static str {
 }
 
 /// The strength of an action; none if it is only on or off.
-fn strength(action: &Action) -> Option<String> {
+pub(super) fn strength(action: &Action) -> Option<String> {
     Some(match action {
         Action::Slow { permille, .. } => format!("x{}", f64::from(*permille) / 1e3),
         Action::Flood { mean, bytes, .. } => format!("{} of {bytes} B", rate(*mean)),

@@ -1,5 +1,6 @@
 //! Nodes that serve no messages for long, because they wait for a slow disk. No record shows a message while it waits there.
 
+use crate::report::sources;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, Plan};
 use squall_core::time::Duration;
@@ -21,8 +22,6 @@ pub(super) struct Blocked {
 
 impl Blocked {
     pub(super) fn new(plan: &Plan, long: Duration) -> Self {
-        let faults = (0..).zip(&plan.faults).map(|(place, it)| (FaultSource::Fault(place), &it.action));
-        let storms = (0..).zip(&plan.storms).map(|(place, it)| (FaultSource::Storm(place), &it.action));
         let slows = |action: &Action| matches!(action, Action::SlowDisk { flush, .. } if flush.max() > long);
         let blocking = || plan.machines().filter(|machine| machine.blocking);
         Self {
@@ -31,11 +30,7 @@ impl Blocked {
                 .filter(|machine| machine.flush.max() > long)
                 .map(|machine| machine.id)
                 .collect(),
-            sources: faults
-                .chain(storms)
-                .filter(|(_, action)| slows(action))
-                .map(|(source, _)| source)
-                .collect(),
+            sources: sources::matching(plan, slows),
             active: BTreeMap::new(),
         }
     }

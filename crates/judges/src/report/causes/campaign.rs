@@ -306,6 +306,7 @@ impl Campaign {
         if ending == Ending::Won {
             return self.delay(now);
         }
+        let is_overloaded = |node| overloads.is_overloaded(node, now);
         let mut missing: BTreeMap<Cause, u32> = BTreeMap::new();
         for (voter, request) in &self.requests {
             let why = match request.answer {
@@ -324,15 +325,14 @@ impl Campaign {
                 Answer::Unsent | Answer::Held => Some(Cause::DiskStalled),
                 Answer::Awaited if blocked.contains(*voter) => Some(Cause::DiskStalled),
                 Answer::Underway if blocked.contains(self.node) => Some(Cause::DiskStalled),
-                Answer::Awaited | Answer::Underway if overloads.concern(*voter, self.node, now) => {
+                Answer::Awaited | Answer::Underway if is_overloaded(*voter) || is_overloaded(self.node) => {
                     Some(Cause::Overload)
                 }
                 Answer::Awaited if slow_links.keep_from(*voter, now) => Some(Cause::SlowLink),
                 Answer::Underway if slow_links.keep_from(self.node, now) => Some(Cause::SlowLink),
-                Answer::Awaited | Answer::Underway => match ending {
-                    Ending::TimedOut => Some(Cause::RoundTrip),
-                    Ending::Overtaken | Ending::Won => None,
-                },
+                Answer::Awaited | Answer::Underway => {
+                    (ending == Ending::TimedOut).then_some(Cause::RoundTrip)
+                }
             };
             if let Some(why) = why {
                 *missing.entry(why).or_default() += 1;

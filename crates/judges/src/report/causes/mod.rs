@@ -31,7 +31,7 @@ use squall_core::trace::{ActionKind, Body, Loss, Record};
 use std::collections::BTreeMap;
 
 /// How many candidacies of a span are kept as evidence.
-const TOLD: usize = 4;
+const KEPT: usize = 4;
 
 /// Why a span had no effective leader, and what shows it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -151,7 +151,7 @@ impl Span {
         }
     }
 
-    fn put_down(&mut self, cause: Cause, time: Duration) {
+    fn attribute(&mut self, cause: Cause, time: Duration) {
         if time > Duration::ZERO {
             let share = self.shares.entry(cause).or_default();
             *share = *share + time;
@@ -159,7 +159,7 @@ impl Span {
     }
 
     fn add_candidacy(&mut self, campaign: &Campaign, hindrance: Option<Cause>) {
-        if self.candidacies.len() == TOLD {
+        if self.candidacies.len() == KEPT {
             self.more += 1;
             return;
         }
@@ -225,13 +225,12 @@ impl Causes {
         }
         let (Some(node), Some((from, to))) = (record.node.as_node(), record.link()) else { return };
         if self.woke.is_some() && record.cause == self.woke && self.asks_again(node, record) {
-            self.ask_again(node, record, places);
+            // A repeated pre-vote changes neither role nor term.
+            self.end(node, Ending::TimedOut, record.time, places);
+            self.begin(Campaign::new(node, None, Duration::ZERO, record));
         }
-        let Some(other) =
-            from.as_node().zip(to.as_node()).map(|(from, to)| if from == node { to } else { from })
-        else {
-            return;
-        };
+        let (Some(from), Some(to)) = (from.as_node(), to.as_node()) else { return };
+        let other = if from == node { to } else { from };
         let mut is_ours = |candidate: NodeId, voter: NodeId| {
             self.campaigns.get_mut(&candidate).is_some_and(|campaign| campaign.frame(voter, record))
         };
@@ -310,7 +309,7 @@ impl Causes {
                 self.reaches(term, record);
                 self.role(node, role, term, record, places);
             }
-            Body::Crashed | Body::Stopped { .. } => self.down(node, record.time, places),
+            Body::Crashed | Body::Stopped { .. } => self.end(node, Ending::Overtaken, record.time, places),
             _ => {}
         }
     }
@@ -370,15 +369,6 @@ impl Causes {
         self.campaigns.insert(campaign.node, campaign);
     }
 
-    /// Handles a repeated pre-vote, which changes neither role nor term.
-    fn ask_again(&mut self, node: NodeId, record: &Record, places: &Places) {
-        self.pass(record.time);
-        if let Some(old) = self.campaigns.remove(&node) {
-            self.close(&old, Ending::TimedOut, record.time, places);
-            self.begin(Campaign::new(node, None, Duration::ZERO, record));
-        }
-    }
-
     /// A candidacy is over.
     fn close(&mut self, campaign: &Campaign, ending: Ending, now: Time, places: &Places) {
         let Some(span) = &mut self.span else { return };
@@ -390,19 +380,19 @@ impl Causes {
             Some(Cause::LogsBehind | Cause::VotesRefused) => campaign.time_after_refusal(places),
             _ => Duration::ZERO,
         };
-        span.put_down(
+        span.attribute(
             hindrance.unwrap_or(span.waiting()),
             Duration::from_nanos(campaign.time.nanos() - waited.nanos()),
         );
-        span.put_down(span.waiting(), waited);
+        span.attribute(span.waiting(), waited);
         span.add_candidacy(campaign, hindrance);
     }
 
-    /// A node went down, and its candidacy with it.
-    fn down(&mut self, node: NodeId, now: Time, places: &Places) {
+    /// Ends this node's candidacy, if it has one.
+    fn end(&mut self, node: NodeId, ending: Ending, now: Time, places: &Places) {
         self.pass(now);
         if let Some(campaign) = self.campaigns.remove(&node) {
-            self.close(&campaign, Ending::Overtaken, now, places);
+            self.close(&campaign, ending, now, places);
         }
     }
 
@@ -413,10 +403,10 @@ impl Causes {
         let time = now.since(since);
         span.obstacle.1 = now;
         match obstacle {
-            Obstacle::Known(cause) => span.put_down(cause, time),
+            Obstacle::Known(cause) => span.attribute(cause, time),
             Obstacle::Candidacy(node) => match self.campaigns.get_mut(&node) {
                 Some(campaign) => campaign.pass(since, now),
-                None => span.put_down(span.waiting(), time),
+                None => span.attribute(span.waiting(), time),
             },
         }
     }

@@ -60,10 +60,6 @@ impl Overloads {
         last.is_some_and(|place| now.since(self.strains[place].to) <= self.memory)
     }
 
-    pub(super) fn concern(&self, one: NodeId, other: NodeId, now: Time) -> bool {
-        self.is_overloaded(one, now) || self.is_overloaded(other, now)
-    }
-
     pub(super) fn strains(&self) -> &[Strain] {
         &self.strains
     }
