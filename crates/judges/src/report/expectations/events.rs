@@ -4,23 +4,21 @@ use super::happenings::{Happening, What};
 use super::limits::Limits;
 use super::moments::Moments;
 use super::words::times;
-use super::{Judged, Miss, Run};
+use super::{Judged, Miss, Run, held_if};
 use squall_core::ids::Term;
 use squall_core::plan::Event;
 
-/// How often something happened, and when first and last.
+/// How often something happened, and when first.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Seen {
     pub(super) count: u64,
     pub(super) first: Option<Happening>,
-    pub(super) last: Option<Happening>,
 }
 
 impl Seen {
     pub(super) fn add(&mut self, happening: &Happening) {
         self.count += 1;
         self.first.get_or_insert(*happening);
-        self.last = Some(*happening);
     }
 }
 
@@ -49,7 +47,7 @@ impl Sighted {
             None => "it never happened".into(),
             Some(first) => format!("{}, first {first}", times(self.seen.count)),
         };
-        if self.seen.first.is_some() == self.wanted { Ok(why) } else { Err(Miss::Failed(why)) }
+        held_if(self.seen.first.is_some() == self.wanted, why)
     }
 }
 
@@ -110,11 +108,10 @@ impl Terms {
         };
         let highest = format!("the highest was term {term}, reached by {reached}");
         match self.above {
-            None => Ok(highest),
             Some((above, first)) if above < term => {
                 Err(Miss::Failed(format!("term {above} was reached by {first}; {highest}")))
             }
-            Some(_) => Err(Miss::Failed(highest)),
+            above => held_if(above.is_none(), highest),
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Turns records into happenings, which expectations count.
 
-use super::requests::{Request, Requests};
+use super::requests::Requests;
 use squall_core::ids::{Address, Epoch, Index, OperationId, RecordId, Term};
 use squall_core::plan::Event;
 use squall_core::replica::{ChangeStep, ReadRight, Refusal, Role, TransferStep};
@@ -203,14 +203,8 @@ impl Happenings {
                     found.push(at(began.time, What::Ended(operation, ending, took)));
                 }
             }
-            Body::Sent { .. } => found.extend(match self.requests.sent(record) {
-                Some(Request::Again) => Some(now(What::AskedAgain)),
-                Some(Request::Flood) => Some(now(What::Asked)),
-                Some(Request::First) | None => None,
-            }),
-            Body::Delivered { .. } => {
-                found.extend(self.requests.arrives(record).then(|| now(What::Reached)));
-            }
+            Body::Sent { .. } => found.extend(self.requests.sent(record).map(now)),
+            Body::Delivered { .. } => found.extend(self.requests.arrives(record).then(|| now(What::Reached))),
             Body::Lost { why: Loss::InboxFull, .. } => found.push(event(Event::InboxOverflowed)),
             Body::Refused { reason: Refusal::Busy, .. } => found.push(event(Event::RequestPutOff)),
             Body::Rejected { why, .. } => found.push(event(rejected(why))),

@@ -1,10 +1,11 @@
 //! Whether there was an effective leader in time, and how often another one followed.
 
+use super::limits::Limits;
 use super::words::times;
 use super::{Judged, Miss, Run};
 use crate::report::elections::Reign;
 use squall_core::ids::{NodeId, Term};
-use squall_core::plan::{Moment, Span};
+use squall_core::plan::Moment;
 use squall_core::time::{Duration, Time};
 
 /// At some time within `bound` after the moment there is an effective leader.
@@ -18,7 +19,8 @@ impl LeaderWithin {
     /// A reign gives the leader after all records of an instant. So a leader present at the moment counts, and one lost in that
     /// very instant doesn't.
     pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
-        let after = run.moments.came(self.after, run.end)?;
+        let (bound, end) = (self.bound, run.end);
+        let after = run.moments.came(self.after, end)?;
         let begun = run.reigns.partition_point(|reign| reign.from <= after);
         let (before, later) = run.reigns.split_at(begun);
         if let Some(&Reign { from, leader: Some((node, term)) }) = before.last() {
@@ -26,19 +28,16 @@ impl LeaderWithin {
         }
         let next = later.iter().find_map(|reign| reign.leader.map(|leader| (reign.from, leader)));
         let Some((from, (node, term))) = next else {
-            if run.end.since(after) < self.bound {
-                return Err(Miss::Vacuous(format!(
-                    "the run ended at {}, before {} had passed since {after}, and nobody led until then",
-                    run.end, self.bound
-                )));
-            }
-            return Err(Miss::Failed(format!(
-                "nobody led from {after} to the end of the run at {}",
-                run.end
-            )));
+            return Err(if end.since(after) < bound {
+                Miss::Vacuous(format!(
+                    "the run ended at {end}, before {bound} had passed since {after}, and nobody led until then"
+                ))
+            } else {
+                Miss::Failed(format!("nobody led from {after} to the end of the run at {end}"))
+            });
         };
         let took = from.since(after);
-        if took <= self.bound {
+        if took <= bound {
             Ok(format!("{node} led term {term} from {from} on, {took} after {after}"))
         } else {
             Err(Miss::Failed(format!(
@@ -51,35 +50,26 @@ impl LeaderWithin {
 /// Counts the changes of the effective leader or its term in a span, as the report does for the whole run. The first leader of a
 /// run is not a change.
 #[derive(Clone, Debug)]
-pub(super) struct LeaderChanges {
-    pub(super) at_least: Option<u64>,
-    pub(super) at_most: Option<u64>,
-    pub(super) during: Span,
-}
+pub(super) struct LeaderChanges(pub(super) Limits<u64>);
 
 impl LeaderChanges {
     pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
-        let span = run.moments.lasted(self.during, run.end)?;
+        let Self(limits) = self;
+        let span = run.moments.lasted(limits.during, run.end)?;
         let changes: Vec<(Time, (NodeId, Term))> =
-            changes(run.reigns).filter(|(at, _)| run.moments.contains(self.during, *at)).collect();
-        let whom = |(at, (node, term)): &(Time, (NodeId, Term))| format!("to {node} in term {term} at {at}");
+            changes(run.reigns).filter(|(at, _)| run.moments.contains(limits.during, *at)).collect();
+        let whom = |(at, (node, term)): (Time, (NodeId, Term))| format!("to {node} in term {term} at {at}");
         let count = changes.len() as u64;
-        let why = match &changes[..] {
+        let why = match changes[..] {
             [] => format!("the leader did not change {span}"),
             [one] => format!("the leader changed once {span}: {}", whom(one)),
             [first, .., last] => {
-                format!(
-                    "the leader changed {} {span}, first {}, last {}",
-                    times(count),
-                    whom(first),
-                    whom(last)
-                )
+                let (times, first, last) = (times(count), whom(first), whom(last));
+                format!("the leader changed {times} {span}, first {first}, last {last}")
             }
         };
-        if self.at_least.is_some_and(|least| count < least) || self.at_most.is_some_and(|most| count > most) {
-            return Err(Miss::Failed(why));
-        }
-        let led = |reign: &Reign| reign.leader.is_some() && !run.moments.is_after(reign.from, self.during);
+        let why = limits.judge(count, why)?;
+        let led = |reign: &Reign| reign.leader.is_some() && !run.moments.is_after(reign.from, limits.during);
         if run.reigns.iter().any(led) {
             Ok(why)
         } else {

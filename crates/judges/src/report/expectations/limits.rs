@@ -1,6 +1,6 @@
 //! The limits and the span of an expectation that measures something.
 
-use super::{Judged, Miss};
+use super::{Judged, held_if};
 use squall_core::plan::Span;
 
 /// Both limits are inclusive.
@@ -14,7 +14,7 @@ pub(super) struct Limits<T> {
 impl<T: Copy + Ord> Limits<T> {
     /// Judges a measured value, which `why` describes.
     pub(super) fn judge(&self, value: T, why: String) -> Judged {
-        if self.allow(value) { Ok(why) } else { Err(Miss::Failed(why)) }
+        held_if(self.allow(value), why)
     }
 
     pub(super) fn allow(&self, value: T) -> bool {

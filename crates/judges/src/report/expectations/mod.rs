@@ -127,6 +127,11 @@ enum Miss {
 /// The evidence that an expectation held, or why it did not.
 type Judged = Result<String, Miss>;
 
+/// Held or failed, with the same evidence either way.
+fn held_if(holds: bool, why: String) -> Judged {
+    if holds { Ok(why) } else { Err(Miss::Failed(why)) }
+}
+
 /// Observes a run to judge its plan's expectations.
 #[derive(Clone, Debug)]
 pub(super) struct Expectations {
@@ -217,17 +222,9 @@ impl Expectations {
     pub(super) fn judged(&self, end: Time, reigns: &[Reign], checks: &[Check]) -> Vec<Expected> {
         let mut settled = self.clone();
         settled.settle();
-        let requests = &settled.happenings.requests;
+        let (patience, moments, requests) = (self.patience, &settled.moments, &settled.happenings.requests);
         let judged = |(expectation, text, subject, watch): &(Expectation, String, Subject, Watch)| {
-            let run = Run {
-                end,
-                patience: self.patience,
-                moments: &settled.moments,
-                requests,
-                reigns,
-                checks,
-                subject,
-            };
+            let run = Run { end, patience, moments, requests, reigns, checks, subject };
             let (verdict, why) = match watch.judge(&run) {
                 Ok(why) => (Judgement::Held, why),
                 Err(Miss::Failed(why)) => (Judgement::Failed, why),
@@ -319,14 +316,14 @@ impl Watch {
             Expectation::Progress { during } => Self::Progress(Progress::new(true, during)),
             Expectation::NoProgress { during } => Self::Progress(Progress::new(false, during)),
             Expectation::Returns { within, after, to } => {
-                Self::Returns(Returns::new((within, after, to), plan))
+                Self::Returns(Returns::new(within, after, to, plan))
             }
             Expectation::Availability { at_least, at_most, during }
             | Expectation::AvailabilityFor { at_least, at_most, during, .. } => {
-                Self::Availability(Availability::new((at_least, at_most), during))
+                Self::Availability(Availability::new(Limits { at_least, at_most, during }))
             }
             Expectation::LeaderChanges { at_least, at_most, during } => {
-                Self::LeaderChanges(LeaderChanges { at_least, at_most, during })
+                Self::LeaderChanges(LeaderChanges(Limits { at_least, at_most, during }))
             }
             Expectation::Settled { within } => Self::Settled(Box::new(Settled::new(within, plan))),
             Expectation::NoLaggards { within } => Self::NoLaggards(Box::new(NoLaggards::new(within, plan))),
@@ -406,33 +403,30 @@ impl Watch {
             Self::Transfers(it) => it.judge(run),
             Self::Quorums(it) => it.judge(),
             Self::Sighted(it) => it.judge(),
-            Self::Holds(property) => match held(*property, run.checks)? {
-                (true, why) => Ok(why),
-                (false, why) => Err(Miss::Failed(why)),
-            },
-            Self::Violates(property) => match held(*property, run.checks)? {
-                (false, why) => Ok(why),
-                (true, why) => Err(Miss::Failed(why)),
-            },
+            Self::Holds(property) => judge_property(*property, true, run.checks),
+            Self::Violates(property) => judge_property(*property, false, run.checks),
         }
     }
 }
 
-/// Whether a property held, and the evidence.
-fn held(property: Property, checks: &[Check]) -> Result<(bool, String), Miss> {
+/// Judges the expectation that a property holds, or that it is violated.
+fn judge_property(property: Property, should_hold: bool, checks: &[Check]) -> Judged {
     let verdict = checks.iter().find(|check| check.name == property.name()).map(|check| &check.verdict);
-    match verdict {
+    let (has_held, why) = match verdict {
         Some(Verdict::Violated(violation)) => {
             let how_often = words::times(violation.count);
-            Ok((false, format!("{how_often}, first at {}, record {}", violation.time, violation.record)))
+            (false, format!("{how_often}, first at {}, record {}", violation.time, violation.record))
         }
         Some(Verdict::Held(examined)) => {
-            Ok((true, format!("it held each time that it was examined: {}", words::times(*examined))))
+            (true, format!("it held each time that it was examined: {}", words::times(*examined)))
         }
-        Some(Verdict::Undecided(_)) => Err(Miss::Vacuous("it could not be decided whether it held".into())),
-        None if property == Property::SoundImplementation => Ok((true, "no process panicked".into())),
-        Some(Verdict::Vacuous) | None => Err(Miss::Vacuous("it was never examined".into())),
-    }
+        Some(Verdict::Undecided(_)) => {
+            return Err(Miss::Vacuous("it could not be decided whether it held".into()));
+        }
+        None if property == Property::SoundImplementation => (true, "no process panicked".into()),
+        Some(Verdict::Vacuous) | None => return Err(Miss::Vacuous("it was never examined".into())),
+    };
+    held_if(has_held == should_hold, why)
 }
 
 /// Why the violation that this check found is no failure of the run; none if it found none, or if it is one.

@@ -6,8 +6,8 @@
 
 use super::happenings::{Ending, Happening, What};
 use super::limits::Limits;
-use super::moments::Moments;
-use super::{Judged, Miss, Run};
+use super::moments::{Moments, Stretch};
+use super::{Judged, Miss, Run, held_if};
 use crate::report::format::{count, counted, percent};
 use squall_core::ids::OperationId;
 use squall_core::plan::{Arrival, Goodput, Moment, Plan, Span};
@@ -40,6 +40,17 @@ impl Tally {
 
     fn all(&self) -> u64 {
         self.done + self.refused + self.unknown + self.open
+    }
+
+    /// The span, and the tally with those of its operations that count as unanswered. Vacuous if there are no operations.
+    fn at_end(&self, during: Span, run: &Run<'_>) -> Result<(Stretch, Self), Miss> {
+        let span = run.moments.lasted(during, run.end)?;
+        let open = self.unanswered(run, |began| run.moments.contains(during, began)).count() as u64;
+        let tally = Self { open, ..*self };
+        if tally.all() == 0 {
+            return Err(Miss::Vacuous(format!("no operation that began {span} has ended")));
+        }
+        Ok((span, tally))
     }
 
     /// The operations still open at the end that count as not done. `is_counted` selects them by when they began.
@@ -83,9 +94,8 @@ pub(super) struct Returns {
 }
 
 impl Returns {
-    pub(super) fn new((within, after, to): (Duration, Moment, Option<Goodput>), plan: &Plan) -> Self {
+    pub(super) fn new(within: Duration, after: Moment, to: Option<Goodput>, plan: &Plan) -> Self {
         let is_paced = plan.clients.as_ref().is_some_and(|it| matches!(it.arrival, Arrival::OpenLoop { .. }));
-        let (tally, first, not_done, done) = Default::default();
         Self {
             within,
             after,
@@ -93,10 +103,10 @@ impl Returns {
             base: 0,
             start: plan.extras.clients_start,
             is_paced,
-            tally,
-            first,
-            not_done,
-            done,
+            tally: Tally::default(),
+            first: None,
+            not_done: None,
+            done: None,
         }
     }
 
@@ -202,34 +212,26 @@ fn is_reached(share: Rate, (done, now): (u64, u64), (base, then): (u64, u64)) ->
 /// Counts the operations that begin in a span, by how they end.
 #[derive(Clone, Debug)]
 pub(super) struct Availability {
-    at_least: Option<Rate>,
-    at_most: Option<Rate>,
-    during: Span,
+    limits: Limits<Rate>,
     tally: Tally,
 }
 
 impl Availability {
-    pub(super) fn new((at_least, at_most): (Option<Rate>, Option<Rate>), during: Span) -> Self {
-        Self { at_least, at_most, during, tally: Tally::default() }
+    pub(super) fn new(limits: Limits<Rate>) -> Self {
+        Self { limits, tally: Tally::default() }
     }
 
     pub(super) fn take(&mut self, happening: &Happening, moments: &Moments) {
         if let What::Ended(_, ending, took) = happening.what
-            && moments.contains(self.during, happening.time)
+            && moments.contains(self.limits.during, happening.time)
         {
             self.tally.add(ending, took);
         }
     }
 
     pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
-        let span = run.moments.lasted(self.during, run.end)?;
-        let mut tally = self.tally.clone();
-        let is_inside = |began| run.moments.contains(self.during, began);
-        tally.open = self.tally.unanswered(run, is_inside).count() as u64;
+        let (span, tally) = self.tally.at_end(self.limits.during, run)?;
         let all = tally.all();
-        if all == 0 {
-            return Err(Miss::Vacuous(format!("no operation that began {span} has ended")));
-        }
         let open = match tally.open {
             0 => String::new(),
             open => format!(", still without any: {}", count(open)),
@@ -242,9 +244,9 @@ impl Availability {
             count(tally.refused),
             count(tally.unknown),
         );
-        let is_enough = self.at_least.is_none_or(|least| least.is_reached(tally.done, all));
-        let is_too_much = self.at_most.is_some_and(|most| most.is_exceeded(tally.done, all));
-        if is_enough && !is_too_much { Ok(why) } else { Err(Miss::Failed(why)) }
+        let is_enough = self.limits.at_least.is_none_or(|least| least.is_reached(tally.done, all));
+        let is_too_much = self.limits.at_most.is_some_and(|most| most.is_exceeded(tally.done, all));
+        held_if(is_enough && !is_too_much, why)
     }
 }
 
@@ -274,19 +276,14 @@ impl Latency {
 
     /// Judges the percentile by nearest rank. Operations that were not done rank last.
     pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
-        let span = run.moments.lasted(self.limits.during, run.end)?;
-        let is_inside = |began| run.moments.contains(self.limits.during, began);
-        let all = self.tally.all() + self.tally.unanswered(run, is_inside).count() as u64;
-        if all == 0 {
-            return Err(Miss::Vacuous(format!("no operation that began {span} has ended")));
-        }
+        let (span, tally) = self.tally.at_end(self.limits.during, run)?;
+        let all = tally.all();
         let rank = (all * u64::from(self.thousandths)).div_ceil(100_000).max(1);
         let (name, operations) = (f64::from(self.thousandths) / 1e3, counted(all, "operation"));
         let sample = format!("{operations} began {span}, {} failed", count(all - self.tally.done));
         if rank > self.tally.done {
-            return self
-                .limits
-                .judge(Duration::from_nanos(u64::MAX), format!("p{name} is a failed operation; {sample}"));
+            let endless = Duration::from_nanos(u64::MAX);
+            return self.limits.judge(endless, format!("p{name} is a failed operation; {sample}"));
         }
         let latency = *self.done.clone().select_nth_unstable(rank as usize - 1).1;
         self.limits.judge(latency, format!("p{name} was {latency}; {sample}"))

@@ -3,7 +3,7 @@
 use super::events::Seen;
 use super::happenings::{Happening, What};
 use super::moments::Moments;
-use super::{Judged, Miss, Run};
+use super::{Judged, Miss, Run, held_if};
 use crate::report::format::counted;
 use squall_core::plan::Span;
 use squall_core::time::Time;
@@ -54,7 +54,7 @@ impl Progress {
         if let Some(first) = self.committed.first {
             let new = counted(self.committed.count, "new command");
             let why = format!("{new} committed {span}, first entry {}", entry(&first));
-            return if self.wanted { Ok(why) } else { Err(Miss::Failed(why)) };
+            return held_if(self.wanted, why);
         }
         let Some(since) = self.since else {
             return Err(Miss::Vacuous(format!("no command was asked for {span}")));

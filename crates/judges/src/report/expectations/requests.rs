@@ -3,13 +3,13 @@
 //! A command takes a log entry, so reads are commands only with `read: Log`. An operation's first request is recognised by its
 //! cause. A retry counts as a command's if its client waits only for commands.
 
-use super::happenings::Happening;
+use super::happenings::{Happening, What};
 use squall_core::ids::{Address, IdMap, OperationId, RecordId};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, CLIENT_REQUEST, Operation, Record};
 
 /// Tracks the operations of clients, and their requests.
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Requests {
     /// Whether reads take an entry of the log.
     logs_reads: bool,
@@ -26,33 +26,14 @@ pub(super) struct Requests {
 
 /// An operation that has not ended.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Open {
-    /// Its beginning.
-    pub(super) began: Happening,
+struct Open {
+    began: Happening,
     is_command: bool,
-}
-
-/// The kind of a request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Request {
-    /// The first request of an operation, whose beginning is already counted.
-    First,
-    /// A retry of a client's command.
-    Again,
-    /// A flood's.
-    Flood,
 }
 
 impl Requests {
     pub(super) fn new(logs_reads: bool) -> Self {
-        Self {
-            logs_reads,
-            open: IdMap::default(),
-            waiting: IdMap::default(),
-            latest: None,
-            served: None,
-            on_their_way: IdMap::default(),
-        }
+        Self { logs_reads, ..Self::default() }
     }
 
     /// Whether this is the sending or the arrival of a client's request.
@@ -95,18 +76,19 @@ impl Requests {
         self.open.sorted().map(|(operation, open)| (operation, open.began))
     }
 
-    /// Handles a sent request. Returns its kind if it is for a command.
-    pub(super) fn sent(&mut self, record: &Record) -> Option<Request> {
+    /// Handles a sent request. Returns a happening for a flood's request and for the retry of a command. The first request
+    /// of an operation is none: its beginning is already counted.
+    pub(super) fn sent(&mut self, record: &Record) -> Option<What> {
         let latest = self.latest.filter(|(began, _)| record.cause == Some(*began));
-        let (request, is_command) = match latest {
-            _ if record.node == Address::CROWD => (Request::Flood, true),
-            Some((_, is_command)) => (Request::First, is_command),
-            None => (Request::Again, self.waits_for_commands_only(record.node)),
+        let (what, is_command) = match latest {
+            _ if record.node == Address::CROWD => (Some(What::Asked), true),
+            Some((_, is_command)) => (None, is_command),
+            None => (Some(What::AskedAgain), self.waits_for_commands_only(record.node)),
         };
         if is_command && !self.logs_reads {
             self.on_their_way.insert(record.id, ());
         }
-        is_command.then_some(request)
+        what.filter(|_| is_command)
     }
 
     /// Handles an arriving request. Returns whether it is for a command.

@@ -1,6 +1,6 @@
 //! The members according to the latest leader.
 
-use super::{Judged, Miss};
+use super::{Judged, Miss, held_if};
 use squall_core::ids::{IdMap, NodeId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::{Members, Role};
@@ -63,12 +63,11 @@ impl Roster {
         let parts = parts.iter().filter(|(_, nodes)| !nodes.is_empty());
         let parts: Vec<_> = parts.map(|(name, nodes)| format!("{name} {nodes}")).collect();
         let why = format!("{leader}, the latest leader, had {}", parts.join(", "));
-        if members == wanted { Ok(why) } else { Err(Miss::Failed(why)) }
+        held_if(members == wanted, why)
     }
 
     /// The members.
     pub(super) fn members(&self) -> Members {
-        let told = self.leader.and_then(|(_, leader)| self.told.get(&leader));
-        *told.unwrap_or(&self.initial)
+        self.leader.map_or(self.initial, |(_, leader)| self.members_for(leader))
     }
 }

@@ -233,7 +233,7 @@ impl Settled {
             let why = format!("{lost} lost what was on disk, and without them there is no quorum");
             return Err(Miss::Waived(format!("{why}; but {failed}")));
         }
-        match not_held_up_to((settled.core, self.beset), &since(run.reigns, settle.from)) {
+        match not_held_up_to((settled.core, self.beset), since(run.reigns, settle.from)) {
             Some(why) => Err(Miss::Waived(format!("{why}; but {failed}"))),
             None => Err(Miss::Failed(failed)),
         }
@@ -252,7 +252,7 @@ impl Settled {
 
     fn leads(&self, settle: Settle, run: &Run<'_>) -> Result<(), String> {
         let (from, to) = (settle.from, settle.from + self.within);
-        let mut led = since(run.reigns, from).into_iter().filter(|reign| reign.from <= to);
+        let mut led = since(run.reigns, from).iter().filter(|reign| reign.from <= to);
         let why = || format!("no leader: nobody led from {from} to {to}");
         led.any(|reign| reign.leader.is_some()).then_some(()).ok_or_else(why)
     }
@@ -301,12 +301,8 @@ impl Settled {
             return Err(format!("queues: at {at} a message had waited in the inbox of {id} for {waited}"));
         }
         let lately = Time::from_nanos(run.end.nanos().saturating_sub(self.within.nanos()));
-        let due = self
-            .commits
-            .iter()
-            .take_while(|(at, _)| *at <= lately)
-            .last()
-            .map_or(Index::ZERO, |(_, index)| *index);
+        let due = self.commits.iter().take_while(|(at, _)| *at <= lately).last();
+        let due = due.map_or(Index::ZERO, |(_, index)| *index);
         if let Some((id, node)) = self.core().find(|(_, node)| node.applied < due) {
             return Err(format!(
                 "queues: entry {due} was committed by {lately}, and at the end {id} has applied {}",
@@ -358,7 +354,7 @@ pub(super) fn step(why: &str) -> &str {
 }
 
 /// The reign in force at `from`, and all later ones.
-fn since(reigns: &[Reign], from: Time) -> Vec<Reign> {
+fn since(reigns: &[Reign], from: Time) -> &[Reign] {
     let begun = reigns.partition_point(|reign| reign.from <= from);
-    reigns[begun.saturating_sub(1)..].to_vec()
+    &reigns[begun.saturating_sub(1)..]
 }

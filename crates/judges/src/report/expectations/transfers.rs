@@ -4,8 +4,9 @@
 //! calm from then until the transfer is due: no fault, no lost or late message, no change of members, no lost disk.
 
 use super::{Judged, Miss, Run, words};
+use crate::report::sources;
 use squall_core::ids::{Index, NodeId};
-use squall_core::plan::Plan;
+use squall_core::plan::{Action, Plan};
 use squall_core::replica::{Role, TransferStep};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, FaultSource, Record, StopReason};
@@ -30,9 +31,7 @@ pub(super) struct Transfers {
 
 impl Transfers {
     pub(super) fn new(within: Duration, plan: &Plan) -> Self {
-        let sources =
-            (0..plan.faults.len() as u32).map(FaultSource::Fault).chain((0..).map(FaultSource::Storm));
-        let brief = plan.actions().zip(sources).filter(|it| it.0.is_done_at_once()).map(|it| it.1).collect();
+        let brief = sources::matching(plan, Action::is_done_at_once);
         let last = vec![Index::ZERO; plan.cluster.nodes() as usize];
         Self { within, brief, troubles: 0, calm_since: Time::ZERO, last, owed: None, succeeded: 0 }
     }

@@ -5,12 +5,13 @@ use squall_core::ids::NodeSet;
 use squall_core::plan::{Expectation, Fault, Goodput, Moment, Span};
 use squall_core::time::Duration;
 use squall_core::trace::FaultSource;
+use std::fmt::Display;
 
 /// An expectation of a plan with these faults. A fault without an id is named by its place.
 pub(super) fn text(expectation: &Expectation, faults: &[Fault]) -> String {
     let moment = |it: Moment| moment(it, faults);
     let span = |it: Span| span(it, faults);
-    let time = |name, limit: Option<Duration>| bound(name, limit.map(|limit| format!("\"{limit}\"")));
+    let quoted = |time: Option<Duration>| time.map(|time| format!("\"{time}\""));
     let group = bound("clients", expectation.group().map(|name| format!("{:?}", name.as_str())));
     match *expectation {
         Expectation::LeaderWithin { bound, after } => {
@@ -25,34 +26,29 @@ pub(super) fn text(expectation: &Expectation, faults: &[Fault]) -> String {
             format!("Returns(within: \"{within}\", after: {}{to})", moment(after))
         }
         Expectation::Availability { at_least, at_most, during } => {
-            let (least, most) = (bound("at_least", at_least), bound("at_most", at_most));
-            format!("Availability({least}{most}during: {})", span(during))
+            format!("Availability({}during: {})", limits(at_least, at_most), span(during))
         }
         Expectation::AvailabilityFor { at_least, at_most, during, .. } => {
-            let (least, most) = (bound("at_least", at_least), bound("at_most", at_most));
-            format!("AvailabilityFor({group}{least}{most}during: {})", span(during))
+            format!("AvailabilityFor({group}{}during: {})", limits(at_least, at_most), span(during))
         }
         Expectation::LeaderChanges { at_least, at_most, during } => {
-            let (least, most) = (bound("at_least", at_least), bound("at_most", at_most));
-            format!("LeaderChanges({least}{most}during: {})", span(during))
+            format!("LeaderChanges({}during: {})", limits(at_least, at_most), span(during))
         }
         Expectation::Latency { thousandths, at_least, at_most, during, .. } => {
-            let (least, most) = (time("at_least", at_least), time("at_most", at_most));
+            let limits = limits(quoted(at_least), quoted(at_most));
             let percentile = f64::from(thousandths) / 1e3;
-            format!("Latency({group}percentile: {percentile}, {least}{most}during: {})", span(during))
+            format!("Latency({group}percentile: {percentile}, {limits}during: {})", span(during))
         }
         Expectation::Downtime { at_least, at_most, during, .. } => {
-            let (least, most) = (time("at_least", at_least), time("at_most", at_most));
-            format!("Downtime({group}{least}{most}during: {})", span(during))
+            format!("Downtime({group}{}during: {})", limits(quoted(at_least), quoted(at_most)), span(during))
         }
         Expectation::Lag { node, at_least, at_most, during } => {
-            let (least, most) = (bound("at_least", at_least), bound("at_most", at_most));
-            format!("Lag({}{least}{most}during: {})", bound("node", node.map(|node| node.0)), span(during))
+            let node = bound("node", node.map(|node| node.0));
+            format!("Lag({node}{}during: {})", limits(at_least, at_most), span(during))
         }
         Expectation::Count { event, node, at_least, at_most, during } => {
-            let (least, most) = (bound("at_least", at_least), bound("at_most", at_most));
             let node = bound("node", node.map(|node| node.0));
-            format!("Count(event: {event:?}, {node}{least}{most}during: {})", span(during))
+            format!("Count(event: {event:?}, {node}{}during: {})", limits(at_least, at_most), span(during))
         }
         Expectation::Settled { within } => format!("Settled(within: \"{within}\")"),
         Expectation::NoLaggards { within } => format!("NoLaggards(within: \"{within}\")"),
@@ -65,9 +61,9 @@ pub(super) fn text(expectation: &Expectation, faults: &[Fault]) -> String {
             format!("Members(voters: {}{learners})", list(voters))
         }
         Expectation::InState { state, nodes, at_least, at_most, lasting, during } => {
-            let (least, most) = (bound("at_least", at_least), bound("at_most", at_most));
-            let (nodes, lasting) = (bound("nodes", nodes.map(list)), time("lasting", lasting));
-            format!("InState(state: {state}, {nodes}{least}{most}{lasting}during: {})", span(during))
+            let limits = limits(at_least, at_most);
+            let (nodes, lasting) = (bound("nodes", nodes.map(list)), bound("lasting", quoted(lasting)));
+            format!("InState(state: {state}, {nodes}{limits}{lasting}during: {})", span(during))
         }
         Expectation::TermAtMost(bound) => format!("TermAtMost({bound})"),
         Expectation::Sometimes(event) => format!("Sometimes({event:?})"),
@@ -82,8 +78,12 @@ fn list(nodes: NodeSet) -> String {
     format!("{:?}", nodes.iter().map(|node| node.0).collect::<Vec<_>>())
 }
 
+fn limits<T: Display>(at_least: Option<T>, at_most: Option<T>) -> String {
+    bound("at_least", at_least) + &bound("at_most", at_most)
+}
+
 /// A bound of this name, if there is one.
-fn bound(name: &str, bound: Option<impl std::fmt::Display>) -> String {
+fn bound(name: &str, bound: Option<impl Display>) -> String {
     bound.map_or(String::new(), |bound| format!("{name}: {bound}, "))
 }
 
