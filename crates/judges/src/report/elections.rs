@@ -35,6 +35,17 @@ pub struct Election {
     pub why: Explanation,
 }
 
+impl Election {
+    /// Its beginning and its end.
+    pub(super) fn period(&self) -> (Time, Time) {
+        (self.from, self.end())
+    }
+
+    pub(super) fn end(&self) -> Time {
+        self.from + self.vacant
+    }
+}
+
 /// A change of the effective leader.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Reign {

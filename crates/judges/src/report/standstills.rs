@@ -28,6 +28,11 @@ impl Standstill {
     pub fn length(&self) -> Duration {
         self.to.since(self.from)
     }
+
+    /// Its beginning and its end.
+    pub(super) fn period(&self) -> (Time, Time) {
+        (self.from, self.to)
+    }
 }
 
 /// A summary of a run's standstills.

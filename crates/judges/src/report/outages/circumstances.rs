@@ -1,13 +1,13 @@
 //! Explanations for outages that no fault explains: overload, or timers too short for the network and disks.
 
-use super::{Run, Strain};
+use super::{Period, Run, Strain};
 use crate::report::format::{count, short};
 use crate::report::parameters::share;
 use crate::report::{Cause, Standstill};
 use squall_core::ids::NodeId;
 use squall_core::plan::Link;
 use squall_core::rng::Rate;
-use squall_core::time::{Duration, Time};
+use squall_core::time::Duration;
 use std::num::NonZeroU32;
 
 /// An obstacle to an election, in words.
@@ -41,7 +41,7 @@ impl Run<'_> {
     }
 
     /// Describes the first of these nodes that was overloaded for at least half of this period.
-    pub(super) fn overloaded(&self, nodes: &[NodeId], (from, to): (Time, Time)) -> Option<String> {
+    pub(super) fn overloaded(&self, nodes: &[NodeId], (from, to): Period) -> Option<String> {
         let half = to.since(from).nanos() / 2;
         let lasts = |strain: &&Strain| {
             let (begun, ended) = (strain.from.max(from), strain.to.min(to));
@@ -63,11 +63,9 @@ impl Run<'_> {
     pub(super) fn short_timers(&self) -> Option<String> {
         let raft = &self.plan.cluster.raft;
         let (least, _) = raft.election_timeout;
-        let room = Duration::from_nanos(least.nanos().saturating_sub(raft.heartbeat.nanos()));
+        let room = self.slack();
         let timers = format!("election timeouts begin at {least}, with heartbeats every {}", raft.heartbeat);
-        let network = &self.plan.network;
-        let links = || network.links.iter().map(|(.., link)| link).chain([&network.default]);
-        let latency = links().map(|link| link.latency.max()).max().unwrap_or_default();
+        let latency = self.links().map(|link| link.latency.max()).max().unwrap_or_default();
         if latency >= room {
             return Some(format!("{timers}, and messages take up to {latency}"));
         }
@@ -75,9 +73,8 @@ impl Run<'_> {
         if let Some(flush) = blocked.filter(|flush| *flush >= room) {
             return Some(format!("{timers}, and servers wait for flushes of up to {flush}"));
         }
-        let loss = links().map(|link| link.loss).max_by_key(|loss| loss.parts()).unwrap_or(Rate::ZERO);
-        let loses = loss.as_f64() >= 0.01;
-        if loses {
+        let loss = self.links().map(|link| link.loss).max_by_key(|loss| loss.parts()).unwrap_or(Rate::ZERO);
+        if loss.as_f64() >= 0.01 {
             return Some(format!("{timers}, and {} of the messages get lost", share(loss)));
         }
         (room < raft.heartbeat).then_some(timers)
@@ -85,13 +82,17 @@ impl Run<'_> {
 
     /// Why commits take longer than an election timeout though nothing goes wrong; none if they seldom do.
     pub(super) fn slow_commits(&self) -> Option<String> {
-        let network = &self.plan.network;
         let flush = self.plan.machines().map(|it| it.flush.max()).max().unwrap_or_default();
-        if flush >= self.long().max(network.default.latency.max()) {
+        if flush >= self.long().max(self.plan.network.default.latency.max()) {
             return Some(format!("flushes take up to {flush}"));
         }
-        let links = [&network.default].into_iter().chain(network.links.iter().map(|(.., link)| link));
-        links.filter_map(|link| self.weakness(link)).next()
+        self.links().find_map(|link| self.weakness(link))
+    }
+
+    /// The default link between nodes, and those that differ.
+    fn links(&self) -> impl Iterator<Item = &Link> {
+        let network = &self.plan.network;
+        [&network.default].into_iter().chain(network.links.iter().map(|(.., link)| link))
     }
 
     /// Why requests of clients or their answers take that long; none if they seldom do.

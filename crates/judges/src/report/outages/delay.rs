@@ -1,11 +1,10 @@
 //! Which fault delayed the next leader. It need not be the one that took the last leader away.
 
 use super::suspects::Suspicion;
-use super::{Blame, Run, circumstances, half};
+use super::{Blame, Culprit, Run, circumstances, half};
 use crate::report::format::short;
 use crate::report::{Cause, Election, FaultSpan};
 use squall_core::ids::NodeSet;
-use squall_core::plan::Action;
 use squall_core::replica::Traffic;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::ActionKind;
@@ -14,7 +13,7 @@ impl Run<'_> {
     /// Adds the reason for the next leader's delay to the reason for the loss. The later fault gets the blame if the first was
     /// over for most of the outage.
     pub(super) fn with_delay<'a>(&'a self, election: &Election, (why, first): Blame<'a>) -> Blame<'a> {
-        let (cause, lasted) = (election.why.cause, (election.from, election.from + election.vacant));
+        let (cause, lasted) = (election.why.cause, election.period());
         // A change that costs the quorum is over at once, but its effect lasts.
         let lacks_quorum =
             cause == election.why.lost && matches!(cause, Cause::NoQuorumUp | Cause::NoConnectedQuorum);
@@ -68,34 +67,28 @@ impl Run<'_> {
         if election.why.lost == cause || time < half(half(election.vacant)) {
             return None;
         }
-        let (what, fault) =
-            self.responsible((election.from, election.from + election.vacant), time, |fault| {
-                self.fells(fault).filter(|_| fault.nodes.iter().any(|node| node != leader))
-            })?;
+        let (what, fault) = self.responsible_for(election.period(), time, |fault| {
+            self.fells(fault).filter(|_| fault.nodes.iter().any(|node| node != leader))
+        })?;
         let what = if Some(fault) == first { what } else { format!("{why}; {what} ({})", fault.name) };
         Some(format!("{what}, so {} for {}", circumstances::obstacle(cause), short(time)))
     }
 
     /// The fault behind the obstacle that took most of an outage, other than `known`.
-    pub(super) fn delayed_by(
-        &self,
-        election: &Election,
-        known: Option<&FaultSpan>,
-    ) -> Option<(String, &FaultSpan)> {
+    pub(super) fn delayed_by(&self, election: &Election, known: Option<&FaultSpan>) -> Option<Culprit<'_>> {
         let (cause, share) = *election.why.shares.first()?;
-        let lasted = (election.from, election.from + election.vacant);
+        let lasted = election.period();
         let suspect = |fault: &FaultSpan| self.delays(fault, election).filter(|_| Some(fault) != known);
         // A voter that has lost its disk stays silent after its fault has ended.
         let lost_disk = || {
-            self.responsible((Time::ZERO, lasted.1), Duration::ZERO, |fault| {
+            self.responsible((Time::ZERO, lasted.1), |fault| {
                 self.action(fault).filter(|action| action.takes_disks()).and_then(|_| suspect(fault))
             })
         };
         // The faults of a storm may take that long only together.
         let repeated = || {
             let is_short = |fault: &FaultSpan| self.overlap(fault, lasted) < Some(half(share));
-            let (what, fault) =
-                self.responsible(lasted, Duration::ZERO, |it| suspect(it).filter(|_| is_short(it)))?;
+            let (what, fault) = self.responsible(lasted, |it| suspect(it).filter(|_| is_short(it)))?;
             let alike = self.faults.iter().filter(|it| {
                 it.source == fault.source && it.nodes == fault.nodes && it.directed == fault.directed
             });
@@ -104,7 +97,7 @@ impl Run<'_> {
             let is_new = known.is_none_or(|known| known.source != fault.source);
             (is_new && time >= half(share)).then(|| (format!("{what} again and again"), fault))
         };
-        match self.responsible(lasted, half(share), suspect).or_else(lost_disk) {
+        match self.responsible_for(lasted, half(share), suspect).or_else(lost_disk) {
             Some(long) if cause != Cause::NoQuorumUp || self.is_needed(long.1.nodes, lasted.0) => Some(long),
             long => repeated().or(long),
         }
@@ -115,16 +108,14 @@ impl Run<'_> {
         use ActionKind::{
             Clog, Corrupt, Deaf, Delay, DiskStall, Flood, Lose, Misdirect, Mute, Partition, Slow,
         };
-        let takes_votes = matches!(
-            self.action(fault),
-            Some(Action::Starve { kind: Traffic::Votes | Traffic::PreVotes, .. })
-        );
-        let when = (election.from, election.from + election.vacant);
+        let takes_votes = matches!(self.withheld(fault), Some(Traffic::Votes | Traffic::PreVotes));
+        let when = election.period();
         let candidates: NodeSet = election.why.candidacies.iter().map(|it| it.node).collect();
+        let hinders = |nodes| self.hinders_nodes(fault, nodes, when).map(|(_, how)| how);
         match (election.why.cause, fault.action) {
             // The longer a request for votes takes, the more likely a second timer runs out meanwhile.
             (Cause::SplitVote | Cause::RoundTrip, ActionKind::SlowDisk) if self.holds_flushes(fault) => {
-                self.hinders_nodes(fault, fault.nodes.intersection(candidates), when).map(|(_, how)| how)
+                hinders(fault.nodes.intersection(candidates))
             }
             (Cause::SplitVote, Delay) if fault.directed.iter().any(|link| candidates.contains(link.0)) => {
                 self.hinders_links(fault, when.1)
@@ -132,13 +123,11 @@ impl Run<'_> {
             (Cause::NoQuorumUp, _) => self.fells(fault),
             (Cause::NoConnectedQuorum, Deaf | Mute | ActionKind::NewAddress | ActionKind::NewClusterId)
             | (Cause::Overload, Slow | Flood)
-            | (Cause::DiskStalled, DiskStall | ActionKind::SlowDisk) => {
-                self.hinders_nodes(fault, fault.nodes, when).map(|(_, how)| how)
-            }
+            | (Cause::DiskStalled, DiskStall | ActionKind::SlowDisk) => hinders(fault.nodes),
             (Cause::NoConnectedQuorum, Partition | Clog | Lose | Corrupt | Misdirect)
             | (Cause::FramesLost, Lose | Corrupt | Misdirect)
             | (Cause::SlowLink | Cause::RoundTrip, Delay) => self.hinders_links(fault, when.1),
-            (_, ActionKind::Hang) => self.hinders_nodes(fault, fault.nodes, when).map(|(_, how)| how),
+            (_, ActionKind::Hang) => hinders(fault.nodes),
             (Cause::FramesLost, _) if takes_votes => {
                 Some(Suspicion::certain(0, format!("{} received none", fault.nodes)))
             }

@@ -1,45 +1,50 @@
 //! Why a member lagged.
 
 use super::suspects::{self, Suspicion};
-use super::{Blame, Run, half};
+use super::{Blame, Culprit, Run, blamed, half};
 use crate::report::format::short;
 use crate::report::{FaultSpan, Lag, Leadership};
 use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::Action;
 use squall_core::replica::Traffic;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::ActionKind;
 
 impl Run<'_> {
-    /// The lags, each with the fault that held its member back when it began, and one that kept it back.
+    /// The lags, each with its reason if there is one.
     pub(in crate::report) fn explained_lags(&self) -> Vec<Lag> {
         let explained = |lag: &Lag| {
-            let suspect = |fault: &FaultSpan| self.holds_back(fault, lag.node, lag.from);
-            let during = |from| self.responsible((from, lag.from), Duration::ZERO, suspect);
-            let blame = during(lag.from).or_else(|| during(self.before(lag.from)));
-            let (why, fault) = match (self.prolongs(lag, blame.as_ref().map(|it| it.1)), blame) {
-                (Some((then, next)), Some((what, first))) if then != what => {
-                    (Some(format!("{what} ({}), and stayed behind because {then}", first.name)), Some(next))
-                }
-                (_, Some((what, fault))) => (Some(what), Some(fault)),
-                (next, None) => self
-                    .outpaced(lag)
-                    // Messages that cost nothing wait only while something else holds the node up.
-                    .filter(|(_, flood)| {
-                        flood.is_some() || next.is_none() || self.plan.machine(lag.node).cpu.costs()
-                    })
-                    .or(next.map(|(what, fault)| (what, Some(fault))))
-                    .map_or((None, None), |(what, fault)| (Some(what), fault)),
-            };
-            let why = why.map(|what| match self.lost_entries(lag, fault) {
+            let Some((what, fault)) = self.lagged(lag) else { return lag.clone() };
+            let why = match self.lost_entries(lag, fault) {
                 Some(lost) => format!("{what} and {lost}"),
                 None => self.with_slow_recovery(what, lag, fault),
-            });
-            let why = why.map(|what| self.with_snapshot_limit(what, lag));
-            let why = why.map(|what| self.with_tied_clients(what, lag.node));
-            Lag { why, fault: fault.map(|fault| fault.name.clone()), ..*lag }
+            };
+            let why = self.with_tied_clients(self.with_snapshot_limit(why, lag), lag.node);
+            Lag { why: Some(why), fault: fault.map(|fault| fault.name.clone()), ..*lag }
         };
         self.lags.iter().filter(|lag| !self.leads_own_cluster(lag)).map(explained).collect()
+    }
+
+    /// What held a member back when its lag began, and what kept it back.
+    fn lagged(&self, lag: &Lag) -> Option<Blame<'_>> {
+        let suspect = |fault: &FaultSpan| self.holds_back(fault, lag.node, lag.from);
+        let during = |from| self.responsible((from, lag.from), suspect);
+        let first = during(lag.from).or_else(|| during(self.before(lag.from)));
+        match (self.prolongs(lag, first.as_ref().map(|it| it.1)), first) {
+            (Some((then, next)), Some((what, first))) if then != what => {
+                Some((format!("{what} ({}), and stayed behind because {then}", first.name), Some(next)))
+            }
+            (_, Some(first)) => Some(blamed(first)),
+            (next, None) => {
+                // Messages that cost nothing wait only while something else holds the node up.
+                let is_load = next.is_none() || self.plan.machine(lag.node).cpu.costs();
+                self.outpaced(lag).filter(|(_, flood)| flood.is_some() || is_load).or(next.map(blamed))
+            }
+        }
+    }
+
+    /// When a lag ended, or else the planned end of the run.
+    fn end_of(&self, lag: &Lag) -> Time {
+        lag.to.unwrap_or(Time::ZERO + self.plan.duration)
     }
 
     /// Whether the node only seems to lag: it leads members that were forced on it, and others have a longer log.
@@ -53,42 +58,38 @@ impl Run<'_> {
     }
 
     /// The fault that held a member back for most of the time after the `first` was over.
-    fn prolongs(&self, lag: &Lag, first: Option<&FaultSpan>) -> Option<(String, &FaultSpan)> {
+    fn prolongs(&self, lag: &Lag, first: Option<&FaultSpan>) -> Option<Culprit<'_>> {
         let from = first.map_or(Some(lag.from), |first| first.to_ns.map(Time::from_nanos))?;
-        let to =
-            Some(lag.to.unwrap_or(Time::ZERO + self.plan.duration)).filter(|to| self.before(*to) > from)?;
+        let to = Some(self.end_of(lag)).filter(|to| self.before(*to) > from)?;
         let can_not_start = self.unbootable.last().is_some_and(|(_, nodes)| nodes.contains(lag.node));
-        let rot = self.responsible((Time::ZERO, to), Duration::ZERO, |fault| {
-            (fault.action == ActionKind::Rot
-                && fault.nodes.contains(lag.node)
-                && can_not_start
-                && lag.to.is_none())
-            .then(|| Suspicion::certain(0, "its disk had rotted"))
+        let rot = self.responsible((Time::ZERO, to), |fault| {
+            let is_rotten = fault.action == ActionKind::Rot && fault.nodes.contains(lag.node);
+            (is_rotten && can_not_start && lag.to.is_none())
+                .then(|| Suspicion::certain(0, "its disk had rotted"))
         });
         // Snapshots matter only to a member that is behind already, or new.
         let is_behind = first.is_some() || !self.plan.cluster.members().contains(lag.node);
         let starves = |fault: &FaultSpan| {
-            let withholds =
-                matches!(self.action(fault), Some(Action::Starve { kind: Traffic::Snapshots, .. }));
+            let withholds = self.withheld(fault) == Some(Traffic::Snapshots);
             (withholds && is_behind && fault.nodes.contains(lag.node) && self.plan.takes_snapshots())
                 .then(|| Suspicion::certain(3, format!("{} received no snapshots", lag.node)))
         };
         rot.or_else(|| {
             let suspect =
                 |fault: &FaultSpan| self.holds_back(fault, lag.node, from).or_else(|| starves(fault));
-            self.responsible((from, to), half(to.since(from)), suspect)
+            self.responsible_for((from, to), half(to.since(from)), suspect)
         })
     }
 
     /// Describes a lag of a member that was overloaded, or that began under a flood.
     fn outpaced(&self, lag: &Lag) -> Option<Blame<'_>> {
-        let flood = self.responsible((self.before(lag.from), lag.from), Duration::ZERO, |fault| {
+        let flood = self.responsible((self.before(lag.from), lag.from), |fault| {
             (fault.action == ActionKind::Flood).then(|| {
                 Suspicion::certain(0, format!("{} did not keep up with a flood of requests", lag.node))
             })
         });
         let (what, fault) = flood.unzip();
-        let lasted = (lag.from, lag.to.unwrap_or(Time::ZERO + self.plan.duration));
+        let lasted = (lag.from, self.end_of(lag));
         Some((self.overloaded(&[lag.node], lasted).or(what)?, fault))
     }
 
@@ -126,7 +127,7 @@ impl Run<'_> {
 
     /// What the member came back without, if it stayed behind under the leader that took it to have its entries.
     fn lost_entries(&self, lag: &Lag, fault: Option<&FaultSpan>) -> Option<&'static str> {
-        let end = self.before(lag.to.unwrap_or(Time::ZERO + self.plan.duration));
+        let end = self.before(self.end_of(lag));
         if lag.to.is_none() && fault.is_some_and(|it| it.action == ActionKind::Wipe) {
             return Some("lost its disk");
         }

@@ -1,6 +1,7 @@
 //! Why a leader was lost. If another server deposed it, the question is what kept that server from hearing its leader.
 
-use super::{Blame, Run, circumstances, suspects};
+use super::suspects::{self, Suspicion};
+use super::{Blame, Culprit, Period, Run, blamed, circumstances, with_culprit};
 use crate::report::{Cause, Election, FaultSpan};
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::time::{Duration, Time};
@@ -26,8 +27,7 @@ impl Run<'_> {
         if self.plan.cluster.members().voters.iter().all(|node| self.plan.extras.joiners.contains(node)) {
             return (format!("{why}: all voters waited to join, and none was bootstrapped"), None);
         }
-        let lasted = (election.from, election.from + election.vacant);
-        let culprit = || self.without_quorum(election.why.cause, NodeId(1), lasted);
+        let culprit = || self.without_quorum(election.why.cause, NodeId(1), election.period());
         match self.delayed_by(election, None).or_else(culprit) {
             Some((what, fault)) => (format!("{why}: {what}"), Some(fault)),
             None => (format!("{why}: {}", circumstances::obstacle(election.why.cause)), None),
@@ -35,14 +35,9 @@ impl Run<'_> {
     }
 
     /// The fault that left no quorum up, or none connected.
-    fn without_quorum(
-        &self,
-        cause: Cause,
-        leader: NodeId,
-        when: (Time, Time),
-    ) -> Option<(String, &FaultSpan)> {
+    fn without_quorum(&self, cause: Cause, leader: NodeId, when: Period) -> Option<Culprit<'_>> {
         match cause {
-            Cause::NoQuorumUp => self.responsible(when, Duration::ZERO, |fault| {
+            Cause::NoQuorumUp => self.responsible(when, |fault| {
                 let members = fault.nodes.intersection(self.members_at(when.1).1.all());
                 self.fells(&FaultSpan { nodes: members, ..fault.clone() }).filter(|_| !members.is_empty())
             }),
@@ -58,7 +53,7 @@ impl Run<'_> {
         let at = election.from;
         let moment = (at, at);
         let felled = || {
-            self.responsible(moment, Duration::ZERO, |fault| {
+            self.responsible(moment, |fault| {
                 self.fells(fault).filter(|_| fault.nodes.contains(leader)).map(|it| it.saying(leader, fault))
             })
         };
@@ -71,7 +66,7 @@ impl Run<'_> {
         }
         match election.why.lost {
             Cause::HandedOver => {
-                let asked = self.responsible((Time::ZERO, at), Duration::ZERO, suspects::asks_to_hand_over);
+                let asked = self.responsible((Time::ZERO, at), suspects::asks_to_hand_over);
                 let stopped = felled().filter(|(_, fault)| fault.action == ActionKind::Stop);
                 let fault = stopped.or(asked).or_else(|| self.removed(leader, at)).map(|(_, fault)| fault);
                 (format!("{leader} handed over"), fault)
@@ -84,8 +79,7 @@ impl Run<'_> {
                     {
                         (why, Some(fault))
                     }
-                    Some((what, fault)) => (format!("{why}: {what}"), Some(fault)),
-                    None => (why, None),
+                    culprit => with_culprit(why, ": ", culprit),
                 }
             }
             Cause::NoQuorumUp => {
@@ -97,17 +91,14 @@ impl Run<'_> {
                     None => (why, None),
                 }
             }
-            Cause::LeaderDown => match felled() {
-                Some((what, fault)) => (what, Some(fault)),
-                None => (format!("{leader} went down"), None),
-            },
+            Cause::LeaderDown => felled().map_or_else(|| (format!("{leader} went down"), None), blamed),
             Cause::FrameBelieved => {
                 let why = format!("{leader} was deposed by a later term in a corrupted or forged message");
-                let made = self.responsible((self.before(at), at), Duration::ZERO, suspects::makes_up);
+                let made = self.responsible((self.before(at), at), suspects::makes_up);
                 (why, made.map(|(_, fault)| fault))
             }
             lost => match (election.why.deposed_by, felled()) {
-                (None, Some((what, fault))) => (what, Some(fault)),
+                (None, Some(culprit)) => blamed(culprit),
                 (_, Some((what, fault))) if fault.action == ActionKind::ForceVoters => (what, Some(fault)),
                 (Some((by, since)), _) => self.deposed(leader, by, (since, at), lost),
                 (None, None) => self.gave_up(leader, at),
@@ -116,17 +107,17 @@ impl Run<'_> {
     }
 
     /// Why the server that deposed a leader did not hear it.
-    fn deposed(&self, leader: NodeId, by: NodeId, (since, at): (Time, Time), lost: Cause) -> Blame<'_> {
+    fn deposed(&self, leader: NodeId, by: NodeId, (since, at): Period, lost: Cause) -> Blame<'_> {
         let silence = (self.before(since), since);
         let silences = |fault: &FaultSpan| {
             self.silences(fault, (leader, by), silence).or_else(|| self.blocks_sender(fault, leader, silence))
         };
-        let long_enough = self.responsible(silence, self.least_silence(), silences);
+        let long_enough = self.responsible_for(silence, self.least_silence(), silences);
         let blame = long_enough.or_else(|| self.ordered(ActionKind::Campaign, by, silence)).or_else(|| {
             let leaves = |fault: &FaultSpan| {
                 suspects::removes(fault, by).or_else(|| suspects::splits(fault, by, leader))
             };
-            self.responsible((Time::ZERO, since), Duration::ZERO, leaves)
+            self.responsible((Time::ZERO, since), leaves)
         });
         if let Some((what, fault)) = blame {
             let is_back =
@@ -134,53 +125,37 @@ impl Run<'_> {
             let back = if is_back { " came back with a higher term and" } else { "" };
             return (format!("{by}{back} deposed {leader}: {what}"), Some(fault));
         }
-        if lost == Cause::SlowLink
-            && let Some((what, fault)) = self.filled_link((leader, by), silence)
-        {
-            return (
-                format!("{by} deposed {leader}: messages of {leader} waited for a slow link, after {what}"),
-                Some(fault),
-            );
-        }
-        let circumstance = self
-            .overloaded(&[by, leader], silence)
-            .or_else(|| self.that_deposed(lost, leader))
-            .or_else(|| self.short_timers());
-        if let Some(what) = circumstance {
-            return (format!("{by} deposed {leader}: {what}"), None);
-        }
+        let slow_link = || {
+            let (what, fault) =
+                (lost == Cause::SlowLink).then(|| self.filled_link(leader, by, silence))??;
+            Some((format!("messages of {leader} waited for a slow link, after {what}"), Some(fault)))
+        };
+        let circumstance = || {
+            let what = self.overloaded(&[by, leader], silence).or_else(|| self.that_deposed(lost, leader));
+            Some((what.or_else(|| self.short_timers())?, None))
+        };
         // A server that missed the leader may have pulled this one into a later term, in which it ignored the leader.
         let of_others = || {
             let voters = self.members_at(since).1.voters;
-            self.responsible(silence, self.least_silence(), |fault| {
+            self.responsible_for(silence, self.least_silence(), |fault| {
                 let mut others = voters.iter().filter(|node| *node != leader);
                 others.find_map(|node| self.silences(fault, (leader, node), silence))
             })
         };
-        match self.responsible(silence, Duration::ZERO, silences).or_else(of_others) {
-            Some((what, fault)) => (format!("{by} deposed {leader}: {what}"), Some(fault)),
-            None => (
-                format!("{by} deposed {leader}: its election timeout ran out before it heard from {leader}"),
-                None,
-            ),
-        }
+        let (what, fault) = slow_link()
+            .or_else(circumstance)
+            .or_else(|| self.responsible(silence, silences).or_else(of_others).map(blamed))
+            .unwrap_or_else(|| (format!("its election timeout ran out before it heard from {leader}"), None));
+        (format!("{by} deposed {leader}: {what}"), fault)
     }
 
     /// The fault that gave a leader much to send to a follower: a flood, or one after which the follower had to catch up.
-    fn filled_link(
-        &self,
-        (leader, node): (NodeId, NodeId),
-        (from, to): (Time, Time),
-    ) -> Option<(String, &FaultSpan)> {
-        let lag = self
-            .lags
-            .iter()
-            .rfind(|it| it.node == node && it.from <= to && it.to.is_none_or(|end| end >= from));
+    fn filled_link(&self, leader: NodeId, node: NodeId, (from, to): Period) -> Option<Culprit<'_>> {
+        let lag = self.lags.iter().rfind(|lag| lag.touches(node, (from, to)));
         let from = lag.map_or(from, |lag| self.before(lag.from).min(from));
-        self.responsible((from, to), Duration::ZERO, |fault| {
+        self.responsible((from, to), |fault| {
             let floods = fault.action == ActionKind::Flood && fault.nodes.contains(leader);
-            let flood = floods
-                .then(|| suspects::Suspicion::certain(3, format!("{leader} was flooded with requests")));
+            let flood = floods.then(|| Suspicion::certain(3, format!("{leader} was flooded with requests")));
             flood.or_else(|| self.holds_back(fault, node, lag?.from))
         })
     }
@@ -188,47 +163,45 @@ impl Run<'_> {
     /// A leader that steps down by itself has an order to, was removed, or has heard from no quorum.
     fn gave_up(&self, leader: NodeId, at: Time) -> Blame<'_> {
         let ordered = self.ordered(ActionKind::StepDown, leader, (at, at));
-        if let Some((what, fault)) = ordered.or_else(|| self.removed(leader, at)) {
-            return (what, Some(fault));
+        if let Some(culprit) = ordered.or_else(|| self.removed(leader, at)) {
+            return blamed(culprit);
         }
         let why = format!("{leader} stepped down: it had heard from no quorum");
-        match self.culprit(leader, (self.before(at), at), Duration::ZERO) {
-            Some((what, fault)) => (format!("{why}, since {what}"), Some(fault)),
-            None => match self.overloaded(&[leader], (self.before(at), at)).or_else(|| self.short_timers()) {
-                Some(what) => (format!("{why}: {what}"), None),
-                None => match self.recent_voter(at) {
-                    Some((what, fault)) => (format!("{why}, since {what}"), Some(fault)),
-                    None => (why, None),
-                },
-            },
+        let recently = (self.before(at), at);
+        let culprit = self.culprit(leader, recently, Duration::ZERO);
+        if culprit.is_none()
+            && let Some(what) = self.overloaded(&[leader], recently).or_else(|| self.short_timers())
+        {
+            return (format!("{why}: {what}"), None);
         }
+        with_culprit(why, ", since ", culprit.or_else(|| self.recent_voter(at)))
     }
 
     /// The fault that told this node to step down or to campaign.
-    fn ordered(&self, action: ActionKind, node: NodeId, when: (Time, Time)) -> Option<(String, &FaultSpan)> {
+    fn ordered(&self, action: ActionKind, node: NodeId, when: Period) -> Option<Culprit<'_>> {
         let what = if action == ActionKind::StepDown { "step down" } else { "campaign" };
-        self.responsible(when, Duration::ZERO, |fault| {
+        self.responsible(when, |fault| {
             (fault.action == action && fault.nodes.contains(node))
-                .then(|| suspects::Suspicion::certain(0, format!("{node} was made to {what}")))
+                .then(|| Suspicion::certain(0, format!("{node} was made to {what}")))
         })
     }
 
     /// The fault that added a voter within the time for which a leader waits for a quorum.
-    fn recent_voter(&self, at: Time) -> Option<(String, &FaultSpan)> {
+    fn recent_voter(&self, at: Time) -> Option<Culprit<'_>> {
         let usual = self.plan.cluster.raft.election_timeout.0.saturating_mul(2);
         let timeout = self.plan.extras.raft.quorum_timeout.unwrap_or(usual);
         let since = self.before(Time::from_nanos(at.nanos().saturating_sub(timeout.nanos())));
-        self.responsible((since, at), Duration::ZERO, |fault| {
+        self.responsible((since, at), |fault| {
             let what = format!("the new voter {} had yet to answer", fault.nodes);
             (matches!(fault.action, ActionKind::AddVoter | ActionKind::Promote)
                 && self.changes_members(fault))
-            .then(|| suspects::Suspicion::certain(0, what))
+            .then(|| Suspicion::certain(0, what))
         })
     }
 
     /// The fault that asked for this node to be removed, if it was.
-    fn removed(&self, node: NodeId, at: Time) -> Option<(String, &FaultSpan)> {
-        self.responsible((Time::ZERO, at), Duration::ZERO, |fault| suspects::removes(fault, node))
+    fn removed(&self, node: NodeId, at: Time) -> Option<Culprit<'_>> {
+        self.responsible((Time::ZERO, at), |fault| suspects::removes(fault, node))
     }
 
     /// The nodes that faults kept down at this time.

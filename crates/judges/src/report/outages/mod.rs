@@ -68,6 +68,25 @@ pub(super) struct Run<'a> {
 /// A reason in words, and the fault responsible, if any.
 type Blame<'a> = (String, Option<&'a FaultSpan>);
 
+/// The effect of a fault in words, and that fault.
+type Culprit<'a> = (String, &'a FaultSpan);
+
+/// A beginning and an end.
+type Period = (Time, Time);
+
+/// The culprit's effect as the whole reason.
+fn blamed((what, fault): Culprit<'_>) -> Blame<'_> {
+    (what, Some(fault))
+}
+
+/// The reason, followed by `joint` and the effect of the culprit if there is one.
+fn with_culprit<'a>(why: String, joint: &str, culprit: Option<Culprit<'a>>) -> Blame<'a> {
+    match culprit {
+        Some((what, fault)) => (format!("{why}{joint}{what}"), Some(fault)),
+        None => (why, None),
+    }
+}
+
 impl Run<'_> {
     /// All outages, in the order in which they began.
     pub(super) fn outages(&self) -> Vec<Outage> {
@@ -89,7 +108,7 @@ impl Run<'_> {
             all.push(outage(election.from, election.vacant, None, blame.clone()));
             let Some((elected, _)) = election.leader else { continue };
             let next = self.elections.get(place + 1).map(|next| next.from);
-            let mut earlier = Earlier { ended: election.from + election.vacant, blame };
+            let mut earlier = Earlier { ended: election.end(), blame };
             while let Some(standstill) = standstills.next_if(|it| next.is_none_or(|next| it.from < next)) {
                 let begun = self.leaderships.partition_point(|it| it.from <= standstill.from);
                 let leader = self.leaderships[..begun].last().map_or(elected, |it| it.leader);

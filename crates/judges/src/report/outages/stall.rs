@@ -1,7 +1,7 @@
 //! Why no client was served although there was a leader.
 
 use super::suspects::Suspicion;
-use super::{Blame, Run, half, suspects};
+use super::{Blame, Run, blamed, half, suspects};
 use crate::report::{Election, Standstill};
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::Action;
@@ -45,25 +45,7 @@ impl Run<'_> {
             if let Some(blame) = self.after_election(leader, elected, standstill) {
                 return blame;
             }
-            // What hindered former members hinders this leader no more.
-            let (changed, _) = self.members_at(standstill.from);
-            let recently = (self.before(standstill.from).max(changed), standstill.to);
-            own = self.culprit(leader, recently, Duration::ZERO).map(|(what, fault)| {
-                let is_long_over = self.overlap(fault, (self.before(standstill.to), standstill.to)).is_none();
-                let state = if standstill.was_busy {
-                    "kept refusing requests as busy"
-                } else {
-                    "still served nobody"
-                };
-                (
-                    if is_long_over {
-                        format!("{what}; after that had ended {leader} {state}")
-                    } else {
-                        what
-                    },
-                    Some(fault),
-                )
-            });
+            own = self.hindered_recently(leader, standstill);
         }
         // Each unanswered call sends a client on to another server, and it backs off there.
         let backoff = self.plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.backoff.cap);
@@ -76,6 +58,20 @@ impl Run<'_> {
         earlier.blame.clone()
     }
 
+    /// The fault that hindered the leader at any time of the standstill, or shortly before.
+    fn hindered_recently(&self, leader: NodeId, standstill: &Standstill) -> Option<Blame<'_>> {
+        // What hindered former members hinders this leader no more.
+        let (changed, _) = self.members_at(standstill.from);
+        let recently = (self.before(standstill.from).max(changed), standstill.to);
+        let (what, fault) = self.culprit(leader, recently, Duration::ZERO)?;
+        if self.overlap(fault, (self.before(standstill.to), standstill.to)).is_some() {
+            return Some((what, Some(fault)));
+        }
+        let state =
+            if standstill.was_busy { "kept refusing requests as busy" } else { "still served nobody" };
+        Some((format!("{what}; after that had ended {leader} {state}"), Some(fault)))
+    }
+
     /// A new leader that took long to commit, as one does that needs many round trips to find where the logs of its followers end.
     fn first_commit<'a>(
         &'a self,
@@ -84,7 +80,7 @@ impl Run<'_> {
         standstill: &Standstill,
         (why, fault): &Blame<'a>,
     ) -> Option<Blame<'a>> {
-        let term = self.leaderships.iter().find(|it| it.from == elected.from + elected.vacant)?;
+        let term = self.leaderships.iter().find(|it| it.from == elected.end())?;
         let is_first = standstill.is_stuck && standstill.from == term.from && standstill.to < term.to;
         (is_first && !self.is_deceived && self.stuck(standstill).is_none())
             .then(|| (format!("{why}; afterwards {leader} was slow to replicate to a quorum"), *fault))
@@ -109,18 +105,16 @@ impl Run<'_> {
 
     /// The fault, leadership transfer or overload that held the leader up for most of the time.
     fn held_up(&self, leader: NodeId, standstill: &Standstill) -> Option<Blame<'_>> {
-        let lasted = (standstill.from, standstill.to);
+        let lasted = standstill.period();
         let recently = (self.before(standstill.from), standstill.to);
         // A leader with nothing to commit is held up only if clients can't reach it.
         let culprit = self
             .culprit(leader, lasted, half(standstill.length()))
             .filter(|(_, fault)| standstill.is_stuck || fault.nodes.contains(leader))
             .map(|(what, fault)| (self.with_full_window(what, standstill), fault));
-        let handover = || self.responsible(recently, Duration::ZERO, |it| suspects::hands_over(it, leader));
-        match culprit.or_else(handover).or_else(|| self.needs_laggards(leader, lasted)) {
-            Some((what, fault)) => Some((what, Some(fault))),
-            None => Some((self.overloaded(&[leader], lasted)?, None)),
-        }
+        let handover = || self.responsible(recently, |it| suspects::hands_over(it, leader));
+        let culprit = culprit.or_else(handover).or_else(|| self.needs_laggards(leader, lasted));
+        culprit.map(blamed).or_else(|| Some((self.overloaded(&[leader], lasted)?, None)))
     }
 
     /// The change that took the vote from a leader which then neither stepped down nor took commands.
@@ -149,8 +143,8 @@ impl Run<'_> {
             let site = group.beside.filter(|site| *site != leader).map(|site| NodeSet::from_iter([site]));
             tied = tied.union(others.or(site)?);
         }
-        let lasted = (standstill.from, standstill.to);
-        let parts = self.responsible(lasted, half(standstill.length()), |fault| {
+        let lasted = standstill.period();
+        let parts = self.responsible_for(lasted, half(standstill.length()), |fault| {
             let (victims, how) = self.hinders(fault, leader, lasted)?;
             (!victims.intersection(tied).is_empty()).then_some(how)
         });
@@ -163,20 +157,19 @@ impl Run<'_> {
 
     /// The fault that corrupted at least this share of the messages of clients, while the leader was idle.
     fn corrupted_for_clients(&self, standstill: &Standstill, share: f64) -> Option<Blame<'_>> {
-        let lasted = (standstill.from, standstill.to);
-        let (what, fault) = self.responsible(lasted, half(standstill.length()), |fault| {
+        self.responsible_for(standstill.period(), half(standstill.length()), |fault| {
             let Action::Corrupt { rate, clients: true, .. } = self.action(fault)? else { return None };
             (!standstill.is_stuck && rate.as_f64() >= share)
                 .then(|| Suspicion::certain(0, "messages between clients and servers were corrupted"))
-        })?;
-        Some((what, Some(fault)))
+        })
+        .map(blamed)
     }
 
     /// A leader that took over without a gap has nothing to do while clients wait for its hindered predecessor.
     fn after_takeover(&self, elected: &Election, standstill: &Standstill) -> Option<Blame<'_>> {
         let begun = self.leaderships.partition_point(|it| it.from <= standstill.from);
         let [.., last, current] = &self.leaderships[..begun] else { return None };
-        let took_over = current.from > elected.from + elected.vacant && current.leader != last.leader;
+        let took_over = current.from > elected.end() && current.leader != last.leader;
         if standstill.is_stuck || !took_over || standstill.from.since(current.from) >= self.patience() {
             return None;
         }
@@ -192,11 +185,11 @@ impl Run<'_> {
         elected: &Election,
         standstill: &Standstill,
     ) -> Option<Blame<'_>> {
-        if standstill.is_stuck || standstill.from.since(elected.from + elected.vacant) >= self.patience() {
+        if standstill.is_stuck || standstill.from.since(elected.end()) >= self.patience() {
             return None;
         }
         let last = elected.why.before.map(|(last, _)| last);
-        let silent = self.responsible((standstill.from, standstill.from), Duration::ZERO, |fault| {
+        let silent = self.responsible((standstill.from, standstill.from), |fault| {
             self.fells(fault).filter(|_| last.is_none_or(|last| fault.nodes.contains(last)))
         });
         let Some(last) = last else {
@@ -220,25 +213,23 @@ impl Run<'_> {
     /// What kept a leader from committing that no fault hindered at the time: overload, slow links or disks, or lost entries.
     fn stuck(&self, standstill: &Standstill) -> Option<Blame<'_>> {
         let voters: Vec<NodeId> = self.members_at(standstill.from).1.voters.iter().collect();
-        let circumstance =
-            self.overloaded(&voters, (standstill.from, standstill.to)).or_else(|| self.slow_commits());
-        circumstance.map(|why| (self.with_full_window(why, standstill), None)).or_else(|| {
-            let (what, fault) =
-                self.responsible((Time::ZERO, standstill.to), Duration::ZERO, suspects::loses_entries)?;
-            Some((what, Some(fault)))
-        })
+        let circumstance = self.overloaded(&voters, standstill.period()).or_else(|| self.slow_commits());
+        match circumstance {
+            Some(why) => Some((self.with_full_window(why, standstill), None)),
+            None => self.responsible((Time::ZERO, standstill.to), suspects::loses_entries).map(blamed),
+        }
     }
 
     /// The reason if no fault hindered the leader or its quorum at the time.
     fn without_culprit(&self, leader: NodeId, standstill: &Standstill) -> Blame<'_> {
-        let lasted = (standstill.from, standstill.to);
+        let slowness = || self.slow_clients().or_else(|| self.slow_commits());
         if self.has_commits(standstill) {
-            let why = self.slow_clients().or_else(|| self.slow_commits());
-            let why = why.unwrap_or_else(|| format!("clients give up after {}", self.client_timeout()));
+            let why =
+                slowness().unwrap_or_else(|| format!("clients give up after {}", self.client_timeout()));
             return (format!("{leader} {IN_VAIN}: {why}"), None);
         }
         // A server keeps what a false message has made it believe.
-        let made_up = self.responsible((Time::ZERO, standstill.to), Duration::ZERO, suspects::makes_up);
+        let made_up = self.responsible((Time::ZERO, standstill.to), suspects::makes_up);
         if let Some((_, fault)) = made_up.filter(|_| self.is_deceived) {
             let why = "nothing was committed after a corrupted or forged message had been accepted";
             return (why.into(), Some(fault));
@@ -247,13 +238,13 @@ impl Run<'_> {
             let (why, fault) = self.stuck(standstill).unwrap_or(("no fault stood in the way".into(), None));
             return (format!("nothing was committed: {why}"), fault);
         }
-        let down = self.responsible(lasted, half(standstill.length()), |fault| self.fells(fault));
+        let down =
+            self.responsible_for(standstill.period(), half(standstill.length()), |fault| self.fells(fault));
         if let Some((what, fault)) = down {
             return (format!("clients did not find {leader}: {what}"), Some(fault));
         }
         self.corrupted_for_clients(standstill, 0.0).unwrap_or_else(|| {
-            let why = self.slow_clients().or_else(|| self.slow_commits());
-            let why = why.unwrap_or_else(|| "no fault stood in the way".into());
+            let why = slowness().unwrap_or_else(|| "no fault stood in the way".into());
             (format!("{leader} had nothing to commit: {why}"), None)
         })
     }

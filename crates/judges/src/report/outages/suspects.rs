@@ -1,13 +1,13 @@
 //! Which fault can have done something: kept a server from hearing its leader, or a leader from committing.
 
-use super::{Run, half};
-use crate::report::FaultSpan;
+use super::{Culprit, Period, Run, half};
+use crate::report::{FaultSpan, sources};
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, Integrity};
 use squall_core::replica::{Bug, Flow, Traffic};
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{ActionKind, FaultSource};
+use squall_core::trace::ActionKind;
 use std::cmp::Reverse;
 
 /// Joins the effects of two faults that were both needed.
@@ -89,13 +89,22 @@ fn is_refused(fault: &FaultSpan) -> bool {
 }
 
 impl Run<'_> {
-    /// The best suspect and its effect, among the faults that acted for at least `least` within this period.
+    /// The best suspect among the faults that acted within this period.
     pub(super) fn responsible(
         &self,
-        (from, to): (Time, Time),
+        when: Period,
+        suspect: impl Fn(&FaultSpan) -> Option<Suspicion>,
+    ) -> Option<Culprit<'_>> {
+        self.responsible_for(when, Duration::ZERO, suspect)
+    }
+
+    /// The best suspect among the faults that acted for at least `least` within this period.
+    pub(super) fn responsible_for(
+        &self,
+        (from, to): Period,
         least: Duration,
         suspect: impl Fn(&FaultSpan) -> Option<Suspicion>,
-    ) -> Option<(String, &FaultSpan)> {
+    ) -> Option<Culprit<'_>> {
         let suspects = self.faults.iter().enumerate().filter_map(|(place, fault)| {
             let lasted = self.overlap(fault, (from, to)).filter(|lasted| *lasted >= least)?;
             let Suspicion { is_chancy, distance, what } = suspect(fault)?;
@@ -109,7 +118,7 @@ impl Run<'_> {
     }
 
     /// For how long a fault had an effect within this time; none if it had none then.
-    pub(super) fn overlap(&self, fault: &FaultSpan, (from, to): (Time, Time)) -> Option<Duration> {
+    pub(super) fn overlap(&self, fault: &FaultSpan, (from, to): Period) -> Option<Duration> {
         let (begun, ended) = self.effect(fault).filter(|(begun, ended)| *begun <= to && *ended >= from)?;
         Some(ended.min(to).since(begun.max(from)))
     }
@@ -120,7 +129,7 @@ impl Run<'_> {
     }
 
     /// The period in which a fault had an effect. Messages that it delayed or left in an inbox extend it.
-    fn effect(&self, fault: &FaultSpan) -> Option<(Time, Time)> {
+    fn effect(&self, fault: &FaultSpan) -> Option<Period> {
         let begun = fault.from_ns?;
         let ended = if fault.is_done_at_once() { begun } else { fault.to_ns.unwrap_or(u64::MAX) };
         let (begun, ended) = (Time::from_nanos(begun), Time::from_nanos(ended));
@@ -138,10 +147,13 @@ impl Run<'_> {
 
     /// The fault's action in the plan.
     pub(super) fn action(&self, fault: &FaultSpan) -> Option<&Action> {
-        match fault.source {
-            FaultSource::Fault(place) => self.plan.faults.get(place as usize).map(|fault| &fault.action),
-            FaultSource::Storm(place) => self.plan.storms.get(place as usize).map(|storm| &storm.action),
-        }
+        sources::action(self.plan, fault.source)
+    }
+
+    /// The kind of traffic that a fault withholds from its targets.
+    pub(super) fn withheld(&self, fault: &FaultSpan) -> Option<Traffic> {
+        let Action::Starve { kind, .. } = self.action(fault)? else { return None };
+        Some(*kind)
     }
 
     /// Suspects a fault that takes its targets down. A disk stall does so only if processes block on their disks.
@@ -160,7 +172,7 @@ impl Run<'_> {
     }
 
     /// By how much a heartbeat may be late.
-    fn slack(&self) -> Duration {
+    pub(super) fn slack(&self) -> Duration {
         let raft = &self.plan.cluster.raft;
         Duration::from_nanos(raft.election_timeout.0.nanos().saturating_sub(raft.heartbeat.nanos()))
     }
@@ -170,7 +182,7 @@ impl Run<'_> {
         &self,
         fault: &FaultSpan,
         (leader, node): (NodeId, NodeId),
-        when: (Time, Time),
+        when: Period,
     ) -> Option<Suspicion> {
         if fault.action == ActionKind::Hang || self.knows_address(leader, fault) {
             return None;
@@ -199,12 +211,10 @@ impl Run<'_> {
     }
 
     /// How a fault keeps a node that it hits from hearing or speaking, and whether that takes luck.
-    fn numbs(&self, fault: &FaultSpan, node: NodeId, when: (Time, Time)) -> Option<(bool, String)> {
+    fn numbs(&self, fault: &FaultSpan, node: NodeId, when: Period) -> Option<(bool, String)> {
         let what = match fault.action {
             // A server that starts waits for a whole timeout.
-            action if action.takes_down() => {
-                return Some((true, "was down".into()));
-            }
+            action if action.takes_down() => return Some((true, "was down".into())),
             ActionKind::Pause => "was paused",
             _ if self.holds_flushes(fault) && self.plan.machine(node).blocking => "waited for its disk",
             ActionKind::DiskFull => return Some((true, "had a full disk".into())),
@@ -223,13 +233,10 @@ impl Run<'_> {
             ActionKind::Drift if self.upsets(fault) => "had a clock that was off",
             ActionKind::Step | ActionKind::Skew if self.reads_wall_clock() => "had a clock that was off",
             ActionKind::Starve => {
-                let Some(Action::Starve { kind: kind @ (Traffic::Heartbeats | Traffic::Entries), .. }) =
-                    self.action(fault)
-                else {
-                    return None;
-                };
+                let kind =
+                    self.withheld(fault).filter(|it| matches!(it, Traffic::Heartbeats | Traffic::Entries))?;
                 // Without entries a server usually still gets heartbeats.
-                return Some((*kind == Traffic::Entries, received_no(fault)));
+                return Some((kind == Traffic::Entries, received_no(fault)));
             }
             _ => return None,
         };
@@ -260,13 +267,10 @@ impl Run<'_> {
     }
 
     /// Whether a fault slows this node's state machine enough to matter: it lags, or a snapshot or a thousand entries take long.
-    fn slows_state(&self, fault: &FaultSpan, node: NodeId, (from, to): (Time, Time)) -> bool {
+    fn slows_state(&self, fault: &FaultSpan, node: NodeId, when: Period) -> bool {
         let Some(Action::SlowStateMachine { costs, .. }) = self.action(fault) else { return false };
         costs.apply.saturating_mul(1000).max(costs.save).max(costs.load) >= half(self.slack())
-            || self
-                .lags
-                .iter()
-                .any(|it| it.node == node && it.from <= to && it.to.is_none_or(|end| end >= from))
+            || self.lags.iter().any(|lag| lag.touches(node, when))
     }
 
     /// Whether a fault delays flushes for long enough to matter.
@@ -276,12 +280,7 @@ impl Run<'_> {
     }
 
     /// How a fault at one follower keeps a leader with a serial sender from serving the others.
-    pub(super) fn blocks_sender(
-        &self,
-        fault: &FaultSpan,
-        leader: NodeId,
-        when: (Time, Time),
-    ) -> Option<Suspicion> {
+    pub(super) fn blocks_sender(&self, fault: &FaultSpan, leader: NodeId, when: Period) -> Option<Suspicion> {
         let waits_long =
             self.plan.extras.serial_calls && self.plan.cluster.call_timeout >= half(self.slack());
         let (victims, how) = waits_long.then(|| self.hinders(fault, leader, when)).flatten()?;
@@ -317,7 +316,7 @@ impl Run<'_> {
     }
 
     /// Whether this node was overloaded then.
-    fn strained(&self, node: NodeId, (from, to): (Time, Time)) -> bool {
+    fn strained(&self, node: NodeId, (from, to): Period) -> bool {
         self.strains.iter().any(|strain| strain.node == node && strain.from <= to && strain.to >= from)
     }
 
@@ -351,14 +350,9 @@ impl Run<'_> {
 
     /// The fault that kept this leader from a quorum, or from serving clients, for at least `least`. If several did so together,
     /// the last of them to begin.
-    pub(super) fn culprit(
-        &self,
-        leader: NodeId,
-        (from, to): (Time, Time),
-        least: Duration,
-    ) -> Option<(String, &FaultSpan)> {
+    pub(super) fn culprit(&self, leader: NodeId, (from, to): Period, least: Duration) -> Option<Culprit<'_>> {
         let (when, middle) = ((from, to), from + half(to.since(from)));
-        let alone = self.responsible(when, least, |fault| {
+        let alone = self.responsible_for(when, least, |fault| {
             let (victims, suspicion) = self.hinders(fault, leader, when)?;
             self.is_needed(victims, middle)
                 .then_some(suspicion)
@@ -383,12 +377,12 @@ impl Run<'_> {
     }
 
     /// The fault that made a quorum depend on voters that were still catching up.
-    pub(super) fn needs_laggards(&self, leader: NodeId, when: (Time, Time)) -> Option<(String, &FaultSpan)> {
+    pub(super) fn needs_laggards(&self, leader: NodeId, when: Period) -> Option<Culprit<'_>> {
         let most = half(when.1.since(when.0));
         let (middle, voters) = (when.0 + most, self.members_at(when.0).1.voters);
         let lags = self.lags.iter().filter(|lag| lag.from <= when.0 && lag.to.is_none_or(|to| to >= middle));
         let lagging = lags.map(|lag| lag.node).filter(|node| *node != leader && voters.contains(*node));
-        self.responsible(when, most, |fault| {
+        self.responsible_for(when, most, |fault| {
             let (victims, suspicion) = self.hinders(fault, leader, when)?;
             let behind: NodeSet = lagging.clone().filter(|node| !victims.contains(*node)).collect();
             let what = format!("{}{WHILE}{behind} had yet to catch up", suspicion.what);
@@ -409,7 +403,7 @@ impl Run<'_> {
         &self,
         fault: &FaultSpan,
         leader: NodeId,
-        when: (Time, Time),
+        when: Period,
     ) -> Option<(NodeSet, Suspicion)> {
         if self.knows_address(leader, fault) {
             return None;
@@ -422,47 +416,20 @@ impl Run<'_> {
             let (_, how) = self.hinders_nodes(fault, fault.nodes, when)?;
             return Some((everybody().iter().filter(is_foreign).collect(), how));
         }
+        let followers = || fault.nodes.iter().filter(|node| *node != leader).collect();
         let limits_followers = fault.action == ActionKind::SizeLimit && fault.nodes.len() > 1;
         if fault.action == ActionKind::NewAddress || limits_followers {
-            return self.hinders_nodes(
-                fault,
-                fault.nodes.iter().filter(|node| *node != leader).collect(),
-                when,
-            );
+            return self.hinders_nodes(fault, followers(), when);
         }
         if fault.nodes.contains(leader) && !stalls {
-            let withheld = match self.action(fault) {
-                Some(Action::Starve { kind, .. }) => Some(*kind),
-                _ => None,
-            };
-            let (is_chancy, what) = match withheld {
-                Some(Traffic::Requests | Traffic::Answers) => (false, received_no(fault)),
-                Some(Traffic::Reads) => (true, received_no(fault)),
-                Some(_) => {
-                    let followers = fault.nodes.iter().filter(|node| *node != leader).collect();
-                    return self.hinders_nodes(fault, followers, when);
-                }
-                None if fault.action == ActionKind::Drift => return None,
-                None if fault.action == ActionKind::ApplyStall => {
-                    (false, "could not apply committed entries".into())
-                }
-                None if self.limits_flow(fault) => (true, "was held up by a new limit".into()),
-                None if fault.action == ActionKind::QuotaAlarm => {
-                    (false, "refused writes under a quota alarm".into())
-                }
-                None if fault.action == ActionKind::WriteErrors => {
-                    (false, "could not write to its disk".into())
-                }
-                None if self.slows_state(fault, leader, when) => {
-                    (true, "was held up by a slow state machine".into())
-                }
-                None if self.holds_flushes(fault) => (false, "waited for its disk".into()),
-                None => self.numbs(fault, leader, when)?,
-            };
-            return Some((
-                everybody(),
-                Suspicion { is_chancy, distance: 0, what: format!("{leader} {what}") },
-            ));
+            let reaches_leaders =
+                |kind| matches!(kind, Traffic::Requests | Traffic::Answers | Traffic::Reads);
+            if self.withheld(fault).is_some_and(|kind| !reaches_leaders(kind)) {
+                return self.hinders_nodes(fault, followers(), when);
+            }
+            let (is_chancy, what) = self.hinders_leader(fault, leader, when)?;
+            let what = format!("{leader} {what}");
+            return Some((everybody(), Suspicion { is_chancy, distance: 0, what }));
         }
         if !fault.nodes.is_empty() {
             return self.hinders_nodes(fault, fault.nodes, when);
@@ -472,12 +439,30 @@ impl Run<'_> {
         (!peers.is_empty()).then(|| self.hinders_links(fault, when.1)).flatten().map(|how| (peers, how))
     }
 
+    /// How a fault keeps the leader that it hits from serving, and whether that takes luck.
+    fn hinders_leader(&self, fault: &FaultSpan, leader: NodeId, when: Period) -> Option<(bool, String)> {
+        if let Some(kind) = self.withheld(fault) {
+            return Some((kind == Traffic::Reads, received_no(fault)));
+        }
+        let (is_chancy, what) = match fault.action {
+            ActionKind::Drift => return None,
+            ActionKind::ApplyStall => (false, "could not apply committed entries"),
+            _ if self.limits_flow(fault) => (true, "was held up by a new limit"),
+            ActionKind::QuotaAlarm => (false, "refused writes under a quota alarm"),
+            ActionKind::WriteErrors => (false, "could not write to its disk"),
+            _ if self.slows_state(fault, leader, when) => (true, "was held up by a slow state machine"),
+            _ if self.holds_flushes(fault) => (false, "waited for its disk"),
+            _ => return self.numbs(fault, leader, when),
+        };
+        Some((is_chancy, what.into()))
+    }
+
     /// Which of these nodes a fault keeps from answering, and how.
     pub(super) fn hinders_nodes(
         &self,
         fault: &FaultSpan,
         nodes: NodeSet,
-        when: (Time, Time),
+        when: Period,
     ) -> Option<(NodeSet, Suspicion)> {
         let slow = matches!(fault.action, ActionKind::Slow | ActionKind::Flood);
         // Only the disks of members are waited for.
@@ -561,10 +546,9 @@ fn on_links(action: ActionKind, links: &str, count: usize) -> Option<String> {
         ActionKind::Deaf | ActionKind::Mute => "carried nothing",
         _ => return None,
     };
-    Some(match (count, links) {
-        (1, _) => format!("the link {links} {what}"),
-        (_, "all links") => format!("{links} {}", plural(what)),
-        _ if !links.contains(' ') => format!("the link {links} {what}"),
+    Some(match links {
+        _ if count == 1 || !links.contains(' ') => format!("the link {links} {what}"),
+        "all links" => format!("{links} {}", plural(what)),
         _ if links.contains(" | ") => {
             format!("the links between {} {}", links.replace(" | ", " and "), plural(what))
         }
