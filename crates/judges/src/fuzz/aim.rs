@@ -3,10 +3,10 @@
 //! Actions and lengths are those of the profile's storms, which may strike at any time. So an aimed fault is one that
 //! a blind run could have had by luck.
 
-use super::draw::{choose, draw_duration, magnitude};
+use super::draw::{LONGEST, choose, draw_duration, fault, magnitude, storm_trigger};
 use super::situations::Situation;
 use squall_core::plan::{
-    Action, End, Fault, Hits, Plan, Profile, Shape, Start, Storm, StormRanges, StormTrigger, Target, Trigger,
+    Action, Fault, Hits, Plan, Profile, Shape, Start, Storm, StormRanges, Target, Trigger,
 };
 use squall_core::replica::ReadBy;
 use squall_core::rng::{Distribution, Expansion, below};
@@ -28,13 +28,9 @@ impl Aimed {
     pub(super) fn fault(&self, profile: &Profile, plan: &Plan) -> Option<Fault> {
         let [storm, delay, length, target] = self.words;
         let storm = choose_storm(storm, 2, profile, plan)?;
-        Some(Fault {
-            id: None,
-            start: Start::At(self.situation.time + draw_delay(delay, plan)),
-            spread: Duration::ZERO,
-            end: End::For(draw_duration(length, storm.length)),
-            action: aimed_action(target, storm, Target::Node(self.situation.node)),
-        })
+        let start = Start::At(self.situation.time + draw_delay(delay, plan));
+        let action = aimed_action(target, storm, Target::Node(self.situation.node));
+        Some(fault(start, draw_duration(length, storm.length), action))
     }
 }
 
@@ -44,13 +40,7 @@ pub(super) fn add_storm(word: u64, profile: &Profile, plan: &mut Plan) {
     let [likely, storm, event, delay, length, target] = std::array::from_fn(|_| words.word());
     let storm = choose_storm(storm, 2, profile, plan).filter(|_| below(likely, 100) < 40);
     let Some((storm, event)) = storm.zip(choose_event(event, plan)) else { return };
-    let trigger = StormTrigger {
-        event,
-        node: None,
-        state: None,
-        after: Distribution::Uniform(Duration::ZERO, draw_delay(delay, plan)),
-        per_node: false,
-    };
+    let trigger = storm_trigger(event, Distribution::Uniform(Duration::ZERO, draw_delay(delay, plan)));
     let storm = Storm {
         during: (Time::ZERO, profile.settle.from),
         every: interval(storm.every.least),
@@ -73,21 +63,14 @@ pub(super) fn add_pairs(word: u64, profile: &Profile, plan: &mut Plan) {
         at += every.sample(luck.word());
         for storm in [first, second] {
             let start = Start::At(at + draw_delay(luck.word(), plan));
-            let end = End::For(draw_duration(luck.word(), storm.length));
-            plan.faults.push(Fault {
-                id: None,
-                start,
-                spread: Duration::ZERO,
-                end,
-                action: storm.action.clone(),
-            });
+            plan.faults.push(fault(start, draw_duration(luck.word(), storm.length), storm.action.clone()));
         }
     }
 }
 
 /// Times between faults with this mean: the least that the profile allows.
 fn interval(mean: Duration) -> Distribution {
-    Distribution::Uniform(Duration::ZERO, mean.saturating_mul(2).min(super::draw::LONGEST))
+    Distribution::Uniform(Duration::ZERO, mean.saturating_mul(2).min(LONGEST))
 }
 
 /// One of the profile's storms that suit the plan, weighted by this power of its `likely`.

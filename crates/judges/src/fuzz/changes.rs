@@ -1,11 +1,9 @@
 //! Random membership changes: nodes are added, promoted, removed and replaced. Impossible changes are drawn too, since
 //! leaders have to refuse them.
 
-use super::draw::{draw_duration, rounded};
+use super::draw::{draw_duration, draw_evenly, fault, rounded};
 use squall_core::ids::NodeId;
-use squall_core::plan::{
-    Action, Between, ChangeRanges, Cluster, End, Fault, Milestone, Shape, Start, Target,
-};
+use squall_core::plan::{Action, Between, ChangeRanges, Cluster, Fault, Milestone, Shape, Start, Target};
 use squall_core::replica::Changes;
 use squall_core::rng::{Stream, below};
 use squall_core::time::{Duration, Time};
@@ -30,15 +28,13 @@ const SHORTEST: Duration = Duration::from_millis(1);
 /// Draws learners, spare nodes, the kind of changes (single or joint) and the changes themselves, in some runs. Draws
 /// nothing in the others.
 pub(super) fn draw(
-    (ranges, sizes): (&ChangeRanges, &[(u32, u32)]),
+    ranges: &ChangeRanges,
+    sizes: &[(u32, u32)],
     mut stream: Stream,
     until: Time,
     cluster: &mut Cluster,
 ) -> Vec<Fault> {
-    let between = |word: u64, range: Between<u32>| {
-        range.least + below(word, u64::from(range.most - range.least) + 1) as u32
-    };
-    let [likely, learners, spares, single, count, even] = std::array::from_fn(|_| stream.word());
+    let [likely, learners, spares, single, count, even] = stream.words();
     if !ranges.likely.hits(likely) {
         return Vec::new();
     }
@@ -48,16 +44,15 @@ pub(super) fn draw(
     {
         cluster.voters = *voters;
     }
-    cluster.learners = between(learners, ranges.learners);
-    cluster.spares = between(spares, ranges.spares);
+    cluster.learners = draw_evenly(learners, ranges.learners);
+    cluster.spares = draw_evenly(spares, ranges.spares);
     cluster.raft.changes = if single % 2 == 0 { Changes::Single } else { Changes::Joint };
     if !cluster.priorities.is_empty() {
         cluster.priorities.resize(cluster.nodes() as usize, 0);
     }
     let mut faults = Vec::new();
-    for _ in 0..between(count, ranges.count) {
-        let words = std::array::from_fn(|_| stream.word());
-        Episode { words, cluster, until, faults: &mut faults }.draw();
+    for _ in 0..draw_evenly(count, ranges.count) {
+        Episode { words: stream.words(), cluster, until, faults: &mut faults }.draw();
     }
     faults
 }
@@ -186,15 +181,11 @@ impl Episode<'_> {
 
     fn push(&mut self, start: Start, action: Action, long: Duration) {
         // No fault lasts longer than `until`.
-        let (start, left) = match start {
-            Start::At(at) => {
-                let latest = Time::from_nanos(self.until.nanos().saturating_sub(SHORTEST.nanos()));
-                let at = at.min(latest);
-                (Start::At(at), self.until.since(at))
-            }
-            start => (start, self.until.since(Time::ZERO)),
+        let latest = Time::from_nanos(self.until.nanos().saturating_sub(SHORTEST.nanos()));
+        let (start, earliest) = match start {
+            Start::At(at) => (Start::At(at.min(latest)), at.min(latest)),
+            Start::When { .. } => (start, Time::ZERO),
         };
-        let (spread, end) = (Duration::ZERO, End::For(long.min(left)));
-        self.faults.push(Fault { id: None, start, spread, end, action });
+        self.faults.push(fault(start, long.min(self.until.since(earliest)), action));
     }
 }

@@ -1,8 +1,9 @@
 //! Cuts: each pass proposes plans with something removed, the largest cuts first.
 
+use super::draw::PERFECT_LINK;
 use super::retries::USUAL_BACKOFF;
 use super::rounded::STEPS;
-use squall_core::ids::{NodeId, NodeSet, Term};
+use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{
     Action, Arrival, Clients, Core, Cpu, Edge, End, Expectation, Fault, Hits, Integrity, Lanes, Link, Logs,
     Mix, Plan, Settle, Shape, Start, Target, WhenFull,
@@ -25,21 +26,27 @@ pub(super) const COARSE: [Pass; 5] = [to_the_failure, less_load, fewer_faults, f
 /// Passes that simplify the rest.
 pub(super) const FINE: [Pass; 3] = [plainer_models, plainer_faults, shorter_faults];
 
+/// A copy of the plan with a change.
+fn edited(plan: &Plan, change: impl FnOnce(&mut Plan)) -> Plan {
+    let mut plan = plan.clone();
+    change(&mut plan);
+    plan
+}
+
+/// The same, if the change has an effect.
+pub(super) fn changed(plan: &Plan, change: impl FnOnce(&mut Plan)) -> Option<Plan> {
+    Some(edited(plan, change)).filter(|other| other != plan)
+}
+
 /// The plans that result from these changes, without those that change nothing.
 fn with(plan: &Plan, changes: &[&dyn Fn(&mut Plan)]) -> Vec<Plan> {
-    let changed = |change: &&dyn Fn(&mut Plan)| {
-        let mut smaller = plan.clone();
-        change(&mut smaller);
-        (smaller != *plan).then_some(smaller)
-    };
-    changes.iter().filter_map(changed).collect()
+    changes.iter().filter_map(|change| changed(plan, change)).collect()
 }
 
 /// Lets the run end soon after the failure, without settling, and removes expectations.
 fn to_the_failure(plan: &Plan, at: Time) -> Vec<Plan> {
     let cut = |smaller: &mut Plan| {
-        smaller.settle = None;
-        smaller.expectations.retain(|expectation| matches!(expectation, Expectation::Violates(_)));
+        drop_recovery(smaller);
         let end = at.since(Time::ZERO) + Duration::from_millis(1);
         // The end is rounded up to a second later if possible, so a smaller cut is not worth it.
         if end.nanos().div_ceil(STEPS[0]) * STEPS[0] < smaller.duration.nanos() {
@@ -51,15 +58,19 @@ fn to_the_failure(plan: &Plan, at: Time) -> Vec<Plan> {
     let at_once = |smaller: &mut Plan| smaller.settle.iter_mut().for_each(|it| it.quiet = Duration::ZERO);
     let mut smaller = with(plan, &[&cut, &|smaller| smaller.expectations.clear(), &for_all, &at_once]);
     for place in 0..plan.expectations.len() {
-        let mut plan = plan.clone();
-        plan.expectations.remove(place);
-        smaller.push(plan);
+        smaller.push(edited(plan, |it| _ = it.expectations.remove(place)));
     }
     smaller
 }
 
+/// Removes settling, and all expectations except those of a violation.
+pub(super) fn drop_recovery(plan: &mut Plan) {
+    plan.settle = None;
+    plan.expectations.retain(|expectation| matches!(expectation, Expectation::Violates(_)));
+}
+
 /// Removes faults that begin after the end of the run, and ends of faults after it.
-fn drop_events_after_end(plan: &mut Plan) {
+pub(super) fn drop_events_after_end(plan: &mut Plan) {
     let end = Time::ZERO + plan.duration;
     plan.faults.retain(|fault| begin(fault) < end);
     for fault in &mut plan.faults {
@@ -93,9 +104,7 @@ fn fewer_faults(plan: &Plan, _: Time) -> Vec<Plan> {
     let mut size = count;
     while size > 0 {
         for first in (0..count).step_by(size) {
-            let mut plan = plan.clone();
-            plan.faults.drain(first..(first + size).min(count));
-            smaller.push(plan);
+            smaller.push(edited(plan, |it| _ = it.faults.drain(first..(first + size).min(count))));
         }
         size /= 2;
     }
@@ -104,14 +113,10 @@ fn fewer_faults(plan: &Plan, _: Time) -> Vec<Plan> {
 
 /// Removes the last nodes, with their faults and links.
 fn fewer_nodes(plan: &Plan, _: Time) -> Vec<Plan> {
-    let fewer =
-        |voters: u32| (voters >= 1 && voters < plan.cluster.voters).then(|| with_voters(plan, voters));
     let voters = plan.cluster.voters;
-    let beside = without_last(plan);
-    beside
-        .into_iter()
-        .chain([3, voters.saturating_sub(2), voters.saturating_sub(1)].into_iter().filter_map(fewer))
-        .collect()
+    let sizes = [3, voters.saturating_sub(2), voters.saturating_sub(1)];
+    let smaller = sizes.into_iter().filter(|size| (1..voters).contains(size));
+    without_last(plan).into_iter().chain(smaller.map(|size| with_voters(plan, size))).collect()
 }
 
 /// Removes the last learner or spare node, if there is any.
@@ -120,12 +125,7 @@ fn without_last(plan: &Plan) -> Option<Plan> {
     let mut plan = plan.clone();
     let beside = if plan.cluster.spares > 0 { &mut plan.cluster.spares } else { &mut plan.cluster.learners };
     *beside = beside.checked_sub(1)?;
-    plan.cluster.priorities.truncate(last.slot());
-    plan.cluster.drifts_ppm.truncate(last.slot());
-    renumber_extras(&mut plan, &|node| (node != last).then_some(node));
-    plan.network.links.retain(|(from, to, _)| *from != last && *to != last);
-    plan.faults.retain_mut(|fault| renumber(&mut fault.action, &|node| (node != last).then_some(node)));
-    renumber_core(&mut plan, &|node| (node != last).then_some(node));
+    renumber(&mut plan, &|node| (node != last).then_some(node));
     Some(plan)
 }
 
@@ -136,84 +136,75 @@ pub(super) fn without_groups(mut plan: Plan) -> Plan {
     plan
 }
 
-/// Renumbers the nodes that differ, and those of groups of clients.
-fn renumber_extras(plan: &mut Plan, number: &impl Fn(NodeId) -> Option<NodeId>) {
-    plan.extras.nodes =
-        plan.extras.nodes.iter().filter_map(|(node, own)| Some((number(*node)?, *own))).collect();
-    for own in plan.extras.nodes.values_mut() {
-        let voters = own.voters.map(|nodes| nodes.iter().filter_map(number).collect::<NodeSet>());
-        own.voters = voters.filter(|nodes| !nodes.is_empty());
-    }
-    plan.extras.joiners = plan.extras.joiners.iter().filter_map(number).collect();
-    for group in &mut plan.extras.groups {
-        let nodes = group.nodes.map(|nodes| nodes.iter().filter_map(number).collect::<NodeSet>());
-        (group.nodes, group.beside) =
-            (nodes.filter(|nodes| !nodes.is_empty()), group.beside.and_then(number));
-    }
-}
-
 /// Reduces the number of voters. Learners and spare nodes are renumbered to follow them.
 pub(super) fn with_voters(plan: &Plan, voters: u32) -> Plan {
     let before = plan.cluster.voters;
     let mut plan = plan.clone();
-    let number = |node: NodeId| match node.0 {
-        stays if stays <= voters => Some(node),
-        goes if goes <= before => None,
-        beside => Some(NodeId(beside - (before - voters))),
-    };
     plan.cluster.voters = voters;
-    renumber_extras(&mut plan, &number);
-    plan.cluster.first_leader = plan.cluster.first_leader.filter(|node| node.0 <= voters);
+    plan.cluster.first_leader.take_if(|node| node.0 > voters);
     if let Logs::Each(logs) = &mut plan.cluster.logs {
         logs.truncate(voters as usize);
     }
-    let mut node = 0;
-    plan.cluster.priorities.retain(|_| {
-        node += 1;
-        number(NodeId(node)).is_some()
+    renumber(&mut plan, &|node| match node.0 {
+        stays if stays <= voters => Some(node),
+        goes if goes <= before => None,
+        beside => Some(NodeId(beside - (before - voters))),
     });
-    let mut node = 0;
-    plan.cluster.drifts_ppm.retain(|_| {
-        node += 1;
-        number(NodeId(node)).is_some()
-    });
-    plan.network.links.retain_mut(|(from, to, _)| match (number(*from), number(*to)) {
-        (Some(new_from), Some(new_to)) => {
-            (*from, *to) = (new_from, new_to);
-            true
-        }
-        _ => false,
-    });
-    plan.faults.retain_mut(|fault| renumber(&mut fault.action, &number));
-    renumber_core(&mut plan, &number);
     plan
 }
 
-/// Renumbers the nodes of the core. If the rest is no quorum, the run settles for all nodes.
-fn renumber_core(plan: &mut Plan, number: &impl Fn(NodeId) -> Option<NodeId>) {
-    let members = plan.cluster.members();
-    if let Some(Settle { core: core @ Core::Nodes(_), .. }) = &mut plan.settle
+/// The new number of a node; `None` if it is removed.
+type Numbering<'a> = &'a dyn Fn(NodeId) -> Option<NodeId>;
+
+/// Renumbers the nodes wherever a plan names them. Its cluster has its new size already.
+fn renumber(plan: &mut Plan, number: Numbering<'_>) {
+    let renumbered = |nodes: NodeSet| nodes.iter().filter_map(number).collect::<NodeSet>();
+    let if_any = |nodes: Option<NodeSet>| nodes.map(renumbered).filter(|nodes| !nodes.is_empty());
+    let extras = &mut plan.extras;
+    extras.nodes = extras.nodes.iter().filter_map(|(node, own)| Some((number(*node)?, *own))).collect();
+    extras.nodes.values_mut().for_each(|own| own.voters = if_any(own.voters));
+    extras.joiners = renumbered(extras.joiners);
+    for group in &mut extras.groups {
+        (group.nodes, group.beside) = (if_any(group.nodes), group.beside.and_then(number));
+    }
+    retain_nodes(&mut plan.cluster.priorities, number);
+    retain_nodes(&mut plan.cluster.drifts_ppm, number);
+    plan.network.links.retain_mut(|(from, to, _)| renumber_node(from, number) && renumber_node(to, number));
+    plan.faults.retain_mut(|fault| renumber_targets(&mut fault.action, number));
+    if let Some(Settle { core, .. }) = &mut plan.settle
         && let Core::Nodes(nodes) = *core
     {
-        let left: NodeSet = nodes.iter().filter_map(number).collect();
-        *core = if members.is_quorum(left) { Core::Nodes(left) } else { Core::All };
+        // If the rest of the core is no quorum, the run settles for all nodes.
+        let left = renumbered(nodes);
+        *core = if plan.cluster.members().is_quorum(left) { Core::Nodes(left) } else { Core::All };
     }
 }
 
+/// Of a value for each node, keeps those of the nodes that stay.
+fn retain_nodes<T>(values: &mut Vec<T>, number: Numbering<'_>) {
+    let mut nodes = (1..).map(NodeId);
+    values.retain(|_| nodes.next().and_then(number).is_some());
+}
+
+/// Renumbers a node. Returns whether it stays.
+fn renumber_node(node: &mut NodeId, number: Numbering<'_>) -> bool {
+    number(*node).map(|new| *node = new).is_some()
+}
+
 /// Renumbers the targets of an action. Returns whether any is left.
-fn renumber(action: &mut Action, number: &impl Fn(NodeId) -> Option<NodeId>) -> bool {
+fn renumber_targets(action: &mut Action, number: Numbering<'_>) -> bool {
     let exists = |target: &mut Target| match target {
-        Target::Node(node) => number(*node).map(|new| *node = new).is_some(),
+        Target::Node(node) => renumber_node(node, number),
         Target::Nodes(nodes) => {
-            *nodes = nodes.iter().filter_map(number).collect();
-            *target = target_for(*nodes);
+            *target = target_for(nodes.iter().filter_map(number).collect());
             !matches!(target, Target::Nodes(nodes) if nodes.is_empty())
         }
         _ => true,
     };
-    if let Action::Replace { new: other, .. } | Action::CopyDisk { from: other, .. } = action {
-        let Some(to) = number(*other) else { return false };
-        *other = to;
+    if let Action::Replace { new: other, .. } | Action::CopyDisk { from: other, .. } = action
+        && !renumber_node(other, number)
+    {
+        return false;
     }
     match action.hits_mut() {
         Hits::Links(Shape::Cut(edges)) => {
@@ -231,7 +222,7 @@ fn renumber(action: &mut Action, number: &impl Fn(NodeId) -> Option<NodeId>) -> 
 }
 
 /// The simplest target for a set of nodes.
-fn target_for(nodes: NodeSet) -> Target {
+pub(super) fn target_for(nodes: NodeSet) -> Target {
     match nodes.iter().collect::<Vec<_>>()[..] {
         [node] => Target::Node(node),
         _ => Target::Nodes(nodes),
@@ -240,11 +231,7 @@ fn target_for(nodes: NodeSet) -> Target {
 
 /// Proposes fewer clients, operations and keys, shorter values, and only puts.
 fn less_load(plan: &Plan, _: Time) -> Vec<Plan> {
-    let load = |change: &dyn Fn(&mut Clients)| {
-        let mut plan = plan.clone();
-        plan.clients.iter_mut().for_each(change);
-        plan
-    };
+    let load = |change: &dyn Fn(&mut Clients)| edited(plan, |it| it.clients.iter_mut().for_each(change));
     let slower = |clients: &mut Clients| {
         if let Arrival::OpenLoop { mean } = &mut clients.arrival
             && *mean < Duration::from_secs(1)
@@ -309,10 +296,7 @@ fn plainer_models(plan: &Plan, _: Time) -> Vec<Plan> {
             &|it| whole(&mut it.network.default),
             &|it| it.network.default.loss = Rate::ZERO,
             &|it| it.network.default.duplicate = Rate::ZERO,
-            &|it| {
-                it.network.clients =
-                    Link { latency: at_once, loss: Rate::ZERO, duplicate: Rate::ZERO, bandwidth: None }
-            },
+            &|it| it.network.clients = PERFECT_LINK,
             &|it| timers(&mut it.cluster.raft),
             &|it| it.cluster.raft.max_batch_bytes = 65_536,
             &|it| switch_off(&mut it.cluster.raft),
@@ -330,13 +314,11 @@ fn plainer_models(plan: &Plan, _: Time) -> Vec<Plan> {
             &|it| it.cluster.raft.changes = Changes::default(),
             &|it| it.cluster.raft.snapshot_every = None,
             &|it| it.cluster.raft.snapshot_chunk = USUAL_CHUNK,
-            &|it| free(it),
+            &free,
             &|it| it.cluster.blocking = false,
             &|it| {
-                it.cluster.cpu.cost_per_kib = if it.cluster.cpu.cost_per_frame > Duration::ZERO {
-                    Duration::ZERO
-                } else {
-                    it.cluster.cpu.cost_per_kib
+                if it.cluster.cpu.cost_per_frame > Duration::ZERO {
+                    it.cluster.cpu.cost_per_kib = Duration::ZERO;
                 }
             },
             &|it| it.cluster.cpu.lanes = Lanes::One,
@@ -351,18 +333,13 @@ fn plainer_models(plan: &Plan, _: Time) -> Vec<Plan> {
             &|it| it.cluster.integrity = Integrity::Crc32c,
         ],
     );
-    let usual_latency = Distribution::Uniform(ms(1), ms(5));
-    for latency in plainer_than(plan.network.default.latency, &[Distribution::Constant(ms(1)), usual_latency])
-    {
-        let mut plan = plan.clone();
-        plan.network.default.latency = latency;
-        smaller.push(plan);
+    let latencies = [Distribution::Constant(ms(1)), Distribution::Uniform(ms(1), ms(5))];
+    for latency in plainer_than(plan.network.default.latency, &latencies) {
+        smaller.push(edited(plan, |it| it.network.default.latency = latency));
     }
     let usual_flush = Distribution::Uniform(Duration::from_micros(500), ms(2));
     for flush in plainer_than(plan.cluster.flush, &[at_once, Distribution::Constant(ms(1)), usual_flush]) {
-        let mut plan = plan.clone();
-        plan.cluster.flush = flush;
-        smaller.push(plan);
+        smaller.push(edited(plan, |it| it.cluster.flush = flush));
     }
     smaller
 }
@@ -385,7 +362,7 @@ fn plainer_than(this: Distribution, order: &[Distribution]) -> Vec<Distribution>
 fn shorter_logs(logs: &mut Logs) {
     if let Logs::Each(logs) = logs {
         for log in logs {
-            let _: Option<Term> = log.pop();
+            log.pop();
         }
     }
 }
@@ -395,43 +372,17 @@ fn plainer_faults(plan: &Plan, _: Time) -> Vec<Plan> {
     let mut smaller = Vec::new();
     for (place, fault) in plan.faults.iter().enumerate() {
         for action in plainer(&fault.action) {
-            let mut plan = plan.clone();
-            plan.faults[place].action = action;
-            smaller.push(plan);
+            smaller.push(edited(plan, |it| it.faults[place].action = action));
         }
     }
     smaller
 }
 
 fn plainer(action: &Action) -> Vec<Action> {
-    match action {
-        Action::Partition(Shape::Cut(edges)) => {
-            fewer_edges(edges).into_iter().map(|edges| Action::Partition(Shape::Cut(edges))).collect()
-        }
-        Action::Clog(Shape::Cut(edges)) => {
-            let whole = std::iter::once(Action::Partition(Shape::Cut(edges.clone())));
-            let fewer = fewer_edges(edges).into_iter().map(|edges| Action::Clog(Shape::Cut(edges)));
-            whole.chain(fewer).collect()
-        }
-        Action::Clog(shape) => vec![Action::Partition(shape.clone())],
-        Action::Wipe(target) => vec![Action::Crash(*target)],
-        Action::Crash(Target::Nodes(nodes)) => fewer(*nodes).into_iter().map(Action::Crash).collect(),
-        Action::Pause(Target::Nodes(nodes)) => fewer(*nodes).into_iter().map(Action::Pause).collect(),
-        Action::Deaf(target) | Action::Mute(target) => {
-            vec![Action::Partition(Shape::Isolate(*target))]
-        }
-        Action::DiskFull(target) => vec![Action::Crash(*target)],
-        Action::Starve { kind, to: Target::Nodes(nodes) } => {
-            fewer(*nodes).into_iter().map(|to| Action::Starve { kind: *kind, to }).collect()
-        }
-        Action::DiskStall(_)
-        | Action::LoseFlush(_)
-        | Action::Rot(_)
-        | Action::RotIn { .. }
-        | Action::Drift { .. }
-        | Action::Starve { .. }
-        | Action::Skew { .. }
-        | Action::Step { .. } => Vec::new(),
+    match *action {
+        Action::Clog(ref shape) => [vec![Action::Partition(shape.clone())], narrower(action)].concat(),
+        Action::Wipe(target) | Action::DiskFull(target) => vec![Action::Crash(target)],
+        Action::Deaf(target) | Action::Mute(target) => vec![Action::Partition(Shape::Isolate(target))],
         Action::Corrupt { clients: true, .. } => {
             let mut without = action.clone();
             if let Action::Corrupt { clients, .. } = &mut without {
@@ -439,48 +390,55 @@ fn plainer(action: &Action) -> Vec<Action> {
             }
             vec![without]
         }
-        Action::Forge { to: Target::Nodes(nodes), mean } => {
-            fewer(*nodes).into_iter().map(|to| Action::Forge { to, mean: *mean }).collect()
+        Action::Flood { target, mean, bytes } => {
+            let mut floods = narrower(action);
+            if mean < Duration::from_secs(1) {
+                floods.push(Action::Flood { target, mean: mean.saturating_mul(2), bytes });
+            }
+            if bytes > 8 {
+                floods.push(Action::Flood { target, mean, bytes: 8 });
+            }
+            floods
         }
-        Action::Lose { .. }
+        Action::Partition(_)
+        | Action::Crash(_)
+        | Action::Pause(_)
+        | Action::Starve { .. }
+        | Action::Forge { .. }
+        | Action::Slow { .. }
+        | Action::Lose { .. }
         | Action::Duplicate { .. }
         | Action::Delay { .. }
         | Action::Corrupt { .. }
         | Action::Misdirect { .. }
-        | Action::Replay { .. } => on_fewer_links(action),
-        Action::Slow { target: Target::Nodes(nodes), permille } => {
-            fewer(*nodes).into_iter().map(|target| Action::Slow { target, permille: *permille }).collect()
-        }
-        Action::Flood { target, mean, bytes } => plainer_flood(*target, *mean, *bytes),
+        | Action::Replay { .. } => narrower(action),
         _ => Vec::new(),
     }
 }
 
-/// The same action on fewer links.
-fn on_fewer_links(action: &Action) -> Vec<Action> {
-    let Some((Shape::Cut(edges), _)) = action.on_frames() else { return Vec::new() };
-    let on = |edges: &Vec<Edge>| {
-        let mut action = action.clone();
-        if let Hits::Links(links) = action.hits_mut() {
-            *links = Shape::Cut(edges.clone());
+/// The same action on fewer links or nodes, if it lists them.
+fn narrower(action: &Action) -> Vec<Action> {
+    let (mut copy, mut all) = (action.clone(), Vec::new());
+    match action.hits() {
+        Hits::Links(Shape::Cut(edges)) => {
+            for edges in fewer_edges(edges) {
+                if let Hits::Links(links) = copy.hits_mut() {
+                    *links = Shape::Cut(edges);
+                }
+                all.push(copy.clone());
+            }
         }
-        action
-    };
-    fewer_edges(edges).iter().map(on).collect()
-}
-
-/// Floods with fewer targets, half as many requests, or shorter values.
-fn plainer_flood(target: Target, mean: Duration, bytes: u32) -> Vec<Action> {
-    let targets = if let Target::Nodes(nodes) = target { fewer(nodes) } else { Vec::new() };
-    let mut floods: Vec<Action> =
-        targets.into_iter().map(|target| Action::Flood { target, mean, bytes }).collect();
-    if mean < Duration::from_secs(1) {
-        floods.push(Action::Flood { target, mean: mean.saturating_mul(2), bytes });
+        Hits::Nodes(Target::Nodes(nodes)) => {
+            for without in nodes.iter() {
+                if let Hits::Nodes(target) = copy.hits_mut() {
+                    *target = target_for(nodes.iter().filter(|node| *node != without).collect());
+                }
+                all.push(copy.clone());
+            }
+        }
+        _ => {}
     }
-    if bytes > 8 {
-        floods.push(Action::Flood { target, mean, bytes: 8 });
-    }
-    floods
+    all
 }
 
 /// Each half of the links, then all links except one.
@@ -489,17 +447,8 @@ fn fewer_edges(edges: &[Edge]) -> Vec<Vec<Edge>> {
         return Vec::new();
     }
     let (first, second) = edges.split_at(edges.len() / 2);
-    let but = |without: usize| {
-        let others = edges.iter().enumerate().filter(|(place, _)| *place != without);
-        others.map(|(_, edge)| *edge).collect()
-    };
+    let but = |without: usize| [&edges[..without], &edges[without + 1..]].concat();
     [first.to_vec(), second.to_vec()].into_iter().chain((0..edges.len()).map(but)).collect()
-}
-
-/// The same nodes without one of them, for each one.
-fn fewer(nodes: NodeSet) -> Vec<Target> {
-    let but = |without: NodeId| target_for(nodes.iter().filter(|node| *node != without).collect());
-    nodes.iter().map(but).collect()
 }
 
 /// Proposes for each fault to last to the end, to end in the middle, or to begin there.
@@ -510,9 +459,8 @@ fn shorter_faults(plan: &Plan, _: Time) -> Vec<Plan> {
         let from = begin(fault);
         let half = Duration::from_nanos(until.since(from).nanos() / 2);
         let mut propose = |start: Time, end: End| {
-            let mut plan = plan.clone();
-            (plan.faults[place].start, plan.faults[place].end) = (Start::At(start), end);
-            smaller.push(plan);
+            let shorter = Fault { start: Start::At(start), end, ..fault.clone() };
+            smaller.push(edited(plan, |it| it.faults[place] = shorter));
         };
         propose(from, End::Never);
         if half > Duration::from_millis(5) {

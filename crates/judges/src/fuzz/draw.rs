@@ -12,19 +12,17 @@ use super::labels::label;
 use super::owed;
 use super::retries;
 use super::settled;
-use squall_core::ids::NodeId;
 use squall_core::plan::{
     Action, Arrival, Between, Chance, ClientRanges, Clients, ClockRanges, Cluster, ClusterRanges, Core, Cpu,
     End, Fault, FaultRanges, FlowRanges, HostRanges, Implementation, Integrity, Lanes, LimitRange, Link,
     Logs, Milestone, Network, Plan, Profile, Sessions, Settle, SnapshotRanges, Start, StartRanges, Storm,
-    StormRanges, StormTrigger, WhenFull,
+    StormRanges, StormTrigger, Trigger, WhenFull,
 };
 use squall_core::replica::{Changes, Flow, Options, ReadBy, Reads};
 use squall_core::rng::{Distribution, Rate, Stream, below, log_uniform};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::digest::content;
 use squall_language::adapters::{self, Unexpressed};
-use std::collections::BTreeMap;
 use std::num::NonZeroU32;
 
 /// Time after which a call between nodes counts as failed. It affects nothing but records and breakers.
@@ -38,6 +36,14 @@ const MOST_MEANS: u64 = 20;
 
 /// The longest time that a scenario allows.
 pub(super) const LONGEST: Duration = Duration::from_secs(30 * 24 * 60 * 60);
+
+/// A link without latency, loss and duplicates.
+pub(super) const PERFECT_LINK: Link = Link {
+    latency: Distribution::Constant(Duration::ZERO),
+    loss: Rate::ZERO,
+    duplicate: Rate::ZERO,
+    bandwidth: None,
+};
 
 /// Longer runs are not extended any further.
 const LONGEST_MADE_LONGER: Duration = Duration::from_secs(60);
@@ -172,8 +178,19 @@ impl Draws<'_> {
         Stream::new(seed, &format!("draw {field}"), number, 0)
     }
 
+    /// The stream of one of several fields that may have the same name. `earlier` collects their names.
+    fn next_stream(&self, field: String, earlier: &mut Vec<String>) -> Stream {
+        let stream = self.stream(&field, earlier.iter().filter(|name| **name == field).count() as u64);
+        earlier.push(field);
+        stream
+    }
+
     fn word(&self, field: &str) -> u64 {
         self.stream(field, 0).word()
+    }
+
+    fn words<const N: usize>(&self, field: &str) -> [u64; N] {
+        self.stream(field, 0).words()
     }
 
     /// The other profile that this seed is drawn from, if any.
@@ -189,7 +206,7 @@ impl Draws<'_> {
     }
 
     fn number(&self, field: &str, range: Between<u32>) -> u32 {
-        magnitude(self.word(field), u64::from(range.least), u64::from(range.most)) as u32
+        draw_number(self.word(field), range)
     }
 
     fn distribution(&self, field: &str, range: Between<Duration>) -> Distribution {
@@ -199,11 +216,11 @@ impl Draws<'_> {
     /// When the run settles, and for which nodes. Most runs that settle for a core get the switches that protect it
     /// from other nodes, because next to nothing can be expected otherwise.
     fn settle(&self, profile: &Profile, raft: &mut Options) -> Settle {
-        let mut stream = self.stream("core", 0);
-        if !profile.core.hits(stream.word()) {
+        let [likely, protected] = self.words("core");
+        if !profile.core.hits(likely) {
             return profile.settle;
         }
-        if below(stream.word(), 4) > 0 {
+        if below(protected, 4) > 0 {
             (raft.pre_vote, raft.check_quorum, raft.sticky) = (true, true, true);
         }
         Settle { core: Core::Random, ..profile.settle }
@@ -228,7 +245,7 @@ impl Draws<'_> {
             voters,
             learners: 0,
             spares: 0,
-            first_leader: None::<NodeId>,
+            first_leader: None,
             priorities: self.priorities(ranges.priorities, voters),
             drifts_ppm: Vec::new(),
             logs: if shuffled { Logs::Shuffled } else { Logs::Same },
@@ -260,8 +277,7 @@ impl Draws<'_> {
     }
 
     fn integrity(&self, ranges: &ClusterRanges) -> Integrity {
-        let mut stream = self.stream("integrity", 0);
-        let [keyed, unchecked] = [stream.word(), stream.word()];
+        let [keyed, unchecked] = self.words("integrity");
         match (ranges.keyed.hits(keyed), ranges.unchecked.hits(unchecked)) {
             (true, _) => Integrity::Keyed { secret: SECRET.to_owned() },
             (false, true) => Integrity::Unchecked,
@@ -271,11 +287,14 @@ impl Draws<'_> {
 
     /// Draws membership changes, in some runs.
     fn changes(&self, profile: &Profile, cluster: &mut Cluster) -> Vec<Fault> {
-        let ranges = profile.cluster.changes.as_ref();
-        let sizes = &profile.cluster.voters;
-        let draw =
-            |ranges| changes::draw((ranges, sizes), self.stream("changes", 0), profile.settle.from, cluster);
-        ranges.map(draw).unwrap_or_default()
+        let Some(ranges) = &profile.cluster.changes else { return Vec::new() };
+        changes::draw(
+            ranges,
+            &profile.cluster.voters,
+            self.stream("changes", 0),
+            profile.settle.from,
+            cluster,
+        )
     }
 
     /// Draws a priority from 0 to 3 for each node, in some runs.
@@ -287,8 +306,7 @@ impl Draws<'_> {
     }
 
     fn reads(&self, ranges: &ClusterRanges) -> Reads {
-        let mut stream = self.stream("reads", 0);
-        let [likely, lease, followers] = std::array::from_fn(|_| stream.word());
+        let [likely, lease, followers] = self.words("reads");
         if !ranges.reads.likely.hits(likely) {
             return Reads::default();
         }
@@ -301,17 +319,15 @@ impl Draws<'_> {
 
     /// Draws the cost of messages and the inbox, and whether flushes block.
     fn hosts(&self, ranges: HostRanges) -> (Cpu, bool) {
-        let mut stream = self.stream("hosts", 0);
-        let [likely, cost, inbox, full, lanes, blocking] = std::array::from_fn(|_| stream.word());
+        let [likely, cost, inbox, full, lanes, blocking] = self.words("hosts");
         if !ranges.likely.hits(likely) {
             return (Cpu::FREE, false);
         }
         let cost = draw_duration(cost, ranges.cost);
-        let inbox = magnitude(inbox, u64::from(ranges.inbox.least), u64::from(ranges.inbox.most)) as u32;
         let cpu = Cpu {
             cost_per_frame: cost,
             cost_per_kib: Duration::from_nanos(cost.nanos() / 4),
-            inbox: NonZeroU32::new(inbox).unwrap_or(NonZeroU32::MIN),
+            inbox: NonZeroU32::new(draw_number(inbox, ranges.inbox)).unwrap_or(NonZeroU32::MIN),
             when_full: [WhenFull::DropNewest, WhenFull::DropOldest, WhenFull::Refuse]
                 [below(full, 3) as usize],
             lanes: if ranges.two_lanes.hits(lanes) { Lanes::Two } else { Lanes::One },
@@ -346,10 +362,8 @@ impl Draws<'_> {
 
     fn flow(&self, ranges: &FlowRanges) -> Flow {
         let most = |field: &str, range: LimitRange| {
-            let mut stream = self.stream(field, 0);
-            let [likely, most] = [stream.word(), stream.word()];
-            let most = magnitude(most, u64::from(range.most.least), u64::from(range.most.most)) as u32;
-            NonZeroU32::new(most).filter(|_| range.likely.hits(likely))
+            let [likely, most] = self.words(field);
+            NonZeroU32::new(draw_number(most, range.most)).filter(|_| range.likely.hits(likely))
         };
         Flow {
             max_inflight: most("max inflight", ranges.inflight),
@@ -360,33 +374,25 @@ impl Draws<'_> {
     }
 
     fn network(&self, profile: &Profile, clients: Option<&Clients>) -> Network {
-        let ranges = &profile.network;
-        let default = Link {
-            latency: self.distribution("latency", ranges.latency),
-            loss: self.chance("loss", ranges.loss),
-            duplicate: self.chance("duplicate", ranges.duplicate),
+        let link = |prefix: &str, latency, loss, duplicate| Link {
+            latency: self.distribution(&format!("{prefix}latency"), latency),
+            loss: self.chance(&format!("{prefix}loss"), loss),
+            duplicate: self.chance(&format!("{prefix}duplicate"), duplicate),
             bandwidth: None,
         };
-        let at_once = Distribution::Constant(Duration::ZERO);
+        let default = link("", profile.network.latency, profile.network.loss, profile.network.duplicate);
         let have_sessions = clients.is_some_and(|clients| clients.sessions.is_some());
         let ranges = profile.clients.as_ref().and_then(|load| load.sessions.as_ref());
         let clients = match ranges.filter(|_| have_sessions) {
-            Some(ranges) => Link {
-                latency: self.distribution("clients latency", ranges.latency),
-                loss: self.chance("clients loss", ranges.loss),
-                duplicate: self.chance("clients duplicate", ranges.duplicate),
-                bandwidth: None,
-            },
-            None => Link { latency: at_once, loss: Rate::ZERO, duplicate: Rate::ZERO, bandwidth: None },
+            Some(ranges) => link("clients ", ranges.latency, ranges.loss, ranges.duplicate),
+            None => PERFECT_LINK,
         };
         Network { default, links: Vec::new(), clients }
     }
 
     fn chance(&self, field: &str, chance: Chance) -> Rate {
-        let mut stream = self.stream(field, 0);
-        let [likely, rate] = [stream.word(), stream.word()];
-        let parts = magnitude(rate, u64::from(chance.rate_ppb.least), u64::from(chance.rate_ppb.most));
-        let rate = Rate::new(parts as f64 / 1e9).unwrap_or(Rate::ZERO);
+        let [likely, rate] = self.words(field);
+        let rate = Rate::new(f64::from(draw_number(rate, chance.rate_ppb)) / 1e9).unwrap_or(Rate::ZERO);
         if chance.likely.hits(likely) { rate } else { Rate::ZERO }
     }
 
@@ -417,41 +423,29 @@ impl Draws<'_> {
         })
     }
 
-    fn faults(&self, ranges: &[FaultRanges], voters: u32) -> Vec<Fault> {
-        let mut alike = Alike::default();
+    fn faults(&self, all: &[FaultRanges], voters: u32) -> Vec<Fault> {
+        let mut names = Vec::new();
         let mut faults = Vec::new();
-        for fault in ranges {
-            let (name, number) = alike.number(format!("fault {}", label(&fault.action)));
-            let mut stream = self.stream(&name, number);
-            let [likely, count] = [stream.word(), stream.word()];
-            if !fault.likely.hits(likely) || voters < fault.least_voters {
+        for ranges in all {
+            let mut stream = self.next_stream(format!("fault {}", label(&ranges.action)), &mut names);
+            let [likely, count] = stream.words();
+            if !ranges.likely.hits(likely) || voters < ranges.least_voters {
                 continue;
             }
-            // All numbers in the range are equally likely.
-            let most = u64::from(fault.count.most - fault.count.least) + 1;
-            for _ in 0..u64::from(fault.count.least) + below(count, most) {
-                let [begin, after, long] = std::array::from_fn(|_| stream.word());
-                let start = match fault.start {
+            for _ in 0..draw_evenly(count, ranges.count) {
+                let [begin, after, long] = stream.words();
+                let start = match ranges.start {
                     StartRanges::On { .. } => continue,
                     StartRanges::At(Between { least, most }) => {
                         let late = below(begin, (most - least).nanos() + 1);
                         Start::At(least + Duration::from_nanos(rounded(late)))
                     }
-                    StartRanges::Elected { election, after: delay } => Start::When {
-                        milestone: Milestone::Elected(
-                            election.least + below(begin, election.most - election.least + 1),
-                        ),
+                    StartRanges::Elected { election: Between { least, most }, after: delay } => Start::When {
+                        milestone: Milestone::Elected(least + below(begin, most - least + 1)),
                         after: draw_duration(after, delay),
                     },
                 };
-                let end = End::For(draw_duration(long, fault.length));
-                faults.push(Fault {
-                    id: None,
-                    start,
-                    spread: Duration::ZERO,
-                    end,
-                    action: fault.action.clone(),
-                });
+                faults.push(fault(start, draw_duration(long, ranges.length), ranges.action.clone()));
             }
         }
         faults
@@ -474,11 +468,10 @@ impl Draws<'_> {
             let FaultRanges { likely, least_voters, length, action, .. } = fault.clone();
             Some((StormRanges { likely, least_voters, every, length, action }, Some((event, after))))
         });
-        let mut alike = Alike::default();
+        let mut names = Vec::new();
         for (storm, on) in profile.storms.iter().map(|storm| (storm.clone(), None)).chain(by_event) {
             let event = on.map(|(event, _)| format!(" on {event:?}")).unwrap_or_default();
-            let (name, number) = alike.number(format!("storm {}{event}", label(&storm.action)));
-            let mut stream = self.stream(&name, number);
+            let mut stream = self.next_stream(format!("storm {}{event}", label(&storm.action)), &mut names);
             if !storm.likely.hits(stream.word()) || plan.cluster.voters < storm.least_voters {
                 continue;
             }
@@ -490,16 +483,19 @@ impl Draws<'_> {
                 length: uniform(&mut stream, storm.length),
                 action: storm.action,
             };
-            let trigger = |(event, after)| StormTrigger {
-                event,
-                node: None,
-                state: None,
-                after: uniform(&mut stream, after),
-                per_node: false,
-            };
-            plan.add_storm(storm, on.map(trigger));
+            plan.add_storm(storm, on.map(|(event, after)| storm_trigger(event, uniform(&mut stream, after))));
         }
     }
+}
+
+/// A fault without a name that lasts for this time.
+pub(super) const fn fault(start: Start, length: Duration, action: Action) -> Fault {
+    Fault { id: None, start, spread: Duration::ZERO, end: End::For(length), action }
+}
+
+/// Makes a storm strike some time after an event at any node.
+pub(super) const fn storm_trigger(event: Trigger, after: Distribution) -> StormTrigger {
+    StormTrigger { event, node: None, state: None, after, per_node: false }
 }
 
 /// The arrivals of each of `count` clients that together begin this many operations in a thousand seconds.
@@ -510,20 +506,8 @@ pub(super) fn open_loop(count: u32, rate_milli: u32) -> Arrival {
 
 /// A uniform distribution between two draws.
 fn uniform(stream: &mut Stream, range: Between<Duration>) -> Distribution {
-    let [one, other] = [stream.word(), stream.word()].map(|word| draw_duration(word, range));
+    let [one, other] = stream.words().map(|word| draw_duration(word, range));
     Distribution::Uniform(one.min(other), one.max(other))
-}
-
-/// Numbers things with the same name, from 0.
-#[derive(Default)]
-struct Alike(BTreeMap<String, u64>);
-
-impl Alike {
-    fn number(&mut self, name: String) -> (String, u64) {
-        let next = self.0.entry(name.clone()).or_default();
-        *next += 1;
-        (name, *next - 1)
-    }
 }
 
 /// One of the choices, drawn by weight.
@@ -545,6 +529,16 @@ pub(super) fn choose<T>(word: u64, mut choices: impl Iterator<Item = (T, u64)> +
 /// A duration from a range, with equally likely orders of magnitude.
 pub(super) fn draw_duration(word: u64, range: Between<Duration>) -> Duration {
     Duration::from_nanos(magnitude(word, range.least.nanos(), range.most.nanos()))
+}
+
+/// A number from a range, with equally likely orders of magnitude.
+pub(super) fn draw_number(word: u64, range: Between<u32>) -> u32 {
+    magnitude(word, range.least.into(), range.most.into()) as u32
+}
+
+/// A number from a range in which all are equally likely.
+pub(super) fn draw_evenly(word: u64, range: Between<u32>) -> u32 {
+    range.least + below(word, u64::from(range.most - range.least) + 1) as u32
 }
 
 /// A number from a range, with equally likely orders of magnitude and three significant digits.

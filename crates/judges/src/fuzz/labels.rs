@@ -1,53 +1,32 @@
 //! Names of the random streams from which faults and storms are drawn.
 //!
 //! A stream is named by what its faults do, so that a new storm in a profile does not change the others. Renaming a
-//! variant of `Action` changes its draws.
+//! variant of `Action`, `Target`, `Traffic` or `Corruption` changes its draws.
 
-use squall_core::plan::{Action, Corruption, Edge, Hits, Shape, Target};
-use squall_core::replica::Traffic;
+use squall_core::plan::{Action, Edge, Hits, Shape, Target};
 
 /// The kind and the targets of an action. Other numbers, such as rates, are left out, so that changing them does not
 /// change when faults happen.
 pub(super) fn label(action: &Action) -> String {
-    let code = format!("{action:?}");
-    let name = code.split(['(', ' ']).next().unwrap_or_default();
+    let name = variant(action);
     let whom = match action.hits() {
         Hits::Links(shape) => links(shape),
         Hits::Nodes(target) => node(*target),
     };
     match action {
-        Action::Starve { kind, .. } => format!("{name}({}, {whom})", traffic(*kind)),
+        Action::Starve { kind, .. } => format!("{name}({kind:?}, {whom})"),
         Action::Corrupt { kind, clients, .. } => {
             let clients = if *clients { ", clients" } else { "" };
-            format!("{name}({whom}, {}{clients})", corruption(*kind))
+            format!("{name}({whom}, {}{clients})", variant(kind))
         }
         Action::Replace { new, .. } => format!("{name} {{ old: {whom}, new: {} }}", new.0),
         _ => format!("{name}({whom})"),
     }
 }
 
-const fn traffic(kind: Traffic) -> &'static str {
-    match kind {
-        Traffic::Votes => "Votes",
-        Traffic::PreVotes => "PreVotes",
-        Traffic::Entries => "Entries",
-        Traffic::Heartbeats => "Heartbeats",
-        Traffic::Snapshots => "Snapshots",
-        Traffic::Answers => "Answers",
-        Traffic::Handovers => "Handovers",
-        Traffic::Reads => "Reads",
-        Traffic::Requests => "Requests",
-    }
-}
-
-/// The kind of corruption, without the number of bits.
-const fn corruption(kind: Corruption) -> &'static str {
-    match kind {
-        Corruption::BitFlip(..) => "BitFlip",
-        Corruption::Truncate => "Truncate",
-        Corruption::Extend => "Extend",
-        Corruption::Garbage => "Garbage",
-    }
+/// The name of a variant, without its fields.
+fn variant(value: &dyn std::fmt::Debug) -> String {
+    format!("{value:?}").split(['(', ' ']).next().unwrap_or_default().to_owned()
 }
 
 fn links(shape: &Shape) -> String {
@@ -76,16 +55,7 @@ fn node(target: Target) -> String {
     match target {
         Target::Node(node) => format!("Node({})", node.0),
         Target::Nodes(nodes) => format!("Nodes({})", list(nodes.iter().map(|node| node.0.to_string()))),
-        Target::Leader => "Leader".to_string(),
-        Target::Follower(k) => format!("Follower({k})"),
-        Target::Random => "Random".to_string(),
-        Target::Majority => "Majority".to_string(),
-        Target::Minority => "Minority".to_string(),
-        Target::EventNode => "EventNode".to_string(),
-        Target::EventPeer => "EventPeer".to_string(),
-        Target::All => "All".to_string(),
-        Target::Rest => "Rest".to_string(),
-        Target::Named(place) => format!("Named({place})"),
+        _ => format!("{target:?}"),
     }
 }
 

@@ -3,7 +3,7 @@
 //! Many bugs need several extremes at once, such as short timeouts on slow links, which independent draws seldom give.
 //! A leaning only narrows a profile: what is impossible or certain there stays so.
 
-use super::draw::{draw_duration, magnitude, open_loop};
+use super::draw::{draw_duration, draw_number, open_loop};
 use squall_core::plan::{Arrival, Between, ClientRanges, Clients, Profile, StartRanges};
 use squall_core::rng::{Expansion, Rate, below};
 use squall_core::time::Duration;
@@ -65,9 +65,7 @@ pub(super) fn make_watchful(clients: &mut Clients, ranges: &ClientRanges, word: 
     clients.timeout = draw_duration(words.word(), timeout);
     clients.arrival = match clients.arrival {
         Arrival::ClosedLoop { .. } => Arrival::ClosedLoop { think: ranges.think.least },
-        Arrival::OpenLoop { .. } => {
-            open_loop(clients.count, magnitude(words.word(), rate.least.into(), rate.most.into()) as u32)
-        }
+        Arrival::OpenLoop { .. } => open_loop(clients.count, draw_number(words.word(), rate)),
     };
 }
 

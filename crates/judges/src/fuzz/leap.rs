@@ -5,10 +5,8 @@
 //! them, their lengths, their targets, the seed. A single leap rarely fails in the wanted way, but leaps are short, so
 //! thousands can be tried.
 
-use super::cuts::{begin, finish, switch_off, with_voters};
-use squall_core::plan::{
-    Action, Arrival, Clients, Edge, End, Expectation, Fault, Milestone, Plan, Shape, Start, Target,
-};
+use super::cuts::{begin, drop_recovery, finish, switch_off, with_voters, without_groups};
+use squall_core::plan::{Action, Arrival, Clients, Edge, End, Fault, Milestone, Plan, Shape, Start, Target};
 use squall_core::rng::{Stream, below, log_uniform};
 use squall_core::time::{Duration, Time};
 
@@ -36,17 +34,15 @@ pub(super) fn leap(plan: &Plan, at: Time, keep: usize, number: u64) -> Plan {
     let mut one_of = |many| below(stream.word(), many);
     let (size, load, hits_leaders) = (one_of(SMALL.len() as u64 + 1), one_of(6), one_of(3) > 0);
     let (after_elections, new_times, switches_off) = (one_of(2) == 0, one_of(2) == 0, one_of(2) == 0);
-    let mut smaller = plan.clone();
-    smaller.seed = number + 1;
-    smaller.settle = None;
+    let mut smaller = Plan { seed: number + 1, ..plan.clone() };
+    drop_recovery(&mut smaller);
     if switches_off {
         switch_off(&mut smaller.cluster.raft);
     }
-    smaller.expectations.retain(|expectation| matches!(expectation, Expectation::Violates(_)));
     match load {
         0 | 1 => {}
         2 => lighten_load(&mut smaller),
-        _ => smaller = Plan { clients: None, ..super::cuts::without_groups(smaller) },
+        _ => smaller = Plan { clients: None, ..without_groups(smaller) },
     }
     smaller.faults = choose_faults(plan, at, keep, &mut stream);
     let (mut last, mut before, mut elections) = (Time::ZERO, Time::ZERO, 0);

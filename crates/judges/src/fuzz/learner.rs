@@ -141,12 +141,8 @@ impl Learner {
         }
         // Small parts get more than their share, since they are there for what the others can't find.
         let due = |part: &Part| ((part.events + 2 * RUN_EVENTS) << 16) / part.share.isqrt();
-        let (place, part) = self
-            .parts
-            .iter_mut()
-            .enumerate()
-            .min_by_key(|(_, part)| due(part))
-            .expect("shares add up to all");
+        let parts = self.parts.iter_mut().enumerate();
+        let (place, part) = parts.min_by_key(|(_, part)| due(part)).expect("shares add up to all");
         let stream = &mut Stream::new(seed, "learner", 0, 0);
         loop {
             let recipe = part.next_recipe(seed, stream);

@@ -6,10 +6,9 @@
 //! twice, and the open requests of clients. After the last fault, nodes first have to work off what floods and slowness
 //! have left behind.
 
-use super::owed::seconds;
+use super::owed::{seconds, until_settled};
 use squall_core::plan::{Action, Arrival, Clients, Jitter, Lanes, Plan};
 use squall_core::rng::Distribution;
-use squall_core::time::Time;
 
 /// Maximum share of time that a node may be busy, for anything to be expected.
 const MOST_BUSY: f64 = 0.2;
@@ -47,10 +46,7 @@ impl Serving {
         let busy = per_second * (served * usual + flush) + heartbeats * usual;
         let longest = f64::from(cluster.raft.max_batch_bytes.max(cluster.raft.snapshot_chunk.get())) + value;
         let at_once = 2.0 * rounds * nodes + 4.0 + per_second * served * (flush + 10.0 * usual);
-        let clients = match cpu.lanes {
-            Lanes::One => open,
-            Lanes::Two => 0.0,
-        };
+        let clients = if cpu.lanes == Lanes::One { open } else { 0.0 };
         let fits = f64::from(cpu.inbox.get()) >= 1.5 * at_once + clients.max(open);
         // Long messages come one at a time.
         let queue = (at_once + clients) * usual + 2.0 * cost(longest) + 2.0 * flush;
@@ -106,7 +102,7 @@ fn slowest(plan: &Plan) -> f64 {
 
 /// Maximum number of entries that floods add to the logs, and the maximum length of their values.
 pub(super) fn flooded(plan: &Plan) -> (f64, u32) {
-    let until = seconds(plan.settle.map_or(plan.duration, |settle| settle.from.since(Time::ZERO)));
+    let until = until_settled(plan);
     let (mut entries, mut longest) = (0.0, 0);
     let mut add = |action: &Action, lasts: f64| {
         if let Action::Flood { mean, bytes, .. } = action {

@@ -39,7 +39,7 @@ use squall_core::plan::{
     Action, Arrival, Clients, Core, Expectation, Implementation, Integrity, Moment, Plan, Span, Storm,
 };
 use squall_core::rng::{Distribution, Rate};
-use squall_core::time::Duration;
+use squall_core::time::{Duration, Time};
 use std::num::NonZeroU32;
 
 /// Maximum probability of a false alarm.
@@ -63,32 +63,23 @@ pub(super) fn expectations(plan: &Plan) -> Vec<Expectation> {
 }
 
 fn once_settled(plan: &Plan) -> Vec<Expectation> {
-    let Some(settle) = plan.settle.filter(|settle| settle.core == Core::All) else { return Vec::new() };
-    if may_end_without_quorum(plan) || may_accept_forgeries(plan) {
+    let settles_for_all = plan.settle.is_some_and(|settle| settle.core == Core::All);
+    if !settles_for_all || may_end_without_quorum(plan) || may_accept_forgeries(plan) {
         return Vec::new();
     }
     let Some(serving) = Serving::new(plan) else { return Vec::new() };
     let times = Times::new(plan, &serving);
-    let left = plan.duration.as_secs_f64() - seconds(settle.from.since(squall_core::time::Time::ZERO));
-    let mut owed = Vec::new();
+    let left = plan.duration.as_secs_f64() - until_settled(plan);
     let late = late_messages(plan) + serving.drain + duties::slow_flush(plan);
-    let bound = times.elected_usually().map(|bound| bound + late);
-    let Some(bound) = bound.filter(|bound| *bound <= left) else {
-        return owed;
-    };
-    owed.push(Expectation::LeaderWithin { bound: duration(bound), after: Moment::Settle });
+    let Some(leader) = times.leader_within(late, left) else { return Vec::new() };
+    let mut owed = vec![leader];
     let Some(clients) = &plan.clients else { return owed };
     let Some(stable) = times.stable() else { return owed };
     let load = Load::new(clients, &times, plan);
     let Some(caught_up) = times.caught_up(&load, plan) else { return owed };
     // With sessions a registration and then an operation that waited for it have to end.
     let pursued = if clients.sessions.is_some() { 2.0 } else { 1.0 } * seconds(clients.timeout);
-    // A breaker that is open when the faults end has to cool down, and its probe has to be answered.
-    let closed = match &plan.cluster.breaker {
-        Some(_) if 1.5 * times.round_trip() >= seconds(plan.cluster.call_timeout) => return owed,
-        Some(breaker) => 2.0 * (seconds(breaker.cool_down) + seconds(plan.cluster.call_timeout)),
-        None => 0.0,
-    };
+    let Some(closed) = times.breakers_closed(plan) else { return owed };
     let served = late + stable + caught_up + closed + pursued;
     if served + load.gap > IN_TIME * left {
         return owed;
@@ -105,6 +96,11 @@ fn once_settled(plan: &Plan) -> Vec<Expectation> {
     }
     owed.extend(duties::catching_up(plan, &times, served, left));
     owed
+}
+
+/// The time before the run settles, in seconds.
+pub(super) fn until_settled(plan: &Plan) -> f64 {
+    seconds(plan.settle.map_or(plan.duration, |settle| settle.from.since(Time::ZERO)))
 }
 
 /// Whether nodes may accept corrupted or forged messages. Then nothing can be expected of them.
@@ -258,9 +254,18 @@ impl Times {
         self.elected(shown).filter(|_| self.heartbeats_come_in_time())
     }
 
-    /// Bound for a leader; `None` if there is none.
-    pub(super) fn elected_usually(&self) -> Option<f64> {
-        self.elected(2.0 * self.usual_way)
+    /// That there is a leader after settling, if its bound, with `late` seconds more, fits into the seconds `left`.
+    pub(super) fn leader_within(&self, late: f64, left: f64) -> Option<Expectation> {
+        let bound = self.elected(2.0 * self.usual_way)? + late;
+        (bound <= left).then(|| Expectation::LeaderWithin { bound: duration(bound), after: Moment::Settle })
+    }
+
+    /// Time until the breakers of leaders are closed: one that is open when the faults end has to cool down, and its
+    /// probe has to be answered. `None` if they may stay open.
+    pub(super) fn breakers_closed(&self, plan: &Plan) -> Option<f64> {
+        let Some(breaker) = &plan.cluster.breaker else { return Some(0.0) };
+        let timeout = seconds(plan.cluster.call_timeout);
+        (1.5 * self.round_trip() < timeout).then(|| 2.0 * (seconds(breaker.cool_down) + timeout))
     }
 
     /// Bound for a leader, if no other timer may end within a window of this mean length around its campaign. `None` if
@@ -301,7 +306,7 @@ impl Times {
 
     /// Time to bring an empty follower up to date; `None` if new commands may arrive faster than that.
     pub(super) fn caught_up(&self, load: &Load, plan: &Plan) -> Option<f64> {
-        let terms = load.seconds / self.timeout.0;
+        let terms = until_settled(plan) / self.timeout.0;
         let value = plan.clients.as_ref().map_or(0, |clients| clients.value_bytes).max(flooded(plan).1);
         let raft = &plan.cluster.raft;
         let most = raft.flow.max_inflight_bytes.map_or(u32::MAX, NonZeroU32::get).min(raft.max_batch_bytes);
@@ -347,9 +352,7 @@ fn best_first(plan: &Plan, (fast, slow): (f64, f64), spread: f64) -> f64 {
 
 /// The load from clients.
 pub(super) struct Load {
-    /// Time before the run settles, in seconds.
-    seconds: f64,
-    /// Maximum number of entries from that time.
+    /// Maximum number of entries from before the run settles.
     entries: f64,
     /// Commands per second while nobody answers.
     commands_per_second: f64,
@@ -361,9 +364,7 @@ pub(super) struct Load {
 
 impl Load {
     pub(super) fn new(clients: &Clients, times: &Times, plan: &Plan) -> Self {
-        let settle =
-            plan.settle.map_or(plan.duration, |settle| settle.from.since(squall_core::time::Time::ZERO));
-        let seconds_before = seconds(settle);
+        let seconds_before = until_settled(plan);
         let count = f64::from(clients.count);
         let timeout = seconds(clients.timeout);
         // If sessions may be dropped, each operation may need a new one.
@@ -373,7 +374,6 @@ impl Load {
             Arrival::OpenLoop { mean } => {
                 let rate = count / seconds(mean);
                 Self {
-                    seconds: seconds_before,
                     // Six standard deviations above the mean.
                     entries: rate * seconds_before + 6.0 * libm::sqrt(rate * seconds_before),
                     commands_per_second: rate,
@@ -385,7 +385,6 @@ impl Load {
                 let think = seconds(think);
                 let fastest = think + 2.0 * times.latency.0 + seconds(plan.cluster.flush.min());
                 Self {
-                    seconds: seconds_before,
                     entries: count * seconds_before / fastest,
                     commands_per_second: count / (timeout + think),
                     served_per_second: count / (timeout + think),

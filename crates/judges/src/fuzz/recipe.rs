@@ -55,7 +55,7 @@ impl Recipe {
             fields: [stream.word(); GROUPS],
             leanings: stream.words(),
             storms: stream.words(),
-            length: draw_length(stream),
+            length: magnitude(stream.word(), WHOLE / 8, WHOLE),
             aimed: Vec::new(),
             storms_from: Time::ZERO,
             past: Vec::new(),
@@ -160,10 +160,6 @@ fn end_by(settles: Time, fault: &mut Fault) -> bool {
         *length = settles.since(earliest).min(*length);
     }
     earliest < settles
-}
-
-fn draw_length(stream: &mut Stream) -> u64 {
-    magnitude(stream.word(), WHOLE / 8, WHOLE)
 }
 
 /// The profile with faults that end at this time. The time left for recovery stays the same.

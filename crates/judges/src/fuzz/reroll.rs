@@ -3,8 +3,9 @@
 //! A script loses what its faults were aimed at, such as each new leader. So a late failure is often easier to find
 //! again early in another run than to cut down.
 
+use super::cuts::{drop_events_after_end, drop_recovery};
 use super::leap::lighten_load;
-use squall_core::plan::{End, Expectation, Fault, Milestone, Plan};
+use squall_core::plan::{Fault, Milestone, Plan};
 use squall_core::rng::{Stream, below};
 use squall_core::time::{Duration, Time};
 
@@ -19,20 +20,16 @@ pub(super) fn can_reroll(plan: &Plan) -> bool {
 pub(super) fn reroll(plan: &Plan, at: Time, number: u64) -> Plan {
     let mut stream = Stream::new(number, "reroll", 0, 0);
     let mut one_of = |many| below(stream.word(), many);
-    let mut other = Plan { seed: number + 1, settle: None, ..plan.clone() };
-    other.expectations.retain(|expectation| matches!(expectation, Expectation::Violates(_)));
+    let mut other = Plan { seed: number + 1, ..plan.clone() };
+    drop_recovery(&mut other);
     // From half as long as the failure took to a little longer.
     other.duration = Duration::from_millis(at.nanos() / 4_000_000 * (2 + one_of(4)) + 1).min(plan.duration);
     let end = Time::ZERO + other.duration;
     let dropped = [2, 4, 16][one_of(3) as usize];
     other.retain_storms(|storm| one_of(dropped) > 0 && storm.during.0 < end);
     other.storms.iter_mut().for_each(|storm| storm.during.1 = storm.during.1.min(end));
-    other.faults.retain(|fault| one_of(2 * dropped) > 0 && super::cuts::begin(fault) < end);
-    for fault in &mut other.faults {
-        if super::cuts::finish(fault).is_some_and(|until| until >= end) {
-            fault.end = End::Never;
-        }
-    }
+    other.faults.retain(|_| one_of(2 * dropped) > 0);
+    drop_events_after_end(&mut other);
     match one_of(6) {
         0 => other.clients = None,
         1 => lighten_load(&mut other),

@@ -5,11 +5,12 @@
 //! fault that waited for a target or a milestone one nanosecond later, and handles faults of the same instant in a
 //! fixed order (`world/agenda`).
 
+use super::cuts::target_for;
 use crate::report::kept_apart;
-use squall_core::ids::{Address, NodeId, NodeSet, RecordId};
+use squall_core::ids::{NodeId, NodeSet, RecordId};
 use squall_core::plan::{
-    Action, Core, Edge, End, Event, Expectation, Fault, Goodput, Hits, Moment, Plan, Settle, Shape, Span,
-    Start, Target,
+    Action, Core, Edge, End, Event, Expectation, Fault, Hits, Moment, Plan, Settle, Shape, Span, Start,
+    Target,
 };
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, FaultSource, Observer, Record};
@@ -51,7 +52,9 @@ impl Observer for Resolver {
             Body::Cut { to } | Body::Clogged { to } | Body::HitAlready { to } | Body::Afflicted { to }
                 if record.cause == self.latest =>
             {
-                self.add_link(record.node, to);
+                if let Some(latest) = self.faults.last_mut() {
+                    latest.links.extend(record.node.as_node().zip(to.as_node()));
+                }
             }
             _ => {}
         }
@@ -59,12 +62,6 @@ impl Observer for Resolver {
 }
 
 impl Resolver {
-    fn add_link(&mut self, from: Address, to: Address) {
-        if let (Some(from), Some(to), Some(latest)) = (from.as_node(), to.as_node(), self.faults.last_mut()) {
-            latest.links.insert((from, to));
-        }
-    }
-
     /// The observed run of this plan and seed as a script: every fault has a fixed time and fixed targets, in order of
     /// beginning. The script gives the same digest. Expectations about a fault refer to its times instead. Those about
     /// a fault that never began, or about skipped faults, are left out.
@@ -97,19 +94,18 @@ impl Resolver {
     }
 
     fn fault(&self, observed: &ObservedFault, plan: &Plan) -> Fault {
-        let links = shape(&observed.links, plan.cluster.nodes());
-        let nodes = match observed.nodes.iter().collect::<Vec<_>>()[..] {
-            [node] => Target::Node(node),
-            _ => Target::Nodes(observed.nodes),
+        let planned = match observed.source {
+            FaultSource::Fault(place) => &plan.faults[place as usize].action,
+            FaultSource::Storm(place) => &plan.storms[place as usize].action,
         };
-        let mut action = match planned_action(observed.source, plan) {
+        let mut action = match planned {
             // Each cut of flapping links is a fault of its own.
             Action::Flap { shape, .. } => Action::Partition(shape.clone()),
             other => other.clone(),
         };
         match action.hits_mut() {
-            Hits::Links(shape) => *shape = links,
-            Hits::Nodes(target) => *target = nodes,
+            Hits::Links(links) => *links = shape(&observed.links, plan.cluster.nodes()),
+            Hits::Nodes(target) => *target = target_for(observed.nodes),
         }
         let is_only_one = self.faults_of(observed.source).count() == 1;
         let id = match observed.source {
@@ -135,7 +131,7 @@ impl Resolver {
     }
 
     /// An expectation that refers to times instead of faults.
-    fn with_times(&self, expectation: Expectation, plan: &Plan) -> Option<Expectation> {
+    fn with_times(&self, mut expectation: Expectation, plan: &Plan) -> Option<Expectation> {
         let moment = |moment| match moment {
             Moment::Fault(place) => self.times(place).0.map(Moment::At),
             Moment::End(place) => self.times(place).1.map(Moment::At),
@@ -148,49 +144,28 @@ impl Resolver {
             }
             Span::Run | Span::Between(..) | Span::Settle => Some(span),
         };
-        Some(match expectation {
-            Expectation::LeaderWithin { bound, after } => {
-                Expectation::LeaderWithin { bound, after: moment(after)? }
-            }
-            Expectation::Returns { within, after, to } => {
-                let to = match to {
-                    Some(Goodput { share, before }) => Some(Goodput { share, before: moment(before)? }),
-                    None => None,
-                };
-                Expectation::Returns { within, after: moment(after)?, to }
-            }
-            Expectation::Progress { during } => Expectation::Progress { during: span(during)? },
-            Expectation::NoProgress { during } => Expectation::NoProgress { during: span(during)? },
-            Expectation::Availability { at_least, at_most, during } => {
-                Expectation::Availability { at_least, at_most, during: span(during)? }
-            }
-            Expectation::AvailabilityFor { clients, at_least, at_most, during } => {
-                Expectation::AvailabilityFor { clients, at_least, at_most, during: span(during)? }
-            }
-            Expectation::LeaderChanges { at_least, at_most, during } => {
-                Expectation::LeaderChanges { at_least, at_most, during: span(during)? }
+        match &mut expectation {
+            Expectation::LeaderWithin { after, .. } => *after = moment(*after)?,
+            Expectation::Returns { after, to, .. } => {
+                *after = moment(*after)?;
+                if let Some(goodput) = to {
+                    goodput.before = moment(goodput.before)?;
+                }
             }
             // A script has no faults that could be skipped.
             Expectation::Sometimes(Event::FaultSkipped)
             | Expectation::Never(Event::FaultSkipped)
-            | Expectation::Count { event: Event::FaultSkipped, .. } => {
-                return None;
-            }
-            Expectation::Latency { clients, thousandths, at_least, at_most, during } => {
-                Expectation::Latency { clients, thousandths, at_least, at_most, during: span(during)? }
-            }
-            Expectation::Downtime { clients, at_least, at_most, during } => {
-                Expectation::Downtime { clients, at_least, at_most, during: span(during)? }
-            }
-            Expectation::Lag { node, at_least, at_most, during } => {
-                Expectation::Lag { node, at_least, at_most, during: span(during)? }
-            }
-            Expectation::Count { event, node, at_least, at_most, during } => {
-                Expectation::Count { event, node, at_least, at_most, during: span(during)? }
-            }
-            Expectation::InState { state, nodes, at_least, at_most, lasting, during } => {
-                Expectation::InState { state, nodes, at_least, at_most, lasting, during: span(during)? }
-            }
+            | Expectation::Count { event: Event::FaultSkipped, .. } => return None,
+            Expectation::Progress { during }
+            | Expectation::NoProgress { during }
+            | Expectation::Availability { during, .. }
+            | Expectation::AvailabilityFor { during, .. }
+            | Expectation::LeaderChanges { during, .. }
+            | Expectation::Latency { during, .. }
+            | Expectation::Downtime { during, .. }
+            | Expectation::Lag { during, .. }
+            | Expectation::Count { during, .. }
+            | Expectation::InState { during, .. } => *during = span(*during)?,
             Expectation::Settled { .. }
             | Expectation::NoLaggards { .. }
             | Expectation::Members { .. }
@@ -201,16 +176,9 @@ impl Resolver {
             | Expectation::Never(_)
             | Expectation::Linearizable
             | Expectation::ExactlyOnce
-            | Expectation::Violates(_) => expectation,
-        })
-    }
-}
-
-/// The action at one place of the plan.
-fn planned_action(source: FaultSource, plan: &Plan) -> &Action {
-    match source {
-        FaultSource::Fault(place) => &plan.faults[place as usize].action,
-        FaultSource::Storm(place) => &plan.storms[place as usize].action,
+            | Expectation::Violates(_) => {}
+        }
+        Some(expectation)
     }
 }
 

@@ -1,7 +1,7 @@
 //! Rounds the numbers of a plan that fails, to make it readable.
 
-use super::cuts::{begin, finish};
-use squall_core::plan::{Arrival, End, Link, Plan, Start};
+use super::cuts::{begin, changed, finish};
+use squall_core::plan::{Arrival, End, Plan, Start};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::{Duration, Time};
 
@@ -18,47 +18,24 @@ const ROUND_ENOUGH: usize = 2;
 /// For each number of a plan that fails at this time: the plans with that number rounded, the roundest first. All
 /// faults of the plan are scripted. The last proposals sort them by time.
 pub(super) fn rounded(plan: &Plan, at: Time) -> Vec<Vec<Plan>> {
-    let mut all = vec![ends(plan, at)];
-    let parameters = lengths(&mut plan.clone()).len();
-    let length = |place: usize, digits| {
-        changed(plan, |plan| {
-            let length = &mut *lengths(plan)[place];
-            *length = Duration::from_nanos(significant(length.nanos() as f64, digits) as u64);
-        })
+    let to_digits = |round: &dyn Fn(&mut Plan, usize)| -> Vec<Plan> {
+        DIGITS.iter().filter_map(|digits| changed(plan, |plan| round(plan, *digits))).collect()
     };
-    all.extend(
-        (0..parameters).map(|place| DIGITS.iter().filter_map(|digits| length(place, *digits)).collect()),
-    );
-    for rate in [(|link| &mut link.loss) as fn(&mut Link) -> &mut Rate, |link| &mut link.duplicate] {
-        let rounder = |plan: &mut Plan, digits| {
-            let rate = rate(&mut plan.network.default);
-            *rate = Rate::new(significant(rate.as_f64(), digits)).unwrap_or(*rate);
-        };
-        all.push(DIGITS.iter().filter_map(|digits| changed(plan, |plan| rounder(plan, *digits))).collect());
+    let mut all = vec![ends(plan, at)];
+    for place in 0..lengths(&mut plan.clone()).len() {
+        all.push(to_digits(&|plan, digits| round_length(lengths(plan)[place], digits)));
     }
-    all.push(DIGITS.iter().filter_map(|digits| changed(plan, |plan| operations(plan, *digits))).collect());
+    all.push(to_digits(&|plan, digits| round_rate(&mut plan.network.default.loss, digits)));
+    all.push(to_digits(&|plan, digits| round_rate(&mut plan.network.default.duplicate, digits)));
+    all.push(to_digits(&round_operations));
     for place in 0..plan.faults.len() {
-        all.push(
-            STEPS.iter().filter_map(|step| changed(plan, |plan| round_begin(plan, place, *step))).collect(),
-        );
-        all.push(
-            STEPS.iter().filter_map(|step| changed(plan, |plan| round_end(plan, place, *step))).collect(),
-        );
+        for round in [round_begin, round_end] {
+            all.push(STEPS.iter().filter_map(|step| changed(plan, |it| round(it, place, *step))).collect());
+        }
     }
-    all.push(
-        changed(plan, |plan| plan.faults.sort_by_cached_key(|fault| begin(fault).nanos()))
-            .into_iter()
-            .collect(),
-    );
-    all.push(ends(plan, at));
+    let sorted = changed(plan, |plan| plan.faults.sort_by_cached_key(|fault| begin(fault).nanos()));
+    all.extend([Vec::from_iter(sorted), ends(plan, at)]);
     all
-}
-
-/// The changed plan, if the change has an effect.
-fn changed(plan: &Plan, change: impl FnOnce(&mut Plan)) -> Option<Plan> {
-    let mut other = plan.clone();
-    change(&mut other);
-    (other != *plan).then_some(other)
 }
 
 /// Lets the run end at a round time after its failure.
@@ -101,8 +78,16 @@ fn bounds(distribution: &mut Distribution) -> Vec<&mut Duration> {
     }
 }
 
+fn round_length(length: &mut Duration, digits: usize) {
+    *length = Duration::from_nanos(significant(length.nanos() as f64, digits) as u64);
+}
+
+fn round_rate(rate: &mut Rate, digits: usize) {
+    *rate = Rate::new(significant(rate.as_f64(), digits)).unwrap_or(*rate);
+}
+
 /// Rounds the number of operations per second of all clients together.
-fn operations(plan: &mut Plan, digits: usize) {
+fn round_operations(plan: &mut Plan, digits: usize) {
     if let Some(clients) = &mut plan.clients
         && let Arrival::OpenLoop { mean } = &mut clients.arrival
     {

@@ -13,20 +13,19 @@
 use super::overload::Serving;
 use super::owed::{
     IN_TIME, Load, Times, duration, has_usual_retries, late_messages, may_accept_forgeries,
-    may_end_without_quorum, seconds,
+    may_end_without_quorum, seconds, until_settled,
 };
-use squall_core::plan::{Action, Core, Expectation, Moment, Plan};
+use squall_core::plan::{Action, Core, Expectation, Plan};
 use squall_core::rng::Rate;
-use squall_core::time::Time;
 
 /// Adds what is expected of this plan, and a quiet time before it.
 pub(super) fn add_expectations(plan: &mut Plan) {
-    let Some(settle) = plan.settle.filter(|settle| settle.core != Core::All) else { return };
+    let has_core = plan.settle.is_some_and(|settle| settle.core != Core::All);
     let raft = &plan.cluster.raft;
     let is_protected = raft.pre_vote && raft.check_quorum && raft.sticky && !plan.members_vary();
     // A node outside the core that keeps one of these can win elections, and then serve nobody.
     let limps = plan.actions().any(|it| matches!(it, Action::SlowDisk { .. } | Action::ApplyStall(_)));
-    if !is_protected || limps || may_end_without_quorum(plan) || may_accept_forgeries(plan) {
+    if !has_core || !is_protected || limps || may_end_without_quorum(plan) || may_accept_forgeries(plan) {
         return;
     }
     let Some(serving) = Serving::new(plan) else { return };
@@ -34,13 +33,10 @@ pub(super) fn add_expectations(plan: &mut Plan) {
     if may_waste_rounds(plan) {
         times = times.of_majority();
     }
-    let left = plan.duration.as_secs_f64() - seconds(settle.from.since(Time::ZERO));
+    let left = plan.duration.as_secs_f64() - until_settled(plan);
     let late = late_messages(plan) + serving.drain;
-    let Some(elected) = times.elected_usually().map(|bound| bound + late).filter(|bound| *bound <= left)
-    else {
-        return;
-    };
-    plan.expectations.push(Expectation::LeaderWithin { bound: duration(elected), after: Moment::Settle });
+    let Some(leader) = times.leader_within(late, left) else { return };
+    plan.expectations.push(leader);
     let Some(within) = step_bound(plan, &times).map(|bound| bound + late) else { return };
     let has_time = |much: f64| much <= IN_TIME * left;
     if has_time(within) {
@@ -73,11 +69,7 @@ fn may_waste_rounds(plan: &Plan) -> bool {
 fn step_bound(plan: &Plan, times: &Times) -> Option<f64> {
     let clients = plan.clients.as_ref().filter(|clients| has_usual_retries(clients))?;
     let load = Load::new(clients, times, plan);
-    let closed = match &plan.cluster.breaker {
-        Some(_) if 1.5 * times.round_trip() >= seconds(plan.cluster.call_timeout) => return None,
-        Some(breaker) => 2.0 * (seconds(breaker.cool_down) + seconds(plan.cluster.call_timeout)),
-        None => 0.0,
-    };
+    let closed = times.breakers_closed(plan)?;
     let in_vain = f64::from(plan.cluster.voters / 2 + 4) * seconds(clients.timeout);
     Some(times.stable()? + times.caught_up(&load, plan)? + closed + in_vain + 2.0 * load.gap)
 }

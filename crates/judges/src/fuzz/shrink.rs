@@ -256,19 +256,14 @@ impl<'a> Shrink<'a> {
     fn keep_first(&mut self, proposals: Vec<Plan>) -> bool {
         proposals.into_iter().any(|mut smaller| {
             let (own, end) = (self.plan.seed, self.events + CUT_EVENTS);
-            if self.keep_if_alike(&smaller) {
-                return true;
-            }
-            for seed in (1..).filter(|seed| *seed != own) {
+            let mut other_seeds = (1..).filter(|seed| *seed != own);
+            while !self.keep_if_alike(&smaller) {
                 if self.events >= end || self.is_exhausted() {
-                    break;
+                    return false;
                 }
-                smaller.seed = seed;
-                if self.keep_if_alike(&smaller) {
-                    return true;
-                }
+                smaller.seed = other_seeds.next().expect("seeds never run out");
             }
-            false
+            true
         })
     }
 

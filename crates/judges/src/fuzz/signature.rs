@@ -40,15 +40,13 @@ impl Signature {
             },
             RunVerdict::Livelock => Some(Self::Livelock),
             RunVerdict::Expectation => {
-                let failed = |verdict| verdict == Judgement::Failed;
-                let first = report.expectations.iter().find(|expected| failed(expected.verdict))?;
+                let first =
+                    report.expectations.iter().find(|expected| expected.verdict == Judgement::Failed)?;
                 Some(Self::Expectation(without_bounds(&first.failure())))
             }
         }
     }
-}
 
-impl Signature {
     /// A name for files, of letters, digits and dashes.
     pub fn slug(&self) -> String {
         slug_of(&self.to_string())
