@@ -17,7 +17,7 @@
 //! `SQUALL_SEEDS=17..18` replaces the seeds of all random runs; `fuzz` does not shrink a single seed again.
 
 use crate::fuzz::{Failure, Shrink, Shrunk, Strategy, slug_of};
-use crate::report::{Judges, Report, RunVerdict};
+use crate::report::{Report, RunVerdict};
 use crate::runner::{self, Finding, Hunt, Hunter, Options, Own, RandomRun, shrunk};
 use squall_core::plan::{Plan, Profile};
 use squall_language::adapters;
@@ -247,9 +247,7 @@ impl Storm {
             }
         };
         let report = runner::find_with(&smallest, &options).report;
-        let head = shrunk::head(profile, &Plan { seed, ..plan }, &failure.signature, &report, &|kind| {
-            self.kind_name(kind)
-        });
+        let head = self.head(profile, &Plan { seed, ..plan }, &failure, &report);
         let text = head + &scenario::write(&smallest);
         Found { profile: profile.to_owned(), seed, failure, plan: smallest, text }
     }
@@ -261,31 +259,28 @@ impl Storm {
     }
 
     fn options(&self) -> Options {
-        Options { software: self.software, ..Options::default() }
+        Options::over(self.software)
     }
 
     fn report(&self, plan: &Plan, is_repeated: bool) -> Report {
-        let mut judges = Judges::new(plan);
-        let outcome = runner::judge(plan, &mut judges, &mut [], &self.options());
-        let evidence = runner::evidence(plan, &judges, &self.options());
-        let report = Report { evidence, ..Report::new(plan, &judges, outcome) };
+        let report = runner::report_with(plan, &mut [], &self.options());
         runner::repeat(report, plan, (is_repeated, false), &|| self.options())
     }
 
     /// The message about a scenario that failed.
     fn describe_failure(&self, path: &Path, plan: &Plan, report: &Report) -> String {
         let name = path.display().to_string();
-        let story = Failure::of(report).map_or(String::new(), |failure| {
-            shrunk::head(&name, plan, &failure.signature, report, &|kind| self.kind_name(kind))
-        });
+        let story = Failure::of(report).map_or(String::new(), |it| self.head(&name, plan, &it, report));
         let reason = report.reason().map_or(String::new(), |reason| format!(": {reason}"));
         let story = story.lines().skip(1).map(|line| line.trim_start_matches("//")).collect::<Vec<_>>();
         let story = report.nondeterminism.clone().unwrap_or_else(|| story.join("\n"));
         format!("{name}: {}{reason}{}\n{story}\n", report.verdict, notes(report))
     }
 
-    fn kind_name(&self, kind: u8) -> String {
-        runner::kind_name_in(self.software, kind).to_owned()
+    /// The story of a failure, as a comment.
+    fn head(&self, from: &str, plan: &Plan, failure: &Failure, report: &Report) -> String {
+        let kind_name = |kind| runner::kind_name_in(self.software, kind).to_owned();
+        shrunk::head(from, plan, &failure.signature, report, &kind_name)
     }
 }
 
@@ -315,15 +310,15 @@ fn notes(report: &Report) -> String {
     report.mistakes.iter().map(|mistake| format!("\nnote: {mistake}")).collect()
 }
 
-/// All files in a folder and its subfolders, sorted by name.
-fn files_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
+/// The RON files in a folder and its subfolders, sorted by name.
+fn ron_files_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
     let mut entries = fs::read_dir(folder)?.map(|entry| Ok(entry?.path())).collect::<io::Result<Vec<_>>>()?;
     entries.sort_unstable();
     let mut files = Vec::new();
     for path in entries {
         if path.is_dir() {
-            files.extend(files_in(&path)?);
-        } else {
+            files.extend(ron_files_in(&path)?);
+        } else if path.extension().is_some_and(|extension| extension == "ron") {
             files.push(path);
         }
     }
@@ -332,14 +327,11 @@ fn files_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
 
 /// The scenarios at a path, sorted by name.
 fn scenarios_in(files: &Path) -> Vec<(PathBuf, Plan)> {
-    let mut paths = if files.is_dir() {
-        files_in(files).unwrap_or_else(|error| panic!("{}: {error}", files.display()))
+    let paths = if files.is_dir() {
+        ron_files_in(files).unwrap_or_else(|error| panic!("{}: {error}", files.display()))
     } else {
         vec![files.to_owned()]
     };
-    if files.is_dir() {
-        paths.retain(|path| path.extension().is_some_and(|extension| extension == "ron"));
-    }
     let read = |path: PathBuf| {
         let text = read_text(&path);
         match scenario::read_either(&text) {

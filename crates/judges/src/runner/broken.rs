@@ -7,6 +7,7 @@ use squall_core::ids::{IdMap, RecordId};
 use squall_core::plan::Plan;
 use squall_core::property::Property;
 use squall_core::replica::{Content, Software};
+use squall_core::time::Duration;
 use squall_core::trace::{Body, Chain, Observer, Record, Trail, digest};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -57,26 +58,15 @@ pub fn broken_rules(plan: &Plan, report: &Report) -> BrokenRules {
 
 /// The chain to this violation; none if the run broke off before it.
 fn chained(plan: &Plan, check: &'static str, violation: &Violation) -> Option<BrokenRule> {
-    let options = Options {
-        until: Some(violation.time + squall_core::time::Duration::from_nanos(1)),
-        ..Options::default()
-    };
+    let options = Options { until: Some(violation.time + Duration::from_nanos(1)), ..Options::default() };
     let mut trail = Trail::of(violation.record);
     // Where a replica panics, the records up to there are what counts.
     let _ = watch(plan, plan.seed, &mut trail, &options);
     let Chain { records, built_upon, fault, linked } = trail.chain()?;
     let mut kept = Kept { wanted: records.into_iter().collect(), ..Kept::default() };
     let _ = watch(plan, plan.seed, &mut kept, &options);
-    let violation = violation.clone();
-    Some(BrokenRule {
-        check,
-        violation,
-        chain: kept.records,
-        contents: kept.contents,
-        built_upon,
-        fault,
-        linked,
-    })
+    let Kept { records: chain, contents, .. } = kept;
+    Some(BrokenRule { check, violation: violation.clone(), chain, contents, built_upon, fault, linked })
 }
 
 /// The chain to the event in which a run broke off with a panic; none if it did not, or before any event.

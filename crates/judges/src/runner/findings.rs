@@ -1,7 +1,6 @@
 //! Runs for finding failures: each is judged and written down as a script.
 
-use super::evidence::evidence;
-use super::run::{Options, judge};
+use super::run::{Options, judge, report_with};
 use crate::fuzz::{Failure, Resolver, Trial};
 use crate::report::{Judges, Report};
 use squall_core::plan::Plan;
@@ -26,12 +25,9 @@ pub fn find(plan: &Plan) -> Finding {
 
 /// [`find`] with options.
 pub fn find_with(plan: &Plan, options: &Options) -> Finding {
-    let (mut judges, mut resolver) = (Judges::new(plan), Resolver::default());
-    let outcome = judge(plan, &mut judges, &mut [&mut resolver], options);
-    let evidence = evidence(plan, &judges, options);
-    let report = Report { evidence, ..Report::new(plan, &judges, outcome) };
-    let failure = Failure::of(&report);
-    Finding { report, failure, script: resolver.script(plan, plan.seed) }
+    let mut resolver = Resolver::default();
+    let report = report_with(plan, &mut [&mut resolver], options);
+    Finding { failure: Failure::of(&report), report, script: resolver.script(plan, plan.seed) }
 }
 
 /// Runs a plan with its seed up to its first violation, for [`Shrink`](crate::fuzz::Shrink). Only a run that fails is

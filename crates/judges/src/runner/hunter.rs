@@ -77,12 +77,8 @@ impl<'a> Hunt<'a> {
         mut take: impl FnMut(R) -> ControlFlow<()>,
     ) {
         if self.strategy == Strategy::Blind || count == 0 {
-            return in_order(
-                threads,
-                count,
-                |number| work(&mut self.hunter(), nth(number)),
-                |_, it| take(it),
-            );
+            let run = |number| work(&mut self.hunter(), nth(number));
+            return in_order(threads, count, run, |_, it| take(it));
         }
         let (skipped, nth, work) = (nth(0) % SERIES, &nth, &work);
         let first = |series: u64| series.saturating_mul(SERIES).saturating_sub(skipped).min(count);
@@ -93,10 +89,6 @@ impl<'a> Hunt<'a> {
         in_turns(threads, count.saturating_add(skipped).div_ceil(SERIES), 2 * SERIES as usize, series, take);
     }
 
-    fn options(&self) -> Options {
-        Options { software: self.software, ..Options::default() }
-    }
-
     fn coverage(&self, plan: &Plan) -> Option<Coverage> {
         self.has_coverage.then(|| Coverage::new(plan.cluster.nodes()))
     }
@@ -105,7 +97,7 @@ impl<'a> Hunt<'a> {
     fn run_whole(&self, plan: Plan, left_out: Vec<Unexpressed>) -> RandomRun {
         let (mut judges, mut coverage) = (Judges::new(&plan), self.coverage(&plan));
         let mut others = coverage.as_mut().map(|coverage| coverage as &mut dyn Observer);
-        let outcome = judge(&plan, &mut judges, others.as_mut_slice(), &self.options());
+        let outcome = judge(&plan, &mut judges, others.as_mut_slice(), &Options::over(self.software));
         RandomRun { report: Report::new(&plan, &judges, outcome), plan, left_out, coverage }
     }
 
@@ -126,12 +118,12 @@ impl<'a> Hunt<'a> {
             plan.expectations.retain(|it| !is_service(it));
         }
         let mut scout = Scout::new(&plan, self.coverage(&plan));
-        let ended = watch(&plan, plan.seed, &mut scout, &self.options());
+        let options = Options::over(self.software);
+        let ended = watch(&plan, plan.seed, &mut scout, &options);
         // Expectations about the end of the run can't be judged early. The scout has seen that the others hold.
         let cut = scout.has_recovered
             && plan.expectations.iter().any(|it| matches!(it, Expectation::LeaderWithin { .. }));
-        let report =
-            Report::new(&plan, &scout.judges, Outcome { cut, ..outcome(&plan, ended, &self.options()) });
+        let report = Report::new(&plan, &scout.judges, Outcome { cut, ..outcome(&plan, ended, &options) });
         learner.learn(choice, scout.situations, scout.faults, &report);
         if scout.judges.accuse() {
             return self.run_broken(plan, report.simulated, left_out);

@@ -2,7 +2,6 @@
 
 mod broken;
 mod determinism;
-mod evidence;
 mod explain;
 mod findings;
 mod hunter;
@@ -19,7 +18,6 @@ mod text;
 
 pub use broken::{BrokenRule, BrokenRules, broken_rules, chain_to_panic};
 pub use determinism::{ADVICE, Checkpoints, Difference, Window, compare, parse_checkpoints};
-pub use evidence::evidence;
 pub use explain::{Tried, remedy, without_cause};
 pub use findings::{Finding, attempt, attempt_with, fails, find, find_with, statable};
 pub use hunter::{Hunt, Hunter, RandomRun};
@@ -28,7 +26,8 @@ pub use pool::in_order;
 pub use progress::Progress;
 pub use reach::out_of_reach;
 pub use repeat::{is_repeated, repeat};
-pub use run::{Look, Options, excerpt, judge, look, report, simulate, trial, watch};
+pub(crate) use run::report_with;
+pub use run::{Look, Options, evidence, excerpt, judge, look, report, simulate, trial, watch};
 pub use squall_language::adapters::Own;
 pub use text::{FileError, Text, TextError, is_standard_input, open_text, read_text};
 #[doc(hidden)]

@@ -23,44 +23,45 @@ impl Progress {
 
     /// A bar for one run.
     pub fn of_run(name: &str) -> Self {
-        let bar = Self::bar(Self::STEPS, "{prefix:.30} {wide_bar} {percent:>3} % of simulated time{left}");
-        bar.set_prefix(name.to_owned());
-        Self::counting(bar, "parts of the simulated time")
+        let template = "{prefix:.30} {wide_bar} {percent:>3} % of simulated time{left}";
+        let progress = Self::new(Self::STEPS, "parts of the simulated time", template);
+        progress.bar.set_prefix(name.to_owned());
+        progress
     }
 
     /// A bar for this many runs.
     pub fn of_runs(count: u64) -> Self {
-        let bar = Self::bar(count, "{wide_bar} {human_pos} of {human_len} runs, {rate}{msg}{left}");
-        // Updates the remaining time between runs too.
-        bar.enable_steady_tick(std::time::Duration::from_millis(200));
-        Self::counting(bar, "runs")
+        Self::ticking(count, "runs", "{wide_bar} {human_pos} of {human_len} runs, {rate}{msg}{left}")
     }
 
     /// A bar for random runs. Without a `count` it shows no remaining time.
     pub fn of_seeds(count: Option<u64>) -> Self {
-        let bar = match count {
-            Some(count) => Self::bar(count, "{wide_bar} {human_pos} of {human_len} seeds, {rate}{msg}{left}"),
-            None => Self::bar(0, "{spinner} {human_pos} seeds, {rate}{msg}, for {elapsed}"),
+        let template = match count {
+            Some(_) => "{wide_bar} {human_pos} of {human_len} seeds, {rate}{msg}{left}",
+            None => "{spinner} {human_pos} seeds, {rate}{msg}, for {elapsed}",
         };
-        bar.enable_steady_tick(std::time::Duration::from_millis(200));
-        Self::counting(bar, "seeds")
+        Self::ticking(count.unwrap_or(0), "seeds", template)
     }
 
     /// A bar for the trials of a study.
     pub fn of_trials(count: u64) -> Self {
-        let bar = Self::bar(count, "{wide_bar} {human_pos} of {human_len} trials, {rate}{left}");
-        bar.enable_steady_tick(std::time::Duration::from_millis(200));
-        Self::counting(bar, "trials")
+        Self::ticking(count, "trials", "{wide_bar} {human_pos} of {human_len} trials, {rate}{left}")
     }
 
     /// A bar for scripts and hunts, of which some take long.
     pub fn of_hunts(count: u64) -> Self {
-        let bar = Self::bar(count, "{wide_bar} {human_pos} of {human_len} scripts and hunts, for {elapsed}");
-        bar.enable_steady_tick(std::time::Duration::from_millis(200));
-        Self::counting(bar, "scripts and hunts")
+        let template = "{wide_bar} {human_pos} of {human_len} scripts and hunts, for {elapsed}";
+        Self::ticking(count, "scripts and hunts", template)
     }
 
-    fn bar(steps: u64, template: &str) -> ProgressBar {
+    /// A bar that updates its times between steps too.
+    fn ticking(steps: u64, what: &'static str, template: &str) -> Self {
+        let progress = Self::new(steps, what, template);
+        progress.bar.enable_steady_tick(std::time::Duration::from_millis(200));
+        progress
+    }
+
+    fn new(steps: u64, what: &'static str, template: &str) -> Self {
         let bar = ProgressBar::with_draw_target((steps > 0).then_some(steps), ProgressDrawTarget::stderr());
         let style = ProgressStyle::with_template(template);
         let style = style.unwrap_or_else(|_| ProgressStyle::default_bar());
@@ -74,10 +75,6 @@ impl Progress {
             }
         };
         bar.set_style(style.with_key("rate", rate).with_key("left", left));
-        bar
-    }
-
-    fn counting(bar: ProgressBar, what: &'static str) -> Self {
         Self { bar, what, printed: AtomicU64::new(0) }
     }
 

@@ -6,7 +6,7 @@ use crate::fuzz::Failure;
 use crate::report::{Judges, Report, RunVerdict};
 use squall_core::plan::{Implementation, Plan};
 use squall_core::trace::{Observer, Record};
-use std::sync::mpsc::{Receiver, SyncSender, sync_channel};
+use std::sync::mpsc::{SyncSender, sync_channel};
 
 /// Runs that pass are repeated if their seed is a multiple of this, or if they are the first of a call.
 const EVERY: u64 = 32;
@@ -14,7 +14,7 @@ const EVERY: u64 = 32;
 /// Runs that pass are repeated only up to this number of events, to limit the cost of long ones.
 const MOST_EVENTS: u64 = 1_000_000;
 
-/// Number of records that are compared at a time.
+/// Number of records that are handed over at a time.
 const BATCH: usize = 1_000;
 
 /// Whether a run that passes is repeated. `number` is its place among the runs of a call.
@@ -63,7 +63,7 @@ fn is_deterministic(plan: &Plan, options: &Options) -> bool {
 /// The first difference of two new runs within `most` records; `None` if there is none.
 fn first_difference(plan: &Plan, most: u64, options: &(dyn Fn() -> Options + Sync)) -> Option<Difference> {
     std::thread::scope(|scope| {
-        let [ours, theirs] = [(); 2].map(|()| {
+        let [mut ours, mut theirs] = [(); 2].map(|()| {
             let (out, records) = sync_channel(1);
             scope.spawn(move || {
                 let mut handed = Handed { out: Some(out), records: Vec::new() };
@@ -71,34 +71,16 @@ fn first_difference(plan: &Plan, most: u64, options: &(dyn Fn() -> Options + Syn
                 let _ = watch(plan, plan.seed, &mut handed, &options());
                 handed.hand_over();
             });
-            records
+            records.into_iter().flatten()
         });
-        let (ours, theirs) = compare(&ours, &theirs, most)?;
+        // A run that has ended has `None`.
+        let pairs = (0..most).map(|_| (ours.next(), theirs.next()));
+        let (ours, theirs) =
+            pairs.take_while(|pair| *pair != (None, None)).find(|(one, other)| one != other)?;
         let software = options().software;
         let line = |record: Record| record.line(&|kind| super::kind_name_in(software, kind).to_owned());
         Some(Difference { ours: ours.map(line), theirs: theirs.map(line) })
     })
-}
-
-/// The first records that differ within `most` records. A run that had ended has `None`.
-fn compare(
-    ours: &Receiver<Vec<Record>>,
-    theirs: &Receiver<Vec<Record>>,
-    most: u64,
-) -> Option<(Option<Record>, Option<Record>)> {
-    let mut compared = 0;
-    while compared < most {
-        let [ours, theirs] = [ours, theirs].map(|records| records.recv().unwrap_or_default());
-        let longest = ours.len().max(theirs.len());
-        if let Some(at) = (0..longest).find(|at| ours.get(*at) != theirs.get(*at)) {
-            return Some((ours.get(at).copied(), theirs.get(at).copied()));
-        }
-        if longest < BATCH {
-            break;
-        }
-        compared += longest as u64;
-    }
-    None
 }
 
 /// Sends records to another thread in batches, until that stops receiving.

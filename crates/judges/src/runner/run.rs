@@ -1,10 +1,9 @@
 //! Makes one run.
 
 use super::determinism::Checkpoints;
-use super::evidence::evidence;
 use super::panics::{Panicked, contain};
 use super::progress::Progress;
-use crate::report::{FaultSpan, Judges, Livelock, Outcome, Report};
+use crate::report::{Evidence, FaultSpan, Judges, LastRecords, Livelock, Outcome, Report};
 use crate::study::{Trial, Watch};
 use squall_core::plan::{Cell, Plan};
 use squall_core::replica::Software;
@@ -28,6 +27,11 @@ pub struct Options {
 }
 
 impl Options {
+    /// The default options, with this software if any is given.
+    pub(crate) fn over(software: Option<Own>) -> Self {
+        Self { software, ..Self::default() }
+    }
+
     /// Options for repeating the run without showing progress.
     pub(super) fn again(&self) -> Self {
         Self { progress: None, disturbance: self.disturbance, until: self.until, software: self.software }
@@ -121,11 +125,23 @@ pub(super) fn outcome(plan: &Plan, ended: Result<End, Panicked>, options: &Optio
 
 /// Runs a plan and returns its report.
 pub fn report(plan: &Plan) -> Report {
+    report_with(plan, &mut [], &Options::default())
+}
+
+/// [`report`] with other observers and options.
+pub(crate) fn report_with(plan: &Plan, others: &mut [&mut dyn Observer], options: &Options) -> Report {
     let mut judges = Judges::new(plan);
-    let options = Options::default();
-    let outcome = judge(plan, &mut judges, &mut [], &options);
-    let evidence = evidence(plan, &judges, &options);
-    Report { evidence, ..Report::new(plan, &judges, outcome) }
+    let outcome = judge(plan, &mut judges, others, options);
+    Report { evidence: evidence(plan, &judges, options), ..Report::new(plan, &judges, outcome) }
+}
+
+/// The last records before the first violation that these judges saw in a run with these options; none if they saw
+/// none. The run is made once more, up to there.
+pub fn evidence(plan: &Plan, judges: &Judges, options: &Options) -> Option<Evidence> {
+    let mut kept = LastRecords::up_to(judges.first_violation()?);
+    // Where the world panics, the records up to there are what counts.
+    let _ = watch(plan, plan.seed, &mut kept, &options.again());
+    kept.into_evidence()
 }
 
 /// The judges and other observers.
