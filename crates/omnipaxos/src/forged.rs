@@ -6,7 +6,7 @@ use super::entry::Record;
 use super::inbox::Receipt;
 use super::links::Mark;
 use super::parts::Part;
-use super::wire::{encode_head, encode_message, kind_of};
+use super::wire::{encode_head, encode_message};
 use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::messages::Message;
 use omnipaxos::messages::ballot_leader_election::{
@@ -16,7 +16,6 @@ use omnipaxos::messages::sequence_paxos::{
     AcceptDecide, Accepted, Decide, NotAccepted, PaxosMessage, PaxosMsg, Prepare, PrepareReq, Promise,
 };
 use omnipaxos::util::SequenceNumber;
-use squall_core::ids::Term;
 use squall_core::replica::Status;
 use squall_core::rng::{Expansion, below};
 use squall_core::time::LocalTime;
@@ -68,7 +67,6 @@ pub(super) fn forge(overheard: Status, words: &mut Expansion, payload: &mut Vec<
         at: LocalTime::ZERO,
         receipt: Receipt::default(),
     };
-    encode_head(&mark, Part::WHOLE, Term(overheard.term.0), payload);
-    encode_message(&message, payload);
-    kind_of(&message).expect("one of those that are sent")
+    encode_head(&mark, Part::WHOLE, overheard.term, payload);
+    encode_message(&message, payload).expect("one of those that are sent")
 }

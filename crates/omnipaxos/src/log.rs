@@ -4,7 +4,7 @@ use super::ballots;
 use super::entry::Record;
 use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::storage::{NoSnapshot, StopSign, Storage, StorageOp, StorageResult};
-use squall_core::ids::{Index, NodeId, Term, WriteId};
+use squall_core::ids::{Index, Term, WriteId};
 use squall_core::replica::{Effect, Effects, HardState, Recovered, Unrecoverable, Write};
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -231,9 +231,4 @@ impl Storage<Record> for Store {
     fn get_snapshot(&self) -> StorageResult<Option<NoSnapshot>> {
         Ok(None)
     }
-}
-
-/// Whether this is a ballot of this node.
-pub(super) fn belongs_to(ballot: &Ballot, node: NodeId) -> bool {
-    ballot.pid == u64::from(node.0)
 }

@@ -4,7 +4,7 @@ use super::ballots;
 use super::entry::Record;
 use super::inbox::Turn;
 use super::links::{Arrival, Link, Mark};
-use super::log::{Log, Store, belongs_to};
+use super::log::{Log, Store};
 use super::outbox::Frame;
 use super::parts::{self, Part};
 use super::rounds::{self, Ticks};
@@ -167,7 +167,6 @@ impl Node {
             Arrival::NewSession => self.omni.reconnected(u64::from(from.0)),
             Arrival::Restarted => return self.omni.reconnected(u64::from(from.0)),
         }
-        let link = &mut self.links[from.slot()];
         if mark.number == 0 {
             return self.hand_on(from, kind, payload, out);
         }
@@ -268,32 +267,24 @@ impl Node {
 
     /// Queues a message for its link.
     fn queue(&mut self, message: &Message<Record>, after: Option<WriteId>, term: Term) {
-        let Some(kind) = wire::kind_of(message) else {
+        let mut bytes = Vec::new();
+        let Some(kind) = wire::encode_message(message, &mut bytes) else {
             // Another server leads, and the crate forwards the waiting entry to it.
             self.has_no_op = false;
             return;
         };
-        let Some(to) = u32::try_from(message.get_receiver()).ok().map(NodeId) else { return };
-        if !self.peers.contains(&to) {
-            return;
-        }
+        let receiver = message.get_receiver();
+        let Some(to) = self.peers.iter().find(|peer| u64::from(peer.0) == receiver) else { return };
         let link = &mut self.links[to.slot()];
-        let mut bytes = Vec::new();
-        wire::encode_message(message, &mut bytes);
+        let frame = |part, message| Frame { kind, part, term, message, after };
         if matches!(message, Message::BLE(_)) {
-            return link.heartbeats.push(Frame {
-                kind,
-                part: Part::WHOLE,
-                term,
-                message: bytes.into(),
-                after,
-            });
+            return link.heartbeats.push(frame(Part::WHOLE, bytes.into()));
         }
         if wire::is_repeated(kind) && link.is_repetition(kind, &bytes) {
             return;
         }
         for (part, bytes) in parts::cut(&bytes) {
-            link.outbox.keep(Frame { kind, part, term, message: bytes.into(), after });
+            link.outbox.keep(frame(part, bytes.into()));
         }
     }
 
@@ -333,7 +324,7 @@ impl Node {
     /// Whether it waits for promises for its own ballot.
     fn is_preparing(&self) -> bool {
         let promise = self.omni.get_promise();
-        belongs_to(&promise, self.id) && Some(promise) != self.recovered && !self.has_majority()
+        promise.pid == u64::from(self.id.0) && Some(promise) != self.recovered && !self.has_majority()
     }
 
     /// Whether a majority has promised its ballot.

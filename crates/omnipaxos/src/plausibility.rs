@@ -3,9 +3,8 @@
 use super::ballots;
 use super::entry::Record;
 use super::parts::Part;
-use super::wire::{ACKNOWLEDGEMENT, HEAD, decode, head};
+use super::wire::{ACKNOWLEDGEMENT, HEAD, all_ballots, decode, head};
 use omnipaxos::messages::Message;
-use omnipaxos::messages::ballot_leader_election::HeartbeatMsg;
 use omnipaxos::messages::sequence_paxos::PaxosMsg;
 use omnipaxos::util::LogSync;
 use squall_core::ids::{NodeId, Term};
@@ -27,35 +26,13 @@ pub(super) fn examine(kind: u8, payload: &[u8], status: &Status) -> Result<(), F
     }
     // Sender and receiver make no difference here.
     let message = decode(kind, &payload[HEAD..], NodeId(1), NodeId(2)).ok_or(Flaw::Undecodable)?;
-    if named_terms(&message).into_iter().chain([term]).any(|term| term > furthest) {
+    if term > furthest || !all_ballots(&message, |ballot| ballots::term(ballot) <= furthest) {
         return Err(Flaw::TermJump);
     }
     match message {
         Message::BLE(_) => Ok(()),
         Message::SequencePaxos(message) => examine_message(&message.msg, status),
     }
-}
-
-/// The terms of the ballots that a message names.
-fn named_terms(message: &Message<Record>) -> [Term; 2] {
-    let (one, other) = match message {
-        Message::BLE(message) => match &message.msg {
-            HeartbeatMsg::Request(_) => return [Term::ZERO; 2],
-            HeartbeatMsg::Reply(reply) => (reply.ballot, reply.leader),
-        },
-        Message::SequencePaxos(message) => match &message.msg {
-            PaxosMsg::PrepareReq(it) => (it.n, it.n),
-            PaxosMsg::Prepare(it) => (it.n, it.n_accepted),
-            PaxosMsg::Promise(it) => (it.n, it.n_accepted),
-            PaxosMsg::AcceptSync(it) => (it.n, it.n),
-            PaxosMsg::AcceptDecide(it) => (it.n, it.n),
-            PaxosMsg::Accepted(it) => (it.n, it.n),
-            PaxosMsg::NotAccepted(it) => (it.n, it.n),
-            PaxosMsg::Decide(it) => (it.n, it.n),
-            _ => return [Term::ZERO; 2],
-        },
-    };
-    [ballots::term(&one), ballots::term(&other)]
 }
 
 fn examine_message(message: &PaxosMsg<Record>, status: &Status) -> Result<(), Flaw> {
@@ -96,6 +73,5 @@ fn examine_sync(sync: &LogSync<Record>, most: Term, status: &Status) -> Result<(
 }
 
 fn examine_entries(entries: &[Record], most: Term) -> Result<(), Flaw> {
-    let terms: Vec<Term> = entries.iter().map(Record::term).chain([most]).collect();
-    if terms.is_sorted() { Ok(()) } else { Err(Flaw::Entries) }
+    if entries.iter().map(Record::term).chain([most]).is_sorted() { Ok(()) } else { Err(Flaw::Entries) }
 }

@@ -14,7 +14,6 @@ use omnipaxos::ballot_leader_election::Ballot;
 use omnipaxos::messages::Message;
 use omnipaxos::messages::ballot_leader_election::{BLEMessage, HeartbeatMsg};
 use omnipaxos::messages::sequence_paxos::{PaxosMessage, PaxosMsg};
-use omnipaxos::util::LogSync;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use squall_core::ids::{NodeId, Term};
@@ -61,53 +60,33 @@ pub(super) const fn name(kind: u8) -> &'static str {
     }
 }
 
-/// The kind of a message; `None` for those that are never sent here.
-pub(super) const fn kind_of(message: &Message<Record>) -> Option<u8> {
+/// Whether the crate repeats messages of this kind until they are answered.
+pub(super) const fn is_repeated(kind: u8) -> bool {
+    matches!(kind, PREPARE_REQUEST | PREPARE | PROMISE)
+}
+
+/// Appends a message without a head. Returns its kind; `None` for those that are never sent here.
+pub(super) fn encode_message(message: &Message<Record>, buffer: &mut Vec<u8>) -> Option<u8> {
     Some(match message {
-        Message::BLE(BLEMessage { msg: HeartbeatMsg::Request(_), .. }) => HEARTBEAT_REQUEST,
-        Message::BLE(BLEMessage { msg: HeartbeatMsg::Reply(_), .. }) => HEARTBEAT_REPLY,
+        Message::BLE(BLEMessage { msg, .. }) => match msg {
+            HeartbeatMsg::Request(msg) => encode(HEARTBEAT_REQUEST, msg, buffer),
+            HeartbeatMsg::Reply(msg) => encode(HEARTBEAT_REPLY, msg, buffer),
+        },
         Message::SequencePaxos(PaxosMessage { msg, .. }) => match msg {
-            PaxosMsg::PrepareReq(_) => PREPARE_REQUEST,
-            PaxosMsg::Prepare(_) => PREPARE,
-            PaxosMsg::Promise(_) => PROMISE,
-            PaxosMsg::AcceptSync(_) => ACCEPT_SYNC,
-            PaxosMsg::AcceptDecide(_) => ACCEPT_DECIDE,
-            PaxosMsg::Accepted(_) => ACCEPTED,
-            PaxosMsg::NotAccepted(_) => NOT_ACCEPTED,
-            PaxosMsg::Decide(_) => DECIDE,
+            PaxosMsg::PrepareReq(msg) => encode(PREPARE_REQUEST, msg, buffer),
+            PaxosMsg::Prepare(msg) => encode(PREPARE, msg, buffer),
+            PaxosMsg::Promise(msg) => encode(PROMISE, msg, buffer),
+            PaxosMsg::AcceptSync(msg) => encode(ACCEPT_SYNC, msg, buffer),
+            PaxosMsg::AcceptDecide(msg) => encode(ACCEPT_DECIDE, msg, buffer),
+            PaxosMsg::Accepted(msg) => encode(ACCEPTED, msg, buffer),
+            PaxosMsg::NotAccepted(msg) => encode(NOT_ACCEPTED, msg, buffer),
+            PaxosMsg::Decide(msg) => encode(DECIDE, msg, buffer),
             PaxosMsg::ProposalForward(_)
             | PaxosMsg::Compaction(_)
             | PaxosMsg::AcceptStopSign(_)
             | PaxosMsg::ForwardStopSign(_) => return None,
         },
     })
-}
-
-/// Whether the crate repeats messages of this kind until they are answered.
-pub(super) const fn is_repeated(kind: u8) -> bool {
-    matches!(kind, PREPARE_REQUEST | PREPARE | PROMISE)
-}
-
-/// Appends a message without a head.
-pub(super) fn encode_message(message: &Message<Record>, buffer: &mut Vec<u8>) {
-    match message {
-        Message::BLE(BLEMessage { msg: HeartbeatMsg::Request(msg), .. }) => encode(msg, buffer),
-        Message::BLE(BLEMessage { msg: HeartbeatMsg::Reply(msg), .. }) => encode(msg, buffer),
-        Message::SequencePaxos(PaxosMessage { msg, .. }) => match msg {
-            PaxosMsg::PrepareReq(msg) => encode(msg, buffer),
-            PaxosMsg::Prepare(msg) => encode(msg, buffer),
-            PaxosMsg::Promise(msg) => encode(msg, buffer),
-            PaxosMsg::AcceptSync(msg) => encode(msg, buffer),
-            PaxosMsg::AcceptDecide(msg) => encode(msg, buffer),
-            PaxosMsg::Accepted(msg) => encode(msg, buffer),
-            PaxosMsg::NotAccepted(msg) => encode(msg, buffer),
-            PaxosMsg::Decide(msg) => encode(msg, buffer),
-            PaxosMsg::ProposalForward(_)
-            | PaxosMsg::Compaction(_)
-            | PaxosMsg::AcceptStopSign(_)
-            | PaxosMsg::ForwardStopSign(_) => {}
-        },
-    }
 }
 
 /// Appends the head of a frame of a server that has promised the ballot of this term. A frame without a message has
@@ -125,9 +104,11 @@ pub(super) fn encode_head(mark: &Mark, part: Part, term: Term, buffer: &mut Vec<
     buffer[start..start + 4].copy_from_slice(&check.to_le_bytes());
 }
 
-fn encode(message: &impl Serialize, buffer: &mut Vec<u8>) {
+/// Appends a message of this kind, and returns the kind.
+fn encode(kind: u8, message: &impl Serialize, buffer: &mut Vec<u8>) -> u8 {
     let bytes = std::mem::take(buffer);
     *buffer = postcard::to_extend(message, bytes).expect("a message can be written to memory");
+    kind
 }
 
 /// Decodes the session data, the part and the sender's term.
@@ -176,28 +157,33 @@ fn decode_postcard<T: DeserializeOwned>(bytes: &[u8]) -> Option<T> {
 
 /// Whether its ballots are possible here, and it contains neither a snapshot nor a stop sign.
 fn is_of_this_cluster(message: &Message<Record>) -> bool {
-    let are_sound = |all: &[&Ballot]| all.iter().all(|ballot| ballots::is_sound(ballot));
-    let is_plain = |sync: &LogSync<Record>| sync.decided_snapshot.is_none() && sync.stopsign.is_none();
+    let sync = match message {
+        Message::SequencePaxos(PaxosMessage { msg: PaxosMsg::Promise(it), .. }) => it.log_sync.as_ref(),
+        Message::SequencePaxos(PaxosMessage { msg: PaxosMsg::AcceptSync(it), .. }) => Some(&it.log_sync),
+        _ => None,
+    };
+    all_ballots(message, ballots::is_sound)
+        && sync.is_none_or(|sync| sync.decided_snapshot.is_none() && sync.stopsign.is_none())
+}
+
+/// Whether all ballots that a message names pass a test.
+pub(super) fn all_ballots(message: &Message<Record>, passes: impl Fn(&Ballot) -> bool) -> bool {
     match message {
-        Message::BLE(BLEMessage { msg: HeartbeatMsg::Request(_), .. }) => true,
-        Message::BLE(BLEMessage { msg: HeartbeatMsg::Reply(msg), .. }) => {
-            are_sound(&[&msg.ballot, &msg.leader])
-        }
+        Message::BLE(BLEMessage { msg, .. }) => match msg {
+            HeartbeatMsg::Request(_) => true,
+            HeartbeatMsg::Reply(it) => passes(&it.ballot) && passes(&it.leader),
+        },
         Message::SequencePaxos(PaxosMessage { msg, .. }) => match msg {
-            PaxosMsg::PrepareReq(msg) => are_sound(&[&msg.n]),
-            PaxosMsg::Prepare(msg) => are_sound(&[&msg.n, &msg.n_accepted]),
-            PaxosMsg::Promise(msg) => {
-                are_sound(&[&msg.n, &msg.n_accepted]) && msg.log_sync.as_ref().is_none_or(is_plain)
-            }
-            PaxosMsg::AcceptSync(msg) => are_sound(&[&msg.n]) && is_plain(&msg.log_sync),
-            PaxosMsg::AcceptDecide(msg) => are_sound(&[&msg.n]),
-            PaxosMsg::Accepted(msg) => are_sound(&[&msg.n]),
-            PaxosMsg::NotAccepted(msg) => are_sound(&[&msg.n]),
-            PaxosMsg::Decide(msg) => are_sound(&[&msg.n]),
-            PaxosMsg::ProposalForward(_)
-            | PaxosMsg::Compaction(_)
-            | PaxosMsg::AcceptStopSign(_)
-            | PaxosMsg::ForwardStopSign(_) => false,
+            PaxosMsg::PrepareReq(it) => passes(&it.n),
+            PaxosMsg::Prepare(it) => passes(&it.n) && passes(&it.n_accepted),
+            PaxosMsg::Promise(it) => passes(&it.n) && passes(&it.n_accepted),
+            PaxosMsg::AcceptSync(it) => passes(&it.n),
+            PaxosMsg::AcceptDecide(it) => passes(&it.n),
+            PaxosMsg::Accepted(it) => passes(&it.n),
+            PaxosMsg::NotAccepted(it) => passes(&it.n),
+            PaxosMsg::Decide(it) => passes(&it.n),
+            // The others are never decoded.
+            _ => true,
         },
     }
 }
