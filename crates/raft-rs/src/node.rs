@@ -6,7 +6,7 @@ use super::snapshots::Snapshots;
 use super::store::{Store, wire};
 use super::ticks::{Ticks, Timing};
 use super::votes;
-use super::wire::{HEAD, decode, encode, kind_of};
+use super::wire::{HEAD, decode, encode, head, kind_of};
 use raft::eraftpb::{Entry, Message, MessageType};
 use raft::{Config, RawNode, ReadOnlyOption, StateRole};
 use squall_core::ids::{Index, NodeId, RequestId, Term, WriteId};
@@ -30,7 +30,7 @@ const USUAL_INFLIGHT: usize = 256;
 /// - `unflushed` has the numbers of the crate's `Ready`s that are not durable, in order.
 pub(super) struct Node {
     id: NodeId,
-    pub(super) raw: RawNode<Store>,
+    raw: RawNode<Store>,
     timing: Timing,
     ticks: Ticks,
     stream: Stream,
@@ -51,7 +51,7 @@ pub(super) struct Node {
     installing: Option<WriteId>,
     incoming: Incoming,
     chunk: NonZeroU32,
-    pub(super) snapshots: Snapshots,
+    snapshots: Snapshots,
     reads: Reads,
     /// The successor, while a leadership transfer is under way.
     transfer: Option<NodeId>,
@@ -68,6 +68,9 @@ impl Replica for Node {
         }
         match input {
             Input::Wake => self.wake(now),
+            Input::Receive { from, kind, payload } if kind == kind_of(MessageType::MsgSnapshot) => {
+                self.receive_chunk(from, kind, payload, out);
+            }
             Input::Receive { from, kind, payload } => self.receive(from, kind, payload, out),
             Input::Persisted(write) => self.persisted(write, out),
             Input::Propose { request, command } => self.propose(request, command, out),
@@ -145,16 +148,6 @@ impl Node {
     }
 
     fn receive(&mut self, from: NodeId, kind: u8, payload: &[u8], out: &mut Effects) {
-        let complete = if kind == kind_of(MessageType::MsgSnapshot) {
-            self.complete_snapshot(from, payload)
-        } else {
-            None
-        };
-        let payload = match &complete {
-            Some(complete) => complete,
-            None if kind == kind_of(MessageType::MsgSnapshot) => return,
-            None => payload,
-        };
         if from == self.id {
             return;
         }
@@ -167,13 +160,15 @@ impl Node {
         let _ = self.raw.step(message);
     }
 
-    /// The payload of a snapshot whose last chunk has arrived.
+    /// Takes a chunk of a snapshot, and the whole snapshot if that was the last one missing.
     #[cold]
-    fn complete_snapshot(&mut self, from: NodeId, payload: &[u8]) -> Option<Vec<u8>> {
-        let (head, bytes) = payload.split_first_chunk::<HEAD>()?;
-        let term = u64::from_le_bytes(*head.first_chunk()?);
-        let complete = self.incoming.take(from, term, &Chunk::decode(bytes)?)?;
-        Some([&head[..], &complete[..]].concat())
+    fn receive_chunk(&mut self, from: NodeId, kind: u8, payload: &[u8], out: &mut Effects) {
+        if let Some((term, _)) = head(payload)
+            && let Some(chunk) = Chunk::decode(&payload[HEAD..])
+            && let Some(complete) = self.incoming.take(from, term, &chunk)
+        {
+            self.receive(from, kind, &[&payload[..HEAD], &complete].concat(), out);
+        }
     }
 
     /// All writes up to this one are durable.
@@ -363,17 +358,18 @@ impl Node {
         messages.sort_by_key(|message| message.to);
         for message in &mut messages {
             let Some(to) = node_of(message.to) else { continue };
-            match message.get_msg_type() {
-                MessageType::MsgSnapshot => self.send_snapshot(to, message, after, now, out),
-                message_type => {
-                    if message_type == MessageType::MsgTimeoutNow {
-                        out.push(Effect::Transfer { to, step: TransferStep::Asked });
-                    }
-                    let kind = kind_of(message_type);
-                    let payload = self.encode_shared(kind, message, out);
-                    out.push(Effect::Send { to, kind, payload, after });
-                }
+            let message_type = message.get_msg_type();
+            if message_type == MessageType::MsgSnapshot {
+                self.send_snapshot(to, message, after, out);
+                self.snapshots.record_sending(to, now);
+                continue;
             }
+            if message_type == MessageType::MsgTimeoutNow {
+                out.push(Effect::Transfer { to, step: TransferStep::Asked });
+            }
+            let kind = kind_of(message_type);
+            let payload = self.encode_shared(kind, message, out);
+            out.push(Effect::Send { to, kind, payload, after });
         }
     }
 
@@ -387,14 +383,7 @@ impl Node {
     }
 
     #[cold]
-    fn send_snapshot(
-        &mut self,
-        to: NodeId,
-        message: &mut Message,
-        after: Option<WriteId>,
-        now: LocalTime,
-        out: &mut Effects,
-    ) {
+    fn send_snapshot(&self, to: NodeId, message: &mut Message, after: Option<WriteId>, out: &mut Effects) {
         let index = message.get_snapshot().get_metadata().index;
         let mut complete = Vec::new();
         encode(message, self.raw.raft.term, &mut complete);
@@ -407,7 +396,6 @@ impl Node {
             let kind = kind_of(MessageType::MsgSnapshot);
             out.push(Effect::Send { to, kind, payload, after });
         }
-        self.snapshots.record_sending(to, now);
     }
 
     /// Replaces the crate's election timeout by one from the replica's stream.

@@ -2,7 +2,7 @@
 
 use super::chunks::Chunk;
 use super::wire::{HEAD, decode, type_of};
-use raft::eraftpb::{Message, MessageType};
+use raft::eraftpb::MessageType;
 use squall_core::ids::NodeId;
 use squall_core::replica::{Flaw, Status};
 
@@ -17,11 +17,6 @@ pub(super) fn examine(kind: u8, payload: &[u8], status: &Status) -> Result<(), F
     }
     // Sender and receiver make no difference here.
     let message = decode(kind, payload, NodeId(1), NodeId(2)).ok_or(Flaw::Undecodable)?;
-    examine_message(&message, status)
-}
-
-/// The first flaw of a message.
-pub(super) fn examine_message(message: &Message, status: &Status) -> Result<(), Flaw> {
     if message.term > status.term.0.saturating_add(FURTHEST) {
         return Err(Flaw::TermJump);
     }

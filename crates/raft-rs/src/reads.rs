@@ -57,9 +57,7 @@ impl Reads {
             out.push(Effect::ReadRound { round: self.rounds, reads: 1 });
         }
         self.pending.push_back((request, now, right));
-        let mut context = self.asker.to_vec();
-        context.extend_from_slice(&request.0.to_le_bytes());
-        node.read_index(context);
+        node.read_index([&self.asker[..], &request.0.to_le_bytes()].concat());
     }
 
     /// Serves the reads that the crate has answered.
@@ -80,11 +78,8 @@ impl Reads {
     /// Refuses reads that have waited for too long, or all of them.
     #[inline]
     pub(super) fn give_up(&mut self, all: bool, leader: Option<NodeId>, now: LocalTime, out: &mut Effects) {
-        while let Some((request, since, _)) = self.pending.front().copied() {
-            if !all && now.since(since) < self.patience {
-                break;
-            }
-            self.pending.pop_front();
+        let is_over = |(_, since, _): &mut (_, LocalTime, _)| all || now.since(*since) >= self.patience;
+        while let Some((request, ..)) = self.pending.pop_front_if(is_over) {
             out.push(Effect::Refuse { request, reason: Refusal::NotLeader { hint: leader } });
         }
     }

@@ -3,7 +3,7 @@
 use protobuf::Message as _;
 use raft::eraftpb::{ConfState, Entry, EntryType, HardState, Snapshot};
 use raft::{GetEntriesContext, RaftState, Result, Storage, StorageError};
-use squall_core::ids::Term;
+use squall_core::ids::{NodeSet, Term};
 use squall_core::replica::{Entries, Entry as WireEntry, EntryKind, Members, Recovered, Unrecoverable};
 use std::collections::VecDeque;
 
@@ -35,7 +35,8 @@ impl Store {
         }
         let base = (recovered.base.index.0, recovered.base.term.0);
         let entries = Entries::new(&recovered.entries).zip(base.0 + 1..).map(|(it, index)| read(&it, index));
-        let conf_state = conf_state(members);
+        let ids = |set: NodeSet| set.iter().map(|node| u64::from(node.0)).collect();
+        let (voters, learners) = (ids(members.voters), ids(members.learners));
         let mut store = Self {
             hard_state: HardState {
                 term: recovered.hard_state.term.0,
@@ -45,9 +46,9 @@ impl Store {
             base,
             entries: entries.collect(),
             snapshot: None,
-            conf_state,
+            conf_state: ConfState { voters, learners, ..ConfState::default() },
         };
-        if store.last_term() > store.hard_state.term {
+        if store.entries.back().map_or(base.1, |entry| entry.term) > store.hard_state.term {
             return wrong("the log holds an entry of a term that the hard state has not reached");
         }
         if let Some(snapshot) = &recovered.snapshot {
@@ -82,15 +83,16 @@ impl Store {
         self.base.0 + self.entries.len() as u64
     }
 
-    fn last_term(&self) -> u64 {
-        self.entries.back().map_or(self.base.1, |entry| entry.term)
+    /// The position in `entries` of an index after the base.
+    fn place(&self, index: u64) -> usize {
+        (index - self.base.0 - 1) as usize
     }
 
     /// Removes the entry at this index and all after it. Returns whether there were any.
     pub(super) fn truncate_from(&mut self, index: u64) -> bool {
         let is_there = index <= self.last();
         if is_there {
-            self.entries.truncate((index - self.base.0 - 1) as usize);
+            self.entries.truncate(self.place(index));
         }
         is_there
     }
@@ -122,8 +124,7 @@ impl Store {
     pub(super) fn last_to_cut(&self, before: u64, bytes: usize) -> Option<u64> {
         let mut kept = 0;
         for index in (self.base.0 + 1..=before).rev() {
-            let place = (index - self.base.0 - 1) as usize;
-            kept += wire(&self.entries[place]).wire_len();
+            kept += wire(&self.entries[self.place(index)]).wire_len();
             if kept > bytes {
                 return Some(index);
             }
@@ -158,10 +159,9 @@ impl Storage for Store {
         if high > self.last() + 1 {
             return Err(StorageError::Unavailable.into());
         }
-        let place = |index: u64| (index - self.base.0 - 1) as usize;
         let most = max_size.into().unwrap_or(raft::NO_LIMIT);
         let (mut entries, mut bytes) = (Vec::new(), 0);
-        for entry in self.entries.range(place(low)..place(high)) {
+        for entry in self.entries.range(self.place(low)..self.place(high)) {
             bytes += u64::from(entry.compute_size());
             // One entry always fits. Not copying more matters for long logs.
             if bytes > most && !entries.is_empty() {
@@ -186,18 +186,9 @@ impl Storage for Store {
     }
 
     fn snapshot(&self, request_index: u64, _: u64) -> Result<Snapshot> {
-        let fits = |snapshot: &&Snapshot| snapshot.get_metadata().index >= request_index;
-        self.snapshot
-            .as_ref()
-            .filter(fits)
-            .cloned()
-            .ok_or(StorageError::SnapshotTemporarilyUnavailable.into())
+        let latest = self.snapshot.as_ref().filter(|it| it.get_metadata().index >= request_index);
+        latest.cloned().ok_or(StorageError::SnapshotTemporarilyUnavailable.into())
     }
-}
-
-fn conf_state(members: &Members) -> ConfState {
-    let ids = |set: squall_core::ids::NodeSet| set.iter().map(|node| u64::from(node.0)).collect();
-    ConfState { voters: ids(members.voters), learners: ids(members.learners), ..ConfState::default() }
 }
 
 /// Converts an entry to the crate's type. There, an entry without data is a no-op.

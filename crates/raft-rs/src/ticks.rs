@@ -123,7 +123,7 @@ impl Ticks {
     pub(super) fn deadline<S: Storage>(&mut self, now: LocalTime, node: &RawNode<S>) -> Option<LocalTime> {
         let ticks_left = ticks_left(node)?;
         if ticks_left > 1 && self.is_behind(now) {
-            self.given = self.given.max(self.ended(now));
+            self.skip(now);
         }
         Some(self.end(self.given.saturating_add(ticks_left)))
     }

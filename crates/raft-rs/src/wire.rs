@@ -63,10 +63,8 @@ const fn has_separate_term(message_type: MessageType) -> bool {
 pub(super) fn encode(message: &mut Message, own: u64, buffer: &mut Vec<u8>) {
     let message_type = message.get_msg_type();
     let term = if has_separate_term(message_type) { own } else { message.term };
-    let flags =
-        if message.reject { REJECT } else { 0 } | if message.entries.is_empty() { 0 } else { ENTRIES };
     buffer.extend_from_slice(&term.to_le_bytes());
-    buffer.push(flags);
+    buffer.push(flags_of(message));
     (message.to, message.from) = (0, 0);
     message.set_msg_type(MessageType::default());
     if !has_separate_term(message_type) {
@@ -75,8 +73,12 @@ pub(super) fn encode(message: &mut Message, own: u64, buffer: &mut Vec<u8>) {
     message.write_to_vec(buffer).expect("a message can be written to memory");
 }
 
+fn flags_of(message: &Message) -> u8 {
+    (REJECT * u8::from(message.reject)) | (ENTRIES * u8::from(!message.entries.is_empty()))
+}
+
 /// The term and the flags in the head.
-fn head(payload: &[u8]) -> Option<(u64, u8)> {
+pub(super) fn head(payload: &[u8]) -> Option<(u64, u8)> {
     let (head, _) = payload.split_first_chunk::<HEAD>()?;
     Some((u64::from_le_bytes(*head.first_chunk()?), head[HEAD - 1]))
 }
@@ -87,11 +89,9 @@ pub(super) fn decode(kind: u8, payload: &[u8], from: NodeId, to: NodeId) -> Opti
     let (term, flags) = head(payload)?;
     let mut message = Message::default();
     message.merge_from_bytes(&payload[HEAD..]).ok()?;
-    let expected_flags =
-        if message.reject { REJECT } else { 0 } | if message.entries.is_empty() { 0 } else { ENTRIES };
     let is_plain = message.from == 0 && message.to == 0 && message.get_msg_type() == MessageType::default();
     let is_read = matches!(message_type, MessageType::MsgReadIndex | MessageType::MsgReadIndexResp);
-    if expected_flags != flags || !is_plain || (is_read && message.entries.len() != 1) {
+    if flags_of(&message) != flags || !is_plain || (is_read && message.entries.len() != 1) {
         return None;
     }
     if !has_separate_term(message_type) {
