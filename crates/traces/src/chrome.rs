@@ -77,6 +77,10 @@ impl ChromeTrace {
         out.write_all(b"}")
     }
 
+    fn describe(&self, record: &Record) -> String {
+        record.body.line(&|kind| (self.kind_name)(kind).to_owned())
+    }
+
     /// Names a thread when its first record comes.
     fn introduce(&mut self, out: &mut dyn Write, address: Address) -> io::Result<()> {
         if self.threads.contains_key(&address) {
@@ -142,7 +146,7 @@ impl ChromeTrace {
         end: Option<(&str, u64)>,
     ) -> io::Result<()> {
         let name = (self.kind_name)(kind);
-        let what = record.body.line(&|kind| (self.kind_name)(kind).to_owned());
+        let what = self.describe(record);
         let slice = json!({"dur": 0, "cat": "frame", "args": {"record": record.id.0, "what": what}});
         self.event(out, "X", record.node, name, &slice)?;
         let Some((phase, id)) = end else { return Ok(()) };
@@ -155,19 +159,16 @@ impl ChromeTrace {
     }
 
     fn frame(&mut self, record: &Record, out: &mut dyn Write) -> io::Result<()> {
+        let id = record.id.0.get();
         match record.body {
             Body::Sent { kind, .. } => {
-                self.arrows.insert(record.id, vec![record.id.0.get()]);
-                self.arrow(out, record, kind, Some(("s", record.id.0.get())))
+                self.arrows.insert(record.id, vec![id]);
+                self.arrow(out, record, kind, Some(("s", id)))
             }
             Body::Duplicated { kind, .. } | Body::Replayed { kind, .. } => {
-                let id = record.id.0.get();
                 let arrows = record.cause.and_then(|sent| self.arrows.get_mut(&sent));
-                let end = arrows.map(|arrows| {
-                    arrows.push(id);
-                    ("s", id)
-                });
-                self.arrow(out, record, kind, end)
+                let is_in_flight = arrows.map(|arrows| arrows.push(id)).is_some();
+                self.arrow(out, record, kind, is_in_flight.then_some(("s", id)))
             }
             Body::Delivered { kind, .. } => {
                 let id = self.arrived(record.cause);
@@ -249,42 +250,11 @@ impl ChromeTrace {
                 self.close(out, node, &SPANS)?;
                 self.open(out, node, "down", Value::Null)
             }
-            _ => self.instant(out, node, &record.body.line(&|kind| (self.kind_name)(kind).to_owned()), "t"),
-        }
-    }
-}
-
-impl Format for ChromeTrace {
-    fn begin(&mut self, out: &mut dyn Write) -> io::Result<()> {
-        out.write_all(b"{\"displayTimeUnit\":\"ms\",\"traceEvents\":[")?;
-        self.event(out, "M", Address::WORLD, "process_name", &json!({"args": {"name": "squall"}}))
-    }
-
-    fn record(&mut self, record: &Record, out: &mut dyn Write) -> io::Result<()> {
-        self.last = record.time;
-        self.introduce(out, record.node)?;
-        match record.body {
-            Body::Sent { .. }
-            | Body::Duplicated { .. }
-            | Body::Replayed { .. }
-            | Body::Delivered { .. }
-            | Body::Lost { .. } => self.frame(record, out),
-            Body::FaultStarted { .. }
-            | Body::FaultEnded { .. }
-            | Body::FaultSkipped { .. }
-            | Body::SettledFor { .. }
-            | Body::Settled => self.fault(record, out),
-            Body::Invoked { .. } | Body::Returned { .. } => self.operation(record, out),
-            Body::Booted { .. }
-            | Body::RoleChanged { .. }
-            | Body::ReadRound { .. }
+            Body::ReadRound { .. }
             | Body::Served { .. }
             | Body::Transfer { .. }
             | Body::Membership { .. }
             | Body::Change { .. }
-            | Body::Paused
-            | Body::Resumed
-            | Body::Crashed
             | Body::Wiped
             | Body::DiskReplaced { .. }
             | Body::Rotted { .. }
@@ -304,10 +274,26 @@ impl Format for ChromeTrace {
             | Body::TurnedAway { .. }
             | Body::Truncated { .. }
             | Body::SnapshotTaken { .. }
-            | Body::Restored { .. } => self.machine(record, out),
+            | Body::Restored { .. } => self.instant(out, node, &self.describe(record), "t"),
             // Records of log entries would hide the rest.
             _ => Ok(()),
         }
+    }
+}
+
+impl Format for ChromeTrace {
+    fn begin(&mut self, out: &mut dyn Write) -> io::Result<()> {
+        out.write_all(b"{\"displayTimeUnit\":\"ms\",\"traceEvents\":[")?;
+        self.event(out, "M", Address::WORLD, "process_name", &json!({"args": {"name": "squall"}}))
+    }
+
+    fn record(&mut self, record: &Record, out: &mut dyn Write) -> io::Result<()> {
+        self.last = record.time;
+        self.introduce(out, record.node)?;
+        self.frame(record, out)?;
+        self.fault(record, out)?;
+        self.operation(record, out)?;
+        self.machine(record, out)
     }
 
     /// Ends everything that is still open at the end of the run.
