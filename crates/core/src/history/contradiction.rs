@@ -7,7 +7,7 @@
 //! there is no order. This checks all operations in the time that sorting takes.
 
 use super::problem::Act;
-use super::{Operation, Outcome, State};
+use super::{Operation, State};
 use std::collections::BTreeMap;
 
 /// An operation that found a value which can't have been there.
@@ -31,11 +31,8 @@ struct Sources(Vec<(State, u64, u64)>);
 
 impl Sources {
     fn new(acts: &[(Act<State>, usize)], operations: &[Operation]) -> Self {
-        let source = |(act, at): &(Act<State>, usize)| match act {
-            Act::Write(state) | Act::Swap(_, state) => {
-                Some((*state, operations[*at].invoked, operations[*at].latest()))
-            }
-            Act::Find(_) | Act::Miss(_) | Act::Never => None,
+        let source = |&(act, at): &(Act<State>, usize)| {
+            Some((act.writes()?, operations[at].invoked, operations[at].latest()))
         };
         let mut all: Vec<(State, u64, u64)> = acts.iter().filter_map(source).collect();
         all.sort_unstable();
@@ -102,7 +99,7 @@ pub(super) fn find_contradiction(operations: &[Operation], states: &[State]) -> 
         operations.iter().enumerate().filter_map(|(at, it)| Some((Act::from_operation(it)?, at))).collect();
     let sources = Sources::new(&acts, operations);
     let mut begun: Vec<(Act<State>, usize)> = acts;
-    begun.retain(|(_, at)| operations[*at].outcome != Outcome::Open);
+    begun.retain(|(_, at)| !operations[*at].is_open());
     let mut over = begun.clone();
     begun.sort_by_cached_key(|(_, at)| operations[*at].invoked);
     over.sort_by_cached_key(|(_, at)| operations[*at].returned);
@@ -127,9 +124,8 @@ pub(super) fn find_contradiction(operations: &[Operation], states: &[State]) -> 
             Act::Never => None,
             Act::Write(_) | Act::Miss(_) => continue,
         };
-        let contradiction = Contradiction { finder, overwritten_by };
         if first.is_none_or(|first| operation.returned < first.until(operations)) {
-            first = Some(contradiction);
+            first = Some(Contradiction { finder, overwritten_by });
         }
     }
     first

@@ -45,12 +45,18 @@ pub(super) struct Response {
 pub(super) enum EventType {
     /// The operation begins. A read has no arguments.
     Invoke(Option<Arguments>),
+    Return(End),
+}
+
+/// How an operation ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum End {
     /// It is completed.
     Ok(Response),
     /// It had no effect.
     Fail,
     /// Its outcome is unknown.
-    Info,
+    Open,
 }
 
 /// An invocation or a return of an operation.
@@ -122,15 +128,12 @@ impl<'a> Fields<'a> {
             _ => false,
         };
         let mut all = self.map.iter().filter(|(key, _)| named(key));
-        match (all.next(), all.next()) {
-            (Some(_), Some(_)) => {
-                return Err(Mistake::new(self.place, format!("one :{name} in the map"), "several"));
-            }
-            (Some((_, value)), None) => return Ok(Some(value)),
-            (None, _) => {}
+        let first = all.next();
+        if all.next().is_some() {
+            return Err(Mistake::new(self.place, format!("one :{name} in the map"), "several"));
         }
-        let other = self.map.iter().find(|(key, _)| key.word() == Some(name));
-        Ok(other.map(|(_, value)| value))
+        let field = first.or_else(|| self.map.iter().find(|(key, _)| key.word() == Some(name)));
+        Ok(field.map(|(_, value)| value))
     }
 
     fn need(&self, name: &str) -> Result<&'a Value<'a>, Mistake> {
@@ -206,21 +209,20 @@ impl<'a> Fields<'a> {
             Value::Text(name) => keys.number(name),
             other => keys.number(&other.text()),
         });
-        let event = Event { place: self.place, process, kind, key, event_type: EventType::Fail, index, time };
-        let value = match event_type {
-            "invoke" => {
-                layout.check(self, kind)?;
-                layout.split(self.place, value)?
-            }
-            "ok" => layout.split(self.place, value)?,
-            "fail" => return Ok(event),
-            "info" => return Ok(Event { event_type: EventType::Info, ..event }),
+        let event =
+            |key, event_type| Event { place: self.place, process, kind, key, event_type, index, time };
+        match event_type {
+            "invoke" => layout.check(self, kind)?,
+            "ok" => {}
+            "fail" => return Ok(event(key, EventType::Return(End::Fail))),
+            "info" => return Ok(event(key, EventType::Return(End::Open))),
             other => {
                 let help = "an operation begins with :invoke and ends with :ok, with :fail if it had no effect, or with :info if that is unknown";
                 let mistake = Mistake::new(self.place, ":invoke, :ok, :fail or :info", format!(":{other}"));
                 return Err(mistake.help(help));
             }
-        };
+        }
+        let value = layout.split(self.place, value)?;
         let key = key.or_else(|| value.key.map(|key| keys.number(&key.text())));
         let event_type = if event_type == "invoke" {
             let arguments = self.arguments(kind, value.value, values)?;
@@ -232,15 +234,14 @@ impl<'a> Fields<'a> {
         } else {
             let mut response = self.response(kind, value.value, values)?;
             // The version of a write is the one that it has made, which is one above the version that it found.
-            let made = if kind == Kind::Read {
-                value.version
-            } else {
-                value.version.and_then(|it| it.checked_sub(1))
+            let found = match kind {
+                Kind::Read => value.version,
+                Kind::Write | Kind::Cas => value.version.and_then(|it| it.checked_sub(1)),
             };
-            response.version = response.version.or(made);
-            EventType::Ok(response)
+            response.version = response.version.or(found);
+            EventType::Return(End::Ok(response))
         };
-        Ok(Event { key, event_type, ..event })
+        Ok(event(key, event_type))
     }
 
     /// The arguments; `None` if there are none.

@@ -34,7 +34,10 @@ impl Mistake {
         const LONGEST: usize = 60;
         let found = found.as_ref();
         let cut = found.char_indices().nth(LONGEST).map(|(end, _)| format!("{}..", &found[..end]));
-        let message = format!("expected {expected}, found {}", cut.as_deref().unwrap_or(found));
+        Self::with_message(place, format!("expected {expected}, found {}", cut.as_deref().unwrap_or(found)))
+    }
+
+    pub(super) fn with_message(place: Place, message: String) -> Self {
         Self { place, message, help: String::new(), beside: None, may_follow: false }
     }
 
@@ -51,28 +54,19 @@ impl Mistake {
 
 /// All mistakes in a text.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Mistakes {
     /// The first ones, in the order of the text.
     pub first: Vec<Mistake>,
     /// The number of further ones.
     pub more: usize,
-    /// The number of mistakes noted, including duplicates.
-    noted: usize,
 }
 
 impl Mistakes {
     /// The maximum number shown individually.
     pub(super) const MOST: usize = 20;
 
-    /// A single mistake.
-    pub(super) fn single(mistake: Mistake) -> Self {
-        let mut mistakes = Self::default();
-        mistakes.note(mistake);
-        mistakes
-    }
-
     pub(super) fn note(&mut self, mistake: Mistake) {
-        self.noted += 1;
         if self.first.contains(&mistake) {
             return;
         }

@@ -136,6 +136,11 @@ impl Operation {
         }
     }
 
+    /// Whether its outcome is unknown.
+    fn is_open(&self) -> bool {
+        self.outcome == Outcome::Open
+    }
+
     /// Whether it completed without writing.
     pub fn only_finds(&self) -> bool {
         self.answer().is_some_and(|answer| !answer.written)

@@ -7,8 +7,8 @@ use std::collections::BTreeSet;
 /// Sorts events by `:index`, or by `:time` if not all have different indexes. Returns a warning if that is not the
 /// order of their lines.
 pub(super) fn sort(events: &mut [Event]) -> Option<Mistake> {
-    let has_indexes = events.iter().all(|event| event.index.is_some());
-    if has_indexes && let Some(at) = first_out_of_order(events, |event| event.index) {
+    if events.iter().all(|event| event.index.is_some()) {
+        let at = first_out_of_order(events, |event| event.index)?;
         let mut indexes: Vec<Option<i64>> = events.iter().map(|event| event.index).collect();
         indexes.sort_unstable();
         if indexes.windows(2).all(|pair| pair[0] != pair[1]) {
@@ -16,8 +16,6 @@ pub(super) fn sort(events: &mut [Event]) -> Option<Mistake> {
             events.sort_by_cached_key(|event| event.index);
             return Some(warning);
         }
-    } else if has_indexes {
-        return None;
     }
     if events.iter().any(|event| event.time.is_none()) {
         return None;
@@ -42,7 +40,7 @@ fn put_invocations_first(events: &mut [Event]) {
     let mut ended = BTreeSet::new();
     events.sort_by_cached_key(|event| match event.event_type {
         EventType::Invoke(_) => ended.contains(&event.process),
-        EventType::Ok(_) | EventType::Fail | EventType::Info => {
+        EventType::Return(_) => {
             ended.insert(event.process);
             true
         }
@@ -51,8 +49,7 @@ fn put_invocations_first(events: &mut [Event]) {
 
 fn warning(events: &[Event], at: usize, by: &str) -> Mistake {
     let (before, event) = (events[at - 1].place, events[at].place);
-    let mistake = Mistake::new(event, "", "");
     let message = format!("the lines are not in the order of :{by}, so operations are sorted by it");
     let help = format!("sort the lines by :{by} to avoid this warning");
-    Mistake { message, ..mistake }.help(help).beside(before, "comes later")
+    Mistake::with_message(event, message).help(help).beside(before, "comes later")
 }

@@ -118,10 +118,7 @@ impl<'a> Parser<'a> {
     }
 
     fn bump(&mut self) {
-        if let Some(c) = self.peek() {
-            self.at += c.len_utf8();
-            self.line += u64::from(c == '\n');
-        }
+        self.advance(self.peek().map_or(0, char::len_utf8));
     }
 
     fn expected(&self, what: &str) -> Mistake {
@@ -258,14 +255,12 @@ impl<'a> Parser<'a> {
             Some('b') => '\u{8}',
             Some('f') => '\u{c}',
             Some('u') => self.unit().map_or('u', |first| {
-                let is_half = |unit: u32| (0xd800..0xe000).contains(&unit);
-                let second = is_half(first) && self.text[self.at + 1..].starts_with("\\u");
-                let units = if second {
+                let mut units = vec![first];
+                let is_half = (0xd800..0xe000).contains(&first);
+                if is_half && self.text[self.at + 1..].starts_with("\\u") {
                     self.at += 2;
-                    vec![first as u16, self.unit().unwrap_or_default() as u16]
-                } else {
-                    vec![first as u16]
-                };
+                    units.push(self.unit().unwrap_or_default());
+                }
                 let decoded = char::decode_utf16(units).next().and_then(Result::ok);
                 decoded.unwrap_or(char::REPLACEMENT_CHARACTER)
             }),
@@ -274,8 +269,8 @@ impl<'a> Parser<'a> {
     }
 
     /// The four hexadecimal digits after `u`. Stops at the last one.
-    fn unit(&mut self) -> Option<u32> {
-        let unit = u32::from_str_radix(self.text.get(self.at + 1..self.at + 5)?, 16).ok()?;
+    fn unit(&mut self) -> Option<u16> {
+        let unit = u16::from_str_radix(self.text.get(self.at + 1..self.at + 5)?, 16).ok()?;
         self.at += 4;
         Some(unit)
     }

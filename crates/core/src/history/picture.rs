@@ -7,7 +7,7 @@
 //!
 //! Columns show the order of events, not durations. A bar that ends in `>` has no known end.
 
-use super::{Answer, Operation, Outcome, Request, State};
+use super::{Answer, Operation, Request, State};
 use std::collections::BTreeMap;
 
 /// The picture of these operations. Its last line ends with a line break.
@@ -41,12 +41,9 @@ pub fn drawn(operations: &[Operation], of: &str, name: &dyn Fn(&Operation) -> St
         };
         row.extend(std::iter::repeat_n(' ', from.saturating_sub(row.chars().count())));
         let left = (until - from).saturating_sub(1 + bar.name.chars().count());
-        let (before, after) = (left / 2, left - left / 2);
-        row.push('|');
-        row.push_str(&"-".repeat(before));
-        row.push_str(&bar.name);
-        row.push_str(&"-".repeat(after));
-        row.push(if bar.is_over() { '|' } else { '>' });
+        let (before, after) = ("-".repeat(left / 2), "-".repeat(left - left / 2));
+        let tip = if bar.is_over() { '|' } else { '>' };
+        row.push_str(&format!("|{before}{}{after}{tip}", bar.name));
     }
     let label = |process: &u64| format!("{of} {process}");
     let width = rows.keys().map(|process| label(process).len()).max().unwrap_or(0);
@@ -62,7 +59,7 @@ struct Bar {
 impl Bar {
     /// Whether it returned at some time, even if that is after the end of this part of the history.
     fn is_over(&self) -> bool {
-        self.operation.outcome != Outcome::Open || self.operation.returned < u64::MAX
+        !self.operation.is_open() || self.operation.returned < u64::MAX
     }
 
     /// The minimum width, which has room for the name.
@@ -102,7 +99,7 @@ fn columns(bars: &[Bar]) -> BTreeMap<u64, usize> {
 
 /// The name of an operation: what it asked for and what it found.
 pub fn name(operation: &Operation) -> String {
-    named(operation, &|state| state.map_or("nothing".to_string(), |value| value.to_string()))
+    named(operation, &held)
 }
 
 /// The same with other texts for values.
@@ -121,4 +118,9 @@ pub fn named(operation: &Operation, held: &dyn Fn(State) -> String) -> String {
         }
         (Request::Cas { expected, value }, _) => format!("cas {} to {}", held(expected), held(Some(value))),
     }
+}
+
+/// What a key holds, as text.
+pub(crate) fn held(state: State) -> String {
+    state.map_or("nothing".into(), |value| value.to_string())
 }

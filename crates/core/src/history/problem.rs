@@ -2,6 +2,7 @@
 //! numbers, and open operations grouped by what they do.
 
 use super::{Answer, Operation, Outcome, Request, State};
+use std::collections::BTreeSet;
 
 /// What an operation does to its key, and what it requires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -72,6 +73,14 @@ impl<S: Copy + PartialEq> Act<S> {
         }
     }
 
+    /// The state that it writes.
+    pub(super) fn writes(self) -> Option<S> {
+        match self {
+            Self::Write(state) | Self::Swap(_, state) => Some(state),
+            Self::Find(_) | Self::Miss(_) | Self::Never => None,
+        }
+    }
+
     /// Whether it can take effect on this state and changes nothing.
     pub(super) fn is_met_by(self, state: S) -> bool {
         match self {
@@ -80,6 +89,14 @@ impl<S: Copy + PartialEq> Act<S> {
             Self::Write(_) | Self::Swap(..) | Self::Never => false,
         }
     }
+}
+
+/// An operation that makes a difference, with what it does.
+type Acting<'a> = (Act<State>, &'a Operation);
+
+/// The operations that make a difference.
+pub(super) fn acts(operations: &[Operation]) -> Vec<Acting<'_>> {
+    operations.iter().filter_map(|it| Some((Act::from_operation(it)?, it))).collect()
 }
 
 /// A completed operation.
@@ -131,20 +148,12 @@ impl Problem {
 
     /// The history of a key.
     pub(super) fn new(operations: &[Operation]) -> Self {
-        let mut done: Vec<(Act<State>, &Operation)> = Vec::new();
-        let mut open: Vec<(Act<State>, u64)> = Vec::new();
-        for operation in operations {
-            match Act::from_operation(operation) {
-                Some(act) if operation.outcome == Outcome::Open => open.push((act, operation.invoked)),
-                Some(act) => done.push((act, operation)),
-                None => {}
-            }
-        }
-        let misses = done.iter().any(|(act, _)| matches!(act, Act::Miss(_)));
-        let states = needed(done.iter().filter_map(|(act, _)| act.needs()).collect(), &open, misses);
+        let acts = acts(operations);
+        let (states, misses) = needed(&acts);
+        let (open, done): (Vec<_>, Vec<_>) = acts.into_iter().partition(|(_, it)| it.is_open());
         let id = |state: State| states.binary_search(&state).map_or(Self::OTHER, |at| at as u32 + 1);
         let mut wanted = vec![0; states.len() + 1];
-        let pending = |(act, operation): &(Act<State>, &Operation)| {
+        let pending = |(act, operation): &Acting<'_>| {
             let act = act.with_ids(id);
             act.needs().into_iter().for_each(|state| wanted[state as usize] += 1);
             Pending { act, invoked: operation.invoked, returned: operation.returned }
@@ -204,75 +213,47 @@ impl Problem {
 }
 
 /// The states that some operation needs, in order. An open operation that writes one of them may itself need another.
-/// If an operation has found any state but one, every open operation may explain that.
-fn needed(mut states: Vec<State>, open: &[(Act<State>, u64)], misses: bool) -> Vec<State> {
-    let mut swaps: Vec<(State, State)> = open
-        .iter()
-        .filter_map(
-            |(act, _)| if let Act::Swap(needs, writes) = act { Some((*writes, *needs)) } else { None },
-        )
-        .collect();
+///
+/// Also returns whether an operation has found any state but one. Every open operation may explain that.
+fn needed(acts: &[Acting<'_>]) -> (Vec<State>, bool) {
+    let misses = acts.iter().any(|(act, _)| matches!(act, Act::Miss(_)));
+    let needs = acts.iter().filter(|(_, it)| misses || !it.is_open()).filter_map(|(act, _)| act.needs());
+    let mut states: BTreeSet<State> = needs.collect();
+    let open = acts.iter().filter(|(_, it)| it.is_open());
+    let mut swaps: Vec<(State, State)> = open.filter_map(|(act, _)| act.writes().zip(act.needs())).collect();
     swaps.sort_unstable();
-    swaps.dedup();
-    states.sort_unstable();
-    states.dedup();
-    if misses {
-        states.extend(swaps.iter().map(|(_, needs)| *needs));
-    } else {
-        let mut is_known: std::collections::BTreeSet<State> = states.iter().copied().collect();
-        let mut next = 0;
-        while let Some(state) = states.get(next).copied() {
-            next += 1;
-            let from = swaps.partition_point(|(writes, _)| *writes < state);
-            for (_, needs) in swaps[from..].iter().take_while(|(writes, _)| *writes == state) {
-                if is_known.insert(*needs) {
-                    states.push(*needs);
-                }
+    let mut unexplored: Vec<State> = states.iter().copied().collect();
+    while let Some(state) = unexplored.pop() {
+        let from = swaps.partition_point(|(writes, _)| *writes < state);
+        for (_, needs) in swaps[from..].iter().take_while(|(writes, _)| *writes == state) {
+            if states.insert(*needs) {
+                unexplored.push(*needs);
             }
         }
     }
-    states.sort_unstable();
-    states.dedup();
-    states
+    (states.into_iter().collect(), misses)
 }
 
 /// The open operations that may be noticed, by kind.
-fn kinds(open: &[(Act<State>, u64)], id: impl Fn(State) -> u32, misses: bool) -> Vec<Kind> {
+fn kinds(open: &[Acting<'_>], id: impl Fn(State) -> u32, misses: bool) -> Vec<Kind> {
     let mut all: Vec<(Option<u32>, u32, u64)> = open
         .iter()
-        .filter_map(|(act, begun)| match act.with_ids(&id) {
-            Act::Write(writes) => Some((None, writes, *begun)),
-            Act::Swap(needs, writes) => Some((Some(needs), writes, *begun)),
-            Act::Find(_) | Act::Miss(_) | Act::Never => None,
-        })
+        .filter_map(|(act, it)| Some((act.needs().map(&id), id(act.writes()?), it.invoked)))
         .filter(|(_, writes, _)| misses || *writes != Problem::OTHER)
         .collect();
     all.sort_unstable();
-    let same =
-        |one: &(Option<u32>, u32, u64), other: &(Option<u32>, u32, u64)| (one.0, one.1) == (other.0, other.1);
-    let kind = |all: &[(Option<u32>, u32, u64)]| {
-        let (needs, writes, _) = all[0];
-        Kind { needs, writes, begun: all.iter().map(|(.., begun)| *begun).collect() }
-    };
-    all.chunk_by(same).map(kind).collect()
+    all.chunk_by(|one, other| (one.0, one.1) == (other.0, other.1))
+        .map(|same| Kind { needs: same[0].0, writes: same[0].1, begun: same.iter().map(|it| it.2).collect() })
+        .collect()
 }
 
 /// The completed operations, and the open ones that may explain what was found, in the order of their invocations.
 pub(super) fn relevant(operations: &[Operation]) -> Vec<Operation> {
-    let acts: Vec<(Act<State>, &Operation)> =
-        operations.iter().filter_map(|it| Some((Act::from_operation(it)?, it))).collect();
-    let is_open = |it: &Operation| it.outcome == Outcome::Open;
-    let done = acts.iter().filter(|(_, it)| !is_open(it));
-    let misses = done.clone().any(|(act, _)| matches!(act, Act::Miss(_)));
-    let open: Vec<(Act<State>, u64)> =
-        acts.iter().filter(|(_, it)| is_open(it)).map(|(act, it)| (*act, it.invoked)).collect();
-    let states = needed(done.filter_map(|(act, _)| act.needs()).collect(), &open, misses);
-    let explains = |act: &Act<State>| match act {
-        Act::Write(state) | Act::Swap(_, state) => misses || states.binary_search(state).is_ok(),
-        Act::Find(_) | Act::Miss(_) | Act::Never => false,
-    };
-    let mut relevant: Vec<Operation> =
-        acts.iter().filter(|(act, it)| !is_open(it) || explains(act)).map(|(_, it)| **it).collect();
+    let acts = acts(operations);
+    let (states, misses) = needed(&acts);
+    let explains = |state: State| misses || states.binary_search(&state).is_ok();
+    let relevant = acts.iter().filter(|(act, it)| !it.is_open() || act.writes().is_some_and(explains));
+    let mut relevant: Vec<Operation> = relevant.map(|(_, it)| **it).collect();
     relevant.sort_by_cached_key(|it| it.invoked);
     relevant
 }

@@ -1,6 +1,6 @@
 //! Reading histories from text: how invocations and returns become operations.
 
-use super::event::{Arguments, Event, EventType, Fields, Kind, Refused, Response};
+use super::event::{Arguments, End, Event, EventType, Fields, Kind, Refused, Response};
 use super::form::{Form, describe_all};
 use super::layout::Layout;
 use super::mistake::{Mistake, Mistakes, Place};
@@ -72,13 +72,13 @@ pub fn transcribe(text: &str) -> Result<Transcript, Mistakes> {
     // Some programs begin a text with a byte order mark.
     let from = if text.starts_with(BYTE_ORDER_MARK) { BYTE_ORDER_MARK.len_utf8() } else { 0 };
     let Some(form) = Form::of(&text[from..]) else {
-        return Err(Mistakes::single(unknown(text, from)));
+        return Err(Mistakes { first: vec![unknown(text, from)], more: 0 });
     };
-    let layout = Layout::detect(Events::new(text, from, form).filter_map(Result::ok));
+    let layout = Layout::detect(maps(text, from, form).filter_map(Result::ok));
     let mut reader = Reader::new(form);
     let mut events = Vec::new();
     let mut refused = Vec::new();
-    for event in Events::new(text, from, form) {
+    for event in maps(text, from, form) {
         let event = event.and_then(|(place, value)| {
             let Value::Map(map) = &value else { return Ok(None) };
             Fields { place, map }.event(&layout, &mut reader.values, &mut reader.keys)
@@ -127,59 +127,44 @@ fn no_history(place: Place, found: &str) -> Mistake {
 /// The mistake of a text without operations.
 fn nothing(text: &str, from: usize) -> Mistake {
     let place = lines_of(text, from).next().unwrap_or(Place { line: 1, start: from, end: from });
-    let message = "there are no operations to judge".to_string();
-    let mistake = Mistake::new(place, "", "");
-    Mistake { message, ..mistake }.help(format!("{}; a run without clients has an empty one", describe_all()))
+    let help = format!("{}; a run without clients has an empty one", describe_all());
+    Mistake::with_message(place, "there are no operations to judge".into()).help(help)
 }
 
-/// The maps of the events of a text, each with its place.
-enum Events<'a> {
-    Maps { parser: Parser<'a>, are_any: bool, mistakes: usize, is_over: bool },
-    Lines { text: &'a str, lines: Box<dyn Iterator<Item = Place> + 'a> },
-}
+/// The map of an event with its place, or why it can't be read.
+type Parsed<'a> = Result<(Place, Value<'a>), Refused>;
 
-impl<'a> Events<'a> {
-    fn new(text: &'a str, from: usize, form: Form) -> Self {
-        let is_json = match form {
-            Form::JepsenLog => return Self::Lines { text, lines: Box::new(lines_of(text, from)) },
-            Form::JsonLines => true,
-            Form::Edn => false,
-        };
-        let parser = Parser::new(text, from, 1, is_json);
-        Self::Maps { parser, are_any: false, mistakes: 0, is_over: false }
+/// The maps of the events of a text.
+fn maps(text: &str, from: usize, form: Form) -> Box<dyn Iterator<Item = Parsed<'_>> + '_> {
+    if form == Form::JepsenLog {
+        return Box::new(lines_of(text, from).filter_map(|line| lines::event(text, line)));
     }
-}
-
-impl<'a> Iterator for Events<'a> {
-    type Item = Result<(Place, Value<'a>), Refused>;
-
-    fn next(&mut self) -> Option<Self::Item> {
-        let (parser, are_any, mistakes, is_over) = match self {
-            Self::Lines { text, lines } => return lines.find_map(|line| lines::event(text, line)),
-            Self::Maps { is_over: true, .. } => return None,
-            Self::Maps { parser, are_any, mistakes, is_over } => (parser, are_any, mistakes, is_over),
-        };
-        let mistake = match parser.next_event() {
-            Ok(None) => return None,
-            Ok(Some((place, map @ Value::Map(_)))) => {
-                *are_any = true;
+    let mut parser = Parser::new(text, from, 1, form == Form::JsonLines);
+    let (mut are_any, mut mistakes, mut is_over) = (false, 0, false);
+    Box::new(std::iter::from_fn(move || {
+        if is_over {
+            return None;
+        }
+        let mistake = match parser.next_event().transpose()? {
+            Ok((place, map @ Value::Map(_))) => {
+                are_any = true;
                 return Some(Ok((place, map)));
             }
             // Some other text that begins with a bracket.
-            Ok(Some((place, other))) if !*are_any && *mistakes == 0 => {
-                *is_over = true;
+            Ok((place, other)) if !are_any && mistakes == 0 => {
+                is_over = true;
                 no_history(place, &other.text())
             }
-            Ok(Some((place, other))) => Mistake::new(place, "a map of an operation", other.text()),
+            Ok((place, other)) => Mistake::new(place, "a map of an operation", other.text()),
             Err(mistake) => {
-                *mistakes += 1;
+                mistakes += 1;
                 // Later mistakes may be consequences of this one, unless reading can continue at a new line.
-                *is_over = *mistakes >= Mistakes::MOST || !parser.resume(mistake.place);
+                is_over = mistakes >= Mistakes::MOST || !parser.resume(mistake.place);
                 mistake
             }
         };
         Some(Err(Box::new((None, mistake))))
-    }
+    }))
 }
 
 /// An operation that has begun.
@@ -190,14 +175,6 @@ struct Begun {
     arguments: Option<Arguments>,
     position: u64,
     place: Place,
-}
-
-/// How an operation ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum End {
-    Ok(Response),
-    Fail,
-    Open,
 }
 
 /// Builds a history from invocations and returns, in their order.
@@ -241,9 +218,7 @@ impl Reader {
             }
             let taken = match event.event_type {
                 EventType::Invoke(arguments) => self.invoke(event, arguments),
-                EventType::Ok(response) => self.end(event, End::Ok(response)),
-                EventType::Fail => self.end(event, End::Fail),
-                EventType::Info => self.end(event, End::Open),
+                EventType::Return(end) => self.end(event, end),
             };
             if let Err(mistake) = taken {
                 self.refuse(Some(event.process), mistake);
@@ -378,10 +353,10 @@ impl Reader {
 
     /// The history of this text. Operations without a return are open.
     fn transcript(mut self, text: &str, layout: &Layout) -> Result<Transcript, Mistakes> {
-        if self.places.is_empty() && self.mistakes == Mistakes::default() {
+        if self.places.is_empty() && self.mistakes.first.is_empty() {
             self.mistakes.note(nothing(text, 0));
         }
-        if self.mistakes != Mistakes::default() {
+        if !self.mistakes.first.is_empty() {
             self.mistakes.first.sort_by_cached_key(|mistake| mistake.place.start as u64);
             return Err(self.mistakes);
         }
@@ -437,27 +412,23 @@ fn values(names: Names, operations: &[(u64, Begun, u64, End)]) -> Values {
 }
 
 fn request(begun: &Begun, values: &Values) -> Request {
-    match (begun.kind, begun.arguments) {
-        (Kind::Read, _) | (_, None) => Request::Read,
-        (Kind::Write, Some(arguments)) => {
-            Request::Write(values.state_of(arguments.value).unwrap_or_default())
-        }
-        (Kind::Cas, Some(arguments)) => Request::Cas {
-            expected: values.state_of(arguments.expected),
-            value: values.state_of(arguments.value).unwrap_or_default(),
-        },
+    let Some(arguments) = begun.arguments else { return Request::Read };
+    let value = values.state_of(arguments.value).unwrap_or_default();
+    match begun.kind {
+        Kind::Read => Request::Read,
+        Kind::Write => Request::Write(value),
+        Kind::Cas => Request::Cas { expected: values.state_of(arguments.expected), value },
     }
 }
 
 /// A response, completed by what the kind of operation implies.
 fn answer(request: Request, response: Response, values: &Values) -> Answer {
     let found = response.found.map(|found| values.state_of(found));
-    let written = response.written;
     let (found, written) = match request {
         Request::Read => (found, false),
         Request::Write(_) => (found, true),
         // One that has not written may have found anything except what it expected.
-        Request::Cas { .. } if written == Some(false) => (found, false),
+        Request::Cas { .. } if response.written == Some(false) => (found, false),
         Request::Cas { expected, .. } => (found.or(Some(expected)), true),
     };
     Answer { found, written, version: response.version }

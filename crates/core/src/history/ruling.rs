@@ -65,9 +65,7 @@ impl Rules {
         let held = held(&window, self.budget);
         Some(Violation { window, held, versions: None })
     }
-}
 
-impl Rules {
     /// The initial value with which the key's history would have an order, if there is one.
     pub fn other_initial(&self, operations: &[Operation]) -> Option<State> {
         let operations = self.assumptions.apply(operations, self.nil);

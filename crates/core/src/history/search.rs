@@ -106,6 +106,12 @@ struct Used {
     late: u32,
 }
 
+impl Used {
+    fn total(self) -> u32 {
+        self.early + self.late
+    }
+}
+
 /// A possible order of the operations up to here.
 #[derive(Clone, Debug)]
 struct Past {
@@ -119,6 +125,17 @@ struct Past {
     used: Vec<Used>,
     /// The index of the initial state.
     start: u32,
+}
+
+impl Past {
+    /// The position of this kind in `used`, or where it belongs.
+    fn find(&self, kind: u32) -> Result<usize, usize> {
+        self.used.binary_search_by_key(&kind, |used| used.kind)
+    }
+
+    fn used_of(&self, kind: u32) -> Used {
+        self.find(kind).map_or(Used { kind, early: 0, late: 0 }, |at| self.used[at])
+    }
 }
 
 /// An operation that can write what others need.
@@ -193,11 +210,9 @@ impl<'a> Attempt<'a> {
 
     /// Takes this many steps. `None` if not that many are left.
     fn step(&mut self, many: usize) -> Option<()> {
-        self.left = self.left.checked_sub(many as u64).or_else(|| {
-            self.left = 0;
-            None
-        })?;
-        Some(())
+        let left = self.left.checked_sub(many as u64);
+        self.left = left.unwrap_or(0);
+        left.map(|_| ())
     }
 
     /// The state itself if a later operation needs it. All others count as one.
@@ -310,7 +325,7 @@ impl<'a> Attempt<'a> {
     fn write(&self, mut past: Past, state: u32, now: u64) -> Past {
         past.seam = now;
         for used in &mut past.used {
-            (used.early, used.late) = (used.early + used.late, 0);
+            (used.early, used.late) = (used.total(), 0);
         }
         self.enter(past, state, now)
     }
@@ -321,7 +336,7 @@ impl<'a> Attempt<'a> {
             Source::Pending(place) => past.taken.put(place),
             Source::Open(kind) => {
                 let (early, late) = self.unused(&past, kind, until);
-                let at = past.used.binary_search_by_key(&kind, |used| used.kind).unwrap_or_else(|at| {
+                let at = past.find(kind).unwrap_or_else(|at| {
                     past.used.insert(at, Used { kind, early: 0, late: 0 });
                     at
                 });
@@ -343,8 +358,7 @@ impl<'a> Attempt<'a> {
         let begun = &self.problem.kinds[kind as usize].begun;
         let before = |position: u64| begun.partition_point(|at| *at < position) as u32;
         let (early, all) = (before(past.seam), before(until.max(past.seam)));
-        let used = past.used.binary_search_by_key(&kind, |used| used.kind);
-        let used = used.map_or(Used { kind, early: 0, late: 0 }, |at| past.used[at]);
+        let used = past.used_of(kind);
         (early - self.spent[kind as usize] - used.early, (all - early).saturating_sub(used.late))
     }
 
@@ -388,16 +402,19 @@ impl<'a> Attempt<'a> {
         Some(if place.is_some() { reached } else { all })
     }
 
+    /// The pending operations that began before `until` and can still replace a state in this past: the place of each,
+    /// the state that it needs, and the one that it writes.
+    fn pending_swaps<'b>(&'b self, past: &'b Past, until: u64) -> impl Iterator<Item = (usize, u32, u32)> {
+        self.swaps.without(&past.taken).filter_map(move |place| {
+            let Pending { act, .. } = self.pending[place].filter(|it| it.invoked < until)?;
+            Some((place, act.needs()?, act.writes()?))
+        })
+    }
+
     /// The operations that replace the current state of a past, and what they write.
     fn swaps_from(&self, past: &Past, until: u64) -> Vec<(Source, u32)> {
-        let pending = self.swaps.without(&past.taken).filter_map(|place| match self.pending[place] {
-            Some(Pending { act: Act::Swap(needs, writes), invoked, .. })
-                if needs == past.state && invoked < until =>
-            {
-                Some((Source::Pending(place), writes))
-            }
-            _ => None,
-        });
+        let pending = self.pending_swaps(past, until).filter(|(_, needs, _)| *needs == past.state);
+        let pending = pending.map(|(place, _, writes)| (Source::Pending(place), writes));
         let open = self.problem.swaps_from(past.state);
         let open = open.map(|kind| (Source::Open(kind), self.problem.kinds[kind as usize].writes));
         pending.chain(open).collect()
@@ -449,19 +466,12 @@ impl<'a> Attempt<'a> {
         let mut next = 0;
         while let Some(state) = states.get(next).copied() {
             next += 1;
-            let pending = self.swaps.without(&past.taken).filter_map(|place| match self.pending[place] {
-                Some(Pending { act: Act::Swap(needs, writes), invoked, .. })
-                    if writes == state && invoked < until =>
-                {
-                    Some(needs)
-                }
-                _ => None,
-            });
+            let pending = self.pending_swaps(past, until).filter(|(.., writes)| *writes == state);
             let open = self.problem.swaps_to(state).filter_map(|kind| {
                 let needs = self.problem.kinds[kind as usize].needs?;
                 (self.unused(past, kind, until) != (0, 0)).then_some(needs)
             });
-            let more: Vec<u32> = pending.chain(open).collect();
+            let more: Vec<u32> = pending.map(|(_, needs, _)| needs).chain(open).collect();
             self.step(1 + more.len())?;
             for state in more {
                 if !states.contains(&state) {
@@ -477,7 +487,7 @@ impl<'a> Attempt<'a> {
         if pasts.len() < 2 {
             return Some(pasts);
         }
-        let price = |past: &Past| past.used.iter().map(|used| used.early + used.late).sum::<u32>();
+        let price = |past: &Past| past.used.iter().map(|used| used.total()).sum::<u32>();
         pasts.sort_by_cached_key(|past| (price(past), u64::MAX - past.seam));
         let mut kept: Vec<Past> = Vec::with_capacity(pasts.len());
         for past in pasts {
@@ -503,17 +513,13 @@ impl<'a> Attempt<'a> {
         let words = one.taken.0.len().max(other.taken.0.len());
         let agrees = |at: usize| {
             let (one, other) = (one.taken.word(at), other.taken.word(at));
-            (one ^ other) & self.swaps.word(at) == 0 && other & !one & self.finds.word(at) == 0 && {
-                one & !other & self.writes.word(at) == 0
-            }
-        };
-        let total = |past: &Past, kind: u32| {
-            let at = past.used.binary_search_by_key(&kind, |used| used.kind);
-            at.map_or(0, |at| past.used[at].early + past.used[at].late)
+            (one ^ other) & self.swaps.word(at) == 0
+                && other & !one & self.finds.word(at) == 0
+                && one & !other & self.writes.word(at) == 0
         };
         let early = |past: &Past, kind: u32| self.unused(past, kind, past.seam).0;
         (0..words).all(agrees)
-            && one.used.iter().all(|used| total(one, used.kind) <= total(other, used.kind))
+            && one.used.iter().all(|used| used.total() <= other.used_of(used.kind).total())
             && other.taken.without(&one.taken).all(|place| {
                 // A write that has not taken effect may still do so before the seam.
                 self.pending[place].as_ref().is_some_and(|it| it.invoked < one.seam)
@@ -541,21 +547,17 @@ impl<'a> Attempt<'a> {
     /// Moves the open operations that all pasts have used to `spent`.
     fn spend_common(&mut self, pasts: &mut [Past]) {
         let Some(first) = pasts.first().filter(|past| !past.used.is_empty()) else { return };
-        for Used { kind, early, .. } in first.used.clone() {
-            let used = |past: &Past| {
-                let at = past.used.binary_search_by_key(&kind, |used| used.kind);
-                at.map_or(0, |at| past.used[at].early)
-            };
-            let least = pasts.iter().map(used).min().unwrap_or(0).min(early);
+        for Used { kind, .. } in first.used.clone() {
+            let least = pasts.iter().map(|past| past.used_of(kind).early).min().unwrap_or(0);
             if least == 0 {
                 continue;
             }
             self.spent[kind as usize] += least;
             for past in pasts.iter_mut() {
-                if let Ok(at) = past.used.binary_search_by_key(&kind, |used| used.kind) {
+                if let Ok(at) = past.find(kind) {
                     past.used[at].early -= least;
                 }
-                past.used.retain(|used| used.early + used.late > 0);
+                past.used.retain(|used| used.total() > 0);
             }
         }
     }

@@ -1,6 +1,7 @@
 //! The values in histories, of any type: compared for equality, and shown as the files write them.
 
 use super::State;
+use super::picture::held;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -43,13 +44,9 @@ impl<'a> Value<'a> {
 
     /// The two values of a sequence of length two.
     pub(super) fn pair(&self) -> Option<(&Self, &Self)> {
-        match self {
-            Self::Sequence(items) => match items.as_slice() {
-                [first, second] => Some((first, second)),
-                _ => None,
-            },
-            _ => None,
-        }
+        let Self::Sequence(items) = self else { return None };
+        let [first, second] = items.as_slice() else { return None };
+        Some((first, second))
     }
 
     /// A keyword or text, without its namespace.
@@ -64,9 +61,8 @@ impl<'a> Value<'a> {
 
     /// The value of an atom that is no string. Numbers with the same value are equal.
     pub(super) fn atom(word: &'a str) -> Self {
-        match word {
-            "nil" | "null" => return Self::Nil,
-            _ => {}
+        if matches!(word, "nil" | "null") {
+            return Self::Nil;
         }
         if let Some(name) = word.strip_prefix(':') {
             return Self::Keyword(name);
@@ -106,10 +102,7 @@ fn number(word: &str) -> Option<Value<'static>> {
         _ => format!("{}.{}", &digits[..point as usize], &digits[point as usize..]),
     };
     let text = format!("{}{text}", if text == "0" { "" } else { sign });
-    Some(match text.parse() {
-        Ok(value) => Value::Integer(value),
-        Err(_) => Value::Other(text.into()),
-    })
+    Some(text.parse().map_or_else(|_| Value::Other(text.into()), Value::Integer))
 }
 
 /// A value as a small key. Values that are no integers have the number of their text in [`Names`].
@@ -195,10 +188,7 @@ pub struct Values {
 impl Values {
     /// The text of what a key holds.
     pub fn text(&self, state: State) -> String {
-        match state {
-            None => "nothing".into(),
-            Some(number) => self.texts.get(&number).cloned().unwrap_or_else(|| number.to_string()),
-        }
+        state.and_then(|number| self.texts.get(&number).cloned()).unwrap_or_else(|| held(state))
     }
 
     /// What a key holds when nil is read.

@@ -41,10 +41,7 @@ impl<'a> Versioned<'a> {
 
     /// The value that the key must have had one version earlier.
     fn needs_before(&self) -> Option<State> {
-        match Act::from_operation(self.operation) {
-            Some(Act::Swap(state, _) | Act::Find(state)) if self.writes => Some(state),
-            _ => None,
-        }
+        Act::from_operation(self.operation).filter(|_| self.writes)?.needs()
     }
 }
 
@@ -121,7 +118,7 @@ struct Gaps {
 impl Gaps {
     fn new(order: &[Versioned<'_>], operations: &[Operation]) -> Self {
         let mut open: BTreeMap<(Option<State>, State), Vec<u64>> = BTreeMap::new();
-        for operation in operations.iter().filter(|it| it.outcome == Outcome::Open) {
+        for operation in operations.iter().filter(|it| it.is_open()) {
             let needs = match operation.request {
                 Request::Read => continue,
                 Request::Write(_) => None,
@@ -168,7 +165,7 @@ impl Gaps {
     /// Whether open operations may have made all missing versions. A fitting compare-and-set is used before a write,
     /// which fits anywhere.
     fn are_filled(mut self, order: &[Versioned<'_>], initial: State) -> bool {
-        let (mut version, mut value) = (0, Some(initial));
+        let (mut version, mut value) = (0, initial);
         for (at, it) in order.iter().enumerate() {
             let deadline = self.deadlines[at];
             let missing = it.version - version - u64::from(it.writes && it.version > version);
@@ -176,17 +173,17 @@ impl Gaps {
             for number in 1..=missing {
                 let wanted = needed.filter(|_| number == missing);
                 let Some(made) = self.take(value, wanted, deadline) else { return false };
-                value = Some(made);
+                value = made;
             }
-            (version, value) = (it.version, Some(it.value));
+            (version, value) = (it.version, it.value);
         }
         true
     }
 
     /// Uses an open operation that began before the deadline and may have written this value after that one.
-    fn take(&mut self, value: Option<State>, wanted: Option<State>, deadline: u64) -> Option<State> {
+    fn take(&mut self, value: State, wanted: Option<State>, deadline: u64) -> Option<State> {
         let fits = |(needs, writes): &(Option<State>, State)| {
-            wanted.is_none_or(|wanted| wanted == *writes) && needs.is_none_or(|needs| value == Some(needs))
+            wanted.is_none_or(|wanted| wanted == *writes) && needs.is_none_or(|needs| value == needs)
         };
         let mut kinds = self.open.iter_mut().rev().filter(|(kind, _)| fits(kind));
         let (kind, begun) = kinds.find(|(_, begun)| begun.last().is_some_and(|first| *first < deadline))?;

@@ -1,7 +1,7 @@
 //! The shortest window of operations that can't be ordered.
 
 use super::contradiction::find_contradiction;
-use super::problem::{Act, relevant};
+use super::problem::{Act, acts, relevant};
 use super::search::{Found, within};
 use super::{Operation, Outcome, State};
 use std::collections::{BTreeMap, BTreeSet};
@@ -86,9 +86,8 @@ impl Looks {
 /// The initial states that make a difference: those that an operation needs which may come before every write, and one
 /// that no operation needs.
 pub(super) fn first_states(operations: &[Operation]) -> Vec<State> {
-    let acts: Vec<(Act<State>, &Operation)> =
-        operations.iter().filter_map(|it| Some((Act::from_operation(it)?, it))).collect();
-    let writes = acts.iter().filter(|(act, _)| matches!(act, Act::Write(_) | Act::Swap(..)));
+    let acts = acts(operations);
+    let writes = acts.iter().filter(|(act, _)| act.writes().is_some());
     let first_write = writes.map(|(_, it)| it.latest()).min().unwrap_or(u64::MAX);
     let needed: BTreeSet<State> = acts.iter().filter_map(|(act, _)| act.needs()).collect();
     let other = std::iter::once(None).chain((0..).map(Some)).find(|state| !needed.contains(state));
@@ -188,6 +187,7 @@ pub(super) fn without(operations: &[Operation], part: Range<usize>) -> Vec<Opera
 ///
 /// The write began before the operation ended. It was not over before the start of another write that ended before the
 /// operation began: that one would have replaced its value.
+#[derive(Default)]
 struct Needed {
     /// By the state that is needed.
     states: BTreeMap<State, Vec<(usize, Range<u64>)>>,
@@ -206,7 +206,7 @@ impl Needed {
             last = last.max(*invoked);
             *invoked = last;
         }
-        let mut needed = Self { states: BTreeMap::new(), others: BTreeMap::new() };
+        let mut needed = Self::default();
         for (number, operation) in operations.iter().enumerate() {
             let Some(all) = needed.like(operation) else { continue };
             let over = begun.partition_point(|(returned, _)| *returned < operation.invoked);

@@ -4,7 +4,7 @@
 //! that replaced it. The order is legal if each operation found what the one before it has left, and if none comes
 //! after one that was invoked only after its return.
 
-use super::{Operation, Outcome, Request, State};
+use super::{Operation, Request, State};
 use std::collections::BTreeMap;
 
 /// Whether the order of the versions is legal for a key that initially holds `state`. False also if versions are
@@ -16,12 +16,9 @@ pub fn orders(operations: &[Operation], mut state: State) -> bool {
         .collect();
     let Some(mut order) = versioned else { return false };
     order.sort_unstable_by_key(|(version, written, invoked, _)| (*version, *written, *invoked));
-    let is_open = |it: &&Operation| it.outcome == Outcome::Open;
-    let mut open: BTreeMap<State, &Operation> = operations
-        .iter()
-        .filter(is_open)
-        .filter_map(|it| it.request.writes().map(|value| (Some(value), it)))
-        .collect();
+    let open = operations.iter().filter(|it| it.is_open());
+    let mut open: BTreeMap<State, &Operation> =
+        open.filter_map(|it| Some((Some(it.request.writes()?), it))).collect();
     // No operation from here on may have returned before this position.
     let mut latest_invocation = 0;
     for (_, _, _, operation) in order {
