@@ -30,23 +30,13 @@ impl LeaderAppendOnly {
         self.suspicion.is_some()
     }
 
-    /// An entry joins a node's log.
+    /// A node's log changes from this index on: an entry joins it, or it is truncated.
     #[inline(always)]
-    pub(super) fn appended(&mut self, node: &Node, index: Index, record: &Record, findings: &mut Findings) {
-        if node.role == Role::Leader {
-            findings.examined(Property::LeaderAppendOnly);
-            if index <= node.memory.log.last() {
-                self.suspect(node, index, &record.apart());
-            }
-        }
-    }
-
-    /// A node's log loses the entry at `from` and all after it.
-    pub(super) fn truncated(&mut self, node: &Node, from: Index, record: &Record, findings: &mut Findings) {
+    pub(super) fn changed(&mut self, node: &Node, from: Index, record: &Record, findings: &mut Findings) {
         if node.role == Role::Leader {
             findings.examined(Property::LeaderAppendOnly);
             if from <= node.memory.log.last() {
-                self.suspect(node, from, record);
+                self.suspect(node, from, &record.apart());
             }
         }
     }
@@ -63,10 +53,9 @@ impl LeaderAppendOnly {
         let Some(Suspicion { record, node, term, from }) = self.suspicion else { return };
         match next.body {
             Body::RoleChanged { role, term: now, .. } if next.node.as_node() == Some(node) => {
-                if role == Role::Leader && now == term {
-                    return;
+                if role != Role::Leader || now != term {
+                    self.suspicion = None;
                 }
-                self.suspicion = None;
             }
             // The same step goes on.
             Body::Sent { .. }

@@ -1,7 +1,7 @@
 //! The state of each node, as the records show it. All rules are judged on this.
 
 use super::runs::TermRuns;
-use crate::ids::{Epoch, Index, NodeId, Term, WriteId};
+use crate::ids::{Index, NodeId, Term, WriteId};
 use crate::replica::{HardState, Role};
 use std::collections::VecDeque;
 
@@ -9,8 +9,6 @@ use std::collections::VecDeque;
 #[derive(Clone, Debug)]
 pub(super) struct Node {
     pub(super) id: NodeId,
-    /// The number of its last start.
-    pub(super) epoch: Epoch,
     /// Its role; follower while it is down.
     pub(super) role: Role,
     pub(super) term: Term,
@@ -30,7 +28,6 @@ impl Node {
     pub(super) fn new(id: NodeId) -> Self {
         Self {
             id,
-            epoch: Epoch::ZERO,
             role: Role::Follower,
             term: Term::ZERO,
             memory: Stored::default(),
@@ -53,8 +50,7 @@ impl Node {
     }
 
     /// The node starts, from what its disk holds.
-    pub(super) fn boot(&mut self, epoch: Epoch, term: Term) {
-        self.epoch = epoch;
+    pub(super) fn boot(&mut self, term: Term) {
         self.role = Role::Follower;
         self.term = term;
         self.memory.clone_from(&self.disk.stored);
@@ -106,14 +102,8 @@ pub(super) struct Disk {
     pub(super) lost: Stored,
     /// Whether the disk was replaced by a blank one. This stays so: a blank node takes no further part.
     pub(super) blank: bool,
-    hard_state: HardState,
-    pending: VecDeque<Pending>,
-}
-
-#[derive(Clone, Copy, Debug)]
-struct Pending {
-    write: WriteId,
-    change: Change,
+    pub(super) hard_state: HardState,
+    pending: VecDeque<(WriteId, Change)>,
 }
 
 /// What a write changes on a disk.
@@ -135,39 +125,21 @@ pub(super) struct Recovered {
 }
 
 impl Disk {
-    /// Sets the term and vote that the disk holds at time 0.
-    pub(super) fn set_initial_state(&mut self, hard_state: HardState) {
-        self.hard_state = hard_state;
-    }
-
-    pub(super) fn write_hard_state(&mut self, write: WriteId, hard_state: HardState) {
-        self.pending.push_back(Pending { write, change: Change::HardState(hard_state) });
-    }
-
-    pub(super) fn write_truncation(&mut self, write: WriteId, from: Index) {
-        self.pending.push_back(Pending { write, change: Change::Truncate(from) });
-    }
-
-    pub(super) fn write_snapshot(&mut self, write: WriteId, index: Index, term: Term) {
-        self.pending.push_back(Pending { write, change: Change::Snapshot { index, term } });
-    }
-
-    pub(super) fn write_cut(&mut self, write: WriteId, to: Index) {
-        self.pending.push_back(Pending { write, change: Change::Cut(to) });
+    /// Adds a change to the writes under way.
+    pub(super) fn write(&mut self, write: WriteId, change: Change) {
+        self.pending.push_back((write, change));
     }
 
     /// Adds an entry to the writes under way. Entries of the same write and term make one change.
     #[inline]
     pub(super) fn write_entry(&mut self, write: WriteId, index: Index, entry_term: Term) {
-        if let Some(Pending { write: latest, change: Change::Append { last, term, .. } }) =
-            self.pending.back_mut()
+        if let Some((latest, Change::Append { last, term, .. })) = self.pending.back_mut()
             && (*latest, last.next(), *term) == (write, index, entry_term)
         {
             *last = index;
             return;
         }
-        let change = Change::Append { first: index, last: index, term: entry_term };
-        self.pending.push_back(Pending { write, change });
+        self.pending.push_back((write, Change::Append { first: index, last: index, term: entry_term }));
     }
 
     /// Whether no write is under way.
@@ -208,7 +180,7 @@ impl Disk {
     /// Applies the next of the changes that are durable once `write` is. `None` when none is left.
     #[inline(always)]
     pub(super) fn flush_next(&mut self, write: WriteId) -> Option<Change> {
-        let Pending { change, .. } = self.pending.pop_front_if(|next| next.write <= write)?;
+        let (_, change) = self.pending.pop_front_if(|(next, _)| *next <= write)?;
         self.apply(change);
         Some(change)
     }
@@ -248,7 +220,7 @@ impl Disk {
                 && log.term_at(recovered.last).is_none_or(|term| agrees(recovered.last, term, recovered.hash))
         };
         while !holds(self) {
-            let Some(Pending { change, .. }) = self.pending.pop_front() else {
+            let Some((_, change)) = self.pending.pop_front() else {
                 if recovered.last <= flushed.last() {
                     self.stored.log = flushed;
                 }

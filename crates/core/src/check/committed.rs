@@ -11,7 +11,8 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, Default)]
 pub(super) struct CommittedChain {
     entries: ByIndex<Committed>,
-    acknowledged: Option<(Index, Term, Record)>,
+    /// The highest entry that was acknowledged to a client, and the record of that.
+    pub(super) acknowledged: Option<(Index, Term, Record)>,
     /// The hash of the state machine after each entry at which a snapshot was taken.
     contents: BTreeMap<Index, u64>,
     /// Whether nothing is pruned.
@@ -65,11 +66,12 @@ impl CommittedChain {
         true
     }
 
-    /// A node applies this entry.
+    /// Compares an entry that a node takes to be committed with the chain. `did` says what the node did with it.
     #[inline(always)]
-    pub(super) fn applied(
+    pub(super) fn compare(
         &self,
         node: NodeId,
+        did: &str,
         (index, term, hash): (Index, Term, u64),
         record: &Record,
         findings: &mut Findings,
@@ -79,10 +81,10 @@ impl CommittedChain {
             Some(known) if (known.term, known.hash) == (term, hash) => {}
             None if self.entries.is_pruned(index) => {}
             Some(known) => {
-                accuse_different(node, "applied", (index, term, hash), *known, &record.apart(), findings)
+                accuse_different(node, did, (index, term, hash), *known, &record.apart(), findings)
             }
             None => findings.accuse(Property::CommittedChain, &record.apart(), move || {
-                format!("{node} applied entry {index} of term {term}, which no node had committed")
+                format!("{node} {did} entry {index} of term {term}, which no node had committed")
             }),
         }
     }
@@ -101,14 +103,7 @@ impl CommittedChain {
         if self.entries.is_pruned(index) {
             return;
         }
-        findings.examined(Property::CommittedChain);
-        match self.entries.get(index) {
-            Some(known) if (known.term, known.hash) == (term, hash) => {}
-            Some(known) => accuse_different(node, did, (index, term, hash), *known, record, findings),
-            None => findings.accuse(Property::CommittedChain, record, || {
-                format!("{node} {did} entry {index} of term {term}, which no node had committed")
-            }),
-        }
+        self.compare(node, did, (index, term, hash), record, findings);
         let Some(contents) = contents else { return };
         let known = *self.contents.entry(index).or_insert(contents);
         if known != contents {
@@ -158,12 +153,6 @@ impl CommittedChain {
                 });
             }
         }
-    }
-
-    /// The highest entry that was acknowledged to a client, and the record of that.
-    pub(super) fn highest_acknowledged(&self) -> Option<(Index, Term, &Record)> {
-        let (index, term, record) = self.acknowledged.as_ref()?;
-        Some((*index, *term, record))
     }
 }
 

@@ -31,15 +31,15 @@ pub(super) fn committed(
         let disk = &node.disk;
         disk.durable().holds(index, term) || disk.blank && disk.lost.holds(index, term)
     };
+    let holders = || nodes.iter().filter(holds).map(|node| node.id).collect::<NodeSet>();
+    let leader = &nodes[slot];
     let is_quorum_of_next_members = || {
-        let (leader, holders) = (&nodes[slot], nodes.iter().filter(holds).map(|node| node.id).collect());
         written
             .unapplied(leader, index)
-            .any(|(at, next)| at > members.latest(leader.id) && next.is_quorum(holders))
+            .any(|(at, next)| at > members.latest(leader.id) && next.is_quorum(holders()))
     };
     if !members.all_nodes_vote() {
-        let members = members.in_force(&nodes[slot]);
-        let holders: NodeSet = nodes.iter().filter(holds).map(|node| node.id).collect();
+        let (members, holders) = (members.in_force(leader), holders());
         if !members.is_quorum(holders) && !is_quorum_of_next_members() {
             findings.accuse(Property::DurableCommit, record, || {
                 let holders = if holders.is_empty() { "no node".into() } else { holders.to_string() };
@@ -72,7 +72,7 @@ pub(super) fn at_the_end(
     chain: &CommittedChain,
     findings: &mut Findings,
 ) {
-    let Some((index, term, record)) = chain.highest_acknowledged() else { return };
+    let Some((index, term, ref record)) = chain.acknowledged else { return };
     let lacks = |node: &&Node| !node.disk.blank && !node.disk.durable().holds(index, term);
     if !members.all_nodes_vote() {
         let lacking: Vec<&Node> = nodes.iter().filter(lacks).collect();

@@ -81,23 +81,20 @@ impl ExactlyOnce {
             });
         }
         let Fate::Executed(Some(operation)) = fate else { return };
-        if self.settled.contains(operation.0) {
-            let lowest = self.lowest;
-            return findings.accuse(Property::ExactlyOnce, record, || {
-                format!(
-                    "{node} executed operation {operation} by entry {index}, but it had already taken effect by an \
-                     entry before {lowest}"
-                )
-            });
-        }
-        let first = *self.effects.entry(operation).or_insert(index);
-        if first != index {
-            findings.accuse(Property::ExactlyOnce, record, || {
-                format!(
-                    "{node} executed operation {operation} by entry {index}, but it had already taken effect by entry {first}"
-                )
-            });
-        }
+        let earlier = if self.settled.contains(operation.0) {
+            format!("an entry before {}", self.lowest)
+        } else {
+            let first = *self.effects.entry(operation).or_insert(index);
+            if first == index {
+                return;
+            }
+            format!("entry {first}")
+        };
+        findings.accuse(Property::ExactlyOnce, record, || {
+            format!(
+                "{node} executed operation {operation} by entry {index}, but it had already taken effect by {earlier}"
+            )
+        });
     }
 
     /// Drops the entries below this index, which no node holds individually any longer.

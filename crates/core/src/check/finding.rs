@@ -59,8 +59,10 @@ impl Check {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Findings {
     tallies: [Tally; Property::ALL.len()],
-    violations: u64,
-    first: Option<RecordId>,
+    /// The number of violations of all properties.
+    pub(super) violations: u64,
+    /// The record that showed the first violation.
+    pub(super) first: Option<RecordId>,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -95,17 +97,6 @@ impl Findings {
         if tally.first.is_none() {
             tally.first = Some((record.id, record.time, message()));
         }
-    }
-
-    /// The number of violations of all properties.
-    #[inline]
-    pub(super) fn violations(&self) -> u64 {
-        self.violations
-    }
-
-    /// The record that showed the first violation.
-    pub(super) fn first_violation(&self) -> Option<RecordId> {
-        self.first
     }
 
     /// The verdict on a property.

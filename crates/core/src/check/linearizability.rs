@@ -25,7 +25,7 @@ use super::finding::{Findings, Property};
 use super::operations::Key;
 use crate::history::picture::rows;
 use crate::history::window::shortest;
-use crate::history::{self, Answer, Judgement, Request, State};
+use crate::history::{self, Answer, Judgement, Request};
 use crate::ids::{IdMap, Index, OperationId, RecordId};
 use crate::trace::{Operation, Outcome, Record};
 
@@ -60,14 +60,6 @@ pub(super) struct Least {
     pub(super) shown_by: OperationId,
 }
 
-/// A value in the form that histories use.
-const fn state(value: Option<u64>) -> State {
-    match value {
-        Some(value) => Some(value as i64),
-        None => None,
-    }
-}
-
 impl Linearizability {
     /// An operation begins.
     pub(super) fn invoked(&mut self, operation: OperationId, asked: Operation, record: RecordId) {
@@ -79,10 +71,10 @@ impl Linearizability {
             }
             Operation::Put { key, value } => (key, Request::Write(value as i64)),
             Operation::Cas { key, expected, value } => {
-                (key, Request::Cas { expected: state(expected), value: value as i64 })
+                (key, Request::Cas { expected: expected.map(u64::cast_signed), value: value as i64 })
             }
         };
-        let least = self.keys.get(&key).map(Key::least).unwrap_or_default();
+        let least = self.keys.get(&key).map(|key| key.least).unwrap_or_default();
         let as_open = history::Operation {
             process: operation.0,
             request,
@@ -110,7 +102,8 @@ impl Linearizability {
             Outcome::Refused => return,
         };
         findings.examined(Property::Linearizability);
-        let answer = Answer { found: Some(state(previous)), written, version: Some(version.0) };
+        let found = Some(previous.map(u64::cast_signed));
+        let answer = Answer { found, written, version: Some(version.0) };
         let done = history::Operation {
             returned: record.id.0.get(),
             outcome: history::Outcome::Done(answer),
@@ -132,12 +125,14 @@ impl Linearizability {
         key.add_done(done, version);
         if let Some(why) = why {
             // A version that is too low is wrong whatever other operations did.
-            let is_incomplete = !stale && key.has_dropped_open();
+            let is_incomplete = !stale && key.has_dropped_open;
             self.decide((ended.key, is_incomplete), (&done, version), &why, record, findings);
         }
         let key = self.keys.entry(ended.key).or_default();
-        let raise_least = if written { version.next() } else { version };
-        key.raise_least(Least { version: raise_least, shown_by: operation });
+        let shown = if written { version.next() } else { version };
+        if shown > key.least.version {
+            key.least = Least { version: shown, shown_by: operation };
+        }
         let is_under_way = |value: i64| self.under_way.get(&OperationId(value as u64)).is_some();
         key.drop_oldest(is_under_way);
     }
@@ -162,8 +157,7 @@ impl Linearizability {
             state.get_or_insert(ABSENT);
             legend = format!(" ({ABSENT} stands for an absent key)");
         }
-        let judgement = history::search::search(&operations, state, BUDGET);
-        match judgement {
+        match history::search::search(&operations, state, BUDGET) {
             Judgement::Linearizable => return,
             Judgement::NotLinearizable if !is_incomplete => {}
             _ => return findings.undecided(Property::Linearizability),

@@ -108,7 +108,7 @@ impl Checkers {
             members: NamedMembers::new(nodes, members),
             written_members: WrittenMembers::new(nodes, members),
             election_safety: ElectionSafety::default(),
-            one_vote: OneVote::new(nodes as usize),
+            one_vote: OneVote::default(),
             append_only: LeaderAppendOnly::default(),
             log_matching: LogMatching::default(),
             chain: CommittedChain::default(),
@@ -154,12 +154,12 @@ impl Checkers {
     /// The number of violations of all properties.
     #[inline]
     pub fn violations(&self) -> u64 {
-        self.findings.violations()
+        self.findings.violations
     }
 
     /// The record that showed the first violation.
     pub fn first_violation(&self) -> Option<RecordId> {
-        self.findings.first_violation()
+        self.findings.first
     }
 
     /// The number of committed indexes.
@@ -172,20 +172,22 @@ impl Checkers {
         let Self { nodes, findings, log_matching, .. } = self;
         let node = &mut nodes[slot];
         if blank {
-            // A blank node owes nothing of what it promised before, and takes no further part.
             if !node.disk.blank {
                 node.disk.wipe();
             }
-            node.disk.recover(&recovered, |index, term, hash| log_matching.agrees(index, term, hash));
-            node.boot(epoch, recovered.hard_state.term);
-            return;
-        }
-        if epoch > Epoch(1) {
+        } else if epoch > Epoch(1) {
             findings.examined(Property::Recovery);
         } else {
-            node.disk.set_initial_state(recovered.hard_state);
+            node.disk.hard_state = recovered.hard_state;
         }
-        if !node.disk.recover(&recovered, |index, term, hash| log_matching.agrees(index, term, hash)) {
+        let is_possible =
+            node.disk.recover(&recovered, |index, term, hash| log_matching.agrees(index, term, hash));
+        node.boot(recovered.hard_state.term);
+        if blank {
+            // A blank node owes nothing of what it promised before, and takes no further part.
+            return;
+        }
+        if !is_possible {
             findings.accuse(Property::Recovery, record, || {
                 format!(
                     "{} recovered term {} and a log up to entry {} with hash {:016x}, which is neither what was \
@@ -194,7 +196,6 @@ impl Checkers {
                 )
             });
         }
-        node.boot(epoch, recovered.hard_state.term);
         if let Some(term) = node.memory.log.term_at(recovered.last) {
             log_matching.holds(node.id, (recovered.last, term, recovered.hash), record, findings);
         }
@@ -316,7 +317,7 @@ impl Observer for Checkers {
                 }
             }
             Body::Appended { write, index, term, hash } => {
-                self.append_only.appended(node, index, record, findings);
+                self.append_only.changed(node, index, record, findings);
                 self.log_matching.holds(id, (index, term, hash), record, findings);
                 node.memory.log.append(index, index, term);
                 node.disk.write_entry(write, index, term);
@@ -326,9 +327,9 @@ impl Observer for Checkers {
                 node.disk.stored.log.append(index, index, term);
             }
             Body::Truncated { write, from } => {
-                self.append_only.truncated(node, from, &record.apart(), findings);
+                self.append_only.changed(node, from, &record.apart(), findings);
                 node.memory.log.truncate(from);
-                node.disk.write_truncation(write, from);
+                node.disk.write(write, Change::Truncate(from));
                 self.written_members.take(node, &record.apart(), findings);
             }
             Body::SnapshotTaken { .. }
@@ -341,7 +342,7 @@ impl Observer for Checkers {
             }
             Body::MembersWritten { .. } => self.written_members.take(node, &record.apart(), findings),
             Body::HardStateWritten { write, term, vote } => {
-                node.disk.write_hard_state(write, HardState { term, vote });
+                node.disk.write(write, Change::HardState(HardState { term, vote }));
                 if !node.disk.blank {
                     self.term_and_vote.writes(id, HardState { term, vote }, &record.apart(), findings);
                 }
@@ -364,7 +365,7 @@ impl Observer for Checkers {
             Body::Committed { index, term, hash } => self.committed_by(slot, (index, term, hash), record),
             Body::Applied { index, term, hash } => {
                 commit_order::applied(node, index, record, findings);
-                self.chain.applied(id, (index, term, hash), record, findings);
+                self.chain.compare(id, "applied", (index, term, hash), record, findings);
             }
             Body::Acknowledged { index, term, .. } => {
                 self.chain.acknowledged(id, (index, term), &record.apart(), findings);

@@ -1,7 +1,8 @@
 //! The operations kept for each key: the last ones, and what they have shown about its versions.
 
 use super::linearizability::Least;
-use crate::history::{Operation, State};
+use crate::history::picture::held;
+use crate::history::{Answer, Operation, State};
 use crate::ids::Index;
 use std::collections::BTreeSet;
 
@@ -11,7 +12,8 @@ const KEPT: usize = 64;
 /// A key. What operations have shown about versions before `first` is dropped.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Key {
-    least: Least,
+    /// The minimum version that an operation may find if it begins now.
+    pub(super) least: Least,
     /// The first version kept and its value: what the key held before the operations kept.
     first: (Index, State),
     /// The last completed operations, each with the version that it found.
@@ -25,7 +27,7 @@ pub(super) struct Key {
     /// The values of operations under way whose effect is older than what is kept. They explain nothing later.
     settled: BTreeSet<i64>,
     /// Whether an open operation was dropped whose value may still be found.
-    has_dropped_open: bool,
+    pub(super) has_dropped_open: bool,
 }
 
 /// What operations have shown about a version.
@@ -38,26 +40,9 @@ struct Version {
 }
 
 impl Key {
-    /// The minimum version that an operation may find if it begins now.
-    pub(super) fn least(&self) -> Least {
-        self.least
-    }
-
-    /// An operation has shown that the key has at least this version.
-    pub(super) fn raise_least(&mut self, least: Least) {
-        if least.version > self.least.version {
-            self.least = least;
-        }
-    }
-
     /// What the key held before the operations kept.
     pub(super) fn state(&self) -> State {
         self.first.1
-    }
-
-    /// Whether an operation was dropped that may explain what is found.
-    pub(super) fn has_dropped_open(&self) -> bool {
-        self.has_dropped_open
     }
 
     /// The operations kept, and those under way.
@@ -83,8 +68,8 @@ impl Key {
 
     /// How an operation that found `version` contradicts the others, if it does.
     pub(super) fn contradiction(&self, done: &Operation, version: Index) -> Option<String> {
-        let found = done.answer().and_then(|answer| answer.found)?;
-        let held = |state: State| state.map_or("nothing".to_string(), |value| value.to_string());
+        let Answer { found, written, .. } = done.answer()?;
+        let found = found?;
         if found.is_some() && version == Index::ZERO {
             return Some(format!("it held {}", held(found)));
         }
@@ -98,7 +83,6 @@ impl Key {
                 held(known.value)
             ));
         }
-        let written = done.answer().is_some_and(|answer| answer.written);
         if let Some(other) = known.and_then(|known| known.replaced_by).filter(|_| written) {
             return Some(format!("operation {other} replaced the same version"));
         }

@@ -104,13 +104,13 @@ impl Script {
 
     /// A node appends entries of one term, in one write. Their contents are words.
     pub fn appends(&mut self, node: u32, term: u64, words: &str) -> &mut Self {
-        self.actor(node).write += 1;
+        let write = self.next_write(node);
         for word in words.split_whitespace() {
             let actor = self.actor(node);
             let previous = actor.memory.log.last().map_or(0, |(_, hash)| *hash);
             let hash = chain(previous, Term(term), word.as_bytes());
             actor.memory.log.push((Term(term), hash));
-            let (write, index) = (WriteId(actor.write), Index(actor.memory.log.len() as u64));
+            let index = Index(actor.memory.log.len() as u64);
             self.record(NodeId(node), Body::Appended { write, index, term: Term(term), hash });
         }
         self
@@ -118,10 +118,8 @@ impl Script {
 
     /// A node's log loses its end.
     pub fn truncates(&mut self, node: u32, from: u64) -> &mut Self {
-        let actor = self.actor(node);
-        actor.write += 1;
-        actor.memory.log.truncate(from as usize - 1);
-        let write = WriteId(actor.write);
+        self.actor(node).memory.log.truncate(from as usize - 1);
+        let write = self.next_write(node);
         self.record(NodeId(node), Body::Truncated { write, from: Index(from) })
     }
 
@@ -140,9 +138,7 @@ impl Script {
     /// A node cuts off its log up to `index`.
     pub fn compacts(&mut self, node: u32, index: u64) -> &mut Self {
         let (index, term, hash) = self.entry(node, index);
-        let actor = self.actor(node);
-        actor.write += 1;
-        let write = WriteId(actor.write);
+        let write = self.next_write(node);
         self.record(NodeId(node), Body::Compacted { write, index, term, hash })
     }
 
@@ -168,10 +164,14 @@ impl Script {
     }
 
     fn snapshot_written(&mut self, node: u32, (index, term, hash): (Index, Term, u64)) -> &mut Self {
+        let write = self.next_write(node);
+        self.record(NodeId(node), Body::SnapshotWritten { write, index, term, hash, bytes: 100 })
+    }
+
+    fn next_write(&mut self, node: u32) -> WriteId {
         let actor = self.actor(node);
         actor.write += 1;
-        let write = WriteId(actor.write);
-        self.record(NodeId(node), Body::SnapshotWritten { write, index, term, hash, bytes: 100 })
+        WriteId(actor.write)
     }
 
     fn entry(&mut self, node: u32, index: u64) -> (Index, Term, u64) {
@@ -181,12 +181,9 @@ impl Script {
 
     /// A node writes its term, and its vote if it has one.
     pub fn writes(&mut self, node: u32, term: u64, vote: Option<u32>) -> &mut Self {
-        let actor = self.actor(node);
-        actor.write += 1;
-        let hard_state = HardState { term: Term(term), vote: vote.map(NodeId) };
-        actor.memory.hard_state = hard_state;
-        let write = WriteId(actor.write);
-        self.record(NodeId(node), Body::HardStateWritten { write, term: Term(term), vote: hard_state.vote })
+        let (write, term, vote) = (self.next_write(node), Term(term), vote.map(NodeId));
+        self.actor(node).memory.hard_state = HardState { term, vote };
+        self.record(NodeId(node), Body::HardStateWritten { write, term, vote })
     }
 
     /// Everything that a node has written becomes durable.
@@ -337,11 +334,9 @@ impl Script {
 
     /// A node commits the entries of its log up to this one.
     pub fn commits(&mut self, node: u32, up_to: u64) -> &mut Self {
-        while self.actor(node).commit < up_to {
-            let actor = self.actor(node);
-            actor.commit += 1;
-            let (term, hash) = actor.memory.log[actor.commit as usize - 1];
-            let index = Index(actor.commit);
+        for index in self.actor(node).commit + 1..=up_to {
+            self.actor(node).commit = index;
+            let (index, term, hash) = self.entry(node, index);
             self.record(NodeId(node), Body::Committed { index, term, hash });
         }
         self
@@ -349,11 +344,9 @@ impl Script {
 
     /// A node applies the entries of its log up to this one.
     pub fn applies(&mut self, node: u32, up_to: u64) -> &mut Self {
-        while self.actor(node).applied < up_to {
-            let actor = self.actor(node);
-            actor.applied += 1;
-            let (term, hash) = actor.memory.log[actor.applied as usize - 1];
-            let index = Index(actor.applied);
+        for index in self.actor(node).applied + 1..=up_to {
+            self.actor(node).applied = index;
+            let (index, term, hash) = self.entry(node, index);
             self.record(NodeId(node), Body::Applied { index, term, hash });
         }
         self

@@ -8,7 +8,8 @@
 //! nodes are apart, not on the length of the run. What was dropped is no longer judged, rather than judged by guesses.
 
 use super::Checkers;
-use super::finding::Property;
+use super::cluster::{Change, Node};
+use super::finding::{Findings, Property};
 use crate::ids::Index;
 use crate::trace::{Body, Record};
 
@@ -25,57 +26,26 @@ impl Checkers {
             Body::SnapshotWritten { write, index, term, hash, .. } => {
                 chain.covered(node.id, "wrote a snapshot up to", (index, term, hash), None, record, findings);
                 node.memory.take_snapshot(index, term);
-                node.disk.write_snapshot(write, index, term);
+                node.disk.write(write, Change::Snapshot { index, term });
                 self.written_members.take(node, record, findings);
             }
             Body::Compacted { write, index, term, hash } => {
                 chain.covered(node.id, "cut its log up to", (index, term, hash), None, record, findings);
                 node.memory.log.cut(index);
-                node.disk.write_cut(write, index);
+                node.disk.write(write, Change::Cut(index));
             }
             Body::Restored { index, term, hash, store, at_start } => {
                 let did = "restored a snapshot up to";
                 chain.covered(node.id, did, (index, term, hash), Some(store), record, findings);
                 if at_start {
-                    self.restored_at_start(slot, index, record);
+                    restored_at_start(node, index, record, findings);
                 } else {
-                    self.restored(slot, index, record);
+                    restored(node, index, record, findings);
                 }
+                (node.commit, node.applied) = (index, index);
             }
             _ => {}
         }
-    }
-
-    /// A node continues from its leader's snapshot.
-    fn restored(&mut self, slot: usize, index: Index, record: &Record) {
-        let Self { nodes, findings, .. } = self;
-        let node = &mut nodes[slot];
-        findings.examined(Property::CommitOrder);
-        if index <= node.applied {
-            findings.accuse(Property::CommitOrder, record, || {
-                format!("{} took its state machine back from entry {} to {index}", node.id, node.applied)
-            });
-        }
-        (node.commit, node.applied) = (index, index);
-    }
-
-    /// A node starts from the snapshot on its disk. This may be a later one than is known to be flushed: its write may
-    /// have reached the disk before power was lost.
-    fn restored_at_start(&mut self, slot: usize, index: Index, record: &Record) {
-        let Self { nodes, findings, .. } = self;
-        let node = &mut nodes[slot];
-        findings.examined(Property::Recovery);
-        let flushed = node.disk.stored.snapshot;
-        if index < flushed {
-            findings.accuse(Property::Recovery, record, || {
-                format!(
-                    "{} recovered a snapshot up to entry {index}; one up to {flushed} was flushed",
-                    node.id
-                )
-            });
-        }
-        (node.commit, node.applied) = (index, index);
-        (node.memory.snapshot, node.disk.stored.snapshot) = (index, index);
     }
 
     /// A log was cut on disk. Entries that no disk holds individually any longer are dropped.
@@ -93,7 +63,7 @@ impl Checkers {
                 )
             });
         }
-        let first_held = |node: &super::Node| {
+        let first_held = |node: &Node| {
             let (memory, disk) = (&node.memory.log, &node.disk.stored.log);
             let log = if disk.last() > Index::ZERO { disk } else { memory };
             (log.last() > Index::ZERO).then_some(log.base())
@@ -104,4 +74,27 @@ impl Checkers {
             exactly_once.prune(lowest);
         }
     }
+}
+
+/// A node continues from its leader's snapshot.
+fn restored(node: &Node, index: Index, record: &Record, findings: &mut Findings) {
+    findings.examined(Property::CommitOrder);
+    if index <= node.applied {
+        findings.accuse(Property::CommitOrder, record, || {
+            format!("{} took its state machine back from entry {} to {index}", node.id, node.applied)
+        });
+    }
+}
+
+/// A node starts from the snapshot on its disk. This may be a later one than is known to be flushed: its write may
+/// have reached the disk before power was lost.
+fn restored_at_start(node: &mut Node, index: Index, record: &Record, findings: &mut Findings) {
+    findings.examined(Property::Recovery);
+    let flushed = node.disk.stored.snapshot;
+    if index < flushed {
+        findings.accuse(Property::Recovery, record, || {
+            format!("{} recovered a snapshot up to entry {index}; one up to {flushed} was flushed", node.id)
+        });
+    }
+    (node.memory.snapshot, node.disk.stored.snapshot) = (index, index);
 }

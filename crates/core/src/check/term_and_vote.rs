@@ -13,26 +13,20 @@ use crate::trace::Record;
 /// further part. If it votes nevertheless, this shows as a second vote.
 #[derive(Clone, Debug)]
 pub(super) struct TermAndVote {
-    released: Vec<Released>,
+    /// The latest term that each node has sent in a binding message, and the vote that it sent in that term.
+    released: Vec<HardState>,
     /// What each node has last written or recovered. `None` until its first write: some software has no disk.
     written: Vec<Option<HardState>>,
 }
 
-/// The latest term that a node has sent in a binding message, and the vote that it sent in that term.
-#[derive(Clone, Copy, Debug, Default)]
-struct Released {
-    term: Term,
-    vote: Option<NodeId>,
-}
-
 impl TermAndVote {
     pub(super) fn new(voters: usize) -> Self {
-        Self { released: vec![Released::default(); voters], written: vec![None; voters] }
+        Self { released: vec![HardState::default(); voters], written: vec![None; voters] }
     }
 
     /// Releases a node from its promises.
     pub(super) fn forget(&mut self, node: NodeId) {
-        (self.released[node.slot()], self.written[node.slot()]) = (Released::default(), None);
+        (self.released[node.slot()], self.written[node.slot()]) = (HardState::default(), None);
     }
 
     /// A node has sent a message that commits it to this term.
@@ -40,7 +34,7 @@ impl TermAndVote {
     pub(super) fn sent(&mut self, node: NodeId, term: Term) {
         let released = &mut self.released[node.slot()];
         if term > released.term {
-            *released = Released { term, vote: None };
+            *released = HardState { term, vote: None };
         }
     }
 
@@ -79,7 +73,7 @@ impl TermAndVote {
         findings: &mut Findings,
     ) {
         self.written[node.slot()] = Some(state);
-        if let Released { term, vote: Some(vote) } = self.released[node.slot()]
+        if let HardState { term, vote: Some(vote) } = self.released[node.slot()]
             && state == (HardState { term, vote: None })
         {
             findings.accuse(Property::TermAndVote, record, || {
