@@ -115,7 +115,7 @@ impl<O: Observer> Trace<O> {
     /// Records an event at `time`. It becomes the cause of all effects until the next event.
     pub fn event(&mut self, time: Time, node: Address, cause: Option<RecordId>, body: Body) -> RecordId {
         self.now = time;
-        let id = self.record(node, cause, body);
+        let id = self.because(node, cause, body);
         self.current = Some(id);
         id
     }
@@ -147,7 +147,7 @@ impl<O: Observer> Trace<O> {
 
     /// Records an effect of the current event.
     pub fn effect(&mut self, node: Address, body: Body) -> RecordId {
-        self.record(node, self.current, body)
+        self.because(node, self.current, body)
     }
 
     /// [`effect`](Self::effect), in place.
@@ -157,8 +157,12 @@ impl<O: Observer> Trace<O> {
     }
 
     /// Records an effect of another record than the current event.
+    #[inline(never)]
     pub fn because(&mut self, node: Address, cause: Option<RecordId>, body: Body) -> RecordId {
-        self.record(node, cause, body)
+        if let Some(tap) = &mut self.tap {
+            tap.push(body);
+        }
+        self.push(node, cause, body)
     }
 
     /// [`because`](Self::because), in place.
@@ -202,14 +206,6 @@ impl<O: Observer> Trace<O> {
     /// The digest of all records.
     pub fn digest(&self) -> Digest {
         self.digest
-    }
-
-    #[inline(never)]
-    fn record(&mut self, node: Address, cause: Option<RecordId>, body: Body) -> RecordId {
-        if let Some(tap) = &mut self.tap {
-            tap.push(body);
-        }
-        self.push(node, cause, body)
     }
 
     // A debug build would keep the code for all kinds of record in each copy.

@@ -46,9 +46,7 @@ impl Record {
     pub fn apart(&self) -> Self {
         std::hint::black_box(*self)
     }
-}
 
-impl Record {
     /// The link that the record is about, sender first.
     pub fn link(&self) -> Option<(Address, Address)> {
         match self.body {
@@ -85,17 +83,7 @@ impl Record {
     /// without them gives the same run, and those that follow from the other records.
     #[inline(always)]
     pub fn fold_into(&self, digest: &mut Digest) {
-        if !matches!(
-            self.body,
-            Body::FaultSkipped { .. }
-                | Body::Stale { .. }
-                | Body::BootRefused { .. }
-                | Body::VoteRefused { .. }
-                | Body::MembersWritten { .. }
-                | Body::StateChanged { .. }
-                | Body::SnapshotSent { .. }
-        ) {
-            let (words, count) = Words::encode(&self.body);
+        if let Some((words, count)) = Words::encode(&self.body) {
             digest.fold(&[self.time.nanos(), u64::from(self.node.to_wire())]);
             digest.fold(&words[..count]);
         }

@@ -303,7 +303,7 @@ impl fmt::Display for Change {
             Self::Replace { old, new } => write!(f, "replace {old} by {new}"),
             Self::AddVoter(node) => write!(f, "add voter {node}"),
             Self::Demote(node) => write!(f, "demote {node}"),
-            Self::SetVoters(voters) => write!(f, "set the voters to {}", crate::ids::NodeSet::from(*voters)),
+            Self::SetVoters(voters) => write!(f, "set the voters to {}", NodeSet::from(*voters)),
         }
     }
 }

@@ -10,6 +10,7 @@ use super::{ActionKind, Body, Observer, Outcome, Record};
 use crate::ids::{Address, IdMap, Index, NodeId, OperationId, RecordId, Term};
 use crate::replica::Role;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::mem::{Discriminant, discriminant};
 
 /// Observes the records up to a given one, and the links between them.
 #[derive(Clone, Debug)]
@@ -87,18 +88,10 @@ struct Firsts {
     votes: IdMap<(Address, Term), (RecordId, Address)>,
     entries: BTreeMap<(Index, Term), (RecordId, u64)>,
     committed: BTreeMap<Index, Commit>,
-    /// The fate of the command of each entry.
-    fates: IdMap<Index, (RecordId, Fate)>,
+    /// The fate of the command of each entry, as the kind of its record.
+    fates: IdMap<Index, (RecordId, Discriminant<Body>)>,
     /// The entry at which each operation took effect.
     effects: IdMap<OperationId, (RecordId, Index)>,
-}
-
-/// What happened to a command.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Fate {
-    Executed,
-    Repeated,
-    Disowned,
 }
 
 /// The first commit of an entry.
@@ -267,18 +260,8 @@ impl Trail {
         }
     }
 
-    /// Links an altered message to the fault that affects its link, and a delivery to the alteration.
-    fn link_message(&mut self, record: &Record) {
-        let action = match record.body {
-            Body::Corrupted { .. } => ActionKind::Corrupt,
-            Body::Misdirected { .. } => ActionKind::Misdirect,
-            Body::Replayed { .. } => ActionKind::Replay,
-            Body::Duplicated { .. } => ActionKind::Duplicate,
-            _ => {
-                let altered = record.cause.and_then(|sent| self.past.altered.get(&sent)).copied();
-                return self.link(record, altered);
-            }
-        };
+    /// Links an altered message to the fault that affects its link.
+    fn note_alteration(&mut self, record: &Record, action: ActionKind) {
         let of_link = record.link().and_then(|(from, to)| self.past.link_faults.get(&(from, to, action)));
         self.link(record, of_link.copied());
         if let Some(sent) = record.cause {
@@ -286,32 +269,22 @@ impl Trail {
         }
     }
 
-    /// Links the boot of a node to its last loss of memory or data, and its later steps to that boot.
-    fn link_losses(&mut self, record: &Record) {
+    /// Notes that a node has lost memory or data, and links that to the last damage to its disk.
+    fn note_loss(&mut self, record: &Record) {
         let node = record.node;
-        match record.body {
-            Body::Crashed
-            | Body::Wiped
-            | Body::DiskReplaced { .. }
-            | Body::Rotted { .. }
-            | Body::Stopped { .. } => {
-                self.link(record, self.past.disks.get(&node).copied());
-                self.past.lost.insert(node, record.id);
-                self.past.booted.remove(&node);
-                if matches!(record.body, Body::Crashed) {
-                    self.past.isolated.insert(node, record.id);
-                } else {
-                    self.past.disks.insert(node, record.id);
-                }
-            }
-            Body::Booted { .. } => {
-                if let Some(lost) = self.past.lost.get(&node).copied() {
-                    self.link(record, Some(lost));
-                    self.past.booted.insert(node, record.id);
-                }
-            }
-            _ => self.link(record, self.past.booted.get(&node).copied()),
+        self.link(record, self.past.disks.get(&node).copied());
+        self.past.lost.insert(node, record.id);
+        self.past.booted.remove(&node);
+        if matches!(record.body, Body::Crashed) {
+            self.past.isolated.insert(node, record.id);
+        } else {
+            self.past.disks.insert(node, record.id);
         }
+    }
+
+    /// Links a step of a node to its boot after its last loss.
+    fn link_to_boot(&mut self, record: &Record) {
+        self.link(record, self.past.booted.get(&record.node).copied());
     }
 
     /// Links an expired timer to what isolated the node's leader, or the node itself.
@@ -341,7 +314,7 @@ impl Trail {
     /// Notes the fate of a command, or an answer to a client. Returns the record that it contradicts, if any.
     fn note_command(&mut self, record: &Record) -> Option<RecordId> {
         let firsts = &mut self.past.firsts;
-        let (index, fate) = match record.body {
+        let index = match record.body {
             Body::Executed { index, operation, .. } => {
                 let effect = operation.map(|it| *firsts.effects.entry(it).or_insert((record.id, index)));
                 if let Some((first, elsewhere)) = effect
@@ -350,10 +323,9 @@ impl Trail {
                     self.link_to_entry(record, index);
                     return Some(first);
                 }
-                (index, Fate::Executed)
+                index
             }
-            Body::Repeated { index, .. } => (index, Fate::Repeated),
-            Body::Disowned { index, .. } => (index, Fate::Disowned),
+            Body::Repeated { index, .. } | Body::Disowned { index, .. } => index,
             Body::Acknowledged { index, .. } => {
                 self.link_to_entry(record, index);
                 let held = self.past.logs.get(&record.node).and_then(|log| log.entries.get(&index));
@@ -373,6 +345,7 @@ impl Trail {
             }
             _ => return None,
         };
+        let fate = discriminant(&record.body);
         let (first, known) = *firsts.fates.entry(index).or_insert((record.id, fate));
         self.link_to_entry(record, index);
         (known != fate).then_some(first)
@@ -479,28 +452,29 @@ impl Observer for Trail {
         self.note_fault(record);
         self.note_effect_of_fault(record);
         match record.body {
-            Body::Corrupted { .. }
-            | Body::Misdirected { .. }
-            | Body::Replayed { .. }
-            | Body::Duplicated { .. } => {
-                self.link_message(record);
-            }
+            Body::Corrupted { .. } => self.note_alteration(record, ActionKind::Corrupt),
+            Body::Misdirected { .. } => self.note_alteration(record, ActionKind::Misdirect),
+            Body::Replayed { .. } => self.note_alteration(record, ActionKind::Replay),
+            Body::Duplicated { .. } => self.note_alteration(record, ActionKind::Duplicate),
             Body::Delivered { .. } => {
-                self.link_message(record);
-                self.link_losses(record);
+                self.link(record, record.cause.and_then(|sent| self.past.altered.get(&sent)).copied());
+                self.link_to_boot(record);
             }
             Body::Woke => {
-                self.link_losses(record);
+                self.link_to_boot(record);
                 self.link_timer(record);
             }
+            Body::Flushed { .. } => self.link_to_boot(record),
             Body::Crashed
             | Body::Wiped
             | Body::DiskReplaced { .. }
             | Body::Rotted { .. }
-            | Body::Stopped { .. }
-            | Body::Flushed { .. } => self.link_losses(record),
+            | Body::Stopped { .. } => self.note_loss(record),
             Body::Booted { .. } => {
-                self.link_losses(record);
+                if let Some(lost) = self.past.lost.get(&record.node).copied() {
+                    self.link(record, Some(lost));
+                    self.past.booted.insert(record.node, record.id);
+                }
                 self.note_replica(record);
             }
             _ => self.note_replica(record),

@@ -2,7 +2,7 @@
 
 use super::Body;
 use super::parts::{Operation, Outcome};
-use crate::ids::{Address, Index, NodeId};
+use crate::ids::{Address, Index, NodeId, NodeSet};
 use crate::replica::{Change, ChangeStep, ReadRight, Refusal, Role, TransferStep};
 
 /// The words of a body. The first one holds its tag and small fields.
@@ -23,19 +23,31 @@ impl Words {
     }
 
     #[inline(always)]
-    fn address(self, address: Address, kind: u8) -> Self {
-        let mut words = self;
-        words.0[0] |= u64::from(address.to_wire()) | u64::from(kind) << 32;
-        words
+    fn address(mut self, address: Address, kind: u8) -> Self {
+        self.0[0] |= u64::from(address.to_wire()) | u64::from(kind) << 32;
+        self
     }
 
     #[inline(always)]
+    fn nodes(self, nodes: NodeSet) -> Self {
+        let [a, b, c, d] = nodes.words();
+        self.and(a).and(b).and(c).and(d)
+    }
+
+    /// The words, and how many there are; `None` if the record is not part of the digest. A fault's number and place in
+    /// the plan are left out, so that a random fault and the same one in a script give the same digest. Where this is
+    /// inlined, only the code for one kind of record is left.
+    #[inline(always)]
     #[expect(clippy::too_many_lines, reason = "one flat match over all bodies")]
-    /// The words, and how many there are. A fault's number and place in the plan are left out, so that a random fault
-    /// and the same one in a script give the same digest. Where this is inlined, only the code for one kind of record
-    /// is left.
-    pub(super) fn encode(body: &Body) -> ([u64; 6], usize) {
+    pub(super) fn encode(body: &Body) -> Option<([u64; 6], usize)> {
         let words = match *body {
+            Body::FaultSkipped { .. }
+            | Body::Stale { .. }
+            | Body::BootRefused { .. }
+            | Body::VoteRefused { .. }
+            | Body::MembersWritten { .. }
+            | Body::StateChanged { .. }
+            | Body::SnapshotSent { .. } => return None,
             Body::Woke => Self::new(1, 0),
             Body::Delivered { from, kind, call, bytes, hash } => {
                 Self::new(2, 0).address(from, kind).and(call.0).and(u64::from(bytes)).and(hash)
@@ -66,25 +78,16 @@ impl Words {
             }
             Body::CallFailed { to, kind, call } => Self::new(6, 0).address(to, kind).and(call.0),
             Body::FaultStarted { fault: _, source: _, action, nodes } => {
-                let [a, b, c, d] = nodes.words();
-                Self::new(7, action as u64).and(a).and(b).and(c).and(d)
+                Self::new(7, action as u64).nodes(nodes)
             }
             Body::FaultEnded { fault: _, source: _, action, nodes, last: _ } => {
-                let [a, b, c, d] = nodes.words();
-                Self::new(8, action as u64).and(a).and(b).and(c).and(d)
+                Self::new(8, action as u64).nodes(nodes)
             }
-            Body::FaultSkipped { source: _, action } => Self::new(9, action as u64),
             Body::Waited { waited, ahead } => Self::new(90, u64::from(ahead)).and(waited.nanos()),
             Body::TurnedAway { from, call } => Self::new(91, 0).address(from, 0).and(call.0),
             Body::Settled => Self::new(37, 0),
-            Body::SettledFor { nodes } => {
-                let [a, b, c, d] = nodes.words();
-                Self::new(161, 0).and(a).and(b).and(c).and(d)
-            }
-            Body::Beset { nodes } => {
-                let [a, b, c, d] = nodes.words();
-                Self::new(162, 0).and(a).and(b).and(c).and(d)
-            }
+            Body::SettledFor { nodes } => Self::new(161, 0).nodes(nodes),
+            Body::Beset { nodes } => Self::new(162, 0).nodes(nodes),
             Body::Preloaded { index, term, hash } => Self::new(38, 0).and(index.0).and(term.0).and(hash),
             Body::Cut { to } => Self::new(10, 0).address(to, 0),
             Body::HitAlready { to } => Self::new(39, 0).address(to, 0),
@@ -144,7 +147,6 @@ impl Words {
             Body::SnapshotWritten { write, index, term, hash, bytes } => {
                 Self::new(41, u64::from(bytes)).and(write.0).and(index.0).and(term.0).and(hash)
             }
-            Body::BootRefused { .. } => Self::new(211, 0),
             Body::FilesSynced { write, bytes } => Self::new(210, u64::from(bytes)).and(write.0),
             Body::Compacted { write, index, term, hash } => {
                 Self::new(42, 0).and(write.0).and(index.0).and(term.0).and(hash)
@@ -205,30 +207,14 @@ impl Words {
                 Self::new(33, role << 32 | node(leader)).and(term.0)
             }
             Body::Membership { part, index, nodes } => {
-                let [a, b, c, d] = nodes.words();
-                Self::new(64 + part as u8, 0).and(index.0).and(a).and(b).and(c).and(d)
-            }
-            Body::MembersWritten { part, index, nodes, in_snapshot } => {
-                let [a, b, c, d] = nodes.words();
-                Self::new(190, (part as u64) << 1 | u64::from(in_snapshot))
-                    .and(index.0)
-                    .and(a)
-                    .and(b)
-                    .and(c)
-                    .and(d)
+                Self::new(64 + part as u8, 0).and(index.0).nodes(nodes)
             }
             Body::Change { change, step } => Self::change(change, step),
             Body::Denied { from, function, why } => {
                 let function = function.map_or(0, |function| function as u64 + 1);
                 Self::new(130, (why as u64) << 48 | function << 40).address(from, 0)
             }
-            Body::Stale { from, kind } => Self::new(131, 0).address(from, kind),
-            Body::VoteRefused { candidate, pre_vote, why } => {
-                Self::new(160, (why as u64) << 48 | u64::from(pre_vote) << 40 | u64::from(candidate.0))
-            }
-            Body::DiskReplaced { copy_of } => Self::new(200, copy_of.map_or(0, |node| node.0.into())),
-            Body::StateChanged { holds, .. } => Self::new(201, holds.into()),
-            Body::SnapshotSent { to } => Self::new(202, to.0.into()),
+            Body::DiskReplaced { copy_of } => Self::new(200, node(copy_of)),
             Body::Shed { to, kind } => Self::new(132, 0).address(to, kind),
             Body::Breaker { to, was, is } => {
                 Self::new(133, (was as u64) << 48 | (is as u64) << 40).address(to, 0)
@@ -240,11 +226,9 @@ impl Words {
             Body::Proposed { bytes, hash } => Self::new(36, u64::from(bytes)).and(hash),
             Body::FinalStreams { positions } => Self::new(35, 0).and(positions),
         };
-        (words.0, words.1)
+        Some((words.0, words.1))
     }
-}
 
-impl Words {
     #[cold]
     fn transfer(to: NodeId, step: TransferStep) -> Self {
         let (tag, step) = match step {
