@@ -1,6 +1,20 @@
 //! Everything that a run goes through, and the rules that judge it. See the crate `squall`.
 #![allow(deprecated, reason = "the internals are deprecated for other crates")]
 
+/// Defines an enum, and `VARIANTS`: all of its variants in order.
+macro_rules! listed {
+    ($(#[$meta:meta])* pub enum $name:ident { $($(#[$doc:meta])* $variant:ident $(= $number:literal)?,)* }) => {
+        $(#[$meta])*
+        pub enum $name {
+            $($(#[$doc])* $variant $(= $number)?,)*
+        }
+
+        impl $name {
+            const VARIANTS: [Self; [$($name::$variant),*].len()] = [$(Self::$variant),*];
+        }
+    };
+}
+
 mod action_kind;
 pub mod check;
 #[deprecated(note = "an internal of the simulator: run plans with `world` or `runner`")]

@@ -239,22 +239,10 @@ pub enum Span {
     Fault(u32),
 }
 
-/// An enum with a list of its variants.
-macro_rules! listed {
-    ($(#[$doc:meta])* $name:ident { $($(#[$of:meta])* $variant:ident),* $(,)? }) => {
-        $(#[$doc])*
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-        pub enum $name { $($(#[$of])* $variant),* }
-        impl $name {
-            /// All of them.
-            pub const ALL: &[Self] = &[$(Self::$variant),*];
-        }
-    };
-}
-
 listed! {
     /// An event of a run that a scenario can expect or rule out.
-    Event {
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+    pub enum Event {
         /// A node starts a pre-vote.
         PreCandidacy,
         /// A node starts an election.
@@ -386,4 +374,9 @@ listed! {
         /// A leader begins to send a snapshot, or begins anew.
         SnapshotSent,
     }
+}
+
+impl Event {
+    /// All of them.
+    pub const ALL: &[Self] = &Self::VARIANTS;
 }

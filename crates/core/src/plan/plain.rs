@@ -1,7 +1,7 @@
 //! A simple plan for tests.
 
 use super::{Arrival, Backoff, Clients, Cluster, Implementation, Jitter, Link, Logs, Mix, Network, Plan};
-use crate::replica::{Flow, Options};
+use crate::replica::Options;
 use crate::rng::{Distribution, Rate};
 use crate::time::{Duration, Time};
 use std::num::NonZeroU32;
@@ -17,7 +17,6 @@ pub fn at(millis: u64) -> Time {
 }
 
 /// A plan with this number of voters, one client, and no faults.
-#[expect(clippy::too_many_lines, reason = "all that a plan has")]
 pub fn plain(voters: u32) -> Plan {
     let link = |latency| Link { latency, loss: Rate::ZERO, duplicate: Rate::ZERO, bandwidth: None };
     Plan {
@@ -37,22 +36,7 @@ pub fn plain(voters: u32) -> Plan {
             spares: 0,
             first_leader: None,
             logs: Logs::Same,
-            raft: Options {
-                heartbeat: ms(50),
-                election_timeout: (ms(150), ms(300)),
-                max_batch_bytes: 65536,
-                snapshot_every: None,
-                snapshot_chunk: NonZeroU32::new(65536).expect("positive"),
-                pre_vote: false,
-                check_quorum: false,
-                sticky: false,
-                eager_votes: false,
-                announce_commits: false,
-                flow: Flow::default(),
-                reads: crate::replica::Reads::default(),
-                changes: crate::replica::Changes::default(),
-                bug: None,
-            },
+            raft: Options { snapshot_chunk: NonZeroU32::new(65536).expect("positive"), ..Options::plain() },
             torn: Rate::ZERO,
             cpu: super::Cpu::FREE,
             flush: Distribution::Constant(ms(1)),

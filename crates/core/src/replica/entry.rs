@@ -84,14 +84,9 @@ impl<'a> Entries<'a> {
     }
 
     /// The number of entries if the bytes are entries to the last one, otherwise `None`.
-    pub fn all_valid(self) -> Option<usize> {
-        let mut rest = self.0;
-        let mut count = 0;
-        while !rest.is_empty() {
-            (_, rest) = Entry::decode(rest)?;
-            count += 1;
-        }
-        Some(count)
+    pub fn all_valid(mut self) -> Option<usize> {
+        let count = self.by_ref().count();
+        self.0.is_empty().then_some(count)
     }
 }
 

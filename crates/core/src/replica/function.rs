@@ -2,52 +2,54 @@
 
 use serde::Serialize;
 
-/// What a message or an operator asks for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Function {
-    /// A candidate requests a vote.
-    RequestVote = 0,
-    /// The reply to it.
-    RequestVoteReply = 1,
-    /// A server asks whether it would get a vote.
-    PreVote = 2,
-    /// The reply to it.
-    PreVoteReply = 3,
-    /// A leader sends entries.
-    AppendEntries = 4,
-    /// A leader sends a heartbeat: an AppendEntries without entries.
-    Heartbeat = 5,
-    /// The reply to either.
-    AppendEntriesReply = 6,
-    /// A leader sends its snapshot, or a part of it.
-    InstallSnapshot = 7,
-    /// The reply to it.
-    InstallSnapshotReply = 8,
-    /// A leader asks its successor to campaign at once.
-    TimeoutNow = 9,
-    /// A leader asks whether it still leads, for the sake of reads.
-    Contact = 10,
-    /// The reply to it.
-    ContactReply = 11,
-    /// A follower asks its leader for the read index.
-    ReadIndex = 12,
-    /// The reply to it.
-    ReadIndexReply = 13,
-    /// A client sends a command.
-    Propose = 14,
-    /// A client asks for a session.
-    Register = 15,
-    /// A client reads, and only the leader answers.
-    Read = 16,
-    /// A client reads, and followers answer too, after asking their leader.
-    FollowerRead = 17,
-    /// A client reads, and every server answers from its own state.
-    LocalRead = 18,
-    /// An operator asks for another leader.
-    Transfer = 19,
-    /// An operator asks for other members.
-    ChangeMembership = 20,
+listed! {
+    /// What a message or an operator asks for.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+    #[serde(rename_all = "snake_case")]
+    pub enum Function {
+        /// A candidate requests a vote.
+        RequestVote = 0,
+        /// The reply to it.
+        RequestVoteReply = 1,
+        /// A server asks whether it would get a vote.
+        PreVote = 2,
+        /// The reply to it.
+        PreVoteReply = 3,
+        /// A leader sends entries.
+        AppendEntries = 4,
+        /// A leader sends a heartbeat: an AppendEntries without entries.
+        Heartbeat = 5,
+        /// The reply to either.
+        AppendEntriesReply = 6,
+        /// A leader sends its snapshot, or a part of it.
+        InstallSnapshot = 7,
+        /// The reply to it.
+        InstallSnapshotReply = 8,
+        /// A leader asks its successor to campaign at once.
+        TimeoutNow = 9,
+        /// A leader asks whether it still leads, for the sake of reads.
+        Contact = 10,
+        /// The reply to it.
+        ContactReply = 11,
+        /// A follower asks its leader for the read index.
+        ReadIndex = 12,
+        /// The reply to it.
+        ReadIndexReply = 13,
+        /// A client sends a command.
+        Propose = 14,
+        /// A client asks for a session.
+        Register = 15,
+        /// A client reads, and only the leader answers.
+        Read = 16,
+        /// A client reads, and followers answer too, after asking their leader.
+        FollowerRead = 17,
+        /// A client reads, and every server answers from its own state.
+        LocalRead = 18,
+        /// An operator asks for another leader.
+        Transfer = 19,
+        /// An operator asks for other members.
+        ChangeMembership = 20,
+    }
 }
 
 /// The kind of sender that may call a function.
@@ -106,29 +108,7 @@ impl Function {
     }
 
     /// All functions, in the order of their numbers.
-    pub const ALL: [Self; 21] = [
-        Self::RequestVote,
-        Self::RequestVoteReply,
-        Self::PreVote,
-        Self::PreVoteReply,
-        Self::AppendEntries,
-        Self::Heartbeat,
-        Self::AppendEntriesReply,
-        Self::InstallSnapshot,
-        Self::InstallSnapshotReply,
-        Self::TimeoutNow,
-        Self::Contact,
-        Self::ContactReply,
-        Self::ReadIndex,
-        Self::ReadIndexReply,
-        Self::Propose,
-        Self::Register,
-        Self::Read,
-        Self::FollowerRead,
-        Self::LocalRead,
-        Self::Transfer,
-        Self::ChangeMembership,
-    ];
+    pub const ALL: [Self; 21] = Self::VARIANTS;
 
     /// The kind of sender that may call it.
     pub const fn caller(self) -> Caller {

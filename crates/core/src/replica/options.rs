@@ -48,10 +48,7 @@ impl Options {
         let (least, most) = self.election_timeout;
         Distribution::Uniform(least, most).sample(stream.word())
     }
-}
 
-#[cfg(test)]
-impl Options {
     /// The paper's timeouts, with all options off.
     pub(crate) fn plain() -> Self {
         Self {
@@ -198,164 +195,118 @@ pub enum ReadBy {
     Local,
 }
 
-/// A planted bug: a known mistake of Raft implementations, built in on purpose and chosen at run time.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Bug {
-    /// Replies are sent before what they promise is durable (section 5 of the Raft paper, "persistent state": updated
-    /// on stable storage before responding to RPCs).
-    AckBeforeFlush,
-    /// The term is written to disk without the vote (figure 2, persistent state).
-    VoteNotPersisted,
-    /// A server that begins to follow a leader forgets its vote in that term (5.2).
-    VoteNotTiedToTerm,
-    /// A candidate counts its own vote, but may still give it to another candidate (5.2).
-    OwnVoteNotRecorded,
-    /// Votes of earlier elections count in a later one (5.2).
-    StaleVoteCounted,
-    /// The longer log wins elections, whatever the terms of the last entries (5.4.1).
-    LongerLogWins,
-    /// A leader commits entries of earlier terms by counting replicas (5.4.2, figure 8).
-    CommitOldTermByCount,
-    /// A follower installs a snapshot that is older than what it has committed (7, figure 13).
-    OldSnapshotAccepted,
-    /// The log is cut before the snapshot that covers it is durable (7; thesis 5.1).
-    TruncateBeforeSnapshotDurable,
-    /// A repeated command is executed again, whatever its session remembers (Raft thesis, section 6.3). This bug is in
-    /// the state machine, not in Raft.
-    NoSessions,
-    /// A leader answers reads before an entry of its own term is committed, so it may not know of all commits (thesis
-    /// 6.4).
-    ReadWithoutOwnTermCommit,
-    /// A leader answers reads without confirming that it still leads (6.4).
-    LocalRead,
-    /// A lease lasts for the minimum election timeout on the leader's own clock, however fast other clocks run (6.4.1).
-    LeaseIgnoresDrift,
-    /// A follower accepts entries if it has an entry at the index before them, whatever its term (5.3, the consistency
-    /// check of AppendEntries).
-    PrevTermUnchecked,
-    /// A follower removes entries beyond those of a message although nothing conflicts (figure 2, AppendEntries 3).
-    TruncateAlways,
-    /// A follower commits as far as its leader has, including entries that may not be the leader's (figure 2,
-    /// AppendEntries 5).
-    CommitBeyondMatched,
-    /// A leader counts its own entries towards a majority before they are durable (thesis 10.2.1).
-    OwnEntryCountedUnflushed,
-    /// A leader's first command replaces uncommitted entries of earlier terms in its log (5.3, leader append-only).
-    LeaderOverwrites,
-    /// A server restarts its election timer also when it refuses a vote or pre-vote (5.2).
-    TimerResetOnRefusal,
-    /// A server draws its election timeout when it starts, and never again (5.2).
-    TimeoutDrawnOnce,
-    /// A leader changes the members before it has committed an entry of its own term (thesis 4.1; the mistake found in
-    /// 2015).
-    ChangeBeforeOwnCommit,
-    /// Two voters are changed in one step, without a joint configuration (thesis 4.1, figure 4.3).
-    TwoNodesInOneStep,
-    /// A leader whose entries are refused sends the same ones again (5.3 has it step back). Nothing is lost, but a
-    /// follower whose log differs from the leader's never gets anything more.
-    NextIndexStuck,
-    /// A host accepts any message, whatever its sender's role in the cluster. This bug is in the host.
-    RoleUnchecked,
-    /// The circuit breaker for a leader's calls to a node also holds back heartbeats, so the leader never learns that
-    /// the node is back. This bug is in the host.
-    BreakerShedsHeartbeats,
-    /// Timers and leases use the wall clock, which operators and daemons move forward and back, instead of a monotonic
-    /// one (thesis 6.4.1 requires bounded drift). This bug is in the host.
-    TimersByWallClock,
-    /// A receiver does not check the checksum of a message. This bug is in the host.
-    ChecksumIgnored,
-    /// A client retries every millisecond, without growing intervals, limit of attempts, retry budget or circuit
-    /// breaker. This bug is in clients.
-    RetryWithoutBackoff,
-    /// With `eager_votes`, a candidate leads by the votes of others before its own term is durable.
-    LeadsBeforeVoteDurable,
-    /// With `eager_votes`, a request for votes claims entries that are not durable yet.
-    VoteRequestBeforeEntries,
-    /// A vote is sent before it is durable.
-    VoteSentBeforeFlush,
-    /// A vote is written to disk only if the term changes with it.
-    VoteSavedOnlyWithTerm,
-    /// A leader counts acknowledgements that it was sent in an earlier term.
-    StaleAckCounted,
-    /// A follower takes the answer to a question from before its restart as its read index.
-    ReadIndexFromBeforeRestart,
-    /// A read at the leader joins a round of contact that is already under way.
-    ReadJoinsRound,
-    /// A read at a follower joins a question for the read index that is already under way.
-    FollowerReadJoinsQuestion,
-    /// A leader answers reads by its lease after it has asked a successor to campaign.
-    LeaseKeptInTransfer,
-    /// A leader never asks a successor to campaign that had to catch up first.
-    TransferForgotten,
-    /// A leader that checks its quorum counts every follower that has ever answered.
-    QuorumNeverExpires,
-    /// A follower takes late entries from before its snapshot for a conflict, and truncates its log.
-    CompactedEntriesConflict,
-    /// A server whose log ends with its snapshot votes as if it had no entries at all.
-    SnapshotIgnoredInVotes,
-    /// The state machine merges a snapshot into what it has, so that deleted keys stay.
-    SnapshotMerged,
-    /// A leader never sends a lost chunk of a snapshot again.
-    ChunkNeverResent,
-    /// A server keeps the members of an entry that it has truncated.
-    MembersKeptAfterTruncation,
-    /// A follower installs a snapshot without the members in it.
-    SnapshotMembersIgnored,
-    /// A snapshot names the latest members in the log, instead of those as of its last entry.
-    SnapshotNamesLatestMembers,
-    /// In a joint configuration a majority of the new voters alone commits entries.
-    JointCommitByNewVoters,
+listed! {
+    /// A planted bug: a known mistake of Raft implementations, built in on purpose and chosen at run time.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+    pub enum Bug {
+        /// Replies are sent before what they promise is durable (section 5 of the Raft paper, "persistent state": updated
+        /// on stable storage before responding to RPCs).
+        AckBeforeFlush,
+        /// The term is written to disk without the vote (figure 2, persistent state).
+        VoteNotPersisted,
+        /// A server that begins to follow a leader forgets its vote in that term (5.2).
+        VoteNotTiedToTerm,
+        /// A candidate counts its own vote, but may still give it to another candidate (5.2).
+        OwnVoteNotRecorded,
+        /// Votes of earlier elections count in a later one (5.2).
+        StaleVoteCounted,
+        /// The longer log wins elections, whatever the terms of the last entries (5.4.1).
+        LongerLogWins,
+        /// A leader commits entries of earlier terms by counting replicas (5.4.2, figure 8).
+        CommitOldTermByCount,
+        /// A follower installs a snapshot that is older than what it has committed (7, figure 13).
+        OldSnapshotAccepted,
+        /// The log is cut before the snapshot that covers it is durable (7; thesis 5.1).
+        TruncateBeforeSnapshotDurable,
+        /// A repeated command is executed again, whatever its session remembers (Raft thesis, section 6.3). This bug is in
+        /// the state machine, not in Raft.
+        NoSessions,
+        /// A leader answers reads before an entry of its own term is committed, so it may not know of all commits (thesis
+        /// 6.4).
+        ReadWithoutOwnTermCommit,
+        /// A leader answers reads without confirming that it still leads (6.4).
+        LocalRead,
+        /// A lease lasts for the minimum election timeout on the leader's own clock, however fast other clocks run (6.4.1).
+        LeaseIgnoresDrift,
+        /// A follower accepts entries if it has an entry at the index before them, whatever its term (5.3, the consistency
+        /// check of AppendEntries).
+        PrevTermUnchecked,
+        /// A follower removes entries beyond those of a message although nothing conflicts (figure 2, AppendEntries 3).
+        TruncateAlways,
+        /// A follower commits as far as its leader has, including entries that may not be the leader's (figure 2,
+        /// AppendEntries 5).
+        CommitBeyondMatched,
+        /// A leader counts its own entries towards a majority before they are durable (thesis 10.2.1).
+        OwnEntryCountedUnflushed,
+        /// A leader's first command replaces uncommitted entries of earlier terms in its log (5.3, leader append-only).
+        LeaderOverwrites,
+        /// A server restarts its election timer also when it refuses a vote or pre-vote (5.2).
+        TimerResetOnRefusal,
+        /// A server draws its election timeout when it starts, and never again (5.2).
+        TimeoutDrawnOnce,
+        /// A leader changes the members before it has committed an entry of its own term (thesis 4.1; the mistake found in
+        /// 2015).
+        ChangeBeforeOwnCommit,
+        /// Two voters are changed in one step, without a joint configuration (thesis 4.1, figure 4.3).
+        TwoNodesInOneStep,
+        /// A leader whose entries are refused sends the same ones again (5.3 has it step back). Nothing is lost, but a
+        /// follower whose log differs from the leader's never gets anything more.
+        NextIndexStuck,
+        /// A host accepts any message, whatever its sender's role in the cluster. This bug is in the host.
+        RoleUnchecked,
+        /// The circuit breaker for a leader's calls to a node also holds back heartbeats, so the leader never learns that
+        /// the node is back. This bug is in the host.
+        BreakerShedsHeartbeats,
+        /// Timers and leases use the wall clock, which operators and daemons move forward and back, instead of a monotonic
+        /// one (thesis 6.4.1 requires bounded drift). This bug is in the host.
+        TimersByWallClock,
+        /// A receiver does not check the checksum of a message. This bug is in the host.
+        ChecksumIgnored,
+        /// A client retries every millisecond, without growing intervals, limit of attempts, retry budget or circuit
+        /// breaker. This bug is in clients.
+        RetryWithoutBackoff,
+        /// With `eager_votes`, a candidate leads by the votes of others before its own term is durable.
+        LeadsBeforeVoteDurable,
+        /// With `eager_votes`, a request for votes claims entries that are not durable yet.
+        VoteRequestBeforeEntries,
+        /// A vote is sent before it is durable.
+        VoteSentBeforeFlush,
+        /// A vote is written to disk only if the term changes with it.
+        VoteSavedOnlyWithTerm,
+        /// A leader counts acknowledgements that it was sent in an earlier term.
+        StaleAckCounted,
+        /// A follower takes the answer to a question from before its restart as its read index.
+        ReadIndexFromBeforeRestart,
+        /// A read at the leader joins a round of contact that is already under way.
+        ReadJoinsRound,
+        /// A read at a follower joins a question for the read index that is already under way.
+        FollowerReadJoinsQuestion,
+        /// A leader answers reads by its lease after it has asked a successor to campaign.
+        LeaseKeptInTransfer,
+        /// A leader never asks a successor to campaign that had to catch up first.
+        TransferForgotten,
+        /// A leader that checks its quorum counts every follower that has ever answered.
+        QuorumNeverExpires,
+        /// A follower takes late entries from before its snapshot for a conflict, and truncates its log.
+        CompactedEntriesConflict,
+        /// A server whose log ends with its snapshot votes as if it had no entries at all.
+        SnapshotIgnoredInVotes,
+        /// The state machine merges a snapshot into what it has, so that deleted keys stay.
+        SnapshotMerged,
+        /// A leader never sends a lost chunk of a snapshot again.
+        ChunkNeverResent,
+        /// A server keeps the members of an entry that it has truncated.
+        MembersKeptAfterTruncation,
+        /// A follower installs a snapshot without the members in it.
+        SnapshotMembersIgnored,
+        /// A snapshot names the latest members in the log, instead of those as of its last entry.
+        SnapshotNamesLatestMembers,
+        /// In a joint configuration a majority of the new voters alone commits entries.
+        JointCommitByNewVoters,
+    }
 }
 
 impl Bug {
     /// All bugs.
-    pub const ALL: [Self; 47] = [
-        Self::AckBeforeFlush,
-        Self::VoteNotPersisted,
-        Self::VoteNotTiedToTerm,
-        Self::OwnVoteNotRecorded,
-        Self::StaleVoteCounted,
-        Self::LongerLogWins,
-        Self::CommitOldTermByCount,
-        Self::OldSnapshotAccepted,
-        Self::TruncateBeforeSnapshotDurable,
-        Self::NoSessions,
-        Self::ReadWithoutOwnTermCommit,
-        Self::LocalRead,
-        Self::LeaseIgnoresDrift,
-        Self::PrevTermUnchecked,
-        Self::TruncateAlways,
-        Self::CommitBeyondMatched,
-        Self::OwnEntryCountedUnflushed,
-        Self::LeaderOverwrites,
-        Self::TimerResetOnRefusal,
-        Self::TimeoutDrawnOnce,
-        Self::ChangeBeforeOwnCommit,
-        Self::TwoNodesInOneStep,
-        Self::NextIndexStuck,
-        Self::RoleUnchecked,
-        Self::BreakerShedsHeartbeats,
-        Self::TimersByWallClock,
-        Self::ChecksumIgnored,
-        Self::RetryWithoutBackoff,
-        Self::LeadsBeforeVoteDurable,
-        Self::VoteRequestBeforeEntries,
-        Self::VoteSentBeforeFlush,
-        Self::VoteSavedOnlyWithTerm,
-        Self::StaleAckCounted,
-        Self::ReadIndexFromBeforeRestart,
-        Self::ReadJoinsRound,
-        Self::FollowerReadJoinsQuestion,
-        Self::LeaseKeptInTransfer,
-        Self::TransferForgotten,
-        Self::QuorumNeverExpires,
-        Self::CompactedEntriesConflict,
-        Self::SnapshotIgnoredInVotes,
-        Self::SnapshotMerged,
-        Self::ChunkNeverResent,
-        Self::MembersKeptAfterTruncation,
-        Self::SnapshotMembersIgnored,
-        Self::SnapshotNamesLatestMembers,
-        Self::JointCommitByNewVoters,
-    ];
+    pub const ALL: [Self; 47] = Self::VARIANTS;
 }
