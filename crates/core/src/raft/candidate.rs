@@ -12,21 +12,20 @@ use super::message::{Message, RequestVote, RequestVoteReply};
 use super::node::Raft;
 use crate::ids::{NodeId, Term, WriteId};
 use crate::replica::{Effect, Effects, Role};
-use crate::time::LocalTime;
 
 impl Raft {
     /// Starts an election in the next term (5.2). `is_transfer` says that the leader asked for it (3.10). After a split
     /// vote this happens again, with a new timeout.
-    pub(super) fn campaign(&mut self, now: LocalTime, is_transfer: bool, out: &mut Effects) {
+    pub(super) fn campaign(&mut self, is_transfer: bool, out: &mut Effects) {
         if self.variations.is_witness {
-            return self.restart_timer(now);
+            return self.restart_timer();
         }
         let Some(term) = self.term.0.checked_add(1) else {
             // The last of all terms: only forged messages bring a server here. Nobody can be elected after it.
-            return self.restart_timer(now);
+            return self.restart_timer();
         };
-        self.enter_term(now, Term(term));
-        self.start_candidate_timer(now);
+        self.enter_term(Term(term));
+        self.start_candidate_timer();
         self.role = Role::Candidate;
         self.vote_for_self();
         self.votes.reset();
@@ -70,32 +69,26 @@ impl Raft {
     }
 
     /// Counts a vote for this server. A majority of them makes it the leader (5.2).
-    pub(super) fn receive_vote(
-        &mut self,
-        now: LocalTime,
-        from: NodeId,
-        reply: &RequestVoteReply,
-        out: &mut Effects,
-    ) {
+    pub(super) fn receive_vote(&mut self, from: NodeId, reply: &RequestVoteReply, out: &mut Effects) {
         if self.role == Role::Candidate && self.counts_as_vote(reply) {
             self.votes.grant(from);
-            self.lead_if_won(now, out);
+            self.lead_if_won(out);
         }
     }
 
     /// The candidate's own vote counts once it is durable.
-    pub(super) fn count_own_vote(&mut self, now: LocalTime, out: &mut Effects) {
+    pub(super) fn count_own_vote(&mut self, out: &mut Effects) {
         if self.writes.pending(self.writes.hard_state_write()).is_none() {
             self.votes.grant(self.id);
-            self.lead_if_won(now, out);
+            self.lead_if_won(out);
         }
     }
 
     /// Becomes leader if a majority has voted for this server and its own term and vote are durable.
-    fn lead_if_won(&mut self, now: LocalTime, out: &mut Effects) {
+    fn lead_if_won(&mut self, out: &mut Effects) {
         let is_durable = self.writes.pending(self.writes.hard_state_write()).is_none();
         if (is_durable || self.leads_before_durable()) && self.votes.won(&self.members()) {
-            self.become_leader(now, out);
+            self.become_leader(out);
         }
     }
 }

@@ -64,8 +64,8 @@ enum NextStep {
 
 impl Raft {
     /// Begins a change that an operator asks for, or refuses it.
-    pub(super) fn begin_change(&mut self, now: LocalTime, change: Change, out: &mut Effects) {
-        if let Err(why) = self.may_change(now, change) {
+    pub(super) fn begin_change(&mut self, change: Change, out: &mut Effects) {
+        if let Err(why) = self.may_change(change) {
             return out.push(Effect::Change { change, step: ChangeStep::Refused(why) });
         }
         self.memberships.open =
@@ -74,7 +74,7 @@ impl Raft {
         out.push(Effect::Change { change, step: ChangeStep::Begun });
     }
 
-    fn may_change(&self, now: LocalTime, change: Change) -> Result<(), NoChange> {
+    fn may_change(&self, change: Change) -> Result<(), NoChange> {
         let Membership { index, members } = self.memberships.latest();
         if self.role != Role::Leader {
             return Err(NoChange::NotLeader);
@@ -101,7 +101,7 @@ impl Raft {
                 return Err(NoChange::LearnerBehind);
             }
         }
-        self.check_live_quorum(now, change, after)
+        self.check_live_quorum(change, after)
     }
 
     /// Whether an entry of this leader's term is committed, so that no earlier leader's membership can still be (4.1).
@@ -111,10 +111,10 @@ impl Raft {
 
     /// Refuses a change after which the voters that have replied recently are no quorum: the cluster would stop. A new
     /// voter counts as live, since it has to catch up anyway.
-    fn check_live_quorum(&self, now: LocalTime, change: Change, after: Members) -> Result<(), NoChange> {
+    fn check_live_quorum(&self, change: Change, after: Members) -> Result<(), NoChange> {
         let least = self.options.election_timeout.0;
         let elected = self.contact.since();
-        let heard = |place: usize| now < self.progress[place].last_heard().unwrap_or(elected) + least;
+        let heard = |place: usize| self.now < self.progress[place].last_heard().unwrap_or(elected) + least;
         let peers = self.peers.ids().iter().enumerate();
         let mut live: NodeSet = peers.filter(|(place, _)| heard(*place)).map(|(_, id)| *id).collect();
         live.insert(self.id);
@@ -127,7 +127,7 @@ impl Raft {
 
     /// Takes the next step of a change, and puts committed members in force. Called at the end of a step.
     #[cold]
-    pub(super) fn advance_membership(&mut self, now: LocalTime, out: &mut Effects) {
+    pub(super) fn advance_membership(&mut self, out: &mut Effects) {
         let mut are_new = self.apply_members(out);
         if self.role != Role::Leader {
             if let Some(OpenChange { change, .. }) = self.memberships.open.take() {
@@ -143,13 +143,13 @@ impl Raft {
             self.commit_own_term(reached, out);
             are_new = self.apply_members(out);
         }
-        self.advance_change(now, out);
+        self.advance_change(out);
         self.memberships.due = are_new;
         self.memberships.refresh(self.id, self.commit);
     }
 
     /// Takes the next step if everything before it is committed.
-    fn advance_change(&mut self, now: LocalTime, out: &mut Effects) {
+    fn advance_change(&mut self, out: &mut Effects) {
         let Membership { index, members } = self.memberships.latest();
         if index > self.commit {
             return;
@@ -162,7 +162,7 @@ impl Raft {
             return;
         }
         if let Some(open) = self.memberships.open {
-            self.take_next_step(now, open, members, out);
+            self.take_next_step(open, members, out);
         }
         let Membership { index, members } = self.memberships.latest();
         let is_removed =
@@ -174,17 +174,17 @@ impl Raft {
                 // The others can elect one only once they know that it is committed.
                 self.broadcast(Broadcast::Heartbeat, out);
             }
-            self.step_down(now);
+            self.step_down();
             self.memberships.refresh(self.id, self.commit);
         }
     }
 
-    fn take_next_step(&mut self, now: LocalTime, open: OpenChange, members: Members, out: &mut Effects) {
+    fn take_next_step(&mut self, open: OpenChange, members: Members, out: &mut Effects) {
         let OpenChange { change, .. } = open;
         if let Change::AddVoter(node) = change {
             // It votes from this step on: when its entry is appended, or else when that is applied.
             if members.votes(node) == self.memberships.changes.count_once_applied() {
-                self.contact.added(node, now);
+                self.contact.added(node, self.now);
             }
         }
         match next_step(open, members, self.options.changes.are_single(), self.skips_joint()) {
@@ -193,7 +193,7 @@ impl Raft {
             NextStep::Impossible => {
                 self.end_change(change, ChangeStep::Aborted(Abort::Overtaken), out);
             }
-            NextStep::CatchUp(node) => match self.catch_up(now, node, open.rounds) {
+            NextStep::CatchUp(node) => match self.catch_up(node, open.rounds) {
                 Ok((rounds, false)) => {
                     self.memberships.open = Some(OpenChange { rounds: Some(rounds), ..open });
                 }
@@ -203,7 +203,7 @@ impl Raft {
                     let mut open = OpenChange { rounds: None, ..open };
                     open.caught_up.insert(node);
                     self.memberships.open = Some(open);
-                    self.take_next_step(now, open, members, out);
+                    self.take_next_step(open, members, out);
                 }
                 Err(why) => self.end_change(change, ChangeStep::Aborted(why), out),
             },
@@ -216,19 +216,14 @@ impl Raft {
     }
 
     /// The round that a learner is in, and whether it has caught up (4.2.1).
-    fn catch_up(
-        &self,
-        now: LocalTime,
-        node: NodeId,
-        rounds: Option<Rounds>,
-    ) -> Result<(Rounds, bool), Abort> {
+    fn catch_up(&self, node: NodeId, rounds: Option<Rounds>) -> Result<(Rounds, bool), Abort> {
         let place = self.peers.place(node).ok_or(Abort::Overtaken)?;
         let progress = &self.progress[place];
         let least = self.options.election_timeout.0;
-        let begins = |number| Rounds { number, goal: self.log.last(), begun: now };
+        let begins = |number| Rounds { number, goal: self.log.last(), begun: self.now };
         let mut rounds = rounds.unwrap_or(begins(1));
         while progress.matched() >= rounds.goal {
-            if now < rounds.begun + least {
+            if self.now < rounds.begun + least {
                 return Ok((rounds, true));
             }
             if rounds.number == ROUNDS {
@@ -237,7 +232,11 @@ impl Raft {
             rounds = begins(rounds.number + 1);
         }
         let heard = progress.last_heard().unwrap_or(rounds.begun).max(rounds.begun);
-        if now >= heard + least.saturating_mul(SILENCE) { Err(Abort::Silent) } else { Ok((rounds, false)) }
+        if self.now >= heard + least.saturating_mul(SILENCE) {
+            Err(Abort::Silent)
+        } else {
+            Ok((rounds, false))
+        }
     }
 
     /// Appends an entry that names members. During a leadership transfer the change waits instead: the successor would

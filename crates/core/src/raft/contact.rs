@@ -58,39 +58,39 @@ impl Raft {
     ///
     /// This is checked with each heartbeat, so that a leader that gets replies is never woken for it alone, and at the
     /// time when it is due.
-    pub(super) fn has_lost_quorum(&mut self, now: LocalTime) -> bool {
+    pub(super) fn has_lost_quorum(&mut self) -> bool {
         let members = self.members();
-        let mut contact = self.heard_from_majority(members.voters, now);
+        let mut contact = self.heard_from_majority(members.voters);
         if members.is_joint() {
-            contact = contact.min(self.heard_from_majority(members.outgoing, now));
+            contact = contact.min(self.heard_from_majority(members.outgoing));
         }
         self.contact.due = contact + self.quorum_timeout();
-        now >= self.contact.due
+        self.now >= self.contact.due
     }
 
     /// The time since which a majority of these voters has been heard. The leader hears itself now, if it is a voter.
-    fn heard_from_majority(&mut self, voters: NodeSet, now: LocalTime) -> LocalTime {
+    fn heard_from_majority(&mut self, voters: NodeSet) -> LocalTime {
         let lasts = self.trusts_old_contact();
         let QuorumContact { elected, added, heard, .. } = &mut self.contact;
         let peers = self.peers.ids().iter().zip(&self.progress).filter(|(id, _)| voters.contains(**id));
         heard.clear();
         heard.extend(peers.map(|(id, progress)| {
             let since = added.get(id).copied().unwrap_or(*elected);
-            progress.last_heard().map_or(since, |at| if lasts { now } else { at })
+            progress.last_heard().map_or(since, |at| if lasts { self.now } else { at })
         }));
         if voters.contains(self.id) {
-            heard.push(now);
+            heard.push(self.now);
         }
-        quorum::reached_by_majority(heard).unwrap_or(now)
+        quorum::reached_by_majority(heard).unwrap_or(self.now)
     }
 
     /// Becomes a follower without a leader, in the same term.
-    pub(super) fn step_down(&mut self, now: LocalTime) {
+    pub(super) fn step_down(&mut self) {
         assert_eq!(self.role, Role::Leader, "only a leader steps down");
         self.role = Role::Follower;
         self.leader = None;
         self.transfer = None;
         self.memberships.due = true;
-        self.restart_timer(now);
+        self.restart_timer();
     }
 }

@@ -7,43 +7,36 @@ use super::message::{AppendEntries, AppendEntriesReply, Message, Outcome};
 use super::node::Raft;
 use crate::ids::{Index, NodeId, Term, WriteId};
 use crate::replica::{Effects, Entries, Role};
-use crate::time::LocalTime;
 
 impl Raft {
     /// Handles a message as a follower, pre-candidate or candidate. Its term is at most this server's.
     #[inline]
-    pub(super) fn step_follower(
-        &mut self,
-        now: LocalTime,
-        from: NodeId,
-        message: Message<'_>,
-        out: &mut Effects,
-    ) {
+    pub(super) fn step_follower(&mut self, from: NodeId, message: Message<'_>, out: &mut Effects) {
         match message {
-            Message::RequestVote(request) => self.answer_vote_request(now, from, request, out),
-            Message::PreVote(request) => self.answer_pre_vote(now, from, &request, out),
-            Message::RequestVoteReply(reply) => self.receive_vote(now, from, &reply, out),
-            Message::PreVoteReply(reply) => self.receive_pre_vote(now, from, &reply, out),
+            Message::RequestVote(request) => self.answer_vote_request(from, request, out),
+            Message::PreVote(request) => self.answer_pre_vote(from, &request, out),
+            Message::RequestVoteReply(reply) => self.receive_vote(from, &reply, out),
+            Message::PreVoteReply(reply) => self.receive_pre_vote(from, &reply, out),
             // A deposed leader has to learn of the new term (5.1).
             Message::AppendEntries(request) if request.term < self.term => {
                 self.refuse_entries(from, &request, out);
             }
             // From the leader of the term: a candidate has lost the election, and follows it (5.2).
-            Message::AppendEntries(request) => self.accept_entries(now, from, &request, out),
+            Message::AppendEntries(request) => self.accept_entries(from, &request, out),
             // The leader wants this server to succeed it: it campaigns at once, without pre-votes (thesis 3.10).
             Message::TimeoutNow(request) => {
                 if request.term == self.term && self.leader == Some(from) && self.memberships.campaigns {
-                    self.campaign(now, true, out);
+                    self.campaign(true, out);
                 }
             }
             Message::InstallSnapshot(request) if request.term < self.term => {
                 self.refuse_chunk(from, &request, out);
             }
-            Message::InstallSnapshot(request) => self.accept_chunk(now, from, &request, out),
+            Message::InstallSnapshot(request) => self.accept_chunk(from, &request, out),
             Message::Contact(_)
             | Message::ContactReply(_)
             | Message::ReadIndex(_)
-            | Message::ReadIndexReply(_) => self.receive_for_reads(now, from, message, out),
+            | Message::ReadIndexReply(_) => self.receive_for_reads(from, message, out),
             // Replies to what this server sent as a leader of an earlier term.
             Message::AppendEntriesReply(_) | Message::InstallSnapshotReply(_) => {}
         }
@@ -51,15 +44,9 @@ impl Raft {
 
     /// Follows the leader of the current term and appends its entries (5.3).
     #[inline]
-    pub(super) fn accept_entries(
-        &mut self,
-        now: LocalTime,
-        from: NodeId,
-        request: &AppendEntries<'_>,
-        out: &mut Effects,
-    ) {
+    pub(super) fn accept_entries(&mut self, from: NodeId, request: &AppendEntries<'_>, out: &mut Effects) {
         assert_eq!(request.term, self.term, "only the leader of the term is followed");
-        self.follow(now, from, out);
+        self.follow(from, out);
         if !self.agrees_at(request.prev_index, request.prev_term) {
             self.keep_early(request);
             return self.refuse_entries(from, request, out);
@@ -83,12 +70,12 @@ impl Raft {
 
     /// Follows the leader of the current term.
     #[inline]
-    pub(super) fn follow(&mut self, now: LocalTime, leader: NodeId, out: &mut Effects) {
+    pub(super) fn follow(&mut self, leader: NodeId, out: &mut Effects) {
         self.role = Role::Follower;
         self.keep_vote_while_following();
         self.leader = Some(leader);
-        self.leader_heard = now;
-        self.restart_timer(now);
+        self.leader_heard = self.now;
+        self.restart_timer();
         self.save_hard_state(out);
     }
 

@@ -15,7 +15,7 @@ use crate::time::{Duration, LocalTime};
 impl Raft {
     /// Starts leading, after a majority has voted for this server. A no-op entry begins the term (thesis 6.4), so that
     /// entries of earlier leaders are committed soon. It is sent to all at once, so that nobody else campaigns (5.2).
-    pub(super) fn become_leader(&mut self, now: LocalTime, out: &mut Effects) {
+    pub(super) fn become_leader(&mut self, out: &mut Effects) {
         assert_eq!(self.role, Role::Candidate, "only a candidate is elected");
         self.role = Role::Leader;
         self.leader = Some(self.id);
@@ -23,8 +23,8 @@ impl Raft {
         self.term_start = self.append(&Entry { term: self.term, kind: EntryKind::NoOp, data: &[] }, out);
         self.reads.elected(self.term_start);
         self.count_own_entries(out);
-        self.schedule_heartbeat(now);
-        self.contact.elected(now, self.quorum_timeout());
+        self.schedule_heartbeat();
+        self.contact.elected(self.now, self.quorum_timeout());
         self.broadcast(Broadcast::Election, out);
     }
 
@@ -42,15 +42,14 @@ impl Raft {
     #[inline]
     pub(super) fn step_leader(
         &mut self,
-        now: LocalTime,
         from: NodeId,
         place: Option<usize>,
         message: Message<'_>,
         out: &mut Effects,
     ) {
         match message {
-            Message::RequestVote(request) => self.answer_vote_request(now, from, request, out),
-            Message::PreVote(request) => self.answer_pre_vote(now, from, &request, out),
+            Message::RequestVote(request) => self.answer_vote_request(from, request, out),
+            Message::PreVote(request) => self.answer_pre_vote(from, &request, out),
             // A deposed leader has to learn of the new term (5.1).
             Message::AppendEntries(request) if request.term < self.term => {
                 self.refuse_entries(from, &request, out);
@@ -61,7 +60,7 @@ impl Raft {
             // Commit what a majority has, and send what the follower lacks (5.3).
             Message::AppendEntriesReply(reply) if reply.term == self.term || self.counts_stale_acks() => {
                 let Some(place) = place else { return };
-                self.progress[place].heard(now);
+                self.progress[place].heard(self.now);
                 match reply.outcome {
                     Outcome::Accepted { matched } => self.note_accepted(place, matched, out),
                     Outcome::Refused { prev_index, hint_index, hint_term } => {
@@ -72,13 +71,13 @@ impl Raft {
             // The follower gets the next chunk, or entries once it has the whole snapshot (7).
             Message::InstallSnapshotReply(reply) if reply.term == self.term => {
                 let Some(place) = place else { return };
-                self.progress[place].heard(now);
+                self.progress[place].heard(self.now);
                 self.note_installed(place, &reply, out);
             }
             Message::Contact(_)
             | Message::ContactReply(_)
             | Message::ReadIndex(_)
-            | Message::ReadIndexReply(_) => self.receive_for_reads(now, from, message, out),
+            | Message::ReadIndexReply(_) => self.receive_for_reads(from, message, out),
             // The election is over, and replies of earlier terms say nothing about this one.
             Message::RequestVoteReply(_)
             | Message::PreVoteReply(_)
@@ -101,13 +100,13 @@ impl Raft {
     }
 
     /// The deadline has passed: for heartbeats, for the quorum check or for a leadership transfer.
-    pub(super) fn wake_leader(&mut self, now: LocalTime, out: &mut Effects) {
-        if self.options.check_quorum && self.has_lost_quorum(now) {
-            return self.step_down(now);
+    pub(super) fn wake_leader(&mut self, out: &mut Effects) {
+        if self.options.check_quorum && self.has_lost_quorum() {
+            return self.step_down();
         }
-        self.abort_overdue_transfer(now, out);
-        if now >= self.heartbeat_due {
-            self.send_heartbeats(now, out);
+        self.abort_overdue_transfer(out);
+        if self.now >= self.heartbeat_due {
+            self.send_heartbeats(out);
         }
     }
 
@@ -126,8 +125,8 @@ impl Raft {
 
     /// Sends heartbeats, so that no follower campaigns (5.2). They also reveal lost messages: each names the entry
     /// before the next one to be sent, and a follower that lacks that entry refuses.
-    fn send_heartbeats(&mut self, now: LocalTime, out: &mut Effects) {
-        self.schedule_heartbeat(now);
+    fn send_heartbeats(&mut self, out: &mut Effects) {
+        self.schedule_heartbeat();
         self.memberships.due |= self.memberships.is_changing();
         if self.log.base() > Index::ZERO {
             self.resend_chunks(out);
@@ -241,8 +240,8 @@ impl Raft {
         index
     }
 
-    fn schedule_heartbeat(&mut self, now: LocalTime) {
-        self.heartbeat_due = now + self.options.heartbeat.max(Duration::from_nanos(1));
+    fn schedule_heartbeat(&mut self) {
+        self.heartbeat_due = self.now + self.options.heartbeat.max(Duration::from_nanos(1));
     }
 
     /// Sends a follower the entries from its `next` on, as many as fit. The message is empty if it has all.

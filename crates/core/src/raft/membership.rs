@@ -26,7 +26,6 @@ use crate::ids::{Index, NodeId, NodeSet, Term};
 use crate::replica::{
     Changes, Effect, Effects, Entries, Entry, EntryKind, Members, Membership, Recovered, Role, Unrecoverable,
 };
-use crate::time::LocalTime;
 
 /// The memberships that a server's log names, and what follows from the one in force.
 ///
@@ -203,7 +202,7 @@ impl Raft {
     /// Appends an entry of no leader that names these voters, in a new term of at least `term`. They count at once.
     pub(super) fn append_forced(&mut self, voters: NodeSet, term: Term, out: &mut Effects) {
         let Some(next) = self.term.0.checked_add(1) else { return };
-        self.enter_term(self.now, term.max(Term(next)));
+        self.enter_term(term.max(Term(next)));
         self.save_hard_state(out);
         let mut data = Vec::new();
         Members::of_voters(voters.iter()).encode(&mut data);
@@ -302,10 +301,10 @@ impl Raft {
     /// A server with a shorter log has asked for this server's vote. Where members count once they are applied, it may
     /// not know yet that this server is no longer a voter, and may be unable to win without it. So this server
     /// campaigns once, to lead again.
-    pub(super) fn stand_in(&mut self, now: LocalTime) {
+    pub(super) fn stand_in(&mut self) {
         if self.memberships.changes.count_once_applied() && !self.memberships.campaigns {
             self.memberships.campaigns = true;
-            self.restart_timer(now);
+            self.restart_timer();
         }
     }
 

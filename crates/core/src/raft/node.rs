@@ -148,7 +148,7 @@ impl Raft {
             reads: Reads::new(now),
         };
         raft.draw_timeout();
-        raft.restart_timer(now);
+        raft.restart_timer();
         if is_first {
             raft.election_due = now + Duration::from_nanos(1);
         }
@@ -171,7 +171,7 @@ impl Raft {
 
     /// Takes a message from another server.
     #[inline]
-    fn receive(&mut self, now: LocalTime, from: NodeId, kind: u8, payload: &[u8], out: &mut Effects) {
+    fn receive(&mut self, from: NodeId, kind: u8, payload: &[u8], out: &mut Effects) {
         let Some((term, message)) = Message::decode_with_term(kind, payload) else { return };
         let place = self.peers.place(from);
         // A request may come from a member that this server does not know of yet. A reply comes from a server that it
@@ -186,61 +186,61 @@ impl Raft {
             return;
         }
         if let Message::RequestVote(request) = &message
-            && let Some(why) = self.reason_to_ignore_request(now, request)
+            && let Some(why) = self.reason_to_ignore_request(request)
         {
             return out.push(Effect::VoteRefused { candidate: from, pre_vote: false, why });
         }
         // A server that sees a higher term adopts it and becomes a follower (5.1). The term in a pre-vote is one that
         // nobody has entered yet (9.6).
         if term > self.term && !matches!(message, Message::PreVote(_)) {
-            self.enter_term(now, term);
+            self.enter_term(term);
         }
         match self.role {
-            Role::Leader => self.step_leader(now, from, place, message, out),
+            Role::Leader => self.step_leader(from, place, message, out),
             Role::Follower | Role::PreCandidate | Role::Candidate => {
-                self.step_follower(now, from, message, out);
+                self.step_follower(from, message, out);
             }
         }
     }
 
     /// The deadline has passed: time for heartbeats, or for an election.
-    fn wake(&mut self, now: LocalTime, out: &mut Effects) {
+    fn wake(&mut self, out: &mut Effects) {
         if self.snapshots.is_ordered {
             self.take_ordered_snapshot(out);
         }
         match self.role {
-            Role::Leader => self.wake_leader(now, out),
+            Role::Leader => self.wake_leader(out),
             Role::Follower | Role::PreCandidate | Role::Candidate
-                if now < self.election_due || !self.memberships.campaigns => {}
+                if self.now < self.election_due || !self.memberships.campaigns => {}
             Role::Follower | Role::PreCandidate | Role::Candidate => {
                 // A server that only stands in campaigns once.
                 self.memberships.refresh(self.id, self.commit);
                 if self.variations.is_witness
                     || self.variations.only_voters_campaign && !self.members().votes(self.id)
                 {
-                    self.restart_timer(now);
+                    self.restart_timer();
                 } else if self.options.pre_vote {
-                    self.request_pre_votes(now, out);
+                    self.request_pre_votes(out);
                 } else {
-                    self.campaign(now, false, out);
+                    self.campaign(false, out);
                 }
             }
         }
     }
 
     /// All writes up to `id` are durable, so what they hold can be counted.
-    fn persisted(&mut self, now: LocalTime, id: WriteId, out: &mut Effects) {
+    fn persisted(&mut self, id: WriteId, out: &mut Effects) {
         self.writes.persisted(id);
         self.cut_log_if_durable(out);
         match self.role {
             Role::Follower | Role::PreCandidate => {}
-            Role::Candidate => self.count_own_vote(now, out),
+            Role::Candidate => self.count_own_vote(out),
             Role::Leader => self.count_own_entries(out),
         }
     }
 
     /// Adopts a higher term as a follower that has not voted in it.
-    pub(super) fn enter_term(&mut self, now: LocalTime, term: Term) {
+    pub(super) fn enter_term(&mut self, term: Term) {
         assert!(term > self.term, "a term never goes down");
         self.term = term;
         self.vote = None;
@@ -249,7 +249,7 @@ impl Raft {
         self.transfer = None;
         self.draw_timeout();
         if self.role == Role::Leader {
-            self.restart_timer(now);
+            self.restart_timer();
             self.memberships.due = true;
         }
         self.role = Role::Follower;
@@ -296,15 +296,15 @@ impl Raft {
 
     /// Restarts the election timer.
     #[inline]
-    pub(super) fn restart_timer(&mut self, now: LocalTime) {
-        self.election_due = now + self.timeout.max(Duration::from_nanos(1));
+    pub(super) fn restart_timer(&mut self) {
+        self.election_due = self.now + self.timeout.max(Duration::from_nanos(1));
     }
 
     /// Starts the timer after which a candidate or pre-candidate tries again.
-    pub(super) fn start_candidate_timer(&mut self, now: LocalTime) {
-        let Some((least, most)) = self.variations.candidate_timeout else { return self.restart_timer(now) };
+    pub(super) fn start_candidate_timer(&mut self) {
+        let Some((least, most)) = self.variations.candidate_timeout else { return self.restart_timer() };
         let timeout = Distribution::Uniform(least, most).sample(self.stream.word());
-        self.election_due = now + timeout.max(Duration::from_nanos(1));
+        self.election_due = self.now + timeout.max(Duration::from_nanos(1));
     }
 
     /// Takes a command from a client if this server leads (thesis 6.2), is not transferring leadership (3.10), and has
@@ -354,25 +354,25 @@ impl Replica for Raft {
         self.now = now;
         match input {
             Input::Propose { request, command } => self.propose(request, command, out),
-            Input::Read { request } => self.read(now, request, out),
-            Input::Transfer { to } => self.begin_transfer(now, to, out),
+            Input::Read { request } => self.read(request, out),
+            Input::Transfer { to } => self.begin_transfer(to, out),
             Input::Campaign => {
                 if self.role != Role::Leader && !self.is_silent {
-                    self.campaign(now, true, out);
+                    self.campaign(true, out);
                 }
             }
             Input::SnapshotTaken { index, data } => self.snapshot_taken(index, data, out),
-            Input::ChangeMembership(change) => self.begin_change(now, change, out),
+            Input::ChangeMembership(change) => self.begin_change(change, out),
             Input::Wake | Input::Receive { .. } | Input::Persisted(_) if self.is_silent => {}
-            Input::Wake => self.wake(now, out),
-            Input::Receive { from, kind, payload } => self.receive(now, from, kind, payload, out),
-            Input::Persisted(id) => self.persisted(now, id, out),
+            Input::Wake => self.wake(out),
+            Input::Receive { from, kind, payload } => self.receive(from, kind, payload, out),
+            Input::Persisted(id) => self.persisted(id, out),
         }
         if !self.reads.is_idle() {
-            self.retry_reads(now, out);
+            self.retry_reads(out);
         }
         if self.memberships.due {
-            self.advance_membership(now, out);
+            self.advance_membership(out);
         }
         if self.unannounced.is_some() {
             self.announce_commit(out);
@@ -387,8 +387,9 @@ impl Replica for Raft {
     }
 
     fn obey(&mut self, now: LocalTime, order: Order) {
+        self.now = now;
         match (order, self.role == Role::Leader) {
-            (Order::StepDown, true) => self.step_down(now),
+            (Order::StepDown, true) => self.step_down(),
             (Order::Campaign, false) => (self.leader, self.election_due) = (None, now),
             (Order::TakeSnapshot, _) => self.snapshots.is_ordered = true,
             (Order::StepDown, false) | (Order::Campaign, true) => {}
@@ -400,12 +401,13 @@ impl Replica for Raft {
     }
 
     fn reconfigure(&mut self, now: LocalTime, options: &Options, out: &mut Effects) {
+        self.now = now;
         let before = std::mem::replace(&mut self.options, options.clone());
         if before.election_timeout != options.election_timeout {
             self.draw_timeout();
             // A first leader still campaigns at once.
             if self.election_due > now + Duration::from_nanos(1) {
-                self.restart_timer(now);
+                self.restart_timer();
             }
         }
         self.heartbeat_due = self.heartbeat_due.min(now + options.heartbeat);

@@ -5,21 +5,20 @@ use super::message::{Message, PreVote, PreVoteReply, RequestVote};
 use super::node::Raft;
 use crate::ids::{NodeId, Term, WriteId};
 use crate::replica::{Effect, Effects, Role, VoteRefusal};
-use crate::time::LocalTime;
 
 impl Raft {
     /// Asks all other voters whether they would vote for this server in the next term. It enters no term and gives no
     /// vote. Without a majority it asks again after a new timeout.
-    pub(super) fn request_pre_votes(&mut self, now: LocalTime, out: &mut Effects) {
+    pub(super) fn request_pre_votes(&mut self, out: &mut Effects) {
         self.draw_timeout();
-        self.start_candidate_timer(now);
+        self.start_candidate_timer();
         let Some(candidacy) = self.term.0.checked_add(1) else { return };
         self.role = Role::PreCandidate;
         self.leader = None;
         self.votes.reset();
         self.votes.grant(self.id);
         if self.votes.won(&self.members()) {
-            return self.campaign(now, false, out);
+            return self.campaign(false, out);
         }
         self.send_to_all(
             Message::PreVote(PreVote {
@@ -35,13 +34,7 @@ impl Raft {
     /// Answers whether this server would vote for the sender in the term that it asks about: that term is later than
     /// its own, the sender's log is at least as up to date (5.4.1), and no leader is current. The answer is no promise,
     /// and the election timer runs on.
-    pub(super) fn answer_pre_vote(
-        &mut self,
-        now: LocalTime,
-        from: NodeId,
-        request: &PreVote,
-        out: &mut Effects,
-    ) {
+    pub(super) fn answer_pre_vote(&mut self, from: NodeId, request: &PreVote, out: &mut Effects) {
         let PreVote { term, last_index, last_term, priority } = *request;
         let vote = RequestVote { term, last_index, last_term, priority, is_transfer: false };
         let refusal = if term <= self.term {
@@ -49,16 +42,16 @@ impl Raft {
         } else {
             let counts =
                 |why: &VoteRefusal| *why != VoteRefusal::LogBehind || !self.variations.pre_vote_ignores_logs;
-            self.log_refusal(&vote).filter(counts).or_else(|| self.reason_to_keep_leader(now))
+            self.log_refusal(&vote).filter(counts).or_else(|| self.reason_to_keep_leader())
         };
         let granted = refusal.is_none();
         if refusal == Some(VoteRefusal::LogBehind) {
-            self.stand_in(now);
+            self.stand_in();
         }
         if let Some(why) = refusal {
             out.push(Effect::VoteRefused { candidate: from, pre_vote: true, why });
             if self.refusal_restarts_timer() {
-                self.restart_timer(now);
+                self.restart_timer();
             }
         }
         let reply = PreVoteReply { term: self.term, granted, candidacy: term };
@@ -66,17 +59,11 @@ impl Raft {
     }
 
     /// Counts a pre-vote for this server. With a majority of them it becomes a candidate.
-    pub(super) fn receive_pre_vote(
-        &mut self,
-        now: LocalTime,
-        from: NodeId,
-        reply: &PreVoteReply,
-        out: &mut Effects,
-    ) {
+    pub(super) fn receive_pre_vote(&mut self, from: NodeId, reply: &PreVoteReply, out: &mut Effects) {
         if self.role == Role::PreCandidate && reply.granted && reply.candidacy.0 == self.term.0 + 1 {
             self.votes.grant(from);
             if self.votes.won(&self.members()) {
-                self.campaign(now, false, out);
+                self.campaign(false, out);
             }
         }
     }

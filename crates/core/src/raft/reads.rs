@@ -152,7 +152,7 @@ pub(super) fn lease_within(options: &Options) -> Duration {
 impl Raft {
     /// Takes a read from a client.
     #[cold]
-    pub(super) fn read(&mut self, now: LocalTime, request: RequestId, out: &mut Effects) {
+    pub(super) fn read(&mut self, request: RequestId, out: &mut Effects) {
         let leads = self.role == Role::Leader;
         if !(leads || self.options.reads.at_followers) || self.variations.is_witness {
             return refuse_read(request, self.leader, out);
@@ -163,16 +163,16 @@ impl Raft {
         if self.leader.is_none() {
             return refuse_read(request, None, out);
         }
-        self.take_read(now, Reader::Client(request), out);
+        self.take_read(Reader::Client(request), out);
     }
 
     /// Serves a read under a lease, or queues it for the next round. The round begins at once if none is under way.
-    fn take_read(&mut self, now: LocalTime, reader: Reader, out: &mut Effects) {
+    fn take_read(&mut self, reader: Reader, out: &mut Effects) {
         let at = self.read_index();
-        if self.role == Role::Leader && (self.holds_lease(now) || self.reads_unconfirmed()) {
-            let right = if self.holds_lease(now) { ReadRight::Lease } else { ReadRight::Local };
+        if self.role == Role::Leader && (self.holds_lease() || self.reads_unconfirmed()) {
+            let right = if self.holds_lease() { ReadRight::Lease } else { ReadRight::Local };
             self.serve(reader, at, right, out);
-            return self.renew_lease(now, out);
+            return self.renew_lease(out);
         }
         let asked_under = (self.term, self.leader);
         if self.reads.is_idle() && self.reads.asked_under != asked_under {
@@ -182,7 +182,7 @@ impl Raft {
         let past = if self.joins_round() { self.reads.confirmed } else { self.reads.round };
         self.reads.queue.push_back(Waiting { round: past + 1, reader, at });
         if !self.reads.is_asking() {
-            self.begin_round(now, out);
+            self.begin_round(out);
         }
     }
 
@@ -194,19 +194,19 @@ impl Raft {
     }
 
     /// A leader asks all others whether it still leads. A follower asks its leader for the read index.
-    fn begin_round(&mut self, now: LocalTime, out: &mut Effects) {
+    fn begin_round(&mut self, out: &mut Effects) {
         let reads = &mut self.reads;
         reads.round += 1;
-        reads.begun = now;
+        reads.begun = self.now;
         let (term, round) = (self.term, reads.round);
         if self.role == Role::Leader {
-            reads.sent.push_back((round, now));
+            reads.sent.push_back((round, self.now));
             if reads.sent.len() > REMEMBERED {
                 reads.sent.pop_front();
             }
             out.push(Effect::ReadRound { round, reads: reads.queue.len() as u32 });
             self.send_to_all(Message::Contact(Contact { term, round }), out);
-            self.serve_confirmed(now, out);
+            self.serve_confirmed(out);
         } else if let Some(to) = self.leader {
             let message = Message::ReadIndex(ReadIndex { term, life: reads.life, number: round });
             self.notify(to, message, out);
@@ -221,52 +221,46 @@ impl Raft {
 
     /// Handles a message about reads, in any role. Its term is at most this server's.
     #[cold]
-    pub(super) fn receive_for_reads(
-        &mut self,
-        now: LocalTime,
-        from: NodeId,
-        message: Message<'_>,
-        out: &mut Effects,
-    ) {
+    pub(super) fn receive_for_reads(&mut self, from: NodeId, message: Message<'_>, out: &mut Effects) {
         match message {
             // Follower is one leader in a term. The checkers judge a second one.
             Message::Contact(request) if request.term == self.term && self.role == Role::Leader => {}
             // The leader of this term is followed. One of an earlier term learns from the reply that it is deposed.
             Message::Contact(request) => {
                 if request.term == self.term {
-                    self.follow(now, from, out);
+                    self.follow(from, out);
                 }
                 let reply = ContactReply { term: self.term, round: request.round };
                 self.reply(from, Message::ContactReply(reply), WriteId::ZERO, out);
             }
-            Message::ContactReply(reply) => self.note_contact_reply(now, from, reply, out),
+            Message::ContactReply(reply) => self.note_contact_reply(from, reply, out),
             // The question waits for a round like a read of this server's own clients.
             Message::ReadIndex(request) if request.term == self.term && self.role == Role::Leader => {
-                self.take_read(now, Reader::Follower(from, request), out);
+                self.take_read(Reader::Follower(from, request), out);
             }
             Message::ReadIndex(ReadIndex { life, number, .. }) => {
                 self.save_hard_state(out);
                 let reply = ReadIndexReply { term: self.term, life, number, index: None };
                 self.notify(from, Message::ReadIndexReply(reply), out);
             }
-            Message::ReadIndexReply(reply) => self.note_read_index(now, from, reply, out),
+            Message::ReadIndexReply(reply) => self.note_read_index(from, reply, out),
             _ => {}
         }
     }
 
     /// Records a reply to a round.
-    fn note_contact_reply(&mut self, now: LocalTime, from: NodeId, reply: ContactReply, out: &mut Effects) {
+    fn note_contact_reply(&mut self, from: NodeId, reply: ContactReply, out: &mut Effects) {
         let is_current = self.role == Role::Leader && reply.term == self.term;
         if !is_current || reply.round > self.reads.round {
             return;
         }
         if let Some(place) = self.peers.place(from) {
-            self.progress[place].heard(now);
+            self.progress[place].heard(self.now);
         }
         let answered = self.reads.answered.entry(from).or_default();
         if reply.round > *answered {
             *answered = reply.round;
-            self.serve_confirmed(now, out);
+            self.serve_confirmed(out);
         }
     }
 
@@ -290,7 +284,7 @@ impl Raft {
     }
 
     /// Serves the reads whose round a majority has answered, and begins the next round if reads are left.
-    fn serve_confirmed(&mut self, now: LocalTime, out: &mut Effects) {
+    fn serve_confirmed(&mut self, out: &mut Effects) {
         let confirmed = self.answered_by_quorum();
         if confirmed <= self.reads.confirmed {
             return;
@@ -302,11 +296,11 @@ impl Raft {
         while let Some(waiting) = self.reads.queue.pop_front_if(|it| it.round <= confirmed) {
             self.serve(waiting.reader, waiting.at, ReadRight::Index, out);
         }
-        self.begin_next_round(now, out);
+        self.begin_next_round(out);
     }
 
     /// Records the leader's answer to a question, which also answers all earlier ones.
-    fn note_read_index(&mut self, now: LocalTime, from: NodeId, reply: ReadIndexReply, out: &mut Effects) {
+    fn note_read_index(&mut self, from: NodeId, reply: ReadIndexReply, out: &mut Effects) {
         let ReadIndexReply { term, life, number, index } = reply;
         let is_asked = self.role == Role::Follower && (term, Some(from)) == (self.term, self.leader);
         let is_own = (life == self.reads.life || self.takes_answers_of_earlier_lives())
@@ -319,13 +313,13 @@ impl Raft {
         while let Some(waiting) = self.reads.queue.pop_front_if(|it| it.round <= number) {
             self.serve(waiting.reader, index, ReadRight::Follower, out);
         }
-        self.begin_next_round(now, out);
+        self.begin_next_round(out);
     }
 
     /// Begins the next round if reads wait and none is under way.
-    fn begin_next_round(&mut self, now: LocalTime, out: &mut Effects) {
+    fn begin_next_round(&mut self, out: &mut Effects) {
         if !self.reads.is_idle() && !self.reads.is_asking() {
-            self.begin_round(now, out);
+            self.begin_round(out);
         }
     }
 
@@ -342,11 +336,11 @@ impl Raft {
     /// At the end of each step in which reads wait: refuses them if the leader has changed, and repeats a round or
     /// question that has gone without an answer for a heartbeat.
     #[cold]
-    pub(super) fn retry_reads(&mut self, now: LocalTime, out: &mut Effects) {
+    pub(super) fn retry_reads(&mut self, out: &mut Effects) {
         if self.reads.asked_under != (self.term, self.leader) {
             self.refuse_reads(self.leader, out);
-        } else if now >= self.reads.begun + self.options.heartbeat {
-            self.begin_round(now, out);
+        } else if self.now >= self.reads.begun + self.options.heartbeat {
+            self.begin_round(out);
         }
     }
 
@@ -362,30 +356,30 @@ impl Raft {
     }
 
     /// Whether this leader knows that nobody else has been elected (6.4.1).
-    fn holds_lease(&self, now: LocalTime) -> bool {
+    fn holds_lease(&self) -> bool {
         let reads = &self.reads;
         let is_sole = self.transfer.is_none() && !reads.handed_over || self.keeps_lease_in_transfer();
-        let holds = |from: LocalTime| now < from + self.lease_length();
+        let holds = |from: LocalTime| self.now < from + self.lease_length();
         self.options.reads.by == ReadBy::Lease && is_sole && reads.lease_from.is_some_and(holds)
     }
 
     /// Begins a round if a read has used the lease in its second half.
-    fn renew_lease(&mut self, now: LocalTime, out: &mut Effects) {
+    fn renew_lease(&mut self, out: &mut Effects) {
         let half = Duration::from_nanos(self.lease_length().nanos() / 2);
-        let is_late = self.reads.lease_from.is_some_and(|from| now >= from + half);
-        let is_lost = now >= self.reads.begun + self.options.heartbeat;
+        let is_late = self.reads.lease_from.is_some_and(|from| self.now >= from + half);
+        let is_lost = self.now >= self.reads.begun + self.options.heartbeat;
         if is_late && (!self.reads.is_asking() || is_lost) {
-            self.begin_round(now, out);
+            self.begin_round(out);
         }
     }
 
     /// Whether this server may have confirmed a leader within the minimum election timeout, and so must not help to
     /// elect another. This holds across restarts and terms. A server that has never seen a term has confirmed nobody.
-    pub(super) fn is_bound_by_lease(&self, now: LocalTime) -> bool {
+    pub(super) fn is_bound_by_lease(&self) -> bool {
         self.options.reads.by == ReadBy::Lease
             && self.role != Role::Leader
             && self.term > Term::ZERO
-            && now < self.leader_heard + self.options.election_timeout.0
+            && self.now < self.leader_heard + self.options.election_timeout.0
     }
 }
 

@@ -28,7 +28,6 @@ use super::node::Raft;
 use super::progress::{Progress, SnapshotTransfer};
 use crate::ids::{Index, NodeId, Term, WriteId};
 use crate::replica::{Effect, Effects, Membership, Options, Role, Snapshot, Unrecoverable};
-use crate::time::LocalTime;
 
 /// The content of a chunk that only stands for bytes. Another byte ends the padding.
 const PADDING: u8 = 1;
@@ -382,14 +381,8 @@ impl Raft {
 
     /// Takes a chunk of the current leader's snapshot, and installs the snapshot once it is complete (figure 13).
     #[cold]
-    pub(super) fn accept_chunk(
-        &mut self,
-        now: LocalTime,
-        from: NodeId,
-        request: &InstallSnapshot<'_>,
-        out: &mut Effects,
-    ) {
-        self.follow(now, from, out);
+    pub(super) fn accept_chunk(&mut self, from: NodeId, request: &InstallSnapshot<'_>, out: &mut Effects) {
+        self.follow(from, out);
         if !self.is_newer_snapshot(request.last_index) {
             // All of it is known to be committed, and so in this server's log or snapshot.
             let needed = self.writes.write_with_entry(request.last_index);

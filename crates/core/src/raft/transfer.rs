@@ -33,12 +33,12 @@ impl Transfer {
 impl Raft {
     /// Starts a transfer to `to`. The leader refuses commands from here on, so that the successor can catch up. If it
     /// still leads after the minimum election timeout it gives up and accepts commands again.
-    pub(super) fn begin_transfer(&mut self, now: LocalTime, to: NodeId, out: &mut Effects) {
+    pub(super) fn begin_transfer(&mut self, to: NodeId, out: &mut Effects) {
         let target = match self.successor(to) {
             Ok(target) => target,
             Err(why) => return out.push(Effect::Transfer { to, step: TransferStep::Refused(why) }),
         };
-        let due = now + self.options.election_timeout.0;
+        let due = self.now + self.options.election_timeout.0;
         self.transfer = Some(Transfer { target, due, asked: false });
         out.push(Effect::Transfer { to, step: TransferStep::Begun });
         self.ask_target_if_ready(out);
@@ -96,8 +96,8 @@ impl Raft {
     }
 
     /// Gives up a transfer that took too long.
-    pub(super) fn abort_overdue_transfer(&mut self, now: LocalTime, out: &mut Effects) {
-        if let Some(Transfer { target, .. }) = self.transfer.take_if(|transfer| now >= transfer.due) {
+    pub(super) fn abort_overdue_transfer(&mut self, out: &mut Effects) {
+        if let Some(Transfer { target, .. }) = self.transfer.take_if(|transfer| self.now >= transfer.due) {
             out.push(Effect::Transfer { to: self.peers.ids()[target], step: TransferStep::Aborted });
             // A membership change may have waited for this.
             self.memberships.due = true;

@@ -13,7 +13,6 @@ use super::message::{Message, RequestVote, RequestVoteReply};
 use super::node::Raft;
 use crate::ids::{NodeId, WriteId};
 use crate::replica::{Effect, Effects, Role, VoteRefusal};
-use crate::time::LocalTime;
 
 impl Raft {
     /// Gives this term's vote to `candidate`.
@@ -24,24 +23,18 @@ impl Raft {
     }
 
     /// Answers a request for a vote.
-    pub(super) fn answer_vote_request(
-        &mut self,
-        now: LocalTime,
-        from: NodeId,
-        request: RequestVote,
-        out: &mut Effects,
-    ) {
+    pub(super) fn answer_vote_request(&mut self, from: NodeId, request: RequestVote, out: &mut Effects) {
         let refusal = self.vote_refusal(from, &request);
         match refusal {
             None => self.vote_for(from),
             Some(why) => out.push(Effect::VoteRefused { candidate: from, pre_vote: false, why }),
         }
         if refusal == Some(VoteRefusal::LogBehind) {
-            self.stand_in(now);
+            self.stand_in();
         }
         let granted = refusal.is_none();
         if granted || self.refusal_restarts_timer() {
-            self.restart_timer(now);
+            self.restart_timer();
         }
         let reply = RequestVoteReply { term: self.term, granted };
         self.reply(from, Message::RequestVoteReply(reply), WriteId::ZERO, out);
@@ -70,32 +63,28 @@ impl Raft {
     }
 
     /// Why a request for a vote is ignored, with the term in it, if it is.
-    pub(super) fn reason_to_ignore_request(
-        &self,
-        now: LocalTime,
-        request: &RequestVote,
-    ) -> Option<VoteRefusal> {
+    pub(super) fn reason_to_ignore_request(&self, request: &RequestVote) -> Option<VoteRefusal> {
         let is_chosen =
             request.is_transfer && (self.role == Role::Leader || !self.variations.sticky_against_transfers);
-        if self.options.sticky && !is_chosen { self.reason_to_keep_leader(now) } else { None }
+        if self.options.sticky && !is_chosen { self.reason_to_keep_leader() } else { None }
     }
 
     /// Why this server wants no election now, if it doesn't.
-    pub(super) fn reason_to_keep_leader(&self, now: LocalTime) -> Option<VoteRefusal> {
-        if self.has_current_leader(now) {
+    pub(super) fn reason_to_keep_leader(&self) -> Option<VoteRefusal> {
+        if self.has_current_leader() {
             Some(VoteRefusal::LeaderCurrent)
         } else {
-            self.is_bound_by_lease(now).then_some(VoteRefusal::Lease)
+            self.is_bound_by_lease().then_some(VoteRefusal::Lease)
         }
     }
 
     /// Whether this server leads, or has heard from its leader within the minimum election timeout.
-    fn has_current_leader(&self, now: LocalTime) -> bool {
+    fn has_current_leader(&self) -> bool {
         match self.role {
             Role::Leader => !self.variations.leader_not_sticky,
             Role::PreCandidate | Role::Candidate => false,
             Role::Follower => {
-                self.leader.is_some() && now < self.leader_heard + self.options.election_timeout.0
+                self.leader.is_some() && self.now < self.leader_heard + self.options.election_timeout.0
             }
         }
     }
