@@ -78,7 +78,7 @@ impl Raft {
 
     /// The candidate's own vote counts once it is durable.
     pub(super) fn count_own_vote(&mut self, out: &mut Effects) {
-        if self.writes.pending(self.writes.hard_state_write()).is_none() {
+        if self.writes.pending_hard_state().is_none() {
             self.votes.grant(self.id);
             self.lead_if_won(out);
         }
@@ -86,7 +86,7 @@ impl Raft {
 
     /// Becomes leader if a majority has voted for this server and its own term and vote are durable.
     fn lead_if_won(&mut self, out: &mut Effects) {
-        let is_durable = self.writes.pending(self.writes.hard_state_write()).is_none();
+        let is_durable = self.writes.pending_hard_state().is_none();
         if (is_durable || self.leads_before_durable()) && self.votes.won(&self.members()) {
             self.become_leader(out);
         }

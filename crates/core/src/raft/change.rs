@@ -23,9 +23,7 @@
 use super::leader::Broadcast;
 use super::node::Raft;
 use crate::ids::{Index, NodeId, NodeSet};
-use crate::replica::{
-    Abort, Change, ChangeStep, Effect, Effects, Entry, EntryKind, Members, Membership, NoChange, Role,
-};
+use crate::replica::{Abort, Change, ChangeStep, Effect, Effects, Members, Membership, NoChange, Role};
 use crate::time::LocalTime;
 
 /// The number of rounds in which a new voter has to catch up (4.2.1).
@@ -112,15 +110,14 @@ impl Raft {
     /// Refuses a change after which the voters that have replied recently are no quorum: the cluster would stop. A new
     /// voter counts as live, since it has to catch up anyway.
     fn check_live_quorum(&self, change: Change, after: Members) -> Result<(), NoChange> {
-        let least = self.options.election_timeout.0;
-        let elected = self.contact.since();
+        if self.variations.unchecked_changes || matches!(change, Change::AddVoter(_)) {
+            return Ok(());
+        }
+        let (least, elected) = (self.options.election_timeout.0, self.contact.elected);
         let heard = |place: usize| self.now < self.progress[place].last_heard().unwrap_or(elected) + least;
         let peers = self.peers.ids().iter().enumerate();
         let mut live: NodeSet = peers.filter(|(place, _)| heard(*place)).map(|(_, id)| *id).collect();
         live.insert(self.id);
-        if self.variations.unchecked_changes || matches!(change, Change::AddVoter(_)) {
-            return Ok(());
-        }
         after.voters.iter().filter(|node| !self.members().votes(*node)).for_each(|new| live.insert(new));
         if after.is_quorum(live) { Ok(()) } else { Err(NoChange::NoQuorum) }
     }
@@ -190,9 +187,7 @@ impl Raft {
         match next_step(open, members, self.options.changes.are_single(), self.skips_joint()) {
             NextStep::Append(members) => self.append_members(members, out),
             NextStep::Done => self.end_change(change, ChangeStep::Done, out),
-            NextStep::Impossible => {
-                self.end_change(change, ChangeStep::Aborted(Abort::Overtaken), out);
-            }
+            NextStep::Impossible => self.end_change(change, ChangeStep::Aborted(Abort::Overtaken), out),
             NextStep::CatchUp(node) => match self.catch_up(node, open.rounds) {
                 Ok((rounds, false)) => {
                     self.memberships.open = Some(OpenChange { rounds: Some(rounds), ..open });
@@ -251,9 +246,7 @@ impl Raft {
             members.learners =
                 before.union(members.all()).iter().filter(|node| !members.votes(*node)).collect();
         }
-        let mut data = Vec::new();
-        members.encode(&mut data);
-        let index = self.append(&Entry { term: self.term, kind: EntryKind::Membership, data: &data }, out);
+        let index = self.append_membership_entry(members, out);
         self.memberships.named.push(Membership { index, members });
         let before = self.update_members(out);
         self.broadcast(Broadcast::News, out);
@@ -266,50 +259,27 @@ impl Raft {
 /// # Errors
 /// [`NoChange`] if the change makes no sense.
 fn members_after(members: Members, change: Change) -> Result<Members, NoChange> {
-    let exists = |node: NodeId| if (1..=255).contains(&node.0) { Ok(()) } else { Err(NoChange::Unknown) };
-    let mut after = members;
-    match change {
-        Change::AddLearner(node) => {
-            exists(node)?;
-            if members.contains(node) {
-                return Err(NoChange::IsMember);
-            }
-            after.learners.insert(node);
+    let exists = |node: NodeId| (1..=255).contains(&node.0);
+    let after = match change {
+        Change::AddLearner(node) if !exists(node) => return Err(NoChange::Unknown),
+        Change::AddLearner(node) if members.contains(node) => return Err(NoChange::IsMember),
+        Change::AddLearner(node) => with_learner(members, node),
+        Change::Promote(node) | Change::AddVoter(node) if members.votes(node) => {
+            return Err(NoChange::NoLearner);
         }
-        Change::Promote(node) => {
-            if members.votes(node) {
-                return Err(NoChange::NoLearner);
-            }
-            if !members.learns(node) {
-                return Err(NoChange::NoMember);
-            }
-            after = with_voter(members, node);
-        }
-        Change::Remove(node) => {
-            if !members.contains(node) {
-                return Err(NoChange::NoMember);
-            }
-            after = without(members, node);
-        }
-        Change::Replace { old, new } => {
-            exists(new)?;
-            if !members.votes(old) {
-                return Err(NoChange::NoVoter);
-            }
-            if members.votes(new) {
-                return Err(NoChange::IsMember);
-            }
-            after = without(with_voter(members, new), old);
-        }
-        Change::AddVoter(node) if members.votes(node) => return Err(NoChange::NoLearner),
-        Change::AddVoter(node) => {
-            exists(node)?;
-            after = with_voter(members, node);
-        }
+        Change::AddVoter(node) if !exists(node) => return Err(NoChange::Unknown),
+        Change::Promote(node) if !members.learns(node) => return Err(NoChange::NoMember),
+        Change::Promote(node) | Change::AddVoter(node) => with_voter(members, node),
+        Change::Remove(node) if !members.contains(node) => return Err(NoChange::NoMember),
+        Change::Remove(node) => without(members, node),
+        Change::Replace { new, .. } if !exists(new) => return Err(NoChange::Unknown),
+        Change::Replace { old, .. } if !members.votes(old) => return Err(NoChange::NoVoter),
+        Change::Replace { new, .. } if members.votes(new) => return Err(NoChange::IsMember),
+        Change::Replace { old, new } => without(with_voter(members, new), old),
         Change::Demote(node) if !members.votes(node) => return Err(NoChange::NoVoter),
-        Change::Demote(node) => after = with_learner(members, node),
-        Change::SetVoters(voters) => after = with_voters(members, voters.into()),
-    }
+        Change::Demote(node) => with_learner(members, node),
+        Change::SetVoters(voters) => with_voters(members, voters.into()),
+    };
     if after.voters.is_empty() { Err(NoChange::NobodyLeft) } else { Ok(after) }
 }
 

@@ -14,11 +14,11 @@ use crate::time::{Duration, LocalTime};
 #[derive(Debug, Default)]
 pub(super) struct QuorumContact {
     /// When it was elected. A peer that has not replied since counts as heard then.
-    elected: LocalTime,
+    pub(super) elected: LocalTime,
     /// When it added voters that it had not waited for. Until its first reply each counts as heard then.
     added: IdMap<NodeId, LocalTime>,
-    /// The earliest time at which the quorum can be lost, as of the last check.
-    due: LocalTime,
+    /// The earliest time at which the quorum can be lost, as of the last check. It is checked again then.
+    pub(super) due: LocalTime,
     /// A buffer for the times at which peers were heard.
     heard: Vec<LocalTime>,
 }
@@ -33,17 +33,6 @@ impl QuorumContact {
     /// Gives a new voter a whole quorum timeout for its first reply.
     pub(super) fn added(&mut self, voter: NodeId, now: LocalTime) {
         self.added.insert(voter, now);
-    }
-
-    /// When it was elected.
-    pub(super) fn since(&self) -> LocalTime {
-        self.elected
-    }
-
-    /// When to check the quorum again.
-    #[inline]
-    pub(super) fn due(&self) -> LocalTime {
-        self.due
     }
 }
 

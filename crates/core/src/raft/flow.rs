@@ -12,7 +12,8 @@
 //! **Back pressure.** Commands that can't be committed would grow the log without bound. Beyond a number of uncommitted
 //! bytes the leader refuses commands as busy.
 
-use super::message::{APPEND_ENTRIES, AppendEntries, Message};
+use super::leader::Batch;
+use super::message::APPEND_ENTRIES;
 use super::node::Raft;
 use super::progress::Mode;
 use super::window::{Gap, Patience};
@@ -101,19 +102,9 @@ impl Raft {
     fn fill_gaps(&mut self, place: usize, out: &mut Effects) {
         let (patience, now, base) = (Patience::new(&self.options), self.now, self.log.base());
         let mut after = self.progress[place].matched().max(base);
-        while let Some(lost) = self.progress[place].window_mut().take_lost(after, patience, now) {
-            let (first, last) = lost;
+        while let Some((next, last)) = self.progress[place].window_mut().take_lost(after, patience, now) {
             after = last;
-            let prev_index = first.previous();
-            let message = Message::AppendEntries(AppendEntries {
-                term: self.term,
-                prev_index,
-                prev_term: self.log.term_at(prev_index).expect("it is not cut off"),
-                commit: self.commit,
-                count: u32::try_from(last.0 - prev_index.0).expect("a batch stays below 2^32 entries"),
-                entries: self.log.slice(first, last),
-            });
-            let payload = out.write(|buffer| message.encode(buffer));
+            let payload = Batch { next, last }.encode(&self.log, self.term, self.commit, out);
             let (to, after) = (self.peers.ids()[place], self.term_after());
             out.push(Effect::Send { to, kind: APPEND_ENTRIES, payload, after });
         }

@@ -11,7 +11,7 @@ use crate::ids::{Index, Term};
 use crate::replica::{Entry, EntryKind, Status};
 use crate::rng::{Expansion, below};
 
-/// Appends the payload of a forged_message message. Returns its kind.
+/// Appends the payload of a forged message. Returns its kind.
 pub(super) fn forge(overheard: Status, words: &mut Expansion, payload: &mut Vec<u8>) -> u8 {
     let mut forger = Forger { overheard, words };
     let term = forger.term();

@@ -21,7 +21,7 @@ impl Raft {
         self.leader = Some(self.id);
         self.forget_progress();
         self.term_start = self.append(&Entry { term: self.term, kind: EntryKind::NoOp, data: &[] }, out);
-        self.reads.elected(self.term_start);
+        self.reads.elected();
         self.count_own_entries(out);
         self.schedule_heartbeat();
         self.contact.elected(self.now, self.quorum_timeout());
@@ -115,10 +115,10 @@ impl Raft {
     pub(super) fn leader_due(&self) -> LocalTime {
         let mut due = self.heartbeat_due;
         if self.options.check_quorum {
-            due = due.min(self.contact.due());
+            due = due.min(self.contact.due);
         }
         if let Some(transfer) = &self.transfer {
-            due = due.min(transfer.due());
+            due = due.min(transfer.due);
         }
         due
     }
@@ -127,7 +127,7 @@ impl Raft {
     /// before the next one to be sent, and a follower that lacks that entry refuses.
     fn send_heartbeats(&mut self, out: &mut Effects) {
         self.schedule_heartbeat();
-        self.memberships.due |= self.memberships.is_changing();
+        self.memberships.due |= self.memberships.open.is_some();
         if self.log.base() > Index::ZERO {
             self.resend_chunks(out);
         }
@@ -139,8 +139,14 @@ impl Raft {
     pub(super) fn count_own_entries(&mut self, out: &mut Effects) {
         let own = self.own_entries_to_count();
         let before = std::mem::replace(&mut self.counted, own);
+        self.count_progress(before, own, out);
+    }
+
+    /// Commits what a majority has, after the durable log of one server has grown from `before` to `after`.
+    #[inline(always)]
+    fn count_progress(&mut self, before: Index, after: Index, out: &mut Effects) {
         let reached = if self.memberships.all_vote {
-            self.tally.advance(before, own)
+            self.tally.advance(before, after)
         } else {
             self.reached_by_quorums()
         };
@@ -159,12 +165,7 @@ impl Raft {
             return;
         }
         if matched > before {
-            let reached = if self.memberships.all_vote {
-                self.tally.advance(before, matched)
-            } else {
-                self.reached_by_quorums()
-            };
-            self.commit_own_term(reached, out);
+            self.count_progress(before, matched, out);
         }
         self.send_more(place, out);
         if self.transfer.is_some() && !self.forgets_successor() {
@@ -252,11 +253,8 @@ impl Raft {
         }
         let after = self.term_after();
         let progress = &mut self.progress[place];
-        let batch = Batch::new(
-            &self.log,
-            progress.next(),
-            progress.window().room(&self.limits, self.options.max_batch_bytes),
-        );
+        let room = progress.window().room(&self.limits, self.options.max_batch_bytes);
+        let batch = Batch::new(&self.log, progress.next(), room);
         let payload = batch.encode(&self.log, self.term, self.commit, out);
         progress.sent(batch.last, &self.limits, self.now, |first, last| self.log.bytes_between(first, last));
         out.push(Effect::Send { to: self.peers.ids()[place], kind: APPEND_ENTRIES, payload, after });
@@ -305,15 +303,13 @@ impl Raft {
     /// (thesis 10.2.1); the leader counts itself only once they are durable.
     #[inline]
     pub(super) fn term_after(&self) -> Option<WriteId> {
-        self.writes.pending(self.writes.hard_state_write()).filter(|_| !self.leads_before_durable())
+        self.writes.pending_hard_state().filter(|_| !self.leads_before_durable())
     }
 }
 
 /// Whether one of these effects sends an AppendEntries to this follower.
 fn has_append_for(effects: &[Effect], follower: NodeId) -> bool {
-    let tells =
-        |effect: &Effect| matches!(effect, Effect::Send { to, kind: APPEND_ENTRIES, .. } if *to == follower);
-    effects.iter().any(tells)
+    effects.iter().any(|it| matches!(it, Effect::Send { to, kind: APPEND_ENTRIES, .. } if *to == follower))
 }
 
 /// Why the leader sends to all.
@@ -329,9 +325,9 @@ pub(super) enum Broadcast {
 
 /// The entries of one AppendEntries: from `next` to `last`, which is the index before `next` if there are none.
 #[derive(Clone, Copy, Debug)]
-struct Batch {
-    next: Index,
-    last: Index,
+pub(super) struct Batch {
+    pub(super) next: Index,
+    pub(super) last: Index,
 }
 
 impl Batch {
@@ -351,7 +347,7 @@ impl Batch {
 
     /// Encodes the AppendEntries with these entries.
     #[inline]
-    fn encode(self, log: &Log, term: Term, commit: Index, out: &mut Effects) -> Bytes {
+    pub(super) fn encode(self, log: &Log, term: Term, commit: Index, out: &mut Effects) -> Bytes {
         let prev_index = self.next.previous();
         let message = Message::AppendEntries(AppendEntries {
             term,

@@ -70,14 +70,13 @@ impl Memberships {
         let last = snapshot.as_ref().map_or(Index::ZERO, |snapshot| snapshot.index);
         let from_snapshot = snapshot.as_ref().and_then(|snapshot| snapshot.membership);
         let mut named = vec![from_snapshot.unwrap_or(Membership::initial(initial))];
-        for_each_membership(base.index.next(), entries, |index, data| {
+        for (index, members) in named_in(base.index.next(), entries) {
             let unreadable = || Unrecoverable(format!("entry {index} should name members, and does not"));
-            let members = Members::decode(data).ok_or_else(unreadable)?;
+            let members = members.ok_or_else(unreadable)?;
             if index > last {
                 named.push(Membership { index, members });
             }
-            Ok(())
-        })?;
+        }
         let mut memberships = Self {
             initial,
             named,
@@ -109,17 +108,6 @@ impl Memberships {
         std::mem::replace(&mut self.in_force, in_force) != in_force
     }
 
-    /// Whether this leader is making a change.
-    #[inline]
-    pub(super) fn is_changing(&self) -> bool {
-        self.open.is_some()
-    }
-
-    /// The members in force.
-    pub(super) fn members(&self) -> Members {
-        self.in_force.members
-    }
-
     /// The last membership that the log names.
     pub(super) fn latest(&self) -> Membership {
         *self.named.last().expect("there is an initial membership")
@@ -127,14 +115,17 @@ impl Memberships {
 
     /// The last membership named up to `index`, which is not before the snapshot.
     pub(super) fn as_of(&self, index: Index) -> Membership {
-        let count = self.named.partition_point(|membership| membership.index <= index);
-        self.named[count.saturating_sub(1)]
+        self.named[self.place_as_of(index)]
+    }
+
+    /// The place of that membership in `named`.
+    fn place_as_of(&self, index: Index) -> usize {
+        self.named.partition_point(|membership| membership.index <= index).saturating_sub(1)
     }
 
     /// Drops the memberships that are no longer needed after a snapshot as of this entry.
     pub(super) fn forget_before(&mut self, snapshot: Index) {
-        let count = self.named.partition_point(|membership| membership.index <= snapshot);
-        self.named.drain(..count.saturating_sub(1));
+        self.named.drain(..self.place_as_of(snapshot));
     }
 
     /// Whether this server campaigns: it is a voter of the membership in force, or of an earlier one that may still
@@ -143,8 +134,7 @@ impl Memberships {
         if self.changes.count_once_applied() {
             return self.in_force.members.votes(own);
         }
-        let committed = self.named.partition_point(|membership| membership.index <= commit);
-        self.named[committed.saturating_sub(1)..].iter().any(|membership| membership.members.votes(own))
+        self.named[self.place_as_of(commit)..].iter().any(|membership| membership.members.votes(own))
     }
 
     /// Updates the flags, which depend on the membership in force and on the commit index.
@@ -158,26 +148,17 @@ impl Memberships {
     }
 }
 
-/// Calls `each` with the index and data of each entry that names members.
-fn for_each_membership<E>(
-    first: Index,
-    entries: &[u8],
-    mut each: impl FnMut(Index, &[u8]) -> Result<(), E>,
-) -> Result<(), E> {
-    let mut index = first;
-    for entry in Entries::new(entries) {
-        if entry.kind == EntryKind::Membership {
-            each(index, entry.data)?;
-        }
-        index = index.next();
-    }
-    Ok(())
+/// The index of each of these entries that should name members, and the members if they can be read.
+fn named_in(first: Index, entries: &[u8]) -> impl Iterator<Item = (Index, Option<Members>)> {
+    let naming =
+        Entries::new(entries).zip(first.0..).filter(|(entry, _)| entry.kind == EntryKind::Membership);
+    naming.map(|(entry, index)| (Index(index), Members::decode(entry.data)))
 }
 
 impl Raft {
     /// The members in force.
     pub(super) fn members(&self) -> Members {
-        self.memberships.members()
+        self.memberships.in_force.members
     }
 
     /// Reports the membership in force.
@@ -190,13 +171,18 @@ impl Raft {
     /// Takes over the members that the entries from `first` on name (4.1).
     #[cold]
     pub(super) fn adopt_members_from(&mut self, first: Index, out: &mut Effects) {
-        let named = &mut self.memberships.named;
-        let read = for_each_membership(first, self.log.slice(first, self.log.last()), |index, data| {
-            named.push(Membership { index, members: Members::decode(data).ok_or(())? });
-            Ok::<(), ()>(())
-        });
-        assert!(read.is_ok(), "entries are checked when a message is decoded");
+        for (index, members) in named_in(first, self.log.slice(first, self.log.last())) {
+            let members = members.expect("entries are checked when a message is decoded");
+            self.memberships.named.push(Membership { index, members });
+        }
         self.update_members(out);
+    }
+
+    /// Appends an entry that names these members, and returns its index.
+    pub(super) fn append_membership_entry(&mut self, members: Members, out: &mut Effects) -> Index {
+        let mut data = Vec::new();
+        members.encode(&mut data);
+        self.append(&Entry { term: self.term, kind: EntryKind::Membership, data: &data }, out)
     }
 
     /// Appends an entry of no leader that names these voters, in a new term of at least `term`. They count at once.
@@ -204,9 +190,7 @@ impl Raft {
         let Some(next) = self.term.0.checked_add(1) else { return };
         self.enter_term(term.max(Term(next)));
         self.save_hard_state(out);
-        let mut data = Vec::new();
-        Members::of_voters(voters.iter()).encode(&mut data);
-        let index = self.append(&Entry { term: self.term, kind: EntryKind::Membership, data: &data }, out);
+        let index = self.append_membership_entry(Members::of_voters(voters.iter()), out);
         self.memberships.committed = index;
         self.adopt_members_from(index, out);
         // An only voter has no leader to wait for.

@@ -102,7 +102,7 @@ impl Raft {
         let HardState { term, vote } = recovered.hard_state;
         let log = Log::from_wire(recovered.base.index, recovered.base.term, &recovered.entries)
             .ok_or_else(|| Unrecoverable("the log's bytes are not entries to the end".to_owned()))?;
-        let snapshots = Snapshots::new(options, recovered.snapshot.as_ref());
+        let snapshots = Snapshots::new(recovered.snapshot.as_ref());
         snapshots.check_against(&log)?;
         if log.last_term() > term {
             let last = log.last_term();
@@ -114,7 +114,7 @@ impl Raft {
         let mut raft = Self {
             id,
             is_silent: recovered.genesis.is_none(),
-            peers: Peers::new(memberships.members().all().iter(), id),
+            peers: Peers::new(memberships.in_force.members.all().iter(), id),
             memberships,
             options: options.clone(),
             variations: Variations::default(),
@@ -208,23 +208,22 @@ impl Raft {
         if self.snapshots.is_ordered {
             self.take_ordered_snapshot(out);
         }
-        match self.role {
-            Role::Leader => self.wake_leader(out),
-            Role::Follower | Role::PreCandidate | Role::Candidate
-                if self.now < self.election_due || !self.memberships.campaigns => {}
-            Role::Follower | Role::PreCandidate | Role::Candidate => {
-                // A server that only stands in campaigns once.
-                self.memberships.refresh(self.id, self.commit);
-                if self.variations.is_witness
-                    || self.variations.only_voters_campaign && !self.members().votes(self.id)
-                {
-                    self.restart_timer();
-                } else if self.options.pre_vote {
-                    self.request_pre_votes(out);
-                } else {
-                    self.campaign(false, out);
-                }
-            }
+        if self.role == Role::Leader {
+            return self.wake_leader(out);
+        }
+        if self.now < self.election_due || !self.memberships.campaigns {
+            return;
+        }
+        // A server that only stands in campaigns once.
+        self.memberships.refresh(self.id, self.commit);
+        if self.variations.is_witness
+            || self.variations.only_voters_campaign && !self.members().votes(self.id)
+        {
+            self.restart_timer();
+        } else if self.options.pre_vote {
+            self.request_pre_votes(out);
+        } else {
+            self.campaign(false, out);
         }
     }
 
@@ -264,6 +263,12 @@ impl Raft {
             after.filter(|_| !(matches!(message, Message::RequestVoteReply(_)) && self.votes_before_flush()));
         let payload = out.write(|buffer| message.encode(buffer));
         out.push(Effect::Send { to, kind: message.kind(), payload, after });
+    }
+
+    /// Sends a message that promises nothing but this server's term, once that is durable.
+    pub(super) fn send(&self, to: NodeId, message: Message<'_>, out: &mut Effects) {
+        let payload = out.write(|buffer| message.encode(buffer));
+        out.push(Effect::Send { to, kind: message.kind(), payload, after: self.term_after() });
     }
 
     /// Hands term and vote to the disk if they have changed. This comes before every effect that depends on them.

@@ -4,7 +4,7 @@
 use super::message::{Message, PreVote, PreVoteReply, RequestVote};
 use super::node::Raft;
 use crate::ids::{NodeId, Term, WriteId};
-use crate::replica::{Effect, Effects, Role, VoteRefusal};
+use crate::replica::{Effects, Role, VoteRefusal};
 
 impl Raft {
     /// Asks all other voters whether they would vote for this server in the next term. It enters no term and gives no
@@ -20,15 +20,9 @@ impl Raft {
         if self.votes.won(&self.members()) {
             return self.campaign(false, out);
         }
-        self.send_to_all(
-            Message::PreVote(PreVote {
-                term: Term(candidacy),
-                last_index: self.log.last(),
-                last_term: self.log.last_term(),
-                priority: self.priority,
-            }),
-            out,
-        );
+        let (last_index, last_term) = (self.log.last(), self.log.last_term());
+        let request = PreVote { term: Term(candidacy), last_index, last_term, priority: self.priority };
+        self.send_to_all(Message::PreVote(request), out);
     }
 
     /// Answers whether this server would vote for the sender in the term that it asks about: that term is later than
@@ -44,17 +38,10 @@ impl Raft {
                 |why: &VoteRefusal| *why != VoteRefusal::LogBehind || !self.variations.pre_vote_ignores_logs;
             self.log_refusal(&vote).filter(counts).or_else(|| self.reason_to_keep_leader())
         };
-        let granted = refusal.is_none();
-        if refusal == Some(VoteRefusal::LogBehind) {
-            self.stand_in();
-        }
         if let Some(why) = refusal {
-            out.push(Effect::VoteRefused { candidate: from, pre_vote: true, why });
-            if self.refusal_restarts_timer() {
-                self.restart_timer();
-            }
+            self.note_refusal(from, true, why, out);
         }
-        let reply = PreVoteReply { term: self.term, granted, candidacy: term };
+        let reply = PreVoteReply { term: self.term, granted: refusal.is_none(), candidacy: term };
         self.reply(from, Message::PreVoteReply(reply), WriteId::ZERO, out);
     }
 

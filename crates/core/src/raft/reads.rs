@@ -65,8 +65,6 @@ pub(super) struct Reads {
     /// When this server started. It distinguishes its questions from those before a restart.
     life: u64,
 
-    /// The first entry of the leader's own term.
-    first: Index,
     /// The last round of this term that each peer has answered.
     answered: IdMap<NodeId, u64>,
     /// The rounds that are not confirmed, and when they were sent.
@@ -106,7 +104,6 @@ impl Reads {
             begun: now,
             confirmed: 0,
             life: now.nanos(),
-            first: Index::ZERO,
             answered: IdMap::default(),
             sent: VecDeque::new(),
             lease_from: None,
@@ -114,9 +111,8 @@ impl Reads {
         }
     }
 
-    /// This server was elected, and `first` is the first entry of its term.
-    pub(super) fn elected(&mut self, first: Index) {
-        self.first = first;
+    /// This server was elected: answers and leases of earlier terms no longer count.
+    pub(super) fn elected(&mut self) {
         self.answered.clear();
         self.sent.clear();
         (self.lease_from, self.handed_over) = (None, false);
@@ -190,7 +186,7 @@ impl Raft {
     /// arrived. A leader knows what its predecessors have committed only once an entry of its own term is committed
     /// (6.4).
     fn read_index(&self) -> Index {
-        if self.reads_before_own_commit() { self.commit } else { self.commit.max(self.reads.first) }
+        if self.reads_before_own_commit() { self.commit } else { self.commit.max(self.term_start) }
     }
 
     /// A leader asks all others whether it still leads. A follower asks its leader for the read index.
@@ -209,21 +205,15 @@ impl Raft {
             self.serve_confirmed(out);
         } else if let Some(to) = self.leader {
             let message = Message::ReadIndex(ReadIndex { term, life: reads.life, number: round });
-            self.notify(to, message, out);
+            self.send(to, message, out);
         }
-    }
-
-    /// Sends a message once this server's term is durable.
-    fn notify(&self, to: NodeId, message: Message<'_>, out: &mut Effects) {
-        let payload = out.write(|buffer| message.encode(buffer));
-        out.push(Effect::Send { to, kind: message.kind(), payload, after: self.term_after() });
     }
 
     /// Handles a message about reads, in any role. Its term is at most this server's.
     #[cold]
     pub(super) fn receive_for_reads(&mut self, from: NodeId, message: Message<'_>, out: &mut Effects) {
         match message {
-            // Follower is one leader in a term. The checkers judge a second one.
+            // There is one leader in a term. The checkers judge a second one.
             Message::Contact(request) if request.term == self.term && self.role == Role::Leader => {}
             // The leader of this term is followed. One of an earlier term learns from the reply that it is deposed.
             Message::Contact(request) => {
@@ -241,7 +231,7 @@ impl Raft {
             Message::ReadIndex(ReadIndex { life, number, .. }) => {
                 self.save_hard_state(out);
                 let reply = ReadIndexReply { term: self.term, life, number, index: None };
-                self.notify(from, Message::ReadIndexReply(reply), out);
+                self.send(from, Message::ReadIndexReply(reply), out);
             }
             Message::ReadIndexReply(reply) => self.note_read_index(from, reply, out),
             _ => {}
@@ -328,7 +318,7 @@ impl Raft {
             Reader::Client(request) => out.push(Effect::Serve { request, at, right }),
             Reader::Follower(to, ReadIndex { life, number, .. }) => {
                 let reply = ReadIndexReply { term: self.term, life, number, index: Some(at) };
-                self.notify(to, Message::ReadIndexReply(reply), out);
+                self.send(to, Message::ReadIndexReply(reply), out);
             }
         }
     }

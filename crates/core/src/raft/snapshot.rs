@@ -23,7 +23,7 @@
 //! can come between the two. Cutting the log is a second write, requested when the first is durable.
 
 use super::log::Log;
-use super::message::{INSTALL_SNAPSHOT, InstallSnapshot, InstallSnapshotReply, MAX_SNAPSHOT_BYTES, Message};
+use super::message::{InstallSnapshot, InstallSnapshotReply, MAX_SNAPSHOT_BYTES, Message};
 use super::node::Raft;
 use super::progress::{Progress, SnapshotTransfer};
 use crate::ids::{Index, NodeId, Term, WriteId};
@@ -39,8 +39,6 @@ const PADDING: u8 = 1;
 /// - `older` was the latest one, and was being sent when it was replaced.
 #[derive(Debug, Default)]
 pub(super) struct Snapshots {
-    /// A snapshot is taken whenever this many bytes of entries have been applied.
-    every: Option<usize>,
     /// Whether an operator has asked for one.
     pub(super) is_ordered: bool,
     /// The latest one, durable or not.
@@ -57,9 +55,8 @@ pub(super) struct Snapshots {
 
 impl Snapshots {
     /// Starts with the snapshot that the disk holds.
-    pub(super) fn new(options: &Options, recovered: Option<&Snapshot>) -> Self {
-        let every = options.snapshot_every.map(|bytes| bytes.get() as usize);
-        Self { every, latest: recovered.cloned(), ..Self::default() }
+    pub(super) fn new(recovered: Option<&Snapshot>) -> Self {
+        Self { latest: recovered.cloned(), ..Self::default() }
     }
 
     /// Checks that the log from the same disk fits: it has the snapshot's last entry, or begins right after it.
@@ -91,8 +88,8 @@ impl Snapshots {
 
     /// The entry at which a snapshot is due, if one is, with the log applied up to `applied`.
     #[inline]
-    pub(super) fn due(&self, log: &Log, applied: Index) -> Option<Index> {
-        let every = self.every?;
+    fn due(&self, options: &Options, log: &Log, applied: Index) -> Option<Index> {
+        let every = options.snapshot_every?.get() as usize;
         let due = self.is_idle() && log.bytes_between(self.last(), applied) >= every;
         due.then(|| log.first_to_fill(self.last(), every))
     }
@@ -123,7 +120,7 @@ impl Raft {
     /// Applies the entries from `first` to the commit index, and has a snapshot taken on the way if one is due.
     #[inline]
     pub(super) fn apply_from(&mut self, first: Index, out: &mut Effects) {
-        match self.snapshots.due(&self.log, self.commit) {
+        match self.snapshots.due(&self.options, &self.log, self.commit) {
             None => self.apply(first, self.commit, out),
             Some(due) => self.apply_with_snapshot(first, due, out),
         }
@@ -229,7 +226,7 @@ impl Raft {
     /// This also goes to the disk if nothing is cut, so that it removes the previous snapshot.
     #[cold]
     fn cut_log(&mut self, out: &mut Effects) {
-        let every = self.snapshots.every.unwrap_or(0);
+        let every = self.options.snapshot_every.map_or(0, |bytes| bytes.get() as usize);
         let trailing = self.variations.trailing_bytes.map_or(every / 2, |bytes| bytes as usize);
         let mut to = self.log.keeping(self.snapshots.last(), trailing);
         if let Some(sent) = self.sent_index()
@@ -310,7 +307,6 @@ impl Raft {
 
     /// Follows a change of the options. Transfers start over if chunks have another size.
     pub(super) fn reconfigure_snapshots(&mut self, before: &Options) {
-        self.snapshots.every = self.options.snapshot_every.map(|bytes| bytes.get() as usize);
         if before.snapshot_chunk != self.options.snapshot_chunk {
             for progress in self.progress.iter_mut().filter(|it| it.transfer().is_some()) {
                 progress.transfer_mut().restart(self.snapshots.last());
@@ -350,9 +346,7 @@ impl Raft {
             chunk,
             membership: &membership,
         });
-        let payload = out.write(|buffer| message.encode(buffer));
-        let after = self.term_after();
-        out.push(Effect::Send { to: self.peers.ids()[place], kind: INSTALL_SNAPSHOT, payload, after });
+        self.send(self.peers.ids()[place], message, out);
     }
 
     /// A follower says how much of a snapshot it has. It gets the next chunk, or entries if it has the whole snapshot

@@ -18,16 +18,9 @@ pub(super) struct Transfer {
     /// The place of the successor.
     target: usize,
     /// When the leader gives the transfer up.
-    due: LocalTime,
+    pub(super) due: LocalTime,
     /// Whether the successor was asked to campaign.
     asked: bool,
-}
-
-impl Transfer {
-    /// When the leader gives the transfer up.
-    pub(super) fn due(&self) -> LocalTime {
-        self.due
-    }
 }
 
 impl Raft {
@@ -69,10 +62,8 @@ impl Raft {
         transfer.asked = true;
         self.reads.hand_over();
         let to = self.peers.ids()[transfer.target];
-        let message = Message::TimeoutNow(TimeoutNow { term: self.term });
-        let payload = out.write(|buffer| message.encode(buffer));
         out.push(Effect::Transfer { to, step: TransferStep::Asked });
-        out.push(Effect::Send { to, kind: message.kind(), payload, after: self.term_after() });
+        self.send(to, Message::TimeoutNow(TimeoutNow { term: self.term }), out);
     }
 
     /// The members have changed by an entry from before the transfer: the successor has another place, or is no longer
@@ -80,7 +71,7 @@ impl Raft {
     pub(super) fn redirect_transfer(&mut self, before: &Peers, out: &mut Effects) {
         let Some(transfer) = &mut self.transfer else { return };
         let to = before.ids()[transfer.target];
-        let voters = self.memberships.members().voters;
+        let voters = self.memberships.in_force.members.voters;
         match self.peers.place(to).filter(|_| voters.contains(to)) {
             Some(place) => transfer.target = place,
             None => {

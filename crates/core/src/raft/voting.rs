@@ -25,19 +25,31 @@ impl Raft {
     /// Answers a request for a vote.
     pub(super) fn answer_vote_request(&mut self, from: NodeId, request: RequestVote, out: &mut Effects) {
         let refusal = self.vote_refusal(from, &request);
-        match refusal {
-            None => self.vote_for(from),
-            Some(why) => out.push(Effect::VoteRefused { candidate: from, pre_vote: false, why }),
-        }
-        if refusal == Some(VoteRefusal::LogBehind) {
-            self.stand_in();
-        }
-        let granted = refusal.is_none();
-        if granted || self.refusal_restarts_timer() {
+        if let Some(why) = refusal {
+            self.note_refusal(from, false, why, out);
+        } else {
+            self.vote_for(from);
             self.restart_timer();
         }
-        let reply = RequestVoteReply { term: self.term, granted };
+        let reply = RequestVoteReply { term: self.term, granted: refusal.is_none() };
         self.reply(from, Message::RequestVoteReply(reply), WriteId::ZERO, out);
+    }
+
+    /// Reports that a vote or a pre-vote is refused. The election timer runs on.
+    pub(super) fn note_refusal(
+        &mut self,
+        candidate: NodeId,
+        pre_vote: bool,
+        why: VoteRefusal,
+        out: &mut Effects,
+    ) {
+        out.push(Effect::VoteRefused { candidate, pre_vote, why });
+        if why == VoteRefusal::LogBehind {
+            self.stand_in();
+        }
+        if self.refusal_restarts_timer() {
+            self.restart_timer();
+        }
     }
 
     fn vote_refusal(&self, from: NodeId, request: &RequestVote) -> Option<VoteRefusal> {

@@ -102,6 +102,12 @@ impl Writes {
         self.hard_state
     }
 
+    /// That write, if it is not durable yet.
+    #[inline]
+    pub(super) fn pending_hard_state(&self) -> Option<WriteId> {
+        self.pending(self.hard_state)
+    }
+
     /// The write that makes the entry at this index durable; 0 if it is durable already.
     #[inline]
     pub(super) fn write_with_entry(&self, index: Index) -> WriteId {

@@ -103,50 +103,51 @@ impl<'a> Message<'a> {
     #[cold]
     #[inline(never)]
     fn encode_rare(&self, buffer: &mut Vec<u8>) {
-        buffer.extend_from_slice(&self.term().0.to_le_bytes());
-        match self {
-            Self::RequestVote(request) => {
-                buffer.extend_from_slice(&request.last_index.0.to_le_bytes());
-                buffer.extend_from_slice(&request.last_term.0.to_le_bytes());
-                buffer.extend_from_slice(&request.priority.to_le_bytes());
-                buffer.push(u8::from(request.is_transfer));
+        put_words(&[self.term().0], buffer);
+        match *self {
+            Self::RequestVote(RequestVote { last_index, last_term, priority, is_transfer, .. }) => {
+                put_words(&[last_index.0, last_term.0], buffer);
+                buffer.extend_from_slice(&priority.to_le_bytes());
+                buffer.push(u8::from(is_transfer));
             }
             Self::RequestVoteReply(reply) => buffer.push(u8::from(reply.granted)),
-            Self::PreVote(request) => {
-                buffer.extend_from_slice(&request.last_index.0.to_le_bytes());
-                buffer.extend_from_slice(&request.last_term.0.to_le_bytes());
-                buffer.extend_from_slice(&request.priority.to_le_bytes());
+            Self::PreVote(PreVote { last_index, last_term, priority, .. }) => {
+                put_words(&[last_index.0, last_term.0], buffer);
+                buffer.extend_from_slice(&priority.to_le_bytes());
             }
-            Self::TimeoutNow(_) => {}
-            Self::Contact(request) => buffer.extend_from_slice(&request.round.to_le_bytes()),
-            Self::ContactReply(reply) => buffer.extend_from_slice(&reply.round.to_le_bytes()),
-            Self::ReadIndex(request) => {
-                buffer.extend_from_slice(&request.life.to_le_bytes());
-                buffer.extend_from_slice(&request.number.to_le_bytes());
-            }
-            Self::ReadIndexReply(reply) => reply.encode(buffer),
             Self::PreVoteReply(reply) => {
                 buffer.push(u8::from(reply.granted));
-                buffer.extend_from_slice(&reply.candidacy.0.to_le_bytes());
+                put_words(&[reply.candidacy.0], buffer);
+            }
+            Self::TimeoutNow(_) => {}
+            Self::Contact(request) => put_words(&[request.round], buffer),
+            Self::ContactReply(reply) => put_words(&[reply.round], buffer),
+            Self::ReadIndex(request) => put_words(&[request.life, request.number], buffer),
+            Self::ReadIndexReply(reply) => {
+                put_words(&[reply.life, reply.number], buffer);
+                buffer.push(u8::from(reply.index.is_some()));
+                put_words(reply.index.map(|index| index.0).as_slice(), buffer);
             }
             Self::AppendEntries(_) => unreachable!("written in its own way"),
             Self::AppendEntriesReply(reply) => match reply.outcome {
                 Outcome::Accepted { .. } => unreachable!("written in its own way"),
                 Outcome::Refused { prev_index, hint_index, hint_term } => {
                     buffer.push(1);
-                    buffer.extend_from_slice(&prev_index.0.to_le_bytes());
-                    buffer.extend_from_slice(&hint_index.0.to_le_bytes());
-                    buffer.extend_from_slice(&hint_term.0.to_le_bytes());
+                    put_words(&[prev_index.0, hint_index.0, hint_term.0], buffer);
                 }
             },
             Self::InstallSnapshot(request) => request.encode(buffer),
             Self::InstallSnapshotReply(reply) => {
-                buffer.extend_from_slice(&reply.last_index.0.to_le_bytes());
+                put_words(&[reply.last_index.0], buffer);
                 buffer.extend_from_slice(&reply.next.to_le_bytes());
                 buffer.push(u8::from(reply.done));
             }
         }
     }
+}
+
+fn put_words(words: &[u64], buffer: &mut Vec<u8>) {
+    words.iter().for_each(|word| buffer.extend_from_slice(&word.to_le_bytes()));
 }
 
 impl<'a> AppendEntries<'a> {
@@ -200,17 +201,6 @@ fn are_members(bytes: &[u8]) -> bool {
     Members::decode(bytes).is_some()
 }
 
-impl ReadIndexReply {
-    fn encode(&self, buffer: &mut Vec<u8>) {
-        buffer.extend_from_slice(&self.life.to_le_bytes());
-        buffer.extend_from_slice(&self.number.to_le_bytes());
-        buffer.push(u8::from(self.index.is_some()));
-        if let Some(index) = self.index {
-            buffer.extend_from_slice(&index.0.to_le_bytes());
-        }
-    }
-}
-
 impl<'a> InstallSnapshot<'a> {
     fn decode(term: Term, reader: &mut Reader<'a>) -> Option<Self> {
         let last_index = Index(reader.u64()?);
@@ -229,8 +219,7 @@ impl<'a> InstallSnapshot<'a> {
     }
 
     fn encode(&self, buffer: &mut Vec<u8>) {
-        buffer.extend_from_slice(&self.last_index.0.to_le_bytes());
-        buffer.extend_from_slice(&self.last_term.0.to_le_bytes());
+        put_words(&[self.last_index.0, self.last_term.0], buffer);
         buffer.extend_from_slice(&self.size.to_le_bytes());
         buffer.extend_from_slice(&self.offset.to_le_bytes());
         let length = u32::try_from(self.chunk.len()).expect("a chunk is part of a snapshot");
