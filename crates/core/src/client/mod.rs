@@ -249,9 +249,7 @@ impl<'p> Client<'p> {
             Errand::Registration(_) => Some(Command::Register),
             Errand::Operation(operation) => {
                 let OpenOperation { request, command, .. } = self.open[self.position(operation)?];
-                Some(
-                    command.map_or(Command::Plain(request), |command| self.session_command(command, request)),
-                )
+                Some(command.map_or(Command::Plain(request), |id| self.session_command(id, request)))
             }
         }
     }

@@ -144,10 +144,9 @@ impl<F: Copy> Cpu<F> {
 
     /// Ends the current service, if it ends at this time.
     pub fn end(&mut self, now: Time) -> Option<Served<F>> {
-        self.serving.take_if(|(_, until)| *until == Until::Time(now)).map(|(served, _)| {
-            self.fresh = None;
-            served
-        })
+        let (served, _) = self.serving.take_if(|(_, until)| *until == Until::Time(now))?;
+        self.fresh = None;
+        Some(served)
     }
 
     /// The cost of a message with this many bytes, rounded up.

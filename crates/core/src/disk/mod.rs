@@ -336,10 +336,17 @@ impl Disk {
     /// If there is no flush.
     pub fn end_flush(&mut self) -> WriteId {
         let last = self.flushing.take().expect("no flush is in progress");
-        if self.faults.lies == 0 {
-            self.make_durable(last);
-        } else {
-            self.claim_durable(last);
+        let mut compacts = false;
+        while let Some(written) = self.waiting.pop_front_if(|waiting| waiting.id <= last) {
+            // On a lying disk the write no longer waits, but is not durable.
+            if self.faults.lies == 0 {
+                self.durable = written.end;
+                compacts |= written.compacts;
+            }
+        }
+        self.special &= !self.waiting.is_empty();
+        if compacts {
+            self.rewrite_image();
         }
         self.update_instant();
         last
@@ -349,26 +356,6 @@ impl Disk {
     fn update_instant(&mut self) {
         self.instant =
             self.no_latency && self.faults.stalls == 0 && self.waiting.is_empty() && self.slowed.is_empty();
-    }
-
-    /// Ends the flush of a lying disk: no write is durable, but none waits any longer.
-    #[cold]
-    fn claim_durable(&mut self, last: WriteId) {
-        while self.waiting.pop_front_if(|waiting| waiting.id <= last).is_some() {}
-        self.special &= !self.waiting.is_empty();
-    }
-
-    #[inline]
-    fn make_durable(&mut self, last: WriteId) {
-        let mut compacts = false;
-        while let Some(written) = self.waiting.pop_front_if(|waiting| waiting.id <= last) {
-            self.durable = written.end;
-            compacts |= written.compacts;
-        }
-        self.special &= !self.waiting.is_empty();
-        if compacts {
-            self.rewrite_image();
-        }
     }
 
     /// Replaces the durable part of the image by its current content.

@@ -21,17 +21,15 @@ use crate::trace::{Body, Denial, FORWARDED_REPLY, FORWARDED_REQUEST, Observer, R
 
 /// Why a message is not handed to the replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum NotAdmitted {
+pub(super) enum NotAdmitted {
     /// It is corrupted, or makes no sense.
     Rejected(Rejection),
     /// Its sender has no right to ask for this.
     Denied(Denial, Option<Function>),
     /// It is a late reply of this kind, which has no meaning for the current role.
     Stale(u8),
-    /// Only the leader may serve this client's request.
-    Redirected(Asker),
-    /// It is a client's command that can't be stored.
-    Unwritable(Asker),
+    /// It is a client's request that only the leader may serve, or a command that can't be stored.
+    Refused(Asker, Refusal),
     /// The host has dealt with it: it has forwarded it, or answered it by itself.
     Handled,
 }
@@ -39,14 +37,6 @@ enum NotAdmitted {
 impl From<Rejection> for NotAdmitted {
     fn from(why: Rejection) -> Self {
         Self::Rejected(why)
-    }
-}
-
-impl Setup<'_> {
-    /// The senders that nodes accept messages from.
-    #[inline(always)]
-    fn known_senders(&self) -> Known {
-        Known { cluster: self.cluster, nodes: self.nodes as u32, clients: self.clients }
     }
 }
 
@@ -72,27 +62,9 @@ fn function_of(command: &Command, setup: &Setup<'_>) -> Function {
 }
 
 impl Process {
-    /// Checks a message and returns the input for the replica. If the message is not admitted, records why.
+    /// Checks a message and returns the input for the replica.
     #[inline(always)]
     pub(super) fn admit<'b, O: Observer>(
-        &mut self,
-        from: Address,
-        bytes: &'b [u8],
-        (intact, class): (bool, Option<Class>),
-        setup: &Setup<'_>,
-        wire: &mut Wire<'_, O>,
-    ) -> Option<Input<'b>> {
-        match self.examine(from, bytes, (intact, class), setup, wire) {
-            Ok(input) => Some(input),
-            Err(why) => {
-                self.note_not_admitted(why, from, setup, wire);
-                None
-            }
-        }
-    }
-
-    #[inline(always)]
-    fn examine<'b, O: Observer>(
         &mut self,
         from: Address,
         bytes: &'b [u8],
@@ -105,7 +77,8 @@ impl Process {
             true => frame::decode(bytes, true, integrity)?,
             false => decode_untrusted(bytes, integrity, setup)?,
         };
-        if let Some(why) = setup.known_senders().denies(header.cluster, header.from, from) {
+        let known = Known { cluster: setup.cluster, nodes: setup.nodes as u32, clients: setup.clients };
+        if let Some(why) = known.denies(header.cluster, header.from, from) {
             return Err(NotAdmitted::denied(why, &header, payload, setup));
         }
         if header.to != self.id.into() {
@@ -197,8 +170,10 @@ impl Process {
             return Err(NotAdmitted::Handled);
         }
         if access::right(self.status.role, function_of(&command, setup)) != Right::Allow {
-            let is_forwarded = self.forward(asker, payload, setup, wire);
-            return Err(if is_forwarded { NotAdmitted::Handled } else { NotAdmitted::Redirected(asker) });
+            if self.forward(asker, payload, setup, wire) {
+                return Err(NotAdmitted::Handled);
+            }
+            return Err(NotAdmitted::Refused(asker, Refusal::NotLeader { hint: self.status.leader }));
         }
         if setup.options.reads.by != ReadBy::Log
             && let Some(key) = command.reads()
@@ -206,15 +181,15 @@ impl Process {
             return Ok(self.take_read(asker, key));
         }
         if self.has_write_errors {
-            return Err(NotAdmitted::Unwritable(asker));
+            return Err(NotAdmitted::Refused(asker, Refusal::Busy));
         }
-        let request = self.number_request(Some(asker));
+        let request = self.requests.number(Some(asker));
         Ok(Input::Propose { request, command: payload })
     }
 
     /// Records why a message was not admitted, or redirects the client.
     #[cold]
-    fn note_not_admitted<O: Observer>(
+    pub(super) fn note_not_admitted<O: Observer>(
         &mut self,
         why: NotAdmitted,
         from: Address,
@@ -226,13 +201,8 @@ impl Process {
             NotAdmitted::Denied(why, function) => Body::Denied { from, function, why },
             NotAdmitted::Stale(kind) => Body::Stale { from, kind },
             NotAdmitted::Handled => return,
-            NotAdmitted::Unwritable(asker) => {
-                let request = self.number_request(Some(asker));
-                return self.refuse(request, Refusal::Busy, setup, wire);
-            }
-            NotAdmitted::Redirected(asker) => {
-                let request = self.number_request(Some(asker));
-                let reason = Refusal::NotLeader { hint: self.status.leader };
+            NotAdmitted::Refused(asker, reason) => {
+                let request = self.requests.number(Some(asker));
                 return self.refuse(request, reason, setup, wire);
             }
         };

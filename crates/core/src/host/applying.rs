@@ -27,9 +27,9 @@ impl Process {
         }
     }
 
-    #[inline(always)]
     /// Applies entries, and answers the clients that wait for them. A client whose entry was replaced can't know
     /// whether its request will take effect.
+    #[inline(always)]
     pub(super) fn apply<O: Observer>(
         &mut self,
         first: Index,

@@ -13,7 +13,7 @@ use crate::net::{Slot, Wire};
 use crate::replica::Role;
 use crate::rpc::frame::{self, CLIENT_REQUEST, FIRST_CLIENT_KIND};
 use crate::rpc::store::Reply;
-use crate::time::Time;
+use crate::time::{Duration, Time};
 use crate::trace::{Body, Loss, Observer};
 
 impl Host {
@@ -59,7 +59,7 @@ impl Host {
         let lane = if arrived.kind < FIRST_CLIENT_KIND { Lane::Nodes } else { Lane::Clients };
         match cpu.arrive(slot, lane, arrived.bytes.len() as u32, wire.now) {
             Admission::Waits => {}
-            Admission::Dropped(dropped) => drop_frame(dropped, wire),
+            Admission::Dropped(dropped) => wire.lose_on_arrival(dropped, Loss::InboxFull),
             Admission::Refused(refused) => self.refuse_request(refused, setup, wire),
         }
         self.serve(setup, wire);
@@ -70,12 +70,10 @@ impl Host {
     fn refuse_request<O: Observer>(&mut self, slot: Slot, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
         let refused = wire.frames.get(slot);
         let (from, sent) = (refused.from, refused.sent);
-        let request = frame::decode(&refused.bytes, refused.intact, &wire.frames.integrity)
-            .ok()
-            .map(|(header, _)| header);
-        let request = request.filter(|header| header.kind == CLIENT_REQUEST && self.is_running());
-        let (Some(header), Some(process)) = (request, &mut self.process) else {
-            return drop_frame(slot, wire);
+        let decoded = frame::decode(&refused.bytes, refused.intact, &wire.frames.integrity);
+        let request = decoded.ok().filter(|(header, _)| header.kind == CLIENT_REQUEST && self.is_running());
+        let (Some((header, _)), Some(process)) = (request, &mut self.process) else {
+            return wire.lose_on_arrival(slot, Loss::InboxFull);
         };
         let body = Body::TurnedAway { from, call: header.call };
         wire.trace.event(wire.now, self.id.into(), sent, body);
@@ -122,46 +120,25 @@ impl Host {
                 self.wake(setup, wire);
             } else {
                 let Some(cpu) = &mut self.cpu else { return };
-                match cpu.begin(wire.now) {
-                    None => return,
-                    Some(due) if due > wire.now => return,
-                    Some(due) => {
-                        let served = cpu.end(due).expect("a service without cost ends at once");
-                        self.process_served(served, setup, wire);
-                    }
-                }
+                // A service that takes time is ended by the world.
+                let Some(due) = cpu.begin(wire.now).filter(|due| *due <= wire.now) else { return };
+                let served = cpu.end(due).expect("a service without cost ends at once");
+                self.process_served(served, setup, wire);
             }
         }
     }
 
     fn process_served<O: Observer>(
         &mut self,
-        served: Served<Slot>,
+        Served { frame: slot, waited, ahead }: Served<Slot>,
         setup: &Setup<'_>,
         wire: &mut Wire<'_, O>,
     ) {
-        let frame = wire.frames.get(served.frame);
+        let frame = wire.frames.get(slot);
         wire.trace.event(wire.now, self.id.into(), frame.sent, frame.delivered());
-        if served.waited > crate::time::Duration::ZERO {
-            let Served { waited, ahead, .. } = served;
+        if waited > Duration::ZERO {
             wire.trace.effect(self.id.into(), Body::Waited { waited, ahead });
         }
-        self.receive(served.frame, setup, wire);
+        self.receive(slot, setup, wire);
     }
-}
-
-/// Loses a waiting message as an effect of the current event.
-pub(super) fn lose<O: Observer>(slot: Slot, why: Loss, wire: &mut Wire<'_, O>) {
-    let frame = wire.frames.get(slot);
-    let body = Body::Lost { to: frame.to, kind: frame.kind, why };
-    wire.trace.because(frame.from, frame.sent, body);
-    wire.frames.release(slot);
-}
-
-/// Drops a message for which the inbox has no room.
-fn drop_frame<O: Observer>(slot: Slot, wire: &mut Wire<'_, O>) {
-    let frame = wire.frames.get(slot);
-    let body = Body::Lost { to: frame.to, kind: frame.kind, why: Loss::InboxFull };
-    wire.trace.event(wire.now, frame.from, frame.sent, body);
-    wire.frames.release(slot);
 }

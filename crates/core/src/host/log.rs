@@ -32,6 +32,11 @@ impl Log {
         Index(self.base.index.0 + self.entries.len() as u64)
     }
 
+    /// The term and index of the last entry.
+    pub(super) fn last_entry(&self) -> (Term, Index) {
+        (self.get(self.last()).unwrap_or_default().0, self.last())
+    }
+
     /// The chained hash of the whole log.
     #[inline]
     pub(super) fn hash(&self) -> u64 {

@@ -55,7 +55,7 @@ impl Host {
     /// Begins (`true`) or ends (`false`) a fault that makes its state machine drop writes.
     pub(crate) fn drop_writes(&mut self, more: bool) {
         self.divergences = if more { self.divergences + 1 } else { self.divergences - 1 };
-        self.process.iter_mut().for_each(|process| process.state.machine.drop_writes(self.divergences > 0));
+        self.process.iter_mut().for_each(|process| process.state.machine.drops_writes = self.divergences > 0);
     }
 
     /// Whether it knows that an entry of its current term is committed.

@@ -37,7 +37,9 @@ use crate::cpu::Cpu;
 use crate::disk::Disk;
 use crate::ids::{Address, Epoch, Index, NodeId, NodeSet, RecordId, Term, WriteId};
 use crate::net::{Slot, Wire};
-use crate::replica::{Bug, Effects, Input, Members, Options, Recovered, Role, Software, StateCosts, Status};
+use crate::replica::{
+    Bug, Effects, HardState, Input, Members, Options, Role, Software, StateCosts, Status, Unrecoverable,
+};
 use crate::rng::{Rate, Stream};
 use crate::rpc::breaker::Limits;
 use crate::time::{Duration, LocalTime, Time};
@@ -244,59 +246,43 @@ impl Host {
         assert!(self.process.is_none(), "the node is already up");
         self.epoch = self.epoch.next();
         self.stopped_by_full_disk = false;
-        let booted = self.disk.start().and_then(|(recovered, torn)| {
-            if torn > 0 {
-                wire.trace.effect(self.address(), Body::TailCut { bytes: torn });
-            }
-            let log = Log::new(recovered.base, &recovered.entries);
-            let record = self.boot_record(&recovered, &log);
-            if self.epoch == Epoch(1) {
-                for (index, term, hash) in log.iter() {
-                    wire.trace.effect(self.address(), Body::Preloaded { index, term, hash });
-                }
-            }
-            let options = self.settings.as_ref().map_or(setup.options, |own| &own.options);
-            let process = Process::boot(
-                self.id,
-                self.epoch,
-                (&recovered, &self.disk),
-                log,
-                &mut self.effects,
-                &Setup { options, ..*setup },
-                (self.clock, wire),
-            )?;
-            Ok((process, record))
-        });
-        match booted {
-            Ok((mut process, record)) => {
-                process.is_stalled = self.apply_stalls > 0 || self.has_slow_state();
-                process.has_write_errors = self.write_errors > 0;
-                process.state.machine.drop_writes(self.divergences > 0);
-                process.defer_loading();
-                self.settings.iter().for_each(|own| own.apply_to(&mut process));
-                self.deadline_cause = Some(wire.trace.effect(self.address(), record));
-                process.record_start(wire);
-                self.process = Some(process);
-                if process::has_boot_effects(&self.effects) {
-                    self.step_in_place(None, setup, wire);
-                }
-                self.take_forced_voters(setup, wire);
-            }
-            Err(_) => {
-                wire.trace.effect(self.address(), Body::Stopped { reason: StopReason::Unrecoverable });
-            }
+        let Ok((mut process, record)) = self.recover(setup, wire) else {
+            wire.trace.effect(self.address(), Body::Stopped { reason: StopReason::Unrecoverable });
+            return;
+        };
+        process.is_stalled = self.apply_stalls > 0 || self.has_slow_state();
+        process.has_write_errors = self.write_errors > 0;
+        process.state.machine.drops_writes = self.divergences > 0;
+        process.defer_loading();
+        self.settings.iter().for_each(|own| own.apply_to(&mut process));
+        self.deadline_cause = Some(wire.trace.effect(self.address(), record));
+        process.record_start(wire);
+        self.process = Some(process);
+        if process::has_boot_effects(&self.effects) {
+            self.step_in_place(None, setup, wire);
         }
+        self.take_forced_voters(setup, wire);
     }
 
-    fn boot_record(&self, recovered: &Recovered, log: &Log) -> Body {
-        Body::Booted {
-            epoch: self.epoch,
-            blank: recovered.genesis.is_none(),
-            term: recovered.hard_state.term,
-            vote: recovered.hard_state.vote,
-            last: log.last(),
-            hash: log.hash(),
+    /// Makes a process from the content of the disk. Also returns the record of its boot.
+    fn recover<O: Observer>(
+        &mut self,
+        setup: &Setup<'_>,
+        wire: &mut Wire<'_, O>,
+    ) -> Result<(Process, Body), Unrecoverable> {
+        let (recovered, torn) = self.disk.start()?;
+        if torn > 0 {
+            wire.trace.effect(self.address(), Body::TailCut { bytes: torn });
         }
+        let (epoch, log) = (self.epoch, Log::new(recovered.base, &recovered.entries));
+        let (HardState { term, vote }, blank) = (recovered.hard_state, recovered.genesis.is_none());
+        let record = Body::Booted { epoch, blank, term, vote, last: log.last(), hash: log.hash() };
+        if epoch == Epoch(1) {
+            for (index, term, hash) in log.iter() {
+                wire.trace.effect(self.address(), Body::Preloaded { index, term, hash });
+            }
+        }
+        Ok((Process::boot(self, &recovered, log, setup, wire)?, record))
     }
 
     /// Ends the process: memory, unflushed writes and held messages are lost. Returns the messages that had arrived and
@@ -304,7 +290,7 @@ impl Host {
     pub fn crash<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) -> Vec<Slot> {
         wire.trace.effect(self.address(), Body::Crashed);
         self.disk.crash(self.torn_write(setup));
-        self.past_words += self.process.as_ref().map_or(0, Process::words_drawn);
+        self.past_words += self.process.as_ref().map_or(0, |process| process.replica.words_drawn());
         for slot in self.process.take().into_iter().flat_map(Process::into_held) {
             wire.frames.release(slot);
         }
@@ -332,7 +318,7 @@ impl Host {
         wire.trace.effect(self.address(), Body::Stopped { reason });
         self.stopped_by_full_disk = reason == StopReason::DiskFull;
         for slot in self.crash(setup, wire) {
-            inbox::lose(slot, Loss::ReceiverDown, wire);
+            wire.lose(slot, Loss::ReceiverDown);
         }
         if self.stopped_by_full_disk {
             self.disk.fail_write();
@@ -361,7 +347,7 @@ impl Host {
     fn set_clock(&mut self, clock: Clock) {
         self.clock = clock;
         if let Some(process) = &mut self.process {
-            process.set_clock(clock);
+            process.clock = clock;
         }
     }
 
@@ -459,13 +445,16 @@ impl Host {
         let frame = wire.frames.get_mut(slot);
         let (from, intact, kind, class) = (frame.from, frame.intact, frame.kind, frame.class);
         let bytes = std::mem::take(&mut frame.bytes);
-        if let Some(process) = &mut self.process
-            && let Some(input) = process.admit(from, &bytes, (intact, class), setup, wire)
-        {
-            if !intact {
-                wire.trace.effect(self.address(), Body::Believed { from, kind });
+        if let Some(process) = &mut self.process {
+            match process.admit(from, &bytes, (intact, class), setup, wire) {
+                Ok(input) => {
+                    if !intact {
+                        wire.trace.effect(self.address(), Body::Believed { from, kind });
+                    }
+                    self.step_in_place(Some(input), setup, wire);
+                }
+                Err(why) => process.note_not_admitted(why, from, setup, wire),
             }
-            self.step_in_place(Some(input), setup, wire);
         }
         wire.frames.get_mut(slot).bytes = bytes;
         wire.frames.release(slot);
@@ -474,14 +463,14 @@ impl Host {
     /// Proposes a command without a client.
     pub fn propose<O: Observer>(&mut self, command: &[u8], setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
         if let Some(process) = &mut self.process {
-            let request = process.number_request(None);
+            let request = process.requests.number(None);
             self.step(Input::Propose { request, command }, setup, wire);
         }
     }
 
     /// Term and index of its last entry.
     pub fn last_entry(&self) -> Option<(Term, Index)> {
-        self.process.as_ref().map(Process::last_entry)
+        self.process.as_ref().map(|process| process.log.last_entry())
     }
 
     /// Removes its circuit breakers.
@@ -508,20 +497,19 @@ impl Host {
     #[inline(always)]
     fn step_in_place<O: Observer>(
         &mut self,
-        input: Option<Input<'_>>,
+        mut input: Option<Input<'_>>,
         setup: &Setup<'_>,
         wire: &mut Wire<'_, O>,
     ) {
         let before = self.effects.deadline;
         let Some(process) = &mut self.process else { return };
-        let mut input = input;
         loop {
             let durable = process.durable;
             process.step(input, &mut self.effects, &mut self.disk, setup, wire);
             if process.snapshot.is_some() {
                 process.hand_over_snapshots(&mut self.effects, &mut self.disk, setup, wire);
             }
-            if let Some(reason) = process.failure() {
+            if let Some(reason) = process.failed {
                 return self.stop(reason, setup, wire);
             }
             if process.durable == durable {
@@ -556,7 +544,7 @@ impl Host {
 
     /// Number of random words drawn by its disk, and by its replicas in all epochs.
     pub fn words_drawn(&self) -> [u64; 2] {
-        let replica = self.process.as_ref().map_or(0, Process::words_drawn);
+        let replica = self.process.as_ref().map_or(0, |process| process.replica.words_drawn());
         [self.disk.words_drawn(), self.past_words + replica]
     }
 }

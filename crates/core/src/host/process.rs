@@ -4,19 +4,19 @@
 //! messages (`sending`) and applies entries (`applying`). A process whose write fails stops, because to go on without
 //! the write would break promises.
 
-use super::Setup;
 use super::answers::CurrentRequest;
 use super::clock::Clock;
 use super::forwarding::Forwarding;
 use super::log::Log;
 use super::reads::Reads;
-use super::requests::{Asker, Requests};
+use super::requests::Requests;
 use super::sending::{Broadcast, Held};
 use super::serial::SerialSender;
 use super::stall::Deferred;
 use super::state::State;
+use super::{Host, Setup};
 use crate::disk::Disk;
-use crate::ids::{CallId, Epoch, Index, NodeId, RequestId, Term, WriteId};
+use crate::ids::{CallId, Epoch, Index, NodeId, WriteId};
 use crate::net::{Slot, Wire};
 use crate::replica::{Boot, Effect, Effects, Input, Membership, Recovered, Replica, Status, Unrecoverable};
 use crate::rng::Stream;
@@ -32,7 +32,7 @@ use std::collections::VecDeque;
 /// - `state` applies committed entries only, one after the other.
 pub(super) struct Process {
     pub(super) id: NodeId,
-    clock: Clock,
+    pub(super) clock: Clock,
     pub(super) replica: Box<dyn Replica>,
     /// The membership in force for the replica.
     pub(super) membership: Membership,
@@ -75,7 +75,7 @@ pub(super) struct Process {
     /// Reused buffer for replies to clients.
     pub(super) reply: Vec<u8>,
     /// Why the process has to stop, if it has. Further effects are not carried out.
-    failed: Option<StopReason>,
+    pub(super) failed: Option<StopReason>,
 }
 
 /// Whether a boot has effects to carry out, besides the membership, which `Process::boot` reads itself.
@@ -86,34 +86,26 @@ pub(super) fn has_boot_effects(effects: &Effects) -> bool {
 
 impl Process {
     pub(super) fn boot<O: Observer>(
-        id: NodeId,
-        epoch: Epoch,
-        (recovered, disk): (&Recovered, &Disk),
+        host: &mut Host,
+        recovered: &Recovered,
         log: Log,
-        effects: &mut Effects,
         setup: &Setup<'_>,
-        (clock, wire): (Clock, &mut Wire<'_, O>),
+        wire: &mut Wire<'_, O>,
     ) -> Result<Self, Unrecoverable> {
+        let Host { id, epoch, clock, ref disk, ref settings, ref mut effects, .. } = *host;
+        let options = settings.as_ref().map_or(setup.options, |own| &own.options);
+        let setup = &Setup { options, ..*setup };
         *effects = Effects::default();
         let stream = Stream::new(setup.seed, "replica", u64::from(id.0), epoch.0);
         let is_first = epoch == Epoch(1) && setup.first_leader == Some(id);
         let priority = setup.priorities.get(id.slot()).copied().unwrap_or(0);
-        let boot = Boot {
-            id,
-            options: setup.options,
-            recovered,
-            stream,
-            now: clock.local_time(wire.now),
-            is_first,
-            priority,
-        };
+        let boot =
+            Boot { id, options, recovered, stream, now: clock.local_time(wire.now), is_first, priority };
         let replica = setup.software.boot_with_files(boot, disk.commit(), disk.files(), effects);
         let replica = replica.inspect_err(|why| {
             wire.trace.effect(id.into(), Body::BootRefused { message: kept(why.0.as_bytes()) });
         })?;
         let initial = Membership::initial(recovered.genesis.unwrap_or_default());
-        let mut calls = Vec::new();
-        calls.resize_with(setup.nodes, Calls::default);
         let mut process = Self {
             id,
             clock,
@@ -138,7 +130,7 @@ impl Process {
             held: VecDeque::new(),
             // No call of an earlier epoch has the same id.
             last_call: CallId(epoch.0 << 40),
-            calls,
+            calls: (0..setup.nodes).map(|_| Calls::default()).collect(),
             breakers: vec![Breaker::default(); if setup.breaker.is_some() { setup.nodes } else { 0 }],
             answering: None,
             unanswered: Owed::default(),
@@ -151,41 +143,14 @@ impl Process {
         Ok(process)
     }
 
-    pub(super) fn set_clock(&mut self, clock: Clock) {
-        self.clock = clock;
-    }
-
-    /// Why the process has to stop after its last step, if it has.
-    pub(super) fn failure(&self) -> Option<StopReason> {
-        self.failed
-    }
-
     pub(super) fn applied(&self) -> Index {
         self.state.last.index
-    }
-
-    /// Number of calls without an answer.
-    pub(super) fn open_calls(&self) -> usize {
-        self.calls.iter().map(Calls::len).sum()
-    }
-
-    pub(super) fn last_entry(&self) -> (Term, Index) {
-        let last = self.log.last();
-        (self.log.get(last).unwrap_or_default().0, last)
-    }
-
-    pub(super) fn words_drawn(&self) -> u64 {
-        self.replica.words_drawn()
     }
 
     /// The messages that were held back when the process ended.
     pub(super) fn into_held(self) -> impl Iterator<Item = Slot> {
         let queued = self.serial.into_iter().flat_map(|sender| sender.into_slots());
         self.held.into_iter().map(|held| held.frame.slot).chain(queued)
-    }
-
-    pub(super) fn number_request(&mut self, asker: Option<Asker>) -> RequestId {
-        self.requests.number(asker)
     }
 
     /// Steps the replica and carries out its effects. Without an input it carries out those of the boot.
@@ -263,10 +228,10 @@ impl Process {
                 Effect::Serve { request, at, right } => self.reads.wait_for_entry(request, at, right),
                 Effect::SnapshotSent { to } => _ = wire.trace.effect(address, Body::SnapshotSent { to }),
                 Effect::ReadRound { round, reads } => {
-                    wire.trace.effect(self.id.into(), Body::ReadRound { round, reads });
+                    wire.trace.effect(address, Body::ReadRound { round, reads });
                 }
                 Effect::VoteRefused { candidate, pre_vote, why } => {
-                    wire.trace.effect(self.id.into(), Body::VoteRefused { candidate, pre_vote, why });
+                    wire.trace.effect(address, Body::VoteRefused { candidate, pre_vote, why });
                 }
                 Effect::Transfer { to, step } => _ = wire.trace.effect(address, Body::Transfer { to, step }),
                 Effect::Membership { index, members } => {
@@ -275,8 +240,7 @@ impl Process {
                 }
                 Effect::Change { change, step } => self.note_change(change, step, wire),
                 Effect::Panicked { message } => {
-                    let message = kept(effects.get(message));
-                    wire.trace.effect(self.id.into(), Body::Panicked { message });
+                    wire.trace.effect(address, Body::Panicked { message: kept(effects.get(message)) });
                     self.failed = Some(StopReason::Panicked);
                     return;
                 }

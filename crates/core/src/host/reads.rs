@@ -60,7 +60,7 @@ impl Process {
     /// Takes a client's read of a key, and returns the input for the replica.
     #[cold]
     pub(super) fn take_read(&mut self, asker: Asker, key: u32) -> Input<'static> {
-        let request = self.number_request(None);
+        let request = self.requests.number(None);
         self.reads.undecided.insert(request, Read { asker, key });
         Input::Read { request }
     }
@@ -74,7 +74,7 @@ impl Process {
         setup: &Setup<'_>,
         wire: &mut Wire<'_, O>,
     ) {
-        let request = self.number_request(None);
+        let request = self.requests.number(None);
         self.reads.waiting.insert((self.applied(), request), (Read { asker, key }, ReadRight::Local));
         if !self.is_stalled {
             self.serve_reads(setup, wire);

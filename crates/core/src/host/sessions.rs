@@ -62,15 +62,12 @@ impl Sessions {
     /// Opens the session of the entry at `index`. If there are more than `most` then, drops the one unused for longest
     /// and returns its id.
     pub(super) fn open(&mut self, index: Index, most: u32) -> Option<SessionId> {
-        let oldest = (self.sessions.len() >= most as usize).then(|| {
-            let places = 0..self.sessions.len();
-            places
-                .min_by_key(|place| self.sessions[*place].last_used)
-                .map(|place| self.sessions.remove(place).id)
-        });
+        let oldest = || (0..self.sessions.len()).min_by_key(|place| self.sessions[*place].last_used);
+        let place = if self.sessions.len() >= most as usize { oldest() } else { None };
+        let dropped = place.map(|place| self.sessions.remove(place).id);
         let (id, awaited) = (SessionId(index.0), Serial::ZERO);
         self.sessions.push(Session { id, last_used: index, awaited, answers: VecDeque::new() });
-        oldest.flatten()
+        dropped
     }
 
     /// Decides about the command of the entry at `index`. In any case it counts as a use of the session.
@@ -145,11 +142,6 @@ impl From<Answer> for Outcome {
 
 // ---- encoding, for snapshots ----
 
-/// Length of an encoded session without its answers.
-const SESSION: usize = 28;
-/// Length of an encoded answer.
-const ANSWER: usize = 25;
-
 impl Sessions {
     /// Appends the encoded sessions: `count u32`, then for each session
     /// `id u64 | last used u64 | awaited u64 | answers u32`, then for each answer
@@ -176,29 +168,18 @@ impl Sessions {
 
     /// Reads what [`Sessions::encode`] wrote, and returns the bytes after it too. `None` if the bytes are anything
     /// else. Allocates no more than their length justifies.
-    pub(super) fn decode(bytes: &[u8]) -> Option<(Self, &[u8])> {
-        let (count, mut rest) = bytes.split_first_chunk()?;
+    pub(super) fn decode(mut bytes: &[u8]) -> Option<(Self, &[u8])> {
         let mut sessions = Vec::new();
-        for _ in 0..u32::from_le_bytes(*count) {
-            let (head, after) = rest.split_first_chunk::<SESSION>()?;
-            let (words, answers) = head.split_at(24);
-            let [id, last_used, awaited] = numbers(words)?;
-            rest = after;
-            let mut session = Session {
-                id: SessionId(id),
-                last_used: Index(last_used),
-                awaited: Serial(awaited),
-                answers: VecDeque::new(),
-            };
-            for _ in 0..u32::from_le_bytes(answers.try_into().ok()?) {
-                let (answer, after) = rest.split_first_chunk::<ANSWER>()?;
-                session.answers.push_back(decode_answer(answer)?);
-                rest = after;
-            }
-            sessions.push(session);
+        for _ in 0..u32::from_le_bytes(take(&mut bytes)?) {
+            let id = SessionId(take_word(&mut bytes)?);
+            let last_used = Index(take_word(&mut bytes)?);
+            let awaited = Serial(take_word(&mut bytes)?);
+            let count = u32::from_le_bytes(take(&mut bytes)?);
+            let answers = (0..count).map(|_| take_answer(&mut bytes)).collect::<Option<_>>()?;
+            sessions.push(Session { id, last_used, awaited, answers });
         }
         let all = Self { sessions };
-        all.is_sound().then_some((all, rest))
+        all.is_sound().then_some((all, bytes))
     }
 
     /// Whether sessions and answers are ordered.
@@ -211,23 +192,22 @@ impl Sessions {
     }
 }
 
-fn numbers(bytes: &[u8]) -> Option<[u64; 3]> {
-    let [a, b, c] = *bytes.as_chunks::<8>().0 else { return None };
-    Some([a, b, c].map(u64::from_le_bytes))
+fn take_answer(bytes: &mut &[u8]) -> Option<(Serial, Answer)> {
+    let serial = Serial(take_word(bytes)?);
+    let [flags] = take(bytes)?;
+    let (previous, previous_index) = (take_word(bytes)?, Index(take_word(bytes)?));
+    let is_canonical = flags < 4 && (flags & 1 == 1 || previous == 0);
+    let previous = (flags & 1 == 1).then_some(previous);
+    is_canonical.then_some((serial, Answer { previous, previous_index, written: flags & 2 == 2 }))
 }
 
-fn decode_answer(bytes: &[u8; ANSWER]) -> Option<(Serial, Answer)> {
-    let (serial, rest) = bytes.split_first_chunk()?;
-    let ([flags], rest) = rest.split_first_chunk()?;
-    let (previous, index) = rest.split_first_chunk()?;
-    let (previous, index) = (u64::from_le_bytes(*previous), u64::from_le_bytes(index.try_into().ok()?));
-    let is_canonical = *flags < 4 && (flags & 1 == 1 || previous == 0);
-    let answer = Answer {
-        previous: (flags & 1 == 1).then_some(previous),
-        previous_index: Index(index),
-        written: flags & 2 == 2,
-    };
-    is_canonical.then_some((Serial(u64::from_le_bytes(*serial)), answer))
+fn take_word(bytes: &mut &[u8]) -> Option<u64> {
+    take(bytes).map(u64::from_le_bytes)
+}
+
+/// Takes the first `N` bytes, if there are as many.
+fn take<const N: usize>(bytes: &mut &[u8]) -> Option<[u8; N]> {
+    bytes.split_off(..N)?.try_into().ok()
 }
 
 #[cfg(test)]

@@ -23,7 +23,8 @@ pub(super) struct State {
 impl State {
     /// The state in the latest snapshot, or the state before the first entry.
     pub(super) fn start(snapshot: Option<&Snapshot>, setup: &Setup<'_>) -> Self {
-        let mut state = Self { last: Base::default(), machine: StateMachine::new(setup) };
+        let machine = StateMachine::new(setup.most_sessions, setup.options.bug);
+        let mut state = Self { last: Base::default(), machine };
         if let Some(snapshot) = snapshot {
             state.read_from((snapshot.index, snapshot.term), &snapshot.data);
         }

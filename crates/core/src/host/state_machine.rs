@@ -3,7 +3,6 @@
 //! Its encoding for snapshots is canonical: equal states give equal bytes, so the checkers can compare snapshots of
 //! different nodes. The fate of each command is recorded only if clients may send one twice (`Setup::clients_repeat`).
 
-use super::Setup;
 use super::sessions::{Admission, Sessions};
 use super::store::Store;
 use crate::ids::{CommandId, Index, NodeId, OperationId, SessionId};
@@ -21,7 +20,7 @@ pub(super) struct StateMachine {
     most_sessions: u32,
     bug: Option<Bug>,
     /// Whether a fault makes it drop writes.
-    drops_writes: bool,
+    pub(super) drops_writes: bool,
 }
 
 /// The effect of applying an entry.
@@ -40,11 +39,7 @@ pub(super) enum Applied {
 }
 
 impl StateMachine {
-    pub(super) fn new(setup: &Setup<'_>) -> Self {
-        Self::with(setup.most_sessions, setup.options.bug)
-    }
-
-    fn with(most_sessions: u32, bug: Option<Bug>) -> Self {
+    pub(super) fn new(most_sessions: u32, bug: Option<Bug>) -> Self {
         Self { most_sessions, bug, ..Self::default() }
     }
 
@@ -86,10 +81,6 @@ impl StateMachine {
             self.sessions.keep(command, outcome);
         }
         Applied::Executed { operation, command, outcome }
-    }
-
-    pub(super) fn drop_writes(&mut self, drops: bool) {
-        self.drops_writes = drops;
     }
 
     /// The outcome that an operation would have. Nothing is stored.
@@ -214,7 +205,7 @@ mod tests {
 
     #[test]
     fn a_repeated_write_does_not_overwrite_a_later_one() {
-        let mut machine = StateMachine::with(10, None);
+        let mut machine = StateMachine::new(10, None);
         let mut apply = |index, command: &[u8]| machine.apply(Index(index), command).reply();
         for index in [1, 2] {
             let session = SessionId(index);
@@ -234,7 +225,7 @@ mod tests {
 
     #[test]
     fn the_planted_bug_executes_a_repeated_write_again() {
-        let mut machine = StateMachine::with(10, Some(Bug::NoSessions));
+        let mut machine = StateMachine::new(10, Some(Bug::NoSessions));
         machine.apply(Index(1), &bytes(Command::Register));
         machine.apply(Index(2), &put(1, 1, 1));
         assert_eq!(machine.apply(Index(3), &put(1, 1, 1)).reply(), Reply::Applied(done(Some(1001), 2)));
@@ -242,7 +233,7 @@ mod tests {
 
     #[test]
     fn an_invalid_command_changes_nothing() {
-        let mut machine = StateMachine::with(10, None);
+        let mut machine = StateMachine::new(10, None);
         let before = machine.hash();
         assert_eq!(machine.apply(Index(1), b"\xff\xff"), Applied::Nothing);
         assert_eq!(machine.hash(), before);
@@ -250,7 +241,7 @@ mod tests {
 
     #[test]
     fn without_sessions_the_hash_is_that_of_the_store() {
-        let mut machine = StateMachine::with(10, None);
+        let mut machine = StateMachine::new(10, None);
         machine.apply(Index(1), &bytes(Command::Plain(Operation::Put { key: 1, value: 5 })));
         assert_eq!(machine.hash(), machine.store.hash());
         machine.apply(Index(2), &bytes(Command::Register));
@@ -265,7 +256,7 @@ mod tests {
                 fn each_command_takes_effect_at_most_once(
             steps in prop::collection::vec((0..8_u8, 1..20_u64, 1..5_u64, 0..4_u64), 0..100)
         ) {
-            let mut replicas = [StateMachine::with(3, None), StateMachine::with(3, None)];
+            let mut replicas = [StateMachine::new(3, None), StateMachine::new(3, None)];
             let (mut effects, mut answers) = (BTreeSet::new(), std::collections::BTreeMap::new());
             for (index, (kind, session, serial, awaited)) in (1..).map(Index).zip(steps) {
                 let command =
@@ -273,7 +264,7 @@ mod tests {
                 if kind == 7 {
                     let mut written = Vec::new();
                     replicas[0].write_to(&mut written);
-                    replicas[1] = StateMachine::with(3, None);
+                    replicas[1] = StateMachine::new(3, None);
                     replicas[1].read_from(&written);
                 }
                 let [applied, other] = replicas.each_mut().map(|replica| replica.apply(index, &command));

@@ -3,6 +3,7 @@
 use super::{Host, Log};
 use crate::ids::{Index, NodeId, Term};
 use crate::replica::{Entries, EntryKind, Members, Membership, Recovered, Role};
+use crate::rpc::Calls;
 
 /// The state of a node at one moment.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -75,7 +76,7 @@ impl Host {
         let status = self.status();
         let process = self.process.as_ref();
         let log = process.map_or(&on_disk, |process| &process.log);
-        let last = log.last();
+        let (last_term, last) = log.last_entry();
         NodeView {
             id: self.id,
             state: match (process, self.is_paused()) {
@@ -88,7 +89,7 @@ impl Host {
             term: status.map_or(recovered.hard_state.term, |status| status.term),
             vote: recovered.hard_state.vote,
             leader: status.and_then(|status| status.leader),
-            last: (last, log.get(last).map_or(Term::ZERO, |(term, _)| term)),
+            last: (last, last_term),
             commit: status.map_or(Index::ZERO, |status| status.commit),
             applied: process.map_or(Index::ZERO, |process| process.applied()),
             membership: process.map_or_else(|| last_membership(&recovered), |process| process.membership),
@@ -96,7 +97,7 @@ impl Host {
                 arrived: self.backlog.len() + self.cpu.as_ref().map_or(0, |cpu| cpu.waiting()),
                 held: process.map_or(0, |process| process.held.len()),
                 writes: self.disk.waiting(),
-                calls: process.map_or(0, |process| process.open_calls()),
+                calls: process.map_or(0, |process| process.calls.iter().map(Calls::len).sum()),
             },
         }
     }

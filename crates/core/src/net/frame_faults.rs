@@ -4,7 +4,7 @@
 //! stream, one for each kind of fault, whether active or not. If several faults of one kind hit a link, the word
 //! expands to one for each, in the order in which they began.
 
-use super::{LinkId, Slot};
+use super::{LinkId, Slot, link_stream};
 use crate::ids::{Address, IdMap};
 use crate::plan::{Corruption, FrameFault};
 use crate::rng::{Distribution, Expansion, Stream, below};
@@ -95,16 +95,12 @@ impl FrameFaults {
     pub(super) fn apply(
         &mut self,
         id: LinkId,
-        (from, to): (Address, Address),
+        ends: (Address, Address),
         (number, latency): (u64, &Distribution),
         mut plight: Plight,
     ) -> Plight {
         let Some(link) = self.links.get_mut(&id) else { return plight };
-        let seed = self.seed;
-        let stream = link.stream.get_or_insert_with(|| {
-            let key = u64::from(from.to_wire()) << 32 | u64::from(to.to_wire());
-            Stream::new(seed, "frame faults", key, 0)
-        });
+        let stream = link.stream.get_or_insert_with(|| link_stream(self.seed, "frame faults", ends));
         let mut of_kind: [Option<Expansion>; FrameFault::KINDS] = [None; FrameFault::KINDS];
         for fault in &link.faults {
             let kind = fault.kind();

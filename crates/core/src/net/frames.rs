@@ -122,12 +122,9 @@ impl Frames {
         let Frame { from, to, kind, call, .. } = *self.get(slot);
         let copy = self.take(from, to, kind, call);
         // `clone_from` reuses the buffer of the new place.
-        let original = std::mem::take(&mut self.get_mut(slot).bytes);
-        self.get_mut(copy).bytes.clone_from(&original);
-        self.get_mut(slot).bytes = original;
-        let Frame { hash, intact, link, sent, class, .. } = *self.get(slot);
-        let frame = self.get_mut(copy);
-        (frame.hash, frame.intact, frame.link, frame.sent, frame.class) = (hash, intact, link, sent, class);
+        let mut bytes = std::mem::take(&mut self.get_mut(copy).bytes);
+        bytes.clone_from(&self.get(slot).bytes);
+        *self.get_mut(copy) = Frame { bytes, ..*self.get(slot) };
         copy
     }
 

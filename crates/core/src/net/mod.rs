@@ -77,10 +77,8 @@ impl Network {
         let nodes = plan.cluster.nodes() as usize;
         let clients = plan.clients.as_ref().map_or(0, |clients| clients.count as usize);
         let frame_faults = FrameFaults::new(seed);
-        let (models, links) = (Vec::new(), Vec::new());
-        let mut network = Self { seed, nodes, models, links, interruptions: 0, frame_faults };
-        network.models.push(plan.network.default.clone());
-        network.models.push(plan.network.clients.clone());
+        let models = vec![plan.network.default.clone(), plan.network.clients.clone()];
+        let mut network = Self { seed, nodes, models, links: Vec::new(), interruptions: 0, frame_faults };
         network.links.resize_with(nodes * nodes + 2 * nodes * clients, Link::default);
         for link in &mut network.links[nodes * nodes..] {
             link.model = 1;
@@ -188,10 +186,7 @@ impl Network {
     pub fn send(&mut self, id: LinkId, ends: (Address, Address), bytes: usize, now: Time) -> Fate {
         let seed = self.seed;
         let link = &mut self.links[id.0 as usize];
-        let stream = link.stream.get_or_insert_with(|| {
-            let key = u64::from(ends.0.to_wire()) << 32 | u64::from(ends.1.to_wire());
-            Stream::new(seed, "link", key, 0)
-        });
+        let stream = link.stream.get_or_insert_with(|| link_stream(seed, "link", ends));
         // A deterministic link skips its words, which are expensive to compute.
         let words = if is_deterministic(&self.models[link.model as usize]) {
             stream.skip(4);
@@ -376,6 +371,11 @@ impl Network {
     pub fn words_drawn(&self) -> impl Iterator<Item = u64> + '_ {
         self.links.iter().map(|link| link.stream.as_ref().map_or(0, |stream| stream.position()))
     }
+}
+
+/// One of the random streams of the link between these ends.
+fn link_stream(seed: u64, label: &str, (from, to): (Address, Address)) -> Stream {
+    Stream::new(seed, label, u64::from(from.to_wire()) << 32 | u64::from(to.to_wire()), 0)
 }
 
 /// Whether a link treats all messages alike.

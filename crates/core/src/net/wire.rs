@@ -1,11 +1,11 @@
 //! What a host or client needs to act: the time, the trace, and a way to send messages.
 
-use super::{Frames, Slot};
+use super::{Frame, Frames, Slot};
 use crate::ids::{Address, CallId, Term};
 use crate::rpc::and_earlier;
 use crate::rpc::frame::Header;
 use crate::time::Time;
-use crate::trace::{Body, Trace, digest};
+use crate::trace::{Body, Loss, Observer, Trace, digest};
 
 /// Access to the network and the trace during one event.
 pub struct Wire<'a, O> {
@@ -75,5 +75,21 @@ impl<O> Wire<'_, O> {
         let frame = self.frame(&Header { call: and_earlier(header.call), ..*header }, payload);
         self.frames.get_mut(frame.slot).call = header.call;
         Outgoing { call: header.call, ..frame }
+    }
+}
+
+impl<O: Observer> Wire<'_, O> {
+    /// Loses a message as an effect of the current event.
+    pub(crate) fn lose(&mut self, slot: Slot, why: Loss) {
+        let Frame { from, to, kind, sent, .. } = *self.frames.get(slot);
+        self.trace.because(from, sent, Body::Lost { to, kind, why });
+        self.frames.release(slot);
+    }
+
+    /// Loses a message at its arrival, which becomes the current event.
+    pub(crate) fn lose_on_arrival(&mut self, slot: Slot, why: Loss) {
+        let Frame { from, to, kind, sent, .. } = *self.frames.get(slot);
+        self.trace.event(self.now, from, sent, Body::Lost { to, kind, why });
+        self.frames.release(slot);
     }
 }

@@ -57,37 +57,33 @@ impl Calls {
 
     /// The deadline of a call, if it is open.
     pub(crate) fn deadline(&self, call: CallId) -> Option<Time> {
-        let at = self.open.binary_search_by_key(&call, |open| open.call).ok()?;
-        Some(self.open[at].deadline)
+        Some(self.open[self.place(call)?].deadline)
+    }
+
+    fn place(&self, call: CallId) -> Option<usize> {
+        self.open.binary_search_by_key(&call, |open| open.call).ok()
     }
 
     /// Removes an answered call. Returns whether it was open.
     #[inline]
     pub fn answer(&mut self, call: CallId) -> bool {
         // Most answers arrive in order.
-        if self.open.pop_front_if(|oldest| oldest.call == call).is_some() {
-            return true;
-        }
-        match self.open.binary_search_by_key(&call, |open| open.call) {
-            Ok(at) => self.open.remove(at).is_some(),
-            Err(_) => false,
-        }
+        self.open.pop_front_if(|oldest| oldest.call == call).is_some()
+            || self.place(call).and_then(|at| self.open.remove(at)).is_some()
     }
 
     /// Removes and returns the open calls that an answer to several stands for, in order.
     #[cold]
     pub fn answer_several(&mut self, answered: CallId) -> Vec<CallId> {
         let last = CallId(answered.0 & !AND_EARLIER);
-        let Ok(at) = self.open.binary_search_by_key(&last, |open| open.call) else { return Vec::new() };
+        let Some(at) = self.place(last).filter(|_| last != answered) else { return Vec::new() };
         let kind = self.open[at].kind;
         let mut those = Vec::new();
-        if last != answered {
-            self.open.retain(|open| {
-                let is_answered = open.call <= last && open.kind == kind;
-                those.extend(is_answered.then_some(open.call));
-                !is_answered
-            });
-        }
+        self.open.retain(|open| {
+            let is_answered = open.call <= last && open.kind == kind;
+            those.extend(is_answered.then_some(open.call));
+            !is_answered
+        });
         those
     }
 

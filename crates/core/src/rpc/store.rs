@@ -158,16 +158,11 @@ pub enum Reply {
 /// Replaces the content of `buffer` by a reply.
 pub fn encode_reply(reply: &Reply, buffer: &mut Vec<u8>) {
     buffer.clear();
-    let done = |buffer: &mut Vec<u8>, previous: Option<u64>, index: Index, written: bool| {
-        buffer.push(0);
-        buffer.push(u8::from(previous.is_some()));
-        buffer.push(u8::from(written));
-        buffer.extend_from_slice(&previous.unwrap_or(0).to_le_bytes());
-        buffer.extend_from_slice(&index.0.to_le_bytes());
-    };
     match *reply {
         Reply::Applied(Outcome::Done { previous, previous_index, written }) => {
-            done(buffer, previous, previous_index, written);
+            buffer.extend_from_slice(&[0, u8::from(previous.is_some()), u8::from(written)]);
+            buffer.extend_from_slice(&previous.unwrap_or(0).to_le_bytes());
+            buffer.extend_from_slice(&previous_index.0.to_le_bytes());
         }
         Reply::NotLeader { hint } => {
             buffer.push(1);
