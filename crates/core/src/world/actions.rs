@@ -17,11 +17,13 @@ pub const fn kind(action: &Action) -> ActionKind {
 
 impl<O: Observer> World<'_, O> {
     pub(super) fn hit_links(&mut self, links: &Links, action: &Action) {
-        if let Some((_, fault)) = action.on_frames() {
-            return self.add_frame_fault(links, action, fault);
-        }
-        for (from, to) in self.with_clients_beside(links, action) {
-            self.hit_link(from, to, matches!(action, Action::Clog(_)));
+        for (from, to) in self.affected_links(links, action, self.outside_core()) {
+            if let Some((_, fault)) = action.on_frames() {
+                self.network.afflict(from, to, fault);
+                self.trace.effect(from, Body::Afflicted { to });
+            } else {
+                self.hit_link(from, to, matches!(action, Action::Clog(_)));
+            }
         }
     }
 
@@ -35,21 +37,27 @@ impl<O: Observer> World<'_, O> {
         self.trace.effect(from, body);
     }
 
-    pub(super) fn mend_links(&mut self, links: &Links, action: &Action) {
-        if let Some((_, fault)) = action.on_frames() {
-            return self.remove_frame_fault(self.affected_links(links, action), fault);
-        }
-        for (from, to) in self.with_clients_beside(links, action) {
-            if let Action::Clog(_) = action {
-                if let Some(held) = self.network.unclog(from, to) {
-                    self.trace.effect(from, Body::Unclogged { to });
-                    for slot in held {
-                        self.push(self.now, Event::LateArrival(slot));
-                    }
+    /// Undoes an action on these links. If it affects all links of clients, also on those to the nodes `served`.
+    pub(super) fn mend_links(&mut self, links: &Links, action: &Action, served: NodeSet) {
+        for (from, to) in self.affected_links(links, action, served) {
+            if let Some((_, fault)) = action.on_frames() {
+                for old in self.network.relieve(from, to, fault) {
+                    self.frames.release(old);
                 }
+                self.trace.effect(from, Body::Relieved { to });
+            } else if let Action::Clog(_) = action {
+                self.unclog_link(from, to);
             } else {
                 self.heal_link(from, to);
             }
+        }
+    }
+
+    fn unclog_link(&mut self, from: Address, to: Address) {
+        let Some(held) = self.network.unclog(from, to) else { return };
+        self.trace.effect(from, Body::Unclogged { to });
+        for slot in held {
+            self.push(self.now, Event::LateArrival(slot));
         }
     }
 
@@ -68,52 +76,25 @@ impl<O: Observer> World<'_, O> {
         others.map(|other| if incoming { (other, node) } else { (node, other) }).collect()
     }
 
-    /// Begins to delay, lose or alter messages on these links.
-    fn add_frame_fault(&mut self, links: &Links, action: &Action, fault: FrameFault) {
-        for (from, to) in self.affected_links(links, action) {
-            self.network.afflict(from, to, fault);
-            self.trace.effect(from, Body::Afflicted { to });
-        }
-    }
-
-    pub(super) fn remove_frame_fault(&mut self, links: Vec<(Address, Address)>, fault: FrameFault) {
-        for (from, to) in links {
-            for old in self.network.relieve(from, to, fault) {
-                self.frames.release(old);
-            }
-            self.trace.effect(from, Body::Relieved { to });
-        }
-    }
-
-    /// These links between nodes, and all links of clients if the action affects these too, except those to nodes of
-    /// the core once the run has settled for it.
-    fn affected_links(&self, links: &Links, action: &Action) -> Vec<(Address, Address)> {
-        let mut all = self.with_clients_beside(links, action);
-        if let Action::Corrupt { clients: true, .. } = action {
-            all.extend(self.client_links(|node| !self.faults.core.contains(node)));
-        }
-        all
-    }
-
-    /// These links between nodes. If the action loses or delays messages, also those of the clients beside their ends.
-    pub(super) fn with_clients_beside(&self, links: &Links, action: &Action) -> Vec<(Address, Address)> {
+    /// These links between nodes, and the links of clients that the action affects: if it loses or delays messages,
+    /// those of the clients beside their ends; if it corrupts those of all clients, their links with the nodes `served`.
+    fn affected_links(&self, links: &Links, action: &Action, served: NodeSet) -> Vec<(Address, Address)> {
         let mut all: Vec<_> = links.iter().map(|&(from, to)| (from.into(), to.into())).collect();
         if matches!(action.on_frames(), None | Some((_, FrameFault::Lose(_) | FrameFault::Delay(_)))) {
             all.extend(links.iter().flat_map(|&(from, to)| self.plan.extras.client_links_along(from, to)));
         }
+        if let Action::Corrupt { clients: true, .. } = action {
+            let nodes = || self.hosts.iter().filter(|host| served.contains(host.id())).map(Host::address);
+            for client in self.clients.iter().map(Client::address) {
+                all.extend(nodes().flat_map(|node| [(client, node), (node, client)]));
+            }
+        }
         all
-    }
-
-    /// The links between clients and these nodes, both ways.
-    pub(super) fn client_links(&self, is_included: impl Fn(NodeId) -> bool) -> Vec<(Address, Address)> {
-        let nodes = || self.hosts.iter().filter(|host| is_included(host.id())).map(Host::address);
-        let clients = self.clients.iter().map(Client::address);
-        let pairs = clients.flat_map(|client| nodes().map(move |node| (client, node)));
-        pairs.flat_map(|(client, node)| [(client, node), (node, client)]).collect()
     }
 
     pub(super) fn hit_node(&mut self, node: NodeId, action: &Action) {
         self.withhold(node, action);
+        let host = &mut self.hosts[node.slot()];
         match action {
             Action::Crash(_) => self.crash(node, false),
             Action::Wipe(_) => self.crash(node, true),
@@ -121,18 +102,16 @@ impl<O: Observer> World<'_, O> {
             Action::Reinstall(_) => self.reinstall(node),
             Action::CopyDisk { from, .. } => self.copy_disk(*from, node),
             Action::Restore { copy_at, .. } => self.restore(node, *copy_at),
-            Action::SlowDisk { flush, .. } => self.hosts[node.slot()].disk_mut().slow_down(*flush),
-            Action::ApplyStall(_) => {
-                self.hosts[node.slot()].stall_applying();
-            }
+            Action::SlowDisk { flush, .. } => host.disk_mut().slow_down(*flush),
+            Action::ApplyStall(_) => host.stall_applying(),
             Action::Deaf(_) | Action::Mute(_) => {
                 for (from, to) in self.links_at(node, matches!(action, Action::Deaf(_))) {
                     self.hit_link(from, to, false);
                 }
             }
-            Action::DiskStall(_) => self.hosts[node.slot()].disk_mut().stall(),
-            Action::DiskFull(_) => self.hosts[node.slot()].disk_mut().fill(true),
-            Action::LoseFlush(_) => self.hosts[node.slot()].disk_mut().lie(true),
+            Action::DiskStall(_) => host.disk_mut().stall(),
+            Action::DiskFull(_) => host.disk_mut().fill(true),
+            Action::LoseFlush(_) => host.disk_mut().lie(true),
             Action::Rot(_) => self.with_host(node.slot(), Host::rot),
             Action::RotIn { part, .. } => {
                 self.with_host(node.slot(), |host, setup, wire| host.rot_in(Some(*part), setup, wire));
@@ -145,16 +124,16 @@ impl<O: Observer> World<'_, O> {
             | Action::SizeLimit { .. }
             | Action::Hang(_)
             | Action::OperatorAt(_) => {}
-            Action::Diverge(_) => self.hosts[node.slot()].drop_writes(true),
+            Action::Diverge(_) => host.drop_writes(true),
             Action::Configure { raft, .. } => self.reconfigure(node, Some(raft)),
-            Action::WriteErrors(_) | Action::QuotaAlarm(_) => self.hosts[node.slot()].fail_writes(true),
-            Action::SlowStateMachine { costs, .. } => self.hosts[node.slot()].slow_state_down(*costs),
+            Action::WriteErrors(_) | Action::QuotaAlarm(_) => host.fail_writes(true),
+            Action::SlowStateMachine { costs, .. } => host.slow_state_down(*costs),
             Action::Skew { ahead_ns, .. } | Action::Step { ahead_ns, .. } => self.step_clock(node, *ahead_ns),
             Action::Pause(_) | Action::Suspend(_) => self.pause(node, action),
             Action::StepDown(_) => self.order(node, Order::StepDown),
             Action::Campaign(_) => self.order(node, Order::Campaign),
             Action::TakeSnapshot(_) => self.order(node, Order::TakeSnapshot),
-            Action::Slow { permille, .. } => self.hosts[node.slot()].slow_down(*permille),
+            Action::Slow { permille, .. } => host.slow_down(*permille),
             Action::Transfer(_) => self.transfer(node),
             Action::AddLearner(_) => self.change_members(Change::AddLearner(node)),
             Action::Promote(_) => self.change_members(Change::Promote(node)),
@@ -184,34 +163,35 @@ impl<O: Observer> World<'_, O> {
     /// Undoes an action on a node, given with its epoch when the fault began.
     pub(super) fn mend_node(&mut self, (node, epoch): (NodeId, Epoch), action: &Action) {
         self.stop_withholding(node, action);
+        let host = &mut self.hosts[node.slot()];
         match action {
             Action::Pause(_) | Action::Suspend(_) => self.resume(node, epoch, action),
-            Action::SlowDisk { flush, .. } => self.hosts[node.slot()].disk_mut().speed_up(*flush),
+            Action::SlowDisk { flush, .. } => host.disk_mut().speed_up(*flush),
             Action::ApplyStall(_) => self.with_host(node.slot(), Host::unstall_applying),
-            Action::Slow { permille, .. } => self.hosts[node.slot()].speed_up(*permille),
+            Action::Slow { permille, .. } => host.speed_up(*permille),
             Action::Deaf(_) | Action::Mute(_) => {
                 for (from, to) in self.links_at(node, matches!(action, Action::Deaf(_))) {
                     self.heal_link(from, to);
                 }
             }
             Action::DiskStall(_) => {
-                let ends_flush = self.hosts[node.slot()].disk_mut().unstall();
+                let ends_flush = host.disk_mut().unstall();
                 if ends_flush {
                     self.with_host(node.slot(), Host::end_flush);
                 }
             }
             Action::NewClusterId(target) => self.restore_cluster_id(node, *target),
-            Action::Diverge(_) => self.hosts[node.slot()].drop_writes(false),
+            Action::Diverge(_) => host.drop_writes(false),
             Action::Configure { .. } => self.reconfigure(node, None),
             Action::Hang(_) => self.arm(node.slot()),
             Action::DiskFull(_) => self.make_room_on_disk(node),
-            Action::LoseFlush(_) => self.hosts[node.slot()].disk_mut().lie(false),
+            Action::LoseFlush(_) => host.disk_mut().lie(false),
             Action::Drift { ppm, .. } => self.drift(node, -i64::from(*ppm)),
             Action::Stop { .. } => {
                 self.finish_stopping(node);
                 self.restart(node);
             }
-            Action::WriteErrors(_) | Action::QuotaAlarm(_) => self.hosts[node.slot()].fail_writes(false),
+            Action::WriteErrors(_) | Action::QuotaAlarm(_) => host.fail_writes(false),
             Action::SlowStateMachine { costs, .. } => {
                 self.with_host(node.slot(), |host, setup, wire| host.speed_state_up(*costs, setup, wire));
             }
@@ -251,7 +231,7 @@ impl<O: Observer> World<'_, O> {
             piled_up
         });
         for slot in piled_up {
-            self.lose(slot, Loss::ReceiverDown);
+            self.wire().lose(slot, Loss::ReceiverDown);
         }
     }
 
@@ -259,7 +239,7 @@ impl<O: Observer> World<'_, O> {
     pub(super) fn restart(&mut self, node: NodeId) {
         let crashes = &mut self.faults.crashes[node.slot()];
         *crashes = crashes.checked_sub(1).expect("the node has not crashed");
-        if self.faults.crashes[node.slot()] == 0 {
+        if *crashes == 0 {
             self.with_host(node.slot(), Host::boot);
         }
     }

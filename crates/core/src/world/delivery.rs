@@ -48,25 +48,34 @@ impl<O: Observer> World<'_, O> {
 
     #[inline(never)]
     fn send_frame(&mut self, slot: Slot, fate: Fate) {
-        let frame = self.frames.get(slot);
-        let (from, to, kind, cause) = (frame.from, frame.to, frame.kind, frame.sent);
         match fate {
             Fate::Cut => {
                 self.note_unreachable(slot);
-                self.lose(slot, Loss::CutAtSending);
+                self.wire().lose(slot, Loss::CutAtSending);
             }
-            Fate::Lost => self.lose(slot, Loss::Random),
+            Fate::Lost => self.wire().lose(slot, Loss::Random),
             Fate::Afflicted(plight) => self.send_with_faults(slot, &plight),
             Fate::Arrives(delay, second) => {
                 let delay = delay.saturating_add(self.take_disturbance());
                 self.push(self.now + delay, Event::Arrival(slot));
                 if let Some(second) = second {
-                    self.trace.because(from, cause, Body::Duplicated { to, kind });
-                    let copy = self.frames.duplicate(slot);
-                    self.push(self.now + second, Event::Arrival(copy));
+                    self.send_copy(slot, second, |to, kind| Body::Duplicated { to, kind });
                 }
             }
         }
+    }
+
+    /// Records what happens to a message on its way. `body` gets its receiver and kind.
+    pub(super) fn record_fate(&mut self, slot: Slot, body: impl FnOnce(Address, u8) -> Body) {
+        let frame = self.frames.get(slot);
+        self.trace.because(frame.from, frame.sent, body(frame.to, frame.kind));
+    }
+
+    /// Lets a copy of a message arrive after `delay`, and records that as [`record_fate`](Self::record_fate) does.
+    pub(super) fn send_copy(&mut self, slot: Slot, delay: Duration, body: fn(Address, u8) -> Body) {
+        self.record_fate(slot, body);
+        let copy = self.frames.duplicate(slot);
+        self.push(self.now + delay, Event::Arrival(copy));
     }
 
     /// The extra delay set by [`World::disturb`], for the first message after enough records.
@@ -92,31 +101,15 @@ impl<O: Observer> World<'_, O> {
     fn arrive_with_faults(&mut self, slot: Slot) {
         let link = self.frames.get(slot).link;
         if self.network.is_cut(link) {
-            self.lose_on_arrival(slot, Loss::CutAtArrival);
+            self.wire().lose_on_arrival(slot, Loss::CutAtArrival);
         } else if self.network.is_clogged(link) {
             self.network.hold(link, slot);
         } else if !self.withheld.is_empty() && self.is_withheld(slot) {
-            self.lose_on_arrival(slot, Loss::Starved);
+            self.wire().lose_on_arrival(slot, Loss::Starved);
         } else {
             self.note_arrival(slot);
             self.deliver(slot);
         }
-    }
-
-    /// Loses a message at its arrival, which is the event being handled.
-    fn lose_on_arrival(&mut self, slot: Slot, why: Loss) {
-        let frame = self.frames.get(slot);
-        let body = Body::Lost { to: frame.to, kind: frame.kind, why };
-        self.trace.event(self.now, frame.from, frame.sent, body);
-        self.frames.release(slot);
-    }
-
-    /// Loses a message as an effect of the event being handled.
-    pub(super) fn lose(&mut self, slot: Slot, why: Loss) {
-        let frame = self.frames.get(slot);
-        let body = Body::Lost { to: frame.to, kind: frame.kind, why };
-        self.trace.because(frame.from, frame.sent, body);
-        self.frames.release(slot);
     }
 
     /// Hands a message to its receiver. It is lost if that is down.
@@ -145,7 +138,7 @@ impl<O: Observer> World<'_, O> {
         let (from, call, kind) = (frame.from, frame.call, frame.kind);
         let is_request = frame.class.is_some_and(|class| class.call == Call::Request);
         self.note_unreachable(slot);
-        self.lose_on_arrival(slot, Loss::ReceiverDown);
+        self.wire().lose_on_arrival(slot, Loss::ReceiverDown);
         if !self.plan.extras.refuse_when_down {
             return;
         }

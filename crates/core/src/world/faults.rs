@@ -8,7 +8,7 @@ use super::{Event, World};
 use crate::disk::Backup;
 use crate::ids::{Address, Epoch, IdMap, NodeId, NodeSet, RecordId};
 use crate::plan::{Action, Core, End, Fault, Milestone, Plan, Start, Target};
-use crate::rng::{Stream, below};
+use crate::rng::{Expansion, Stream, below};
 use crate::time::{Duration, Time};
 use crate::trace::{ActionKind, Body, FaultSource, Observer};
 use std::collections::BTreeMap;
@@ -18,7 +18,7 @@ use std::num::NonZeroU64;
 pub(super) const INSTANT: Duration = Duration::from_nanos(1);
 
 /// The state of all faults of a plan.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Faults<'p> {
     pub(super) agenda: Agenda,
     scripted: Vec<Scripted>,
@@ -85,7 +85,7 @@ pub(super) struct Named {
 #[derive(Debug)]
 pub(super) struct Active<'p> {
     /// The record of its beginning.
-    started: RecordId,
+    pub(super) started: RecordId,
     source: FaultSource,
     pub(super) action: &'p Action,
     pub(super) bound: Bound,
@@ -127,28 +127,13 @@ impl Faults<'_> {
             Named { nodes: None, word: Stream::new(seed, &label, 0, 0).word() }
         };
         Self {
-            agenda: Agenda::default(),
             scripted: scripted(&plan.faults, seed),
-            waiting: 0,
             milestones: Milestones::new(plan),
             storms: StormFaults::new_all(plan, seed),
-            flaps: BTreeMap::new(),
-            active: BTreeMap::new(),
-            begun: 0,
             crashes: vec![0; plan.cluster.nodes() as usize],
             names: plan.names.iter().map(named).collect(),
-            lifted: &[],
-            stopping: Vec::new(),
-            cluster_ids: Vec::new(),
-            forgers: IdMap::default(),
-            core: NodeSet::EMPTY,
-            backups: BTreeMap::new(),
+            ..Self::default()
         }
-    }
-
-    /// The action of an active fault, and the record of its beginning; none if it is over.
-    pub(super) fn active_action(&self, fault: u32) -> Option<(&Action, RecordId)> {
-        self.active.get(&fault).map(|active| (active.action, active.started))
     }
 
     /// Lets no more faults of these kinds begin. Returns the active ones, which have to be ended.
@@ -287,10 +272,21 @@ impl<'p, O: Observer> World<'p, O> {
             self.faults.names[place as usize].nodes = Some(nodes);
         }
         match (action, hit) {
-            (Action::Flap { down, up, .. }, Hit::Links(links)) => {
+            (&Action::Flap { down, up, .. }, Hit::Links(links)) => {
                 let stop = self.plan.settle.map_or(Time::ZERO + self.plan.duration, |settle| settle.from);
-                let flap = Flap::new((source, action), links, (*down, *up), choice.word, (until, stop));
-                self.start_flap(flap);
+                let over = until.map_or(stop, |until| until.min(stop));
+                let words = Expansion::new(!choice.word);
+                self.start_flap(Flap {
+                    source,
+                    action,
+                    links,
+                    down,
+                    up,
+                    words,
+                    until,
+                    over,
+                    next: Time::ZERO,
+                });
             }
             (action, hit) => self.start_fault(source, action, hit, until, None),
         }
@@ -357,7 +353,7 @@ impl<'p, O: Observer> World<'p, O> {
         let body = Body::FaultEnded { fault, source, action: action.kind(), nodes: bound.nodes(), last };
         self.trace.event(self.now, Address::WORLD, None, body);
         match bound {
-            Bound::Links(links) => self.mend_links(&links, action),
+            Bound::Links(links) => self.mend_links(&links, action, self.outside_core()),
             Bound::Nodes(nodes) => nodes.into_iter().for_each(|hit| self.mend_node(hit, action)),
         }
         self.floods.end(fault);

@@ -95,7 +95,7 @@ impl<O: Observer> World<'_, O> {
         let sent = wire.trace.event(wire.now, Address::CROWD, flow.cause, frame.sent(Term::ZERO, false));
         wire.frames.get_mut(frame.slot).sent = Some(sent);
         if self.hangs(node) {
-            self.lose(frame.slot, Loss::Starved);
+            self.wire().lose(frame.slot, Loss::Starved);
         } else {
             self.deliver(frame.slot);
         }

@@ -5,6 +5,7 @@
 //! node, whichever fault they belong to.
 
 use super::agenda::Step;
+use super::faults::Active;
 use super::{CLUSTER, World};
 use crate::ids::{Address, CallId, ClientId, NodeId, NodeSet};
 use crate::plan::Action;
@@ -53,7 +54,8 @@ impl<O: Observer> World<'_, O> {
 
     /// Delivers the next forged message to a node, if the fault is still active.
     pub(super) fn forge(&mut self, fault: u32, node: NodeId) {
-        let Some((&Action::Forge { mean, .. }, started)) = self.faults.active_action(fault) else { return };
+        let Some(&Active { action, started, .. }) = self.faults.active.get(&fault) else { return };
+        let Action::Forge { mean, .. } = *action else { return };
         let word = self.forger_stream(node).word();
         let Forged { like, from, header, bytes, hash } = self.forge_message(node, Expansion::new(word));
         let body = Body::Forged { from, kind: header.kind, like, bytes: bytes.len() as u32 };

@@ -20,10 +20,10 @@ impl<O: Observer> World<'_, O> {
     #[cold]
     pub(super) fn send_with_faults(&mut self, slot: Slot, plight: &Plight) {
         if plight.lost {
-            return self.lose(slot, Loss::Random);
+            return self.wire().lose(slot, Loss::Random);
         }
         for &(old, delay) in &plight.replayed {
-            self.replay(old, delay);
+            self.send_copy(old, delay, |to, kind| Body::Replayed { to, kind });
         }
         if plight.is_kept {
             let copy = self.frames.duplicate(slot);
@@ -36,29 +36,16 @@ impl<O: Observer> World<'_, O> {
         if let Some(word) = plight.misdirected {
             self.misdirect(slot, word);
         }
-        let frame = self.frames.get(slot);
-        let (from, to, kind, cause) = (frame.from, frame.to, frame.kind, frame.sent);
         if plight.delayed > Duration::ZERO {
             let by_ns = plight.delayed.nanos();
-            self.trace.because(from, cause, Body::Delayed { to, kind, by_ns });
+            self.record_fate(slot, |to, kind| Body::Delayed { to, kind, by_ns });
         }
         let arrives = |delay: Duration| delay.saturating_add(plight.delayed);
         let delay = arrives(plight.delay).saturating_add(self.take_disturbance());
         self.push(self.now + delay, Event::Arrival(slot));
         for again in &plight.again {
-            self.trace.because(from, cause, Body::Duplicated { to, kind });
-            let copy = self.frames.duplicate(slot);
-            self.push(self.now + arrives(*again), Event::Arrival(copy));
+            self.send_copy(slot, arrives(*again), |to, kind| Body::Duplicated { to, kind });
         }
-    }
-
-    /// Sends an old message again.
-    fn replay(&mut self, old: Slot, delay: Duration) {
-        let copy = self.frames.duplicate(old);
-        let frame = self.frames.get(copy);
-        let (from, to, kind, cause) = (frame.from, frame.to, frame.kind, frame.sent);
-        self.trace.because(from, cause, Body::Replayed { to, kind });
-        self.push(self.now + delay, Event::Arrival(copy));
     }
 
     /// Corrupts a message. It still counts as intact if the bytes are the same in the end.
@@ -67,34 +54,28 @@ impl<O: Observer> World<'_, O> {
             return;
         }
         self.frames.seal(slot);
-        let frame = self.frames.get_mut(slot);
-        let (from, to, kind, cause) = (frame.from, frame.to, frame.kind, frame.sent);
-        let mut bytes = std::mem::take(&mut frame.bytes);
-        let original = bytes.clone();
+        let original = self.frames.get(slot).bytes.clone();
         for &(how, word) in changes {
-            let count = alter(&mut bytes, how, word);
+            let count = alter(&mut self.frames.get_mut(slot).bytes, how, word);
             let how = match how {
                 Corruption::BitFlip(..) => CorruptionKind::BitFlip,
                 Corruption::Truncate => CorruptionKind::Truncate,
                 Corruption::Extend => CorruptionKind::Extend,
                 Corruption::Garbage => CorruptionKind::Garbage,
             };
-            self.trace.because(from, cause, Body::Corrupted { to, kind, how, count });
+            self.record_fate(slot, |to, kind| Body::Corrupted { to, kind, how, count });
         }
         let frame = self.frames.get_mut(slot);
-        frame.intact &= bytes == original;
-        frame.bytes = bytes;
+        frame.intact &= frame.bytes == original;
     }
 
     /// Redirects a message to a random other node, which may be its sender.
     fn misdirect(&mut self, slot: Slot, word: u64) {
-        let frame = self.frames.get_mut(slot);
-        let (from, to, kind, cause) = (frame.from, frame.to, frame.kind, frame.sent);
-        let Some(receiver) = to.as_node() else { return };
+        let Some(receiver) = self.frames.get(slot).to.as_node() else { return };
         let others = self.hosts.len() as u64 - 1;
         let chosen = 1 + below(word, others) as u32;
         let instead = NodeId(chosen + u32::from(chosen >= receiver.0));
-        frame.to = instead.into();
-        self.trace.because(from, cause, Body::Misdirected { to, kind, instead });
+        self.record_fate(slot, |to, kind| Body::Misdirected { to, kind, instead });
+        self.frames.get_mut(slot).to = instead.into();
     }
 }

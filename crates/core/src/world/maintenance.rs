@@ -3,13 +3,13 @@
 
 use super::World;
 use super::agenda::Step;
+use super::targets::with_best_log;
 use crate::host::{Host, NodeView};
 use crate::ids::{Address, NodeId, NodeSet, Term};
 use crate::plan::{Action, Target, Tuning};
 use crate::replica::HardState;
 use crate::time::Duration;
 use crate::trace::Observer;
-use std::cmp::Reverse;
 
 /// How often a leader that is stopping looks whether it has a successor.
 const POLL: Duration = Duration::from_millis(1);
@@ -88,8 +88,7 @@ impl<O: Observer> World<'_, O> {
         let is_fit = |host: &&Host| host.is_running() && self.network.is_linked(node.into(), host.address());
         let staying =
             voters.iter().filter(|voter| !leaving.contains(*voter) && !self.plan.extras.is_witness(*voter));
-        let fit = staying.filter_map(|voter| self.hosts.get(voter.slot())).filter(is_fit);
-        fit.max_by_key(|host| (host.last_entry(), Reverse(host.id()))).map(Host::id)
+        with_best_log(staying.filter_map(|voter| self.hosts.get(voter.slot())).filter(is_fit))
     }
 
     /// Shuts a stopping leader down once it knows its successor, or has waited long enough.

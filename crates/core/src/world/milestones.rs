@@ -10,7 +10,7 @@ use crate::trace::{Body, MembersPart, Observer, StopReason};
 use std::collections::BTreeSet;
 
 /// The milestones not reached yet, with the scripted faults that wait for them.
-#[derive(Debug)]
+#[derive(Debug, Default)]
 pub(super) struct Milestones {
     /// Numbers of events are counted down in here.
     ahead: Vec<(Milestone, Waiter)>,

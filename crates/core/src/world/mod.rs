@@ -282,22 +282,20 @@ impl<'p, O: Observer> World<'p, O> {
     }
 
     fn serve_timer(&mut self, client: ClientId, timer: Timer) {
-        match timer {
-            Timer::Arrival => {
-                self.operations = self.operations.next();
-                let operation = self.operations;
-                self.with_client(client.slot(), |client, wire| client.arrive(operation, wire));
-            }
-            Timer::Deadline(errand) => {
-                self.with_client(client.slot(), |client, wire| client.give_up(errand, wire));
-            }
-            Timer::Retry(errand) => {
-                self.with_client(client.slot(), |client, wire| client.retry(errand, wire));
-            }
-            Timer::Silence(errand, call) => {
-                self.with_client(client.slot(), |client, wire| client.lose_patience(errand, call, wire));
-            }
+        if timer == Timer::Arrival {
+            self.operations = self.operations.next();
         }
+        let operation = self.operations;
+        self.with_client(client.slot(), |client, wire| match timer {
+            Timer::Arrival => client.arrive(operation, wire),
+            Timer::Deadline(errand) => client.give_up(errand, wire),
+            Timer::Retry(errand) => client.retry(errand, wire),
+            Timer::Silence(errand, call) => client.lose_patience(errand, call, wire),
+        });
+    }
+
+    fn wire(&mut self) -> Wire<'_, O> {
+        Wire { now: self.now, trace: &mut self.trace, frames: &mut self.frames, out: &mut self.out }
     }
 
     /// Lets a host act, then schedules the end of its flush and service, its next wake, and its messages.
@@ -402,18 +400,14 @@ impl<'p, O: Observer> World<'p, O> {
         let positions = positions.value() as u64;
         self.trace.event(self.now, Address::WORLD, None, Body::FinalStreams { positions });
         let has_inboxes = self.hosts.iter().any(Host::has_inbox);
+        let waiting = self.hosts.iter().map(|host| host.waiting().unwrap_or(0));
         End {
             digest: self.trace.digest(),
             records: self.trace.len(),
             events: self.events,
             time: self.now,
             livelock: self.livelock,
-            waiting: self
-                .hosts
-                .iter()
-                .filter(|_| has_inboxes)
-                .map(|host| host.waiting().unwrap_or(0))
-                .collect(),
+            waiting: if has_inboxes { waiting.collect() } else { Vec::new() },
         }
     }
 }

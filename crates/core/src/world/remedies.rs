@@ -5,6 +5,7 @@
 
 use super::World;
 use super::agenda::Step;
+use super::targets::with_best_log;
 use crate::host::Host;
 use crate::trace::{ActionKind, Observer};
 
@@ -64,13 +65,8 @@ impl<O: Observer> World<'_, O> {
             };
             members.is_quorum(self.hosts.iter().filter(able).filter(linked).map(Host::id).collect())
         };
-        let best = self
-            .hosts
-            .iter()
-            .filter(able)
-            .filter(wins)
-            .filter(|host| !self.plan.extras.is_witness(host.id()));
-        let best = best.max_by_key(|host| (host.last_entry(), std::cmp::Reverse(host.id()))).map(Host::id);
+        let may_lead = |host: &&Host| able(host) && wins(host) && !self.plan.extras.is_witness(host.id());
+        let best = with_best_log(self.hosts.iter().filter(may_lead));
         if let Some(node) = best {
             self.trace.outside(self.now);
             self.with_host(node.slot(), Host::campaign);

@@ -7,7 +7,7 @@
 use super::agenda::Step;
 use super::faults::{Active, Bound};
 use super::{World, targets::Links};
-use crate::host::NodeView;
+use crate::host::{Host, NodeView};
 use crate::ids::{Address, NodeId, NodeSet};
 use crate::plan::{Action, Core};
 use crate::replica::Members;
@@ -37,7 +37,7 @@ impl<O: Observer> World<'_, O> {
     /// Draws a quorum of the members in force. Nodes whose disks are blank or beyond recovery are taken only if it
     /// can't be reached without them.
     fn draw_core(&self) -> NodeSet {
-        let views: Vec<NodeView> = self.hosts.iter().map(|host| host.view()).collect();
+        let views: Vec<NodeView> = self.hosts.iter().map(Host::view).collect();
         let members = self.current_members(&views);
         let votes = |view: &&NodeView| members.votes(view.id);
         let (fit, unfit): (Vec<&NodeView>, Vec<&NodeView>) =
@@ -64,10 +64,8 @@ impl<O: Observer> World<'_, O> {
     fn settle_for(&mut self, core: NodeSet) {
         self.trace.event(self.now, Address::WORLD, None, Body::SettledFor { nodes: core });
         self.faults.flaps.clear();
-        let over: Vec<u32> = {
-            let faults: Vec<u32> = self.faults.active.keys().copied().collect();
-            faults.into_iter().filter(|fault| self.restrict_to_outside(*fault, core)).collect()
-        };
+        let mut over: Vec<u32> = self.faults.active.keys().copied().collect();
+        over.retain(|fault| self.restrict_to_outside(*fault, core));
         self.faults.core = core;
         self.floods.stop_at(core);
         self.network.settle_among(core);
@@ -101,7 +99,7 @@ impl<O: Observer> World<'_, O> {
                     return true;
                 }
                 *links = outside;
-                self.mend_within(&inside, action, core);
+                self.mend_links(&inside, action, core);
             }
             Bound::Nodes(nodes) => {
                 let (inside, outside): (Vec<_>, Vec<_>) =
@@ -116,26 +114,17 @@ impl<O: Observer> World<'_, O> {
         false
     }
 
-    /// Undoes an action on these links within the core, and on the links of clients to it.
-    fn mend_within(&mut self, links: &Links, action: &Action, core: NodeSet) {
-        let Some((_, fault)) = action.on_frames() else { return self.mend_links(links, action) };
-        let mut all = self.with_clients_beside(links, action);
-        if let Action::Corrupt { clients: true, .. } = action {
-            all.extend(self.client_links(|node| core.contains(node)));
-        }
-        self.remove_frame_fault(all, fault);
+    /// The nodes outside the core; all of them unless the run has settled for one.
+    pub(super) fn outside_core(&self) -> NodeSet {
+        self.hosts.iter().map(Host::id).filter(|node| !self.faults.core.contains(*node)).collect()
     }
 
     /// The nodes outside the core that have a lasting fault, or links with one.
     fn nodes_with_lasting_faults(&self) -> NodeSet {
-        let core = self.faults.core;
-        let nodes = || self.hosts.iter().map(|host| host.id()).filter(|node| !core.contains(*node));
         if self.network.is_lossy() {
-            return nodes().collect();
+            return self.outside_core();
         }
-        let lasting = |active: &&Active<'_>| !active.action.is_done_at_once();
-        let hit: NodeSet =
-            self.faults.active.values().filter(lasting).flat_map(Active::affected_nodes).collect();
-        nodes().filter(|node| hit.contains(*node)).collect()
+        let lasting = self.faults.active.values().filter(|active| !active.action.is_done_at_once());
+        self.outside_core().intersection(lasting.flat_map(Active::affected_nodes).collect())
     }
 }

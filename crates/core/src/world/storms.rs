@@ -73,32 +73,21 @@ fn distribution_label(distribution: Distribution) -> String {
 /// Links that are cut and healed repeatedly.
 #[derive(Debug)]
 pub(super) struct Flap<'p> {
-    source: FaultSource,
-    action: &'p Action,
-    links: Links,
-    down: Distribution,
-    up: Distribution,
-    words: Expansion,
+    pub(super) source: FaultSource,
+    pub(super) action: &'p Action,
+    pub(super) links: Links,
+    pub(super) down: Distribution,
+    pub(super) up: Distribution,
+    pub(super) words: Expansion,
     /// When the fault ends, if the plan says so.
-    until: Option<Time>,
+    pub(super) until: Option<Time>,
     /// The links are not cut again from this time on: `until`, or the settling or end of the run if that is earlier.
-    over: Time,
+    pub(super) over: Time,
     /// When the links are cut next.
-    next: Time,
+    pub(super) next: Time,
 }
 
-impl<'p> Flap<'p> {
-    pub(super) fn new(
-        (source, action): (FaultSource, &'p Action),
-        links: Links,
-        (down, up): (Distribution, Distribution),
-        word: u64,
-        (until, stop): (Option<Time>, Time),
-    ) -> Self {
-        let (words, over) = (Expansion::new(!word), until.map_or(stop, |until| until.min(stop)));
-        Self { source, action, links, down, up, words, until, over, next: Time::ZERO }
-    }
-
+impl Flap<'_> {
     /// Whether the links will not be cut again after `now`.
     pub(super) fn is_last(&self, now: Time) -> bool {
         self.next <= now || self.next >= self.over

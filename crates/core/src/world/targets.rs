@@ -62,13 +62,8 @@ impl<O: Observer> World<'_, O> {
         if matches!(action, Action::Restore { copy_at, .. } if !self.faults.backups.contains_key(copy_at)) {
             return None;
         }
-        let mut binder = Binder {
-            world: self,
-            event,
-            named: NodeSet::EMPTY,
-            words: Expansion::new(word),
-            names: Vec::new(),
-        };
+        let words = Expansion::new(word);
+        let mut binder = Binder { world: self, event, named: NodeSet::EMPTY, words, names: Vec::new() };
         let hit = match action.hits() {
             Hits::Links(shape) => Hit::Links(binder.links(shape)?),
             Hits::Nodes(target) if matches!(action, Action::SetVoters(_)) => {
@@ -87,6 +82,11 @@ impl<O: Observer> World<'_, O> {
         }
         Some((hit, binder.names))
     }
+}
+
+/// The node with the most up-to-date log among these; of several the one with the lowest number.
+pub(super) fn with_best_log<'h>(hosts: impl Iterator<Item = &'h Host>) -> Option<NodeId> {
+    hosts.max_by_key(|host| (host.last_entry(), std::cmp::Reverse(host.id()))).map(Host::id)
 }
 
 /// Finds the targets of one fault, in the order in which they are written.
@@ -124,7 +124,7 @@ impl<O: Observer> Binder<'_, '_, O> {
             Target::Rest => self.all().filter(|node| !self.named.contains(*node)).collect(),
             Target::Named(place) => self.nodes_by_name(place)?,
         };
-        nodes.iter().for_each(|node| self.named.insert(node));
+        self.named = self.named.union(nodes);
         (!nodes.is_empty() || target == Target::Rest).then_some(nodes)
     }
 
