@@ -112,7 +112,6 @@ pub(super) const ELSEWHERE: &[(&str, &str)] = &[
     ("NoSpace", "QuotaAlarm"),
     ("ReadOnly", "WriteErrors"),
     ("NoSpace", "WriteErrors"),
-    ("StepDown", "Transfer"),
     ("BlackHole", "Partition"),
     ("Gaussian", "Normal"),
     ("LogNormal", "Exponential"),

@@ -32,9 +32,10 @@ pub(super) fn meant<'a>(found: &str, expected: &[&'a str], is_of_fault: bool) ->
         return vec![name];
     }
     let known = |here: &&str| expected.iter().copied().find(|name| name == here);
-    let elsewhere = ELSEWHERE.iter().find(|(word, _)| word.eq_ignore_ascii_case(found));
-    if let Some(name) = elsewhere.and_then(|(_, here)| known(here)) {
-        return vec![name];
+    let elsewhere = ELSEWHERE.iter().filter(|(word, _)| word.eq_ignore_ascii_case(found));
+    let names: Vec<&str> = elsewhere.filter_map(|(_, here)| known(here)).collect();
+    if !names.is_empty() {
+        return names;
     }
     let row = IN_FAULTS.iter().find(|(words, _)| is_of_fault && words.contains(&found));
     row.map_or(Vec::new(), |(_, names)| names.iter().filter_map(known).collect())
