@@ -265,7 +265,7 @@ impl Page<'_> {
         }
         if let Some(rival) = report.rivals.iter().max_by_key(|it| it.to.since(it.from)) {
             self.note(&format!(
-                "split brain: {} led a quorum of its own for {} from {} on; figures follow the leader of the highest term",
+                "split brain: {} also led, with a quorum, for {} from {} on; figures follow only the other leader",
                 rival.leader,
                 short(rival.to.since(rival.from)),
                 moment(rival.from)

@@ -120,7 +120,7 @@ pub struct Report {
     pub elections: Vec<Election>,
     /// The periods with an effective leader.
     pub leaderships: Vec<Leadership>,
-    /// The periods in which a node led with a quorum of its own beside the leader of a higher term: a split brain.
+    /// The periods in which a node led with a quorum beside the effective leader: a split brain.
     pub rivals: Vec<Leadership>,
     /// The periods in which no client could be served or none was, with their causes.
     pub outages: Vec<Outage>,

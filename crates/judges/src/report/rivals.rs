@@ -1,4 +1,4 @@
-//! Split brains: leaders that keep a quorum beside the leader of a higher term.
+//! Split brains: leaders that keep a quorum beside the leader of the highest term.
 //!
 //! In Raft any two quorums share a node, so this happens only after members were forced, data was lost, or a rule was broken.
 
