@@ -65,20 +65,29 @@ pub mod runner;
 #[cfg(feature = "program")]
 pub mod study;
 
-pub use squall_core::{
-    check, history, ids, plan, property, raft, replica, rng, rpc, statistics, time, world,
-};
+pub use squall_core::{check, ids, plan, property, raft, replica, rng, rpc, statistics, time, world};
 /// Internals that keep working for programs that use them.
 #[doc(hidden)]
 pub use squall_core::{client, cpu, disk, host, net, queue};
-pub use squall_judges::testing;
+pub use squall_fuzzer::testing;
 #[cfg(not(feature = "program"))]
-pub use squall_judges::{fuzz, report, runner};
+pub use squall_fuzzer::{fuzz, runner};
+#[cfg(not(feature = "program"))]
+pub use squall_judges::report;
 pub use squall_language::{adapters, scenario};
+
+/// Histories of client operations: their linearizability, and the formats of their files.
+pub mod history {
+    pub use squall_core::history::*;
+    #[cfg(feature = "program")]
+    pub use squall_traces::history::*;
+}
 
 /// The trace of a run: records with their causes, and the formats for files.
 pub mod trace {
     pub use squall_core::trace::*;
     #[cfg(feature = "program")]
-    pub use squall_traces::*;
+    pub use squall_traces::{
+        ChromeTrace, Format, HistoryLines, JsonLines, KindName, Scribe, ShiViz, TextLines,
+    };
 }

@@ -184,7 +184,7 @@ fn named(source: &str, depth: usize) -> BTreeSet<String> {
         names
     };
     let mut names = BTreeSet::new();
-    for root in ["crate::", "squall_core::", "squall_language::", "squall_judges::"] {
+    for root in ["crate::", "squall_core::", "squall_language::", "squall_judges::", "squall_fuzzer::"] {
         for (at, _) in code.match_indices(root) {
             names.extend(words(&code[at + root.len()..]));
         }
@@ -225,7 +225,7 @@ fn violations(module: &Module, path: &Path, depth: usize) -> Vec<String> {
 #[test]
 fn every_module_sees_only_what_lies_below_it() {
     let mut files = Vec::new();
-    for src in ["src", "crates/core/src", "crates/language/src", "crates/judges/src"] {
+    for src in ["src", "crates/core/src", "crates/language/src", "crates/judges/src", "crates/fuzzer/src"] {
         let src = Path::new(env!("CARGO_MANIFEST_DIR")).join(src);
         let mut found = Vec::new();
         sources(&src, &mut found);

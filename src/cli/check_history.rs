@@ -10,11 +10,11 @@ use otherwise::Otherwise;
 use serde::Serialize;
 use shown::Shown;
 use squall_core::history::assumptions::{Assumptions, FailedCas, NilRead};
-use squall_core::history::mistake::Mistake;
-use squall_core::history::read::{Transcript, transcribe};
 use squall_core::history::ruling::Rules;
 use squall_core::history::{BUDGET, Judgement, Operation, Outcome};
 use squall_language::scenario::{Errors, Problem, Warning};
+use squall_traces::history::mistake::Mistake;
+use squall_traces::history::read::{Transcript, transcribe};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 

@@ -14,4 +14,4 @@ pub use page::Smallest;
 pub use results::{Header, Mismatch, Missing};
 pub use sample::Sample;
 pub use seeds::{Seeds, Shard};
-pub use squall_judges::fuzz::*;
+pub use squall_fuzzer::fuzz::*;

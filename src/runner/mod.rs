@@ -13,6 +13,6 @@ pub use files::{
 pub(crate) use files::{files_in, folder_of, go_on_unless};
 pub use paired::paired_runs;
 pub use results::{ResultsFile, ResultsReader};
-pub use squall_judges::runner::*;
+pub use squall_fuzzer::runner::*;
 pub(crate) use together::write_forms;
 pub use together::write_together;

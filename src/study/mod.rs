@@ -16,5 +16,5 @@ pub use html::{html, picture};
 pub use quantity::{Kind, Quantity, quantities};
 pub use results::{CellResult, Figures, PERCENTILES, Results};
 pub use samples::{Samples, key, key_with};
-pub use squall_judges::study::*;
+pub use squall_fuzzer::study::*;
 pub use text::render;

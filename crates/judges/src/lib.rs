@@ -1,7 +1,3 @@
-//! Judges runs, draws and shrinks random runs, and offers both as tests for a crate. See the crate `squall`.
+//! Judges a run by its records: verdicts, figures and causes. See the crate `squall`.
 
-pub mod fuzz;
 pub mod report;
-pub mod runner;
-pub mod study;
-pub mod testing;

@@ -1,6 +1,7 @@
-//! Writes the records of a run to files, in formats for people, programs and viewers.
+//! Writes the records of a run to files, in formats for people, programs and viewers, and reads histories.
 
 mod chrome;
+pub mod history;
 mod history_lines;
 mod json_lines;
 mod scribe;

@@ -4,8 +4,8 @@ use super::{Arguments, word};
 use serde::Serialize;
 use squall_core::history::Judgement;
 use squall_core::history::assumptions::{Assumptions, FailedCas, NilRead};
-use squall_core::history::read::Transcript;
 use squall_core::history::ruling::Rules;
+use squall_traces::history::read::Transcript;
 use std::fmt;
 
 /// The assumptions that a verdict depends on, and the verdict without them.

@@ -3,9 +3,9 @@
 use serde::Serialize;
 use serde_json::Value;
 use squall_core::history::picture::{drawn, named};
-use squall_core::history::read::{Source, Transcript};
 use squall_core::history::ruling::Violation;
 use squall_core::history::{Operation, Outcome, Request, State};
+use squall_traces::history::read::{Source, Transcript};
 use std::fmt;
 
 /// Operations without a valid order.

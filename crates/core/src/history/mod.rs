@@ -10,25 +10,14 @@
 
 pub mod assumptions;
 mod contradiction;
-mod event;
-pub mod form;
-mod layout;
-mod lines;
-pub mod mistake;
-mod order;
-mod parser;
 pub mod picture;
 mod problem;
-pub mod read;
 pub mod ruling;
 pub mod search;
-pub mod value;
 mod versions;
 pub mod window;
 pub mod witness;
 
-#[cfg(test)]
-mod read_tests;
 #[cfg(test)]
 mod tests;
 

@@ -121,6 +121,6 @@ pub fn named(operation: &Operation, held: &dyn Fn(State) -> String) -> String {
 }
 
 /// What a key holds, as text.
-pub(crate) fn held(state: State) -> String {
+pub fn held(state: State) -> String {
     state.map_or("nothing".into(), |value| value.to_string())
 }

@@ -94,7 +94,8 @@ impl Judges {
     }
 
     /// Whether nothing has failed, and a quorum has recovered as far as the plan expects.
-    pub(crate) fn have_seen_recovery(&self, now: Time) -> bool {
+    #[doc(hidden)]
+    pub fn have_seen_recovery(&self, now: Time) -> bool {
         use Expectation::{LeaderWithin, Progress, Settled};
         let is_met = |it: &Expected| match it.expectation {
             LeaderWithin { .. } | Progress { .. } | Settled { .. } => it.verdict == Judgement::Held,

@@ -104,7 +104,8 @@ impl Metrics {
     }
 
     /// Leaves out why elections fail, for callers that only need times and counts.
-    pub(crate) fn without_causes(mut self) -> Self {
+    #[doc(hidden)]
+    pub fn without_causes(mut self) -> Self {
         self.elections.causes.follows_candidacies = false;
         self
     }

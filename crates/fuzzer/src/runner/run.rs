@@ -3,13 +3,13 @@
 use super::determinism::Checkpoints;
 use super::panics::{Panicked, contain};
 use super::progress::Progress;
-use crate::report::{Evidence, FaultSpan, Judges, LastRecords, Livelock, Outcome, Report};
 use crate::study::{Trial, Watch};
 use squall_core::plan::{Cell, Plan};
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Excerpt, Focus, Focused, Observer, Record, Stretch};
 use squall_core::world::{End, View, World};
+use squall_judges::report::{Evidence, FaultSpan, Judges, LastRecords, Livelock, Outcome, Report};
 use squall_language::adapters::{self, Own};
 use std::num::NonZeroU64;
 

@@ -1,7 +1,7 @@
 //! Scenarios and random runs as tests of a crate, for Squall's Raft or your own implementation.
 //!
 //! ```no_run
-//! # use squall_judges as squall;
+//! # use squall_fuzzer as squall;
 //! use squall::testing::Storm;
 //!
 //! // In a `#[test]` each:
@@ -17,9 +17,9 @@
 //! `SQUALL_SEEDS=17..18` replaces the seeds of all random runs; `fuzz` does not shrink a single seed again.
 
 use crate::fuzz::{Failure, Shrink, Shrunk, Strategy, slug_of};
-use crate::report::{Report, RunVerdict};
 use crate::runner::{self, Finding, Hunt, Hunter, Options, Own, RandomRun, shrunk};
 use squall_core::plan::{Plan, Profile};
+use squall_judges::report::{Report, RunVerdict};
 use squall_language::adapters;
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{self, Meant};

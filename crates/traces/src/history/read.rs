@@ -6,8 +6,9 @@ use super::layout::Layout;
 use super::mistake::{Mistake, Mistakes, Place};
 use super::parser::Parser;
 use super::value::{Names, Value, Values, Word};
-use super::{Answer, History, Operation, Outcome, Request, lines, order, parser};
+use super::{lines, order, parser};
 use serde::Serialize;
+use squall_core::history::{Answer, History, Operation, Outcome, Request};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// A history, with further information from its text.

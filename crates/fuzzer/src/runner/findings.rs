@@ -2,9 +2,9 @@
 
 use super::run::{Options, judge, report_with};
 use crate::fuzz::{Failure, Resolver, Trial};
-use crate::report::{Judges, Report};
 use squall_core::plan::Plan;
 use squall_core::trace::Observer;
+use squall_judges::report::{Judges, Report};
 use squall_language::scenario;
 
 /// A judged run with its script.

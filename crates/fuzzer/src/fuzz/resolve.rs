@@ -6,7 +6,6 @@
 //! fixed order (`world/agenda`).
 
 use super::cuts::target_for;
-use crate::report::kept_apart;
 use squall_core::ids::{NodeId, NodeSet, RecordId};
 use squall_core::plan::{
     Action, Core, Edge, End, Event, Expectation, Fault, Hits, Moment, Plan, Settle, Shape, Span, Start,
@@ -14,6 +13,7 @@ use squall_core::plan::{
 };
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, FaultSource, Observer, Record};
+use squall_judges::report::kept_apart;
 use std::collections::BTreeSet;
 
 /// Observes the faults of a run: times and targets.

@@ -1,11 +1,11 @@
 //! Tests the cause of a leaderless span: does a leader appear without it?
 
 use super::panics::contain;
-use crate::report::{Cause, Election, Judges};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::ActionKind;
 use squall_core::world::{Remedy, World};
+use squall_judges::report::{Cause, Election, Judges};
 use squall_language::adapters;
 
 /// Faults that keep nodes down.

@@ -7,12 +7,12 @@
 use super::pool::{in_order, in_turns};
 use super::run::{Options, judge, outcome, watch};
 use crate::fuzz::{Failure, Learner, Resolver, SERIES, Situations, Strategy, draw, fit, left_out};
-use crate::report::{Coverage, Judges, Outcome, Report};
 use squall_core::ids::Index;
 use squall_core::plan::{Expectation, Plan, Profile};
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
+use squall_judges::report::{Coverage, Judges, Outcome, Report};
 use squall_language::adapters::{Own, Unexpressed};
 use std::num::NonZeroU64;
 use std::ops::ControlFlow;

@@ -1,9 +1,9 @@
 //! Finds points of coverage that no run of a plan can reach, so that they don't count as missed.
 
-use crate::report::Point;
 use squall_core::plan::{Action, Event, Plan};
 use squall_core::replica::{NoChange, ReadBy, Role, VoteRefusal};
 use squall_core::trace::Rejection;
+use squall_judges::report::Point;
 use squall_language::scenario::is_possible;
 use std::collections::BTreeSet;
 

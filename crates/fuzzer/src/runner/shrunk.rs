@@ -1,10 +1,10 @@
 //! Writes a shrunk scenario as a readable file, with a name, a description and the story of the failure.
 
 use crate::fuzz::Signature;
-use crate::report::Report;
 use squall_core::check::Verdict;
 use squall_core::plan::Plan;
 use squall_core::trace::Record;
+use squall_judges::report::Report;
 use std::collections::BTreeMap;
 
 /// The beginning of every such file.

@@ -2,8 +2,8 @@
 //! same history.
 
 use super::read::{read, transcribe};
-use super::{Answer, Judgement, Operation, Outcome, Request, judge};
 use proptest::prelude::*;
+use squall_core::history::{Answer, Judgement, Operation, Outcome, Request, judge};
 
 /// Valid histories of all forms, to be broken.
 const VALID: [&str; 6] = [

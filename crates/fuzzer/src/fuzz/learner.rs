@@ -12,10 +12,10 @@ use super::draw::{choose, complete, unsupported};
 use super::recipe::Recipe;
 use super::situations::{IDS, Situation, Situations, VERY_CLOSE};
 use super::{Failure, Resolver};
-use crate::report::Report;
 use squall_core::plan::{Plan, Profile};
 use squall_core::rng::{Stream, below};
 use squall_core::time::Duration;
+use squall_judges::report::Report;
 use squall_language::adapters::Unexpressed;
 
 /// Number of consecutive seeds whose runs learn from each other.

@@ -1,7 +1,6 @@
 //! The chain of records behind each safety rule that a run broke.
 
 use super::{Options, watch};
-use crate::report::Report;
 use squall_core::check::{Verdict, Violation};
 use squall_core::ids::{IdMap, RecordId};
 use squall_core::plan::Plan;
@@ -9,6 +8,7 @@ use squall_core::property::Property;
 use squall_core::replica::{Content, Software};
 use squall_core::time::Duration;
 use squall_core::trace::{Body, Chain, Observer, Record, Trail, digest};
+use squall_judges::report::Report;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Maximum number of broken rules that get a chain.

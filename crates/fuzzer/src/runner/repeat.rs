@@ -3,9 +3,9 @@
 use super::determinism::{ADVICE, Difference};
 use super::run::{Options, judge, watch};
 use crate::fuzz::Failure;
-use crate::report::{Judges, Report, RunVerdict};
 use squall_core::plan::{Implementation, Plan};
 use squall_core::trace::{Observer, Record};
+use squall_judges::report::{Judges, Report, RunVerdict};
 use std::sync::mpsc::{SyncSender, sync_channel};
 
 /// Runs that pass are repeated if their seed is a multiple of this, or if they are the first of a call.

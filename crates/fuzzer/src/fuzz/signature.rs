@@ -3,11 +3,11 @@
 //! A signature contains no times: the bounds of random runs depend on what was drawn, so the same missing leader would
 //! be another finding with each seed.
 
-use crate::report::{Expected, FaultSpan, Judgement, Report, RunVerdict};
 use serde::{Deserialize, Serialize};
 use squall_core::check::{Verdict, Violation};
 use squall_core::property::Property;
 use squall_core::time::Time;
+use squall_judges::report::{Expected, FaultSpan, Judgement, Report, RunVerdict};
 use std::fmt;
 
 /// The kind of a failure. Two runs with the same signature are taken to have failed for the same reason.

@@ -3,12 +3,12 @@
 //! A trial is not judged: no checker runs, and it ends as soon as the values are known. All cells use the same seeds,
 //! and results are taken in order, so nothing depends on the number of threads.
 
-use crate::report::Metrics;
 use squall_core::ids::{NodeId, Term};
 use squall_core::plan::{Measure, Plan};
 use squall_core::replica::Role;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, FaultSource, Observer, Record};
+use squall_judges::report::Metrics;
 
 /// Shares are in parts of this.
 const BILLION: u128 = 1_000_000_000;

@@ -1,7 +1,7 @@
 //! The values in histories, of any type: compared for equality, and shown as the files write them.
 
-use super::State;
-use super::picture::held;
+use squall_core::history::State;
+use squall_core::history::picture::held;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
