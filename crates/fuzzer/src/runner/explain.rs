@@ -2,11 +2,13 @@
 
 use super::panics::contain;
 use squall_core::plan::Plan;
+use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::ActionKind;
+use squall_core::trace::{ActionKind, Observer, Record};
 use squall_core::world::{Remedy, World};
 use squall_judges::report::{Cause, Election, Judges};
 use squall_language::adapters;
+use std::cell::RefCell;
 
 /// Faults that keep nodes down.
 const DOWN: &[ActionKind] = &[
@@ -110,10 +112,11 @@ pub fn without_cause(plan: &Plan, span: &Election) -> Option<Tried> {
     let (remedy, _) = remedy(span.why.cause)?;
     let (least, most) = plan.cluster.raft.election_timeout;
     let end = (span.from + span.vacant.max(least)).min(Time::ZERO + plan.duration);
-    let mut judges = Judges::new(plan);
+    let judges = RefCell::new(Judges::new(plan));
     let ran = contain(|| {
         let software = adapters::of(plan.cluster.implementation);
-        let mut world = World::new(plan, software, plan.seed, &mut judges);
+        let mut observer = Shared(&judges);
+        let mut world = World::new(plan, software, plan.seed, &mut observer as &mut dyn Observer);
         world.run_until(span.from);
         world.take_away(&remedy);
         world.run_until(span.from + Duration::from_nanos(1));
@@ -121,7 +124,7 @@ pub fn without_cause(plan: &Plan, span: &Election) -> Option<Tried> {
             // Campaign until there is a leader. The wait doubles each time, so that it outgrows any round trip.
             let mut pause = Duration::from_nanos((least.nanos() / 2).max(1));
             while world.now() < end {
-                if world.observer().metrics().effective_leader().is_none() {
+                if judges.borrow().metrics().effective_leader().is_none() {
                     world.have_the_best_campaign();
                 }
                 world.run_until((world.now() + pause).min(end));
@@ -131,7 +134,7 @@ pub fn without_cause(plan: &Plan, span: &Election) -> Option<Tried> {
         world.run_until(end);
     });
     ran.ok()?;
-    let spans = judges.metrics().elections(end);
+    let spans = judges.into_inner().metrics().elections(end);
     let ended = |again: &&Election| again.from + again.vacant;
     let again = spans.iter().find(|again| again.from <= span.from && ended(again) > span.from);
     let vacant = match again {
@@ -140,4 +143,17 @@ pub fn without_cause(plan: &Plan, span: &Election) -> Option<Tried> {
     };
     let helps = vacant.is_some_and(|vacant| vacant < span.vacant || vacant < least);
     Some(Tried { vacant, helps })
+}
+
+/// Judges that can be asked while the world runs.
+struct Shared<'a>(&'a RefCell<Judges>);
+
+impl Observer for Shared<'_> {
+    fn begins(&mut self, software: &dyn Software) {
+        self.0.borrow_mut().begins(software);
+    }
+
+    fn observe(&mut self, record: &Record) {
+        self.0.borrow_mut().observe(record);
+    }
 }

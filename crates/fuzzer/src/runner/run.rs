@@ -91,10 +91,13 @@ pub fn judge(
     others: &mut [&mut dyn Observer],
     options: &Options,
 ) -> Outcome {
-    let ended = if others.is_empty() {
-        simulate(plan, plan.seed, &mut *judges, options)
-    } else {
+    let ended = if !others.is_empty() {
         watch(plan, plan.seed, &mut Both(&mut *judges, others), options)
+    } else if cfg!(debug_assertions) {
+        // Such a build makes no records in place, so a second copy of the world would only take time to compile.
+        watch(plan, plan.seed, judges, options)
+    } else {
+        simulate(plan, plan.seed, &mut *judges, options)
     };
     outcome(plan, ended, options)
 }
@@ -185,7 +188,7 @@ pub struct Look {
 pub fn look(plan: &Plan, time: Time, judges: &mut Judges) -> Result<Look, Panicked> {
     let mut view = contain(|| {
         let software = adapters::of(plan.cluster.implementation);
-        let mut world = World::new(plan, software, plan.seed, &mut *judges);
+        let mut world = World::new(plan, software, plan.seed, &mut *judges as &mut dyn Observer);
         world.run_until((time + Duration::from_nanos(1)).min(Time::ZERO + plan.duration));
         world.view()
     })?;
