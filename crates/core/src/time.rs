@@ -63,24 +63,38 @@ impl Duration {
 }
 
 /// Why a text is not a [`Duration`].
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DurationError {
     /// Not a number and a unit.
-    #[error("{0}; write a number and a unit: \"150ms\", \"1.5s\", \"2m\"")]
     Syntax(String),
     /// Below zero.
-    #[error("a duration is not negative; write a number and a unit: \"150ms\", \"1.5s\", \"2m\"")]
     Negative,
     /// Longer than 2^64 nanoseconds, about 584 years.
-    #[error("too long: at most 584 years fit")]
     TooLong,
     /// Not a whole number of nanoseconds.
-    #[error("finer than a nanosecond")]
     TooFine,
     /// A month or a year, whose length is ambiguous.
-    #[error("months and years have no fixed length; write days, hours, minutes or seconds")]
     Ambiguous,
 }
+
+impl fmt::Display for DurationError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Syntax(word) => write!(f, "{word}; write a number and a unit: \"150ms\", \"1.5s\", \"2m\""),
+            Self::Negative => write!(
+                f,
+                "a duration is not negative; write a number and a unit: \"150ms\", \"1.5s\", \"2m\""
+            ),
+            Self::TooLong => write!(f, "too long: at most 584 years fit"),
+            Self::TooFine => write!(f, "finer than a nanosecond"),
+            Self::Ambiguous => {
+                write!(f, "months and years have no fixed length; write days, hours, minutes or seconds")
+            }
+        }
+    }
+}
+
+impl std::error::Error for DurationError {}
 
 impl FromStr for Duration {
     type Err = DurationError;

@@ -44,6 +44,7 @@ use crate::ids::{Index, NodeId, NodeSet, RequestId, Term, WriteId};
 use crate::rng::{Expansion, Stream};
 use crate::time::LocalTime;
 use serde::Serialize;
+use std::fmt;
 
 /// An implementation of Raft: starts replicas and interprets their messages.
 pub trait Software {
@@ -256,9 +257,16 @@ pub struct HardState {
 }
 
 /// Why no replica can be started from the contents of a disk.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("unrecoverable: {0}")]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Unrecoverable(pub String);
+
+impl fmt::Display for Unrecoverable {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "unrecoverable: {}", self.0)
+    }
+}
+
+impl std::error::Error for Unrecoverable {}
 
 /// What a message is, as its implementation interprets it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

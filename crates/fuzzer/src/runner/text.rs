@@ -1,18 +1,26 @@
 //! Reads texts from files, pipes and standard input, in UTF-8 or UTF-16.
 
+use std::fmt;
 use std::fs::{self, File};
 use std::io::{self, Chain, Cursor, ErrorKind, Read, Stdin};
 use std::path::{Path, PathBuf};
 
 /// An error with its file.
-#[derive(Debug, thiserror::Error)]
-#[error("{}: {message}", path.display())]
+#[derive(Debug)]
 pub struct FileError {
     /// The file.
     pub path: PathBuf,
     /// What went wrong.
     pub message: String,
 }
+
+impl fmt::Display for FileError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.path.display(), self.message)
+    }
+}
+
+impl std::error::Error for FileError {}
 
 /// An error about this file.
 pub fn error(path: &Path, message: impl ToString) -> FileError {
@@ -25,8 +33,7 @@ pub fn is_standard_input(path: &Path) -> bool {
 }
 
 /// An error while reading a text.
-#[derive(Debug, thiserror::Error)]
-#[error("{}: {message}", path.display())]
+#[derive(Debug)]
 pub struct TextError {
     /// The file.
     pub path: PathBuf,
@@ -35,6 +42,14 @@ pub struct TextError {
     /// What went wrong.
     pub message: String,
 }
+
+impl fmt::Display for TextError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.path.display(), self.message)
+    }
+}
+
+impl std::error::Error for TextError {}
 
 impl From<FileError> for TextError {
     fn from(FileError { path, message }: FileError) -> Self {

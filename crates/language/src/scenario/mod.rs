@@ -53,6 +53,7 @@ use document::{Document, Mistake};
 use notes::Notes;
 use reader::Reader;
 use squall_core::plan::{Implementation, Plan, Profile};
+use std::fmt;
 use vocabulary::Language;
 
 /// The longest scenario that is read, in bytes.
@@ -186,16 +187,14 @@ fn unknown_format(document: &Document<'_>) -> Option<Mistake> {
 }
 
 /// Why the bytes of a file are no text of a scenario.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DecodeError {
     /// Longer than [`MAX_BYTES`].
-    #[error("a scenario of {bytes} bytes is too long: at most {MAX_BYTES} are read")]
     TooLong {
         /// How long it is.
         bytes: usize,
     },
     /// Not UTF-8.
-    #[error("line {line} is not UTF-8: byte {offset} of the file, {byte:#04x}, belongs to no character")]
     NotUtf8 {
         /// Where the first such byte is, from 0.
         offset: usize,
@@ -205,6 +204,22 @@ pub enum DecodeError {
         byte: u8,
     },
 }
+
+impl fmt::Display for DecodeError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::TooLong { bytes } => {
+                write!(f, "a scenario of {bytes} bytes is too long: at most {MAX_BYTES} are read")
+            }
+            Self::NotUtf8 { line, offset, byte } => write!(
+                f,
+                "line {line} is not UTF-8: byte {offset} of the file, {byte:#04x}, belongs to no character"
+            ),
+        }
+    }
+}
+
+impl std::error::Error for DecodeError {}
 
 /// The text that the bytes of a file are; a byte order mark at their head is left out.
 ///
