@@ -14,7 +14,7 @@
 //!
 //! | floor | modules | purpose |
 //! |---|---|---|
-//! | 0 | [`time`] [`ids`] [`rng`] `queue` [`property`] `action_kind` [`history`] | virtual time, ids, random streams, the event queue, safety rules, kinds of faults, histories of client operations |
+//! | 0 | [`time`] `collections` [`ids`] [`rng`] `queue` [`property`] `action_kind` [`history`] | virtual time, maps and sorts, ids, random streams, the event queue, safety rules, kinds of faults, histories of client operations |
 //! | 1 | [`replica`] [`plan`] [`trace`] [`statistics`] | the interface to an implementation; the content of a scenario; records and their causes; confidence intervals |
 //! | 2 | [`raft`] [`adapters`] [`rpc`] `net` `disk` `cpu` [`scenario`] | Squall's Raft; other implementations; messages and calls; the models; the scenario language |
 //! | 3 | `host` `client` | a machine; a client |

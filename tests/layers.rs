@@ -21,12 +21,13 @@ const fn module(name: &'static str, floor: u32, sees: &'static [&str], never: &'
 
 const HOUSE: &[Module] = &[
     module("time", 0, &[], &[]),
-    module("ids", 0, &[], &[]),
+    module("collections", 0, &[], &[]),
+    module("ids", 0, &["collections"], &[]),
     module("rng", 0, &["time"], &[]),
     module("queue", 0, &["time"], &[]),
     module("property", 0, &[], &[]),
     module("action_kind", 0, &[], &[]),
-    module("history", 0, &[], &[]),
+    module("history", 0, &["collections"], &[]),
     module("replica", 1, &[], &["queue"]),
     module("plan", 1, &["replica"], &["queue"]),
     module("trace", 1, &["replica"], &["queue"]),

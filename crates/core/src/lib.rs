@@ -19,6 +19,8 @@ mod action_kind;
 pub mod check;
 #[deprecated(note = "an internal of the simulator: run plans with `world` or `runner`")]
 pub mod client;
+#[doc(hidden)]
+pub mod collections;
 #[deprecated(note = "an internal of the simulator: run plans with `world` or `runner`")]
 pub mod cpu;
 #[deprecated(note = "an internal of the simulator: run plans with `world` or `runner`")]

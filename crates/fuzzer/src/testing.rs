@@ -18,6 +18,7 @@
 
 use crate::fuzz::{Failure, Shrink, Shrunk, Strategy, slug_of};
 use crate::runner::{self, Finding, Hunt, Hunter, Options, Own, RandomRun, shrunk};
+use squall_core::collections::SharedSort;
 use squall_core::plan::{Plan, Profile};
 use squall_judges::report::{Report, RunVerdict};
 use squall_language::adapters;
@@ -313,7 +314,7 @@ fn notes(report: &Report) -> String {
 /// The RON files in a folder and its subfolders, sorted by name.
 fn ron_files_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
     let mut entries = fs::read_dir(folder)?.map(|entry| Ok(entry?.path())).collect::<io::Result<Vec<_>>>()?;
-    entries.sort_unstable();
+    entries.sort_shared();
     let mut files = Vec::new();
     for path in entries {
         if path.is_dir() {

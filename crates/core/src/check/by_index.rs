@@ -1,7 +1,8 @@
 //! Values by index, in one dense run whose beginning can be dropped.
 
+use crate::collections::SortedMap;
 use crate::ids::Index;
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 /// Values by index. Nearly always they arrive in the order of their indexes, and are stored in one run. Others (from a
 /// faulty implementation, or one that skips what a snapshot holds) are stored apart, so that a wild index takes no
@@ -12,12 +13,12 @@ pub(super) struct ByIndex<T> {
     pruned: u64,
     /// The values of the indexes after those.
     run: VecDeque<T>,
-    aside: BTreeMap<Index, T>,
+    aside: SortedMap<Index, T>,
 }
 
 impl<T> Default for ByIndex<T> {
     fn default() -> Self {
-        Self { pruned: 0, run: VecDeque::new(), aside: BTreeMap::new() }
+        Self { pruned: 0, run: VecDeque::new(), aside: SortedMap::new() }
     }
 }
 

@@ -2,9 +2,9 @@
 
 use super::by_index::ByIndex;
 use super::finding::{Findings, Property};
+use crate::collections::SortedMap;
 use crate::ids::{Index, NodeId, Term};
 use crate::trace::Record;
-use std::collections::BTreeMap;
 
 /// The committed entry of each index, as the first node that committed it has it. All later commits, applications and
 /// acknowledgements are compared with it.
@@ -14,7 +14,7 @@ pub(super) struct CommittedChain {
     /// The highest entry that was acknowledged to a client, and the record of that.
     pub(super) acknowledged: Option<(Index, Term, Record)>,
     /// The hash of the state machine after each entry at which a snapshot was taken.
-    contents: BTreeMap<Index, u64>,
+    contents: SortedMap<Index, u64>,
     /// Whether nothing is pruned.
     pub(super) keeps_all: bool,
 }
@@ -105,7 +105,7 @@ impl CommittedChain {
         }
         self.compare(node, did, (index, term, hash), record, findings);
         let Some(contents) = contents else { return };
-        let known = *self.contents.entry(index).or_insert(contents);
+        let known = *self.contents.get_or_insert(index, contents);
         if known != contents {
             findings.accuse(Property::CommittedChain, record, || {
                 format!(

@@ -4,9 +4,9 @@ use super::cluster::Node;
 use super::committed::CommittedChain;
 use super::finding::{Findings, Property};
 use super::runs::TermRuns;
+use crate::collections::SortedMap;
 use crate::ids::{Index, NodeId, Term};
 use crate::trace::Record;
-use std::collections::BTreeMap;
 
 /// This is checked from both sides. At each election the new leader's log must have what was committed in earlier
 /// terms. At each commit the leaders elected in later terms must have had the entry. A leader's log is judged as it was
@@ -17,9 +17,9 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, Default)]
 pub(super) struct LeaderCompleteness {
     /// The highest index committed in each term.
-    committed_in: BTreeMap<Term, Index>,
+    committed_in: SortedMap<Term, Index>,
     /// The log of each leader at its election.
-    elections: BTreeMap<(Term, NodeId), TermRuns>,
+    elections: SortedMap<(Term, NodeId), TermRuns>,
     /// The latest term with a leader.
     latest: Term,
 }
@@ -36,7 +36,7 @@ impl LeaderCompleteness {
     ) {
         self.latest = self.latest.max(term);
         // Committed entries are judged below. Only the rest of the log has to be remembered.
-        self.elections.entry((term, node.id)).or_insert_with(|| node.memory.log.after(chain.last()));
+        self.elections.get_or_insert_with((term, node.id), || node.memory.log.after(chain.last()));
         if let Some(index) = self.committed_before(term, chain)
             && let Some(entry) = chain.get(index)
         {
@@ -63,7 +63,7 @@ impl LeaderCompleteness {
         record: &Record,
         findings: &mut Findings,
     ) {
-        let highest = self.committed_in.entry(in_term).or_insert(index);
+        let highest = self.committed_in.get_or_insert(in_term, index);
         *highest = index.max(*highest);
         if in_term < self.latest {
             self.check_later_leaders(in_term, (index, term), &record.apart(), findings);

@@ -2,7 +2,8 @@
 
 use super::cluster::Node;
 use super::finding::{Findings, Property};
-use crate::ids::{IdMap, NodeId, Term};
+use crate::collections::IdMap;
+use crate::ids::{NodeId, Term};
 use crate::trace::Record;
 
 /// The leader of each term, for the whole run: two leaders of a term may follow one another.

@@ -2,9 +2,9 @@
 //! thesis, section 6.3).
 
 use super::finding::{Findings, Property};
-use crate::ids::{IdMap, Index, NodeId, OperationId};
+use crate::collections::{IdMap, SortedMap};
+use crate::ids::{Index, NodeId, OperationId};
 use crate::trace::Record;
-use std::collections::BTreeMap;
 
 /// What became of the command of each entry, and by which entry each operation took effect. A command that only reads
 /// has no effect, and no operation number.
@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 pub(super) struct ExactlyOnce {
     /// Entries below this one can't be executed again.
     lowest: Index,
-    fates: BTreeMap<Index, (Fate, NodeId)>,
+    fates: SortedMap<Index, (Fate, NodeId)>,
     effects: IdMap<OperationId, Index>,
     /// Operations that took effect by an entry below `lowest`.
     settled: Numbers,
@@ -70,7 +70,7 @@ impl ExactlyOnce {
         if index < self.lowest {
             return;
         }
-        let (known, first) = *self.fates.entry(index).or_insert((fate, node));
+        let (known, first) = *self.fates.get_or_insert(index, (fate, node));
         if known != fate {
             return findings.accuse(Property::ExactlyOnce, record, || {
                 format!(

@@ -23,10 +23,11 @@
 use super::committed::CommittedChain;
 use super::finding::{Findings, Property};
 use super::operations::Key;
+use crate::collections::IdMap;
 use crate::history::picture::rows;
 use crate::history::window::shortest;
 use crate::history::{self, Answer, Judgement, Request};
-use crate::ids::{IdMap, Index, OperationId, RecordId};
+use crate::ids::{Index, OperationId, RecordId};
 use crate::trace::{Operation, Outcome, Record};
 
 /// The maximum number of steps of a search.

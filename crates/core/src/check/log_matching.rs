@@ -2,9 +2,9 @@
 
 use super::by_index::ByIndex;
 use super::finding::{Findings, Property};
+use crate::collections::SortedMap;
 use crate::ids::{Index, NodeId, Term};
 use crate::trace::Record;
-use std::collections::BTreeMap;
 
 /// The chained hash up to every entry that ever was in a log. Entries that were lost unflushed in a crash stay here:
 /// correct Raft never creates another one of the same index and term.
@@ -13,7 +13,7 @@ pub(super) struct LogMatching {
     /// The first entry of each index: nearly always the only one.
     first: ByIndex<(Term, u64)>,
     /// Entries of other terms at the same indexes.
-    others: BTreeMap<(Index, Term), u64>,
+    others: SortedMap<(Index, Term), u64>,
 }
 
 impl LogMatching {
@@ -51,7 +51,7 @@ impl LogMatching {
                 return;
             }
             Some((known, hash)) if *known == term => *hash,
-            Some(_) => *self.others.entry((index, term)).or_insert(hash),
+            Some(_) => *self.others.get_or_insert((index, term), hash),
         };
         if known != hash {
             findings.accuse(Property::LogMatching, &record.apart(), move || {

@@ -8,10 +8,10 @@
 //! it.
 
 use super::cluster::{Node, Stored};
+use crate::collections::SortedMap;
 use crate::ids::{Index, NodeId, NodeSet, Term};
 use crate::replica::Members;
 use crate::trace::MembersPart;
-use std::collections::BTreeMap;
 
 /// The members that each entry names. None is dropped: there is one for each membership change of a run.
 #[derive(Clone, Debug)]
@@ -19,7 +19,7 @@ pub(super) struct NamedMembers {
     initial: Members,
     /// Whether all nodes are voters at first.
     all_vote: bool,
-    named: BTreeMap<(Index, Term), Named>,
+    named: SortedMap<(Index, Term), Named>,
     /// The parts of a report that come before its voters.
     reported: Members,
     /// The entry of the members that each node has reported last since it started.
@@ -41,7 +41,7 @@ impl NamedMembers {
         Self {
             initial,
             all_vote,
-            named: BTreeMap::new(),
+            named: SortedMap::new(),
             reported: Members::default(),
             latest: vec![Index::ZERO; nodes as usize],
         }
@@ -60,7 +60,7 @@ impl NamedMembers {
         if let Some(term) = node.memory.log.term_at(index).filter(|_| index > Index::ZERO) {
             let committed = index <= node.commit;
             let named = Named { members, committed, once_applied: committed };
-            self.named.entry((index, term)).or_insert(named);
+            self.named.get_or_insert((index, term), named);
         }
     }
 
@@ -110,7 +110,7 @@ impl NamedMembers {
 
     /// The memberships that this log names, latest first.
     fn named_in(&self, stored: &Stored) -> impl Iterator<Item = (Index, &Named)> {
-        self.named.iter().rev().filter_map(|(&(index, term), named)| {
+        self.named.iter().rev().filter_map(|&((index, term), ref named)| {
             let is_cut_off = index <= stored.log.base().max(stored.snapshot);
             let has = stored.log.term_at(index) == Some(term) || (is_cut_off && named.committed);
             has.then_some((index, named))

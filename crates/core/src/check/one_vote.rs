@@ -1,7 +1,8 @@
 //! One vote: a node gives at most one vote in a term.
 
 use super::finding::{Findings, Property};
-use crate::ids::{IdMap, NodeId, Term};
+use crate::collections::IdMap;
+use crate::ids::{NodeId, Term};
 use crate::trace::Record;
 
 /// The votes that count: those that were sent, and a candidate's own once it is durable. A vote that was lost in a

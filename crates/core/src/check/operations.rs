@@ -1,10 +1,10 @@
 //! The operations kept for each key: the last ones, and what they have shown about its versions.
 
 use super::linearizability::Least;
+use crate::collections::SortedSet;
 use crate::history::picture::held;
 use crate::history::{Answer, Operation, State};
 use crate::ids::Index;
-use std::collections::BTreeSet;
 
 /// The maximum number of completed operations kept for a key, and of open ones.
 const KEPT: usize = 64;
@@ -25,7 +25,7 @@ pub(super) struct Key {
     /// Each written value and the version that it replaced, the latest last.
     replaced: Vec<(State, Index)>,
     /// The values of operations under way whose effect is older than what is kept. They explain nothing later.
-    settled: BTreeSet<i64>,
+    settled: SortedSet<i64>,
     /// Whether an open operation was dropped whose value may still be found.
     pub(super) has_dropped_open: bool,
 }

@@ -7,10 +7,10 @@
 use super::cluster::Node;
 use super::finding::{Findings, Property};
 use super::members::{NamedMembers, gather};
+use crate::collections::SortedMap;
 use crate::ids::{Index, NodeSet, Term};
 use crate::replica::Members;
 use crate::trace::{Body, Record};
-use std::collections::BTreeMap;
 
 /// The members in the bytes of entries, and those that nodes report.
 #[derive(Clone, Debug)]
@@ -18,7 +18,7 @@ pub(super) struct WrittenMembers {
     /// The members that each node starts with.
     pub(super) initial: Vec<Members>,
     /// The members of each entry that names any, and whether it is committed.
-    entries: BTreeMap<(Index, Term), (Members, bool)>,
+    entries: SortedMap<(Index, Term), (Members, bool)>,
     parts: Members,
     /// The members of the snapshot that is recorded next.
     in_snapshot: Option<Members>,
@@ -31,7 +31,7 @@ impl WrittenMembers {
         let reported = vec![initial; nodes as usize];
         Self {
             initial: reported.clone(),
-            entries: BTreeMap::new(),
+            entries: SortedMap::new(),
             parts: Members::default(),
             in_snapshot: None,
             reported,
@@ -53,7 +53,7 @@ impl WrittenMembers {
                 if in_snapshot {
                     self.in_snapshot = members;
                 } else if let (Some(members), Some(term)) = (members, node.memory.log.term_at(index)) {
-                    self.entries.entry((index, term)).or_insert((members, false));
+                    self.entries.get_or_insert((index, term), (members, false));
                 }
             }
             Body::SnapshotWritten { index, .. } => {
@@ -117,10 +117,10 @@ impl WrittenMembers {
         node.has_unchecked_members = false;
         findings.examined(Property::Members);
         let (reported, log) = (self.reported[node.id.slot()], &node.memory.log);
-        let mut held = self.entries.iter().rev().filter(|&(&(index, term), &(_, is_committed))| {
+        let mut held = self.entries.iter().rev().filter(|&&((index, term), (_, is_committed))| {
             log.term_at(index) == Some(term) || is_committed && index <= log.base().max(node.memory.snapshot)
         });
-        let due = held.find(|&(&entry, &(members, _))| {
+        let due = held.find(|&&(entry, (members, _))| {
             members == reported || entry.0 <= node.applied || named.counts_at_once(entry)
         });
         let initial = self.initial[node.id.slot()];

@@ -16,7 +16,8 @@ mod session;
 pub use errand::Errand;
 pub(crate) use retries::breaker_limits;
 
-use crate::ids::{Address, CallId, ClientId, IdMap, NodeId, NodeSet, OperationId, RecordId, Term};
+use crate::collections::IdMap;
+use crate::ids::{Address, CallId, ClientId, NodeId, NodeSet, OperationId, RecordId, Term};
 use crate::net::{Payload, Slot, Wire};
 use crate::plan::{Arrival, ClientGroup, Clients};
 use crate::rng::{Rate, Stream, below, exponential};

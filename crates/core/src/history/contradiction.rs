@@ -8,6 +8,7 @@
 
 use super::problem::Act;
 use super::{Operation, State};
+use crate::collections::SharedSort;
 use std::collections::BTreeMap;
 
 /// An operation that found a value which can't have been there.
@@ -35,7 +36,7 @@ impl Sources {
             Some((act.writes()?, operations[at].invoked, operations[at].latest()))
         };
         let mut all: Vec<(State, u64, u64)> = acts.iter().filter_map(source).collect();
-        all.sort_unstable();
+        all.sort_shared();
         for at in 1..all.len() {
             if all[at].0 == all[at - 1].0 {
                 all[at].2 = all[at].2.max(all[at - 1].2);
@@ -101,8 +102,8 @@ pub(super) fn find_contradiction(operations: &[Operation], states: &[State]) -> 
     let mut begun: Vec<(Act<State>, usize)> = acts;
     begun.retain(|(_, at)| !operations[*at].is_open());
     let mut over = begun.clone();
-    begun.sort_by_cached_key(|(_, at)| operations[*at].invoked);
-    over.sort_by_cached_key(|(_, at)| operations[*at].returned);
+    begun.sort_shared_by_key(|(_, at)| operations[*at].invoked);
+    over.sort_shared_by_key(|(_, at)| operations[*at].returned);
     let mut over = over.into_iter().peekable();
     let mut shown = Shown::default();
     let mut first: Option<Contradiction> = None;

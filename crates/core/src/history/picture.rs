@@ -8,7 +8,7 @@
 //! Columns show the order of events, not durations. A bar that ends in `>` has no known end.
 
 use super::{Answer, Operation, Request, State};
-use std::collections::BTreeMap;
+use crate::collections::{SharedSort, SortedMap};
 
 /// The picture of these operations. Its last line ends with a line break.
 pub fn picture(operations: &[Operation]) -> String {
@@ -23,12 +23,12 @@ pub fn rows(operations: &[Operation], of: &str) -> String {
 /// The same with other names for the operations.
 pub fn drawn(operations: &[Operation], of: &str, name: &dyn Fn(&Operation) -> String) -> String {
     let mut order: Vec<Bar> = operations.iter().map(|it| Bar { operation: *it, name: name(it) }).collect();
-    order.sort_by_cached_key(|bar| bar.operation.invoked);
+    order.sort_shared_by_key(|bar| bar.operation.invoked);
     let columns = columns(&order);
     let end = columns.values().max().map_or(0, |last| last + 2);
-    let mut rows: BTreeMap<u64, String> = BTreeMap::new();
+    let mut rows: SortedMap<u64, String> = SortedMap::new();
     for (number, bar) in order.iter().enumerate() {
-        let row = rows.entry(bar.operation.process).or_default();
+        let row = rows.get_or_default(bar.operation.process);
         let from = columns[&bar.operation.invoked];
         // An operation without a return ends before the next one of its process.
         let until = if bar.is_over() {
@@ -69,17 +69,17 @@ impl Bar {
 }
 
 /// The column of each invocation and return, by position.
-fn columns(bars: &[Bar]) -> BTreeMap<u64, usize> {
-    let mut events: BTreeMap<u64, (&Bar, bool)> = BTreeMap::new();
+fn columns(bars: &[Bar]) -> SortedMap<u64, usize> {
+    let mut events: SortedMap<u64, (&Bar, bool)> = SortedMap::new();
     for bar in bars {
         events.insert(bar.operation.invoked, (bar, false));
         if bar.is_over() {
             events.insert(bar.operation.returned, (bar, true));
         }
     }
-    let mut columns: BTreeMap<u64, usize> = BTreeMap::new();
+    let mut columns: SortedMap<u64, usize> = SortedMap::new();
     // The column from which the row of each process is free.
-    let mut free: BTreeMap<u64, usize> = BTreeMap::new();
+    let mut free: SortedMap<u64, usize> = SortedMap::new();
     let mut next = 0;
     for (position, (bar, ends)) in events {
         let process = bar.operation.process;

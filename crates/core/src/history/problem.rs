@@ -2,6 +2,7 @@
 //! numbers, and open operations grouped by what they do.
 
 use super::{Answer, Operation, Outcome, Request, State};
+use crate::collections::SharedSort;
 use std::collections::BTreeSet;
 
 /// What an operation does to its key, and what it requires.
@@ -164,18 +165,18 @@ impl Problem {
             events.push((operation.invoked, Event::Invoke(number)));
             events.push((operation.returned, Event::Return(number)));
         }
-        events.sort_by_cached_key(|(position, _)| *position);
+        events.sort_shared_by_key(|(position, _)| *position);
         let kinds = kinds(&open, id, misses);
         // Open operations may need a state until the end.
         kinds.iter().filter_map(|kind| kind.needs).for_each(|state| wanted[state as usize] += 1);
         let mut begun: Vec<u64> = kinds.iter().flat_map(|kind| kind.begun.iter().copied()).collect();
-        begun.sort_unstable();
+        begun.sort_shared();
         let mut by_written: Vec<(u32, u32)> = (0..)
             .zip(&kinds)
             .filter(|(_, kind)| kind.needs.is_some())
             .map(|(at, kind)| (kind.writes, at))
             .collect();
-        by_written.sort_unstable();
+        by_written.sort_shared();
         let events = events.into_iter().map(|(_, event)| event).collect();
         Self { operations, events, kinds, begun, wanted, states, by_written }
     }
@@ -221,7 +222,7 @@ fn needed(acts: &[Acting<'_>]) -> (Vec<State>, bool) {
     let mut states: BTreeSet<State> = needs.collect();
     let open = acts.iter().filter(|(_, it)| it.is_open());
     let mut swaps: Vec<(State, State)> = open.filter_map(|(act, _)| act.writes().zip(act.needs())).collect();
-    swaps.sort_unstable();
+    swaps.sort_shared();
     let mut unexplored: Vec<State> = states.iter().copied().collect();
     while let Some(state) = unexplored.pop() {
         let from = swaps.partition_point(|(writes, _)| *writes < state);
@@ -241,7 +242,7 @@ fn kinds(open: &[Acting<'_>], id: impl Fn(State) -> u32, misses: bool) -> Vec<Ki
         .filter_map(|(act, it)| Some((act.needs().map(&id), id(act.writes()?), it.invoked)))
         .filter(|(_, writes, _)| misses || *writes != Problem::OTHER)
         .collect();
-    all.sort_unstable();
+    all.sort_shared();
     all.chunk_by(|one, other| (one.0, one.1) == (other.0, other.1))
         .map(|same| Kind { needs: same[0].0, writes: same[0].1, begun: same.iter().map(|it| it.2).collect() })
         .collect()
@@ -254,6 +255,6 @@ pub(super) fn relevant(operations: &[Operation]) -> Vec<Operation> {
     let explains = |state: State| misses || states.binary_search(&state).is_ok();
     let relevant = acts.iter().filter(|(act, it)| !it.is_open() || act.writes().is_some_and(explains));
     let mut relevant: Vec<Operation> = relevant.map(|(_, it)| **it).collect();
-    relevant.sort_by_cached_key(|it| it.invoked);
+    relevant.sort_shared_by_key(|it| it.invoked);
     relevant
 }

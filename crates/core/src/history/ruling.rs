@@ -5,6 +5,7 @@ use super::search::{self, Found};
 use super::versions::{Evidence, evidence};
 use super::window::{Window, first_states, shortest};
 use super::{Answer, Judgement, Operation, Outcome, Request, State, judge_from};
+use crate::collections::SharedSort;
 
 /// How histories are judged.
 #[derive(Clone, Copy, Debug)]
@@ -85,7 +86,7 @@ fn held(window: &Window, budget: u64) -> Vec<State> {
         states.extend(operation.request.writes().map(Some));
         states.extend(operation.answer().and_then(|answer| answer.found));
     }
-    states.sort_unstable();
+    states.sort_shared();
     states.dedup();
     let first = window.from.map_or_else(|| states.clone(), |state| vec![state]);
     let is_possible = |state: &State| {

@@ -8,6 +8,7 @@
 use super::problem::Act;
 use super::window::Window;
 use super::{Operation, Outcome, Request, State};
+use crate::collections::SharedSort;
 use std::collections::BTreeMap;
 
 /// What the versions of a key show about its history.
@@ -54,12 +55,12 @@ pub(super) fn evidence(operations: &[Operation], initial: State) -> Evidence {
     // Operations that contradict themselves are found without versions.
     let is_complete = order.len() == done.clone().count()
         && !done.clone().any(|it| Act::from_operation(it) == Some(Act::Never));
-    order.sort_unstable_by_key(|it| (it.version, !it.writes, it.operation.invoked));
+    order.sort_shared_by_key(|it| (it.version, !it.writes, it.operation.invoked));
     let gaps = Gaps::new(&order, operations);
     if let Some((reason, first, second)) = contradiction(&order, initial).or_else(|| gaps.too_large(&order)) {
         let mut operations: Vec<Operation> =
             first.into_iter().chain([second]).map(|it| *it.operation).collect();
-        operations.sort_by_cached_key(|it| it.invoked);
+        operations.sort_shared_by_key(|it| it.invoked);
         let until = operations.iter().map(|it| it.returned).max().unwrap_or_default();
         let from = if first.is_some() { None } else { Some(initial) };
         return Evidence::Contradiction(Window { operations, from, until, may_be_shorter: false }, reason);
@@ -127,7 +128,7 @@ impl Gaps {
             open.entry((needs, operation.request.writes())).or_default().push(operation.invoked);
         }
         for begun in open.values_mut() {
-            begun.sort_unstable();
+            begun.sort_shared();
             begun.reverse();
         }
         let mut deadlines: Vec<u64> = order.iter().map(|it| it.operation.returned).collect();
@@ -140,7 +141,7 @@ impl Gaps {
             Outcome::Failed => false,
         };
         let mut begun: Vec<u64> = operations.iter().filter(has_no_version).map(|it| it.invoked).collect();
-        begun.sort_unstable();
+        begun.sort_shared();
         Self { open, begun, deadlines }
     }
 

@@ -4,6 +4,7 @@ use super::contradiction::find_contradiction;
 use super::problem::{Act, acts, relevant};
 use super::search::{Found, within};
 use super::{Operation, Outcome, State};
+use crate::collections::SharedSort;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
@@ -100,7 +101,7 @@ pub(super) fn first_states(operations: &[Operation]) -> Vec<State> {
 fn before(operations: &[Operation], until: u64) -> Vec<Operation> {
     let begun = operations.iter().filter(|it| it.invoked <= until && it.outcome != Outcome::Failed);
     let mut operations: Vec<Operation> = begun.copied().collect();
-    operations.sort_by_cached_key(|it| it.invoked);
+    operations.sort_shared_by_key(|it| it.invoked);
     operations
 }
 
@@ -179,7 +180,7 @@ pub(super) fn without(operations: &[Operation], part: Range<usize>) -> Vec<Opera
             left.push(*operation);
         }
     }
-    left.sort_by_cached_key(|it| it.invoked);
+    left.sort_shared_by_key(|it| it.invoked);
     left
 }
 
@@ -200,7 +201,7 @@ impl Needed {
         // For the return of each write: the last invocation among the writes that had returned by then.
         let writes = operations.iter().filter(|it| it.answer().is_some_and(|answer| answer.written));
         let mut begun: Vec<(u64, u64)> = writes.map(|it| (it.returned, it.invoked)).collect();
-        begun.sort_unstable();
+        begun.sort_shared();
         let mut last = 0;
         for (_, invoked) in &mut begun {
             last = last.max(*invoked);

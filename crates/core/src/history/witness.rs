@@ -5,6 +5,7 @@
 //! after one that was invoked only after its return.
 
 use super::{Operation, Request, State};
+use crate::collections::SharedSort;
 use std::collections::BTreeMap;
 
 /// Whether the order of the versions is legal for a key that initially holds `state`. False also if versions are
@@ -15,7 +16,7 @@ pub fn orders(operations: &[Operation], mut state: State) -> bool {
         .map(|(it, answer)| answer.version.map(|version| (version, answer.written, it.invoked, it)))
         .collect();
     let Some(mut order) = versioned else { return false };
-    order.sort_unstable_by_key(|(version, written, invoked, _)| (*version, *written, *invoked));
+    order.sort_shared_by_key(|(version, written, invoked, _)| (*version, *written, *invoked));
     let open = operations.iter().filter(|it| it.is_open());
     let mut open: BTreeMap<State, &Operation> =
         open.filter_map(|it| Some((Some(it.request.writes()?), it))).collect();

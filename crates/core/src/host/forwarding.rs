@@ -6,10 +6,10 @@
 use super::Setup;
 use super::process::Process;
 use super::requests::Asker;
-use crate::ids::{Address, CallId, IdMap, Term};
+use crate::collections::IdMap;
+use crate::ids::{Address, CallId, Term};
 use crate::net::Wire;
 use crate::trace::{FORWARDED_REQUEST, Observer, Rejection};
-use std::collections::BTreeSet;
 
 /// The requests that a process has forwarded, and those that it was forwarded.
 #[derive(Default)]
@@ -18,7 +18,7 @@ pub(super) struct Forwarding {
     booted_in: Term,
     /// The client that waits for each call to a leader.
     open: IdMap<(Address, CallId), Asker>,
-    received: BTreeSet<(Address, CallId)>,
+    received: IdMap<(Address, CallId), ()>,
 }
 
 impl Forwarding {
@@ -33,7 +33,8 @@ impl Forwarding {
         payload: &'b [u8],
     ) -> Result<&'b [u8], Rejection> {
         let (term, command) = payload.split_first_chunk().ok_or(Rejection::Undecodable)?;
-        let is_new = Term(u64::from_le_bytes(*term)) > self.booted_in && self.received.insert(call);
+        let is_new =
+            Term(u64::from_le_bytes(*term)) > self.booted_in && self.received.insert(call, ()).is_none();
         is_new.then_some(command).ok_or(Rejection::Late)
     }
 

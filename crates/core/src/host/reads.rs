@@ -7,7 +7,8 @@
 use super::Setup;
 use super::process::Process;
 use super::requests::Asker;
-use crate::ids::{Address, IdMap, Index, RequestId};
+use crate::collections::IdMap;
+use crate::ids::{Address, Index, RequestId};
 use crate::net::Wire;
 use crate::replica::{Input, ReadRight};
 use crate::rpc::store::Reply;

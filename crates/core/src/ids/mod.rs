@@ -4,11 +4,6 @@
 
 pub(crate) mod kept;
 
-mod map;
-
-#[doc(hidden)]
-pub use map::IdMap;
-
 use serde::Serialize;
 use std::fmt;
 use std::num::NonZeroU64;

@@ -5,7 +5,8 @@
 //! expands to one for each, in the order in which they began.
 
 use super::{LinkId, Slot, link_stream};
-use crate::ids::{Address, IdMap};
+use crate::collections::IdMap;
+use crate::ids::Address;
 use crate::plan::{Corruption, FrameFault};
 use crate::rng::{Distribution, Expansion, Stream, below};
 use crate::time::Duration;

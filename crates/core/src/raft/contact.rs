@@ -6,7 +6,8 @@
 
 use super::node::Raft;
 use super::quorum;
-use crate::ids::{IdMap, NodeId, NodeSet};
+use crate::collections::SortedMap;
+use crate::ids::{NodeId, NodeSet};
 use crate::replica::Role;
 use crate::time::{Duration, LocalTime};
 
@@ -16,7 +17,7 @@ pub(super) struct QuorumContact {
     /// When it was elected. A peer that has not replied since counts as heard then.
     pub(super) elected: LocalTime,
     /// When it added voters that it had not waited for. Until its first reply each counts as heard then.
-    added: IdMap<NodeId, LocalTime>,
+    added: SortedMap<NodeId, LocalTime>,
     /// The earliest time at which the quorum can be lost, as of the last check. It is checked again then.
     pub(super) due: LocalTime,
     /// A buffer for the times at which peers were heard.

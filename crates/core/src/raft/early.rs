@@ -9,9 +9,9 @@
 
 use super::message::AppendEntries;
 use super::node::Raft;
+use crate::collections::SortedMap;
 use crate::ids::{Index, Term};
 use crate::replica::{Effects, Flow};
-use std::collections::BTreeMap;
 
 /// AppendEntries that wait for the entries before them.
 ///
@@ -23,7 +23,7 @@ pub(super) struct Early {
     most: usize,
     term: Term,
     /// By the index of the entry before them.
-    appends: BTreeMap<Index, Append>,
+    appends: SortedMap<Index, Append>,
     bytes: usize,
 }
 
@@ -62,7 +62,7 @@ impl Early {
         self.remove(request.prev_index);
         while self.bytes + length > self.most {
             match self.appends.last_key_value() {
-                Some((&last, _)) if last > request.prev_index => _ = self.remove(last),
+                Some(&(last, _)) if last > request.prev_index => _ = self.remove(last),
                 _ => return,
             }
         }
@@ -76,7 +76,7 @@ impl Early {
         if self.term != term {
             self.clear();
         }
-        let (&prev, _) = self.appends.first_key_value()?;
+        let &(prev, _) = self.appends.first_key_value()?;
         let append = if prev <= last { self.remove(prev) } else { None };
         append.map(|append| (prev, append))
     }

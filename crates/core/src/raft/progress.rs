@@ -1,6 +1,7 @@
 //! What a leader knows about each follower's log.
 
 use super::window::{Limits, Window};
+use crate::collections::SharedSort;
 use crate::ids::{Index, NodeId};
 use crate::time::LocalTime;
 
@@ -15,7 +16,7 @@ impl Peers {
     /// All of `members` except `own`.
     pub(super) fn new(members: impl IntoIterator<Item = NodeId>, own: NodeId) -> Self {
         let mut ids: Vec<NodeId> = members.into_iter().filter(|&id| id != own).collect();
-        ids.sort();
+        ids.sort_shared();
         ids.dedup();
         let mut places = vec![None; ids.last().map_or(0, |id| id.0 as usize + 1)];
         for (place, id) in (0..).zip(&ids) {

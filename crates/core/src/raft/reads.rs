@@ -35,7 +35,8 @@
 use super::message::{Contact, ContactReply, Message, ReadIndex, ReadIndexReply};
 use super::node::Raft;
 use super::quorum::reached_by_majority;
-use crate::ids::{IdMap, Index, NodeId, NodeSet, RequestId, Term, WriteId};
+use crate::collections::SortedMap;
+use crate::ids::{Index, NodeId, NodeSet, RequestId, Term, WriteId};
 use crate::replica::{Effect, Effects, Members, Options, ReadBy, ReadRight, Refusal, Role};
 use crate::time::{Duration, LocalTime};
 use std::collections::VecDeque;
@@ -66,7 +67,7 @@ pub(super) struct Reads {
     life: u64,
 
     /// The last round of this term that each peer has answered.
-    answered: IdMap<NodeId, u64>,
+    answered: SortedMap<NodeId, u64>,
     /// The rounds that are not confirmed, and when they were sent.
     sent: VecDeque<(u64, LocalTime)>,
     /// When the last round of this term that a majority has answered was sent.
@@ -104,7 +105,7 @@ impl Reads {
             begun: now,
             confirmed: 0,
             life: now.nanos(),
-            answered: IdMap::default(),
+            answered: SortedMap::default(),
             sent: VecDeque::new(),
             lease_from: None,
             handed_over: false,
@@ -247,7 +248,7 @@ impl Raft {
         if let Some(place) = self.peers.place(from) {
             self.progress[place].heard(self.now);
         }
-        let answered = self.reads.answered.entry(from).or_default();
+        let answered = self.reads.answered.get_or_default(from);
         if reply.round > *answered {
             *answered = reply.round;
             self.serve_confirmed(out);

@@ -7,9 +7,10 @@
 mod tests;
 
 use super::{ActionKind, Body, Observer, Outcome, Record};
-use crate::ids::{Address, IdMap, Index, NodeId, OperationId, RecordId, Term};
+use crate::collections::{IdMap, SortedMap, SortedSet};
+use crate::ids::{Address, Index, NodeId, OperationId, RecordId, Term};
 use crate::replica::Role;
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 use std::mem::{Discriminant, discriminant};
 
 /// Observes the records up to a given one, and the links between them.
@@ -78,7 +79,7 @@ struct Log {
     /// The last entry of its snapshot.
     base: Option<Index>,
     /// The record that appended each entry, and the chained hash of the log up to it.
-    entries: BTreeMap<Index, (RecordId, u64)>,
+    entries: SortedMap<Index, (RecordId, u64)>,
 }
 
 /// First occurrence of each event that must be unique.
@@ -86,8 +87,8 @@ struct Log {
 struct Firsts {
     leaders: IdMap<Term, (RecordId, Address)>,
     votes: IdMap<(Address, Term), (RecordId, Address)>,
-    entries: BTreeMap<(Index, Term), (RecordId, u64)>,
-    committed: BTreeMap<Index, Commit>,
+    entries: IdMap<(Index, Term), (RecordId, u64)>,
+    committed: SortedMap<Index, Commit>,
     /// The fate of the command of each entry, as the kind of its record.
     fates: IdMap<Index, (RecordId, Discriminant<Body>)>,
     /// The entry at which each operation took effect.
@@ -152,7 +153,7 @@ impl Trail {
             let meets = |id| ways[0].contains(&id) || origin(id);
             ways.push(of_fault.or_else(|| self.nearest(rival, &meets)).unwrap_or_else(|| vec![rival]));
         }
-        let mut records: BTreeSet<RecordId> = ways.iter().flatten().copied().collect();
+        let mut records: SortedSet<RecordId> = ways.iter().flatten().copied().collect();
         // A shorter way may bypass the message that the node acted upon, which often is the decisive one.
         let cause = |id: &RecordId| self.seen(*id)?.cause;
         for end in [self.target].into_iter().chain(self.rival) {
@@ -161,7 +162,7 @@ impl Trail {
         }
         let linked = begin.is_some();
         if !linked {
-            let nodes: BTreeSet<Address> =
+            let nodes: SortedSet<Address> =
                 records.iter().filter_map(|id| Some(self.seen(*id)?.node)).collect();
             if let Some((_, hit)) = self.hits.iter().rev().find(|(node, _)| nodes.contains(node)) {
                 records.insert(*hit);
@@ -174,8 +175,9 @@ impl Trail {
         let is_hidden = |id: RecordId| {
             self.seen(id).is_none_or(|seen| !seen.cause.is_some_and(|it| records.contains(&it)))
         };
-        let built_upon = steps.filter(|(later, _)| is_hidden(*later)).collect();
-        Some(Chain { records: records.into_iter().collect(), built_upon, fault: begin, linked })
+        let mut built_upon = BTreeMap::new();
+        built_upon.extend(steps.filter(|(later, _)| is_hidden(*later)));
+        Some(Chain { records: records.into_vec(), built_upon, fault: begin, linked })
     }
 
     fn seen(&self, id: RecordId) -> Option<&Seen> {
@@ -195,7 +197,7 @@ impl Trail {
 
     /// The shortest chain from a wanted record to `from`, by breadth-first search.
     fn nearest(&self, from: RecordId, wanted: &dyn Fn(RecordId) -> bool) -> Option<Vec<RecordId>> {
-        let mut next: BTreeMap<RecordId, RecordId> = BTreeMap::new();
+        let mut next: IdMap<RecordId, RecordId> = IdMap::default();
         let mut queue = VecDeque::from([from]);
         while let Some(id) = queue.pop_front() {
             if wanted(id) {
@@ -204,7 +206,7 @@ impl Trail {
             }
             for earlier in self.predecessors(id) {
                 // `from` itself can't come up again: links lead to earlier records only.
-                if let std::collections::btree_map::Entry::Vacant(place) = next.entry(earlier) {
+                if let std::collections::hash_map::Entry::Vacant(place) = next.entry(earlier) {
                     place.insert(id);
                     queue.push_back(earlier);
                 }
@@ -305,7 +307,7 @@ impl Trail {
         let mut committed = self.past.firsts.committed.iter();
         let missing = committed.find(|(index, commit)| {
             commit.by_term < term
-                && log.base.is_none_or(|base| **index > base)
+                && log.base.is_none_or(|base| *index > base)
                 && log.entries.get(index).is_none_or(|(_, held)| *held != commit.hash)
         });
         missing.map(|(_, commit)| commit.record)
@@ -384,7 +386,7 @@ impl Trail {
             Body::Committed { index, hash, .. } | Body::Applied { index, hash, .. } => {
                 let by_term = past.terms.get(&node).copied().unwrap_or_default();
                 let now = Commit { record: record.id, hash, by_term };
-                let first = *past.firsts.committed.entry(index).or_insert(now);
+                let first = *past.firsts.committed.get_or_insert(index, now);
                 let appended = past.logs.get(&node).and_then(|log| log.entries.get(&index)).copied();
                 let conflicts = first.hash != hash;
                 // One that nothing contradicts may be missing where it had been.

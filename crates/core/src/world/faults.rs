@@ -5,13 +5,13 @@ use super::milestones::{EventNodes, Milestones};
 use super::storms::{Flap, StormFaults};
 use super::targets::{Choice, Hit, Links};
 use super::{Event, World};
+use crate::collections::SortedMap;
 use crate::disk::Backup;
-use crate::ids::{Address, Epoch, IdMap, NodeId, NodeSet, RecordId};
+use crate::ids::{Address, Epoch, NodeId, NodeSet, RecordId};
 use crate::plan::{Action, Core, End, Fault, Milestone, Plan, Start, Target};
 use crate::rng::{Expansion, Stream, below};
 use crate::time::{Duration, Time};
 use crate::trace::{ActionKind, Body, FaultSource, Observer};
-use std::collections::BTreeMap;
 use std::num::NonZeroU64;
 
 /// The smallest step of time: a fault that waits for another event begins this much after it.
@@ -26,9 +26,9 @@ pub(super) struct Faults<'p> {
     waiting: usize,
     pub(super) milestones: Milestones,
     pub(super) storms: Vec<StormFaults>,
-    pub(super) flaps: BTreeMap<u32, Flap<'p>>,
+    pub(super) flaps: SortedMap<u32, Flap<'p>>,
     /// The active faults, by number.
-    pub(super) active: BTreeMap<u32, Active<'p>>,
+    pub(super) active: SortedMap<u32, Active<'p>>,
     /// Number of faults begun.
     begun: u32,
     /// Number of active crashes of each node. It boots when there is none left.
@@ -42,11 +42,11 @@ pub(super) struct Faults<'p> {
     /// Kinds of faults that no longer begin: a counterfactual has removed them.
     lifted: &'static [ActionKind],
     /// The random stream for forged messages to each node, made at its first use.
-    pub(super) forgers: IdMap<NodeId, Stream>,
+    pub(super) forgers: SortedMap<NodeId, Stream>,
     /// The nodes among which no more faults occur, if the run has settled for a core.
     pub(super) core: NodeSet,
     /// Copies of all disks, by the time at which they were made.
-    pub(super) backups: BTreeMap<Time, Vec<Backup>>,
+    pub(super) backups: SortedMap<Time, Vec<Backup>>,
 }
 
 /// A scripted fault.
@@ -153,13 +153,13 @@ impl Faults<'_> {
 /// Draws two words for each scripted fault. Its stream is named by what the fault is, not by its place, so removing
 /// another fault from the plan leaves it unchanged.
 fn scripted(faults: &[Fault], seed: u64) -> Vec<Scripted> {
-    let mut names = BTreeMap::new();
+    let mut names = SortedMap::new();
     let draw = |fault: &Fault| {
         let label = match &fault.id {
             Some(id) => format!("fault {id}"),
             None => format!("fault {} {}", start_label(fault.start, faults), fault.action.kind()),
         };
-        let alike = names.entry(label.clone()).or_insert(0);
+        let alike = names.get_or_insert(label.clone(), 0);
         let mut stream = Stream::new(seed, &label, *alike, 0);
         *alike += 1;
         let late = below(stream.word(), fault.spread.nanos().saturating_add(1));

@@ -5,6 +5,7 @@
 //! writes a value of its own to a key that no client uses. The answers are dropped.
 
 use super::{CLUSTER, Event, World};
+use crate::collections::SortedMap;
 use crate::ids::{Address, CallId, NodeId, NodeSet, RecordId, Term};
 use crate::net::{Payload, Wire};
 use crate::rng::{Stream, exponential};
@@ -12,7 +13,6 @@ use crate::rpc::frame::{CLIENT_REQUEST, Header};
 use crate::rpc::store::{Command, encode_command};
 use crate::time::{Duration, Time};
 use crate::trace::{Loss, Observer, Operation};
-use std::collections::BTreeMap;
 
 /// The key that all flood requests write.
 const KEY: u32 = u32::MAX;
@@ -22,7 +22,7 @@ const FIRST_VALUE: u64 = 1 << 63;
 /// The active floods.
 #[derive(Debug, Default)]
 pub(super) struct Floods {
-    flows: BTreeMap<u32, Flow>,
+    flows: SortedMap<u32, Flow>,
     /// Number of flows begun.
     begun: u32,
     /// Number of requests made.

@@ -49,7 +49,7 @@ impl<O: Observer> World<'_, O> {
     fn forger_stream(&mut self, node: NodeId) -> &mut Stream {
         let seed = self.setup.seed;
         let stream = || Stream::new(seed, "forger", u64::from(node.0), 0);
-        self.faults.forgers.entry(node).or_insert_with(stream)
+        self.faults.forgers.get_or_insert_with(node, stream)
     }
 
     /// Delivers the next forged message to a node, if the fault is still active.

@@ -4,6 +4,7 @@
 use super::World;
 use super::agenda::Step;
 use super::targets::with_best_log;
+use crate::collections::SharedSort;
 use crate::host::{Host, NodeView};
 use crate::ids::{Address, NodeId, NodeSet, Term};
 use crate::plan::{Action, Target, Tuning};
@@ -125,7 +126,7 @@ impl<O: Observer> World<'_, O> {
     /// better log gets a later term, and so remains the better one.
     pub(super) fn force_voters(&mut self, voters: NodeSet) {
         let mut views: Vec<NodeView> = voters.iter().map(|node| self.hosts[node.slot()].view()).collect();
-        views.sort_by_key(|view| (view.last.1, view.last.0));
+        views.sort_shared_by_key(|view| (view.last.1, view.last.0));
         let highest = self.hosts.iter().map(|host| host.view().term.0).max().unwrap_or(0);
         for (rank, view) in (1..).zip(views) {
             self.shut_down(view.id);

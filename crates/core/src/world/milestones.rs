@@ -3,11 +3,11 @@
 //! They are recognised after each act of a host, from its status, its records and the messages that it has sent.
 
 use super::World;
+use crate::collections::SortedSet;
 use crate::ids::{Epoch, NodeId};
 use crate::plan::{Fault, Milestone, NodeState, Plan, Start, Trigger};
 use crate::replica::{ChangeStep, Function, Refusal, Role, Status, TransferStep};
 use crate::trace::{Body, MembersPart, Observer, StopReason};
-use std::collections::BTreeSet;
 
 /// The milestones not reached yet, with the scripted faults that wait for them.
 #[derive(Debug, Default)]
@@ -19,7 +19,7 @@ pub(super) struct Milestones {
     /// Whether one waits for a message.
     watches_messages: bool,
     /// The numbers of entries that [`Trigger::Appended`] waits for.
-    growths: BTreeSet<u32>,
+    growths: SortedSet<u32>,
 }
 
 /// What waits for a milestone.
@@ -99,7 +99,7 @@ impl<O: Observer> World<'_, O> {
             }
         }
         if !self.faults.milestones.growths.is_empty() && was_up && now.last > before.last {
-            for entries in self.faults.milestones.growths.clone() {
+            for entries in self.faults.milestones.growths.clone().into_vec() {
                 if now.last.0.checked_div(entries.into()) > before.last.0.checked_div(entries.into()) {
                     self.trigger(Trigger::Appended(entries), node, None);
                 }

@@ -47,8 +47,9 @@ pub use remedies::Remedy;
 pub use view::View;
 
 use crate::client::{Client, Timer};
+use crate::collections::IdMap;
 use crate::host::{Host, Setup};
-use crate::ids::{Address, ClientId, Epoch, IdMap, NodeId, OperationId};
+use crate::ids::{Address, ClientId, Epoch, NodeId, OperationId};
 use crate::net::{Frames, Network, Slot, Wire};
 use crate::plan::Plan;
 use crate::queue::Queue;

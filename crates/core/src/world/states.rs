@@ -5,17 +5,17 @@
 use super::World;
 use super::agenda::Step;
 use super::milestones::EventNodes;
+use crate::collections::SortedMap;
 use crate::host::Host;
 use crate::ids::{Epoch, Index, NodeId, NodeSet};
 use crate::plan::{Expectation, NodeState, Plan, Trigger};
 use crate::replica::{Members, Role};
 use crate::time::{Duration, Time};
 use crate::trace::{Body, Observer};
-use std::collections::BTreeMap;
 
 pub(super) struct States {
     /// The nodes that are in each state.
-    holders: BTreeMap<NodeState, NodeSet>,
+    holders: SortedMap<NodeState, NodeSet>,
     stays: Vec<Stay>,
     facts: Facts,
 }
@@ -91,7 +91,7 @@ impl States {
             Expectation::InState { state, .. } => Some(*state),
             _ => None,
         });
-        let holders: BTreeMap<_, _> = expected
+        let holders: SortedMap<_, _> = expected
             .chain(stays.iter().map(|it| it.state))
             .chain(plan.conditions().filter_map(|it| it.1))
             .map(|state| (state, NodeSet::EMPTY))
@@ -174,7 +174,7 @@ impl<O: Observer> World<'_, O> {
                 self.clients.iter_mut().for_each(|client| client.members = members);
             }
         }
-        for (&state, holders) in &mut *holders {
+        for (&state, holders) in holders.iter_mut() {
             let after = self.hosts.iter().filter(|host| facts.holds(state, host)).map(Host::id).collect();
             let before = std::mem::replace(holders, after);
             for node in before.union(after).iter().filter(|it| before.contains(*it) != after.contains(*it)) {
@@ -195,7 +195,7 @@ impl<O: Observer> World<'_, O> {
 
     /// The watched states that a node was in after the last event.
     pub(super) fn states_of(&self, node: NodeId) -> Vec<NodeState> {
-        let holders = self.states.iter().flat_map(|states| &states.holders);
+        let holders = self.states.iter().flat_map(|states| states.holders.iter());
         holders.filter(|(_, holders)| holders.contains(node)).map(|(state, _)| *state).collect()
     }
 

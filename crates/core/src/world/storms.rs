@@ -11,12 +11,12 @@ use super::agenda::Step;
 use super::faults::INSTANT;
 use super::milestones::EventNodes;
 use super::targets::{Choice, Hit, Links};
-use crate::ids::{IdMap, NodeId};
+use crate::collections::SortedMap;
+use crate::ids::NodeId;
 use crate::plan::{Action, Hits, NodeState, Plan, Storm, StormTrigger, Target, Trigger};
 use crate::rng::{Distribution, Expansion, Stream};
 use crate::time::Time;
 use crate::trace::{FaultSource, Observer};
-use std::collections::BTreeMap;
 
 /// The random faults of one storm. Three words are drawn for each: the time before it, its length, its targets.
 /// With a trigger, one more decides how long further events are ignored.
@@ -24,15 +24,15 @@ use std::collections::BTreeMap;
 pub(super) struct StormFaults {
     stream: Stream,
     /// The faults to come by their beginning, each with the word for its length.
-    ahead: BTreeMap<Time, (u64, Choice)>,
+    ahead: SortedMap<Time, (u64, Choice)>,
     /// Events before these times set nothing off: those of one node, or without a node those of all.
-    ignored_until: IdMap<Option<NodeId>, Time>,
+    ignored_until: SortedMap<Option<NodeId>, Time>,
 }
 
 impl StormFaults {
     /// One item for each storm of a plan.
     pub(super) fn new_all(plan: &Plan, seed: u64) -> Vec<Self> {
-        let mut alike = BTreeMap::new();
+        let mut alike = SortedMap::new();
         let new = |(place, storm): (u32, &Storm)| {
             let (from, to) = storm.during;
             let mut label = format!(
@@ -46,12 +46,12 @@ impl StormFaults {
             if let Some(trigger) = plan.extras.storm_triggers.get(&place) {
                 label += &format!(" on {:?}", trigger.event);
             }
-            let number = alike.entry(label.clone()).or_insert(0);
+            let number = alike.get_or_insert(label.clone(), 0);
             *number += 1;
             Self {
                 stream: Stream::new(seed, &label, *number, 0),
-                ahead: BTreeMap::new(),
-                ignored_until: IdMap::default(),
+                ahead: SortedMap::new(),
+                ignored_until: SortedMap::default(),
             }
         };
         (0..).zip(&plan.storms).map(new).collect()
@@ -122,7 +122,7 @@ impl<'p, O: Observer> World<'p, O> {
             return;
         }
         let ignored_until =
-            faults.ignored_until.entry(event.node.filter(|_| trigger.per_node)).or_insert(storm.during.0);
+            faults.ignored_until.get_or_insert(event.node.filter(|_| trigger.per_node), storm.during.0);
         if self.now < *ignored_until || self.plan.settle.is_some_and(|settle| settle.from <= self.now) {
             return;
         }

@@ -2,6 +2,7 @@
 
 use super::World;
 use super::milestones::EventNodes;
+use crate::collections::SharedSort;
 use crate::host::Host;
 use crate::ids::{NodeId, NodeSet};
 use crate::plan::{Action, Edge, Hits, Shape, Target};
@@ -228,7 +229,7 @@ impl<O: Observer> Binder<'_, '_, O> {
             let both = [(from, to), (to, from)];
             links.extend(&both[..if edge.one_way { 1 } else { 2 }]);
         }
-        links.sort_unstable();
+        links.sort_shared();
         links.dedup();
         links.retain(|(from, to)| from != to);
         Some(links)

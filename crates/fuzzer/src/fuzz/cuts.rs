@@ -3,6 +3,7 @@
 use super::draw::PERFECT_LINK;
 use super::retries::USUAL_BACKOFF;
 use super::rounded::STEPS;
+use squall_core::collections::SharedSort;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{
     Action, Arrival, Clients, Core, Cpu, Edge, End, Expectation, Fault, Hits, Integrity, Lanes, Link, Logs,
@@ -474,7 +475,7 @@ fn shorter_faults(plan: &Plan, _: Time) -> Vec<Plan> {
 /// Halves long times without a new fault: first all of them, then each one.
 fn earlier_faults(plan: &Plan, _: Time) -> Vec<Plan> {
     let mut times: Vec<Time> = plan.faults.iter().map(begin).collect();
-    times.sort_unstable();
+    times.sort_shared();
     times.dedup();
     let gap = |place: usize| times[place].since(if place == 0 { Time::ZERO } else { times[place - 1] });
     // The last gap first, so that the times before it stay the same.

@@ -12,6 +12,7 @@ use super::labels::label;
 use super::owed;
 use super::retries;
 use super::settled;
+use squall_core::collections::SharedSort;
 use squall_core::plan::{
     Action, Arrival, Between, Chance, ClientRanges, Clients, ClockRanges, Cluster, ClusterRanges, Core, Cpu,
     End, Fault, FaultRanges, FlowRanges, HostRanges, Implementation, Integrity, Lanes, LimitRange, Link,
@@ -110,7 +111,7 @@ pub fn always_left_out(profile: &Profile) -> Vec<Unexpressed> {
     let is_always =
         |it: &Unexpressed| all.iter().all(|of| of.iter().any(|other| other.about() == it.about()));
     let mut always: Vec<Unexpressed> = all.iter().flatten().copied().filter(is_always).collect();
-    always.sort_by_key(|it| (it.about(), it.switch));
+    always.sort_shared_by_key(|it| (it.about(), it.switch));
     always.dedup_by_key(|it| it.switch);
     always
 }
@@ -351,7 +352,7 @@ impl Draws<'_> {
             (below(word, 4 * u64::from(most) + 1) as i32 - 2 * most as i32).clamp(-(most as i32), most as i32)
         };
         let mut drifts: Vec<i32> = (0..nodes).map(|_| drift(stream.word())).collect();
-        drifts.sort_unstable();
+        drifts.sort_shared();
         if drifts.iter().any(|drift| *drift != 0) { drifts } else { Vec::new() }
     }
 

@@ -2,6 +2,7 @@
 
 use super::retries::USUAL_BACKOFF;
 use serde::{Deserialize, Serialize};
+use squall_core::collections::SharedSort;
 use squall_core::plan::{Action, Arrival, Core, Expectation, Integrity, Logs, Plan};
 use squall_core::replica::ReadBy;
 use squall_core::rng::Rate;
@@ -135,7 +136,7 @@ impl Drawn {
             Expectation::Settled { .. } => Some(Self::OwesSettled),
             _ => None,
         }));
-        drawn.sort_unstable();
+        drawn.sort_shared();
         drawn.dedup();
         drawn
     }

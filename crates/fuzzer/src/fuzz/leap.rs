@@ -6,6 +6,7 @@
 //! thousands can be tried.
 
 use super::cuts::{begin, drop_recovery, finish, switch_off, with_voters, without_groups};
+use squall_core::collections::SharedSort;
 use squall_core::plan::{Action, Arrival, Clients, Edge, End, Fault, Milestone, Plan, Shape, Start, Target};
 use squall_core::rng::{Stream, below, log_uniform};
 use squall_core::time::{Duration, Time};
@@ -80,12 +81,12 @@ pub(super) fn lighten_load(plan: &mut Plan) {
 /// Draws `keep` of the faults that began before this time, in order.
 fn choose_faults(plan: &Plan, at: Time, keep: usize, stream: &mut Stream) -> Vec<Fault> {
     let mut faults: Vec<&Fault> = plan.faults.iter().filter(|fault| begin(fault) < at).collect();
-    faults.sort_by_cached_key(|fault| begin(fault).nanos());
+    faults.sort_shared_by_key(|fault| begin(fault).nanos());
     let mut places: Vec<usize> = (0..faults.len()).collect();
     let mut kept: Vec<usize> = (0..keep.min(places.len()))
         .map(|_| places.swap_remove(below(stream.word(), places.len() as u64) as usize))
         .collect();
-    kept.sort_unstable();
+    kept.sort_shared();
     kept.into_iter().map(|place| faults[place].clone()).collect()
 }
 

@@ -12,6 +12,7 @@ use super::draw::{choose, complete, unsupported};
 use super::recipe::Recipe;
 use super::situations::{IDS, Situation, Situations, VERY_CLOSE};
 use super::{Failure, Resolver};
+use squall_core::collections::SharedSort;
 use squall_core::plan::{Plan, Profile};
 use squall_core::rng::{Stream, below};
 use squall_core::time::Duration;
@@ -198,7 +199,7 @@ impl Learner {
             let rarity: u64 = kept.reached.iter().map(|situation| rarity(situation, &part.visits)).sum();
             kept.worth = (rarity << 16) / kept.events / (HALVED_AFTER + kept.varied);
         }
-        part.kept.sort_by_cached_key(|kept| std::cmp::Reverse(kept.worth));
+        part.kept.sort_shared_by_key(|kept| std::cmp::Reverse(kept.worth));
         part.kept.truncate(KEPT);
     }
 }

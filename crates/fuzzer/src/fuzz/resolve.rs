@@ -6,6 +6,7 @@
 //! fixed order (`world/agenda`).
 
 use super::cuts::target_for;
+use squall_core::collections::SharedSort;
 use squall_core::ids::{NodeId, NodeSet, RecordId};
 use squall_core::plan::{
     Action, Core, Edge, End, Event, Expectation, Fault, Hits, Moment, Plan, Settle, Shape, Span, Start,
@@ -192,7 +193,7 @@ fn shape(links: &BTreeSet<(NodeId, NodeId)>, voters: u32) -> Shape {
         return Shape::Keep(pairs.collect());
     }
     if let Some(mut groups) = kept_apart(links, voters) {
-        groups.sort_by_cached_key(|group| group.len() as u64);
+        groups.sort_shared_by_key(|group| group.len() as u64);
         if let [alone, _] = &groups[..]
             && let [alone] = alone[..]
         {

@@ -1,6 +1,7 @@
 //! Rounds the numbers of a plan that fails, to make it readable.
 
 use super::cuts::{begin, changed, finish};
+use squall_core::collections::SharedSort;
 use squall_core::plan::{Arrival, End, Plan, Start};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::{Duration, Time};
@@ -33,7 +34,7 @@ pub(super) fn rounded(plan: &Plan, at: Time) -> Vec<Vec<Plan>> {
             all.push(STEPS.iter().filter_map(|step| changed(plan, |it| round(it, place, *step))).collect());
         }
     }
-    let sorted = changed(plan, |plan| plan.faults.sort_by_cached_key(|fault| begin(fault).nanos()));
+    let sorted = changed(plan, |plan| plan.faults.sort_shared_by_key(|fault| begin(fault).nanos()));
     all.extend([Vec::from_iter(sorted), ends(plan, at)]);
     all
 }

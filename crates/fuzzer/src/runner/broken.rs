@@ -2,7 +2,8 @@
 
 use super::{Options, watch};
 use squall_core::check::{Verdict, Violation};
-use squall_core::ids::{IdMap, RecordId};
+use squall_core::collections::{IdMap, SharedSort};
+use squall_core::ids::RecordId;
 use squall_core::plan::Plan;
 use squall_core::property::Property;
 use squall_core::replica::{Content, Software};
@@ -50,7 +51,7 @@ pub fn broken_rules(plan: &Plan, report: &Report) -> BrokenRules {
         _ => None,
     });
     let mut violated: Vec<(&'static str, &Violation)> = violated.collect();
-    violated.sort_by_cached_key(|(_, violation)| violation.record.0.get());
+    violated.sort_shared_by_key(|(_, violation)| violation.record.0.get());
     let more = violated.split_off(TOLD.min(violated.len()));
     let told = violated.into_iter().filter_map(|(check, violation)| chained(plan, check, violation));
     BrokenRules { told: told.collect(), more: more.into_iter().map(|(check, _)| check).collect() }

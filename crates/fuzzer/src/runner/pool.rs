@@ -4,7 +4,7 @@
 //! the number of threads, and memory hardly depends on the number of seeds: some hundred bytes for each seed, and 8 for
 //! each span without a leader, for exact percentiles and intervals.
 
-use std::collections::BTreeMap;
+use squall_core::collections::SortedSet;
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Condvar, Mutex, mpsc};
@@ -31,6 +31,27 @@ pub fn in_order<R: Send>(
     mut take: impl FnMut(u64, R) -> ControlFlow<()>,
 ) {
     let threads = threads.min(usize::try_from(count).unwrap_or(usize::MAX)).max(1);
+    // Results wait here, so that all types of result share the code for threads.
+    let places = (AHEAD * threads as u64).min(count);
+    let waiting: Vec<Mutex<Option<Box<R>>>> = (0..places).map(|_| Mutex::new(None)).collect();
+    let place = |piece: u64| waiting[(piece % places) as usize].lock().expect("no holder panics");
+    let work = |piece| {
+        let result = Box::new(work(piece));
+        *place(piece) = Some(result);
+    };
+    distribute(threads, count, &work, &mut |piece| {
+        let result = place(piece).take().expect("the piece is done");
+        take(piece, *result)
+    });
+}
+
+/// [`in_order`] without results.
+fn distribute(
+    threads: usize,
+    count: u64,
+    work: &(dyn Fn(u64) + Sync),
+    take: &mut dyn FnMut(u64) -> ControlFlow<()>,
+) {
     let ahead = AHEAD * threads as u64;
     let position = Mutex::new(Position::default());
     let moved = Condvar::new();
@@ -47,13 +68,14 @@ pub fn in_order<R: Send>(
     std::thread::scope(|scope| {
         let (sender, receiver) = mpsc::channel();
         for _ in 0..threads {
-            let (sender, begin, work) = (sender.clone(), &begin, &work);
+            let (sender, begin) = (sender.clone(), &begin);
             let stop = Stop { stop: &stop, position: &position, moved: &moved, is_worker: true };
             scope.spawn(move || {
                 // If a piece panics, nobody must wait for its result.
                 let _stop = stop;
                 while let Some(piece) = begin() {
-                    if sender.send((piece, work(piece))).is_err() {
+                    work(piece);
+                    if sender.send(piece).is_err() {
                         break;
                     }
                 }
@@ -62,12 +84,12 @@ pub fn in_order<R: Send>(
         drop(sender);
         // Wakes waiting threads, even if `take` panics.
         let _stop = Stop { stop: &stop, position: &position, moved: &moved, is_worker: false };
-        let mut early = BTreeMap::new();
+        let mut early = SortedSet::new();
         let mut next = 0;
-        for (piece, result) in receiver {
-            early.insert(piece, result);
-            while let Some(result) = early.remove(&next) {
-                if take(next, result).is_break() {
+        for piece in receiver {
+            early.insert(piece);
+            while early.remove(&next) {
+                if take(next).is_break() {
                     return;
                 }
                 next += 1;

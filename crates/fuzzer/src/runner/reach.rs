@@ -9,7 +9,9 @@ use std::collections::BTreeSet;
 
 /// The points that no run of this plan can reach, as far as known: it lacks the fault, the clients or the switch.
 pub fn out_of_reach(plan: &Plan) -> BTreeSet<Point> {
-    Point::all().into_iter().filter(|point| !is_reachable(*point, plan)).collect()
+    let mut points = Point::all();
+    points.retain(|point| !is_reachable(*point, plan));
+    points
 }
 
 fn is_reachable(point: Point, plan: &Plan) -> bool {

@@ -2,10 +2,10 @@
 
 use crate::fuzz::Signature;
 use squall_core::check::Verdict;
+use squall_core::collections::SortedMap;
 use squall_core::plan::Plan;
 use squall_core::trace::Record;
 use squall_judges::report::Report;
-use std::collections::BTreeMap;
 
 /// The beginning of every such file.
 pub const BEGINNING: &str = "// Shrunk from ";
@@ -42,9 +42,9 @@ pub fn named(plan: Plan, signature: &Signature) -> Plan {
 
 /// The number of faults of each kind, such as `2 crashes`.
 fn kinds(plan: &Plan) -> Vec<String> {
-    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut counts: SortedMap<&str, usize> = SortedMap::new();
     for fault in &plan.faults {
-        *counts.entry(fault.action.kind().noun()).or_default() += 1;
+        *counts.get_or_default(fault.action.kind().noun()) += 1;
     }
     counts.into_iter().map(|(kind, count)| counted(count, kind)).collect()
 }

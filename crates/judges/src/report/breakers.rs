@@ -1,6 +1,7 @@
 //! Each circuit breaker that ever opened.
 
 use serde::{Serialize, Serializer};
+use squall_core::collections::SharedSort;
 use squall_core::ids::Address;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, BreakerState, Record};
@@ -109,7 +110,7 @@ impl EachBreaker {
             breaker.so_far
         };
         let mut all: Vec<OneBreaker> = self.all.values().map(ended).collect();
-        all.sort_by_cached_key(|breaker| Reverse(breaker.open_ns));
+        all.sort_shared_by_key(|breaker| Reverse(breaker.open_ns));
         all
     }
 }

@@ -8,10 +8,11 @@
 use super::expectations::{Happening, Happenings, What};
 use super::{Aborts, NoTransfers, Rejections};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use squall_core::collections::SortedMap;
 use squall_core::plan::Event;
 use squall_core::replica::{Abort, ChangeStep, NoChange, NoTransfer, Role, TransferStep, VoteRefusal};
 use squall_core::trace::{ActionKind, Body, Denial, Observer, Record, Rejection};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::fmt;
 use std::sync::LazyLock;
 
@@ -164,7 +165,7 @@ impl Serialize for Point {
 
 impl<'de> Deserialize<'de> for Point {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        static NAMES: LazyLock<BTreeMap<String, Point>> =
+        static NAMES: LazyLock<SortedMap<String, Point>> =
             LazyLock::new(|| Point::all().into_iter().map(|point| (point.to_string(), point)).collect());
         let name = <std::borrow::Cow<'de, str>>::deserialize(deserializer)?;
         let known = NAMES.get(name.as_ref()).copied();

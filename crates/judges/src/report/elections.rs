@@ -3,10 +3,10 @@
 use super::causes::{Causes, Explanation};
 use super::places::Places;
 use super::rivals::Rivals;
+use squall_core::collections::SortedSet;
 use squall_core::ids::{Index, NodeId, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
-use std::collections::BTreeSet;
 
 /// One span without an effective leader.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -93,7 +93,7 @@ pub struct Announced {
 pub(super) struct Elections {
     /// Finished spans, with the terms in which nodes asked for votes. Any of these terms may still get a leader, so split votes
     /// are counted at the end.
-    closed: Vec<(Election, BTreeSet<Term>)>,
+    closed: Vec<(Election, SortedSet<Term>)>,
     open: Option<Span>,
     leader: Option<(NodeId, Term)>,
     /// Each change of the effective leader, in order; before the first nobody led.
@@ -106,7 +106,7 @@ pub(super) struct Elections {
     /// The last election of which everybody has heard.
     pub(super) announced: Option<Announced>,
     /// The terms that had a leader, effective or not.
-    led: BTreeSet<Term>,
+    led: SortedSet<Term>,
     /// Why nobody leads.
     pub(super) causes: Causes,
     pub(super) rivals: Rivals,
@@ -158,7 +158,7 @@ struct Span {
     first_candidacy: Option<Time>,
     candidates: Vec<NodeId>,
     /// The terms in which nodes asked for votes.
-    terms: BTreeSet<Term>,
+    terms: SortedSet<Term>,
 }
 
 /// The pending phases of the last election: announcement and recovery.
@@ -216,7 +216,7 @@ impl Elections {
             changes: 0,
             watch: None,
             announced: None,
-            led: BTreeSet::new(),
+            led: SortedSet::new(),
             causes: Causes::new(plan),
             rivals: Rivals::default(),
             instant: Instant::default(),
@@ -402,7 +402,8 @@ impl Elections {
             .zip(self.causes.explain(end, places))
             .map(|(span, why)| (span.close(end, None, why), &span.terms));
         let closed = self.closed.iter().map(|(election, terms)| (election.clone(), terms));
-        let split = |terms: &BTreeSet<Term>| terms.difference(&self.led).count() as u64;
+        let split =
+            |terms: &SortedSet<Term>| terms.iter().filter(|term| !self.led.contains(term)).count() as u64;
         let counted = |(election, terms)| Election { split_votes: split(terms), ..election };
         closed.chain(last).map(counted).collect()
     }

@@ -1,6 +1,7 @@
 //! Which links a fault hit, in words.
 
 use super::format::counted;
+use squall_core::collections::SortedSet;
 use squall_core::ids::NodeId;
 use std::collections::BTreeSet;
 
@@ -31,12 +32,12 @@ pub(super) fn words(links: &Links, nodes: u32) -> String {
         return named;
     }
     if let Some((one, other)) = two_sides(links) {
-        return format!("between {} and {}", names(one.into_iter()), names(other.into_iter()));
+        return format!("between {} and {}", names(one.iter().copied()), names(other.iter().copied()));
     }
-    let (from, to): (BTreeSet<NodeId>, BTreeSet<NodeId>) = links.iter().copied().unzip();
+    let (from, to): (SortedSet<NodeId>, SortedSet<NodeId>) = links.iter().copied().unzip();
     let is_product = |(a, b): &(NodeId, NodeId)| from.contains(a) && to.contains(b);
     if of_all().filter(is_product).count() == links.len() {
-        let name = |side: &BTreeSet<NodeId>| match side.len() == nodes as usize {
+        let name = |side: &SortedSet<NodeId>| match side.len() == nodes as usize {
             true => "all".into(),
             false => names(side.iter().copied()),
         };
@@ -51,14 +52,15 @@ pub(super) fn words(links: &Links, nodes: u32) -> String {
 }
 
 /// Two groups of nodes such that these are exactly the links between them, both ways; none if there are no such groups.
-fn two_sides(links: &Links) -> Option<(BTreeSet<NodeId>, BTreeSet<NodeId>)> {
+fn two_sides(links: &Links) -> Option<(SortedSet<NodeId>, SortedSet<NodeId>)> {
     let (first, _) = links.first()?;
     let beyond = |node: NodeId| links.iter().filter(move |link| link.0 == node).map(|link| link.1).collect();
-    let other: BTreeSet<NodeId> = beyond(*first);
-    let one: BTreeSet<NodeId> = beyond(*other.first()?);
+    let other: SortedSet<NodeId> = beyond(*first);
+    let one: SortedSet<NodeId> = beyond(*other.first()?);
     let crosses = |a: &NodeId, b: &NodeId| one.contains(a) && other.contains(b);
     let all = links.iter().all(|(a, b)| crosses(a, b) || crosses(b, a));
-    (all && one.is_disjoint(&other) && links.len() == 2 * one.len() * other.len()).then_some((one, other))
+    (all && !one.iter().any(|node| other.contains(node)) && links.len() == 2 * one.len() * other.len())
+        .then_some((one, other))
 }
 
 /// Each of these links; none if they are too many.

@@ -13,12 +13,12 @@ use super::outsiders::{Floods, Forgeries};
 use super::places::{Change, Places};
 use super::service::{Served, Service};
 use super::standstills::{Standstill, Standstills};
+use squall_core::collections::SortedSet;
 use squall_core::ids::{Address, Epoch, Index, NodeId, NodeSet, OperationId, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::{Members, Refusal, Role};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Forgone, Loss, Observer, Outcome, Record, StopReason};
-use std::collections::BTreeSet;
 
 /// When an altered or forged message was first accepted, if ever.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -63,7 +63,7 @@ pub struct Metrics {
     first_believed: Believed,
     pub(super) clocks: Clocks,
     /// The hosts that stopped by themselves and have not started successfully since.
-    stopped: BTreeSet<Address>,
+    stopped: SortedSet<Address>,
     /// The last delivery of a forged message.
     forged: Option<RecordId>,
     /// The highest entry whose session event was counted. Every node reports each; only the first report counts.
@@ -95,7 +95,7 @@ impl Metrics {
             forgeries: Forgeries::default(),
             first_believed: Believed::default(),
             clocks: Clocks::new(plan),
-            stopped: BTreeSet::new(),
+            stopped: SortedSet::new(),
             forged: None,
             mistakes: Mistakes::default(),
             told: Index::ZERO,

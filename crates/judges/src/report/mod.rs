@@ -66,11 +66,11 @@ pub use timeline::{Bucket, Lane, State, Stretch, Timeline, Timelines};
 
 use serde::{Deserialize, Serialize};
 use squall_core::check::{Check, Verdict};
+use squall_core::collections::{SharedSort, SortedMap};
 use squall_core::plan::{Expectation, Implementation, Plan};
 use squall_core::property::Property;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Digest;
-use std::collections::BTreeMap;
 use std::fmt;
 
 /// The report on one run.
@@ -427,13 +427,13 @@ impl Report {
 
     /// The time without an effective leader by cause, longest first.
     pub fn causes(&self) -> Vec<(Cause, Duration)> {
-        let mut all: BTreeMap<Cause, Duration> = BTreeMap::new();
+        let mut all: SortedMap<Cause, Duration> = SortedMap::new();
         for (cause, time) in self.elections.iter().flat_map(|election| &election.why.shares) {
-            let share = all.entry(*cause).or_default();
+            let share = all.get_or_default(*cause);
             *share = *share + *time;
         }
         let mut all: Vec<_> = all.into_iter().collect();
-        all.sort_by_cached_key(|(_, time)| std::cmp::Reverse(time.nanos()));
+        all.sort_shared_by_key(|(_, time)| std::cmp::Reverse(time.nanos()));
         all
     }
 

@@ -2,6 +2,7 @@
 //! distort the figures of nodes and clients.
 
 use serde::Serialize;
+use squall_core::collections::IdMap;
 use squall_core::ids::{Address, RecordId, RequestId};
 use squall_core::trace::{Body, Record};
 use std::collections::BTreeSet;
@@ -80,7 +81,7 @@ impl Floods {
 /// Forged messages that have not arrived yet. They arrive at once, unless they have to wait for the process.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Forgeries {
-    under_way: BTreeSet<RecordId>,
+    under_way: IdMap<RecordId, ()>,
 }
 
 impl Forgeries {
@@ -92,12 +93,12 @@ impl Forgeries {
 
     /// Notes the record in which a stranger sent a message.
     pub(super) fn begin(&mut self, forged: RecordId) {
-        self.under_way.insert(forged);
+        self.under_way.insert(forged, ());
     }
 
     /// Whether a delivered or lost message was forged, given the record of its sending.
     #[cold]
     pub(super) fn end(&mut self, sent: Option<RecordId>) -> bool {
-        sent.is_some_and(|sent| self.under_way.remove(&sent))
+        sent.is_some_and(|sent| self.under_way.remove(&sent).is_some())
     }
 }

@@ -9,7 +9,8 @@
 //! from the parameters (`fuzz/overload`).
 
 use super::takings::{Taking, Withheld, step, takings};
-use squall_core::ids::{Address, IdMap, NodeId, NodeSet, RecordId, Term};
+use squall_core::collections::SortedMap;
+use squall_core::ids::{Address, NodeId, NodeSet, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::{Members, Role};
 use squall_core::rng::Rate;
@@ -24,13 +25,13 @@ pub(super) struct Places {
     /// The initial members.
     initial: Members,
     /// The initial members of the nodes that may have their own.
-    own_initial: IdMap<NodeId, Members>,
+    own_initial: SortedMap<NodeId, Members>,
     /// The members according to each node that has reported them.
-    told: IdMap<NodeId, Members>,
+    told: SortedMap<NodeId, Members>,
     /// The parts of a membership that are reported before its voters.
     part: Members,
     /// The messages that the plan's faults are certain to block.
-    takings: IdMap<FaultSource, Taking>,
+    takings: SortedMap<FaultSource, Taking>,
     /// The fault that began or ended last: its record, what it blocks, and whether it began.
     fault: Option<(RecordId, Taking, bool)>,
     /// The nodes whose processes wait for their disks.
@@ -103,7 +104,7 @@ impl Places {
             links: vec![link(plan.network.default.loss); nodes * nodes],
             initial: plan.cluster.members(),
             own_initial: plan.extras.nodes.keys().map(|node| (*node, plan.initial_members(*node))).collect(),
-            told: IdMap::default(),
+            told: SortedMap::default(),
             part: Members::default(),
             takings: takings(plan),
             fault: None,

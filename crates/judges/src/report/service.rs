@@ -1,7 +1,8 @@
 //! The service as clients saw it.
 
 use super::statistics::{Samples, Summary};
-use squall_core::ids::{IdMap, OperationId};
+use squall_core::collections::IdMap;
+use squall_core::ids::OperationId;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Outcome;
 

@@ -1,10 +1,10 @@
 //! Spans with a leader and without progress.
 
 use serde::Serialize;
+use squall_core::collections::SortedMap;
 use squall_core::ids::{Address, Index, NodeId, NodeSet};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Body};
-use std::collections::BTreeMap;
 
 /// A span in which there was an effective leader and clients waited, but no entry was committed and no operation done.
 /// Reads that are done don't end it while the leader can't commit its commands, or refuses them for a fault.
@@ -76,9 +76,9 @@ pub(super) struct Standstills {
     /// The highest committed entry.
     commit: Index,
     /// The nodes whose state machines hang or are slow, by the number of the fault. Commits under such a leader serve nobody.
-    hung: BTreeMap<u32, NodeSet>,
+    hung: SortedMap<u32, NodeSet>,
     /// The nodes that refuse commands, by the number of the fault.
-    read_only: BTreeMap<u32, NodeSet>,
+    read_only: SortedMap<u32, NodeSet>,
     /// When a request was last refused because the leader was busy.
     busy: Option<Time>,
     /// Since when the leader's commands have waited to be committed; none if none wait.

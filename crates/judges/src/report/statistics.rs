@@ -4,7 +4,7 @@
 //! but very long runs, and memory does not grow with a run's length.
 
 use serde::Serialize;
-use std::collections::BTreeMap;
+use squall_core::collections::SortedMap;
 
 /// Mean, percentiles and maximum of some samples. Percentiles are by nearest rank: `p90` is the least sample that nine in ten
 /// don't exceed. They are exact, but rounded down if there are very many samples.
@@ -53,7 +53,7 @@ const BITS: u32 = 10;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Samples {
     exact: Vec<u64>,
-    rounded: BTreeMap<u64, u64>,
+    rounded: SortedMap<u64, u64>,
     count: u64,
     sum: u128,
     max: u64,
@@ -76,7 +76,7 @@ impl Samples {
 
     fn round(&mut self, sample: u64) {
         let dropped = (u64::BITS - sample.leading_zeros()).saturating_sub(BITS);
-        *self.rounded.entry(sample >> dropped << dropped).or_default() += 1;
+        *self.rounded.get_or_default(sample >> dropped << dropped) += 1;
     }
 
     /// How many there are.
@@ -95,10 +95,10 @@ impl Samples {
             Some(before) => {
                 let mut seen = 0;
                 let found = self.rounded.iter().find(|(_, times)| {
-                    seen += **times;
+                    seen += *times;
                     seen > before
                 });
-                *found.expect("a rank is not above the count").0
+                found.expect("a rank is not above the count").0
             }
         };
         (count > 0).then(|| Summary::by_rank(count, self.sum, self.max, sample))

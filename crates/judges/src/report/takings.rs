@@ -1,7 +1,8 @@
 //! Messages that faults are certain to block without cutting a link: by a rate of 1, or by withholding a kind of traffic.
 
 use super::sources;
-use squall_core::ids::{IdMap, NodeSet};
+use squall_core::collections::SortedMap;
+use squall_core::ids::NodeSet;
 use squall_core::plan::{Action, FrameFault, Integrity, Plan};
 use squall_core::replica::{Bug, Traffic};
 use squall_core::rng::Rate;
@@ -20,7 +21,7 @@ pub(super) enum Taking {
 }
 
 /// The messages that each fault and storm of a plan blocks, if it blocks any for certain.
-pub(super) fn takings(plan: &Plan) -> IdMap<FaultSource, Taking> {
+pub(super) fn takings(plan: &Plan) -> SortedMap<FaultSource, Taking> {
     let cluster = &plan.cluster;
     let is_told = cluster.integrity != Integrity::Unchecked && cluster.raft.bug != Some(Bug::ChecksumIgnored);
     sources::actions(plan).filter_map(|(source, action)| Some((source, taking(action, is_told)?))).collect()

@@ -1,7 +1,8 @@
 //! Each node's state and the finished operations over time. Only pictures need this.
 
 use super::statistics::Summary;
-use squall_core::ids::{IdMap, NodeId, OperationId};
+use squall_core::collections::{IdMap, SharedSort};
+use squall_core::ids::{NodeId, OperationId};
 use squall_core::plan::Plan;
 use squall_core::replica::Role;
 use squall_core::time::{Duration, Time};
@@ -235,10 +236,10 @@ fn longest(all: &[Stretch], most: usize) -> Vec<Stretch> {
         return all.to_vec();
     }
     let mut places: Vec<usize> = (1..all.len()).collect();
-    places.sort_by_cached_key(|place| std::cmp::Reverse(all[*place].to.since(all[*place].from).nanos()));
+    places.sort_shared_by_key(|place| std::cmp::Reverse(all[*place].to.since(all[*place].from).nanos()));
     places.truncate(most.saturating_sub(1));
     places.push(0);
-    places.sort_unstable();
+    places.sort_shared();
     let ends = places[1..].iter().map(|place| all[*place].from).chain(all.last().map(|last| last.to));
     places.iter().zip(ends).map(|(place, to)| Stretch { to, ..all[*place] }).collect()
 }

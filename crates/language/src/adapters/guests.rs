@@ -3,9 +3,9 @@
 //! A plan names it by text alone, so that plans stay data. Each name is looked up once per process, so later changes to a file
 //! have no effect.
 
+use squall_core::collections::SortedMap;
 use squall_core::plan::Guest;
 use squall_core::replica::Software;
-use std::collections::BTreeMap;
 use std::sync::{OnceLock, PoisonError, RwLock};
 
 /// Somebody's own implementation, for any thread.
@@ -28,7 +28,7 @@ pub trait Guests: Sync {
 type Found = Result<Own, (String, String)>;
 
 static HOST: OnceLock<&'static dyn Guests> = OnceLock::new();
-static FOUND: RwLock<BTreeMap<&'static str, (&'static Guest, Found)>> = RwLock::new(BTreeMap::new());
+static FOUND: RwLock<SortedMap<&'static str, (&'static Guest, Found)>> = RwLock::new(SortedMap::new());
 
 /// Lets this process run guests. The first call counts.
 pub fn invite(host: &'static dyn Guests) {
@@ -58,7 +58,7 @@ pub fn guest(name: &str) -> &'static Guest {
     let guest = Guest { name: Box::leak(name.into()), package, program: usual().unwrap_or("squall-guests") };
     let mut found = FOUND.write().unwrap_or_else(PoisonError::into_inner);
     // Another thread may have been quicker.
-    found.entry(guest.name).or_insert_with(|| (Box::leak(Box::new(guest)), software)).0
+    found.get_or_insert_with(guest.name, || (Box::leak(Box::new(guest)), software)).0
 }
 
 /// The software for a name that [`guest`] has looked up.

@@ -6,6 +6,7 @@
 use super::document::Document;
 use super::path::Path;
 use super::problem::{Errors, Problem, Warning};
+use squall_core::collections::SharedSort;
 use std::ops::Range;
 
 /// How many problems of a kind are kept; of the others only the number.
@@ -223,7 +224,7 @@ impl<'t> Notes<'t> {
 
 /// Problems in the order of the text, without repetitions.
 fn in_order(mut problems: Vec<Problem>) -> Vec<Problem> {
-    problems.sort_by_key(|problem| problem.place().map_or(0, |place| place.start));
+    problems.sort_shared_by_key(|problem| problem.place().map_or(0, |place| place.start));
     problems.dedup();
     problems
 }

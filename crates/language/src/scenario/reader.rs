@@ -11,7 +11,7 @@ use super::notes::Notes;
 use super::problem::excerpt;
 use super::suggest::{candidates, for_single_nodes, meant, whom};
 use super::vocabulary::{self, Entry, Language, Rules, Section, homes, in_words};
-use std::collections::BTreeMap;
+use squall_core::collections::SortedMap;
 use std::fmt::Display;
 use std::ops::Range;
 use std::sync::LazyLock;
@@ -31,9 +31,9 @@ pub(super) struct Reader<'t> {
 #[derive(Debug, Default)]
 pub(super) struct References<'t> {
     /// The faults that have an id.
-    pub(super) ids: BTreeMap<&'t str, usize>,
+    pub(super) ids: SortedMap<&'t str, usize>,
     /// The names for targets.
-    pub(super) names: BTreeMap<&'t str, usize>,
+    pub(super) names: SortedMap<&'t str, usize>,
     /// Whether one of them can't be read, so that any unknown one may be meant.
     pub(super) are_in_part: bool,
 }
@@ -44,12 +44,12 @@ impl<'t> References<'t> {
         let names = file.field("names");
         references.are_in_part = names.is_some_and(|names| !matches!(names.content, Content::Curly(_)));
         for (place, name) in names.map_or(&[][..], Value::items).iter().enumerate() {
-            references.names.entry(name.key.as_deref().unwrap_or_default()).or_insert(place);
+            references.names.get_or_insert(name.key.as_deref().unwrap_or_default(), place);
         }
         for (place, fault) in file.field("faults").map_or(&[][..], Value::items).iter().enumerate() {
             match fault.field("id").map(|id| &id.content) {
                 Some(Content::Text(id)) => {
-                    references.ids.entry(id).or_insert(place);
+                    references.ids.get_or_insert(id, place);
                 }
                 id => references.are_in_part |= id.is_some(),
             }

@@ -2,6 +2,7 @@
 
 use super::vocabulary::Language;
 use include_dir::{Dir, File};
+use squall_core::collections::SharedSort;
 
 pub use squall_scenarios::SHIPPED;
 
@@ -35,7 +36,7 @@ impl Shipped {
 pub fn all() -> Vec<Shipped> {
     let mut all = Vec::new();
     collect(&SHIPPED, Language::Scenario, &mut all);
-    all.sort_by_key(|shipped| shipped.path);
+    all.sort_shared_by_key(|shipped| shipped.path);
     all
 }
 
@@ -70,7 +71,7 @@ pub fn bare(name: &str) -> &str {
 pub fn profiles() -> Vec<&'static str> {
     let all = all().into_iter().filter(|it| it.language == Language::Profile);
     let mut names: Vec<&str> = all.map(|profile| profile.name()).collect();
-    names.sort_unstable();
+    names.sort_shared();
     names
 }
 

@@ -1,11 +1,11 @@
 //! Nodes that serve no messages for long, because they wait for a slow disk. No record shows a message while it waits there.
 
 use crate::report::sources;
+use squall_core::collections::SortedMap;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, Plan};
 use squall_core::time::Duration;
 use squall_core::trace::{Body, FaultSource};
-use std::collections::BTreeMap;
 
 /// Tracks the nodes that block on flushes of more than a given time.
 #[derive(Clone, Debug)]
@@ -17,7 +17,7 @@ pub(super) struct Blocked {
     /// The faults and storms of the plan that make flushes that long.
     sources: Vec<FaultSource>,
     /// The nodes of each such fault that is active, by its number.
-    active: BTreeMap<u32, NodeSet>,
+    active: SortedMap<u32, NodeSet>,
 }
 
 impl Blocked {
@@ -31,7 +31,7 @@ impl Blocked {
                 .map(|machine| machine.id)
                 .collect(),
             sources: sources::matching(plan, slows),
-            active: BTreeMap::new(),
+            active: SortedMap::new(),
         }
     }
 

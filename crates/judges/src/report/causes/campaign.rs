@@ -5,11 +5,11 @@ use super::slow_links::SlowLinks;
 use super::{Cause, Overloads};
 use crate::report::places::Places;
 use serde::Serialize;
+use squall_core::collections::SortedMap;
 use squall_core::ids::{CallId, NodeId, RecordId, Term};
 use squall_core::replica::VoteRefusal;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Loss, Record};
-use std::collections::BTreeMap;
 use std::fmt;
 
 /// The outcome of a candidate's request to a voter, as far as it got.
@@ -91,7 +91,7 @@ pub(super) struct Campaign {
     news: Time,
     /// The event that began it: its requests name this as their cause, unless they are made after a write.
     event: Option<RecordId>,
-    requests: BTreeMap<NodeId, Request>,
+    requests: SortedMap<NodeId, Request>,
     /// Calls from nodes that it has not asked yet. Its answers to these are no requests.
     received: Vec<(NodeId, CallId)>,
 }
@@ -135,7 +135,7 @@ impl Campaign {
             idle: Duration::ZERO,
             news: record.time,
             event: record.cause,
-            requests: BTreeMap::new(),
+            requests: SortedMap::new(),
             received: Vec::new(),
         }
     }
@@ -157,7 +157,7 @@ impl Campaign {
 
     /// The part of its time in which it had been refused, and the cluster only waited for the timer of a voter that could win.
     pub(super) fn time_after_refusal(&self, places: &Places) -> Duration {
-        let can_win = |(voter, request): (&NodeId, &Request)| {
+        let can_win = |(voter, request): &(NodeId, Request)| {
             matches!(request.answer, Answer::Refused(Some(VoteRefusal::LogBehind | VoteRefusal::Outranked)))
                 && places.reaches_quorum(*voter, places.members(*voter))
         };
@@ -307,8 +307,8 @@ impl Campaign {
             return self.delay(now);
         }
         let is_overloaded = |node| overloads.is_overloaded(node, now);
-        let mut missing: BTreeMap<Cause, u32> = BTreeMap::new();
-        for (voter, request) in &self.requests {
+        let mut missing: SortedMap<Cause, u32> = SortedMap::new();
+        for (voter, request) in self.requests.iter() {
             let why = match request.answer {
                 Answer::Granted => None,
                 _ if !places.can_act(*voter) || !places.is_linked(self.node, *voter) => None,
@@ -335,7 +335,7 @@ impl Campaign {
                 }
             };
             if let Some(why) = why {
-                *missing.entry(why).or_default() += 1;
+                *missing.get_or_default(why) += 1;
             }
         }
         // A vote that got lost might have been a refusal as well.

@@ -23,12 +23,12 @@ use campaign::{Campaign, Ending};
 use overloads::Overloads;
 use serde::Serialize;
 use slow_links::SlowLinks;
+use squall_core::collections::{SharedSort, SortedMap};
 use squall_core::ids::{Address, NodeId, NodeSet, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::{Role, TransferStep, VoteRefusal};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Body, Loss, Record};
-use std::collections::BTreeMap;
 
 /// How many candidacies of a span are kept as evidence.
 const KEPT: usize = 4;
@@ -82,7 +82,7 @@ pub(super) struct Causes {
     /// Whether candidacies are followed, which takes a sixth of the time of an election.
     pub(super) follows_candidacies: bool,
     /// The candidacies under way, by node.
-    campaigns: BTreeMap<NodeId, Campaign>,
+    campaigns: SortedMap<NodeId, Campaign>,
     /// The node whose candidacy began last.
     latest: Option<NodeId>,
     /// The last event in which a node was woken.
@@ -123,7 +123,7 @@ struct Span {
     deposed_by: Option<(NodeId, Time)>,
     /// The current obstacle, and since when.
     obstacle: (Obstacle, Time),
-    shares: BTreeMap<Cause, Duration>,
+    shares: SortedMap<Cause, Duration>,
     candidacies: Vec<Candidacy>,
     more: u64,
 }
@@ -136,7 +136,7 @@ impl Span {
             loss,
             deposed_by: None,
             obstacle: (Obstacle::Known(loss), at),
-            shares: BTreeMap::new(),
+            shares: SortedMap::new(),
             candidacies: Vec::new(),
             more: 0,
         }
@@ -153,7 +153,7 @@ impl Span {
 
     fn attribute(&mut self, cause: Cause, time: Duration) {
         if time > Duration::ZERO {
-            let share = self.shares.entry(cause).or_default();
+            let share = self.shares.get_or_default(cause);
             *share = *share + time;
         }
     }
@@ -178,7 +178,7 @@ impl Causes {
         let overloads = Overloads::new(plan);
         Self {
             follows_candidacies: true,
-            campaigns: BTreeMap::new(),
+            campaigns: SortedMap::new(),
             latest: None,
             woke: None,
             delivered: None,
@@ -521,15 +521,15 @@ impl Causes {
     pub(super) fn explain(&self, now: Time, places: &Places) -> Option<Explanation> {
         let mut end = self.clone();
         end.pass(now);
-        for campaign in std::mem::take(&mut end.campaigns).into_values() {
+        for (_, campaign) in std::mem::take(&mut end.campaigns) {
             end.close(&campaign, Ending::Overtaken, now, places);
         }
         let span = end.span?;
         let mut shares: Vec<(Cause, Duration)> = span.shares.into_iter().rev().collect();
-        shares.sort_by_cached_key(|(_, time)| std::cmp::Reverse(time.nanos()));
+        shares.sort_shared_by_key(|(_, time)| std::cmp::Reverse(time.nanos()));
         let cause = shares.first().map_or(Cause::Unexplained, |(cause, _)| *cause);
         let mut candidacies = span.candidacies;
-        candidacies.sort_by_cached_key(|candidacy| candidacy.at.nanos());
+        candidacies.sort_shared_by_key(|candidacy| candidacy.at.nanos());
         let Span { before, loss: lost, deposed_by, more, .. } = span;
         Some(Explanation { cause, lost, deposed_by, shares, before, candidacies, more })
     }

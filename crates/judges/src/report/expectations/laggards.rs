@@ -2,7 +2,8 @@
 
 use super::roster::Roster;
 use super::{Judged, Miss, Run};
-use squall_core::ids::{IdMap, Index, NodeId};
+use squall_core::collections::SortedMap;
+use squall_core::ids::{Index, NodeId};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Record};
@@ -14,14 +15,14 @@ pub(super) struct NoLaggards {
     due: Time,
     /// The highest entry that was committed by then.
     committed: Index,
-    applied: IdMap<NodeId, Index>,
+    applied: SortedMap<NodeId, Index>,
     roster: Roster,
 }
 
 impl NoLaggards {
     pub(super) fn new(within: Duration, plan: &Plan) -> Self {
         let due = Time::from_nanos(plan.duration.nanos().saturating_sub(within.nanos()));
-        let (committed, applied) = (Index::ZERO, IdMap::default());
+        let (committed, applied) = (Index::ZERO, SortedMap::default());
         Self { within, due, committed, applied, roster: Roster::new(plan) }
     }
 

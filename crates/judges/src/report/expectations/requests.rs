@@ -4,7 +4,8 @@
 //! cause. A retry counts as a command's if its client waits only for commands.
 
 use super::happenings::{Happening, What};
-use squall_core::ids::{Address, IdMap, OperationId, RecordId};
+use squall_core::collections::IdMap;
+use squall_core::ids::{Address, OperationId, RecordId};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, CLIENT_REQUEST, Operation, Record};
 

@@ -1,7 +1,8 @@
 //! The members according to the latest leader.
 
 use super::{Judged, Miss, held_if};
-use squall_core::ids::{IdMap, NodeId, Term};
+use squall_core::collections::SortedMap;
+use squall_core::ids::{NodeId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::{Members, Role};
 use squall_core::trace::{Body, MembersPart, Record};
@@ -12,7 +13,7 @@ pub(super) struct Roster {
     /// The initial members.
     initial: Members,
     /// The members according to each node that has reported them.
-    told: IdMap<NodeId, Members>,
+    told: SortedMap<NodeId, Members>,
     /// The parts of a membership that are reported before its voters.
     part: Members,
     /// The leader of the highest term.
@@ -22,7 +23,7 @@ pub(super) struct Roster {
 impl Roster {
     pub(super) fn new(plan: &Plan) -> Self {
         let initial = plan.cluster.members();
-        Self { initial, told: IdMap::default(), part: Members::default(), leader: None }
+        Self { initial, told: SortedMap::default(), part: Members::default(), leader: None }
     }
 
     pub(super) fn take(&mut self, record: &Record) {

@@ -19,11 +19,12 @@ use super::roster::Roster;
 use super::{Judged, Miss, Run};
 use crate::report::elections::Reign;
 use crate::report::owed::not_held_up_to;
+use squall_core::collections::SortedMap;
 use squall_core::ids::{Index, NodeId, NodeSet, Term};
 use squall_core::plan::{Plan, Settle};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Record, StopReason};
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::VecDeque;
 
 /// Tracks the nodes of the core.
 #[derive(Clone, Debug)]
@@ -36,16 +37,16 @@ pub(super) struct Settled {
     roster: Roster,
     /// The nodes with lasting faults.
     beset: NodeSet,
-    nodes: BTreeMap<NodeId, Standing>,
+    nodes: SortedMap<NodeId, Standing>,
     /// The highest commit index of any node. `commits` has its history, as far back as the bound.
     commit: Index,
     commits: VecDeque<(Time, Index)>,
     /// The commit index when the run settled, once it has.
     before: Option<Index>,
     /// Uncommitted requests, and when they were accepted.
-    open: BTreeMap<(Term, Index), Time>,
+    open: SortedMap<(Term, Index), Time>,
     /// When the first command reached each node after clients resumed, while there was a leader.
-    asked: BTreeMap<NodeId, Time>,
+    asked: SortedMap<NodeId, Time>,
     /// The first committed command that was accepted after clients resumed.
     new: Option<(Index, Time)>,
 }
@@ -79,8 +80,8 @@ impl Settled {
             commit: Index::ZERO,
             commits: VecDeque::new(),
             before: None,
-            open: BTreeMap::new(),
-            asked: BTreeMap::new(),
+            open: SortedMap::new(),
+            asked: SortedMap::new(),
             new: None,
         }
     }
@@ -129,13 +130,13 @@ impl Settled {
             && self.settle.is_some_and(|settle| happening.time >= settle.loaded())
             && let Some(node) = happening.node.as_node()
         {
-            self.asked.entry(node).or_insert(happening.time);
+            self.asked.get_or_insert(node, happening.time);
         }
     }
 
     /// When the first command reached the core after clients resumed, while there was a leader.
     fn first_asked(&self) -> Option<Time> {
-        self.asked.iter().filter(|(node, _)| self.core.contains(**node)).map(|(_, at)| *at).min()
+        self.asked.iter().filter(|(node, _)| self.core.contains(*node)).map(|(_, at)| *at).min()
     }
 
     /// Saves the current state as that of the time when the run settled.
@@ -310,8 +311,8 @@ impl Settled {
             ));
         }
         let leader = run.reigns.last().and_then(|reign| reign.leader);
-        let is_left = |((term, _), at): &(&(Term, Index), &Time)| {
-            leader.is_some_and(|(_, led)| led == *term) && **at <= lately
+        let is_left = |((term, _), at): &&((Term, Index), Time)| {
+            leader.is_some_and(|(_, led)| led == *term) && *at <= lately
         };
         match self.open.iter().find(is_left) {
             Some(((_, index), at)) => {
@@ -323,7 +324,7 @@ impl Settled {
 
     /// The nodes of the core that are not lost.
     fn core(&self) -> impl Iterator<Item = (NodeId, &Standing)> {
-        let core = self.nodes.iter().filter(|(id, node)| self.core.contains(**id) && !node.lost);
+        let core = self.nodes.iter().filter(|(id, node)| self.core.contains(*id) && !node.lost);
         core.map(|(id, node)| (*id, node))
     }
 
@@ -331,7 +332,7 @@ impl Settled {
     fn lost(&self) -> NodeSet {
         let voters = self.roster.members().voters;
         let counts = |id: NodeId| self.core.contains(id) || voters.contains(id);
-        self.nodes.iter().filter(|(id, node)| node.lost && counts(**id)).map(|(id, _)| *id).collect()
+        self.nodes.iter().filter(|(id, node)| node.lost && counts(*id)).map(|(id, _)| *id).collect()
     }
 
     fn shown(&self) -> String {

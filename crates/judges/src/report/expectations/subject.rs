@@ -1,17 +1,17 @@
 //! The clients or the node that an expectation is about.
 
+use squall_core::collections::SortedSet;
 use squall_core::ids::Address;
 use squall_core::plan::{Expectation, Plan};
-use std::collections::BTreeSet;
 
 /// The addresses whose records count; `None` for all.
 #[derive(Clone, Debug)]
-pub(super) struct Subject(Option<BTreeSet<Address>>);
+pub(super) struct Subject(Option<SortedSet<Address>>);
 
 impl Subject {
     pub(super) fn new(expectation: Expectation, plan: &Plan) -> Self {
         if let Expectation::Count { node: Some(node), .. } = expectation {
-            return Self(Some([node.into()].into()));
+            return Self(Some(SortedSet::from_iter([node.into()])));
         }
         Self(expectation.group().map(|name| {
             let clients = plan.extras.grouped_clients().filter(|(_, group)| group.name == name);

@@ -19,6 +19,7 @@ mod suspects;
 use super::causes::Strain;
 use super::{Election, FaultSpan, Lag, Leadership, Standstill};
 use serde::{Serialize, Serializer};
+use squall_core::collections::SharedSort;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::Plan;
 use squall_core::replica::Members;
@@ -101,7 +102,7 @@ impl Run<'_> {
         // Commits are progress as long as their clients may still get the answers.
         let in_vain = self.unanswered.iter().filter(|it| it.length() > self.client_timeout());
         let mut standstills: Vec<_> = self.standstills.iter().chain(in_vain).collect();
-        standstills.sort_by_cached_key(|it| it.from.nanos());
+        standstills.sort_shared_by_key(|it| it.from.nanos());
         let mut standstills = standstills.into_iter().peekable();
         for (place, election) in self.elections.iter().enumerate() {
             let blame = self.with_delay(election, self.began(election));

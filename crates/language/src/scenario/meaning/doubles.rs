@@ -6,9 +6,9 @@ use super::overlaps::latest_end;
 use super::setting::Setting;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::FAULTS;
+use squall_core::collections::SortedMap;
 use squall_core::plan::{Action, Plan, Target};
 use squall_core::time::Time;
-use std::collections::BTreeMap;
 
 /// Warns of faults that do the same to the same nodes at the same time, without `overlap: true`.
 pub(super) fn warn(plan: &Plan, may: &[bool], notes: &mut Notes<'_>) {
@@ -28,11 +28,11 @@ pub(super) fn find(plan: &Plan, may: &[bool]) -> Vec<(usize, usize)> {
         !may[place] && lasts(&faults[place].action) && are_known(&faults[place].action, setting)
     };
     // Actions have no order, but their debug texts do.
-    let mut lasting: BTreeMap<String, (Time, usize)> = BTreeMap::new();
+    let mut lasting: SortedMap<String, (Time, usize)> = SortedMap::new();
     let mut found = Vec::new();
     for (at, place) in in_order(faults, setting, counts) {
         let until = latest_end(&faults[place], at);
-        let before = lasting.entry(format!("{:?}", faults[place].action)).or_insert((until, place));
+        let before = lasting.get_or_insert(format!("{:?}", faults[place].action), (until, place));
         let (end, other) = *before;
         if other != place && at < end {
             found.push((place.max(other), place.min(other)));

@@ -4,6 +4,7 @@ use super::changes::target;
 use super::setting::Setting;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{EXPECT, FAULTS};
+use squall_core::collections::SharedSort;
 use squall_core::ids::NodeId;
 use squall_core::plan::{Action, Expectation, Fault, Milestone, Moment, Plan, Start};
 use squall_core::replica::{Bug, Members};
@@ -61,7 +62,7 @@ fn in_order(faults: &[Fault]) -> Vec<(Time, usize)> {
             _ => {}
         }
     }
-    ordered.sort_unstable();
+    ordered.sort_shared();
     ordered
 }
 

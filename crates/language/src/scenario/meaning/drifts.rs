@@ -5,6 +5,7 @@ use super::moments::end;
 use super::setting::Setting;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::FAULTS;
+use squall_core::collections::SharedSort;
 use squall_core::ids::NodeId;
 use squall_core::plan::{Action, Plan, Start, Target};
 use squall_core::time::Time;
@@ -55,7 +56,7 @@ pub(super) fn find(plan: &Plan, may: &[bool]) -> Vec<TooMuch> {
             turns.extend(ends.map(|ends| (ends, false, place)));
         }
     }
-    turns.sort_unstable();
+    turns.sort_shared();
     let own = |slot: usize| plan.cluster.drifts_ppm.get(slot).copied().unwrap_or(0).into();
     let mut sums: Vec<i64> = (0..setting.nodes as usize).map(own).collect();
     let mut last: Vec<Option<usize>> = vec![None; sums.len()];

@@ -5,17 +5,17 @@ use super::setting::Setting;
 use super::targets::check_action;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{FAULTS, Path};
+use squall_core::collections::SortedMap;
 use squall_core::plan::{Action, End, Fault, Hits, Milestone, Start, Target};
 use squall_core::time::Time;
-use std::collections::BTreeMap;
 
 /// Notes what is wrong with the faults, by themselves and together.
 pub(super) fn check(faults: &mut [Fault], setting: &Setting<'_>, notes: &mut Notes<'_>) {
-    let mut ids: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut ids: SortedMap<&str, usize> = SortedMap::new();
     let mut without_nodes = Vec::new();
     for (place, fault) in faults.iter().enumerate() {
         let item = FAULTS.item(place);
-        let first = fault.id.as_ref().map_or(place, |id| *ids.entry(id).or_insert(place));
+        let first = fault.id.as_ref().map_or(place, |id| *ids.get_or_insert(id, place));
         if first != place {
             let message = format!("two faults have this id: faults[{first}] and faults[{place}]");
             let first = FAULTS.item(first);

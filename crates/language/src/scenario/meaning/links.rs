@@ -5,8 +5,8 @@ use super::setting::Setting;
 use super::targets::{listed, mark, same, several, single};
 use crate::scenario::notes::Notes;
 use crate::scenario::path::Path;
+use squall_core::collections::{SortedMap, SortedSet};
 use squall_core::plan::{Edge, Shape, Target};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// Why a target is named once.
 const ONE_PLACE: &str = "a node is in one place only; remove one of the two";
@@ -84,7 +84,7 @@ fn list(path: &Path<'_>, targets: &[Target], setting: &Setting<'_>, notes: &mut 
     if targets.is_empty() {
         notes.error(path, "this list is empty", "name at least one: `[All]`, `[Leader, Rest]`");
     }
-    let mut seen = BTreeMap::new();
+    let mut seen = SortedMap::new();
     for (i, target) in targets.iter().enumerate() {
         if !listed(&path.item(i), *target, setting, notes) {
             continue;
@@ -104,7 +104,7 @@ fn groups(path: &Path<'_>, groups: &[Vec<Target>], setting: &Setting<'_>, notes:
         notes.error(path, "there is no group", "name at least one: `[[Leader], [Rest]]`");
     }
     let before = notes.count();
-    let mut seen = BTreeMap::new();
+    let mut seen = SortedMap::new();
     for (i, group) in groups.iter().enumerate() {
         let path_of_group = path.item(i);
         if group.is_empty() {
@@ -193,7 +193,7 @@ fn enough_nodes(path: &Path<'_>, links: &Shape, setting: &Setting<'_>, notes: &m
 /// drawn from those that are left. A name may be bound long before, so of those that it stands for by role nothing is
 /// known.
 fn named(targets: &[Target], setting: &Setting<'_>) -> u32 {
-    let (mut numbers, mut roles, mut names) = (BTreeSet::new(), BTreeSet::new(), BTreeSet::new());
+    let (mut numbers, mut roles, mut names) = (SortedSet::new(), SortedSet::new(), SortedSet::new());
     let mut drawn = 0;
     for &target in targets {
         if let Target::Named(name) = target

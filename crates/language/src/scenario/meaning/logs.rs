@@ -2,9 +2,9 @@
 
 use crate::scenario::notes::Notes;
 use crate::scenario::path::Path;
+use squall_core::collections::SortedMap;
 use squall_core::ids::Term;
 use squall_core::plan::Logs;
-use std::collections::BTreeMap;
 
 /// The most entries of one log.
 const MOST_ENTRIES: usize = 10_000;
@@ -37,10 +37,10 @@ pub(super) fn check(path: &Path<'_>, logs: &Logs, voters: u32, notes: &mut Notes
 /// Holds the logs against each other: where two have the same term at the same index, they agree up to there (Raft
 /// paper, figure 3). It is enough to compare the entry before: the earlier ones were compared with that.
 fn matching(path: &Path<'_>, logs: &[Vec<Term>], notes: &mut Notes<'_>) {
-    let mut first_with: BTreeMap<(usize, Term), usize> = BTreeMap::new();
+    let mut first_with: SortedMap<(usize, Term), usize> = SortedMap::new();
     for (node, log) in logs.iter().enumerate() {
         for (index, &term) in log.iter().enumerate() {
-            let first = *first_with.entry((index, term)).or_insert(node);
+            let first = *first_with.get_or_insert((index, term), node);
             if index > 0 && logs[first][index - 1] != log[index - 1] {
                 let (one, two, index_shown) = (first + 1, node + 1, index + 1);
                 let message = format!(

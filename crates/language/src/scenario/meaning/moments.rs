@@ -1,6 +1,7 @@
 //! When scripted faults begin, as far as that is known before the run.
 
 use super::setting::Setting;
+use squall_core::collections::SharedSort;
 use squall_core::plan::{Action, End, Fault, Hits, Milestone, Start, Target};
 use squall_core::time::Time;
 
@@ -21,7 +22,7 @@ pub(super) fn in_order(
             ordered.push((at, place));
         }
     }
-    ordered.sort_unstable();
+    ordered.sort_shared();
     ordered
 }
 

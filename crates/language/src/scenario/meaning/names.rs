@@ -5,8 +5,8 @@ use super::targets::several;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{NAMES, Path};
 use crate::scenario::shape::Targets;
+use squall_core::collections::{SortedMap, SortedSet};
 use squall_core::plan::{Action, Cluster, Hits, Name, Plan, Shape, Target};
-use std::collections::{BTreeMap, BTreeSet};
 
 /// The most characters of a name.
 const LONGEST_NAME: usize = 100;
@@ -14,7 +14,7 @@ const LONGEST_NAME: usize = 100;
 /// The names, in the order of the file, each once.
 pub(super) fn names(names: &Targets, cluster: &Cluster, notes: &mut Notes<'_>) -> Vec<Name> {
     let setting = Setting::new(cluster);
-    let mut first: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut first: SortedMap<&str, usize> = SortedMap::new();
     let mut read = Vec::new();
     for (i, (name, target)) in names.0.iter().enumerate() {
         let path_of_name = NAMES.entry(name, i);
@@ -58,7 +58,7 @@ fn check(path: &Path<'_>, name: &str, notes: &mut Notes<'_>) {
 
 /// Warns of names that nothing uses.
 pub(super) fn unused(plan: &Plan, notes: &mut Notes<'_>) {
-    let mut used = BTreeSet::new();
+    let mut used = SortedSet::new();
     for target in plan.actions().flat_map(targets_of) {
         if let Target::Named(place) = target {
             used.insert(place);

@@ -4,10 +4,10 @@ use super::node;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::NETWORK;
 use crate::scenario::shape;
+use squall_core::collections::SortedMap;
 use squall_core::plan::{Clients, Link, Network};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
-use std::collections::BTreeMap;
 
 /// The links of a cluster of this size.
 pub(super) fn network(network: shape::Network, nodes: u32, notes: &mut Notes<'_>) -> Network {
@@ -20,7 +20,7 @@ pub(super) fn network(network: shape::Network, nodes: u32, notes: &mut Notes<'_>
     let at_once = Link { latency: Distribution::Constant(Duration::ZERO), ..usual.clone() };
     let default = link(&network.default, &usual);
     let mut links = Vec::with_capacity(network.links.len());
-    let mut seen = BTreeMap::new();
+    let mut seen = SortedMap::new();
     let list = NETWORK.field("links");
     for (i, shape::DirectedLink { from, to, link: own }) in network.links.into_iter().enumerate() {
         let path = list.item(i);

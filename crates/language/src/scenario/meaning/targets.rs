@@ -5,11 +5,11 @@ use super::setting::Setting;
 use super::{SHORTEST_MEAN, mean, node, node_set};
 use crate::scenario::notes::Notes;
 use crate::scenario::path::Path;
+use squall_core::collections::SortedMap;
 use squall_core::plan::{Action, Corruption, Hits, Target};
 use squall_core::replica::Voters;
 use squall_core::rng::Distribution;
 use squall_core::time::Duration;
-use std::collections::BTreeMap;
 
 /// Whether the nodes that an action names are there. Notes what is wrong with it in a cluster like this.
 pub(super) fn check_action(
@@ -180,7 +180,7 @@ type Place = (usize, usize);
 
 /// Marks a target as named at this place. The place where it, or a part of it, was named before.
 pub(super) fn mark(
-    seen: &mut BTreeMap<(u8, u32), Place>,
+    seen: &mut SortedMap<(u8, u32), Place>,
     target: Target,
     place: Place,
     setting: &Setting<'_>,

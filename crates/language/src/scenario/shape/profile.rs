@@ -2,6 +2,7 @@
 
 use super::DrawnStorm;
 use crate::scenario::described::{Names, Reader, Shape, Text, Value};
+use squall_core::collections::SortedSet;
 use squall_core::plan::{
     self, Between, Chance, ChangeRanges, ClientRanges, ClockRanges, ClusterRanges, FaultRanges, FlowRanges,
     HostRanges, LimitRange, NetworkRanges, ReadRanges, SessionRanges, SnapshotRanges,
@@ -10,7 +11,6 @@ use squall_core::replica::Bug;
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
 use squall_describe::describe;
-use std::collections::BTreeSet;
 
 /// A whole file. Within a range every order of magnitude is equally likely, unless the text says otherwise.
 #[describe("profile")]
@@ -407,7 +407,7 @@ impl Shape for Voters {
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         const WHOLE: f64 = 1_073_741_824.0;
         let voters = Vec::<Weighted>::read(value, reader)?;
-        let mut seen = BTreeSet::new();
+        let mut seen = SortedSet::new();
         for (Weighted(number, _), item) in voters.iter().zip(value.items()) {
             if !seen.insert(*number) && !reader.notes.are_in_part() {
                 let message = format!("{number} voters are given twice");

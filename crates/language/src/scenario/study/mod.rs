@@ -16,8 +16,8 @@ use super::shape;
 use super::vocabulary::Language;
 use doubts::Doubts;
 use patchwork::{Origin, Patchwork};
+use squall_core::collections::{SortedMap, SortedSet};
 use squall_core::plan::{Cell, Implementation, Measure, Plan, Study};
-use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 /// Gives the text of a scenario file by the path that the study names, or says why there is none.
@@ -47,7 +47,7 @@ pub fn read_study_for(
     implementation: Option<Implementation>,
 ) -> Result<(Study, Vec<Warning>), Errors> {
     super::meaning_of(text, Language::Study, |shape, notes| {
-        Reading { text, fetch, implementation, notes, reported: BTreeSet::new(), doubts: Doubts::default() }
+        Reading { text, fetch, implementation, notes, reported: SortedSet::new(), doubts: Doubts::default() }
             .study(&shape)
     })
 }
@@ -60,7 +60,7 @@ struct Reading<'a, 't, 'n> {
     implementation: Option<Implementation>,
     notes: &'n mut Notes<'t>,
     /// The errors of cells that were reported, with their places. Each is reported for the first cell that has it.
-    reported: BTreeSet<(usize, String)>,
+    reported: SortedSet<(usize, String)>,
     /// The warnings about cells.
     doubts: Doubts,
 }
@@ -135,7 +135,7 @@ impl Reading<'_, '_, '_> {
     /// Notes fields that vary twice, and the seed, which varies anyway.
     fn check_fields(&mut self, axes: &[Axis]) {
         let fields: Vec<&(String, Range<usize>)> = axes.iter().flat_map(|axis| &axis.fields).collect();
-        let mut seen: BTreeMap<&str, usize> = BTreeMap::new();
+        let mut seen: SortedMap<&str, usize> = SortedMap::new();
         for (i, (field, place)) in fields.iter().enumerate() {
             let mut error = |message: &str, help: &str, first: Option<&usize>| {
                 let beside = first.map(|&first| (fields[first].1.clone(), "here first".to_string()));
@@ -159,7 +159,7 @@ impl Reading<'_, '_, '_> {
             let holds = |outer: &str, inner: &str| {
                 inner.strip_prefix(outer).is_some_and(|rest| rest.starts_with(['.', '[']))
             };
-            if let Some((&other, first)) =
+            if let Some(&(other, ref first)) =
                 seen.iter().find(|(other, _)| holds(field, other) || holds(other, field))
             {
                 let (outer, inner) =
@@ -174,14 +174,14 @@ impl Reading<'_, '_, '_> {
     /// Notes axes, and values of one axis, with the same name: their cells would look the same.
     fn check_names(&mut self, axes: &[Axis]) {
         let grid = Path::Root.field("grid");
-        let mut names = BTreeMap::new();
+        let mut names = SortedMap::new();
         for axis in axes {
             if names.insert(axis.name.as_str(), axis.number).is_some() {
                 let help = "give one of them a `name`";
                 let message = format!("two axes are called `{}`", axis.name);
                 self.notes.error(&grid.item(axis.number), message, help);
             }
-            let mut labels = BTreeMap::new();
+            let mut labels = SortedMap::new();
             for (j, value) in axis.values.iter().enumerate() {
                 if labels.insert(value.label.as_str(), j).is_some() {
                     let of_axis = grid.item(axis.number);

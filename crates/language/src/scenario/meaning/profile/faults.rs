@@ -6,6 +6,7 @@ use crate::scenario::meaning::triggers::{STORM_HELP, check_event};
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{FAULTS, Path, STORM};
 use crate::scenario::shape::DrawnStorm;
+use squall_core::collections::SharedSort;
 use squall_core::plan::{Action, FaultRanges, Profile, StartRanges, Trigger};
 use squall_core::rng::Rate;
 use squall_core::time::Time;
@@ -139,7 +140,7 @@ fn possible(
 fn sizes(profile: &Profile, least: u32) -> Vec<u32> {
     let mut sizes: Vec<u32> = profile.cluster.voters.iter().map(|(voters, _)| *voters).collect();
     sizes.retain(|voters| *voters >= least);
-    sizes.sort_unstable();
+    sizes.sort_shared();
     sizes
 }
 

@@ -1,10 +1,9 @@
 //! A hash map for numbers that a run hands out itself, such as those of operations and calls.
 
+use super::SharedSort;
 use std::hash::{BuildHasherDefault, Hash, Hasher};
 
 /// A map with constant cost for each access. Its inner order can't be seen, so it can't reach a record.
-///
-/// Prefer it where entries are only looked up: each `BTreeMap` of other types adds three times as much code to compile.
 #[derive(Clone)]
 #[expect(clippy::disallowed_types, reason = "entries come out only by key, or sorted")]
 pub struct IdMap<K, V>(std::collections::HashMap<K, V, BuildHasherDefault<Fibonacci>>);
@@ -70,7 +69,7 @@ impl<K: Copy + Ord + Hash, V> IdMap<K, V> {
     /// All entries, sorted by key.
     pub fn sorted(&self) -> impl Iterator<Item = (K, &V)> {
         let mut entries: Vec<_> = self.0.iter().map(|(key, value)| (*key, value)).collect();
-        entries.sort_by_cached_key(|(key, _)| *key);
+        entries.sort_shared_by_key(|(key, _)| *key);
         entries.into_iter()
     }
 }
