@@ -320,6 +320,13 @@ fn only_a_leader_with_a_quorum_of_its_own_is_a_rival() {
     let forced = r#"(at: "2s", do: Partition(isolate: Node(3))), (at: "3s", do: ForceVoters(Node(3)))"#;
     assert_eq!(rivals(forced), [(1, 10_000_000_000)]);
     assert_eq!(rivals(&format!(r#"{forced}, (at: "5s", do: Crash(Node(2)))"#)), [(1, 5_000_000_000)]);
+    let in_json = |faults: &str| {
+        let run = squall::report::json::element(&report(&situation("", faults, ""), 0));
+        run.parse::<serde_json::Value>().expect("JSON").get("rivals").cloned()
+    };
+    let rival = &in_json(forced).expect("rivals")[0];
+    assert_eq!([&rival["leader"], &rival["term"], &rival["to_ns"]], [1, 1, 10_000_000_000_u64]);
+    assert_eq!(in_json(""), None);
 }
 
 #[test]

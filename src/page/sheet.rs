@@ -66,7 +66,7 @@ struct Head<'a> {
     lesson: Option<Lesson>,
 }
 
-/// Who led effectively.
+/// A period in which a node led with a quorum. Periods overlap in a split brain.
 #[derive(Serialize)]
 struct Reign {
     leader: u32,
@@ -166,7 +166,7 @@ impl Sheet {
 }
 
 fn reigns(report: &Report) -> Vec<Reign> {
-    let all = report.leaderships.iter();
+    let all = report.leaderships.iter().chain(&report.rivals);
     all.map(|it| Reign { leader: it.leader.0, term: it.term.0, from: it.from.nanos(), to: it.to.nanos() })
         .collect()
 }

@@ -7,8 +7,8 @@ use super::batch::NotRun;
 use super::over_time_json::OverTime;
 use super::{
     Candidacy, Cause, Counters, Election, Evidence, Excuse, Expected, FaultSpan, Group, Host, Inbox,
-    Interruption, Judgement, Lag, Laggard, OfNode, OneBreaker, Outage, Point, Reached, Report, RunVerdict,
-    StandstillSums, Summary,
+    Interruption, Judgement, Lag, Laggard, Leadership, OfNode, OneBreaker, Outage, Point, Reached, Report,
+    RunVerdict, StandstillSums, Summary,
 };
 use serde::{Serialize, Serializer};
 use serde_json::Value;
@@ -108,6 +108,9 @@ struct Run<'a> {
     outages: &'a [Outage],
     laggards: &'a [Laggard],
     lags: &'a [Lag],
+    /// The second leaders of split brains; left out if there were none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    rivals: Vec<Rival>,
     election_summary: Phases,
     /// The distribution of periods without a leader: for each length the number of longer ones.
     vacant_longer: Vec<Longer>,
@@ -178,6 +181,14 @@ struct Span<'a> {
     led_before: Option<u32>,
     candidacies: &'a [Candidacy],
     more_candidacies: u64,
+}
+
+#[derive(Serialize)]
+struct Rival {
+    leader: u32,
+    term: u64,
+    from_ns: u64,
+    to_ns: u64,
 }
 
 /// The time of a period that is due to a cause.
@@ -263,6 +274,7 @@ fn run(report: &Report) -> Run<'_> {
         outages: &report.outages,
         laggards: &report.laggards,
         lags: &report.lags,
+        rivals: report.rivals.iter().map(rival).collect(),
         election_summary: Phases {
             vacant_ns: report.summary(|election| Some(election.vacant)),
             detect_ns: report.summary(|election| election.detect),
@@ -361,6 +373,10 @@ fn span(election: &Election) -> Span<'_> {
         candidacies: &election.why.candidacies,
         more_candidacies: election.why.more,
     }
+}
+
+fn rival(&Leadership { leader, term, from, to }: &Leadership) -> Rival {
+    Rival { leader: leader.0, term: term.0, from_ns: from.nanos(), to_ns: to.nanos() }
 }
 
 fn covered(reached: &Reached) -> Covered {

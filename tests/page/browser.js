@@ -107,6 +107,13 @@ test('a broken rule is what one sees first', async () => {
   await page.close();
 });
 
+test('a split brain has two leaders', async () => {
+  const faults = '(at: "2s", do: Partition(isolate: Node(3))), (at: "3s", do: ForceVoters(Node(3)))';
+  const page = await open(pageOf(scenarioOf('split', `duration: "6s", cluster: (voters: 3, first_leader: 1), faults: [${faults}]`), 'split'));
+  assert.match(await textOf(page, '.reigns'), /n3 led from 3\.0 s for 3 s.*n1 led from 3\.0 s for 3 s/);
+  await page.close();
+});
+
 test('names in scenarios stay text', async () => {
   const evil = '</script><script>document.title=1</script><img src=x onerror=alert(1)>"\'&amp;';
   const scenario = join(FOLDER, 'evil.ron');
