@@ -24,7 +24,7 @@ use squall_core::ids::{Index, NodeId, NodeSet, Term};
 use squall_core::plan::{Plan, Settle};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Record, StopReason};
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 /// Tracks the nodes of the core.
 #[derive(Clone, Debug)]
@@ -44,7 +44,7 @@ pub(super) struct Settled {
     /// The commit index when the run settled, once it has.
     before: Option<Index>,
     /// Uncommitted requests, and when they were accepted.
-    open: SortedMap<(Term, Index), Time>,
+    open: BTreeMap<(Index, Term), Time>,
     /// When the first command reached each node after clients resumed, while there was a leader.
     asked: SortedMap<NodeId, Time>,
     /// The first committed command that was accepted after clients resumed.
@@ -80,7 +80,7 @@ impl Settled {
             commit: Index::ZERO,
             commits: VecDeque::new(),
             before: None,
-            open: SortedMap::new(),
+            open: BTreeMap::new(),
             asked: SortedMap::new(),
             new: None,
         }
@@ -115,7 +115,7 @@ impl Settled {
             Body::SettledFor { nodes } => self.core = nodes,
             Body::Beset { nodes } => self.beset = nodes,
             Body::Accepted { index, term, .. } => {
-                self.open.insert((term, index), record.time);
+                self.open.insert((index, term), record.time);
             }
             Body::Committed { index, term, .. } if index > self.commit => {
                 self.commits(index, term, record.time, settle);
@@ -165,11 +165,13 @@ impl Settled {
         while self.commits.get(1).is_some_and(is_past) {
             self.commits.pop_front();
         }
-        let accepted = self.open.remove(&(term, index));
+        let accepted = self.open.remove(&(index, term));
         if self.new.is_none() && accepted.is_some_and(|accepted| accepted >= settle.loaded()) {
             self.new = Some((index, at));
         }
-        self.open.retain(|(_, open), _| *open > index);
+        while self.open.first_key_value().is_some_and(|((first, _), _)| *first <= index) {
+            self.open.pop_first();
+        }
     }
 
     fn take_of_node(&mut self, record: &Record, settle: Settle) {
@@ -311,11 +313,11 @@ impl Settled {
             ));
         }
         let leader = run.reigns.last().and_then(|reign| reign.leader);
-        let is_left = |((term, _), at): &&((Term, Index), Time)| {
-            leader.is_some_and(|(_, led)| led == *term) && *at <= lately
+        let is_left = |((_, term), at): &(&(Index, Term), &Time)| {
+            leader.is_some_and(|(_, led)| led == *term) && **at <= lately
         };
         match self.open.iter().find(is_left) {
-            Some(((_, index), at)) => {
+            Some(((index, _), at)) => {
                 Err(format!("queues: entry {index}, accepted at {at}, is not committed at the end"))
             }
             None => Ok(()),
