@@ -56,7 +56,7 @@ impl<'a> Value<'a> {
             Self::Text(word) => word.strip_prefix(':').unwrap_or(word),
             _ => return None,
         };
-        Some(word.rsplit('/').next().unwrap_or(word))
+        Some(word.bytes().rposition(|byte| byte == b'/').map_or(word, |slash| &word[slash + 1..]))
     }
 
     /// The value of an atom that is no string. Numbers with the same value are equal.
