@@ -69,7 +69,7 @@ impl<T> ByIndex<T> {
         let count = below.0.saturating_sub(self.pruned + 1).min(self.run.len() as u64);
         self.run.drain(..count as usize);
         self.pruned += count;
-        self.aside = self.aside.split_off(&below);
+        self.aside.drain_below(&below);
     }
 
     /// Whether the value of this index was dropped.

@@ -122,7 +122,7 @@ impl CommittedChain {
             return;
         }
         self.entries.prune(below);
-        self.contents = self.contents.split_off(&below);
+        self.contents.drain_below(&below);
     }
 
     /// A node acknowledges this entry to a client.

@@ -103,8 +103,7 @@ impl ExactlyOnce {
             return;
         }
         self.lowest = below;
-        let kept = self.fates.split_off(&below);
-        for (index, (fate, _)) in std::mem::replace(&mut self.fates, kept) {
+        for (index, (fate, _)) in self.fates.drain_below(&below) {
             if let Fate::Executed(Some(operation)) = fate
                 && self.effects.get(&operation) == Some(&index)
             {

@@ -29,7 +29,7 @@ impl LogMatching {
     /// Drops the entries below this index, which no log holds any longer.
     pub(super) fn prune(&mut self, below: Index) {
         self.first.prune(below);
-        self.others = self.others.split_off(&(below, Term::ZERO));
+        self.others.drain_below(&(below, Term::ZERO));
     }
 
     /// A node's log ends with this entry.

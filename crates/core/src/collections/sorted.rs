@@ -3,7 +3,7 @@
 use std::borrow::Borrow;
 use std::ops::{Bound, RangeBounds};
 
-/// A map in the order of its keys, with the methods of `BTreeMap`. Adding or removing an entry moves all later ones.
+/// A map in the order of its keys. Adding or removing an entry moves all later ones.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SortedMap<K, V>(Vec<(K, V)>);
 
@@ -67,11 +67,6 @@ impl<K, V> SortedMap<K, V> {
     /// The entry with the highest key.
     pub fn last_key_value(&self) -> Option<&(K, V)> {
         self.0.last()
-    }
-
-    /// Removes the entry with the highest key.
-    pub fn pop_last(&mut self) -> Option<(K, V)> {
-        self.0.pop()
     }
 
     /// Keeps only the entries for which `keep` holds.
@@ -172,6 +167,11 @@ impl<K: Ord, V> SortedMap<K, V> {
         self.0[start..end].iter()
     }
 
+    /// Removes and returns the entries below this key.
+    pub fn drain_below(&mut self, key: &K) -> std::vec::Drain<'_, (K, V)> {
+        self.0.drain(..self.count_below(key))
+    }
+
     /// Removes and returns the entries from this key on.
     #[must_use]
     pub fn split_off(&mut self, key: &K) -> Self {
@@ -206,7 +206,7 @@ impl<K: Ord, V> FromIterator<(K, V)> for SortedMap<K, V> {
     }
 }
 
-/// A set in order, with the methods of `BTreeSet`. Adding or removing an item moves all later ones.
+/// A set in order. Adding or removing an item moves all later ones.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SortedSet<T>(Vec<T>);
 
@@ -282,13 +282,14 @@ mod tests {
 
     proptest! {
         #[test]
-        fn the_map_behaves_like_a_b_tree(steps in prop::collection::vec((0..9_u8, 0..24_u8, any::<u8>()), 0..200)) {
+        fn the_map_behaves_like_a_b_tree(steps in prop::collection::vec((0..10_u8, 0..24_u8, any::<u8>()), 0..200)) {
             let (mut map, mut tree) = (SortedMap::new(), BTreeMap::new());
             for (step, key, value) in steps {
                 match step {
                     0..4 => prop_assert_eq!(map.insert(key, value), tree.insert(key, value)),
                     4..6 => prop_assert_eq!(map.get_or_insert(key, value), tree.entry(key).or_insert(value)),
                     6..8 => prop_assert_eq!(map.remove(&key), tree.remove(&key)),
+                    8 => prop_assert!(map.drain_below(&key).eq(tree.extract_if(..key, |_, _| true))),
                     _ => prop_assert!(map.split_off(&key).into_iter().eq(tree.split_off(&key))),
                 }
                 let copied = |(key, value): (&u8, &u8)| (*key, *value);
