@@ -50,7 +50,7 @@ type Input interface{ isInput() }
 // Wake says that the time has come that the server had set as its deadline.
 type Wake struct{}
 
-// Receive brings a message of another server.
+// Receive brings a message of another server. It may be late, a copy, or meant for a role that the server has left.
 type Receive struct {
 	From ID
 	Kind uint8
@@ -62,14 +62,15 @@ type Receive struct {
 // Persisted says that this write is durable, and all before it.
 type Persisted struct{ Write Write }
 
-// Propose brings a client's command. Answer with [Effects.Accepted] or [Effects.Refuse].
+// Propose brings a client's command, in any role. Answer with [Effects.Accepted] or [Effects.Refuse].
 type Propose struct {
 	Request Request
 	// Command is yours to keep.
 	Command []byte
 }
 
-// Read asks for what the state machine holds. Answer with [Effects.Answer] or [Effects.Refuse].
+// Read asks for what the state machine holds, in any role. Answer with [Effects.Answer] or [Effects.Refuse]. Without
+// [Options.FollowerReads] only a leader should answer.
 type Read struct{ Request Request }
 
 // Transfer asks a leader to let another server lead.

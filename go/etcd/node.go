@@ -186,9 +186,6 @@ func (node *node) receive(frame *squall.Receive, out *squall.Effects) {
 	if message == nil || !makesSense(message, *node.inside.term, node.last) {
 		return
 	}
-	if node.installing != 0 && message.GetType() == pb.MsgTimeoutNow {
-		return
-	}
 	node.noteRefusal(message, out)
 	node.step(message)
 }

@@ -40,6 +40,9 @@ func (all *reads) take(node *node, request squall.Request, now time.Duration, ou
 	in := &node.inside
 	var right squall.Right
 	switch {
+	case *in.state != raft.StateLeader && !node.options.FollowerReads:
+		out.Refuse(request, squall.ID(*in.lead))
+		return
 	case all.by == squall.ReadByLocal:
 		out.Answer(request, node.applied, squall.ByNone)
 		return

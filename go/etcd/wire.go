@@ -170,15 +170,12 @@ func (node *node) decode(frame *squall.Receive, bytes []byte) *pb.Message {
 // No cluster gets further than this ahead of one of its servers.
 const furthest = 1 << 40
 
-// Whether a server may have sent a message, which matters where frames are not checked. The library takes any for true.
+// Whether any server could have sent this message. Only corrupted and forged ones fail; the library believes them all.
 func makesSense(message *pb.Message, term, last uint64) bool {
 	if message.GetTerm() > term+furthest || max(message.GetIndex(), message.GetCommit(), message.GetRejectHint()) > last+furthest {
 		return false
 	}
 	switch message.GetType() {
-	case pb.MsgHeartbeat:
-		// A leader speaks of entries only that it knows the receiver to have.
-		return message.GetTerm() != term || message.GetCommit() <= last
 	case pb.MsgSnap:
 		return message.GetSnapshot().GetMetadata().GetConfState() != nil
 	case pb.MsgApp:

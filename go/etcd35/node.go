@@ -117,7 +117,9 @@ func (node *node) Step(now time.Duration, input squall.Input, out *squall.Effect
 			out.Busy(input.Request)
 		}
 	case squall.Read:
-		if node.options.ReadBy == squall.ReadByLocal {
+		if out.Status.Role != squall.Leader && !node.options.FollowerReads {
+			out.Refuse(input.Request, out.Status.Leader)
+		} else if node.options.ReadBy == squall.ReadByLocal {
 			out.Answer(input.Request, out.Status.Commit, squall.ByNone)
 		} else if out.Status.Leader == 0 {
 			out.Refuse(input.Request, 0)

@@ -137,7 +137,7 @@ func (node *node) propose(input squall.Propose) {
 func (node *node) read(request squall.Request) {
 	term := node.raft.CurrentTerm()
 	switch {
-	case node.options.ReadBy == squall.ReadByLocal:
+	case node.options.ReadBy == squall.ReadByLocal && (node.options.FollowerReads || node.raft.State() == raft.Leader):
 		node.out.Answer(request, node.machine.applied, squall.ByNone)
 	case node.raft.State() != raft.Leader:
 		node.out.Refuse(request, node.leader())

@@ -54,6 +54,11 @@ fn table(rows: &[Row], output: &Output) -> String {
          FollowerRead and LocalRead are reads with `follower_reads: true`.",
         FAINT,
     );
+    page.paragraph(
+        "Only Squall's own server redirects and drops stale replies, unless a scenario has `rpc: (skip_role_checks: true)`. \
+         Other implementations get these messages in every role, so that their own checks are tested.",
+        FAINT,
+    );
     page.text
 }
 

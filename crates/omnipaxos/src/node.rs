@@ -16,8 +16,8 @@ use omnipaxos::messages::sequence_paxos::PaxosMsg;
 use omnipaxos::{ClusterConfig, OmniPaxos, ServerConfig};
 use squall_core::ids::{Index, NodeId, RequestId, Term, WriteId};
 use squall_core::replica::{
-    Boot, Effect, Effects, Input, Members, ReadBy, ReadRight, Refusal, Replica, Role, Status, Unrecoverable,
-    VoteRefusal,
+    Boot, Effect, Effects, Input, Members, ReadBy, ReadRight, Reads, Refusal, Replica, Role, Status,
+    Unrecoverable, VoteRefusal,
 };
 use squall_core::rng::Stream;
 use squall_core::time::LocalTime;
@@ -52,7 +52,7 @@ pub(super) struct Node {
     issued: WriteId,
     durable: WriteId,
     applied: usize,
-    reads: ReadBy,
+    reads: Reads,
     max_uncommitted_bytes: Option<NonZeroU32>,
     outgoing: Vec<Message<Record>>,
 }
@@ -131,7 +131,7 @@ impl Node {
             issued: WriteId::ZERO,
             durable: WriteId::ZERO,
             applied: 0,
-            reads: boot.options.reads.by,
+            reads: boot.options.reads,
             max_uncommitted_bytes: boot.options.flow.max_uncommitted_bytes,
             outgoing: Vec::new(),
         };
@@ -237,7 +237,8 @@ impl Node {
 
     /// Answers local reads. All others are entries of the log.
     fn read(&self, request: RequestId, out: &mut Effects) {
-        out.push(if self.reads == ReadBy::Local {
+        let may_answer = self.reads.at_followers || self.status().role == Role::Leader;
+        out.push(if self.reads.by == ReadBy::Local && may_answer {
             Effect::Serve { request, at: Index(self.applied as u64), right: ReadRight::Local }
         } else {
             Effect::Refuse { request, reason: Refusal::NotLeader { hint: self.status().leader } }

@@ -74,6 +74,12 @@ impl Node {
                 None => {}
             },
             Input::Propose { request, command } => spawn(service().propose(request, command.to_vec())),
+            Input::Read { .. }
+                if !server.options.reads.at_followers && self.status().role != Role::Leader =>
+            {
+                let leader = self.status().leader;
+                input.refuse(leader, &mut server.state().out);
+            }
             Input::Read { request } => spawn(service().read(request)),
             Input::Transfer { .. } | Input::ChangeMembership(_) if self.status().role != Role::Leader => {
                 input.refuse(None, &mut server.state().out);

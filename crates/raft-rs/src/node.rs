@@ -125,7 +125,7 @@ impl Node {
             incoming: Incoming::default(),
             chunk: boot.options.snapshot_chunk,
             snapshots: Snapshots::new(boot.options),
-            reads: Reads::new(boot.options.reads.by, boot.id, life, most.saturating_add(most)),
+            reads: Reads::new(boot.options.reads, boot.id, life, most.saturating_add(most)),
             transfer: None,
             last_payload: None,
         };
@@ -152,9 +152,6 @@ impl Node {
             return;
         }
         let Some(message) = decode(kind, payload, from, self.id) else { return };
-        if self.installing.is_some() && message.get_msg_type() == MessageType::MsgTimeoutNow {
-            return;
-        }
         votes::note(&self.raw, &message, out);
         // A message that can't be used is dropped.
         let _ = self.raw.step(message);
@@ -460,6 +457,6 @@ fn config(boot: &Boot<'_>, timing: &Timing, applied: u64) -> Config {
 }
 
 /// The node with this number; `None` for 0.
-fn node_of(number: u64) -> Option<NodeId> {
+pub(super) fn node_of(number: u64) -> Option<NodeId> {
     u32::try_from(number).ok().filter(|number| *number > 0).map(NodeId)
 }

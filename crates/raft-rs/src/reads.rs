@@ -3,10 +3,11 @@
 //! The crate may never answer, because a message is lost or the leader is deposed. So a read is refused when term, role
 //! or leader change, or after a while.
 
+use super::node::node_of;
 use super::store::Store;
 use raft::{RawNode, ReadState, StateRole};
 use squall_core::ids::{Index, NodeId, RequestId};
-use squall_core::replica::{Effect, Effects, ReadBy, ReadRight, Refusal};
+use squall_core::replica::{self, Effect, Effects, Input, ReadBy, ReadRight, Refusal};
 use squall_core::time::{Duration, LocalTime};
 use std::collections::VecDeque;
 
@@ -14,6 +15,7 @@ use std::collections::VecDeque;
 #[derive(Debug)]
 pub(super) struct Reads {
     by: ReadBy,
+    at_followers: bool,
     /// This server and its start time. The crate identifies reads by bytes that must differ between all servers.
     asker: [u8; 12],
     /// How long a read may wait.
@@ -23,11 +25,18 @@ pub(super) struct Reads {
 }
 
 impl Reads {
-    pub(super) fn new(by: ReadBy, id: NodeId, life: u64, patience: Duration) -> Self {
+    pub(super) fn new(options: replica::Reads, id: NodeId, life: u64, patience: Duration) -> Self {
         let mut asker = [0; 12];
         asker[..4].copy_from_slice(&id.0.to_le_bytes());
         asker[4..].copy_from_slice(&life.to_le_bytes());
-        Self { by, asker, patience, pending: VecDeque::new(), rounds: 0 }
+        Self {
+            by: options.by,
+            at_followers: options.at_followers,
+            asker,
+            patience,
+            pending: VecDeque::new(),
+            rounds: 0,
+        }
     }
 
     /// Takes a read from a client.
@@ -39,6 +48,9 @@ impl Reads {
         out: &mut Effects,
     ) {
         let raft = &node.raft;
+        if raft.state != StateRole::Leader && !self.at_followers {
+            return Input::Read { request }.refuse(node_of(raft.leader_id), out);
+        }
         if self.by == ReadBy::Local {
             let at = Index(raft.raft_log.applied);
             return out.push(Effect::Serve { request, at, right: ReadRight::Local });

@@ -3,8 +3,8 @@
 //! Messages that are certainly what their sender sent are only checked for rights. Whether an implementation sends
 //! sense is for the checkers to find out.
 //!
-//! A client's request that only the leader may serve is redirected without a step of the replica. A busy leader answers
-//! `Busy`, so that the client comes back to it; other nodes answer `NotLeader` with the leader they know.
+//! Rights by role apply only to software that asks for them, which is Squall's own. Its late replies are dropped, and a
+//! client's request that only the leader may serve is redirected without a step. Any other replica gets both.
 
 use super::Setup;
 use super::answers::CurrentRequest;
@@ -117,7 +117,7 @@ impl Process {
             }
             Call::Notice => {}
         }
-        if self.is_stale(&class) {
+        if self.is_stale(&class) && self.checks_roles {
             return Err(NotAdmitted::Stale(header.kind));
         }
         Ok(Input::Receive { from: peer, kind: header.kind, payload })
@@ -173,7 +173,9 @@ impl Process {
             if self.forward(asker, payload, setup, wire) {
                 return Err(NotAdmitted::Handled);
             }
-            return Err(NotAdmitted::Refused(asker, Refusal::NotLeader { hint: self.status.leader }));
+            if self.checks_roles {
+                return Err(NotAdmitted::Refused(asker, Refusal::NotLeader { hint: self.status.leader }));
+            }
         }
         if setup.options.reads.by != ReadBy::Log
             && let Some(key) = command.reads()
@@ -258,12 +260,24 @@ mod tests {
 
     /// Replicas with a fixed role. A message's kind is its function, its payload the term. Each step starts a read
     /// round, which shows in the trace.
-    struct Fixed(Role);
+    #[derive(Clone, Copy)]
+    struct Fixed {
+        role: Role,
+        has_access_by_role: bool,
+    }
+
+    const fn filtered(role: Role) -> Fixed {
+        Fixed { role, has_access_by_role: true }
+    }
 
     impl Software for Fixed {
         fn boot(&self, _: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
-            out.status = Status { role: self.0, term: TERM, leader: Some(NodeId(2)), ..Status::default() };
-            Ok(Box::new(Fixed(self.0)))
+            out.status = Status { role: self.role, term: TERM, leader: Some(NodeId(2)), ..Status::default() };
+            Ok(Box::new(*self))
+        }
+
+        fn has_access_by_role(&self) -> bool {
+            self.has_access_by_role
         }
 
         fn classify(&self, kind: u8, payload: &[u8]) -> Option<Class> {
@@ -290,14 +304,14 @@ mod tests {
 
     /// The first record about a message to node 1 of 3, over the link from `from`. There are two clients.
     fn fate_with(
-        (role, reads, bug): (Role, Reads, Option<Bug>),
+        (software, reads, bug): (Fixed, Reads, Option<Bug>),
         from: Address,
         header: Header,
         payload: &[u8],
     ) -> Body {
         let options = Options { reads, bug, ..Options::plain() };
         let setup = Setup {
-            software: &Fixed(role),
+            software: &software,
             options: &options,
             seed: 1,
             nodes: 3,
@@ -328,7 +342,7 @@ mod tests {
     }
 
     fn fate(role: Role, from: Address, header: Header, payload: &[u8]) -> Body {
-        fate_with((role, Reads::default(), None), from, header, payload)
+        fate_with((filtered(role), Reads::default(), None), from, header, payload)
     }
 
     fn header(kind: u8, from: impl Into<Address>) -> Header {
@@ -380,7 +394,12 @@ mod tests {
             let mut payload = Vec::new();
             encode_command(&command, 8, &mut payload);
             for role in ROLES {
-                let fate = fate_with((role, reads, None), client, header(CLIENT_REQUEST, client), &payload);
+                let fate = fate_with(
+                    (filtered(role), reads, None),
+                    client,
+                    header(CLIENT_REQUEST, client),
+                    &payload,
+                );
                 let is_redirected = matches!(
                     fate,
                     Body::Refused { reason: Refusal::NotLeader { hint: Some(NodeId(2)) }, .. }
@@ -392,6 +411,27 @@ mod tests {
                         "{function:?} to a {role}: {right:?}, {fate:?}"
                     ),
                 }
+            }
+        }
+    }
+
+    #[test]
+    fn other_software_gets_every_message_in_every_role() {
+        let (peer, client) = (Address::from(NodeId(2)), Address::from(ClientId(2)));
+        let reads = Reads { by: ReadBy::Index, ..Reads::default() };
+        for role in ROLES {
+            let setting = (Fixed { role, has_access_by_role: false }, reads, None);
+            for function in Function::ALL.into_iter().filter(|it| it.caller() == Caller::Node) {
+                for term in [4, 5, 6] {
+                    let fate = fate_with(setting, peer, header(function as u8, peer), &[term]);
+                    assert_eq!(fate, ADMITTED, "{function:?} of term {term} to a {role}");
+                }
+            }
+            for operation in [Operation::Get { key: 1 }, Operation::Put { key: 1, value: 2 }] {
+                let mut payload = Vec::new();
+                encode_command(&Command::Plain(operation), 8, &mut payload);
+                let fate = fate_with(setting, client, header(CLIENT_REQUEST, client), &payload);
+                assert_eq!(fate, ADMITTED, "{operation:?} to a {role}");
             }
         }
     }
@@ -427,7 +467,7 @@ mod tests {
     fn the_planted_bug_admits_messages_of_nodes_from_a_client() {
         let client = Address::from(ClientId(2));
         let kind = Function::AppendEntries as u8;
-        let setting = (Role::Follower, Reads::default(), Some(Bug::RoleUnchecked));
+        let setting = (filtered(Role::Follower), Reads::default(), Some(Bug::RoleUnchecked));
         assert_eq!(fate_with(setting, client, header(kind, client), &[9]), ADMITTED);
     }
 

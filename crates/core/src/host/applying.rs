@@ -6,7 +6,7 @@ use super::requests::{Asker, Pending};
 use super::state_machine::Applied;
 use crate::ids::{Address, CallId, Index, RequestId, Term};
 use crate::net::{Payload, Wire};
-use crate::replica::{Base, Entries, EntryKind, Refusal};
+use crate::replica::{Base, Entries, EntryKind, Refusal, Role};
 use crate::rpc::frame::{CLIENT_REPLY, Header};
 use crate::rpc::store::{Reply, encode_reply};
 use crate::trace::{Body, FORWARDED_REPLY, Observer};
@@ -63,7 +63,8 @@ impl Process {
         }
     }
 
-    /// Refuses a request on behalf of the replica.
+    /// Refuses a request on behalf of the replica. A client comes back to a busy node, so only a leader answers a
+    /// command with `Busy`; other nodes name the leader.
     pub(super) fn refuse<O: Observer>(
         &mut self,
         request: RequestId,
@@ -71,12 +72,16 @@ impl Process {
         setup: &Setup<'_>,
         wire: &mut Wire<'_, O>,
     ) {
+        let proposer = self.requests.take_asker(request);
+        let is_misdirected =
+            reason == Refusal::Busy && proposer.is_some() && self.status.role != Role::Leader;
+        let reason = if is_misdirected { Refusal::NotLeader { hint: self.status.leader } } else { reason };
         wire.trace.effect(self.id.into(), Body::Refused { request, reason });
         let reply = match reason {
             Refusal::NotLeader { hint } => Reply::NotLeader { hint },
             Refusal::Busy => Reply::Busy,
         };
-        if let Some(asker) = self.requests.take_asker(request).or_else(|| self.reads.take_refused(request)) {
+        if let Some(asker) = proposer.or_else(|| self.reads.take_refused(request)) {
             self.answer(asker, &reply, setup, wire);
         }
     }

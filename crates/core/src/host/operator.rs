@@ -47,9 +47,9 @@ impl Host {
         }
     }
 
-    /// Whether its replica serves this request of an operator in its current role.
+    /// Whether its replica gets this request of an operator in its current role.
     fn allows_operator(&self, function: Function) -> bool {
-        let role = self.status().filter(|_| self.is_running()).map(|status| status.role);
-        role.is_some_and(|role| access::right(role, function) == Right::Allow)
+        let process = self.process.as_ref().filter(|_| self.is_running());
+        process.is_some_and(|it| !it.checks_roles || access::right(it.status.role, function) == Right::Allow)
     }
 }

@@ -39,6 +39,8 @@ pub(super) struct Process {
     /// Number of membership changes that the replica has reported as done.
     pub(super) changes_done: u64,
     pub(super) status: Status,
+    /// Whether the rights of its role decide which messages the replica gets.
+    pub(super) checks_roles: bool,
     pub(super) log: Log,
     pub(super) state: State,
     /// Whether the state machine hangs. Its work waits in `deferred` then.
@@ -113,6 +115,7 @@ impl Process {
             membership: initial,
             changes_done: 0,
             status: effects.status,
+            checks_roles: setup.software.has_access_by_role(),
             log,
             state: State::start(recovered.snapshot.as_ref(), setup),
             is_stalled: false,

@@ -40,7 +40,7 @@ impl Requests {
     /// Removes a request that the replica has decided on, and returns who asked.
     #[inline]
     pub(super) fn take_asker(&mut self, request: RequestId) -> Option<Asker> {
-        let at = self.undecided.iter().position(|(undecided, _)| *undecided == request)?;
+        let at = self.undecided.iter().rposition(|(undecided, _)| *undecided == request)?;
         Some(self.undecided.swap_remove(at).1)
     }
 

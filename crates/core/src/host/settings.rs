@@ -19,6 +19,7 @@ pub(crate) struct Settings {
     /// The clients whose reads it answers without asking its replica, in order.
     pub(crate) local_readers: Vec<Address>,
     pub(crate) send_queue: Option<u32>,
+    pub(crate) skip_role_checks: bool,
 }
 
 impl Settings {
@@ -32,6 +33,7 @@ impl Settings {
         process.replica.vary(self.variations);
         process.chunk_bytes = self.chunk_bytes();
         process.send_queue = self.send_queue;
+        process.checks_roles &= !self.skip_role_checks;
         process.reads.local_readers.clone_from(&self.local_readers);
         process.serial = self.serial_calls.then(Box::default);
         process.forwarding = self.forwards.then(|| Box::new(Forwarding::new(process.status.term)));

@@ -43,6 +43,8 @@ pub struct Extras {
     pub torn_when_full: bool,
     /// Whether a node fails to start if its log ends with a torn write.
     pub refuse_torn_tail: bool,
+    /// Whether Squall's own Raft gets every message in every role, as other implementations do.
+    pub skip_role_checks: bool,
 }
 
 impl Extras {

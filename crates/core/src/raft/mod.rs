@@ -156,6 +156,10 @@ impl Software for RaftSoftware {
         kind != message::REQUEST_VOTE
     }
 
+    fn has_access_by_role(&self) -> bool {
+        true
+    }
+
     fn examine(&self, kind: u8, payload: &[u8], status: &Status) -> Result<(), Flaw> {
         plausibility::examine(kind, payload, status)
     }

@@ -5,13 +5,15 @@ use crate::time::LocalTime;
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-/// A replica that does nothing: for a server that is no member, or whose disk is blank, so that it may have forgotten
-/// what it promised.
+/// A replica that only refuses requests: for a server that is no member, or whose disk is blank, so that it may have
+/// forgotten what it promised.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Silent;
 
 impl Replica for Silent {
-    fn step(&mut self, _: LocalTime, _: Input<'_>, _: &mut Effects) {}
+    fn step(&mut self, _: LocalTime, input: Input<'_>, out: &mut Effects) {
+        input.refuse(None, out);
+    }
 
     fn words_drawn(&self) -> u64 {
         0

@@ -46,6 +46,9 @@ use crate::time::LocalTime;
 use serde::Serialize;
 use std::fmt;
 
+/// The switch for [`Software::lacks`] if the members never change. Such software is not started on spare machines.
+pub const MEMBERSHIP_CHANGES: &str = "AddLearner, Promote, Remove, Replace";
+
 /// An implementation of Raft: starts replicas and interprets their messages.
 pub trait Software {
     /// Starts a replica from what its disk holds, and sets status and deadline in `out`. Effects are carried out like
@@ -92,6 +95,13 @@ pub trait Software {
     /// the replies to heartbeats in etcd's raft. A vote always binds.
     fn binds(&self, _kind: u8) -> bool {
         true
+    }
+
+    /// Whether the host applies the [rights of each role](crate::rpc::access) before a replica sees a message: it drops
+    /// replies that the role does not wait for, and redirects requests that are meant for the leader. Squall's own
+    /// server works this way. By default a replica gets every message in every role, so that its own checks are tested.
+    fn has_access_by_role(&self) -> bool {
+        false
     }
 
     /// Checks whether a message makes sense for a replica of this status. Called if the message may have been corrupted
@@ -277,7 +287,7 @@ pub struct Class {
     pub term: Term,
     /// Whether it gives the receiver the sender's vote in that term.
     pub grants_vote: bool,
-    /// What it asks for. `None` if no access rights apply to this kind: then it is accepted.
+    /// What it asks for, for faults that withhold a kind of traffic and for access rights. `None` if none fits.
     pub function: Option<Function>,
 }
 
@@ -297,7 +307,7 @@ pub enum Call {
 pub enum Input<'a> {
     /// The deadline has passed.
     Wake,
-    /// A message from another node has arrived.
+    /// A message from another node has arrived. It may be late, a copy, or meant for a role that the replica has left.
     Receive {
         /// The sender.
         from: NodeId,
@@ -308,7 +318,7 @@ pub enum Input<'a> {
     },
     /// All writes up to this one are durable.
     Persisted(WriteId),
-    /// A client's command for the log.
+    /// A client's command for the log. Like reads and the requests of operators, it may come in any role.
     Propose {
         /// The id by which the host recognises the request.
         request: RequestId,

@@ -4,7 +4,8 @@
 //! known ones that ask for something not meant for their kind. Membership is no reason to deny a message between nodes:
 //! a lagging voter has to hear from a leader that it does not know yet (Raft thesis, section 4.1).
 //!
-//! A message that an implementation does not classify is admitted, so the table fits any implementation.
+//! The rights by role are a feature of Squall's own server. Other implementations get every message of a known sender,
+//! so that their own checks are tested: see [`Software::has_access_by_role`](crate::replica::Software::has_access_by_role).
 
 use crate::ids::Address;
 use crate::replica::{Caller, Function, ReadBy, Reads, Role};

@@ -135,6 +135,7 @@ pub(super) fn settings(plan: &Plan, id: NodeId) -> Settings {
             ..plan.extras.raft
         },
         send_queue: plan.extras.send_queue,
+        skip_role_checks: plan.extras.skip_role_checks,
         serial_calls: plan.extras.serial_calls,
         forwards: plan.extras.forwards,
         local_readers: (plan.extras.grouped_clients())

@@ -293,6 +293,7 @@ fn plainer_models(plan: &Plan, _: Time) -> Vec<Plan> {
     let mut smaller = with(
         plan,
         &[
+            &|it| it.extras.skip_role_checks = false,
             &|it| it.network.links.clear(),
             &|it| whole(&mut it.network.default),
             &|it| it.network.default.loss = Rate::ZERO,

@@ -158,6 +158,8 @@ pub(super) fn draw_unmixed(
     };
     draws.add_storms(profile, &mut plan);
     draws.sharpen(&mut plan);
+    plan.extras.skip_role_checks =
+        implementation == Implementation::Squall && below(draws.word("skip role checks"), 2) == 0;
     if !plan.cluster.cpu.costs() {
         // Nodes can't be slow if messages cost nothing.
         let is_slow = |action: &Action| matches!(action, Action::Slow { .. });

@@ -84,6 +84,7 @@ fn switches(plan: &Plan) -> String {
         (plan.extras.raft.keep_log_for_followers, "logs are kept for followers"),
         (plan.extras.raft.compact_during_transfers, "logs are compacted during transfers"),
         (plan.extras.refuse_when_down, "refused connections"),
+        (plan.extras.skip_role_checks, "no role checks"),
         (plan.extras.discover_members, "clients discover members"),
     ];
     let mut on: Vec<&str> = all.into_iter().filter_map(|(on, name)| on.then_some(name)).collect();

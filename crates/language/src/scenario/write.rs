@@ -90,6 +90,7 @@ fn cluster(cluster: &plan::Cluster, extras: &Extras) -> Cluster {
             send_queue: extras.send_queue,
             refuse_when_down: extras.refuse_when_down,
             reconnect_backoff: extras.reconnect_backoff,
+            skip_role_checks: extras.skip_role_checks,
         },
         integrity,
         secret,

@@ -23,6 +23,7 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
     extras.torn_when_full = cluster.disk.torn_when_full;
     extras.refuse_torn_tail = cluster.disk.refuse_torn_tail;
     extras.forwards = cluster.rpc.forward;
+    extras.skip_role_checks = cluster.rpc.skip_role_checks;
     (extras.send_queue, extras.refuse_when_down) = (cluster.rpc.send_queue, cluster.rpc.refuse_when_down);
     extras.reconnect_backoff = cluster.rpc.reconnect_backoff;
     check_waits(&CLUSTER.field("rpc").field("reconnect_backoff"), "a node", extras.reconnect_backoff, notes);

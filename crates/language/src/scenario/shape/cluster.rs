@@ -151,6 +151,8 @@ pub(in crate::scenario) struct Rpc {
     /// The first and the longest wait before a node calls a peer again that was down or cut off. It doubles with each failure.
     #[value(without = "no wait", example = ("1s", "120s"), limit = "longer than 0s")]
     pub reconnect_backoff: Option<(Duration, Duration)>,
+    /// Whether Squall's Raft gets every message in every role, without the table of `squall access`. Other implementations always do.
+    pub skip_role_checks: bool,
 }
 
 /// How a receiver checks that a message is what its sender wrote.
