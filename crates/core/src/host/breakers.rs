@@ -4,6 +4,9 @@
 //! always sent: they are the probes. Raft sends the missing entries again once a heartbeat's answer shows that they are
 //! missing.
 //!
+//! Many Rafts send no empty heartbeats to a follower that lags: their entries are the heartbeats. So a breaker drops
+//! entries only as long as other requests keep coming.
+//!
 //! The replica does not know about breakers, so they work with any implementation that sends missing messages again.
 //! Omni-Paxos relies on reliable connections, so scenarios can't give it breakers.
 
@@ -12,7 +15,11 @@ use super::process::Process;
 use crate::ids::{CallId, NodeId, RecordId};
 use crate::net::{Outgoing, Wire};
 use crate::replica::{Bug, Call, Class, Function, Role};
+use crate::time::Duration;
 use crate::trace::{Body, Observer};
+
+/// Heartbeat intervals for which a breaker drops everything to a node before it takes entries for heartbeats.
+const SILENT_HEARTBEATS: u64 = 2;
 
 impl Process {
     /// Drops a message if the receiver's breaker does not let it through. Returns whether it did.
@@ -29,10 +36,14 @@ impl Process {
         let (Some(limits), Some(peer)) = (setup.breaker, to.as_node()) else { return false };
         let Some(Class { call: Call::Request, function: Some(function), .. }) = class else { return false };
         let breaker = &mut self.breakers[peer.slot()];
+        let dropping_since = self.dropping_since.remove(&peer).unwrap_or(wire.now);
         if breaker.is_closed() {
             return false;
         }
-        if can_be_dropped(function, setup) {
+        if function.is_bulk() {
+            self.dropping_since.insert(peer, dropping_since);
+        }
+        if can_be_dropped(function, wire.now.since(dropping_since), setup) {
             wire.trace.because(self.id.into(), cause, Body::Shed { to, kind });
             wire.frames.release(slot);
             return true;
@@ -62,9 +73,11 @@ impl Process {
     }
 }
 
-/// Whether an open breaker drops messages with this function: entries and snapshots.
-/// [`Bug::BreakerShedsHeartbeats`]: heartbeats, too.
-fn can_be_dropped(function: Function, setup: &Setup<'_>) -> bool {
-    let sheds_all = setup.options.bug == Some(Bug::BreakerShedsHeartbeats);
-    function.is_bulk() || sheds_all && function == Function::Heartbeat
+/// Whether an open breaker drops messages with this function: entries and snapshots, unless the leader has sent nothing
+/// else for too long. [`Bug::BreakerShedsHeartbeats`]: always, and heartbeats too.
+fn can_be_dropped(function: Function, silence: Duration, setup: &Setup<'_>) -> bool {
+    if setup.options.bug == Some(Bug::BreakerShedsHeartbeats) {
+        return function.is_bulk() || function == Function::Heartbeat;
+    }
+    function.is_bulk() && silence <= setup.options.heartbeat.saturating_mul(SILENT_HEARTBEATS)
 }

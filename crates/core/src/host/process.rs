@@ -15,10 +15,14 @@ use super::serial::SerialSender;
 use super::stall::Deferred;
 use super::state::State;
 use super::{Host, Setup};
+use crate::collections::IdMap;
 use crate::disk::Disk;
 use crate::ids::{CallId, Epoch, Index, NodeId, WriteId};
 use crate::net::{Slot, Wire};
-use crate::replica::{Boot, Effect, Effects, Input, Membership, Recovered, Replica, Status, Unrecoverable};
+use crate::replica::{
+    Boot, Effect, Effects, Input, MEMBERSHIP_CHANGES, Membership, Recovered, Replica, Silent, Status,
+    Unrecoverable,
+};
 use crate::rng::Stream;
 use crate::rpc::breaker::Breaker;
 use crate::rpc::{Calls, Owed};
@@ -70,6 +74,8 @@ pub(super) struct Process {
     pub(super) calls: Vec<Calls>,
     /// One for each node; empty if the plan has no breakers.
     pub(super) breakers: Vec<Breaker>,
+    /// For nodes behind an open breaker: since when all requests to them were entries or snapshots.
+    pub(super) dropping_since: IdMap<NodeId, Time>,
     /// The request that the current step handles, if any.
     pub(super) answering: Option<CurrentRequest>,
     /// Requests of earlier steps without an answer.
@@ -84,6 +90,12 @@ pub(super) struct Process {
 pub(super) fn has_boot_effects(effects: &Effects) -> bool {
     effects.kept_commit().is_some()
         || effects.list().iter().any(|effect| !matches!(effect, Effect::Membership { .. }))
+}
+
+/// Whether this is a spare machine of software whose members never change. Such software does not expect to run there.
+fn can_never_join(id: NodeId, recovered: &Recovered, setup: &Setup<'_>) -> bool {
+    recovered.genesis.is_some_and(|members| !members.contains(id))
+        && setup.software.lacks().iter().any(|(switch, _)| *switch == MEMBERSHIP_CHANGES)
 }
 
 impl Process {
@@ -103,7 +115,10 @@ impl Process {
         let priority = setup.priorities.get(id.slot()).copied().unwrap_or(0);
         let boot =
             Boot { id, options, recovered, stream, now: clock.local_time(wire.now), is_first, priority };
-        let replica = setup.software.boot_with_files(boot, disk.commit(), disk.files(), effects);
+        let replica = match can_never_join(id, recovered, setup) {
+            true => Ok(Box::new(Silent) as Box<dyn Replica>),
+            false => setup.software.boot_with_files(boot, disk.commit(), disk.files(), effects),
+        };
         let replica = replica.inspect_err(|why| {
             wire.trace.effect(id.into(), Body::BootRefused { message: kept(why.0.as_bytes()) });
         })?;
@@ -135,6 +150,7 @@ impl Process {
             last_call: CallId(epoch.0 << 40),
             calls: (0..setup.nodes).map(|_| Calls::default()).collect(),
             breakers: vec![Breaker::default(); if setup.breaker.is_some() { setup.nodes } else { 0 }],
+            dropping_since: IdMap::default(),
             answering: None,
             unanswered: Owed::default(),
             reply: Vec::new(),

@@ -3,7 +3,7 @@
 use super::Meaning::{Means, Not, Same};
 use super::{Meaning, Place, Row};
 use squall_core::plan::{Action, Logs, Plan};
-use squall_core::replica::{Changes, ReadBy, Reads, Traffic, Variations};
+use squall_core::replica::{Changes, MEMBERSHIP_CHANGES, ReadBy, Reads, Traffic, Variations};
 
 const NO_SNAPSHOTS: Meaning =
     Not("its snapshots are made of the log alone, and not of the state machine's contents");
@@ -383,7 +383,7 @@ pub(super) const ROWS: &[Row] = &[
         ],
     },
     Row {
-        switch: "AddLearner, Promote, Remove, Replace",
+        switch: MEMBERSHIP_CHANGES,
         asked: |plan| does(plan, is_common_change),
         leave_out: |plan| leave_out_actions(plan, is_common_change),
         means: [
