@@ -45,4 +45,5 @@ mod studies;
 mod traces;
 mod triggers;
 mod twin;
+mod unshielded;
 mod world;

@@ -69,6 +69,18 @@ fn the_example_stands_a_crash_and_no_partition() {
 }
 
 #[test]
+fn a_late_pre_vote_that_is_counted_as_a_vote_is_found() {
+    let Some(right) = module("testdata/raft", "raft", &[]) else { return };
+    let wrong = module("testdata/raft", "raft-wrong", &["-ldflags=-X=main.mistake=preVoteAsVote"]);
+    let out = concat!(env!("CARGO_TARGET_TMPDIR"), "/late-pre-vote");
+    let hunt = ["fuzz", "default", "--seeds", "0..20", "--max-failures", "1", "--out", out];
+    let (code, text) = squall(&hunt, &wrong.expect("Go is there"));
+    assert!(code == Some(1) && text.contains("election safety"), "{code:?}: {text}");
+    let (code, text) = squall(&hunt, &right);
+    assert_eq!(code, Some(0), "{text}");
+}
+
+#[test]
 fn garbage_is_collected_and_a_blocked_step_is_named() {
     let Some(garbage) = module("testdata/garbage", "garbage", &[]) else { return };
     assert_finds("leader-crash", &garbage, "`Settled`");
