@@ -32,6 +32,7 @@ mod partial;
 mod priorities;
 mod raft;
 mod reads;
+mod recovery;
 mod regressions;
 mod scenarios;
 mod sessions;

@@ -8,7 +8,6 @@ use super::numbers::{between, positive, seeds};
 use super::options::Jobs;
 use super::shrink::{Given, read};
 use super::{Failure, Output, Status};
-use crate::fuzz;
 use crate::report::format::{count, counted, moment, short};
 use crate::report::json::versioned_sorted;
 use crate::report::page::{BAD, FAINT, GOOD, Grid, Page};
@@ -325,12 +324,13 @@ struct Tally {
 fn many(arguments: &Arguments, seeds: Range<u64>, output: &Output) -> Result<Status, Failure> {
     let meant = super::inputs::either(&arguments.given.file, arguments.given.whose, output)?;
     let threads = arguments.jobs.threads();
+    let runs = match &meant {
+        Meant::Scenario(plan) => Err(plan),
+        Meant::Profile(profile) => Ok(super::inputs::hunt(profile, &arguments.given.file, output)),
+    };
     let work = |number: u64| {
         let seed = seeds.start + number;
-        let plan = match &meant {
-            Meant::Scenario(plan) => Plan { seed, ..(**plan).clone() },
-            Meant::Profile(profile) => fuzz::draw(profile, seed),
-        };
+        let plan = runs.map_or_else(|plan| Plan { seed, ..(**plan).clone() }, |it| it.hunter().plan(seed));
         explained(&plan, &runner::report(&plan), None)
     };
     let mut tallies: BTreeMap<Cause, Tally> = BTreeMap::new();

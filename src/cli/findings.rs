@@ -2,11 +2,12 @@
 
 use super::Output;
 use super::files::{Files, create_folder, write_file};
+use super::fuzz::hunt_of;
 use super::output::FILED;
 use super::run::page;
 use crate::fuzz::{Campaign, Group, Signature};
 use crate::report::{Host, Report, json, shell_word, text};
-use crate::runner::{self, Hunt};
+use crate::runner;
 use squall_core::check::Verdict;
 use squall_core::plan::{Found, Plan, Profile};
 use squall_language::scenario;
@@ -27,9 +28,7 @@ pub(super) struct Findings<'a> {
 impl<'a> Findings<'a> {
     /// Makes the plans that are not `known` again, which takes a while if they were learned.
     pub(super) fn new(campaign: &'a Campaign, profile: &Profile, mut known: Plans) -> Self {
-        let mut hunt = Hunt::new(profile, campaign.strategy);
-        hunt.events = campaign.events;
-        let mut hunter = hunt.hunter();
+        let mut hunter = hunt_of(campaign, profile).hunter();
         for seed in campaign.groups.values().map(|group| group.seed).collect::<BTreeSet<_>>() {
             known.entry(seed).or_insert_with(|| hunter.plan(seed));
         }

@@ -10,12 +10,13 @@ use super::options::Jobs;
 use super::shard::{self, Share};
 use super::stopwatch::{Stopwatch, timed};
 use super::{Failure, Output, Status};
-use crate::fuzz::{Campaign, Covered, Header, Regression, SERIES, Sample, Seeds, Shard, Strategy};
-use crate::report::format::{count, counted};
+use crate::fuzz::{Campaign, Covered, Drawn, Header, Regression, SERIES, Sample, Seeds, Shard, Strategy};
+use crate::report::format::{count, counted, wrap};
 use crate::report::{Coverage, Host, Interruption, option_of_other, shell_word, with_other};
 use crate::runner::{self, Hunt, Hunter, Progress, RandomRun, ResultsFile};
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_core::time::Duration;
+use squall_language::scenario;
 use std::io;
 use std::num::NonZeroU64;
 use std::ops::{ControlFlow, Range};
@@ -54,6 +55,10 @@ pub(super) struct Arguments {
     /// Maximum number of events in a run; a run that needs more fails as a livelock. Unlike --for, this does not depend on the machine.
     #[arg(long, value_name = "N", value_parser = positive::<NonZeroU64>)]
     events: Option<NonZeroU64>,
+    /// Time within which a leader is owed once the faults are over, such as 30s. By default it follows from the software's timeouts;
+    /// software with its own gets at least 120s.
+    #[arg(long, value_name = "TIME", value_parser = bound)]
+    recover_within: Option<Duration>,
     /// Stop after K failed runs.
     #[arg(long, value_name = "K", value_parser = positive::<NonZeroU64>)]
     max_failures: Option<NonZeroU64>,
@@ -125,7 +130,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let mut header = Header::new(&profile.name, &arguments.profile, &text, &seeds, looks, arguments.events);
     header.implementation = (profile.implementation != own).then(|| profile.implementation.name().to_owned());
     header.version = profile.implementation.version();
-    header.learning = arguments.learn;
+    (header.learning, header.recover_within) = (arguments.learn, arguments.recover_within);
     let (results, held) = arguments.results(&header, &seeds, output)?;
     runner::report_when_interrupted();
     output.diagnose(&arguments.beginning(&profile, &seeds, held.len()));
@@ -134,6 +139,9 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     }
     let mut campaign = campaign(&header, &profile, seeds.range.start, seeds.shard);
     campaign.until_covered = arguments.until_covered;
+    let mut runs = hunt_of(&campaign, &profile);
+    runs.has_coverage = looks;
+    runs.note_on_timers().iter().for_each(|note| output.diagnose(&note_on_timers(note, &campaign)));
     let done = held.len() as u64;
     let mut hunt = Tally {
         campaign,
@@ -159,8 +167,6 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     };
     runner::in_order(jobs, regressions.len() as u64, again, |_, regression| hunt.take_again(regression));
     let enough = held.into_iter().any(|sample| hunt.take(sample).is_break());
-    let mut runs = Hunt::new(&profile, arguments.strategy());
-    (runs.events, runs.has_coverage) = (arguments.events, looks);
     let left = if enough { 0 } else { seeds.count() - done };
     runs.for_seeds(jobs, (left, |number| seeds.nth(done + number)), make_run, |run| hunt.take_new(run));
     hunt.end(&profile)
@@ -242,12 +248,42 @@ impl Arguments {
 pub(super) fn campaign(header: &Header, profile: &Profile, first: u64, shard: Shard) -> Campaign {
     let (implementation, named) = (profile.implementation, shell_word(&header.named));
     let command = format!("{} fuzz {named}{}", implementation.program(), option_of_other(implementation));
-    let mut campaign = Campaign::new(&header.profile, command, first, shard);
+    let mut campaign = Campaign::new(&header.profile, command + &header.option_of_bound(), first, shard);
+    campaign.recover_within = header.recover_within.or_else(|| scenario::recover_within(&header.text));
     campaign.implementation = implementation;
     campaign.strategy = header.strategy();
     campaign.events = header.events;
     campaign.covered = header.coverage.then(|| Covered::new(&profile.sometimes));
     campaign
+}
+
+/// The hunt that makes the runs of a campaign, without coverage.
+pub(super) const fn hunt_of<'a>(campaign: &Campaign, profile: &'a Profile) -> Hunt<'a> {
+    let mut hunt = Hunt::new(profile, campaign.strategy);
+    (hunt.events, hunt.recover_within) = (campaign.events, campaign.recover_within);
+    hunt
+}
+
+/// Notes after the last run whether a campaign would have passed with a deadlock too.
+pub(super) fn conclude(campaign: &mut Campaign, profile: &Profile) {
+    if campaign.total.runs > 0 && campaign.total.failed == 0 {
+        let runs = |drawn| campaign.drawn.get(&drawn).copied().unwrap_or(0);
+        let progress = runs(Drawn::OwesProgress) + runs(Drawn::OwesSettled);
+        campaign.unjudged =
+            hunt_of(campaign, profile).unjudged(campaign.first, runs(Drawn::OwesLeader), progress);
+    }
+}
+
+/// The note on software with its own timers, with the way to another bound.
+fn note_on_timers(note: &str, campaign: &Campaign) -> String {
+    let other = if campaign.recover_within.is_none() { "; `--recover-within` sets that time" } else { "" };
+    format!("note: {}", wrap(&format!("{note}{other}"), 74).replace('\n', "\n      "))
+}
+
+/// Reads a time above 0.
+fn bound(text: &str) -> Result<Duration, String> {
+    let bound = text.parse::<Duration>().map_err(|error| error.to_string())?;
+    if bound == Duration::ZERO { Err("write a time above 0, such as 30s".into()) } else { Ok(bound) }
 }
 
 /// The first seed of a commit.
@@ -359,6 +395,7 @@ impl Tally<'_> {
         self.progress = None;
         self.campaign.interrupted = self.interruption();
         let wall_ns = self.watch.nanos();
+        conclude(&mut self.campaign, profile);
         let mut troubles = Vec::from_iter(self.trouble.take());
         let Arguments { out, out_limit, json, quiet, .. } = self.arguments;
         let mut findings = Findings::new(&self.campaign, profile, std::mem::take(&mut self.plans));

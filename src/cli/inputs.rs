@@ -4,6 +4,7 @@ use super::implementation::Whose;
 use super::{Failure, Output, list};
 use crate::fuzz::Group;
 use crate::report::batch::{Lacking, NotRun};
+use crate::runner::Hunt;
 use crate::runner::is_standard_input;
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_language::adapters;
@@ -153,6 +154,14 @@ pub(super) fn either(name: &Path, whose: Whose, output: &Output) -> Result<Meant
         whose.run_profile(profile)?;
     }
     Ok(meant)
+}
+
+/// The blind hunt in a profile that was read from this file, or has this name.
+pub(super) fn hunt<'a>(profile: &'a Profile, name: &Path, output: &Output) -> Hunt<'a> {
+    let mut hunt = Hunt::new(profile, crate::fuzz::Strategy::Blind);
+    hunt.recover_within =
+        text_of(name, &[Language::Profile], output).ok().and_then(|it| scenario::recover_within(&it));
+    hunt
 }
 
 /// Reads a file in one of these languages with `read`. Prints warnings to standard error.

@@ -2,7 +2,7 @@
 
 use super::files::{create_folder, is_same_file, write_file};
 use super::findings::{Findings, Plans};
-use super::fuzz::campaign;
+use super::fuzz::{campaign, conclude};
 use super::implementation::implementation;
 use super::{Failure, Output, Status};
 use crate::fuzz::{Campaign, Header, Missing, Sample, Shard, Smallest};
@@ -107,6 +107,7 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     }
     file.map_or(Ok(()), NewFile::commit)?;
     campaign.missing = missing.end();
+    conclude(&mut campaign, &profile);
     report(&campaign, &profile, arguments, output)
 }
 

@@ -2,7 +2,7 @@
 
 use super::files::is_same_file;
 use super::implementation::Whose;
-use super::inputs::{ANY, either, language_of, text_of};
+use super::inputs::{ANY, either, hunt, language_of, text_of};
 use super::numbers::{seed, whole};
 use super::output::kind_name;
 use super::stopwatch::Stopwatch;
@@ -193,7 +193,7 @@ fn is_gone_on_with(file: &Path, out: &Path, output: &Output) -> bool {
 pub(super) fn read(given: &Given, output: &Output) -> Result<Plan, Failure> {
     match (either(&given.file, given.whose, output)?, given.seed) {
         (Meant::Scenario(plan), seed) => Ok(Plan { seed: seed.unwrap_or(plan.seed), ..*plan }),
-        (Meant::Profile(profile), Some(seed)) => Ok(fuzz::draw(&profile, seed)),
+        (Meant::Profile(profile), Some(seed)) => Ok(hunt(&profile, &given.file, output).hunter().plan(seed)),
         (Meant::Profile(_), None) => Err(Failure::bad_input(format!(
             "{} is a profile: each seed gives another run\nhelp: choose a run with `--seed N`, as in the `replay` line \
              of `squall fuzz`",

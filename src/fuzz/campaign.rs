@@ -108,6 +108,10 @@ pub struct Campaign {
     pub interrupted: Option<Interruption>,
     /// How the plans were chosen.
     pub strategy: Strategy,
+    /// The user's bound for a leader, if any.
+    pub(crate) recover_within: Option<Duration>,
+    /// Why no run could have failed for want of a leader or of progress, and what to do.
+    pub(crate) unjudged: Option<String>,
     pub(super) verdicts: BTreeMap<RunVerdict, u64>,
     pub(super) simulated: Duration,
     pub(super) faults: u64,
@@ -136,6 +140,8 @@ impl Campaign {
             until_covered: false,
             interrupted: None,
             strategy: Strategy::Blind,
+            recover_within: None,
+            unjudged: None,
             verdicts: BTreeMap::new(),
             simulated: Duration::ZERO,
             faults: 0,

@@ -10,6 +10,7 @@ use super::Strategy;
 use super::sample::{Sample, number};
 use super::seeds::{Seeds, Shard};
 use serde::{Deserialize, Serialize};
+use squall_core::time::Duration;
 use squall_core::trace::digest::content;
 use std::collections::VecDeque;
 use std::num::NonZeroU64;
@@ -45,6 +46,9 @@ pub struct Header {
     /// Whether the runs learned from each other.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub learning: bool,
+    /// The bound for a leader, if named in the command.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub(crate) recover_within: Option<Duration>,
     /// The ranges of seeds, in order.
     ranges: Vec<Asked>,
     /// The shard of these seeds; none if the file is for all.
@@ -68,7 +72,7 @@ pub enum Mismatch {
     /// They were made by different versions.
     #[error("one was made by Squall {0}, the other by {1}")]
     Version(String, String),
-    /// They have different profiles, or only one of them learned.
+    /// They have different profiles, or differ in `--learn` or `--recover-within`.
     #[error("one has the profile {0}, the other {1}")]
     Profile(String, String),
     /// The profile was edited between them.
@@ -115,6 +119,7 @@ impl Header {
             events,
             implementation: None,
             learning: false,
+            recover_within: None,
             ranges: vec![Asked { from: seeds.range.start, to: seeds.range.end }],
             shard: (!seeds.shard.is_whole()).then(|| seeds.shard.to_string()),
         }
@@ -157,6 +162,11 @@ impl Header {
     /// If it is invalid.
     fn shard(&self) -> Result<Shard, String> {
         Ok(self.shard.as_deref().map_or(Ok(Shard::WHOLE), str::parse)?.for_strategy(self.strategy()))
+    }
+
+    /// The option `--recover-within` to append to a command line; empty if it was not given.
+    pub(crate) fn option_of_bound(&self) -> String {
+        self.recover_within.map_or(String::new(), |bound| format!(" --recover-within {bound}"))
     }
 
     /// How the plans were chosen.
@@ -223,9 +233,15 @@ impl Header {
         if self.version != other.version {
             return Err(Mismatch::Version(self.version.clone(), other.version.clone()));
         }
-        if (&self.profile, self.learning) != (&other.profile, other.learning) {
-            let name =
-                |it: &Self| format!("{}{}", it.profile, if it.learning { " with `--learn`" } else { "" });
+        let name = |it: &Self| {
+            let options = format!("{}{}", if it.learning { " --learn" } else { "" }, it.option_of_bound());
+            if options.is_empty() {
+                it.profile.clone()
+            } else {
+                format!("{} with `{}`", it.profile, options.trim())
+            }
+        };
+        if name(self) != name(other) {
             return Err(Mismatch::Profile(name(self), name(other)));
         }
         if self.text != other.text {

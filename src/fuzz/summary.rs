@@ -39,6 +39,9 @@ impl Campaign {
             page.gap();
         }
         page.text.extend(self.liveness().filter(|_| !brief).map(|line| line + "\n"));
+        for line in self.unjudged.iter().flat_map(|text| text.lines()) {
+            page.text += &(wrap(line, page.room() - 2).replace('\n', "\n  ") + "\n");
+        }
         page.text += &self.statement();
         page.gap();
         page.text += &Total { verdict: self.verdict(), ..self.total }.render(form);
@@ -185,7 +188,9 @@ impl Campaign {
     pub fn statement_with_origin(&self) -> String {
         let version = env!("CARGO_PKG_VERSION");
         let origin = format!("profile {}{}{}", self.profile, self.scope(), self.shard.suffix());
-        format!("{} (squall {version}, {origin})", self.statement())
+        let unjudged = self.unjudged.iter().filter_map(|text| text.lines().next());
+        let unjudged: String = unjudged.map(|line| format!("; {line}")).collect();
+        format!("{}{unjudged} (squall {version}, {origin})", self.statement())
     }
 
     /// The implementation, the strategy and the seeds, as an addition to a title.
@@ -237,6 +242,7 @@ impl Campaign {
             failed: self.total.failed,
             verdict: self.verdict(),
             lacking: self.empty.as_ref().and_then(|empty| empty.reason.as_deref()),
+            liveness_not_judged: self.unjudged.as_deref(),
             digest: self.total.digest,
             verdicts: self.verdicts.clone(),
             simulated_ns: self.simulated.nanos(),
@@ -275,6 +281,9 @@ struct Document<'a> {
     /// What the first run without a verdict lacks; left out if there is none.
     #[serde(skip_serializing_if = "Option::is_none")]
     lacking: Option<&'a str>,
+    /// Why no run could have failed for want of a leader or of progress; left out if some could.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    liveness_not_judged: Option<&'a str>,
     digest: Digest,
     verdicts: BTreeMap<RunVerdict, u64>,
     simulated_ns: u64,

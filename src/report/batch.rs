@@ -62,6 +62,8 @@ pub struct Figures {
     standstills: StandstillSums,
     /// Broken safety rules that were waived.
     waived: Vec<&'static str>,
+    /// Why it passed without a chance to fail by liveness, if it did.
+    pub(crate) unjudged: Option<&'static str>,
 }
 
 impl Figures {
@@ -88,6 +90,7 @@ impl Figures {
             spans: report.elections.iter().map(|election| election.why.cause).collect(),
             standstills: report.standstill_sums(),
             waived: report.waived().map(|check| check.name).collect(),
+            unjudged: report.liveness_not_judged(),
         }
     }
 
@@ -167,6 +170,7 @@ pub struct Batch {
     terms: Option<(u64, u64)>,
     standstills: Standstills,
     waived: Waived,
+    unjudged: Option<&'static str>,
     failing: Vec<Figures>,
     first: Option<Box<Report>>,
     causes: BTreeMap<Cause, CauseSum>,
@@ -209,6 +213,7 @@ impl Batch {
         greatest(&mut self.terms, run.terms, seed);
         self.standstills.add(&run.standstills, seed);
         self.waived.add(run);
+        self.unjudged = self.unjudged.or(run.unjudged);
         for (cause, time) in &run.causes {
             let sum = self.causes.entry(*cause).or_default();
             sum.time_ns = sum.time_ns.saturating_add(time.nanos());

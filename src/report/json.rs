@@ -95,6 +95,9 @@ struct Run<'a> {
     /// What the run lacks for a verdict; left out if it has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     lacking: Option<&'a str>,
+    /// Why a run that passed could not have failed by liveness; left out if it could.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    liveness_not_judged: Option<&'a str>,
     panicked: Option<&'a str>,
     #[serde(skip_serializing_if = "Option::is_none")]
     nondeterminism: Option<&'a str>,
@@ -263,6 +266,7 @@ fn run(report: &Report) -> Run<'_> {
         digest: report.digest,
         verdict: report.verdict,
         lacking: report.lacking.as_deref(),
+        liveness_not_judged: report.liveness_not_judged(),
         panicked: report.panicked.as_deref(),
         nondeterminism: report.nondeterminism.as_deref(),
         parameters: report.parameters.iter().map(|(name, text)| (*name, text.as_str())).collect(),

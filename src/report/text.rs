@@ -6,6 +6,7 @@ mod coverage;
 mod expected;
 mod faults;
 mod inboxes;
+mod liveness;
 mod outages;
 
 use super::format::{count, counted, folded, moment, short, wrap};
@@ -31,6 +32,7 @@ pub fn render(report: &Report, host: Option<&Host>, form: &Form<'_>) -> String {
     page.gap();
     page.notes(report);
     page.replay(report);
+    page.liveness(report);
     page.verdict(report.verdict, report.digest);
     page.text
 }
@@ -65,7 +67,10 @@ pub(super) struct Parts {
 
 pub(super) fn parts(report: &Report, kind: &dyn Fn(u8) -> String) -> Parts {
     Parts {
-        notes: blocks(kind, |page| page.notes(report)),
+        notes: blocks(kind, |page| {
+            page.notes(report);
+            page.liveness(report);
+        }),
         failures: blocks(kind, |page| {
             page.violations(report);
             page.missed(report);

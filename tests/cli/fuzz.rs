@@ -343,3 +343,47 @@ fn a_run_tells_what_it_reached() {
     assert_eq!(coverage["reached"]["faults"], serde_json::json!(["Crash"]));
     exits(&squall(["run", scenario, "--coverage", "--seeds", "0..2"]), 2);
 }
+
+#[test]
+fn a_pass_without_a_demand_for_liveness_says_so() {
+    const LINE: &str = "liveness not judged: `expect` asks for no leader or service; add `Progress`\n";
+    let (_folder, file) =
+        written(r#"(format: 1, name: "x", duration: "2s", cluster: (voters: 3), clients: (count: 1))"#);
+    for (options, next) in
+        [(&[][..], "verdict: pass"), (&["--full"], "verdict: pass"), (&["--seeds", "0..3"], "runs: 3")]
+    {
+        let output = squall([&["run", &file], options].concat());
+        exits(&output, 0);
+        assert!(stdout(&output).contains(&format!("{LINE}{next}")), "{}", stdout(&output));
+    }
+    assert_eq!(stderr(&squall(["run", &file, "--quiet"])), LINE);
+    assert!(stdout(&squall(["run", &file, "--json"])).contains("\"liveness_not_judged\": \"`expect`"));
+    assert!(!stdout(&squall(["run", "leader-crash"])).contains("not judged"));
+}
+
+#[test]
+fn a_hunt_that_owes_no_recovery_says_so_and_so_do_its_merged_results() {
+    let (_kept, file) = written(
+        r#"(format: 1, name: "x", duration: "3s", settle: "1s", core: 1, cluster: (voters: [(3, 1)], hosts: (likely: 1, cost_per_frame: ("20ms", "20ms"))))"#,
+    );
+    let (folder, output) = fuzz(&[&file, "--seeds", "0..3", "--shard", "1/1"]);
+    let out = folder.path().to_str().expect("a plain name");
+    for output in [output, squall(["merge", out]), squall(["merge", out, "--quiet"])] {
+        exits(&output, 0);
+        assert!(stdout(&output).contains("liveness not judged: faults last for ever"), "{}", stdout(&output));
+    }
+    assert!(stdout(&squall(["merge", out, "--json"])).contains("\"liveness_not_judged\""));
+    assert!(!stdout(&fuzz(&["quick", "--seeds", "0..3"]).1).contains("not judged"));
+}
+
+#[test]
+fn the_bound_for_recovery_is_part_of_a_hunt() {
+    let (folder, output) = fuzz(&["canary", "--seeds", "0..2", "--shard", "1/2", "--recover-within", "30s"]);
+    assert!(stdout(&output).contains("replay: squall fuzz canary --recover-within 30s --seeds"));
+    let out = folder.path().to_str().expect("a plain name");
+    assert!(stdout(&squall(["merge", out])).contains("--recover-within 30s"));
+    let other = squall(["fuzz", "canary", "--seeds", "0..2", "--shard", "2/2", "--out", out]);
+    exits(&other, 2);
+    assert!(stderr(&other).contains("canary with `--recover-within 30s`"), "{}", stderr(&other));
+    exits(&fuzz(&["quick", "--recover-within", "0s"]).1, 2);
+}

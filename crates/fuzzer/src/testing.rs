@@ -16,14 +16,16 @@
 //! A failed test panics with the verdict, its evidence and the command that runs it again. The environment variable
 //! `SQUALL_SEEDS=17..18` replaces the seeds of all random runs; `fuzz` does not shrink a single seed again.
 
-use crate::fuzz::{Failure, Shrink, Shrunk, Strategy, slug_of};
+use crate::fuzz::{Drawn, Failure, Shrink, Shrunk, Strategy, slug_of};
 use crate::runner::{self, Finding, Hunt, Hunter, Options, Own, RandomRun, shrunk};
 use squall_core::collections::SharedSort;
 use squall_core::plan::{Plan, Profile};
+use squall_core::time;
 use squall_judges::report::{Report, RunVerdict};
 use squall_language::adapters;
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{self, Meant};
+use std::io::Write;
 use std::ops::{ControlFlow, Range};
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -48,6 +50,7 @@ pub struct Storm {
     strategy: Strategy,
     jobs: usize,
     budget: Duration,
+    recover_within: Option<Duration>,
 }
 
 /// A random run that failed, with the smallest scenario that fails in the same way.
@@ -68,7 +71,13 @@ pub struct Found {
 impl Storm {
     /// Nodes run the implementation that a scenario names, or else Squall's Raft.
     pub const fn squall() -> Self {
-        Self { software: None, strategy: Strategy::Blind, jobs: 0, budget: Duration::MAX }
+        Self {
+            software: None,
+            strategy: Strategy::Blind,
+            jobs: 0,
+            budget: Duration::MAX,
+            recover_within: None,
+        }
     }
 
     /// Nodes run this implementation, whatever a scenario names.
@@ -95,6 +104,17 @@ impl Storm {
         Self { budget, ..self }
     }
 
+    /// Sets the time within which random runs owe a leader once their faults are over, like `squall fuzz --recover-within`.
+    /// By default it is the profile's, or follows from the software's timeouts and is at least two minutes.
+    ///
+    /// # Panics
+    /// If the time is zero.
+    #[must_use]
+    pub const fn recover_within(self, bound: Duration) -> Self {
+        assert!(!bound.is_zero(), "no cluster recovers in no time; write a longer one");
+        Self { recover_within: Some(bound), ..self }
+    }
+
     /// Runs a scenario, or all in a folder and its subfolders, each with its own seed. With an implementation of your
     /// own each runs twice. Profiles and studies are ignored.
     ///
@@ -105,7 +125,7 @@ impl Storm {
         let files = files.as_ref();
         let all = scenarios_in(files);
         assert!(!all.is_empty(), "{} has no scenario", files.display());
-        let mut failed = Vec::new();
+        let (mut failed, mut unjudged) = (Vec::new(), Vec::new());
         for (number, (path, plan)) in (0..).zip(&all) {
             if let Some((switch, why)) = self.software.and_then(|own| adapters::lacked(plan, own).pop()) {
                 failed.push(format!(
@@ -116,6 +136,7 @@ impl Storm {
             }
             let is_repeated = self.software.is_some() || runner::is_repeated(number, plan.seed);
             let report = self.report(plan, is_repeated);
+            unjudged.extend(report.liveness_not_judged().map(|why| (path, why)));
             if report.failed() {
                 let again = match self.software {
                     None => format!("squall run {} --seed {}", path.display(), plan.seed),
@@ -123,6 +144,11 @@ impl Storm {
                 };
                 failed.push(format!("{}replay: {again}\n", self.describe_failure(path, plan, &report)));
             }
+        }
+        if let Some((first, why)) = unjudged.first() {
+            let more =
+                if unjudged.len() > 1 { format!(" and {} more", unjudged.len() - 1) } else { String::new() };
+            warn(&format!("{}{more}: liveness not judged: {why}", first.display()));
         }
         assert!(
             failed.is_empty(),
@@ -167,7 +193,7 @@ impl Storm {
     fn first_failure(&self, profile: &str, seeds: Range<u64>) -> Option<(u64, Plan)> {
         let (began, mut runs, mut next_line) = (std::time::Instant::now(), 0_u64, PROGRESS_EVERY);
         self.check_lacks();
-        let ranges = read_profile(profile);
+        let (ranges, bound) = read_profile(profile);
         let seeds = chosen_seeds().unwrap_or(seeds);
         let cores = std::thread::available_parallelism().map_or(1, std::num::NonZeroUsize::get);
         let jobs = if self.jobs == 0 { cores } else { self.jobs };
@@ -178,11 +204,17 @@ impl Storm {
             let lacking = report.reason().filter(|_| report.verdict == RunVerdict::Vacuous);
             let lacking = lacking.map(|reason| reason + &notes(&report));
             let has_failed = report.nondeterminism.is_some() || Failure::of(&report).is_some();
-            (has_failed.then_some((seed, plan, report.nondeterminism)), lacking)
+            let owed = [Drawn::OwesLeader, Drawn::OwesProgress].map(|it| Drawn::of(&plan).contains(&it));
+            (has_failed.then_some((seed, plan, report.nondeterminism)), lacking, owed)
         };
-        let hunt = Hunt { software: self.software, ..Hunt::new(&ranges, self.strategy) };
+        let nanos = |bound: Duration| u64::try_from(bound.as_nanos()).unwrap_or(u64::MAX);
+        let recover_within = self.recover_within.map(|it| time::Duration::from_nanos(nanos(it))).or(bound);
+        let hunt = Hunt { software: self.software, recover_within, ..Hunt::new(&ranges, self.strategy) };
+        hunt.note_on_timers().iter().for_each(|note| eprintln!("{profile}: {note}"));
+        let (mut leaders, mut progress) = (0, 0);
         let all = (seeds.end.saturating_sub(seeds.start), |number| seeds.start + number);
-        hunt.for_seeds(jobs, all, run, |(failed, lacking)| {
+        hunt.for_seeds(jobs, all, run, |(failed, lacking, owed)| {
+            (leaders, progress) = (leaders + u64::from(owed[0]), progress + u64::from(owed[1]));
             failing = failed;
             telling += u64::from(lacking.is_none());
             empty = empty.take().or(lacking);
@@ -200,6 +232,12 @@ impl Storm {
         });
         if let (0, Some(lacking)) = (telling, empty) {
             panic!("no run of {profile} showed anything: {lacking}\nreplay: {}", replay(Some(seeds.start)));
+        }
+        if failing.is_none() && runs > 0 {
+            eprintln!("{profile}: of {runs} runs {leaders} owed a leader, {progress} progress");
+            hunt.unjudged(seeds.start, leaders, progress)
+                .iter()
+                .for_each(|it| warn(&format!("{profile}: {it}")));
         }
         let (seed, plan, nondeterminism) = failing?;
         if let Some(difference) = nondeterminism {
@@ -219,7 +257,9 @@ impl Storm {
             });
         }
         // The run may have ended early, so two whole runs are compared.
-        if number == 0 || seed.is_multiple_of(LEARNED_REPEATED) { self.report(plan, true) } else { report }
+        let whole = (number == 0 || seed.is_multiple_of(LEARNED_REPEATED)).then(|| self.report(plan, true));
+        // Its expectations may be provisional.
+        whole.filter(|whole| whole.verdict != RunVerdict::Expectation).unwrap_or(report)
     }
 
     /// Shrinks a run that fails.
@@ -306,6 +346,11 @@ impl fmt::Display for Found {
     }
 }
 
+/// Prints a line even if the test passes: the test harness keeps back only what `eprintln!` prints.
+fn warn(line: &str) {
+    let _ = writeln!(io::stderr(), "{line}");
+}
+
 /// The mistakes that a run shows, each on a new line.
 fn notes(report: &Report) -> String {
     report.mistakes.iter().map(|mistake| format!("\nnote: {mistake}")).collect()
@@ -351,15 +396,15 @@ fn read_text(path: &Path) -> String {
     text.unwrap_or_else(|error| panic!("{error}"))
 }
 
-/// Reads the profile with this name that comes with Squall, or else from this file.
-fn read_profile(profile: &str) -> Profile {
+/// Reads the profile with this name that comes with Squall, or else from this file, with its `recover_within`.
+fn read_profile(profile: &str) -> (Profile, Option<time::Duration>) {
     let text = match scenario::shipped::profile(profile) {
         Some(text) => text.to_owned(),
         None if Path::new(profile).exists() => read_text(Path::new(profile)),
         None => panic!("there is no profile or file {profile}"),
     };
     match scenario::read_profile(&text) {
-        Ok((profile, _)) => profile,
+        Ok((profile, _)) => (profile, scenario::recover_within(&text)),
         Err(errors) => panic!("{}", errors.render(profile, &text, false)),
     }
 }

@@ -92,6 +92,8 @@ struct Results<'a> {
     output: &'a Output,
     progress: Option<Progress>,
     total: Total,
+    /// Number of runs that passed without a chance to fail by liveness, and the reason for the first.
+    unjudged: Option<(u64, &'static str)>,
     /// The runs of the current file, with --seeds.
     batch: Option<(&'a Scenario, Batch)>,
     /// The runs, without --seeds.
@@ -113,6 +115,7 @@ impl<'a> Results<'a> {
             output,
             progress: (!arguments.quiet).then(|| Progress::of_runs(work.count())),
             total: Total { not_run: work.not_run.len() as u64, ..Total::default() },
+            unjudged: None,
             batch: None,
             rows: Vec::new(),
             failed: Vec::new(),
@@ -133,6 +136,7 @@ impl<'a> Results<'a> {
         }
         let scenario = &self.work.scenarios[(number / self.work.seeds()) as usize];
         self.total.add(figures.verdict, figures.digest.value());
+        figures.unjudged.into_iter().for_each(|why| self.unjudged.get_or_insert((0, why)).0 += 1);
         self.troubles.extend(trouble.map(|trouble| trouble.context(format!("seed {}", figures.seed))));
         if let Some(element) = element {
             let before = if number == 0 { json::opening() } else { ",".into() };
@@ -284,7 +288,13 @@ impl<'a> Results<'a> {
             if !not_run.is_empty() {
                 self.section(&batch::not_run(not_run, self.implementation(), &form));
             }
-            self.section(&self.total.render(&form));
+            let unjudged = self.unjudged.filter(|_| self.total.failed == 0);
+            let mut unjudged = unjudged.map(|(runs, why)| match runs == self.total.runs {
+                true => format!("liveness not judged: {why}"),
+                false => format!("liveness not judged in {}:\n  {why}", counted(runs, "run")),
+            });
+            unjudged.take_if(|_| self.arguments.quiet).iter().for_each(|line| self.output.diagnose(line));
+            self.section(&(unjudged.map_or(String::new(), |line| line + "\n") + &self.total.render(&form)));
         }
     }
 

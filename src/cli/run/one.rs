@@ -112,6 +112,10 @@ fn print(report: &Report, host: &Host, arguments: &Arguments, output: &Output) -
     if arguments.json {
         output.print(format_args!("{}\n", json::document(std::slice::from_ref(report), host)))
     } else if arguments.quiet && !report.failed() {
+        report
+            .liveness_not_judged()
+            .iter()
+            .for_each(|why| output.diagnose(&format_args!("liveness not judged: {why}")));
         output.print(text::render_end(report, &output.form()))
     } else if arguments.full || arguments.closer.coverage {
         output.print(text::render(report, None, &output.form()))

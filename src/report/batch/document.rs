@@ -32,6 +32,7 @@ impl Batch {
             failed: self.total.failed,
             statement: self.statement(),
             verdict: self.total.verdict,
+            liveness_not_judged: self.unjudged,
             digest: self.total.digest,
             verdicts: self.verdicts.clone(),
             leader_availability: Availability::new(&self.leader, intervals.leader),
@@ -71,6 +72,9 @@ struct Document<'a> {
     failed: u64,
     statement: String,
     verdict: RunVerdict,
+    /// Why runs that passed could not have failed by liveness; left out if they could.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    liveness_not_judged: Option<&'static str>,
     digest: Digest,
     verdicts: BTreeMap<RunVerdict, u64>,
     leader_availability: Availability,

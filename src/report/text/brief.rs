@@ -28,6 +28,7 @@ pub fn render_brief(report: &Report, form: &Form<'_>) -> String {
     page.notes(report);
     page.next(report);
     page.replay(report);
+    page.liveness(report);
     page.verdict(report.verdict, report.digest);
     page.text
 }

@@ -55,6 +55,8 @@ const SAMPLE: u64 = 100;
 /// The plan of the random run with this seed, with what is expected of it after settling. The run lasts up to twice as
 /// long as the profile says if more can be expected then. What the profile's implementation does not support is [left
 /// out](left_out).
+///
+/// The plan expects only what fits into its length. A hunt also waits for a late recovery: `Hunter::plan` has its run.
 pub fn draw(profile: &Profile, seed: u64) -> Plan {
     complete(draw_everything(profile.implementation, profile, seed))
 }

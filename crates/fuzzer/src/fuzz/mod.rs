@@ -1,6 +1,7 @@
 //! Random runs, and making their failures small. Pure functions of a plan and a seed: no files, no threads.
 //!
 //! - [`draw`] makes the plan of a random run from a profile and a seed.
+//! - `recovery` lets a run go on until its cluster has recovered, or has had its time.
 //! - `learner` varies the plans whose runs reached rare `situations`.
 //! - [`Resolver`] observes a run and writes it down as a script, with every fault at a fixed time and with fixed
 //!   targets.
@@ -20,6 +21,7 @@ mod learner;
 mod overload;
 mod owed;
 mod recipe;
+mod recovery;
 mod reroll;
 mod resolve;
 mod retries;
@@ -28,13 +30,16 @@ mod settled;
 mod shrink;
 mod signature;
 mod situations;
+mod timers;
 
 pub(crate) use draw::fit;
 pub use draw::{always_left_out, draw, left_out};
 pub use drawn::Drawn;
 pub(crate) use learner::Learner;
 pub use learner::{SERIES, Strategy};
+pub(crate) use recovery::{Exemption, Recovery, Tested, USUAL_BOUND};
 pub use resolve::Resolver;
 pub use shrink::{Shrink, Shrunk, Trial};
 pub use signature::{Failure, Signature, slug_of};
 pub(crate) use situations::Situations;
+pub(crate) use timers::{SETTINGS, Timeouts, Timers, usual_timeout};

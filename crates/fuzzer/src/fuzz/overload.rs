@@ -27,6 +27,15 @@ pub(super) struct Serving {
 impl Serving {
     /// The times for this plan; `None` if its usual load may be too much for the nodes.
     pub(super) fn new(plan: &Plan) -> Option<Self> {
+        Self::with_room(plan, true)
+    }
+
+    /// The same for a recovery that may take long, so that it does no harm if clients fill an inbox now and then.
+    pub(super) fn at_length(plan: &Plan) -> Option<Self> {
+        Self::with_room(plan, false)
+    }
+
+    fn with_room(plan: &Plan, for_clients: bool) -> Option<Self> {
         let cluster = &plan.cluster;
         let cpu = &cluster.cpu;
         if !cpu.costs() && !cluster.blocking {
@@ -46,11 +55,12 @@ impl Serving {
         let busy = per_second * (served * usual + flush) + heartbeats * usual;
         let longest = f64::from(cluster.raft.max_batch_bytes.max(cluster.raft.snapshot_chunk.get())) + value;
         let at_once = 2.0 * rounds * nodes + 4.0 + per_second * served * (flush + 10.0 * usual);
-        let clients = if cpu.lanes == Lanes::One { open } else { 0.0 };
-        let fits = f64::from(cpu.inbox.get()) >= 1.5 * at_once + clients.max(open);
+        let inbox = f64::from(cpu.inbox.get());
+        let clients = if cpu.lanes == Lanes::One { open.min(inbox) } else { 0.0 };
+        let fits = inbox >= 1.5 * at_once + if for_clients { open } else { 0.0 };
         // Long messages come one at a time.
         let queue = (at_once + clients) * usual + 2.0 * cost(longest) + 2.0 * flush;
-        let left = 2.0 * f64::from(cpu.inbox.get()) * usual + cost(longest) * slowest(plan);
+        let left = 2.0 * inbox * usual + cost(longest) * slowest(plan);
         (busy <= MOST_BUSY && fits).then_some(Self { queue, drain: left })
     }
 }

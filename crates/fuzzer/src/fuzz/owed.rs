@@ -1,5 +1,5 @@
 //! What can be expected of a random run once it has settled: a leader, progress and service, each within a time that
-//! follows from the parameters drawn. If these allow no such time within the run, only safety is checked.
+//! follows from the parameters drawn. What does not fit into the run is left to `recovery`.
 //!
 //! **Leader.** In a round every node without a leader times out once, so it takes at most the maximum timeout `T2`. At
 //! least one node that is up has a log as up to date as that of any majority. Its campaign succeeds if no other timer
@@ -126,20 +126,23 @@ pub(super) fn late_messages(plan: &Plan) -> f64 {
     plan.faults.iter().map(|fault| delay(&fault.action)).chain(storms).sum()
 }
 
-/// Whether the cluster may never have a stable leader again:
-///
-/// - A leader removes a node only if enough others have answered lately, but one of their disks may be wiped right
-///   after.
-/// - A removed server that does not know it deposes one leader after the other, unless sticky servers or pre-votes
-///   prevent that (thesis, section 4.2.3).
-/// - Disks that lie may lose anything.
+/// Whether the cluster may never have a stable leader again.
 pub(super) fn may_end_without_quorum(plan: &Plan) -> bool {
-    let mut actions = plan.actions();
+    may_lose_quorum(plan) || may_be_disturbed(plan)
+}
+
+/// Whether no quorum of intact disks may be left. A leader removes a node only if enough others have answered lately,
+/// but one of their disks may be wiped right after. Disks that lie may lose anything.
+pub(super) fn may_lose_quorum(plan: &Plan) -> bool {
+    plan.actions().any(Action::changes_members) && plan.actions().any(Action::takes_disks)
+        || plan.actions().any(|action| matches!(action, Action::LoseFlush(_)))
+}
+
+/// Whether a removed server that does not know it may depose one leader after the other. Sticky servers and pre-votes
+/// prevent that (thesis, section 4.2.3).
+pub(super) fn may_be_disturbed(plan: &Plan) -> bool {
     let raft = &plan.cluster.raft;
-    let is_protected = raft.pre_vote || raft.sticky;
-    let changes = actions.clone().any(Action::changes_members);
-    changes && (!is_protected || actions.clone().any(Action::takes_disks))
-        || actions.any(|action| matches!(action, Action::LoseFlush(_)))
+    !raft.pre_vote && !raft.sticky && plan.actions().any(Action::changes_members)
 }
 
 /// Whether clients wait long enough to be served by a healthy leader, and keep their sessions.
@@ -203,6 +206,8 @@ pub(super) struct Times {
     current: f64,
     /// Probability that the first candidate of a round is one that can win.
     share: f64,
+    /// Whether timers that end together drift apart from round to round. They don't if each campaign restarts them.
+    drift_apart: bool,
 }
 
 impl Times {
@@ -212,9 +217,10 @@ impl Times {
         let flush = &plan.cluster.flush;
         let (least, most) = (seconds(raft.election_timeout.0), seconds(raft.election_timeout.1));
         // A fast clock makes timeouts and their spread shorter.
-        let rates = plan.cluster.drifts_ppm.iter().map(|drift| 1.0 + f64::from(*drift) / 1e6);
-        let (slowest, fastest) =
-            rates.fold((1.0_f64, 1.0_f64), |(slowest, fastest), rate| (slowest.min(rate), fastest.max(rate)));
+        let (slowest, fastest) = clock_rates(plan);
+        // A guest's behaviour is unknown, and most are modelled on etcd's Raft.
+        let restarts =
+            matches!(plan.cluster.implementation, Implementation::RaftRs | Implementation::Guest(_));
         let mean =
             |distribution: &Distribution| (seconds(distribution.min()) + seconds(distribution.max())) / 2.0;
         Self {
@@ -229,8 +235,19 @@ impl Times {
             check_quorum: raft.check_quorum,
             sticky: raft.sticky,
             current: seconds(raft.election_timeout.0) / slowest,
-            share: best_first(plan, (most / fastest, most / slowest), (most - least) / fastest),
+            share: if restarts && !raft.pre_vote { best_first(plan) } else { 1.0 },
+            drift_apart: true,
         }
+    }
+
+    /// The times for software whose nodes may restart their timers when they see a later term. Pre-votes raise no term.
+    pub(super) fn of_restarted_timers(self, plan: &Plan) -> Self {
+        if self.pre_vote { self } else { Self { share: best_first(plan), drift_apart: false, ..self } }
+    }
+
+    /// The times for software that may ignore the drawn options, each in the way that takes longer.
+    pub(super) fn of_unknown_options(self, plan: &Plan) -> Self {
+        Self { share: best_first(plan), drift_apart: false, pre_vote: true, check_quorum: true, ..self }
     }
 
     /// The times if all nodes except a majority have lasting faults.
@@ -250,8 +267,35 @@ impl Times {
 
     /// Bound for a stable leader; `None` if there is none.
     pub(super) fn stable(&self) -> Option<f64> {
-        let shown = 3.0 * self.usual_way + (self.latency.0 + self.latency.1) / 2.0;
-        self.elected(shown).filter(|_| self.heartbeats_come_in_time())
+        self.elected(self.shown()).filter(|_| self.heartbeats_come_in_time())
+    }
+
+    /// Mean length of the window in which a candidate wins and reaches all nodes as their leader.
+    fn shown(&self) -> f64 {
+        3.0 * self.usual_way + (self.latency.0 + self.latency.1) / 2.0
+    }
+
+    /// Bound for a leader, however long; `None` if there is none.
+    pub(super) fn elected_at_length(&self) -> Option<f64> {
+        self.at_length(2.0 * self.usual_way)
+    }
+
+    /// Bound for a stable leader, however long; `None` if there is none.
+    pub(super) fn stable_at_length(&self) -> Option<f64> {
+        self.at_length(self.shown()).filter(|_| self.heartbeats_come_in_time())
+    }
+
+    /// Like [`elected`](Self::elected), also if the spread is so small that requests cross in the first rounds. Each
+    /// round adds a random time to each timer, so over `m` rounds they spread `sqrt(m)` times as far, up to a timeout.
+    fn at_length(&self, window: f64) -> Option<f64> {
+        let over = |doublings: i32| {
+            let wider = f64::from(1 << doublings);
+            let spread = (self.spread * wider).min(self.timeout.0.max(self.spread));
+            // Only a candidate that waits for the slowest answer counts.
+            let waits = ((self.timeout.1 - 2.0 * self.on_its_way()) / self.spread).clamp(0.0, 1.0);
+            Some(wider * wider * self.elected_with(window, spread, self.share * waits)?)
+        };
+        (0..if self.drift_apart { 6 } else { 1 }).filter_map(over).min_by(f64::total_cmp)
     }
 
     /// That there is a leader after settling, if its bound, with `late` seconds more, fits into the seconds `left`.
@@ -271,19 +315,24 @@ impl Times {
     /// Bound for a leader, if no other timer may end within a window of this mean length around its campaign. `None` if
     /// there is none.
     fn elected(&self, window: f64) -> Option<f64> {
-        let on_its_way = self.on_its_way();
-        let (least, most) = self.timeout;
+        let waits = self.nodes == 1 || self.timeout.0 >= 2.0 * self.on_its_way();
+        self.elected_with(window, self.spread, self.share).filter(|_| waits)
+    }
+
+    /// The same with this spread of the timers, if this share of the candidates without a rival wins.
+    fn elected_with(&self, window: f64, spread: f64, share: f64) -> Option<f64> {
+        let (on_its_way, most) = (self.on_its_way(), self.timeout.1);
         if self.nodes == 1 {
             return Some(most + 2.0 * on_its_way);
         }
         // Others may campaign too until the first request for votes arrives, which is a round trip later with
         // pre-votes.
         let asking = if self.pre_vote { self.latency.0 + self.latency.1 } else { 0.0 };
-        let crossed = (window + asking) / self.spread;
-        if crossed >= 1.0 || least < 2.0 * on_its_way {
+        let crossed = (window + asking) / spread;
+        let succeeds = libm::pow(1.0 - crossed, f64::from(self.nodes - 1)) * share;
+        if crossed >= 1.0 || succeeds <= 0.0 {
             return None;
         }
-        let succeeds = libm::pow(1.0 - crossed, f64::from(self.nodes - 1)) * self.share;
         let rounds = if succeeds >= 1.0 - FALSE_ALARM {
             1.0
         } else {
@@ -321,6 +370,11 @@ impl Times {
         (gained > 0.0).then(|| installed + (load.entries + terms + behind) / gained + rounds)
     }
 
+    /// Time to find where two logs differ by going back one entry in each round trip, as the paper's Raft does.
+    pub(super) fn backed_up(&self, load: &Load) -> f64 {
+        load.entries * self.round_trip()
+    }
+
     /// Time to send a snapshot of all keys to a follower, chunk by chunk. A follower that is needed for a majority
     /// needs at most one, because without it nothing is committed, and no log is compacted further.
     fn installed(&self, value: u32, plan: &Plan) -> f64 {
@@ -335,17 +389,19 @@ impl Times {
     }
 }
 
-/// Probability that the node with the most up-to-date log campaigns first in a round, if that is needed. `fast` and
-/// `slow` are the maximum timeouts by the fastest and the slowest clock. By the paper's rules other candidates don't
-/// reset its timer. In etcd's and TiKV's Raft a node that sees a later term restarts its timer, so each round is a new
-/// draw, and its clock may be the slowest. Pre-votes raise no term.
-fn best_first(plan: &Plan, (fast, slow): (f64, f64), spread: f64) -> f64 {
-    // A guest's behaviour is unknown, and most are modelled on etcd's Raft.
-    let resets = matches!(plan.cluster.implementation, Implementation::RaftRs | Implementation::Guest(_));
-    if !resets || plan.cluster.raft.pre_vote {
-        return 1.0;
-    }
-    let handicap = ((slow - fast) / spread).clamp(0.0, 1.0);
+/// The rates of the slowest and the fastest clock.
+fn clock_rates(plan: &Plan) -> (f64, f64) {
+    let rates = plan.cluster.drifts_ppm.iter().map(|drift| 1.0 + f64::from(*drift) / 1e6);
+    rates.fold((1.0_f64, 1.0_f64), |(slowest, fastest), rate| (slowest.min(rate), fastest.max(rate)))
+}
+
+/// Probability that the node with the most up-to-date log campaigns first in a round. By the paper's rules other
+/// candidates don't reset its timer, so this is not needed. In etcd's and TiKV's Raft a node that sees a later term
+/// restarts its timer, so each round is a new draw, and its clock may be the slowest.
+fn best_first(plan: &Plan) -> f64 {
+    let (least, most) = plan.cluster.raft.election_timeout;
+    let (least, most, (slowest, fastest)) = (seconds(least), seconds(most), clock_rates(plan));
+    let handicap = ((most / slowest - most / fastest) / ((most - least) / fastest)).clamp(0.0, 1.0);
     let nodes = f64::from(plan.cluster.nodes());
     libm::pow(1.0 - handicap, nodes) / nodes
 }
@@ -395,6 +451,11 @@ impl Load {
         load.entries = load.entries * tries + registrations * seconds_before + flooded(plan).0;
         load.commands_per_second = load.commands_per_second * tries + registrations;
         load
+    }
+
+    /// Only the entries that a leader begins with.
+    pub(super) const fn without_arrivals(&self) -> Self {
+        Self { commands_per_second: 0.0, ..*self }
     }
 }
 

@@ -5,13 +5,18 @@
 //! and any run can be made again from the beginning of its series.
 
 use super::pool::{in_order, in_turns};
+use super::probe;
 use super::run::{Options, judge, outcome, watch};
-use crate::fuzz::{Failure, Learner, Resolver, SERIES, Situations, Strategy, draw, fit, left_out};
+use crate::fuzz::{
+    Exemption, Failure, Learner, Recovery, Resolver, SERIES, Situations, Strategy, Tested, Timers,
+    USUAL_BOUND, draw, fit, left_out, usual_timeout,
+};
 use squall_core::ids::Index;
 use squall_core::plan::{Expectation, Plan, Profile};
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Body, Observer, Record};
+use squall_core::trace::{self, Body, Observer, Record};
+use squall_judges::report::format::short;
 use squall_judges::report::{Coverage, Judges, Outcome, Report};
 use squall_language::adapters::{Own, Unexpressed};
 use std::num::NonZeroU64;
@@ -34,6 +39,8 @@ pub struct Hunt<'a> {
     pub software: Option<Own>,
     /// Whether coverage is recorded.
     pub has_coverage: bool,
+    /// The time within which a leader is owed once the faults are over. By default it follows from the timers.
+    pub recover_within: Option<Duration>,
 }
 
 /// Makes the runs of a hunt on one thread.
@@ -59,7 +66,7 @@ pub struct RandomRun {
 impl<'a> Hunt<'a> {
     /// A hunt in the profile's implementation, without limits and coverage.
     pub const fn new(profile: &'a Profile, strategy: Strategy) -> Self {
-        Self { profile, strategy, events: None, software: None, has_coverage: false }
+        Self { profile, strategy, events: None, software: None, has_coverage: false, recover_within: None }
     }
 
     /// A hunter that has learned nothing yet.
@@ -89,6 +96,67 @@ impl<'a> Hunt<'a> {
         in_turns(threads, count.saturating_add(skipped).div_ceil(SERIES), 2 * SERIES as usize, series, take);
     }
 
+    /// A note on software that does not use the drawn timers: what was measured, and what follows from it.
+    pub fn note_on_timers(&self) -> Option<String> {
+        let Tested { timers, bound, .. } = self.tested();
+        let measured = match timers {
+            Timers::Drawn => return None,
+            Timers::Unknown => {
+                "the software's election timeouts are unknown, since no node without links campaigns".into()
+            }
+            Timers::Own(_) => {
+                let usual = usual_timeout(self.profile);
+                let (least, most) = timers.timeouts((usual, usual.saturating_mul(2)));
+                let longer = match timers.slowness(self.profile) {
+                    1 => String::new(),
+                    slowness => format!(", so runs and faults last {slowness} times as long"),
+                };
+                format!(
+                    "the software has its own election timeouts, about {} to {}{longer}",
+                    short(least),
+                    short(most)
+                )
+            }
+        };
+        let bound = bound.map_or(format!("{USUAL_BOUND} or more"), |bound| bound.to_string());
+        Some(format!("{measured}. After the faults it has {bound} to elect a leader"))
+    }
+
+    /// A warning for a hunt from this seed on in which no run owed a leader, or none progress: why, and what to do.
+    /// `leaders` and `progress` are the numbers of runs that did.
+    pub fn unjudged(&self, seed: u64, leaders: u64, progress: u64) -> Option<String> {
+        if progress > 0 {
+            return None;
+        }
+        let what = if leaders == 0 { "liveness" } else { "progress" };
+        let exemption = self.drawn(seed, &mut Vec::new()).1.exemption;
+        let (why, help) = exemption.map_or(("no run owed it", "run more seeds"), Exemption::explanation);
+        let place = if exemption.is_some() { "run more seeds, or in the profile " } else { "" };
+        Some(format!("{what} not judged: {why}\nhelp: {place}{help}"))
+    }
+
+    fn tested(&self) -> Tested {
+        Tested { bound: self.recover_within, ..probe::tested(self.profile.implementation, self.software) }
+    }
+
+    /// The first attempt at the blind run of a seed.
+    fn drawn(&self, seed: u64, left_out: &mut Vec<Unexpressed>) -> (Plan, Recovery) {
+        let tested = self.tested();
+        let plan = fit(draw(&tested.timers.stretched(self.profile), seed), self.software);
+        let mut plan = Plan { events: self.events, ..plan };
+        left_out.extend(tested.remove_breakers(&mut plan));
+        let recovery = Recovery::begin(&mut plan, tested);
+        (plan, recovery)
+    }
+
+    /// Makes a run again and again with a later end, until it has recovered or failed.
+    fn until_recovered(&self, mut run: RandomRun, recovery: &Recovery) -> RandomRun {
+        while recovery.goes_on(&mut run.plan, &mut run.report) {
+            run = self.run_whole(run.plan, run.left_out);
+        }
+        run
+    }
+
     fn coverage(&self, plan: &Plan) -> Option<Coverage> {
         self.has_coverage.then(|| Coverage::new(plan.cluster.nodes()))
     }
@@ -111,12 +179,15 @@ impl<'a> Hunt<'a> {
 
     /// Runs the plan that the learner chooses, and lets it learn from the run.
     fn run_learned(&self, learner: &mut Learner, seed: u64) -> RandomRun {
-        let (choice, plan, left_out) = learner.choose(seed);
+        let (choice, plan, mut left_out) = learner.choose(seed);
         let mut plan = fit(plan, self.software);
         plan.events = self.events;
         if seed % SERVICE_EVERY != SERVICE_EVERY - 1 {
             plan.expectations.retain(|it| !is_service(it));
         }
+        let tested = self.tested();
+        left_out.extend(tested.remove_breakers(&mut plan));
+        let recovery = Recovery::begin(&mut plan, tested);
         let mut scout = Scout::new(&plan, self.coverage(&plan));
         let options = Options::over(self.software);
         let ended = watch(&plan, plan.seed, &mut scout, &options);
@@ -130,9 +201,9 @@ impl<'a> Hunt<'a> {
         }
         if scout.has_recovered && Failure::of(&report).is_some() {
             // Some rules are checked at the end. A finding has to fail as a scenario, which does not end early.
-            return self.run_whole(plan, left_out);
+            return self.until_recovered(self.run_whole(plan, left_out), &recovery);
         }
-        RandomRun { plan, report, left_out, coverage: scout.coverage }
+        self.until_recovered(RandomRun { plan, report, left_out, coverage: scout.coverage }, &recovery)
     }
 }
 
@@ -141,12 +212,14 @@ impl Hunter<'_> {
     pub fn run(&mut self, seed: u64) -> RandomRun {
         let hunt = self.hunt;
         if hunt.strategy == Strategy::Blind {
-            return hunt.run_whole(self.plan(seed), left_out(hunt.profile, seed));
+            let mut left_out = left_out(hunt.profile, seed);
+            let (plan, recovery) = hunt.drawn(seed, &mut left_out);
+            return hunt.until_recovered(hunt.run_whole(plan, left_out), &recovery);
         }
         let first = seed - seed % SERIES;
         let (mut learner, next) = match self.learned.take() {
             Some((learner, last)) if (first..seed).contains(&last) => (learner, last + 1),
-            _ => (Learner::new(hunt.profile), first),
+            _ => (Learner::new(&hunt.tested().timers.stretched(hunt.profile)), first),
         };
         for earlier in next..seed {
             hunt.run_learned(&mut learner, earlier);
@@ -156,14 +229,9 @@ impl Hunter<'_> {
         run
     }
 
-    /// The plan of a seed. For learning this takes as long as [`run`](Self::run).
+    /// The plan of a seed. This takes as long as [`run`](Self::run), since a run lasts until it has recovered.
     pub fn plan(&mut self, seed: u64) -> Plan {
-        match self.hunt.strategy {
-            Strategy::Blind => {
-                Plan { events: self.hunt.events, ..fit(draw(self.hunt.profile, seed), self.hunt.software) }
-            }
-            Strategy::Learning => self.run(seed).plan,
-        }
+        self.run(seed).plan
     }
 }
 
@@ -185,6 +253,8 @@ struct Scout {
     applied: Vec<Index>,
     /// The highest of these at the last look.
     goal: Option<Index>,
+    /// When the run settles, while it owes an operation that succeeds later.
+    unserved_since: Option<Time>,
     has_recovered: bool,
 }
 
@@ -194,7 +264,9 @@ impl Scout {
         let all_catch_up = plan.expectations.iter().any(|it| matches!(it, Expectation::NoLaggards { .. }));
         let may_end = !plan.expectations.iter().any(is_service);
         let next_look = plan.settle.filter(|_| may_end).map(|settle| settle.loaded() + wait);
+        let owes_success = plan.expectations.iter().any(|it| matches!(it, Expectation::Downtime { .. }));
         Self {
+            unserved_since: plan.settle.filter(|_| owes_success).map(|settle| settle.from),
             judges: Judges::new(plan).stopping_at_violation(true),
             situations: Situations::new(plan),
             faults: Resolver::default(),
@@ -224,10 +296,15 @@ impl Observer for Scout {
         {
             *applied = index;
         }
+        if let Body::Returned { outcome: trace::Outcome::Done { .. }, .. } = record.body {
+            self.unserved_since.take_if(|settles| *settles <= record.time);
+        }
         if self.next_look.is_some_and(|look| look <= record.time) {
             let have_caught_up = self.applied.iter().all(|index| self.goal.is_some_and(|goal| *index > goal));
             self.goal = self.applied.iter().copied().max();
-            self.has_recovered = have_caught_up && self.judges.have_seen_recovery(record.time);
+            self.has_recovered = have_caught_up
+                && self.unserved_since.is_none()
+                && self.judges.have_seen_recovery(record.time);
             self.next_look = Some(record.time + self.wait);
             self.wait = self.wait.saturating_mul(2);
         }

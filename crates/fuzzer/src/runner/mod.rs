@@ -7,6 +7,7 @@ mod findings;
 mod hunter;
 mod panics;
 mod pool;
+mod probe;
 #[cfg_attr(not(feature = "progress"), path = "no_progress.rs")]
 mod progress;
 mod reach;

@@ -21,6 +21,7 @@ mod judges;
 mod laggards;
 mod lags;
 mod links;
+mod liveness;
 mod metrics;
 mod mistakes;
 mod omissions;

@@ -83,6 +83,11 @@ pub fn read_profile(text: &str) -> Result<(Profile, Vec<Warning>), Errors> {
     meaning_of(text, Language::Profile, meaning::profile)
 }
 
+/// The `recover_within` of a profile, for a hunt; `None` if it has none, or if the text is no profile.
+pub fn recover_within(text: &str) -> Option<squall_core::time::Duration> {
+    meaning_of(text, Language::Profile, |profile: shape::Profile, _| profile.recover_within).ok()?.0
+}
+
 /// What a file means.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Meant {

@@ -24,12 +24,15 @@ pub(in crate::scenario) struct Profile {
     /// What it is for, for people.
     #[value(default = "", example = "A bit of everything.", limit = "up to 4000 characters")]
     pub about: String,
-    /// When each run ends. Runs of up to a minute last up to twice as long if more can be checked then.
+    /// When each run ends. Runs of up to a minute last up to twice as long if more can be checked then, and any run goes on until it has recovered.
     #[value(example = "30s", range = > "0s"..)]
     pub duration: Duration,
     /// When all faults of a run are over.
     #[value(example = "20s", limit = "within the run")]
     pub settle: Time,
+    /// The time after `settle` within which a leader is owed. Without it, that follows from the timers.
+    #[value(example = "30s", range = > "0s"..)]
+    pub recover_within: Option<Duration>,
     /// In what share of the runs they are over only within a random core, and last for ever elsewhere.
     #[value(default = 0, example = 0.2, limit = "0 to 1")]
     pub core: Rate,

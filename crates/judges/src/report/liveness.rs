@@ -1,0 +1,35 @@
+//! Whether a run could have failed by liveness: a cluster that stops breaks no rule of safety.
+
+use super::{Report, RunVerdict};
+use squall_core::plan::{Event, Expectation, NodeState};
+
+impl Report {
+    /// Why a run that passed would have passed with a deadlock too, and what to do; none if it would not.
+    pub fn liveness_not_judged(&self) -> Option<&'static str> {
+        let is_judged = self.expectations.iter().any(|it| demands_liveness(&it.expectation));
+        (self.verdict == RunVerdict::Pass && !is_judged).then_some(match self.cut {
+            true => "the run was stopped early; let it run to its end",
+            false => "`expect` asks for no leader or service; add `Progress`",
+        })
+    }
+}
+
+/// Whether this fails in a cluster that stops electing or serving.
+const fn demands_liveness(expectation: &Expectation) -> bool {
+    match expectation {
+        Expectation::LeaderWithin { .. }
+        | Expectation::Progress { .. }
+        | Expectation::Returns { .. }
+        | Expectation::Settled { .. } => true,
+        Expectation::Availability { at_least, .. } | Expectation::AvailabilityFor { at_least, .. } => {
+            at_least.is_some()
+        }
+        Expectation::Latency { at_most, .. } | Expectation::Downtime { at_most, .. } => at_most.is_some(),
+        Expectation::LeaderChanges { at_least, .. }
+        | Expectation::Count { event: Event::LeaderElected | Event::OperationDone, at_least, .. } => {
+            matches!(at_least, Some(1..))
+        }
+        Expectation::InState { state: NodeState::Leaderless, at_most, .. } => at_most.is_some(),
+        _ => false,
+    }
+}

@@ -1,0 +1,300 @@
+//! Every Raft owes recovery: random runs catch deadlocks whatever the timers, and say so if they could not.
+
+use crate::hunt::{profile, shipped};
+use squall::fuzz::{Drawn, Failure, Strategy};
+use squall::ids::{NodeId, Term};
+use squall::plan::{Expectation, Plan, Profile};
+use squall::raft::RaftSoftware;
+use squall::replica::*;
+use squall::report::{Report, RunVerdict};
+use squall::rng::{Expansion, Rate};
+use squall::runner::{self, Hunt, Own, RandomRun};
+use squall::scenario::{read, write};
+use squall::testing::Storm;
+use squall::time::{Duration, LocalTime};
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Deadlock {
+    /// From the third term on, nobody campaigns.
+    NoCampaign,
+    /// Leaders from the third term on stay, and drop all commands.
+    NoCommit,
+    /// A node that restarts does nothing.
+    AfterRestart,
+    /// The same for node 2 alone.
+    OneNode,
+}
+
+const DEADLOCKS: [Deadlock; 4] =
+    [Deadlock::NoCampaign, Deadlock::NoCommit, Deadlock::AfterRestart, Deadlock::OneNode];
+
+#[derive(Clone, Copy, Debug)]
+enum Timers {
+    Drawn,
+    /// Timeouts from this many milliseconds to twice as many.
+    Fixed(u64),
+    /// This many times the drawn ones.
+    Times(u64),
+}
+
+/// Squall's Raft with other timers, and perhaps a deadlock.
+#[derive(Clone, Copy, Debug)]
+struct Variant {
+    timers: Timers,
+    pre_vote: bool,
+    deadlock: Option<Deadlock>,
+}
+
+impl Software for Variant {
+    fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
+        let Options { heartbeat, election_timeout: (least, most), .. } = *boot.options;
+        let [heartbeat, least, most] = match self.timers {
+            Timers::Drawn => [heartbeat, least, most],
+            Timers::Fixed(millis) => [millis / 5, millis, 2 * millis].map(Duration::from_millis),
+            Timers::Times(factor) => [heartbeat, least, most].map(|it| it.saturating_mul(factor)),
+        };
+        let options =
+            Options { heartbeat, election_timeout: (least, most), pre_vote: self.pre_vote, ..*boot.options };
+        let is_wedged = boot.recovered.hard_state.term > Term::ZERO
+            && (self.deadlock == Some(Deadlock::AfterRestart)
+                || self.deadlock == Some(Deadlock::OneNode) && boot.id == NodeId(2));
+        let raft = RaftSoftware.boot(Boot { options: &options, ..boot }, out)?;
+        Ok(Box::new(Node { raft, deadlock: self.deadlock, is_wedged, status: out.status }))
+    }
+
+    fn classify(&self, kind: u8, payload: &[u8]) -> Option<Class> {
+        RaftSoftware.classify(kind, payload)
+    }
+
+    fn binds(&self, kind: u8) -> bool {
+        RaftSoftware.binds(kind)
+    }
+
+    fn examine(&self, kind: u8, payload: &[u8], status: &Status) -> Result<(), Flaw> {
+        RaftSoftware.examine(kind, payload, status)
+    }
+
+    fn forge(&self, overheard: Status, words: &mut Expansion, payload: &mut Vec<u8>) -> u8 {
+        RaftSoftware.forge(overheard, words, payload)
+    }
+
+    fn kind_name(&self, kind: u8) -> &'static str {
+        RaftSoftware.kind_name(kind)
+    }
+
+    fn lacks(&self) -> &[(&'static str, &'static str)] {
+        if self.pre_vote { &[] } else { &[("pre_vote", "it has none")] }
+    }
+}
+
+struct Node {
+    raft: Box<dyn Replica>,
+    deadlock: Option<Deadlock>,
+    is_wedged: bool,
+    status: Status,
+}
+
+impl Replica for Node {
+    fn step(&mut self, now: LocalTime, input: Input<'_>, out: &mut Effects) {
+        let leads = self.status.role == Role::Leader;
+        match (self.deadlock.filter(|_| self.status.term >= Term(3)), input) {
+            _ if self.is_wedged => out.deadline = None,
+            (Some(Deadlock::NoCampaign), Input::Wake) if !leads => out.deadline = None,
+            (Some(Deadlock::NoCommit), Input::Propose { .. }) if leads => {}
+            _ => self.raft.step(now, input, out),
+        }
+        self.status = out.status;
+    }
+
+    fn words_drawn(&self) -> u64 {
+        self.raft.words_drawn()
+    }
+}
+
+fn software(timers: Timers, pre_vote: bool, deadlock: Option<Deadlock>) -> Own {
+    Box::leak(Box::new(Variant { timers, pre_vote, deadlock }))
+}
+
+fn hunt(profile: &Profile, strategy: Strategy, software: Own) -> Hunt<'_> {
+    let mut hunt = Hunt::new(profile, strategy);
+    hunt.software = Some(software);
+    hunt
+}
+
+fn first_failure(hunt: Hunt<'_>, seeds: u64) -> Option<RandomRun> {
+    let mut hunter = hunt.hunter();
+    (0..seeds).map(|seed| hunter.run(seed)).find(|run| Failure::of(&run.report).is_some())
+}
+
+/// The report on a plan that was written as a scenario and read again.
+fn replayed(plan: &Plan, software: Own) -> Report {
+    let (plan, _) = read(&write(plan)).expect("a scenario");
+    runner::find_with(&plan, &runner::Options { software: Some(software), ..Default::default() }).report
+}
+
+fn assert_caught(strategy: Strategy, timers: Timers, pre_vote: bool, deadlock: Deadlock) {
+    let (profile, software) = (shipped("default"), software(timers, pre_vote, Some(deadlock)));
+    let what = format!("{deadlock:?} with {timers:?}, pre-vote {pre_vote}");
+    let found = first_failure(hunt(&profile, strategy, software), 400);
+    let RandomRun { plan, report, .. } = found.unwrap_or_else(|| panic!("{what} is not caught"));
+    assert_eq!(report.verdict, RunVerdict::Expectation, "{what}");
+    let again = replayed(&plan, software);
+    assert_eq!((again.digest, Failure::of(&again)), (report.digest, Failure::of(&report)), "{what}");
+    let correct = replayed(&plan, self::software(timers, pre_vote, None));
+    assert_eq!(correct.verdict, RunVerdict::Pass, "{what}: {:?}", correct.reason());
+}
+
+fn assert_passes(timers: Timers, pre_vote: bool, seeds: u64) {
+    let failed =
+        first_failure(hunt(&shipped("default"), Strategy::Blind, software(timers, pre_vote, None)), seeds);
+    assert_eq!(
+        failed.map(|run| (run.plan.seed, run.report.reason())),
+        None,
+        "{timers:?}, pre-vote {pre_vote}"
+    );
+}
+
+const TIMERS: [Timers; 5] =
+    [Timers::Drawn, Timers::Fixed(50), Timers::Fixed(500), Timers::Fixed(5_000), Timers::Times(30)];
+
+#[test]
+fn deadlocks_are_caught_and_their_findings_replay() {
+    assert_caught(Strategy::Blind, Timers::Fixed(50), true, Deadlock::NoCommit);
+    assert_caught(Strategy::Blind, Timers::Fixed(500), false, Deadlock::AfterRestart);
+    assert_caught(Strategy::Blind, Timers::Fixed(5_000), false, Deadlock::NoCampaign);
+    assert_caught(Strategy::Learning, Timers::Fixed(5_000), true, Deadlock::NoCommit);
+}
+
+#[test]
+fn rafts_with_their_own_timers_pass() {
+    assert_passes(Timers::Fixed(50), true, 20);
+    assert_passes(Timers::Fixed(5_000), false, 20);
+}
+
+#[test]
+#[ignore = "slow"]
+fn every_deadlock_is_caught_with_all_timers() {
+    for (timers, pre_vote) in TIMERS.into_iter().flat_map(|timers| [(timers, false), (timers, true)]) {
+        for deadlock in DEADLOCKS {
+            assert_caught(Strategy::Blind, timers, pre_vote, deadlock);
+        }
+        assert_passes(timers, pre_vote, 150);
+    }
+}
+
+/// Timeouts of seconds in runs of seconds.
+const SHORT_RUNS: &str = r#"(format: 1, name: "short", duration: "9s", settle: "8s",
+    cluster: (voters: [(3, 1)], heartbeat: ("500ms", "500ms"), election_timeout: (10, 10)),
+    clients: (count: (1, 1), rate: (5, 5), timeout: ("2s", "2s")),
+    faults: [(likely: 1, at: ("7s", "7s"), for: ("500ms", "500ms"), do: Crash(All))])"#;
+
+#[test]
+fn a_run_goes_on_until_it_has_recovered_and_no_longer() {
+    let profile = profile(SHORT_RUNS);
+    let runs = (0..10).map(|seed| Hunt::new(&profile, Strategy::Blind).hunter().run(seed));
+    let lengths = runs.map(|RandomRun { plan, report, .. }| {
+        assert_eq!(report.verdict, RunVerdict::Pass);
+        assert!(Drawn::of(&plan).contains(&Drawn::OwesProgress));
+        assert_eq!(replayed(&plan, &RaftSoftware).digest, report.digest);
+        plan.duration
+    });
+    let lengths: Vec<Duration> = lengths.collect();
+    assert!(lengths.iter().all(|it| (9..=80).contains(&(it.nanos() / 1_000_000_000))), "{lengths:?}");
+    assert!(lengths.iter().any(|it| *it > profile.duration.saturating_mul(2)), "{lengths:?}");
+}
+
+#[test]
+fn faults_last_longer_for_longer_timeouts() {
+    let profile = shipped("quick");
+    let longest = |timers| {
+        let mut hunter = hunt(&profile, Strategy::Blind, software(timers, true, None)).hunter();
+        (0..10).flat_map(|seed| hunter.plan(seed).storms).map(|storm| storm.length.max()).max()
+    };
+    assert!(longest(Timers::Drawn) <= Some(Duration::from_secs(2)));
+    assert!(longest(Timers::Fixed(5_000)) > Some(Duration::from_secs(20)));
+}
+
+/// Squall's Raft, whose heartbeats count as appends like those of the paper.
+struct EmptyAppends;
+
+impl Software for EmptyAppends {
+    fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
+        RaftSoftware.boot(boot, out)
+    }
+
+    fn classify(&self, kind: u8, payload: &[u8]) -> Option<Class> {
+        let append =
+            |function| if function == Function::Heartbeat { Function::AppendEntries } else { function };
+        RaftSoftware
+            .classify(kind, payload)
+            .map(|class| Class { function: class.function.map(append), ..class })
+    }
+
+    fn kind_name(&self, kind: u8) -> &'static str {
+        RaftSoftware.kind_name(kind)
+    }
+}
+
+#[test]
+fn software_without_heartbeats_gets_no_breakers_that_would_never_close() {
+    let profile = shipped("breakers");
+    let run = |software| hunt(&profile, Strategy::Blind, software).hunter().run(0);
+    assert!(run(software(Timers::Drawn, true, None)).plan.cluster.breaker.is_some());
+    assert!(run(&EmptyAppends).left_out.iter().any(|it| it.switch == "rpc.breaker"));
+    assert!(first_failure(hunt(&profile, Strategy::Blind, &EmptyAppends), 20).is_none());
+}
+
+#[test]
+fn the_user_names_the_bound() {
+    let slow = Storm::over(software(Timers::Fixed(5_000), false, None)).jobs(1);
+    let found = slow.recover_within(std::time::Duration::from_millis(20)).hunt("equal-timers", 0..1);
+    let owed = found.expect("no leader in time").plan.expectations;
+    assert!(
+        matches!(owed[..], [Expectation::LeaderWithin { bound, .. }] if bound == Duration::from_millis(20))
+    );
+    assert!(slow.hunt("equal-timers", 0..5).is_none());
+    let text = SHORT_RUNS.replace("settle:", "recover_within: \"40s\", settle:");
+    assert_eq!(squall::scenario::recover_within(&text), Some(Duration::from_secs(40)));
+}
+
+#[test]
+fn nearly_all_runs_owe_a_leader_and_most_progress() {
+    let profile = shipped("default");
+    let hunt = Hunt::new(&profile, Strategy::Blind);
+    let exempt = (0..1_000).filter_map(|seed| hunt.unjudged(seed, 0, 0)).filter(|it| it.contains("profile"));
+    let mut counts = std::collections::BTreeMap::new();
+    exempt.for_each(|why| *counts.entry(why).or_insert(0) += 1);
+    counts.retain(|why, _| !why.contains("no client"));
+    assert!(counts.values().sum::<u32>() < 180, "{counts:#?}");
+}
+
+#[test]
+fn a_hunt_that_owes_nothing_says_why() {
+    let mut profile = profile(SHORT_RUNS);
+    profile.core = Rate::ONE;
+    let hunt = Hunt::new(&profile, Strategy::Blind);
+    assert_eq!(hunt.unjudged(0, 1, 1), None);
+    let warning = hunt.unjudged(0, 0, 0).expect("a warning");
+    assert!(
+        warning.starts_with("liveness not judged: faults last") && warning.ends_with("lower `core`"),
+        "{warning}"
+    );
+}
+
+#[test]
+fn a_pass_says_whether_liveness_was_judged() {
+    let unjudged = |expect: &str| {
+        let text = format!(
+            r#"(format: 1, name: "x", duration: "2s", cluster: (voters: 3), clients: (count: 1), expect: [{expect}])"#
+        );
+        runner::report(&read(&text).expect("a scenario").0).liveness_not_judged().is_some()
+    };
+    for expect in ["", "Linearizable", "TermAtMost(9)", r#"Downtime(at_least: "1ms", during: Run)"#] {
+        assert!(unjudged(expect), "{expect}");
+    }
+    for expect in
+        ["Progress(during: Run)", r#"LeaderWithin(bound: "1s", after: Start)"#, "Never(LeaderElected)"]
+    {
+        assert!(!unjudged(expect), "{expect}");
+    }
+}
