@@ -236,11 +236,9 @@ impl Software for EmptyAppends {
 }
 
 #[test]
-fn software_without_heartbeats_gets_no_breakers_that_would_never_close() {
+fn software_without_heartbeats_recovers_from_open_breakers() {
     let profile = shipped("breakers");
-    let run = |software| hunt(&profile, Strategy::Blind, software).hunter().run(0);
-    assert!(run(software(Timers::Drawn, true, None)).plan.cluster.breaker.is_some());
-    assert!(run(&EmptyAppends).left_out.iter().any(|it| it.switch == "rpc.breaker"));
+    assert!(hunt(&profile, Strategy::Blind, &EmptyAppends).hunter().plan(0).cluster.breaker.is_some());
     assert!(first_failure(hunt(&profile, Strategy::Blind, &EmptyAppends), 20).is_none());
 }
 

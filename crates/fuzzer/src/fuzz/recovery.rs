@@ -19,7 +19,6 @@ use squall_core::plan::{Clients, Core, Expectation, Implementation, Moment, Plan
 use squall_core::replica::ReadBy;
 use squall_core::time::{Duration, Time};
 use squall_judges::report::{Judgement, Report, RunVerdict};
-use squall_language::adapters::{Place, Unexpressed};
 
 /// The least bound for a leader, unless the user names one.
 pub(crate) const USUAL_BOUND: Duration = Duration::from_secs(120);
@@ -42,19 +41,8 @@ pub(crate) struct Tested {
     /// Whether it does not come with Squall.
     pub(crate) is_foreign: bool,
     pub(crate) timers: Timers,
-    /// Whether its heartbeats are messages of their own, and not appends without entries.
-    pub(crate) has_heartbeats: bool,
     /// The user's bound for a leader, if any.
     pub(crate) bound: Option<Duration>,
-}
-
-impl Tested {
-    /// Removes the breakers of leaders if they would never close, and returns that they were left out.
-    pub(crate) fn remove_breakers(self, plan: &mut Plan) -> Option<Unexpressed> {
-        let why = "only a heartbeat closes a breaker, and it sends none";
-        let removed = plan.cluster.breaker.take_if(|_| !self.has_heartbeats);
-        removed.map(|_| Unexpressed { place: Place::Rpc("breaker"), switch: "rpc.breaker", why })
-    }
 }
 
 /// Why a run owes no leader, or no progress.

@@ -129,7 +129,7 @@ impl<'a> Hunt<'a> {
             return None;
         }
         let what = if leaders == 0 { "liveness" } else { "progress" };
-        let exemption = self.drawn(seed, &mut Vec::new()).1.exemption;
+        let exemption = self.drawn(seed).1.exemption;
         let (why, help) = exemption.map_or(("no run owed it", "run more seeds"), Exemption::explanation);
         let place = if exemption.is_some() { "run more seeds, or in the profile " } else { "" };
         Some(format!("{what} not judged: {why}\nhelp: {place}{help}"))
@@ -140,11 +140,10 @@ impl<'a> Hunt<'a> {
     }
 
     /// The first attempt at the blind run of a seed.
-    fn drawn(&self, seed: u64, left_out: &mut Vec<Unexpressed>) -> (Plan, Recovery) {
+    fn drawn(&self, seed: u64) -> (Plan, Recovery) {
         let tested = self.tested();
         let plan = fit(draw(&tested.timers.stretched(self.profile), seed), self.software);
         let mut plan = Plan { events: self.events, ..plan };
-        left_out.extend(tested.remove_breakers(&mut plan));
         let recovery = Recovery::begin(&mut plan, tested);
         (plan, recovery)
     }
@@ -179,15 +178,13 @@ impl<'a> Hunt<'a> {
 
     /// Runs the plan that the learner chooses, and lets it learn from the run.
     fn run_learned(&self, learner: &mut Learner, seed: u64) -> RandomRun {
-        let (choice, plan, mut left_out) = learner.choose(seed);
+        let (choice, plan, left_out) = learner.choose(seed);
         let mut plan = fit(plan, self.software);
         plan.events = self.events;
         if seed % SERVICE_EVERY != SERVICE_EVERY - 1 {
             plan.expectations.retain(|it| !is_service(it));
         }
-        let tested = self.tested();
-        left_out.extend(tested.remove_breakers(&mut plan));
-        let recovery = Recovery::begin(&mut plan, tested);
+        let recovery = Recovery::begin(&mut plan, self.tested());
         let mut scout = Scout::new(&plan, self.coverage(&plan));
         let options = Options::over(self.software);
         let ended = watch(&plan, plan.seed, &mut scout, &options);
@@ -212,9 +209,8 @@ impl Hunter<'_> {
     pub fn run(&mut self, seed: u64) -> RandomRun {
         let hunt = self.hunt;
         if hunt.strategy == Strategy::Blind {
-            let mut left_out = left_out(hunt.profile, seed);
-            let (plan, recovery) = hunt.drawn(seed, &mut left_out);
-            return hunt.until_recovered(hunt.run_whole(plan, left_out), &recovery);
+            let (plan, recovery) = hunt.drawn(seed);
+            return hunt.until_recovered(hunt.run_whole(plan, left_out(hunt.profile, seed)), &recovery);
         }
         let first = seed - seed % SERIES;
         let (mut learner, next) = match self.learned.take() {

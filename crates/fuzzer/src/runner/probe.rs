@@ -1,14 +1,13 @@
-//! Finds out what random runs have to know of software that does not come with Squall: its election timeouts, and
-//! whether its heartbeats are messages of their own.
+//! Measures the election timeouts of software that does not come with Squall.
 
 use super::run::{Options, watch};
 use crate::fuzz::{SETTINGS, Tested, Timeouts, Timers};
-use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::{Action, Breaker, End, Fault, Implementation, Plan, Start, Target};
+use squall_core::ids::NodeSet;
+use squall_core::plan::{Implementation, Plan};
 use squall_core::replica::Role;
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Body, BreakerState, Observer, Record};
+use squall_core::trace::{Body, Observer, Record};
 use squall_language::adapters::Own;
 use squall_language::scenario;
 use std::num::NonZeroU64;
@@ -26,16 +25,13 @@ const MOST_EVENTS: u64 = 200_000;
 /// A node that campaigns sooner has not waited for a timeout.
 const SHORTEST: Duration = Duration::from_millis(1);
 
-/// A leader whose open breaker has dropped this many messages without a probe sends no heartbeats.
-const MOST_DROPPED: u32 = 100;
-
 /// The software that was measured. The results depend on nothing else.
 static MEASURED: Mutex<Vec<(Implementation, Option<Own>, Tested)>> = Mutex::new(Vec::new());
 
 /// What is known of this software, or else of the implementation.
 pub(super) fn tested(implementation: Implementation, software: Option<Own>) -> Tested {
     if software.is_none() && !matches!(implementation, Implementation::Guest(_)) {
-        return Tested { is_foreign: false, timers: Timers::Drawn, has_heartbeats: true, bound: None };
+        return Tested { is_foreign: false, timers: Timers::Drawn, bound: None };
     }
     let is_same = |other: Option<Own>| match (software, other) {
         (Some(one), Some(other)) => std::ptr::eq(one, other),
@@ -48,38 +44,9 @@ pub(super) fn tested(implementation: Implementation, software: Option<Own>) -> T
     let (mut plan, _) = scenario::read(SCENARIO).expect("a scenario");
     plan.cluster.implementation = implementation;
     plan.events = NonZeroU64::new(MOST_EVENTS);
-    let has_heartbeats = has_heartbeats(plan.clone(), software);
-    let tested = Tested { is_foreign: true, timers: timers(plan, software), has_heartbeats, bound: None };
+    let tested = Tested { is_foreign: true, timers: timers(plan, software), bound: None };
     measured.push((implementation, software, tested));
     tested
-}
-
-/// Whether a leader sends messages that an open breaker lets through. Node 1 is down, so that its breaker opens.
-fn has_heartbeats(mut plan: Plan, software: Option<Own>) -> bool {
-    plan.cluster.breaker = Some(Breaker { window: 1, open_at: Rate::ONE, cool_down: SHORTEST, probes: 1 });
-    let (start, action) = (Start::At(Time::ZERO), Action::Crash(Target::Node(NodeId(1))));
-    plan.faults.push(Fault { id: None, start, spread: Duration::ZERO, end: End::Never, action });
-    let mut seen = Probes::default();
-    let _ = watch(&plan, 0, &mut seen, &Options::over(software));
-    seen.has_probed || seen.dropped == 0
-}
-
-/// Observes what an open breaker does.
-#[derive(Default)]
-struct Probes {
-    dropped: u32,
-    has_probed: bool,
-}
-
-impl Observer for Probes {
-    fn observe(&mut self, record: &Record) {
-        self.dropped += u32::from(matches!(record.body, Body::Shed { .. }));
-        self.has_probed |= matches!(record.body, Body::Breaker { is: BreakerState::HalfOpen, .. });
-    }
-
-    fn is_done(&self) -> bool {
-        self.has_probed || self.dropped >= MOST_DROPPED
-    }
 }
 
 /// Measures the timers: nodes start without links, and each campaigns once its timeout is over.
