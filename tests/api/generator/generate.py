@@ -1,0 +1,90 @@
+#!/usr/bin/env python3
+"""Writes `tests/api/released` and `tests/api/Cargo.toml` from the API of a commit."""
+
+import argparse
+import json
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import program
+from claims import Claims
+from rustdoc import FLAGS, Api, FormatError, Json, UnsupportedError
+
+PACKAGE = Path(__file__).resolve().parent.parent
+ROOT = PACKAGE.parent.parent
+
+FEATURES = {"none": ["--no-default-features"], "defaults": [], "all": ["--all-features"]}
+
+# These take long to build, or come only with a feature. They are checked with all features alone.
+ADAPTERS = {"squall-guests", "squall-omnipaxos", "squall-openraft", "squall-raft-rs"}
+
+
+def output(*command: str, folder: Path = ROOT) -> bytes:
+    return subprocess.run(command, cwd=folder, check=True, stdout=subprocess.PIPE).stdout
+
+
+def export(commit: str, source: Path) -> list[Json]:
+    """Puts the files of a commit into a folder, and returns its library packages."""
+    if not source.exists():
+        source.mkdir(parents=True)
+        subprocess.run(["tar", "-x"], cwd=source, check=True, input=output("git", "archive", commit))
+    metadata = json.loads(output("cargo", "metadata", "--no-deps", "--format-version=1", folder=source))
+    return [package for package in metadata["packages"] if package["name"] != "squall-api"]
+
+
+def document(source: Path, packages: list[Json], features: str) -> list[Path]:
+    """Rustdoc's JSON of each package. It is kept beside the source."""
+    folder = source.with_name(features)
+    if not folder.exists():
+        names = [it["name"] for it in packages if features == "all" or it["name"] not in ADAPTERS]
+        command = [
+            "cargo",
+            "doc",
+            "--locked",
+            "--no-deps",
+            "--lib",
+            "--target-dir=target",
+            *FEATURES[features],
+        ]
+        environment = os.environ | {"RUSTC_BOOTSTRAP": "1", "RUSTDOCFLAGS": " ".join(FLAGS)}
+        subprocess.run(
+            command + [f"--package={name}" for name in names], cwd=source, env=environment, check=True
+        )
+        (source / "target/doc").rename(folder)
+    return list(folder.glob("*.json"))
+
+
+def generate(revision: str, work: Path) -> None:
+    commit = output("git", "rev-parse", "--short=7", f"{revision}^{{commit}}").decode().strip()
+    source = work.resolve() / commit / "source"
+    packages = export(commit, source)
+    lines = {features: Claims(Api(document(source, packages, features))).lines for features in FEATURES}
+    mark = f"@generated from commit {commit}. Don't edit it: see tests/api/README.md."
+    files = {f"released/{name}": [f"// {mark}", *text] for name, text in program.modules(lines).items()}
+    files["Cargo.toml"] = [f"# {mark}", *program.manifest(lines, packages, str(source.resolve()))]
+    shutil.rmtree(PACKAGE / "released", ignore_errors=True)
+    (PACKAGE / "released").mkdir()
+    for name, text in files.items():
+        (PACKAGE / name).write_text("\n".join(text) + "\n")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("commit", help="the released commit")
+    parser.add_argument(
+        "--work", type=Path, default=ROOT / "target/squall/api", help="the folder for its build"
+    )
+    arguments = parser.parse_args()
+    try:
+        generate(arguments.commit, arguments.work)
+    except UnsupportedError as error:
+        sys.exit(f"error: the generator has no claim for {error}")
+    except (FormatError, subprocess.CalledProcessError) as error:
+        sys.exit(f"error: {error}")
+
+
+if __name__ == "__main__":
+    main()
