@@ -5,7 +5,8 @@ use super::files::{Files, create_folder, write_file};
 use super::fuzz::hunt_of;
 use super::output::FILED;
 use super::run::page;
-use crate::fuzz::{Campaign, Group, Signature};
+use crate::fuzz::{Campaign, Failure, Group, Signature};
+use crate::report::format::counted;
 use crate::report::{Host, Report, json, shell_word, text};
 use crate::runner;
 use squall_core::check::Verdict;
@@ -26,24 +27,46 @@ pub(super) struct Findings<'a> {
 }
 
 impl<'a> Findings<'a> {
-    /// Makes the plans that are not `known` again, which takes a while if they were learned.
+    /// Makes the plans that are not `known` again, which takes a while if they were learned. Of another version's
+    /// runs it keeps only those that this version repeats.
     pub(super) fn new(campaign: &'a Campaign, profile: &Profile, mut known: Plans) -> Self {
         let mut hunter = hunt_of(campaign, profile).hunter();
         for seed in campaign.groups.values().map(|group| group.seed).collect::<BTreeSet<_>>() {
             known.entry(seed).or_insert_with(|| hunter.plan(seed));
         }
+        if campaign.made_by.is_some() {
+            for (signature, group) in &campaign.groups {
+                known.retain(|seed, plan| *seed != group.seed || is_repeated(plan, signature, group));
+            }
+        }
         Self { campaign, plans: known, files: BTreeMap::new() }
+    }
+
+    /// The note on runs that another version made.
+    fn other_version(&self) -> Option<String> {
+        let (then, now) = (self.campaign.made_by.as_ref()?, env!("CARGO_PKG_VERSION"));
+        let mut note = format!("note: Squall {then} made these runs; in {now} a seed may give another run");
+        let lost =
+            self.campaign.groups.values().filter(|group| !self.plans.contains_key(&group.seed)).count();
+        if lost > 0 {
+            let lost = counted(lost as u64, "finding");
+            note += &format!("\nnote: {now} can't repeat {lost}, and writes no scenario for such a finding");
+            note += &format!("\nhelp: for its scenario, run its `replay` command with Squall {then}");
+        }
+        Some(note)
     }
 
     /// Prints the campaign's result. The text has the smallest run of the first way of failing, unless it is `brief`; then the files
     /// written, and the summary.
     pub(super) fn print(&self, json: bool, brief: bool, host: &Host, output: &Output) -> anyhow::Result<()> {
         let Self { campaign, plans, files } = self;
+        self.other_version().iter().for_each(|note| output.diagnose(note));
         if json {
             return output.print(campaign.document(files, host) + "\n");
         }
         let (mut text, form) = (String::new(), output.form());
-        if !brief && let Some(Group { seed, .. }) = campaign.groups.values().next() {
+        let first = campaign.groups.values().next().filter(|group| plans.contains_key(&group.seed));
+        if !brief && let Some(Group { seed, .. }) = first {
             text += &format!("{}, seed {seed}: the smallest run of the first finding\n", campaign.profile);
             text += &text::render_brief_among_others(&runner::report(&plans[seed]), &form);
             text += &format!("replay: {}\n\n", campaign.replay(*seed));
@@ -75,13 +98,13 @@ impl<'a> Findings<'a> {
         let (mut files, mut taken) = (BTreeMap::new(), BTreeSet::new());
         let (mut bytes, mut left_out) = (0, 0);
         for (signature, group) in &campaign.groups {
+            let Some(mut plan) = self.plans.get(&group.seed).cloned() else { continue };
             create_folder(folder)?;
             let base = format!("{}-{}{of}", Group::slug_of(&campaign.profile), Group::slug(signature));
             // Two panic messages may begin alike.
             let mut names = (1..).map(|n| if n == 1 { base.clone() } else { format!("{base}-{n}") });
             let name = names.find(|name| !is_known(name) && taken.insert(name.clone())).unwrap_or(base);
             let file = path(&name, "ron").display().to_string();
-            let mut plan = self.plans[&group.seed].clone();
             let report = Report { file: Some(file.clone()), ..runner::report(&plan) };
             let version = campaign.implementation.version();
             plan.found = Some(Found { version, seed: group.seed, digest: report.digest.value() });
@@ -104,6 +127,12 @@ impl<'a> Findings<'a> {
         self.files = files;
         Ok(left_out)
     }
+}
+
+/// Whether a plan gives the smallest run of a group, and fails in the same way.
+fn is_repeated(plan: &Plan, signature: &Signature, group: &Group) -> bool {
+    let report = runner::report(plan);
+    report.digest.value() == group.digest && Failure::of(&report).is_some_and(|it| it.signature == *signature)
 }
 
 /// The comment above a scenario that was found.

@@ -3,6 +3,7 @@
 use super::implementation::Whose;
 use super::{Failure, Output, list};
 use crate::fuzz::Group;
+use crate::report::Report;
 use crate::report::batch::{Lacking, NotRun};
 use crate::runner::Hunt;
 use crate::runner::is_standard_input;
@@ -74,6 +75,18 @@ impl Scenario {
             output.diagnose(failure);
         }
         last.map_or(Ok((scenarios, aside)), Err)
+    }
+
+    /// Says so if another version found this scenario, and its whole run has another digest here.
+    pub(super) fn note_other_run(&self, report: &Report, output: &Output) {
+        let Some(found) = self.plan.found.as_ref().filter(|_| report.seed == self.plan.seed) else { return };
+        let (then, now) = (found.version.split(' ').next().unwrap_or_default(), env!("CARGO_PKG_VERSION"));
+        if then != now && found.digest != report.digest.value() {
+            output.diagnose(&format!(
+                "note: this is not the run that Squall {then} found: its digest differs\n      \
+                 either {now} simulates it differently, or the file or the software changed"
+            ));
+        }
     }
 
     /// The file's name.

@@ -67,10 +67,6 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         readers.push(ResultsReader::open(path).map_err(Failure::bad_input)?);
     }
     let header = joined(&readers)?;
-    header.is_of_this_version().map_err(|why| {
-        let help = "results are merged by the version that made them";
-        Failure::bad_input(format!("{}: {why}\nhelp: {help}", readers[0].path().display()))
-    })?;
     let (mut profile, _) = scenario::read_profile(&header.text).map_err(|errors| {
         let file = readers[0].path().display().to_string();
         Failure::bad_input(format!("{file}: the profile in it is none: {errors}"))
@@ -79,7 +75,8 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         profile.implementation = implementation(name).map_err(Failure::bad_input)?;
     }
     let (then, now) = (&header.version, profile.implementation.version());
-    if *then != now {
+    // Results of another version of Squall are merged, but not those of another module.
+    if then.split(' ').skip(1).ne(now.split(' ').skip(1)) {
         return Err(Failure::bad_input(format!(
             "the results were made by Squall {then}, and this is {now}\nhelp: merge them with the module that made them"
         )));
@@ -95,6 +92,7 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     write_line(&mut file, &header.line())?;
     let first = header.ranges().first().map_or(0, |range| range.start);
     let mut campaign = campaign(&header, &profile, first, Shard::WHOLE);
+    campaign.made_by = header.other_version().map(str::to_owned);
     let mut missing = Missing::of(header.ranges());
     let differing = merge_runs(&mut readers, |sample, line| {
         missing.is_there(sample.seed);

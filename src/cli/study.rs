@@ -116,7 +116,7 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     let held = Held::new(&study, work.keys());
     // If any cell can be reused, this is the same study, even if its file or seeds changed.
     let goes_on = arguments.out.is_none() || work.has_some();
-    folder::take(&out, &held, arguments.fresh, goes_on)?;
+    folder::take(&out, &held, arguments.fresh, goes_on, output)?;
     if let Some(kept) = work.kept().filter(|_| !arguments.quiet) {
         output.diagnose(&kept);
     }

@@ -112,6 +112,8 @@ pub struct Campaign {
     pub(crate) recover_within: Option<Duration>,
     /// Why no run could have failed for want of a leader or of progress, and what to do.
     pub(crate) unjudged: Option<String>,
+    /// The version of Squall that made the runs, unless it is this one.
+    pub(crate) made_by: Option<String>,
     pub(super) verdicts: BTreeMap<RunVerdict, u64>,
     pub(super) simulated: Duration,
     pub(super) faults: u64,
@@ -142,6 +144,7 @@ impl Campaign {
             strategy: Strategy::Blind,
             recover_within: None,
             unjudged: None,
+            made_by: None,
             verdicts: BTreeMap::new(),
             simulated: Duration::ZERO,
             faults: 0,

@@ -259,14 +259,20 @@ impl Header {
         Ok(())
     }
 
+    /// The version of Squall that made the runs, unless it is this one.
+    pub(crate) fn other_version(&self) -> Option<&str> {
+        self.version.split(' ').next().filter(|version| *version != env!("CARGO_PKG_VERSION"))
+    }
+
     /// Checks that this version made the runs.
     ///
     /// # Errors
     /// If another version made them.
     pub fn is_of_this_version(&self) -> Result<(), Mismatch> {
-        let this = env!("CARGO_PKG_VERSION");
-        let same = self.version.split(' ').next() == Some(this);
-        if same { Ok(()) } else { Err(Mismatch::Version(self.version.clone(), this.to_owned())) }
+        match self.other_version() {
+            None => Ok(()),
+            Some(_) => Err(Mismatch::Version(self.version.clone(), env!("CARGO_PKG_VERSION").to_owned())),
+        }
     }
 }
 

@@ -186,7 +186,7 @@ impl Campaign {
 
     /// The conclusion, with the runs that it is about.
     pub fn statement_with_origin(&self) -> String {
-        let version = env!("CARGO_PKG_VERSION");
+        let version = self.made_by.as_deref().unwrap_or(env!("CARGO_PKG_VERSION"));
         let origin = format!("profile {}{}{}", self.profile, self.scope(), self.shard.suffix());
         let unjudged = self.unjudged.iter().filter_map(|text| text.lines().next());
         let unjudged: String = unjudged.map(|line| format!("; {line}")).collect();
@@ -230,6 +230,7 @@ impl Campaign {
         };
         let ends = |seeds: &Range<u64>| [seeds.start.to_string(), seeds.end.to_string()];
         json::versioned(&Document {
+            made_by: self.made_by.as_deref(),
             profile: &self.profile,
             implementation: self.implementation.name(),
             package: self.implementation.guest_package(),
@@ -260,6 +261,9 @@ impl Campaign {
 
 #[derive(Serialize)]
 struct Document<'a> {
+    /// The version of Squall that made the runs, unless it is this one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    made_by: Option<&'a str>,
     profile: &'a str,
     implementation: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]

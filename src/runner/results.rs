@@ -86,6 +86,14 @@ fn runs(text: &[u8], header: &Header, seeds: &Seeds) -> Result<Vec<Sample>, Stri
     let mut lines = text.lines().zip(1_u64..);
     let (first, _) = lines.next().unwrap_or_default();
     let found = Header::parse(first).map_err(|why| format!("line 1: {why}"))?;
+    if let Some(then) = found.other_version().filter(|_| header.other_version().is_none()) {
+        return Err(format!(
+            "contains runs of Squall {then}, which can't be mixed with those of {}\n\
+             help: `squall merge` reports them as they are. Resume with Squall {then},\n      \
+             or name another folder with `--out DIR`",
+            env!("CARGO_PKG_VERSION")
+        ));
+    }
     found
         .is_continued_by(header)
         .map_err(|why| format!("contains other results: {why}; name another file or folder"))?;

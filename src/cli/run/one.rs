@@ -73,6 +73,9 @@ pub(super) fn run(
     }
     // Files that can't be written must not hide the verdict.
     troubles.extend(print(&report, &Host { wall_ns }, arguments, output).err());
+    if closer.until.is_none() && closer.events.is_none() && !arguments.fail_fast {
+        scenario.note_other_run(&report, output);
+    }
     if let Some(mut trace) = trace {
         trace.write_excerpt((plan, &judges, &report), focus, again.options().until, output);
         troubles.extend(trace.end().err());
