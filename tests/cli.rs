@@ -33,6 +33,8 @@ mod many;
 #[cfg(all(feature = "raft-rs", feature = "omnipaxos"))]
 #[path = "cli/others.rs"]
 mod others;
+#[path = "cli/released.rs"]
+mod released;
 #[path = "cli/shards.rs"]
 mod shards;
 #[path = "cli/shrink.rs"]

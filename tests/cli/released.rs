@@ -1,0 +1,380 @@
+//! What released programs wrote still opens, and their flags and JSON keys still exist.
+//!
+//! Each folder in `tests/released` was written by the program of that commit, through `write.sh` beside them.
+
+use super::{exits, stderr, stdout};
+use crate::common::{path, plan};
+use serde_json::Value;
+use std::collections::BTreeSet;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::process::{Command, Output, Stdio};
+
+/// A copy of the files of one release.
+struct Release {
+    commit: String,
+    folder: tempfile::TempDir,
+}
+
+fn entries(folder: &Path) -> Vec<PathBuf> {
+    let entries = fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("an entry").path());
+    entries.collect::<BTreeSet<_>>().into_iter().collect()
+}
+
+/// All files below a folder, relative to it.
+fn files(folder: &Path) -> Vec<String> {
+    let mut all = Vec::new();
+    for entry in entries(folder) {
+        let name = entry.file_name().expect("a name").display().to_string();
+        match entry.is_dir() {
+            true => all.extend(files(&entry).iter().map(|file| format!("{name}/{file}"))),
+            false => all.push(name),
+        }
+    }
+    all
+}
+
+fn releases() -> Vec<Release> {
+    let copy = |source: PathBuf| {
+        let commit = source.file_name().expect("a name").display().to_string();
+        let release = Release { commit, folder: tempfile::tempdir().expect("a folder") };
+        for file in files(&source) {
+            release.write(&file, &fs::read_to_string(source.join(&file)).expect("text"));
+        }
+        release
+    };
+    let all: Vec<_> =
+        entries(&path("tests/released")).into_iter().filter(|it| it.is_dir()).map(copy).collect();
+    assert!(all.len() >= 2);
+    all
+}
+
+impl Release {
+    fn path(&self, file: &str) -> PathBuf {
+        self.folder.path().join(file)
+    }
+
+    fn read(&self, file: &str) -> String {
+        fs::read_to_string(self.path(file)).unwrap_or_else(|error| panic!("{}/{file}: {error}", self.commit))
+    }
+
+    fn write(&self, file: &str, text: &str) {
+        fs::create_dir_all(self.path(file).parent().expect("a folder")).expect("created");
+        fs::write(self.path(file), text).expect("written");
+    }
+
+    /// The version of Squall that wrote the files.
+    fn version(&self) -> String {
+        parsed(&self.read("report.json"))["version"].as_str().expect("a version").to_owned()
+    }
+
+    /// Runs today's program among the files.
+    fn squall(&self, arguments: &str) -> Output {
+        println!("{}: squall {arguments}", self.commit);
+        let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
+        command.current_dir(self.folder.path()).args(arguments.split(' ')).stdin(Stdio::null());
+        command.output().expect("the program runs")
+    }
+
+    /// The JSON of a command that comes to a verdict.
+    fn json(&self, arguments: &str) -> Value {
+        let output = self.squall(arguments);
+        assert!(matches!(output.status.code(), Some(0 | 1 | 3 | 4)), "{}", stderr(&output));
+        parsed(&stdout(&output))
+    }
+}
+
+/// The releases whose runs this version does not promise to repeat.
+fn earlier() -> impl Iterator<Item = Release> {
+    releases().into_iter().filter(|release| release.version() != env!("CARGO_PKG_VERSION"))
+}
+
+fn parsed(text: &str) -> Value {
+    serde_json::from_str(text).expect("JSON")
+}
+
+/// The names and values in a scenario, in order.
+fn words(scenario: &str) -> Vec<&str> {
+    let lines = scenario.lines().filter(|line| !line.trim_start().starts_with("//"));
+    let words = lines.flat_map(|line| line.split(|it: char| it.is_whitespace() || "()[],\\".contains(it)));
+    words.filter(|word| !word.is_empty()).collect()
+}
+
+#[test]
+fn scenarios_profiles_and_studies_are_valid_and_run() {
+    for release in releases() {
+        for file in files(release.folder.path()).iter().filter(|file| file.ends_with(".ron")) {
+            exits(&release.squall(&format!("check {file}")), 0);
+            release.json(&match file.as_str() {
+                "profile.ron" | "canary.ron" => format!("fuzz {file} --seeds 0..3 --json"),
+                "study.ron" => format!("study {file} --seeds 0..2 --json"),
+                _ => format!("run {file} --json"),
+            });
+        }
+    }
+}
+
+#[test]
+fn nothing_of_a_generated_scenario_is_lost_in_reading() {
+    for release in releases() {
+        let is_generated = |file: &&String| {
+            file.ends_with(".ron") && ["resolved-", "shrunk", "canary-"].iter().any(|it| file.contains(it))
+        };
+        let all = files(release.folder.path());
+        assert!(all.iter().filter(is_generated).count() >= 6);
+        for file in all.iter().filter(is_generated) {
+            let old = release.read(file);
+            let new = squall::scenario::write(&plan(&old));
+            let mut kept = words(&new).into_iter();
+            let lost = words(&old).into_iter().find(|word| !kept.any(|it| it == *word));
+            assert_eq!(lost, None, "{}/{file} is read as\n{new}", release.commit);
+        }
+    }
+}
+
+#[test]
+fn findings_still_fail_and_can_be_shrunk() {
+    for release in releases() {
+        let finding = "failed/canary-durable-commit-1-of-2.ron";
+        exits(&release.squall(&format!("run {finding}")), 1);
+        let shrunk = release.squall(&format!("shrink {finding} --runs 20"));
+        assert!(stdout(&shrunk).contains("found: ("), "{}", stderr(&shrunk));
+    }
+}
+
+#[test]
+fn a_finding_of_another_version_says_if_its_run_differs() {
+    for release in earlier() {
+        let text = release.read("failed/canary-durable-commit-1-of-2.ron");
+        let found = format!("{:032x}", plan(&text).found.expect("it was found").digest);
+        let today = release.json("run failed/canary-durable-commit-1-of-2.ron --json");
+        release
+            .write("same.ron", &text.replace(&found, today["runs"][0]["digest"].as_str().expect("a digest")));
+        release.write("other.ron", &text.replace(&found, &"0".repeat(32)));
+        let note = format!("not the run that Squall {} found", release.version());
+        assert!(stderr(&release.squall("run other.ron")).contains(&note));
+        for quiet in ["run same.ron", "run other.ron --seed 99", "run other.ron --until 1ms"] {
+            assert_eq!(stderr(&release.squall(quiet)), "");
+        }
+    }
+}
+
+#[test]
+fn reports_are_compared_with_those_of_today() {
+    for release in releases() {
+        for (old, command) in [
+            ("report.json", "run shrunk.ron --json"),
+            ("summary.json", "run scenario.ron --seeds 0..2 --json"),
+            ("study/results.json", "study study.ron --seeds 0..4 --json"),
+        ] {
+            release.write("new.json", &stdout(&release.squall(command)));
+            let difference = release.json(&format!("diff {old} new.json --json"));
+            assert_eq!(
+                difference["versions"],
+                serde_json::json!([release.version(), env!("CARGO_PKG_VERSION")])
+            );
+            assert_eq!(difference["unpaired"], serde_json::json!([]));
+            assert_eq!(release.json(&format!("diff {old} {old} --json"))["same"], true);
+        }
+    }
+}
+
+#[test]
+fn histories_get_the_verdict_that_they_got() {
+    for release in releases() {
+        assert!(release.read("history.jsonl").lines().count() > 20);
+        let mut old = parsed(&release.read("history.json"));
+        old.as_object_mut().expect("an object").remove("version");
+        assert_kept(&old, &release.json("check-history history.jsonl --json"), "");
+    }
+}
+
+/// Checks that the new document has all values of the old one.
+#[track_caller]
+fn assert_kept(old: &Value, new: &Value, place: &str) {
+    match old {
+        Value::Object(all) => {
+            all.iter().for_each(|(key, it)| assert_kept(it, &new[key], &format!("{place}.{key}")))
+        }
+        Value::Array(all) => {
+            assert_eq!(Some(all.len()), new.as_array().map(Vec::len), "{place}");
+            all.iter().enumerate().for_each(|(at, it)| assert_kept(it, &new[at], &format!("{place}[{at}]")));
+        }
+        _ => assert_eq!(old, new, "{place}"),
+    }
+}
+
+#[test]
+fn results_are_merged_to_the_figures_that_they_had() {
+    for release in releases() {
+        for results in ["failed", "passed", "learned"].into_iter().filter(|it| release.path(it).exists()) {
+            let mut old = parsed(&release.read(&format!("{results}.json")));
+            old.as_object_mut().expect("an object").remove("version");
+            // A later version knows more that could have been reached.
+            old.get_mut("coverage").and_then(Value::as_object_mut).map(|coverage| coverage.remove("never"));
+            assert_kept(&old, &release.json(&format!("merge {results} --json")), results);
+
+            let code = i32::from(results != "passed");
+            exits(&release.squall(&format!("merge {results} --out merged-{results}")), code);
+            assert_kept(&old, &release.json(&format!("merge merged-{results} --json")), results);
+        }
+    }
+}
+
+#[test]
+fn merged_results_name_the_version_that_made_them() {
+    for release in earlier() {
+        let (output, version) = (release.squall("merge passed --out merged --json"), release.version());
+        assert!(
+            stderr(&output).contains(&format!("Squall {version} made these runs")),
+            "{}",
+            stderr(&output)
+        );
+        assert_eq!(parsed(&stdout(&output))["made_by"], version);
+        assert!(release.read("merged/index.html").contains(&format!("(squall {version}, ")));
+        assert_eq!(
+            parsed(release.read("merged/results.jsonl").lines().next().expect("a header"))["version"],
+            version
+        );
+    }
+}
+
+/// Today's results under the name of another version stand for runs that both versions make alike.
+#[test]
+fn a_finding_of_another_version_is_written_only_if_it_is_repeated() {
+    let release = &releases()[0];
+    exits(&release.squall("fuzz canary.ron --seeds 0..1 --shard 1/1 --out new"), 1);
+    let results = release.read("new/results-1-of-1.jsonl").replacen(env!("CARGO_PKG_VERSION"), "0.0.9", 1);
+    let run = parsed(results.lines().nth(1).expect("a run"));
+    let other_digest = results.replace(run["digest"].as_str().expect("a digest"), &"0".repeat(32));
+    let other_failure = results.replace("durable_commit", "election_safety");
+    assert_ne!(other_failure, results);
+    for (name, text, is_written) in
+        [("a", &results, true), ("b", &other_digest, false), ("c", &other_failure, false)]
+    {
+        release.write("old.jsonl", text);
+        let output = release.squall(&format!("merge old.jsonl --out {name}"));
+        exits(&output, 1);
+        assert!(stdout(&output).contains("replay: squall fuzz canary.ron --seeds 0..1"));
+        assert_eq!(files(&release.path(name)).iter().any(|file| file.ends_with(".ron")), is_written);
+        assert_eq!(stdout(&output).contains("the smallest run of the first finding"), is_written);
+        assert_eq!(stderr(&output).contains("can't repeat 1 finding"), !is_written, "{}", stderr(&output));
+    }
+}
+
+#[test]
+fn runs_of_two_versions_are_never_mixed() {
+    for release in earlier() {
+        let (file, version) = ("failed/results-1-of-2.jsonl", release.version());
+        let unfinished: String = release.read(file).split_inclusive('\n').take(2).collect();
+        release.write(file, &unfinished);
+        let resumed = release.squall("fuzz canary.ron --seeds 0..4 --shard 1/2 --out failed");
+        exits(&resumed, 2);
+        assert!(stderr(&resumed).contains(&format!("Resume with Squall {version}")), "{}", stderr(&resumed));
+        assert_eq!(release.read(file), unfinished);
+        assert_eq!(release.json("merge failed --json")["missing"], serde_json::json!([["2", "3"]]));
+
+        exits(&release.squall("fuzz canary.ron --seeds 0..4 --shard 1/2 --out new"), 1);
+        for mixing in ["merge failed new", "fuzz canary.ron --seeds 0..4 --shard 1/3 --out failed"] {
+            let output = release.squall(mixing);
+            exits(&output, 2);
+            assert!(stderr(&output).contains(&format!("made by Squall {version}")), "{}", stderr(&output));
+        }
+    }
+}
+
+#[test]
+fn a_study_goes_on_in_its_folder_and_keeps_what_another_version_measured() {
+    for release in earlier() {
+        let old =
+            files(&release.path("study")).into_iter().map(|it| (release.read(&format!("study/{it}")), it));
+        let (old, aside): (Vec<_>, _) = (old.collect(), format!("study/squall-{}", release.version()));
+        release.write("study/notes.txt", "mine");
+        let output = release.squall("study study.ron --seeds 0..4 --out study");
+        exits(&output, 0);
+        assert!(stderr(&output).contains(&format!("kept in {aside}\n24 trials")), "{}", stderr(&output));
+        for (text, file) in old {
+            assert_eq!(release.read(&format!("{aside}/{file}")), text);
+            assert!(!file.starts_with("cells") || squall::study::Samples::parse(&text).is_some(), "{file}");
+        }
+        assert_eq!(release.read("study/notes.txt"), "mine");
+        assert!(!stderr(&release.squall("study study.ron --seeds 0..4 --out study")).contains("note:"));
+    }
+}
+
+#[test]
+fn the_folder_of_another_study_is_still_refused() {
+    for release in earlier() {
+        let before = files(&release.path("study"));
+        exits(&release.squall("study lan-crash --seeds 0..1 --out study"), 2);
+        assert_eq!(files(&release.path("study")), before);
+    }
+}
+
+#[test]
+fn every_command_and_flag_is_still_accepted() {
+    let releases = releases();
+    let is_accepted = |arguments: &str| {
+        let error = stderr(&releases[0].squall(&format!("{arguments} --help")));
+        !["unrecognized subcommand", "unexpected argument", "invalid value"]
+            .iter()
+            .any(|it| error.contains(it))
+    };
+    for unknown in ["walk", "run --sead", "run -z", "study --form=pdf"] {
+        assert!(!is_accepted(unknown), "{unknown}");
+    }
+    let mut all = BTreeSet::new();
+    for line in releases.iter().map(|release| release.read("flags.txt")).collect::<String>().lines() {
+        let (command, flags) = line.split_once(' ').expect("a command with flags");
+        all.extend(flags.split(' ').map(|flag| format!("{command} {flag}")));
+    }
+    assert!(all.len() > 200);
+    all.retain(|arguments| !is_accepted(arguments));
+    assert!(all.is_empty(), "released, but not accepted: {all:#?}");
+}
+
+/// Collects the keys of a document as `write.sh` lists them.
+fn keys(value: &Value, place: &str, all: &mut BTreeSet<String>) {
+    let kind = match value {
+        Value::Null => "null",
+        Value::Bool(_) => "boolean",
+        Value::Number(_) => "number",
+        Value::String(_) => "string",
+        Value::Array(items) => {
+            items.iter().for_each(|item| keys(item, &format!("{place}[]"), all));
+            "array"
+        }
+        Value::Object(fields) => {
+            fields.iter().for_each(|(key, field)| keys(field, &format!("{place}.{key}"), all));
+            "object"
+        }
+    };
+    all.insert(format!("{place} {kind}"));
+}
+
+/// Whether a key is among those of a document. A null in its place or above it counts: that is a figure that a run lacks.
+fn has_key(all: &BTreeSet<String>, key: &str) -> bool {
+    let is_null = |(end, _): (usize, &str)| all.contains(&format!("{} null", &key[..end]));
+    all.contains(key) || key.match_indices(['.', '[', ' ']).any(is_null)
+}
+
+#[test]
+#[ignore = "slow"]
+fn every_json_key_is_still_written_with_its_type() {
+    let mut lost = Vec::new();
+    for release in releases() {
+        let (mut command, mut today, listed) = ("", BTreeSet::new(), release.read("keys.txt"));
+        assert!(listed.lines().count() > 500);
+        for line in listed.lines() {
+            match line.strip_prefix("  ") {
+                Some(key) if has_key(&today, key) => {}
+                Some(key) => lost.push(format!("{}: squall {command}: {key}", release.commit)),
+                None => {
+                    (command, today) = (line, BTreeSet::new());
+                    keys(&release.json(command), "", &mut today);
+                }
+            }
+        }
+    }
+    assert!(lost.is_empty(), "released, but not written: {lost:#?}");
+}

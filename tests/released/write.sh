@@ -1,0 +1,83 @@
+#!/usr/bin/env bash
+# Lets a released program write the files that `tests/cli/released.rs` reads. Never edit those by hand.
+#
+# usage: tests/released/write.sh SQUALL COMMIT        the program, and the commit that it was built from; needs jq
+set -euo pipefail
+program=$(realpath "$1")
+folder=$(realpath "$(dirname "$0")")/$2
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+mkdir "$folder"
+cd "$folder"
+
+# Exit codes 1, 3 and 4 are verdicts.
+squall() { "$program" "$@" || [[ $? == [134] ]]; }
+has() { "$program" "${@:1:$#-1}" -h | grep -e "^ *${*: -1} " >/dev/null; }
+
+squall list leader-crash >scenario.ron
+squall list cold-start >cold-start.ron
+squall list default >profile.ron
+squall list canary >canary.ron
+squall list wan-elections >study.ron
+for seed in 1 2 3; do
+    squall resolve profile.ron --seed "$seed" --out "resolved-$seed.ron"
+done
+squall shrink canary.ron --seed 0 --runs 60 --out shrunk.ron
+if has from; then
+    squall from --system etcd --out imported.ron
+fi
+
+squall run shrunk.ron --json >report.json
+squall run scenario.ron --until 300ms --history history.jsonl >/dev/null
+squall check-history history.jsonl --json >history.json
+squall run scenario.ron --seeds 0..2 --json >summary.json
+squall study study.ron --seeds 0..4 --jobs 1 --out study >/dev/null
+for shard in 1 2; do
+    squall fuzz canary.ron --seeds 0..4 --shard "$shard/2" --jobs 1 --out failed >/dev/null
+done
+squall fuzz profile.ron --seeds 0..6 --shard 1/1 --coverage --jobs 1 --out passed >/dev/null
+if has fuzz --learn; then
+    squall fuzz canary.ron --learn --seeds 0..4 --shard 1/1 --jobs 1 --out learned >/dev/null
+fi
+for results in failed passed learned; do
+    [ ! -d "$results" ] || squall merge "$results" --json >"$results.json"
+done
+# Squall reads none of these again.
+find . \( -name '*.txt' -o -name '*.html' -o -name '*.md' -o -name '*.svg' -o -name '*.csv' -o -name 'canary-*.json' \) -delete
+
+# Every command with its flags, and their values where they are listed.
+for command in $(squall -h | sed -n '/^Commands:/,/^$/s/^  \([a-z-]\+\) .*/\1/p' | grep -vx help); do
+    echo "$command" $(squall "$command" --help | awk '
+        /^  (-[a-z], |    )--[a-z]/ { if ($1 ~ /,$/) { print substr($1, 1, 2); flag = $2 } else flag = $1; print flag }
+        /^          - [a-z-]+:/ && flag { print flag "=" substr($2, 1, length($2) - 1) }
+        /^          \[possible values:/ && flag { gsub(/[],]/, ""); for (at = 3; at <= NF; at++) print flag "=" $at }')
+done >flags.txt
+
+# Commands, each followed by the keys of its JSON with their types. Left out are keys that depend on what happened in a run.
+cp -r . "$scratch"
+keys() {
+    echo "$*"
+    (cd "$scratch" && squall "$@") | jq -r '
+        paths(. != null) as $path | select($path[:-1] | any(IN("drawn", "verdicts", "reached", "never", "records")) | not)
+        | "  " + ($path | map(if type == "number" then "[]" else "." + . end) | add) + " " + (getpath($path) | type)' |
+        LC_ALL=C sort -u
+}
+{
+    keys run scenario.ron --json
+    keys run shrunk.ron --coverage --json
+    keys run scenario.ron --seeds 0..3 --json
+    keys fuzz canary.ron --seeds 0..4 --coverage --out new --json
+    keys merge passed --json
+    keys check scenario.ron profile.ron study.ron --json
+    keys check-history history.jsonl --json
+    keys study study.ron --seeds 0..4 --out new-study --json
+    keys diff summary.json summary.json --json
+    keys diff study/results.json study/results.json --json
+    keys explain scenario.ron --json
+    keys explain shrunk.ron --json
+    keys explain scenario.ron --seeds 0..2 --json
+    keys advise cold-start.ron --seeds 0..10 --json
+    keys gallery AckBeforeFlush --starts 1 --json
+    keys list --json
+    keys access --json
+} >keys.txt
