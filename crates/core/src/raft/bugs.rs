@@ -135,14 +135,14 @@ impl Raft {
     }
 
     /// Entries beyond those of a message stay: nothing says that they conflict (figure 2).
-    /// [`Bug::TruncateAlways`]: they are truncated, down to the commit index.
+    /// [`Bug::TruncateAlways`]: they are truncated, down to `settled`.
     /// [`Bug::CompactedEntriesConflict`]: likewise, if the entries of the message are cut off here.
     #[inline]
-    pub(super) fn keep_later_entries(&mut self, matched: Index, out: &mut Effects) {
+    pub(super) fn keep_later_entries(&mut self, matched: Index, settled: Index, out: &mut Effects) {
         if self.has(Bug::TruncateAlways)
             || self.has(Bug::CompactedEntriesConflict) && matched < self.log.base()
         {
-            self.drop_after(matched, out);
+            self.drop_after(matched.max(settled), out);
         }
     }
 
@@ -178,6 +178,7 @@ impl Raft {
         {
             self.drop_after(self.commit, out);
             self.forget_progress();
+            self.term_start = self.commit.next();
         }
     }
 
@@ -299,10 +300,10 @@ impl Raft {
         self.has(if self.role == Role::Leader { Bug::ReadJoinsRound } else { Bug::FollowerReadJoinsQuestion })
     }
 
-    /// Truncates the entries after `index`, but none that is known to be committed.
+    /// Truncates the entries after `index`, which is at least the commit index.
     #[cold]
     fn drop_after(&mut self, index: Index, out: &mut Effects) {
-        let from = index.max(self.commit).next();
+        let from = index.next();
         if from <= self.log.last() {
             self.log.truncate_from(from);
             self.writes.truncate_from(from, out);

@@ -16,7 +16,7 @@ use crate::replica::{Effects, Flow};
 /// AppendEntries that wait for the entries before them.
 ///
 /// Invariants:
-/// - All are of the term `term`, and so from one leader, whose log has all of them.
+/// - All are of the term `term`, and so from one leader. Unless one was corrupted or forged, its log has all of them.
 /// - `bytes` is the sum of their lengths, and at most `most`.
 #[derive(Debug, Default)]
 pub(super) struct Early {
@@ -103,7 +103,8 @@ impl Raft {
     }
 
     /// Appends what was kept and fits by now. Takes and returns how far the log agrees with the leader's, and how far
-    /// the leader has committed.
+    /// the leader has committed. An append that contradicts the part that agrees is dropped: a leader never changes its
+    /// entries, and this step is about to acknowledge and commit them.
     #[inline]
     pub(super) fn take_early(&mut self, known: (Index, Index), out: &mut Effects) -> (Index, Index) {
         if self.early.is_empty() { known } else { self.take_fitting(known, out) }
@@ -120,12 +121,49 @@ impl Raft {
             let request = AppendEntries { term: self.term, prev_index, prev_term, commit, count, entries };
             // If that entry agrees with the leader's, so do all before it.
             if self.agrees_at(prev_index, prev_term)
-                && let Some(reached) = self.take_entries(&request, out)
+                && let Some(reached) = self.take_entries(&request, matched.max(self.commit), out)
             {
                 matched = matched.max(reached);
                 committed = committed.max(commit);
             }
         }
         (matched, committed)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::ids::NodeId;
+    use crate::raft::message::Message;
+    use crate::raft::node::tests::{receive, server_with};
+    use crate::replica::{Entry, EntryKind};
+    use std::num::NonZeroU32;
+
+    /// The terms in a follower's log and its commit index, after it has kept an append with the entries `early` after
+    /// entry 1, and then received and committed three entries of term 2.
+    fn after_early(early: &[u64]) -> (Vec<u64>, Index) {
+        let (mut raft, now, mut out) = server_with((1..=3).map(NodeId).collect());
+        raft.options.flow.max_early_bytes = NonZeroU32::new(100);
+        raft.early = Early::new(&raft.options.flow);
+        for (prev, terms) in [((Index(1), Term(2)), early), ((Index(0), Term(0)), &[2, 2, 2])] {
+            let mut entries = Vec::new();
+            for term in terms {
+                Entry { term: Term(*term), kind: EntryKind::NoOp, data: &[] }.encode(&mut entries);
+            }
+            let ((prev_index, prev_term), count, entries) = (prev, terms.len() as u32, &entries);
+            let append =
+                AppendEntries { term: Term(3), prev_index, prev_term, commit: Index(3), count, entries };
+            receive(&mut raft, now, 2, Message::AppendEntries(append), &mut out);
+        }
+        let terms = (1..).map_while(|index| raft.log.term_at(Index(index)));
+        (terms.map(|term| term.0).collect(), raft.commit)
+    }
+
+    #[test]
+    fn an_early_append_extends_what_the_leader_has_just_sent_and_never_replaces_it() {
+        assert_eq!(after_early(&[2, 2, 3]), (vec![2, 2, 2, 3], Index(3)));
+        assert_eq!(after_early(&[3]), (vec![2, 2, 2], Index(3)), "shorter");
+        assert_eq!(after_early(&[2, 3, 3]), (vec![2, 2, 2], Index(3)), "longer");
     }
 }

@@ -51,7 +51,7 @@ impl Raft {
             self.keep_early(request);
             return self.refuse_entries(from, request, out);
         }
-        let Some(matched) = self.take_entries(request, out) else { return };
+        let Some(matched) = self.take_entries(request, self.commit, out) else { return };
         let (matched, commit) = self.take_early((matched, request.commit), out);
         // Commit no further than this message has shown that the logs agree: the leader may have committed more (5.3).
         self.commit_to(commit.min(self.shown_to_agree(matched)).max(self.commit), out);
@@ -97,10 +97,15 @@ impl Raft {
     }
 
     /// Appends the entries after `prev_index`, where the logs agree. Entries that the log has stay; the first that
-    /// conflicts is removed with all after it (5.3). Returns the last index that is now known to agree, or `None` if
-    /// committed entries would be removed, which no correct leader asks for.
+    /// conflicts is removed with all after it (5.3). Returns the last index that is now known to agree, or `None` if an
+    /// entry up to `settled` would be removed, which no correct leader asks for. `settled` is at least the commit index.
     #[inline(always)]
-    pub(super) fn take_entries(&mut self, request: &AppendEntries<'_>, out: &mut Effects) -> Option<Index> {
+    pub(super) fn take_entries(
+        &mut self,
+        request: &AppendEntries<'_>,
+        settled: Index,
+        out: &mut Effects,
+    ) -> Option<Index> {
         let mut index = request.prev_index;
         let matched = Index(index.0 + u64::from(request.count));
         let mut known = 0;
@@ -109,7 +114,7 @@ impl Raft {
                 Some(term) if term == entry.term => {}
                 // Cut off, and so committed.
                 None if index < self.log.base() => {}
-                Some(_) if index < self.commit => return None,
+                Some(_) if index < settled => return None,
                 Some(_) => {
                     self.log.truncate_from(index.next());
                     self.writes.truncate_from(index.next(), out);
@@ -121,7 +126,7 @@ impl Raft {
             known += entry.wire_len();
             index = index.next();
         }
-        self.keep_later_entries(matched, out);
+        self.keep_later_entries(matched, settled, out);
         let news = &request.entries[known..];
         if !news.is_empty() {
             assert_eq!(self.log.last(), index, "news follow the end of the log");

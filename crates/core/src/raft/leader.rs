@@ -178,8 +178,7 @@ impl Raft {
     fn note_refused(&mut self, place: usize, prev: Index, hint: Index, hint_term: Term, out: &mut Effects) {
         let is_current = self.progress[place].refusal_is_current(prev);
         if self.variations.resend_lost_entries && self.progress[place].refusal_shows_loss(prev) {
-            self.progress[place].start_anew(self.log.last());
-            self.progress[place].heard(self.now);
+            self.progress[place].lost(self.log.last(), self.now);
             self.restart_tally();
         } else if !is_current || self.handles_gap(place, prev, (hint, hint_term), out) || !self.goes_back() {
             return;

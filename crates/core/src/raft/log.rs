@@ -3,6 +3,9 @@
 use crate::ids::{Index, Term};
 use crate::replica::{Entries, Entry, EntryKind};
 
+/// The highest base of a log. Entries take memory, so no log grows from here to where an index overflows.
+pub(super) const HIGHEST_BASE: Index = Index(1 << 63);
+
 /// The log, as one run of bytes in wire form and a place for each entry in it. Appending, sending and persisting a run
 /// of entries is one copy each.
 ///
@@ -64,7 +67,7 @@ impl Log {
     #[inline]
     pub(super) fn term_at(&self, index: Index) -> Option<Term> {
         if index > self.base {
-            self.places.get(self.place(index)).map(|place| place.term)
+            self.places.get(usize::try_from(index.0 - self.base.0 - 1).ok()?).map(|place| place.term)
         } else {
             (index == self.base).then_some(self.base_term)
         }

@@ -199,10 +199,12 @@ impl Raft {
         }
     }
 
-    /// Returns to the earlier members if the entry that named the latest ones was truncated (4.1).
+    /// Returns to the earlier members if the entry that named the latest ones was truncated (4.1). The first
+    /// membership is not from the log, and stays whatever index it names.
     pub(super) fn roll_back_members(&mut self, from: Index, out: &mut Effects) {
         if self.memberships.latest().index >= from && !self.keeps_truncated_members() {
-            self.memberships.named.retain(|membership| membership.index < from);
+            let mut is_first = true;
+            self.memberships.named.retain(|it| std::mem::take(&mut is_first) || it.index < from);
             self.update_members(out);
         }
     }

@@ -88,7 +88,8 @@
 //!
 //! **Corrupted and forged messages.** Anything may arrive from the network. A message is dropped if it can't be
 //! decoded, answers nothing that was asked, or asks for something that no leader would: to remove committed entries,
-//! for example. Nothing panics.
+//! for example. Whatever else a server believes, it keeps its own state consistent and never panics. The tests in
+//! `hostile` hold it to that.
 //!
 //! **Blank disks.** A server that finds no initial members on its disk may have forgotten a vote or an entry, so it
 //! stays silent. A server that finds some, but is not one of them, is a spare: it has promised nothing, and waits to be
@@ -107,6 +108,8 @@ mod early;
 mod flow;
 mod follower;
 mod forged;
+#[cfg(test)]
+mod hostile;
 mod leader;
 mod log;
 mod membership;

@@ -2,7 +2,7 @@
 
 use super::contact::QuorumContact;
 use super::early::Early;
-use super::log::Log;
+use super::log::{HIGHEST_BASE, Log};
 use super::membership::Memberships;
 use super::message::Message;
 use super::progress::{Peers, Progress};
@@ -85,9 +85,9 @@ impl Raft {
     /// Starts a server as a follower (5.2), from what its disk holds.
     ///
     /// # Errors
-    /// [`Unrecoverable`] if the log can't be read, if it holds an entry of a later term than the saved one (the server
-    /// has then forgotten a term, and maybe a vote), or if log and snapshot don't fit together (it has then forgotten
-    /// entries).
+    /// [`Unrecoverable`] if the log can't be read or begins at an impossible index, if it holds an entry of a later term
+    /// than the saved one (the server has then forgotten a term, and maybe a vote), or if log and snapshot don't fit
+    /// together (it has then forgotten entries).
     pub fn boot(boot: Boot<'_>, out: &mut Effects) -> Result<Self, Unrecoverable> {
         Self::boot_with_commit(boot, Index::ZERO, out)
     }
@@ -100,6 +100,10 @@ impl Raft {
     pub fn boot_with_commit(boot: Boot<'_>, commit: Index, out: &mut Effects) -> Result<Self, Unrecoverable> {
         let Boot { id, options, recovered, stream, now, is_first, priority } = boot;
         let HardState { term, vote } = recovered.hard_state;
+        if recovered.base.index > HIGHEST_BASE {
+            let base = recovered.base.index;
+            return Err(Unrecoverable(format!("the log begins after entry {base}, which no log reaches")));
+        }
         let log = Log::from_wire(recovered.base.index, recovered.base.term, &recovered.entries)
             .ok_or_else(|| Unrecoverable("the log's bytes are not entries to the end".to_owned()))?;
         let snapshots = Snapshots::new(recovered.snapshot.as_ref());
@@ -454,7 +458,13 @@ pub(super) mod tests {
         server_with((1..=count).map(NodeId).collect())
     }
 
-    fn receive(raft: &mut Raft, now: LocalTime, from: u32, message: Message<'_>, out: &mut Effects) {
+    pub(in crate::raft) fn receive(
+        raft: &mut Raft,
+        now: LocalTime,
+        from: u32,
+        message: Message<'_>,
+        out: &mut Effects,
+    ) {
         let mut payload = Vec::new();
         message.encode(&mut payload);
         out.clear();

@@ -172,6 +172,8 @@ pub(super) struct Progress {
     last_heard: Option<LocalTime>,
     /// Whether a reply without news has already caused entries to be sent since the last heartbeat.
     nudged: bool,
+    /// Whether the follower was found to have lost entries since the last heartbeat.
+    has_lost: bool,
     /// Whether a reply has come since the last heartbeat. Used while a snapshot is being sent.
     heard: bool,
     /// The snapshot that is being sent; outside [`Mode::Snapshot`] the last one.
@@ -189,6 +191,7 @@ impl Progress {
             mode: Mode::Probe,
             last_heard: None,
             nudged: false,
+            has_lost: false,
             heard: false,
             transfer: SnapshotTransfer::new(Index::ZERO),
             window: Window::default(),
@@ -291,7 +294,7 @@ impl Progress {
     /// A heartbeat is sent. Its reply may cause entries to be sent even if it brings no news.
     #[inline]
     pub(super) fn heartbeat(&mut self) {
-        self.nudged = false;
+        (self.nudged, self.has_lost) = (false, false);
     }
 
     /// Whether a refusal of `prev` is still relevant. It is not if the logs are known to agree there, or if `next` has
@@ -299,16 +302,25 @@ impl Progress {
     #[inline]
     pub(super) fn refusal_is_current(&self, prev: Index) -> bool {
         match self.mode {
-            Mode::Probe => prev > self.matched && prev.next() == self.next,
+            Mode::Probe => prev > self.matched && prev == self.next.previous(),
             Mode::Replicate => prev > self.matched && prev < self.next,
             Mode::Snapshot => false,
         }
     }
 
     /// Whether the follower refuses the very entry that it acknowledged last. A late refusal may look the same;
-    /// believing it only costs a probe.
+    /// believing it only costs a probe. It counts once per heartbeat: a follower that has committed other entries than
+    /// the leader acknowledges and refuses in turn, without end.
     pub(super) fn refusal_shows_loss(&self, prev: Index) -> bool {
-        self.mode != Mode::Snapshot && prev > Index::ZERO && prev == self.matched && prev.next() == self.next
+        let is_last_acknowledged = prev > Index::ZERO && prev == self.matched && prev.next() == self.next;
+        self.mode != Mode::Snapshot && !self.has_lost && is_last_acknowledged
+    }
+
+    /// The follower has lost entries that it acknowledged: nothing is known of its log.
+    pub(super) fn lost(&mut self, last: Index, now: LocalTime) {
+        self.start_anew(last);
+        self.heard(now);
+        self.has_lost = true;
     }
 
     /// Goes back to probing: the logs agree up to `agreed` at most.
@@ -413,6 +425,25 @@ mod tests {
         assert!(!progress.refusal_is_current(Index(13)), "never asked");
         progress.probe_after(Index(2));
         assert_eq!(progress.next(), Index(5), "never behind what is known to agree");
+    }
+
+    #[test]
+    fn no_refusal_overflows_an_index() {
+        let progress = Progress::new(Index(9));
+        assert!(!progress.refusal_is_current(Index(u64::MAX)));
+        assert!(!progress.refusal_shows_loss(Index(u64::MAX)));
+    }
+
+    #[test]
+    fn a_follower_is_found_to_have_lost_entries_once_per_heartbeat() {
+        let mut progress = Progress::new(Index(9));
+        accepted(&mut progress, Index(9));
+        assert!(progress.refusal_shows_loss(Index(9)));
+        progress.lost(Index(9), LocalTime::ZERO);
+        accepted(&mut progress, Index(9));
+        assert!(!progress.refusal_shows_loss(Index(9)));
+        progress.heartbeat();
+        assert!(progress.refusal_shows_loss(Index(9)));
     }
 
     #[test]

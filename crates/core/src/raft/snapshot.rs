@@ -22,7 +22,7 @@
 //! **On disk.** A snapshot replaces a log that lacks its last entry, in one record of the write-ahead log, so no crash
 //! can come between the two. Cutting the log is a second write, requested when the first is durable.
 
-use super::log::Log;
+use super::log::{HIGHEST_BASE, Log};
 use super::message::{InstallSnapshot, InstallSnapshotReply, MAX_SNAPSHOT_BYTES, Message};
 use super::node::Raft;
 use super::progress::{Progress, SnapshotTransfer};
@@ -31,6 +31,10 @@ use crate::replica::{Effect, Effects, Membership, Options, Role, Snapshot, Unrec
 
 /// The content of a chunk that only stands for bytes. Another byte ends the padding.
 const PADDING: u8 = 1;
+
+/// The highest index of a snapshot that a follower accepts. No cluster commits that many entries, and a log that begins
+/// here can still be cut and recovered.
+const HIGHEST_ACCEPTED: Index = Index(HIGHEST_BASE.0 / 2);
 
 /// The snapshots of a server.
 ///
@@ -376,6 +380,9 @@ impl Raft {
     /// Takes a chunk of the current leader's snapshot, and installs the snapshot once it is complete (figure 13).
     #[cold]
     pub(super) fn accept_chunk(&mut self, from: NodeId, request: &InstallSnapshot<'_>, out: &mut Effects) {
+        if request.last_index > HIGHEST_ACCEPTED {
+            return;
+        }
         self.follow(from, out);
         if !self.is_newer_snapshot(request.last_index) {
             // All of it is known to be committed, and so in this server's log or snapshot.
