@@ -97,6 +97,43 @@ fn without_integrity_the_processes_live_whatever_comes() {
 }
 
 #[test]
+fn a_client_survives_a_hint_at_a_node_that_cannot_exist() {
+    for own_nodes in ["discover_members: true", r#"groups: [(name: "app", count: 3, nodes: [1, 2, 3])]"#] {
+        let plan = plan(&format!(
+            r#"(format: 1, name: "hints", duration: "4s",
+                cluster: (voters: 3, integrity: Unchecked),
+                clients: (count: 3, {own_nodes}),
+                faults: [(at: "0s", do: Corrupt(links: All, rate: 0.2, kind: BitFlip(1, 1), clients: true))])"#
+        ));
+        for seed in 0..5 {
+            let report = report(&plan, seed);
+            assert_eq!(report.verdict, RunVerdict::Pass, "{own_nodes}, seed {seed}");
+            assert!(report.counters.frame_faults.believed > 0);
+        }
+    }
+}
+
+/// A flipped bit in an entry names a member that does not exist, and a later leader sends it a snapshot.
+#[test]
+fn no_fault_hits_a_peer_that_does_not_exist() {
+    let plan = plan(
+        r#"(format: 1, name: "phantom", duration: "4s",
+            cluster: (voters: 3, integrity: Unchecked,
+                      raft: (heartbeat: "20ms", election_timeout: ("50ms", "110ms"), snapshot_every: 1)),
+            faults: [(at: "0s", do: Corrupt(links: All, rate: 0.1, kind: BitFlip(1, 1)))],
+            storm: [
+                (every: Constant("30ms"), do: Demote(Random)),
+                (every: Constant("30ms"), do: AddVoter(Random)),
+                (every: Constant("150ms"), do: Transfer(Random)),
+                (on: SnapshotSent, for: Constant("1ms"), do: Pause(EventPeer)),
+            ])"#,
+    );
+    let is_for_phantom = |body: &Body| matches!(body, Body::SnapshotSent { to } if to.0 > 3);
+    let seed = (0..3_000).find(|seed| count(&records(&plan, *seed), is_for_phantom) > 0);
+    assert_eq!(report(&plan, seed.expect("it happens in one run of 200")).verdict, RunVerdict::Pass);
+}
+
+#[test]
 fn what_is_misdirected_or_sent_again_does_no_harm() {
     for seed in 0..20 {
         let report = report(&troubled("Crc32c", OTHERS), seed);

@@ -113,9 +113,9 @@ impl NodeSet {
     /// The empty set.
     pub const EMPTY: Self = Self([0; 4]);
 
-    /// Whether this node is in the set.
+    /// Whether this node is in the set. Its number may be any, such as one from a corrupted message.
     pub const fn contains(self, node: NodeId) -> bool {
-        self.0[node.0 as usize / 64] >> (node.0 % 64) & 1 == 1
+        node.0 <= 255 && self.0[node.0 as usize / 64] >> (node.0 % 64) & 1 == 1
     }
 
     /// Adds a node.

@@ -34,17 +34,17 @@ impl Members {
 
     /// Whether this node is one of the `voters`.
     pub fn voters_hold(&self, node: NodeId) -> bool {
-        holds(self.voters, node)
+        self.voters.contains(node)
     }
 
     /// Whether this node votes, in the old configuration or in the new one.
     pub fn votes(&self, node: NodeId) -> bool {
-        holds(self.voters, node) || holds(self.outgoing, node)
+        self.voters.contains(node) || self.outgoing.contains(node)
     }
 
     /// Whether this node is a learner.
     pub fn learns(&self, node: NodeId) -> bool {
-        holds(self.learners, node)
+        self.learners.contains(node)
     }
 
     /// Whether this node is a member, and so gets the log.
@@ -85,11 +85,6 @@ impl Members {
         let valid = rest.is_empty() && apart && !voters.is_empty();
         valid.then_some(Self { voters, outgoing, learners })
     }
-}
-
-/// Whether the set contains the node. Any number may come from a message.
-fn holds(set: NodeSet, node: NodeId) -> bool {
-    node.0 <= 255 && set.contains(node)
 }
 
 fn decode_set(bytes: &[u8]) -> Option<(NodeSet, &[u8])> {

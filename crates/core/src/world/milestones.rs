@@ -138,6 +138,8 @@ impl<O: Observer> World<'_, O> {
 
     /// Sets off the faults and storms that wait for this event of a node.
     fn trigger(&mut self, event: Trigger, node: NodeId, peer: Option<NodeId>) {
+        // A corrupted entry may name members that don't exist.
+        let peer = peer.filter(|peer| (1..=self.plan.cluster.nodes()).contains(&peer.0));
         self.set_off(event, EventNodes { node: Some(node), peer });
     }
 
