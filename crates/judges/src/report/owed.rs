@@ -73,7 +73,8 @@ impl fmt::Display for Waived {
 }
 
 impl Waiver {
-    /// Whether this waiver covers a check. Earlier violations are not covered, except lost writes under `SafetyAndEarlierWrites`.
+    /// Whether this waiver covers a check. Earlier violations are not covered, except lost writes under `SafetyAndEarlierWrites`
+    /// and `SafetyOfTheLiving`: a forged snapshot can replace any log.
     pub fn covers(&self, check: &Check) -> bool {
         let is_meant = match self.what {
             // Access rules don't depend on the other nodes.
@@ -86,7 +87,9 @@ impl Waiver {
             Waived::Terms => check.name == Property::TermAndVote.name(),
         };
         // A write that is missing at the end of a run is reported at the time of its acknowledgement.
-        if self.what == Waived::SafetyAndEarlierWrites && check.name == Property::AcknowledgedWrites.name() {
+        let loses_earlier_writes =
+            matches!(self.what, Waived::SafetyAndEarlierWrites | Waived::SafetyOfTheLiving);
+        if loses_earlier_writes && check.name == Property::AcknowledgedWrites.name() {
             return true;
         }
         match &check.verdict {
@@ -206,6 +209,13 @@ mod tests {
         };
         let verdict = violated_at.map_or(Verdict::Held(1), |at| Verdict::Violated(violation(at)));
         Check { name: property.name(), about: property.about(), verdict }
+    }
+
+    #[test]
+    fn a_believed_message_may_destroy_writes_that_were_acknowledged_before() {
+        let waiver = Waiver { what: Waived::SafetyOfTheLiving, since: Time::from_nanos(10), why: "forged" };
+        assert!(waiver.covers(&check(Property::AcknowledgedWrites, Some(9))));
+        assert!(!waiver.covers(&check(Property::DurableCommit, Some(9))));
     }
 
     #[test]
