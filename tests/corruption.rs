@@ -8,7 +8,7 @@ use squall::ids::NodeId;
 use squall::plan::{Action, Integrity, Plan};
 use squall::report::RunVerdict;
 use squall::runner::{Options, watch};
-use squall::trace::{Body, Record};
+use squall::trace::{Body, FORWARDED_REPLY, Record};
 
 /// A cluster under load, with this integrity and these faults.
 fn troubled(integrity: &str, faults: &str) -> Plan {
@@ -110,6 +110,21 @@ fn a_client_survives_a_hint_at_a_node_that_cannot_exist() {
             assert_eq!(report.verdict, RunVerdict::Pass, "{own_nodes}, seed {seed}");
             assert!(report.counters.frame_faults.believed > 0);
         }
+    }
+}
+
+#[test]
+fn a_corrupted_reply_that_a_follower_passes_on_counts_as_believed() {
+    let plan = plan(
+        r#"(format: 1, name: "forwarded", duration: "2s",
+            cluster: (voters: 1, learners: 1, integrity: Unchecked, rpc: (forward: true)),
+            clients: (count: 3, keys: 1, groups: [(name: "app", count: 3, nodes: [2])]),
+            faults: [(at: "1s", do: Corrupt(links: All, rate: 0.05, kind: BitFlip(1, 1)))])"#,
+    );
+    let is_passed_on = |body: &Body| matches!(body, Body::Believed { kind: FORWARDED_REPLY, .. });
+    assert!((0..10).any(|seed| count(&records(&plan, seed), is_passed_on) > 0));
+    for seed in 0..10 {
+        assert_ne!(report(&plan, seed).verdict, RunVerdict::Safety, "seed {seed}");
     }
 }
 

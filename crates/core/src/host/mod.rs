@@ -453,6 +453,10 @@ impl Host {
                     }
                     self.step_in_place(Some(input), setup, wire);
                 }
+                // The host has passed it on or answered it, and so has believed it too.
+                Err(admission::NotAdmitted::Handled) if !intact => {
+                    wire.trace.effect(self.address(), Body::Believed { from, kind });
+                }
                 Err(why) => process.note_not_admitted(why, from, setup, wire),
             }
         }
