@@ -39,6 +39,7 @@ mod sessions;
 mod settled_core;
 mod shipped;
 mod shrink;
+mod shrink_expectations;
 mod situations;
 mod statistics;
 mod storms;

@@ -7,8 +7,8 @@ use super::numbers::{seed, whole};
 use super::output::kind_name;
 use super::stopwatch::Stopwatch;
 use super::{Failure, Output, Status};
-use crate::fuzz::{Shrink, Shrunk};
-use crate::report::shell_word;
+use crate::fuzz::{Shrink, Shrunk, Signature};
+use crate::report::{Report, shell_word};
 use crate::runner::shrunk;
 use crate::runner::{self, Finding};
 use crate::{fuzz, scenario};
@@ -108,7 +108,7 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
     {
         output.files.writes("--out", out)?;
     }
-    let (script, failure) = failing_script(&plan, &arguments.given, output)?;
+    let (script, failure, original) = failing_script(&plan, &arguments.given, output)?;
     let from = arguments.given.file.display().to_string();
     let watch = Stopwatch::start();
     let is_late = || arguments.time.is_some_and(|time| watch.nanos() >= time.nanos());
@@ -122,7 +122,8 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
         };
         // The first smaller scenario may take long to find.
         kept(&script);
-        let mut attempt = runner::attempt;
+        let options = runner::Options::default();
+        let mut attempt = runner::attempts_like(&script, &options);
         let shrink = Shrink::new(script.clone(), failure, &mut attempt, &mut kept)
             .resolved_from(&plan)
             .until(&is_late);
@@ -144,6 +145,7 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
     }
     let text = shrunk::head(&from, &plan, &failure.signature, &shown, &kind_name)
         + &shrunk::cuts(&script, &smallest)
+        + &original_evidence(&original, &failure.signature)
         + &scenario::write(&smallest);
     output.print_or_write(&text, arguments.out.as_deref())?;
     let more = match unfinished {
@@ -156,8 +158,18 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
     Ok(Status::Held)
 }
 
-/// The run of a plan as a script, with its failure.
-fn failing_script(plan: &Plan, given: &Given, output: &Output) -> Result<(Plan, fuzz::Failure), Failure> {
+/// A comment with the evidence of the original run against its expectation; empty for other failures.
+fn original_evidence(original: &Report, signature: &Signature) -> String {
+    let failed = original.expectations.iter().find(|expected| signature.is_of(expected));
+    failed.map_or(String::new(), |failed| format!("// In the original run: {}.\n", failed.why))
+}
+
+/// The run of a plan as a script, with its failure and its report.
+fn failing_script(
+    plan: &Plan,
+    given: &Given,
+    output: &Output,
+) -> Result<(Plan, fuzz::Failure, Report), Failure> {
     let file = given.file.display();
     let Finding { report, failure, script } = runner::find(plan);
     let Some(failure) = failure else {
@@ -176,7 +188,7 @@ fn failing_script(plan: &Plan, given: &Given, output: &Output) -> Result<(Plan, 
     assert!(is_same || plan.events.is_some(), "a script gives the same run");
     let alike = scripted.failure.filter(|scripted| scripted.is_alike(&failure));
     let why = || format!("{file} fails by {}, which a script of its run can't state", failure.signature);
-    Ok((script, alike.ok_or_else(|| Failure::bad_input(why()))?))
+    Ok((script, alike.ok_or_else(|| Failure::bad_input(why()))?, scripted.report))
 }
 
 /// The error for a run that can't be written as a scenario.

@@ -276,7 +276,7 @@ impl Storm {
         let (smallest, failure) = match scripted {
             None => (plan.clone(), original),
             Some((script, failure)) => {
-                let mut run = |plan: &Plan| runner::attempt_with(plan, &options);
+                let mut run = runner::attempts_like(&script, &options);
                 let mut kept = |_: &Plan| {};
                 let shrink = Shrink::new(script, failure, &mut run, &mut kept)
                     .resolved_from(&plan)

@@ -17,18 +17,25 @@ use std::num::NonZeroU32;
 /// Proposes smaller plans than this one, which fails at this time. All faults of the plan are scripted.
 pub(super) type Pass = fn(&Plan, Time) -> Vec<Plan>;
 
-/// Passes that make a file much shorter with few runs.
-pub(super) const QUICK: [Pass; 2] = [to_the_failure, fewer_faults];
+/// The passes for one kind of failure, each list in the order in which it is tried.
+pub(super) struct Passes {
+    /// Those that make a file much shorter with few runs.
+    pub(super) quick: &'static [Pass],
+    /// Those that remove much. The load comes early, because runs without it cost little.
+    pub(super) coarse: &'static [Pass],
+    /// Those that simplify the rest.
+    pub(super) fine: &'static [Pass],
+}
 
-/// Passes that remove much, in the order in which they are tried. The load comes early, because runs without it cost
-/// little.
-pub(super) const COARSE: [Pass; 5] = [to_the_failure, less_load, fewer_faults, fewer_nodes, earlier_faults];
-
-/// Passes that simplify the rest.
-pub(super) const FINE: [Pass; 3] = [plainer_models, plainer_faults, shorter_faults];
+/// The passes for a failure that shows at one moment, such as a broken safety rule.
+pub(super) const FOR_VIOLATIONS: Passes = Passes {
+    quick: &[to_the_failure, fewer_faults],
+    coarse: &[to_the_failure, less_load, fewer_faults, fewer_nodes, earlier_faults],
+    fine: &[plainer_models, plainer_faults, shorter_faults],
+};
 
 /// A copy of the plan with a change.
-fn edited(plan: &Plan, change: impl FnOnce(&mut Plan)) -> Plan {
+pub(super) fn edited(plan: &Plan, change: impl FnOnce(&mut Plan)) -> Plan {
     let mut plan = plan.clone();
     change(&mut plan);
     plan
@@ -40,7 +47,7 @@ pub(super) fn changed(plan: &Plan, change: impl FnOnce(&mut Plan)) -> Option<Pla
 }
 
 /// The plans that result from these changes, without those that change nothing.
-fn with(plan: &Plan, changes: &[&dyn Fn(&mut Plan)]) -> Vec<Plan> {
+pub(super) fn with(plan: &Plan, changes: &[&dyn Fn(&mut Plan)]) -> Vec<Plan> {
     changes.iter().filter_map(|change| changed(plan, change)).collect()
 }
 
@@ -99,7 +106,7 @@ pub(super) fn finish(fault: &Fault) -> Option<Time> {
 }
 
 /// Removes each half of the faults, each quarter, and so on down to single faults.
-fn fewer_faults(plan: &Plan, _: Time) -> Vec<Plan> {
+pub(super) fn fewer_faults(plan: &Plan, _: Time) -> Vec<Plan> {
     let count = plan.faults.len();
     let mut smaller = Vec::new();
     let mut size = count;
@@ -113,7 +120,7 @@ fn fewer_faults(plan: &Plan, _: Time) -> Vec<Plan> {
 }
 
 /// Removes the last nodes, with their faults and links.
-fn fewer_nodes(plan: &Plan, _: Time) -> Vec<Plan> {
+pub(super) fn fewer_nodes(plan: &Plan, _: Time) -> Vec<Plan> {
     let voters = plan.cluster.voters;
     let sizes = [3, voters.saturating_sub(2), voters.saturating_sub(1)];
     let smaller = sizes.into_iter().filter(|size| (1..voters).contains(size));
@@ -231,7 +238,7 @@ pub(super) fn target_for(nodes: NodeSet) -> Target {
 }
 
 /// Proposes fewer clients, operations and keys, shorter values, and only puts.
-fn less_load(plan: &Plan, _: Time) -> Vec<Plan> {
+pub(super) fn less_load(plan: &Plan, _: Time) -> Vec<Plan> {
     let load = |change: &dyn Fn(&mut Clients)| edited(plan, |it| it.clients.iter_mut().for_each(change));
     let slower = |clients: &mut Clients| {
         if let Arrival::OpenLoop { mean } = &mut clients.arrival
@@ -283,7 +290,7 @@ fn plainer_reads(by: ReadBy) -> ReadBy {
 
 /// Proposes simpler settings one by one: equal links without loss, disks without latency, the usual timers, empty logs
 /// and so on.
-fn plainer_models(plan: &Plan, _: Time) -> Vec<Plan> {
+pub(super) fn plainer_models(plan: &Plan, _: Time) -> Vec<Plan> {
     let ms = Duration::from_millis;
     let at_once = Distribution::Constant(Duration::ZERO);
     let whole = |link: &mut Link| (link.loss, link.duplicate) = (Rate::ZERO, Rate::ZERO);
@@ -370,7 +377,7 @@ fn shorter_logs(logs: &mut Logs) {
 }
 
 /// Proposes fewer links, fewer nodes or a simpler kind for each fault.
-fn plainer_faults(plan: &Plan, _: Time) -> Vec<Plan> {
+pub(super) fn plainer_faults(plan: &Plan, _: Time) -> Vec<Plan> {
     let mut smaller = Vec::new();
     for (place, fault) in plan.faults.iter().enumerate() {
         for action in plainer(&fault.action) {
@@ -454,7 +461,7 @@ fn fewer_edges(edges: &[Edge]) -> Vec<Vec<Edge>> {
 }
 
 /// Proposes for each fault to last to the end, to end in the middle, or to begin there.
-fn shorter_faults(plan: &Plan, _: Time) -> Vec<Plan> {
+pub(super) fn shorter_faults(plan: &Plan, _: Time) -> Vec<Plan> {
     let mut smaller = Vec::new();
     for (place, fault) in plan.faults.iter().enumerate() {
         let Some(until) = finish(fault) else { continue };
@@ -474,7 +481,7 @@ fn shorter_faults(plan: &Plan, _: Time) -> Vec<Plan> {
 }
 
 /// Halves long times without a new fault: first all of them, then each one.
-fn earlier_faults(plan: &Plan, _: Time) -> Vec<Plan> {
+pub(super) fn earlier_faults(plan: &Plan, _: Time) -> Vec<Plan> {
     let mut times: Vec<Time> = plan.faults.iter().map(begin).collect();
     times.sort_shared();
     times.dedup();
@@ -492,10 +499,10 @@ fn earlier_faults(plan: &Plan, _: Time) -> Vec<Plan> {
 }
 
 /// Minimum time without a new fault that is worth halving.
-const LONG_CALM: Duration = Duration::from_millis(40);
+pub(super) const LONG_CALM: Duration = Duration::from_millis(40);
 
 /// Moves everything from this time on forward by `by`.
-fn sooner(plan: &Plan, from: Time, by: Duration) -> Plan {
+pub(super) fn sooner(plan: &Plan, from: Time, by: Duration) -> Plan {
     let mut plan = plan.clone();
     let shift = |time: Time| {
         if time < from { time } else { Time::from_nanos(time.nanos() - by.nanos()) }

@@ -10,14 +10,17 @@
 //! - [Cuts](super::cuts) remove one thing after the other, large ones first. The first proposal that still fails is
 //!   kept, and the pass begins again.
 //!
+//! A failed expectation refers to times, so it gets no rerolls or leaps, and [cuts of its own](super::shorter).
+//!
 //! A smaller plan gives a different run, so each cut is tried with several seeds. The number of leaps and seeds is
 //! limited by the events they cost: short runs are tried often. At the end numbers are rounded. The result depends on
 //! nothing but the plan.
 
-use super::cuts::{COARSE, FINE, Pass, QUICK};
+use super::cuts::{FOR_VIOLATIONS, Pass, Passes};
 use super::leap::leap;
 use super::reroll::{can_reroll, reroll};
 use super::rounded::rounded;
+use super::shorter::FOR_EXPECTATIONS;
 use super::{Failure, Signature};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
@@ -96,7 +99,8 @@ impl<'a> Shrink<'a> {
     pub const USUAL_EVENTS: u64 = 40_000_000;
 
     /// Prepares shrinking a plan with this failure. `run` runs a plan with its seed; `kept` is called with each smaller
-    /// plan that is found.
+    /// plan that is found. With [`attempts_like`](crate::runner::attempts_like) as `run`, a failed expectation keeps
+    /// its cause and its size.
     pub fn new(
         plan: Plan,
         failure: Failure,
@@ -153,7 +157,8 @@ impl<'a> Shrink<'a> {
                 from = (self.plan.clone(), self.failure.at);
             }
         }
-        while self.leap(&from.0, from.1) | self.cut(&COARSE) || self.cut(&FINE) {
+        let Passes { coarse, fine, .. } = self.passes();
+        while self.leap(&from.0, from.1) | self.cut(coarse) || self.cut(fine) {
             from = (self.plan.clone(), self.failure.at);
         }
         self.round();
@@ -175,7 +180,7 @@ impl<'a> Shrink<'a> {
         }
         let most_events = self.most_events;
         self.most_events = most_events.min(QUICK_EVENTS);
-        self.cut(&QUICK);
+        self.cut(self.passes().quick);
         self.most_events = most_events;
     }
 
@@ -200,6 +205,15 @@ impl<'a> Shrink<'a> {
     /// Whether the failure may move to another time. Expectations refer to times.
     const fn is_timeless(&self) -> bool {
         !matches!(self.failure.signature, Signature::Expectation(_))
+    }
+
+    const fn passes(&self) -> Passes {
+        if self.is_timeless() { FOR_VIOLATIONS } else { FOR_EXPECTATIONS }
+    }
+
+    /// The last moment that the run needs. A failed expectation shows at the end, which is no part of the run.
+    fn last_needed(&self) -> Time {
+        Time::from_nanos(self.failure.at.nanos().saturating_sub(u64::from(!self.is_timeless())))
     }
 
     /// Tries leaps from a plan that fails at this time, those with the fewest faults first. Returns whether one was kept.
@@ -243,12 +257,12 @@ impl<'a> Shrink<'a> {
 
     /// Rounds each number once.
     fn round(&mut self) {
-        let numbers = if self.is_exhausted() { 0 } else { rounded(&self.plan, self.failure.at).len() };
+        let numbers = if self.is_exhausted() { 0 } else { rounded(&self.plan, self.last_needed()).len() };
         for number in 0..numbers {
             if self.is_exhausted() {
                 break;
             }
-            self.keep_first(rounded(&self.plan, self.failure.at).swap_remove(number));
+            self.keep_first(rounded(&self.plan, self.last_needed()).swap_remove(number));
         }
     }
 

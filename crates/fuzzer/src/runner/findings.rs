@@ -31,13 +31,19 @@ pub fn find_with(plan: &Plan, options: &Options) -> Finding {
 }
 
 /// Runs a plan with its seed up to its first violation, for [`Shrink`](crate::fuzz::Shrink). Only a run that fails is
-/// made again to write it down as a script, because most don't fail.
+/// made again to write it down as a script, because most don't fail. Any failure counts;
+/// [`attempts_like`](super::attempts_like) also compares the cause of a failed expectation.
 pub fn attempt(plan: &Plan) -> Trial {
     attempt_with(plan, &Options::default())
 }
 
 /// [`attempt`] with options.
 pub fn attempt_with(plan: &Plan, options: &Options) -> Trial {
+    judged_attempt(plan, options).0
+}
+
+/// [`attempt_with`], with the report and the judges of the run.
+pub(super) fn judged_attempt(plan: &Plan, options: &Options) -> (Trial, Report, Judges) {
     let mut judges = Judges::new(plan).stopping_at_violation(true);
     // A run with expectations is long, and likely to fail again: a second run would cost more than observing the first.
     let mut resolver = (!plan.expectations.is_empty()).then(Resolver::default);
@@ -48,7 +54,7 @@ pub fn attempt_with(plan: &Plan, options: &Options) -> Trial {
     let failed = failed.map(|failure| {
         (failure, resolver.map_or_else(|| script(plan, options), |it| it.script(plan, plan.seed)))
     });
-    Trial { failed, events: report.events }
+    (Trial { failed, events: report.events }, report, judges)
 }
 
 /// The failure of a plan with its seed, up to the first violation. `None` if it does not fail, or is no valid scenario.

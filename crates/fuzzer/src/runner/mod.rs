@@ -1,5 +1,6 @@
 //! Makes runs: one or many at a time, with progress and files. A panic within a run becomes an error.
 
+mod alike;
 mod broken;
 mod determinism;
 mod explain;
@@ -17,6 +18,7 @@ mod run;
 pub mod shrunk;
 mod text;
 
+pub use alike::attempts_like;
 pub use broken::{BrokenRule, BrokenRules, broken_rules, chain_to_panic};
 pub use determinism::{ADVICE, Checkpoints, Difference, Window, compare, parse_checkpoints};
 pub use explain::{Tried, remedy, without_cause};

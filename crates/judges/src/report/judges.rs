@@ -1,6 +1,6 @@
 //! Checkers and metrics as one observer.
 
-use super::expectations::{Expectations, Expected, Judgement};
+use super::expectations::{Expectations, Expected, Judgement, Shortfall};
 use super::metrics::Metrics;
 use super::owed;
 use squall_core::check::{Check, Checkers};
@@ -102,6 +102,12 @@ impl Judges {
             _ => it.verdict != Judgement::Failed,
         };
         !self.accuse() && self.expected(now, &[]).iter().all(is_met)
+    }
+
+    /// When the first failed expectation of a run that ended at `end` failed, and by how much.
+    #[doc(hidden)]
+    pub fn shortfall(&self, end: Time) -> Option<Shortfall> {
+        self.expectations.as_ref()?.shortfall(end, &self.metrics.settled().reigns, &self.verdicts())
     }
 
     /// The record that showed the first violation of safety, if there was one.

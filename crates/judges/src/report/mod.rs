@@ -47,6 +47,8 @@ pub use counters::{Breakers, Counters, Denials, FrameFaults, Losses, Rejections}
 pub use coverage::{Coverage, Group, Point, Reached};
 pub use elections::{Announced, Election, Leadership};
 pub use evidence::{Evidence, LastRecords};
+#[doc(hidden)]
+pub use expectations::Shortfall;
 pub use expectations::{Excuse, Expected, Judgement};
 pub use faults::FaultSpan;
 pub use inboxes::{Inbox, OfNode, Waits};

@@ -2,6 +2,7 @@
 
 use super::limits::Limits;
 use super::moments::Moments;
+use super::shortfall::Shortfall;
 use super::{Judged, Miss, Run};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Outcome, Record};
@@ -42,5 +43,16 @@ impl Downtime {
             return Err(Miss::Vacuous(format!("no client waited {span}")));
         };
         self.limits.judge(length, format!("the longest time without service was {length}, from {from} on"))
+    }
+
+    pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
+        let (length, from) = self.longest_until(run.end, run.moments)?;
+        let shortfall = if self.limits.is_too_little(length) {
+            Shortfall::absence(self.limits.during, run)?
+        } else {
+            let is_lasting = self.asked.is_some_and(|asked| asked <= from);
+            Shortfall::between(from, from + length).lasting(is_lasting)
+        };
+        Some(shortfall.by(length.nanos()))
     }
 }

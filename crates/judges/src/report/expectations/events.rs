@@ -3,22 +3,26 @@
 use super::happenings::{Happening, What};
 use super::limits::Limits;
 use super::moments::Moments;
+use super::shortfall::Shortfall;
 use super::words::times;
 use super::{Judged, Miss, Run, held_if};
 use squall_core::ids::Term;
-use squall_core::plan::Event;
+use squall_core::plan::{Event, Span};
+use squall_core::time::Time;
 
 /// How often something happened, and when first.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Seen {
     pub(super) count: u64,
     pub(super) first: Option<Happening>,
+    last: Time,
 }
 
 impl Seen {
     pub(super) fn add(&mut self, happening: &Happening) {
         self.count += 1;
         self.first.get_or_insert(*happening);
+        self.last = self.last.max(happening.time);
     }
 }
 
@@ -49,6 +53,11 @@ impl Sighted {
         };
         held_if(self.seen.first.is_some() == self.wanted, why)
     }
+
+    /// Once is enough for an event that is ruled out, so there is no amount.
+    pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
+        self.seen.first.map(|first| Shortfall::at(first.time)).or_else(|| Shortfall::absence(Span::Run, run))
+    }
 }
 
 /// Counts an event in a span.
@@ -77,6 +86,15 @@ impl Count {
             Some(first) => format!("{} {span}, first {first}", times(self.seen.count)),
         };
         self.limits.judge(self.seen.count, why)
+    }
+
+    pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
+        let shortfall = if self.limits.is_too_little(self.seen.count) {
+            Shortfall::absence(self.limits.during, run)?
+        } else {
+            Shortfall::between(self.seen.first?.time, self.seen.last)
+        };
+        Some(shortfall.by(self.seen.count))
     }
 }
 
@@ -113,5 +131,10 @@ impl Terms {
             }
             above => held_if(above.is_none(), highest),
         }
+    }
+
+    pub(super) fn shortfall(&self) -> Option<Shortfall> {
+        let ((_, first), (highest, last)) = (self.above?, self.highest?);
+        Some(Shortfall::between(first.time, last.time).by(highest.0))
     }
 }

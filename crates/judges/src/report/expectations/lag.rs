@@ -3,6 +3,7 @@
 use super::limits::Limits;
 use super::moments::Moments;
 use super::roster::Roster;
+use super::shortfall::Shortfall;
 use super::{Judged, Miss, Run};
 use crate::report::format::count;
 use squall_core::ids::{Index, NodeId};
@@ -81,5 +82,15 @@ impl Lag {
         let unit = if entries == 1 { "entry" } else { "entries" };
         self.limits
             .judge(entries, format!("the greatest lag was {} {unit}, of {node} at {at}", count(entries)))
+    }
+
+    pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
+        let Peak { entries, at, .. } = self.peak_until(run.end, run.moments)?;
+        let shortfall = if self.limits.is_too_little(entries) {
+            Shortfall::absence(self.limits.during, run)?
+        } else {
+            Shortfall::at(at)
+        };
+        Some(shortfall.by(entries))
     }
 }

@@ -1,6 +1,7 @@
 //! Whether every member has, at the end of the run, what was committed some time before.
 
 use super::roster::Roster;
+use super::shortfall::Shortfall;
 use super::{Judged, Miss, Run};
 use squall_core::collections::SortedMap;
 use squall_core::ids::{Index, NodeId};
@@ -62,5 +63,12 @@ impl NoLaggards {
                 Ok(format!("at the end every member has applied entry {committed}, {within} old or older"))
             }
         }
+    }
+
+    /// The amount is the number of entries that the last member lacks.
+    pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
+        let applied = |node: NodeId| self.applied.get(&node).copied().unwrap_or_default();
+        let least = self.roster.members().all().iter().map(applied).min()?;
+        Some(Shortfall::between(self.due, run.end).by(self.committed.0.saturating_sub(least.0)).lasting(true))
     }
 }

@@ -1,6 +1,7 @@
 //! Whether there was an effective leader in time, and how often another one followed.
 
 use super::limits::Limits;
+use super::shortfall::Shortfall;
 use super::words::times;
 use super::{Judged, Miss, Run};
 use crate::report::elections::Reign;
@@ -45,6 +46,13 @@ impl LeaderWithin {
             )))
         }
     }
+
+    pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
+        let after = run.moments.time(self.after)?;
+        let next = run.reigns.iter().find(|reign| reign.from > after && reign.leader.is_some());
+        let to = next.map_or(run.end, |reign| reign.from);
+        Some(Shortfall::between(after, to).by(to.since(after).nanos()).lasting(next.is_none()))
+    }
 }
 
 /// Counts the changes of the effective leader or its term in a span, as the report does for the whole run. The first leader of a
@@ -75,6 +83,20 @@ impl LeaderChanges {
         } else {
             Err(Miss::Vacuous(format!("nobody had led {span}")))
         }
+    }
+
+    /// The period runs from the loss of the first leader to the last change.
+    pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
+        let Self(limits) = self;
+        let times = changes(run.reigns).map(|(at, _)| at);
+        let times: Vec<Time> = times.filter(|at| run.moments.contains(limits.during, *at)).collect();
+        let count = times.len() as u64;
+        if limits.is_too_little(count) {
+            return Some(Shortfall::absence(limits.during, run)?.by(count));
+        }
+        let (first, last) = (*times.first()?, *times.last()?);
+        let lost = run.reigns.iter().rfind(|reign| reign.from < first).filter(|reign| reign.leader.is_none());
+        Some(Shortfall::between(lost.map_or(first, |reign| reign.from), last).by(count))
     }
 }
 

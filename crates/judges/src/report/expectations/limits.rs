@@ -20,4 +20,8 @@ impl<T: Copy + Ord> Limits<T> {
     pub(super) fn allow(&self, value: T) -> bool {
         self.at_least.is_none_or(|least| value >= least) && self.at_most.is_none_or(|most| value <= most)
     }
+
+    pub(super) fn is_too_little(&self, value: T) -> bool {
+        self.at_least.is_some_and(|least| value < least)
+    }
 }

@@ -36,6 +36,7 @@ mod quorums;
 mod requests;
 mod roster;
 mod settled;
+mod shortfall;
 mod states;
 mod subject;
 #[cfg(test)]
@@ -59,6 +60,7 @@ use requests::Requests;
 use roster::Roster;
 use serde::Serialize;
 use settled::Settled;
+pub use shortfall::Shortfall;
 use squall_core::check::{Check, Verdict};
 use squall_core::plan::{Expectation, Plan, Property};
 use squall_core::replica::{Members, ReadBy};

@@ -7,6 +7,7 @@
 use super::happenings::{Ending, Happening, What};
 use super::limits::Limits;
 use super::moments::{Moments, Stretch};
+use super::shortfall::{Bursts, Shortfall, millionths};
 use super::{Judged, Miss, Run, held_if};
 use crate::report::format::{count, counted, percent};
 use squall_core::ids::OperationId;
@@ -51,6 +52,14 @@ impl Tally {
             return Err(Miss::Vacuous(format!("no operation that began {span} has ended")));
         }
         Ok((span, tally))
+    }
+
+    /// These bursts, with the operations of a span that count as unanswered.
+    fn with_unanswered(&self, mut bursts: Bursts, during: Span, run: &Run<'_>) -> Bursts {
+        for open in self.unanswered(run, |began| run.moments.contains(during, began)) {
+            bursts.add(open.time, run.end.since(open.time), false);
+        }
+        bursts
     }
 
     /// The operations still open at the end that count as not done. `is_counted` selects them by when they began.
@@ -145,6 +154,22 @@ impl Returns {
         }
     }
 
+    /// The amount is the time until service was back, or the share of operations that were not done.
+    pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
+        let after = run.moments.time(self.after)?;
+        let due = after + self.within;
+        let mut all = self.clone();
+        for unanswered in self.tally.unanswered(run, |began| began > due) {
+            all.take(&unanswered, run.moments);
+        }
+        if self.to.is_some() {
+            let failed = millionths(all.tally.all() - all.tally.done, all.tally.all());
+            return Some(Shortfall::between(due, run.end).by(failed).lasting(true));
+        }
+        let last = all.not_done?;
+        Some(Shortfall::between(after, last).by(last.since(after).nanos()).lasting(all.done <= Some(last)))
+    }
+
     fn judge_each(&self, due: Time) -> Judged {
         let all = self.tally.all();
         let Some((began, operation, happening, ending)) = self.first else {
@@ -214,11 +239,12 @@ fn is_reached(share: Rate, (done, now): (u64, u64), (base, then): (u64, u64)) ->
 pub(super) struct Availability {
     limits: Limits<Rate>,
     tally: Tally,
+    bursts: Bursts,
 }
 
 impl Availability {
     pub(super) fn new(limits: Limits<Rate>) -> Self {
-        Self { limits, tally: Tally::default() }
+        Self { limits, tally: Tally::default(), bursts: Bursts::default() }
     }
 
     pub(super) fn take(&mut self, happening: &Happening, moments: &Moments) {
@@ -226,6 +252,7 @@ impl Availability {
             && moments.contains(self.limits.during, happening.time)
         {
             self.tally.add(ending, took);
+            self.bursts.add(happening.time, took, ending == Ending::Done);
         }
     }
 
@@ -248,6 +275,22 @@ impl Availability {
         let is_too_much = self.limits.at_most.is_some_and(|most| most.is_exceeded(tally.done, all));
         held_if(is_enough && !is_too_much, why)
     }
+
+    /// The amount is the share of operations that failed, or that were done if those were too many.
+    pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
+        let during = self.limits.during;
+        let (_, tally) = self.tally.at_end(during, run).ok()?;
+        let (done, all) = (tally.done, tally.all());
+        if self.limits.at_most.is_some_and(|most| most.is_exceeded(done, all)) {
+            return Some(Shortfall::absence(during, run)?.by(millionths(done, all)));
+        }
+        Some(
+            self.tally
+                .with_unanswered(self.bursts, during, run)
+                .largest(run.end)
+                .by(millionths(all - done, all)),
+        )
+    }
 }
 
 /// Keeps the latencies of the operations that begin in a span.
@@ -258,11 +301,12 @@ pub(super) struct Latency {
     limits: Limits<Duration>,
     tally: Tally,
     done: Vec<Duration>,
+    bursts: Bursts,
 }
 
 impl Latency {
     pub(super) fn new(thousandths: u32, limits: Limits<Duration>) -> Self {
-        Self { thousandths, limits, tally: Tally::default(), done: Vec::new() }
+        Self { thousandths, limits, tally: Tally::default(), done: Vec::new(), bursts: Bursts::default() }
     }
 
     pub(super) fn take(&mut self, happening: &Happening, moments: &Moments) {
@@ -271,21 +315,40 @@ impl Latency {
         {
             self.tally.add(ending, took);
             self.done.extend((ending == Ending::Done).then_some(took));
+            let is_in_time = self.limits.at_most.is_none_or(|most| took <= most);
+            self.bursts.add(happening.time, took, ending == Ending::Done && is_in_time);
         }
     }
 
-    /// Judges the percentile by nearest rank. Operations that were not done rank last.
+    /// The percentile of `all` operations by nearest rank; none if it is one that was not done. Those rank last.
+    fn percentile(&self, all: u64) -> Option<Duration> {
+        let rank = (all * u64::from(self.thousandths)).div_ceil(100_000).max(1);
+        (rank <= self.tally.done).then(|| *self.done.clone().select_nth_unstable(rank as usize - 1).1)
+    }
+
     pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
         let (span, tally) = self.tally.at_end(self.limits.during, run)?;
         let all = tally.all();
-        let rank = (all * u64::from(self.thousandths)).div_ceil(100_000).max(1);
         let (name, operations) = (f64::from(self.thousandths) / 1e3, counted(all, "operation"));
         let sample = format!("{operations} began {span}, {} failed", count(all - self.tally.done));
-        if rank > self.tally.done {
+        let Some(latency) = self.percentile(all) else {
             let endless = Duration::from_nanos(u64::MAX);
             return self.limits.judge(endless, format!("p{name} is a failed operation; {sample}"));
-        }
-        let latency = *self.done.clone().select_nth_unstable(rank as usize - 1).1;
+        };
         self.limits.judge(latency, format!("p{name} was {latency}; {sample}"))
+    }
+
+    /// The amount is the percentile. If that is a failed operation, the share of those follows.
+    pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
+        let during = self.limits.during;
+        let all = self.tally.at_end(during, run).ok()?.1.all();
+        let burst = self.tally.with_unanswered(self.bursts, during, run).largest(run.end);
+        Some(match self.percentile(all) {
+            None => burst.by(u64::MAX).by(millionths(all - self.tally.done, all)),
+            Some(latency) if self.limits.is_too_little(latency) => {
+                Shortfall::absence(during, run)?.by(latency.nanos())
+            }
+            Some(latency) => burst.by(latency.nanos()),
+        })
     }
 }

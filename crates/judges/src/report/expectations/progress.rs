@@ -3,6 +3,7 @@
 use super::events::Seen;
 use super::happenings::{Happening, What};
 use super::moments::Moments;
+use super::shortfall::Shortfall;
 use super::{Judged, Miss, Run, held_if};
 use crate::report::format::counted;
 use squall_core::plan::Span;
@@ -85,6 +86,16 @@ impl Progress {
             asked => format!("none of {} asked for {span} was committed then", counted(asked, "command")),
         };
         Err(Miss::Failed(format!("{none}; {before}")))
+    }
+
+    /// The amount is the time to the next commit, or the number of commits that were ruled out.
+    pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
+        if !self.wanted {
+            return Some(Shortfall::absence(self.during, run)?.by(self.committed.count));
+        }
+        let (from, to) = run.moments.overlap(self.during, (Time::ZERO, run.end))?;
+        let stalled = self.later.map_or(run.end, |later| later.time).since(from);
+        Some(Shortfall::between(from, to).by(stalled.nanos()).lasting(self.later.is_none()))
     }
 }
 

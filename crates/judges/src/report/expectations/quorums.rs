@@ -4,6 +4,7 @@
 //! time has run out, so it had a chance to step down. Its time starts anew after a pause and with other members.
 
 use super::roster::Roster;
+use super::shortfall::Shortfall;
 use super::{Judged, Miss};
 use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
@@ -18,6 +19,7 @@ pub(super) struct Quorums {
     /// For each node that leads, what it has heard.
     leaders: Vec<Option<Leader>>,
     failure: Option<String>,
+    failed_at: Time,
 }
 
 #[derive(Clone, Debug)]
@@ -34,6 +36,7 @@ impl Quorums {
             roster: Roster::new(plan),
             leaders: vec![None; plan.cluster.nodes() as usize],
             failure: None,
+            failed_at: Time::ZERO,
         }
     }
 
@@ -76,6 +79,7 @@ impl Quorums {
                 let is_overdue =
                     !self.roster.members_for(node).is_quorum(heard.map(|(id, _)| NodeId(id)).collect());
                 if std::mem::replace(&mut leader.is_overdue, is_overdue) && is_overdue {
+                    self.failed_at = now;
                     self.failure = Some(format!(
                         "{node} still led at {now}, record {}, after more than {within} without a quorum",
                         record.id
@@ -91,5 +95,10 @@ impl Quorums {
             Some(why) => Err(Miss::Failed(why.clone())),
             None => Ok(format!("no leader went on after {} without a quorum", self.within)),
         }
+    }
+
+    pub(super) fn shortfall(&self) -> Shortfall {
+        let unheard = Time::from_nanos(self.failed_at.nanos().saturating_sub(self.within.nanos()));
+        Shortfall::between(unheard, self.failed_at)
     }
 }

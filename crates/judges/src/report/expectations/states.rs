@@ -2,6 +2,7 @@
 
 use super::limits::Limits;
 use super::moments::Moments;
+use super::shortfall::Shortfall;
 use super::{Judged, Miss, Run};
 use crate::report::format::{counted, moment, short};
 use squall_core::ids::{NodeId, NodeSet};
@@ -114,5 +115,18 @@ impl InState {
                 )))
             }
         }
+    }
+
+    /// The amount is the longest time for which a state held that had to last.
+    pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
+        let mut ended = self.clone();
+        ended.pass(run.end, run.moments);
+        if self.lasting.is_some() {
+            let longest = ended.longest.map_or(0, |(length, _)| length.nanos());
+            return Some(Shortfall::absence(self.limits.during, run)?.by(longest));
+        }
+        let (nodes, at) = ended.first_miss?;
+        let is_absence = self.limits.is_too_little(nodes.len().into());
+        Some(Shortfall { is_absence, ..Shortfall::at(at) })
     }
 }

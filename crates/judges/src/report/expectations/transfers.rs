@@ -3,6 +3,7 @@
 //! A transfer could succeed if its target is nearly up to date, no role has changed for a while before it, and the cluster is
 //! calm from then until the transfer is due: no fault, no lost or late message, no change of members, no lost disk.
 
+use super::shortfall::Shortfall;
 use super::{Judged, Miss, Run, words};
 use crate::report::sources;
 use squall_core::ids::{Index, NodeId};
@@ -120,5 +121,9 @@ impl Transfers {
             (None, 0) => Ok("there was no undisturbed transfer".into()),
             (None, times) => Ok(format!("each undisturbed transfer succeeded: {}", words::times(times))),
         }
+    }
+
+    pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
+        self.overdue(run.end).map(|(_, begun)| Shortfall::between(begun, begun + self.within))
     }
 }
