@@ -7,12 +7,11 @@ use super::implementation::implementation;
 use super::{Failure, Output, Status};
 use crate::fuzz::{Campaign, Header, Missing, Sample, Shard, Smallest};
 use crate::report::Host;
-use crate::report::format::{count, counted};
 use crate::runner::{self, NewFile, ResultsReader};
 use anyhow::Context;
 use squall_core::plan::Profile;
 use squall_language::scenario;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
 use std::ops::Range;
 use std::path::PathBuf;
@@ -42,8 +41,8 @@ Examples:
   squall merge machine-*/results-*.jsonl --out merged --json
 
 `squall fuzz --seeds A..B --shard I/N` writes the results. Merging all shards gives the same report as a single machine, whatever the order of \
-the files, and even if some are merged twice. Results already in the folder of --out are included. If seeds are missing, the exit \
-code is 4. If a seed has two digests, the runs are not deterministic: nothing is written, and the exit code is 5.";
+the files, and even if some are merged twice. Results already in the folder of --out are included. If seeds are missing, the report \
+names them and the exit code is 4. If a seed has two digests, the runs are not deterministic: nothing is written, and the exit code is 5.";
 
 /// The file with all results.
 const MERGED: &str = "results.jsonl";
@@ -51,7 +50,7 @@ const MERGED: &str = "results.jsonl";
 /// The page about them.
 const PAGE: &str = "index.html";
 
-/// Number of missing ranges or conflicting seeds that are listed.
+/// Number of unfinished shards or conflicting seeds that are listed.
 const LISTED: usize = 10;
 
 pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
@@ -106,7 +105,11 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     file.map_or(Ok(()), NewFile::commit)?;
     campaign.missing = missing.end();
     conclude(&mut campaign, &profile);
-    report(&campaign, &profile, arguments, output)
+    let status = report(&campaign, &profile, arguments, output)?;
+    if !campaign.missing.is_empty() {
+        output.diagnose(&remedy(&campaign.missing, &readers));
+    }
+    Ok(status)
 }
 
 /// The results files: those named, and those in the folders named.
@@ -168,7 +171,7 @@ fn report(
     arguments: &Arguments,
     output: &Output,
 ) -> Result<Status, Failure> {
-    let lacking = lacking(&campaign.missing);
+    let lacking = campaign.missing_seeds();
     let mut findings = Findings::new(campaign, profile, Plans::new());
     if let Some(out) = &arguments.out {
         findings.write(out, &output.files, u64::MAX)?;
@@ -181,26 +184,29 @@ fn report(
         write_file(&out.join(PAGE), &campaign.page(&smallest, lacking.as_deref()))?;
     }
     findings.print(arguments.json, arguments.quiet, &Host::default(), output)?;
-    lacking.iter().for_each(|lacking| output.diagnose(lacking));
+    // The text has the seeds already.
+    lacking.iter().filter(|_| arguments.json).for_each(|lacking| output.diagnose(lacking));
     Ok(campaign.verdict().into())
 }
 
-/// Names the seeds that are missing, if any.
-fn lacking(missing: &[Range<u64>]) -> Option<String> {
-    if missing.is_empty() {
-        return None;
+/// How to get the missing seeds. Names their shards, if all files divide the seeds alike.
+fn remedy(missing: &[Range<u64>], readers: &[ResultsReader]) -> String {
+    let shards: Vec<Option<Shard>> = readers.iter().map(|reader| reader.header().shard().ok()).collect();
+    let is_common = |shard: &Shard| shards.iter().all(|it| it.is_some_and(|it| it.of() == shard.of()));
+    let Some(shard) = shards[0].filter(|shard| !shard.is_whole() && is_common(shard)) else {
+        return "help: run or resume the shards that have these seeds, then merge again".into();
+    };
+    let mut numbers = BTreeSet::new();
+    for number in missing.iter().flat_map(|seeds| shard.sharing(seeds)) {
+        if numbers.insert(number) && numbers.len() > LISTED {
+            break;
+        }
     }
-    let seeds = missing.iter().fold(0_u64, |sum, range| sum.saturating_add(range.end - range.start));
-    let name = |range: &Range<u64>| match range.end - range.start {
-        1 => range.start.to_string(),
-        _ => format!("{}..{}", range.start, range.end),
-    };
-    let some: Vec<String> = missing.iter().take(LISTED).map(name).collect();
-    let more = match missing.len().checked_sub(LISTED).filter(|more| *more > 0) {
-        Some(more) => format!(" and in {} more places", count(more as u64)),
-        None => String::new(),
-    };
-    Some(format!("missing: {}: {}{more}", counted(seeds, "seed"), some.join(", ")))
+    let names: Vec<String> =
+        numbers.iter().take(LISTED).map(|number| format!("{number}/{}", shard.of())).collect();
+    let noun = if numbers.len() == 1 { "shard" } else { "shards" };
+    let more = if numbers.len() > LISTED { " and more" } else { "" };
+    format!("help: run or resume {noun} {}{more}, then merge again", names.join(", "))
 }
 
 /// Takes the runs of all files in order of their seeds. Returns the seeds with two digests, and their files.

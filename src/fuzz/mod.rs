@@ -2,6 +2,7 @@
 
 mod campaign;
 mod covered;
+mod incomplete;
 mod page;
 mod results;
 mod sample;

@@ -16,9 +16,10 @@ impl Campaign {
     pub fn page(&self, smallest: &Smallest, lacking: Option<&str>) -> String {
         let title = format!("{}: random runs{}", self.profile, self.scope());
         let verdict = self.verdict();
+        let words = self.incompleteness().map_or(verdict.to_string(), str::to_owned);
         let body = html! {
             h1 { (title) }
-            p.verdict { "Verdict: " strong class=(html::class(verdict)) { (verdict) } ": " (self.statement_with_origin()) }
+            p.verdict { "Verdict: " strong class=(html::class(verdict)) { (words) } ": " (self.statement_with_origin()) }
             @if let Some(lacking) = lacking { p { strong.bad { (lacking) } } }
             p { "digest: " code { (self.total.digest) } }
             h2 { "Findings" }

@@ -160,7 +160,7 @@ impl Header {
     ///
     /// # Errors
     /// If it is invalid.
-    fn shard(&self) -> Result<Shard, String> {
+    pub(crate) fn shard(&self) -> Result<Shard, String> {
         Ok(self.shard.as_deref().map_or(Ok(Shard::WHOLE), str::parse)?.for_strategy(self.strategy()))
     }
 

@@ -48,6 +48,18 @@ impl Shard {
         seed / self.together % self.of.get() == self.number - 1
     }
 
+    /// The numbers of the shards of the same division that have these seeds, each once.
+    pub(crate) fn sharing(self, seeds: &Range<u64>) -> impl Iterator<Item = u64> + use<> {
+        let (first, of) = (seeds.start / self.together, self.of.get());
+        let end = seeds.end.div_ceil(self.together).min(first.saturating_add(of));
+        (first..end).map(move |turn| turn % of + 1)
+    }
+
+    /// Number of shards into which the seeds are divided.
+    pub(crate) const fn of(self) -> u64 {
+        self.of.get()
+    }
+
     /// Whether the shard has all seeds.
     pub const fn is_whole(self) -> bool {
         self.of.get() == 1

@@ -3,7 +3,6 @@
 use super::campaign::{self, Campaign, Regression};
 use super::covered::Covered;
 use super::{Drawn, Signature};
-use crate::report::batch::Total;
 use crate::report::format::{at_most, count, counted, moment, percent, short, wrap};
 use crate::report::page::{BAD, FAINT, Grid, ODD, Page};
 use crate::report::text::Form;
@@ -44,7 +43,7 @@ impl Campaign {
         }
         page.text += &self.statement();
         page.gap();
-        page.text += &Total { verdict: self.verdict(), ..self.total }.render(form);
+        page.text += &self.last_lines(form);
         page.text
     }
 

@@ -141,10 +141,18 @@ impl Total {
 
     /// The last lines of the output.
     pub fn render(&self, form: &Form<'_>) -> String {
+        self.render_as(None, form)
+    }
+
+    /// The same, with other words for the verdict if there are any.
+    pub(crate) fn render_as(&self, verdict: Option<&str>, form: &Form<'_>) -> String {
         let mut page = Page::new(form);
         let not_run = if self.not_run == 0 { String::new() } else { format!(", not run: {}", self.not_run) };
         page.text += &format!("runs: {}, failed: {}{not_run}\n", self.runs, self.failed);
-        page.verdict(self.verdict, self.digest);
+        match verdict {
+            None => page.verdict(self.verdict, self.digest),
+            Some(words) => page.text += &format!("verdict: {words}\ndigest: {}\n", self.digest),
+        }
         page.text
     }
 }

@@ -32,7 +32,7 @@ impl Form<'_> {
         self.width.max(80) - 2
     }
 
-    pub(super) fn styled(&self, style: Style, text: &str) -> String {
+    pub(crate) fn styled(&self, style: Style, text: &str) -> String {
         if self.colour && style != Style::new() { format!("{style}{text}{style:#}") } else { text.into() }
     }
 

@@ -95,9 +95,11 @@ fn whatever_the_shards_the_merged_results_are_those_of_one_machine() {
     let [a, b, c] = [1, 2, 3].map(|number| results(three.path(), number, 3));
     let some = squall(["merge", "--quiet", "--out", text(folder.path()), text(&c), text(&a)]);
     exits(&some, 4);
-    assert!(stdout(&some).contains("verdict: vacuous"), "{}", stdout(&some));
+    assert!(stdout(&some).contains("verdict: incomplete, seeds are missing\n"), "{}", stdout(&some));
     assert!(page(folder.path()).contains("missing: 10 seeds: 7, 10,"));
-    assert!(stderr(&some).starts_with("missing: 10 seeds: 7, 10,"), "{}", stderr(&some));
+    assert!(!page(folder.path()).contains("vacuous"));
+    assert!(stdout(&some).contains("\nmissing: 10 seeds: 7, 10,"), "{}", stdout(&some));
+    assert_eq!(stderr(&some), "help: run or resume shard 2/3, then merge again\n");
     let part = folder.path().join("results.jsonl");
     assert_eq!(merged(&[&b, &part]), of_one);
     assert_eq!(merged(&[&part, &c, three.path(), one.path(), &part]), of_one);
