@@ -24,6 +24,8 @@ mod gallery;
 mod history;
 #[path = "cli/incidents.rs"]
 mod incidents;
+#[path = "cli/inputs.rs"]
+mod inputs;
 #[path = "cli/learning.rs"]
 mod learning;
 #[path = "cli/list.rs"]

@@ -2,6 +2,7 @@
 
 use super::annotations::Annotations;
 use super::files::{create_folder, write_file};
+use super::inputs::Invalid;
 use super::{Failure, Output, junit};
 use crate::fuzz::{Campaign, Empty, Sample, Signature};
 use crate::report::batch::{Figures, NotRun};
@@ -33,6 +34,8 @@ pub(super) struct Case {
 pub(super) struct Broken {
     pub(super) kind: String,
     pub(super) message: String,
+    /// The whole error, if the message is only its first line.
+    details: Option<String>,
     /// How many runs failed.
     runs: u64,
     /// The commands that make some of them again.
@@ -42,12 +45,12 @@ pub(super) struct Broken {
 impl Broken {
     /// A failure without runs to repeat.
     fn new(kind: impl ToString, message: String) -> Self {
-        Self { kind: kind.to_string(), message, runs: 0, replays: Vec::new() }
+        Self { kind: kind.to_string(), message, details: None, runs: 0, replays: Vec::new() }
     }
 
     /// The failure's details, one on each line.
     pub(super) fn text(&self) -> String {
-        let mut lines = vec![self.message.clone()];
+        let mut lines = vec![self.details.as_ref().unwrap_or(&self.message).clone()];
         lines.extend(self.replays.iter().map(|replay| format!("replay: {replay}")));
         if let Some(more) = self.runs.checked_sub(self.replays.len() as u64).filter(|more| *more > 0) {
             lines.push(format!("and {} more", counted(more, "run")));
@@ -121,6 +124,40 @@ impl Cases {
         let message = format!("{} can't express {}", implementation.name(), why.join("; "));
         let name = format!("{}{}", it.scenario, with_other(implementation));
         self.push(name, &it.file, 0, Duration::ZERO, Some(Broken::new("not run", message)));
+    }
+
+    /// Adds an input that can't be run.
+    pub(super) fn add_invalid(&mut self, Invalid { file, error }: &Invalid) {
+        let first = error.lines().next().unwrap_or_default();
+        let message = first.strip_prefix("error: ").unwrap_or(first).to_owned();
+        let broken = Broken { details: Some(error.clone()), ..Broken::new("invalid", message) };
+        self.push(file.clone(), file, 0, Duration::ZERO, Some(broken));
+    }
+
+    /// Writes the JUnit file, if one is wanted, of a command whose only input can't be run. Returns the failure.
+    pub(super) fn refuse(
+        title: &str,
+        input: &str,
+        failure: Failure,
+        junit: Option<&Path>,
+        output: &Output,
+    ) -> Failure {
+        let Some(file) = junit else { return failure };
+        if let Err(unwritable) =
+            Self::refuse_unwritable(junit).and_then(|()| output.files.writes("--junit", file))
+        {
+            output.diagnose(&failure);
+            return unwritable;
+        }
+        let mut cases = Self::default();
+        cases.add_invalid(&Invalid::new(Path::new(input), &failure));
+        match cases.end(title, "nothing was run", junit, output).pop() {
+            None => failure,
+            Some(trouble) => {
+                output.diagnose(&failure);
+                trouble.into()
+            }
+        }
     }
 
     /// Adds runs that were not made because of an interrupt.
@@ -224,7 +261,7 @@ mod tests {
 
     fn failed(name: &str, message: &str) -> Case {
         let (kind, replays) = ("safety".into(), vec!["squall run 'a|b.ron' --seed 1".into()]);
-        let failure = Some(Broken { kind, message: message.into(), runs: 1, replays });
+        let failure = Some(Broken { kind, message: message.into(), details: None, runs: 1, replays });
         Case { name: name.into(), file: "a|b.ron".into(), runs: 1, time: Duration::ZERO, failure }
     }
 

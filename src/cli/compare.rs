@@ -55,7 +55,8 @@ run. After an interrupt the report covers the seeds that every implementation ha
 pub(super) fn compare(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let implementations = chosen(&arguments.implementations)?;
     // Squall's own Raft can express every scenario.
-    let (scenarios, _) = Scenario::read_all(&arguments.files, Some(Implementation::Squall), output)?;
+    let scenarios =
+        Scenario::read_all(&arguments.files, Some(Implementation::Squall), false, output)?.scenarios;
     if let Some(out) = &arguments.out {
         output.files.writes_into("--out", out, Form::FILES.map(|(form, _)| format!("comparison.{form}")))?;
     }

@@ -4,7 +4,7 @@ use super::cases::{Cases, Times};
 use super::files::{create_folder, refuse_unwritable};
 use super::findings::{Findings, Plans};
 use super::implementation::Whose;
-use super::inputs::{Scenario, profile};
+use super::inputs::{Inputs, Invalid, Scenario, profile};
 use super::numbers::{positive, seeds, whole};
 use super::options::Jobs;
 use super::shard::{self, Share};
@@ -98,7 +98,7 @@ Examples:
   squall fuzz --seeds 0..2000 --commit $(git rev-parse HEAD)
   squall fuzz --seeds 0..1000000 --shard 2/4 --out results; squall merge results
 
-The scenarios in scenarios/regressions are run first, if their nodes run the same implementation. Those that fail are findings, too; those \
+The scenarios in your folder scenarios/regressions are run first, if their nodes run the same implementation. Those that fail are findings, too; those \
 that pass, but no longer simulate the run that was found, are reported as stale.
 
 After an interrupt the report covers the runs made so far. The exit code is then 6 unless a run failed; for an unfinished shard it is always 6. \
@@ -115,16 +115,21 @@ const SEEDS_OF_COMMIT: u64 = 1_000_000;
 const ENDLESS: u64 = u32::MAX as u64;
 
 pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    let (mut profile, text) = profile(&arguments.profile, output)?;
+    let junit = arguments.junit.as_deref();
+    let refuse = |failure| Cases::refuse("squall fuzz", &arguments.profile, failure, junit, output);
+    let (mut profile, text) = profile(&arguments.profile, output).map_err(refuse)?;
     let own = profile.implementation;
-    arguments.whose.run_profile(&mut profile)?;
+    arguments.whose.run_profile(&mut profile).map_err(refuse)?;
     let seeds = arguments.chosen_seeds()?;
     let jobs = arguments.jobs.threads();
     // Shards leave regressions out: running them on one machine is enough.
-    let regressions =
-        if arguments.is_shard() { Vec::new() } else { regressions(profile.implementation, output)? };
+    let Inputs { scenarios: regressions, invalid, .. } = if arguments.is_shard() {
+        Inputs::default()
+    } else {
+        regressions(profile.implementation, junit, output)?
+    };
     refuse_unwritable("--out", &arguments.out)?;
-    Cases::refuse_unwritable(arguments.junit.as_deref())?;
+    Cases::refuse_unwritable(junit)?;
     arguments.junit.iter().try_for_each(|file| output.files.writes("--junit", file))?;
     let looks = arguments.coverage || arguments.until_covered;
     let mut header = Header::new(&profile.name, &arguments.profile, &text, &seeds, looks, arguments.events);
@@ -169,7 +174,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let enough = held.into_iter().any(|sample| hunt.take(sample).is_break());
     let left = if enough { 0 } else { seeds.count() - done };
     runs.for_seeds(jobs, (left, |number| seeds.nth(done + number)), make_run, |run| hunt.take_new(run));
-    hunt.end(&profile)
+    hunt.end(&profile, &invalid)
 }
 
 impl Arguments {
@@ -310,24 +315,29 @@ fn make_run(hunter: &mut Hunter<'_>, seed: u64) -> NewRun {
     NewRun { plan: sample.failed().then(|| Box::new(plan)), sample, wall_ns }
 }
 
-/// The regression scenarios of an implementation, if there is a folder of them.
-fn regressions(implementation: Implementation, output: &Output) -> Result<Vec<Scenario>, Failure> {
+/// The regression scenarios of an implementation, if there is a folder of them. With a JUnit file invalid ones don't stop the hunt.
+fn regressions(
+    implementation: Implementation,
+    junit: Option<&Path>,
+    output: &Output,
+) -> Result<Inputs, Failure> {
     let files = match runner::files_in(Path::new(REGRESSIONS), "ron") {
         Ok(files) => files,
-        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Inputs::default()),
         Err(error) => {
             let help = "this folder is for regression scenarios; move away what is in its place";
             return Err(Failure::bad_input(format!("{REGRESSIONS} can't be read: {error}\nhelp: {help}")));
         }
     };
-    let (mut regressions, _) = Scenario::read_all(&files, None, output)?;
+    let mut inputs = Scenario::read_all(&files, None, junit.is_some(), output)?;
+    let regressions = &mut inputs.scenarios;
     let all = regressions.len();
     regressions.retain(|it| it.plan.cluster.implementation == implementation);
     if regressions.len() < all {
         let others = counted((all - regressions.len()) as u64, "scenario");
         output.diagnose(&format!("{others} in {REGRESSIONS} of other implementations not run"));
     }
-    Ok(regressions)
+    Ok(inputs)
 }
 
 /// The results of a hunt under way.
@@ -391,7 +401,7 @@ impl Tally<'_> {
     }
 
     /// Prints the result and writes the findings.
-    fn end(mut self, profile: &Profile) -> Result<Status, Failure> {
+    fn end(mut self, profile: &Profile, invalid: &[Invalid]) -> Result<Status, Failure> {
         self.progress = None;
         self.campaign.interrupted = self.interruption();
         let wall_ns = self.watch.nanos();
@@ -411,6 +421,7 @@ impl Tally<'_> {
         let title = format!("squall fuzz {}{}", self.campaign.profile, self.campaign.with());
         let mut cases = Cases::new(&self.campaign, &self.arguments.profile, &self.times);
         cases.annotate(&self.output.annotations);
+        invalid.iter().for_each(|input| cases.add_invalid(input));
         if let Some(interruption) = &self.campaign.interrupted {
             let left = interruption.planned.map(|planned| counted(planned - interruption.runs, "more seed"));
             let name = left.unwrap_or_else(|| "more seeds".into());
@@ -436,6 +447,7 @@ impl Tally<'_> {
             Some(_) => Status::from(self.campaign.verdict()).worst(Status::Failed),
             None => Status::from(self.campaign.verdict()),
         };
+        let status = if invalid.is_empty() { status } else { status.worst(Status::BadInput) };
         Ok(self.output.settle(status, &troubles))
     }
 

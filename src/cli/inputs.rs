@@ -1,12 +1,13 @@
 //! Input files of a command: expands patterns, looks up names of files that come with Squall, and reads them.
 
 use super::implementation::Whose;
-use super::{Failure, Output, list};
+use super::{Failure, Output, built_in, list};
 use crate::fuzz::Group;
 use crate::report::Report;
 use crate::report::batch::{Lacking, NotRun};
 use crate::runner::Hunt;
 use crate::runner::is_standard_input;
+use serde::Serialize;
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_language::adapters;
 use squall_language::scenario::shipped::{self, Shipped};
@@ -15,7 +16,7 @@ use squall_language::scenario::{self, Errors, Meant, Warning};
 use std::collections::BTreeSet;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, Once};
 
 /// A scenario that was read.
 #[derive(Debug)]
@@ -23,6 +24,31 @@ pub(super) struct Scenario {
     /// Its file, or its name if it comes with Squall.
     pub(super) path: PathBuf,
     pub(super) plan: Plan,
+}
+
+/// An input that can't be run: a file that is missing or invalid, or a pattern without a match.
+#[derive(Debug, Serialize)]
+pub(super) struct Invalid {
+    /// The file or pattern, as in the command.
+    pub(super) file: String,
+    /// The error as it is printed, without colour.
+    pub(super) error: String,
+}
+
+impl Invalid {
+    pub(super) fn new(file: &Path, failure: &Failure) -> Self {
+        let error = anstream::adapter::strip_str(&failure.to_string()).to_string();
+        Self { file: file.display().to_string(), error: error.trim_end().to_owned() }
+    }
+}
+
+/// The scenarios that a command names.
+#[derive(Debug, Default)]
+pub(super) struct Inputs {
+    pub(super) scenarios: Vec<Scenario>,
+    /// Those that the implementation can't express.
+    pub(super) not_run: Vec<NotRun>,
+    pub(super) invalid: Vec<Invalid>,
 }
 
 impl Scenario {
@@ -47,34 +73,46 @@ impl Scenario {
         Ok(Self { path: path.to_owned(), plan })
     }
 
-    /// Reads scenarios for the given implementation, or their own. Returns those that it can't express separately, unless there are no
-    /// others. If any has other errors, all errors are printed and nothing should be run.
+    /// Reads scenarios for the given implementation, or their own, and prints all errors. Invalid inputs are an error, unless
+    /// `tolerates_invalid`.
     pub(super) fn read_all(
         files: &[PathBuf],
         implementation: Option<Implementation>,
+        tolerates_invalid: bool,
         output: &Output,
-    ) -> Result<(Vec<Self>, Vec<NotRun>), Failure> {
-        let (mut scenarios, mut aside, mut failures) = (Vec::new(), Vec::new(), Vec::new());
-        let paths = expand(files, |path| language_of(path, output) == Language::Scenario)?;
-        refuse_twice(&paths)?;
-        for path in paths {
-            match Self::read(&path, implementation, output) {
-                Ok(scenario) => scenarios.push(scenario),
-                Err(failure) => {
-                    aside.extend(implementation.and_then(|it| not_run(&path, it, output)));
-                    failures.push(failure);
+    ) -> Result<Inputs, Failure> {
+        let (mut inputs, mut failures, mut seen) = (Inputs::default(), Vec::new(), BTreeSet::new());
+        for name in files {
+            let paths = paths_for(name, |path| language_of(path, output) == Language::Scenario);
+            let paths = paths.unwrap_or_else(|failure| {
+                inputs.invalid.push(Invalid::new(name, &failure));
+                failures.push(failure);
+                Vec::new()
+            });
+            for path in paths {
+                let is_new = seen.insert(std::fs::canonicalize(&path).unwrap_or_else(|_| path.clone()));
+                match if is_new { Self::read(&path, implementation, output) } else { Err(named_twice(&path)) }
+                {
+                    Ok(scenario) => inputs.scenarios.push(scenario),
+                    Err(failure) => {
+                        match implementation.filter(|_| is_new).and_then(|it| not_run(&path, it, output)) {
+                            Some(not_run) => inputs.not_run.push(not_run),
+                            None => inputs.invalid.push(Invalid::new(&path, &failure)),
+                        }
+                        failures.push(failure);
+                    }
                 }
             }
         }
-        let are_wrong = failures.len() > aside.len();
-        if !are_wrong && !scenarios.is_empty() {
-            return Ok((scenarios, aside));
+        // The report lists what can't be expressed.
+        if inputs.invalid.is_empty() && !inputs.scenarios.is_empty() {
+            return Ok(inputs);
         }
-        let last = failures.pop_if(|_| are_wrong);
+        let last = failures.pop_if(|_| !inputs.invalid.is_empty() && !tolerates_invalid);
         for failure in &failures {
             output.diagnose(failure);
         }
-        last.map_or(Ok((scenarios, aside)), Err)
+        last.map_or(Ok(inputs), Err)
     }
 
     /// Says so if another version found this scenario, and its whole run has another digest here.
@@ -103,17 +141,9 @@ impl Scenario {
     }
 }
 
-/// Rejects a scenario that is named twice.
-fn refuse_twice(paths: &[PathBuf]) -> Result<(), Failure> {
-    let mut seen = BTreeSet::new();
-    let real = |path: &Path| std::fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
-    match paths.iter().find(|path| !seen.insert(real(path))) {
-        None => Ok(()),
-        Some(twice) => Err(Failure::bad_input(format!(
-            "{} is named twice\nhelp: name each scenario once; patterns count, too",
-            twice.display()
-        ))),
-    }
+fn named_twice(path: &Path) -> Failure {
+    let help = "name each scenario once; patterns count, too";
+    Failure::bad_input(format!("{} is named twice\nhelp: {help}", path.display()))
 }
 
 /// The scenario in this file, if its only fault is that this implementation can't express it.
@@ -141,6 +171,9 @@ pub(super) fn is_file(name: &str) -> bool {
 
 /// The shipped file of this name, unless a file of the user has it. Prefers those in one of these languages.
 fn called(name: &Path, wanted: &[Language]) -> Result<Option<Shipped>, String> {
+    if built_in::inside(name).is_some() {
+        return Ok(built_in::file(&with_ending(name)));
+    }
     let Some(name) = name.to_str().filter(|name| !is_file(name)) else { return Ok(None) };
     let mut all = shipped::find(name);
     let is_wanted = |it: &Shipped| wanted.contains(&it.language);
@@ -152,6 +185,13 @@ fn called(name: &Path, wanted: &[Language]) -> Result<Option<Shipped>, String> {
         [one] => Ok(Some(one)),
         ref some => Err(list::ambiguous(name, some)),
     }
+}
+
+/// Adds `.ron` to a path into the folder `scenarios` that is a built-in name without it, unless such a file exists.
+fn with_ending(path: &Path) -> PathBuf {
+    let is_shipped = |name: &str| !is_file(name) && !shipped::find(name).is_empty();
+    let is_name = built_in::inside(path).is_some() && path.to_str().is_some_and(is_shipped);
+    if is_name { path.with_added_extension("ron") } else { path.to_owned() }
 }
 
 /// The profile in this file, or of this name, with its text.
@@ -199,8 +239,15 @@ pub(super) fn understand<T>(
 /// The text of a file, or of the shipped file of this name.
 pub(super) fn text_of(path: &Path, wanted: &[Language], output: &Output) -> Result<Arc<str>, String> {
     if let Some(shipped) = called(path, wanted)? {
+        if built_in::inside(path).is_some() {
+            // A command in the wrong folder must not seem to have run the user's files.
+            static NOTED: Once = Once::new();
+            let note = "note: no folder `scenarios` is here; using the one that comes with Squall";
+            NOTED.call_once(|| output.diagnose(&note));
+        }
         return Ok(shipped.text.into());
     }
+    let path = &with_ending(path);
     let text = output.files.text(path, scenario::MAX_BYTES as u64, "scenario");
     let is_missing =
         || !is_standard_input(path) && path.metadata().is_err_and(|it| it.kind() == ErrorKind::NotFound);
@@ -216,7 +263,14 @@ fn unknown(path: &Path, wanted: &[Language]) -> String {
         // Only a shipped file of the same name is suggested for a missing file.
         let same = meant
             .filter(|meant| path.file_stem().is_some_and(|stem| Some(stem) == Path::new(meant).file_name()));
-        return missing + &same.map_or(String::new(), |it| format!("\nhelp: `{it}` comes with Squall"));
+        let hidden = built_in::inside(path).and_then(|inner| built_in::at(&inner)).filter(|_| same.is_none());
+        return match (same, hidden) {
+            (Some(same), _) => format!("{missing}\nhelp: `{same}` comes with Squall"),
+            (None, Some(_)) => {
+                format!("{missing}\nhelp: your folder `scenarios` hides the one that comes with Squall")
+            }
+            (None, None) => missing,
+        };
     }
     let others = match wanted {
         [only] => format!("no {}", only.name()),
@@ -255,7 +309,8 @@ pub(super) fn beside<'a>(
     let folder = study.parent().filter(|_| study.is_file()).unwrap_or(Path::new("")).to_owned();
     move |path| {
         let file = folder.join(path);
-        let name = if file.exists() {
+        let is_own = built_in::inside(Path::new(path)).is_some() && built_in::is_hidden_in(&folder);
+        let name = if file.exists() || is_own {
             file
         } else {
             called(Path::new(path), &[Language::Scenario])?.map_or(file, |_| path.into())
@@ -268,27 +323,34 @@ pub(super) fn beside<'a>(
 pub(super) fn expand(names: &[PathBuf], is_wanted: impl Fn(&Path) -> bool) -> Result<Vec<PathBuf>, Failure> {
     let mut files = Vec::new();
     for name in names {
-        // A folder is an error, unless it has the name of a shipped file.
-        if name.is_dir() && called(name, &ANY).is_ok_and(|shipped| shipped.is_none()) {
-            let pattern = name.join("**").join("*.ron");
-            return Err(Failure::bad_input(format!(
-                "{} is a folder; for all scenarios in it write '{}', in quotes",
-                name.display(),
-                pattern.display()
-            )));
-        }
-        match name.to_str().filter(|text| text.contains(['*', '?', '[']) && !name.exists()) {
-            None => files.push(name.clone()),
-            Some(pattern) => files.extend(matching(pattern, &is_wanted)?),
-        }
+        files.extend(paths_for(name, &is_wanted)?);
     }
     Ok(files)
+}
+
+/// The files that one name or pattern stands for.
+fn paths_for(name: &Path, is_wanted: impl Fn(&Path) -> bool) -> Result<Vec<PathBuf>, Failure> {
+    // A folder is an error, unless it has the name of a shipped file.
+    let is_folder = name.is_dir() || built_in::is_folder(name);
+    if is_folder && called(name, &ANY).is_ok_and(|shipped| shipped.is_none()) {
+        let pattern = name.join("**").join("*.ron");
+        return Err(Failure::bad_input(format!(
+            "{} is a folder; for all scenarios in it write '{}', in quotes",
+            name.display(),
+            pattern.display()
+        )));
+    }
+    match name.to_str().filter(|text| text.contains(['*', '?', '[']) && !name.exists()) {
+        None => Ok(vec![name.to_owned()]),
+        Some(pattern) => matching(pattern, is_wanted),
+    }
 }
 
 fn matching(pattern: &str, is_wanted: impl Fn(&Path) -> bool) -> Result<Vec<PathBuf>, Failure> {
     let paths = glob::glob(pattern)
         .map_err(|error| Failure::bad_input(format!("{pattern} is not a valid pattern: {error}")))?;
-    let mut files = Vec::new();
+    let mut files = built_in::matching(pattern);
+    files.retain(|path| is_wanted(path));
     for path in paths {
         let path = path.map_err(Failure::bad_input)?;
         if path.is_file() && is_wanted(&path) {

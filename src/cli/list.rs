@@ -1,7 +1,7 @@
 //! `squall list`: the scenarios, profiles and studies that come with Squall.
 
 use super::inputs::ANY;
-use super::{Failure, Output, Status};
+use super::{Failure, Output, Status, built_in};
 use crate::report::format::wrap;
 use crate::report::page::{FAINT, Form, Grid, Page, TITLE};
 use serde::Serialize;
@@ -114,6 +114,9 @@ fn file(shipped: &Entry) -> &str {
 
 /// The shipped file of this name.
 fn find(name: &str) -> Result<Shipped, Failure> {
+    if let Some(file) = built_in::inside(name.as_ref()).and_then(|inner| built_in::at(&inner)) {
+        return Ok(file);
+    }
     match shipped::find(name)[..] {
         [one] => Ok(one),
         [] => Err(Failure::bad_input(format!(

@@ -6,6 +6,7 @@ mod access;
 mod advise;
 mod annotations;
 mod broken_rule;
+mod built_in;
 mod cases;
 mod check;
 mod check_history;

@@ -39,10 +39,21 @@ pub fn element(report: &Report) -> String {
 
 /// The document after its last run, with scenarios that were not run and how far an interrupted command came.
 pub fn closing(not_run: &[NotRun], interrupted: Option<Interruption>, host: &Host) -> String {
+    closing_with::<()>(not_run, &[], interrupted, host)
+}
+
+/// The same, with the inputs that are invalid.
+pub(crate) fn closing_with<T: Serialize>(
+    not_run: &[NotRun],
+    invalid: &[T],
+    interrupted: Option<Interruption>,
+    host: &Host,
+) -> String {
     let part = |name: &str, text: &str| format!(",\n  \"{name}\": {}", text.trim_start());
     let interrupted = interrupted.map_or(String::new(), |it| part("interrupted", &indented(&it, "  ")));
     let not_run = if not_run.is_empty() { String::new() } else { part("not_run", &indented(&not_run, "  ")) };
-    format!("\n  ]{not_run}{interrupted}{}\n}}", part("host", &indented(host, "  ")))
+    let invalid = if invalid.is_empty() { String::new() } else { part("invalid", &indented(&invalid, "  ")) };
+    format!("\n  ]{not_run}{invalid}{interrupted}{}\n}}", part("host", &indented(host, "  ")))
 }
 
 /// A JSON document that begins with the number of its format and the version of Squall.

@@ -9,6 +9,7 @@ use crate::cli::{Failure, Output, Status};
 use crate::report::batch::{self, Batch, Figures, Total};
 use crate::report::format::counted;
 use crate::report::links::sibling;
+use crate::report::page::ODD;
 use crate::report::{Host, Interruption, Judges, Report, Timeline, html, json, markdown, text, with_other};
 use crate::runner::{self, Checkpoints, Progress};
 use squall_core::plan::Implementation;
@@ -24,7 +25,7 @@ pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result
     let piece = |number| Ran::new(work, number, arguments);
     runner::in_order(jobs, work.count(), piece, |number, ran| results.take(number, ran));
     results.end(watch.nanos());
-    let of_usage = if work.not_run.is_empty() { Status::Held } else { Status::BadInput };
+    let of_usage = if work.skipped() == 0 { Status::Held } else { Status::BadInput };
     let of_work = if results.interruption().is_some() { Status::Failed } else { Status::Held };
     let status = Status::from(results.total.verdict).worst(of_usage).worst(of_work);
     Ok(output.settle(status, &results.troubles))
@@ -114,8 +115,8 @@ impl<'a> Results<'a> {
             arguments,
             output,
             progress: (!arguments.quiet).then(|| Progress::of_runs(work.count())),
-            total: Total { not_run: work.not_run.len() as u64, ..Total::default() },
             unjudged: None,
+            total: Total { not_run: work.skipped(), ..Total::default() },
             batch: None,
             rows: Vec::new(),
             failed: Vec::new(),
@@ -243,6 +244,7 @@ impl<'a> Results<'a> {
             self.add_not_made(interruption);
         }
         statement += &self.tell_not_run();
+        statement += &self.tell_invalid();
         let junit = self.arguments.junit.as_deref();
         self.troubles.extend(self.cases.end("squall run", &statement, junit, self.output));
         if self.arguments.check_determinism && self.troubles.is_empty() {
@@ -277,7 +279,9 @@ impl<'a> Results<'a> {
         let form = self.output.form();
         if self.arguments.json {
             let before = if self.total.runs == 0 { json::opening() } else { String::new() };
-            self.print(&(before + &json::closing(not_run, self.interruption(), &Host { wall_ns }) + "\n"));
+            let closing =
+                json::closing_with(not_run, &self.work.invalid, self.interruption(), &Host { wall_ns });
+            self.print(&(before + &closing + "\n"));
         } else if self.work.count() > 0 {
             if !self.rows.is_empty() && !self.arguments.quiet {
                 self.section(&batch::table(&self.rows, &form));
@@ -294,7 +298,10 @@ impl<'a> Results<'a> {
                 false => format!("liveness not judged in {}:\n  {why}", counted(runs, "run")),
             });
             unjudged.take_if(|_| self.arguments.quiet).iter().for_each(|line| self.output.diagnose(line));
-            self.section(&(unjudged.map_or(String::new(), |line| line + "\n") + &self.total.render(&form)));
+            let is_incomplete = self.total.failed == 0 && !self.work.invalid.is_empty();
+            let verdict = is_incomplete.then(|| form.styled(ODD, "incomplete, some inputs are invalid"));
+            let total = self.total.render_as(verdict.as_deref(), &form);
+            self.section(&(unjudged.map_or(String::new(), |line| line + "\n") + &total));
         }
     }
 
@@ -326,6 +333,24 @@ impl<'a> Results<'a> {
             ));
         }
         format!("; {scenarios} not run")
+    }
+
+    /// Reports the inputs that are invalid. Returns a note for the summary.
+    fn tell_invalid(&mut self) -> String {
+        let invalid = &self.work.invalid;
+        if invalid.is_empty() {
+            return String::new();
+        }
+        for input in invalid {
+            self.cases.add_invalid(input);
+        }
+        // Their errors were printed before the runs.
+        if self.work.count() > 0 {
+            for input in invalid {
+                self.output.diagnose(&format_args!("error: {} was not run: see its error above", input.file));
+            }
+        }
+        format!("; {} not run", counted(invalid.len() as u64, "invalid input"))
     }
 
     /// Prints text, after an empty line unless it is the first.

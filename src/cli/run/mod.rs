@@ -13,7 +13,7 @@ pub(super) use second::{ReplayArguments, replay};
 use super::cases::Cases;
 use super::files::{create_folder, refuse_unwritable};
 use super::implementation::Whose;
-use super::inputs::Scenario;
+use super::inputs::{Inputs, Invalid, Scenario};
 use super::numbers::{positive, seed, seeds};
 use super::options::Jobs;
 use super::output::{FILED, kind_name};
@@ -62,7 +62,7 @@ pub(super) struct Arguments {
     /// --seeds a summary.
     #[arg(long, value_name = "DIR")]
     report: Option<PathBuf>,
-    /// Write a JUnit XML file with a case for each scenario.
+    /// Write a JUnit XML file with a case for each scenario. A missing or invalid file is then a case with an error, and the others are run.
     #[arg(long, value_name = "FILE")]
     junit: Option<PathBuf>,
     /// Repeat each run in a second process and show the first record that differs, if any.
@@ -121,14 +121,19 @@ Examples:
 After an interrupt the report covers the runs made so far; the exit code is 6 unless one failed.";
 
 pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    let (scenarios, not_run) = Scenario::read_all(&arguments.files, arguments.whose.implementation, output)?;
+    let Inputs { scenarios, not_run, invalid } = Scenario::read_all(
+        &arguments.files,
+        arguments.whose.implementation,
+        arguments.junit.is_some(),
+        output,
+    )?;
     Cases::refuse_unwritable(arguments.junit.as_deref())?;
-    let work = Work { scenarios, not_run, seed: arguments.seed, seeds: arguments.seeds.clone() };
+    let work = Work { scenarios, not_run, invalid, seed: arguments.seed, seeds: arguments.seeds.clone() };
     if work.asked() > 1 {
         arguments.closer.refuse(work.asked())?;
     }
     work.note_outputs(arguments, output)?;
-    if work.count() != 1 || !work.not_run.is_empty() {
+    if work.count() != 1 || work.skipped() > 0 {
         return many::run(&work, arguments, output);
     }
     let (scenario, plan) = work.piece(0);
@@ -146,6 +151,7 @@ struct Work {
     scenarios: Vec<Scenario>,
     /// Scenarios that the implementation can't express.
     not_run: Vec<NotRun>,
+    invalid: Vec<Invalid>,
     seed: Option<u64>,
     seeds: Option<Range<u64>>,
 }
@@ -160,9 +166,14 @@ impl Work {
         self.seeds() * self.scenarios.len() as u64
     }
 
+    /// Number of inputs that are not run.
+    fn skipped(&self) -> u64 {
+        (self.not_run.len() + self.invalid.len()) as u64
+    }
+
     /// Number of runs asked for, including those that can't be made.
     fn asked(&self) -> u64 {
-        self.count() + self.seeds() * self.not_run.len() as u64
+        self.count().saturating_add(self.seeds().saturating_mul(self.skipped()))
     }
 
     /// The scenario and plan of a run.
