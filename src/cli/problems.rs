@@ -35,9 +35,20 @@ pub(super) struct Told {
     /// How to mend it.
     #[serde(skip_serializing_if = "String::is_empty")]
     fix: String,
+    /// The remedy as a change of the text, if it is one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    replacement: Option<Change>,
     /// A related place.
     #[serde(skip_serializing_if = "Option::is_none")]
     beside: Option<Beside>,
+}
+
+/// A text that takes the place of the characters from `from` up to `to`.
+#[derive(Debug, Serialize)]
+struct Change {
+    from: Position,
+    to: Position,
+    text: String,
 }
 
 #[derive(Debug, Serialize)]
@@ -54,24 +65,29 @@ impl Told {
         let beside = problem.other_place().and_then(|(place, label)| {
             Some(Beside { position: Position::new(text, place.start)?, label: label.clone() })
         });
+        let replacement = problem.replacement().and_then(|it| {
+            let (from, to) = (Position::new(text, it.place().start)?, Position::new(text, it.place().end)?);
+            Some(Change { from, to, text: it.text().to_owned() })
+        });
         Self {
             position: problem.place().and_then(|place| Position::new(text, place.start)),
             about: problem.path().to_owned(),
             message: problem.message().to_owned(),
             fix: problem.help().to_owned(),
+            replacement,
             beside,
         }
     }
 
     /// Adds a remedy.
     pub(super) fn with_fix(self, fix: &str) -> Self {
-        Self { fix: fix.to_owned(), ..self }
+        Self { fix: fix.to_owned(), replacement: None, ..self }
     }
 
     /// A problem of a file that can't be read as text, with its line if known.
     pub(super) fn of_file(message: String, line: Option<usize>) -> Self {
         let position = line.map(|line| Position { line, column: 1 });
-        Self { position, about: String::new(), message, fix: String::new(), beside: None }
+        Self { position, about: String::new(), message, fix: String::new(), replacement: None, beside: None }
     }
 
     /// The errors of a text, and the number of further ones.

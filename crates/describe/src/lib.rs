@@ -392,7 +392,7 @@ fn describe_variant(number: usize, variant: &syn::Variant, is_of_plan: bool) -> 
         }
         reading = quote!({
             let items = reader.items(value, #count)?;
-            Self::#ident { #(#members: <#types as Shape>::read(&items[#places], reader)?.into()),* }
+            Self::#ident { #(#members: reader.read::<#types>(&items[#places])?.into()),* }
         });
         let written = types.iter().zip(&values).map(|(ty, value)| borrowed(ty, value, is_of_plan));
         writing = quote!(Text::items(#word, vec![#(Shape::write(#written, names)),*]));

@@ -1,5 +1,6 @@
 //! The text of a file as a tree of values, each with its place, so that errors can point at what they are about.
 
+use super::help::Help;
 use super::path::{Step, display};
 use std::borrow::Cow;
 use std::ops::Range;
@@ -102,7 +103,7 @@ pub(super) struct Document<'t> {
 pub(super) struct Mistake {
     pub(super) place: Range<usize>,
     pub(super) message: String,
-    pub(super) help: String,
+    pub(super) help: Help,
 }
 
 impl<'t> Document<'t> {
@@ -123,6 +124,11 @@ impl<'t> Document<'t> {
     pub(super) fn place(&self, steps: &[Step<'_>]) -> Option<Range<usize>> {
         let value = self.value(steps)?;
         Some(if steps.last() == Some(&Step::Key) { value.key_place.clone() } else { value.place.clone() })
+    }
+
+    /// How many of these steps lead to a value that the text has.
+    pub(super) fn written_steps(&self, steps: &[Step<'_>]) -> usize {
+        (0..=steps.len()).rev().find(|&length| self.value(&steps[..length]).is_some()).unwrap_or(0)
     }
 
     /// The path to a place, as people read it: `faults[2].do`.

@@ -46,7 +46,7 @@ pub(super) fn explain(document: &Document<'_>, language: Language) -> Option<Mis
     } else {
         (format!("a {name} begins with `(`"), format!("the shortest is {shortest}"))
     };
-    Some(Mistake { place: at..at + line.len(), message, help })
+    Some(Mistake { place: at..at + line.len(), message, help: help.into() })
 }
 
 /// How many lines are looked at.
@@ -113,6 +113,7 @@ pub(super) const ELSEWHERE: &[(&str, &str)] = &[
     ("ReadOnly", "WriteErrors"),
     ("NoSpace", "WriteErrors"),
     ("BlackHole", "Partition"),
+    ("Fixed", "Constant"),
     ("Gaussian", "Normal"),
     ("LogNormal", "Exponential"),
     ("Pareto", "Exponential"),
@@ -138,6 +139,8 @@ pub(super) const ELSEWHERE: &[(&str, &str)] = &[
     ("Leaderless", "Stays"),
     ("NoLeader", "Leaderless"),
     ("bootstrap", "joiners"),
+    ("duration", "for"),
+    ("time", "at"),
     ("stddev", "deviation"),
     ("sigma", "deviation"),
     ("age", "copy_at"),

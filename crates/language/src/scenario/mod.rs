@@ -3,6 +3,7 @@
 //! A text is read in three steps. `document` has its tree of values, each with its place. `reader` makes of them the structs and enums
 //! that are described in `shape`. `meaning` checks what these say together, and makes the plan. Each step
 //! collects as many mistakes as it can, with their places and remedies; only the first mistake of syntax, since it hides what follows.
+//! `rewrite` finds the remedy for a value of the wrong form.
 //!
 //! ```
 //! # use squall_language as squall;
@@ -22,6 +23,7 @@
 mod described;
 mod document;
 mod foreign;
+mod help;
 mod language;
 mod meaning;
 mod nearest;
@@ -31,6 +33,7 @@ mod path;
 mod plain;
 mod problem;
 mod reader;
+mod rewrite;
 mod shape;
 pub mod shipped;
 mod study;
@@ -41,6 +44,7 @@ mod text;
 pub mod vocabulary;
 mod write;
 
+pub use help::Replacement;
 pub use language::language;
 pub use meaning::is_possible;
 pub use nearest::nearest;
@@ -64,7 +68,7 @@ pub const MAX_BYTES: usize = 1 << 20;
 /// # Errors
 /// Everything that is wrong with it; of mistakes of syntax, which hide what follows them, only the first.
 pub fn read(text: &str) -> Result<(Plan, Vec<Warning>), Errors> {
-    understand(text, None, meaning::limit)
+    read_for(text, None)
 }
 
 /// Reads a scenario as if it asked for this implementation, whatever it asks for.
@@ -72,7 +76,7 @@ pub fn read(text: &str) -> Result<(Plan, Vec<Warning>), Errors> {
 /// # Errors
 /// As of [`read`].
 pub fn read_for(text: &str, implementation: Option<Implementation>) -> Result<(Plan, Vec<Warning>), Errors> {
-    understand(text, implementation, meaning::limit)
+    foreseen(text, |text| understand(text, implementation, meaning::limit))
 }
 
 /// Reads a profile: what random runs are drawn from. Every plan that can be drawn is a valid scenario.
@@ -80,7 +84,7 @@ pub fn read_for(text: &str, implementation: Option<Implementation>) -> Result<(P
 /// # Errors
 /// As of [`read`].
 pub fn read_profile(text: &str) -> Result<(Profile, Vec<Warning>), Errors> {
-    meaning_of(text, Language::Profile, meaning::profile)
+    foreseen(text, |text| meaning_of(text, Language::Profile, meaning::profile))
 }
 
 /// The `recover_within` of a profile, for a hunt; `None` if it has none, or if the text is no profile.
@@ -135,6 +139,11 @@ fn understand(
     })
 }
 
+/// Reads a text, and adds to its errors what their remedies lead to.
+fn foreseen<T>(text: &str, read: impl Fn(&str) -> Result<T, Errors>) -> Result<T, Errors> {
+    read(text).map_err(|errors| rewrite::with_consequences(errors, text, |mended| read(mended).err()))
+}
+
 /// Reads a text of this language: its values, and then what they mean together.
 fn meaning_of<S: Shape, T>(
     text: &str,
@@ -157,7 +166,7 @@ fn meaning_of<S: Shape, T>(
         return refuse(problem(mistake));
     }
     let mut reader = Reader::new(&document, language);
-    let shape = S::read(&document.root, &mut reader);
+    let shape = reader.read::<S>(&document.root);
     let mut notes = reader.notes;
     let fields = document.root.items();
     if fields.iter().skip(1).any(|field| field.key.as_deref() == Some("format")) {
@@ -167,28 +176,29 @@ fn meaning_of<S: Shape, T>(
     if let Some(mistake) = &document.mistake {
         notes.push(problem(mistake.clone()));
     }
-    if notes.is_clean()
-        && let Some(mistake) = parse::rejected_by_ron(text)
-    {
-        return refuse(problem(mistake));
-    }
     let is_whole = document.mistake.is_none() && !notes.is_unread_elsewhere();
     let Some(shape) = shape.filter(|_| is_whole) else {
         return Err(notes.finish().expect_err("some value could not be read"));
     };
     let meant = meaning(shape, &mut notes);
+    // The library comes last, since it knows no remedies.
+    if notes.is_clean()
+        && let Some(mistake) = parse::rejected_by_ron(text)
+    {
+        return refuse(problem(mistake));
+    }
     notes.finish().map(|warnings| (meant, warnings))
 }
 
 /// Another format is refused before anything else: whatever seems wrong may be right in it.
 fn unknown_format(document: &Document<'_>) -> Option<Mistake> {
-    let place = document.root.field("format")?.place.clone();
-    let help = "this version of Squall reads `format: 1`".to_string();
-    (&document.text[place.clone()] != "1").then(|| Mistake {
-        place,
-        message: "this format is unknown".to_string(),
-        help,
-    })
+    let value = document.root.field("format").filter(|value| &document.text[value.place.clone()] != "1")?;
+    let (place, words) = (value.place.clone(), "this version of Squall reads `format: 1`");
+    let help = match rewrite::bare(value) {
+        Some("1" | "1.0") => help::Help::replace(words, place.clone(), "1"),
+        _ => words.into(),
+    };
+    Some(Mistake { place, message: "this format is unknown".to_string(), help })
 }
 
 /// Why the bytes of a file are no text of a scenario.

@@ -2,15 +2,24 @@
 
 /// The candidate that `found` was most likely meant to be; none if none is close. Case doesn't matter.
 pub fn nearest<'a>(found: &str, candidates: &[&'a str]) -> Option<&'a str> {
+    all_nearest(found, candidates).first().copied()
+}
+
+/// The candidates that are nearest to `found`, all equally near.
+pub(super) fn all_nearest<'a>(found: &str, candidates: &[&'a str]) -> Vec<&'a str> {
     let length = found.chars().count();
-    let allowed = (length / 3).max(1);
-    let found = if length <= 64 { found.to_lowercase() } else { return None };
-    candidates
-        .iter()
-        .map(|candidate| (distance(&found, &candidate.to_lowercase()), *candidate))
-        .filter(|(distance, _)| *distance <= allowed)
-        .min_by_key(|(distance, _)| *distance)
-        .map(|(_, candidate)| candidate)
+    let found = if length <= 64 { found.to_lowercase() } else { return Vec::new() };
+    let (mut least, mut nearest) = ((length / 3).max(1), Vec::new());
+    for candidate in candidates {
+        let distance = distance(&found, &candidate.to_lowercase());
+        if distance < least {
+            (least, nearest) = (distance, Vec::new());
+        }
+        if distance == least {
+            nearest.push(*candidate);
+        }
+    }
+    nearest
 }
 
 /// How many letters must be added, dropped, changed or swapped with their neighbour to turn one word into the other

@@ -4,7 +4,8 @@
 //! a value for which a stand-in was read.
 
 use super::document::Document;
-use super::path::Path;
+use super::help::Help;
+use super::path::{Path, display};
 use super::problem::{Errors, Problem, Warning};
 use squall_core::collections::SharedSort;
 use std::ops::Range;
@@ -53,7 +54,7 @@ impl<'t> Notes<'t> {
     }
 
     /// Notes a value that can't be read, and in whose place another one was taken.
-    pub(super) fn mistake(&mut self, place: Range<usize>, message: String, help: String) {
+    pub(super) fn mistake(&mut self, place: Range<usize>, message: String, help: Help) {
         if !self.is_complete(&place) {
             return;
         }
@@ -97,8 +98,31 @@ impl<'t> Notes<'t> {
         self.document.value(&path.steps()).is_some()
     }
 
+    /// The first of these paths at which the text has a value; else the last.
+    pub(super) fn first_written<'p, const N: usize>(&self, paths: [&'p Path<'p>; N]) -> &'p Path<'p> {
+        paths.into_iter().find(|path| self.is_written(path)).unwrap_or(paths[N - 1])
+    }
+
+    /// The help that says to exchange the two values in the brackets at `path`.
+    pub(super) fn exchange(&self, path: &Path<'_>) -> Help {
+        match self.document.value(&path.steps()) {
+            Some(value) => Help::exchange(self.document.text, value),
+            None => "write the lower end first".into(),
+        }
+    }
+
+    /// The help that offers a near name for the text in quotes at `path`.
+    pub(super) fn respell(&self, path: &Path<'_>, name: &str) -> Help {
+        let name = super::rewrite::quoted(name);
+        let words = format!("did you mean {name}?");
+        match self.place(path) {
+            Some(place) => Help::replace(words, place, name),
+            None => words.into(),
+        }
+    }
+
     /// Notes an error in the value at `path`.
-    pub(super) fn error(&mut self, path: &Path<'_>, message: impl Into<String>, help: impl Into<String>) {
+    pub(super) fn error(&mut self, path: &Path<'_>, message: impl Into<String>, help: impl Into<Help>) {
         self.note(false, path, (message.into(), help.into()), None);
     }
 
@@ -107,14 +131,14 @@ impl<'t> Notes<'t> {
         &mut self,
         path: &Path<'_>,
         message: impl Into<String>,
-        help: impl Into<String>,
+        help: impl Into<Help>,
         beside: (&Path<'_>, &str),
     ) {
         self.note(false, path, (message.into(), help.into()), Some(beside));
     }
 
     /// Notes that the value at `path` is doubtful.
-    pub(super) fn warn(&mut self, path: &Path<'_>, message: impl Into<String>, help: impl Into<String>) {
+    pub(super) fn warn(&mut self, path: &Path<'_>, message: impl Into<String>, help: impl Into<Help>) {
         self.note(true, path, (message.into(), help.into()), None);
     }
 
@@ -123,7 +147,7 @@ impl<'t> Notes<'t> {
         &mut self,
         path: &Path<'_>,
         message: impl Into<String>,
-        help: impl Into<String>,
+        help: impl Into<Help>,
         beside: (&Path<'_>, &str),
     ) {
         self.note(true, path, (message.into(), help.into()), Some(beside));
@@ -133,7 +157,7 @@ impl<'t> Notes<'t> {
         &mut self,
         is_warning: bool,
         path: &Path<'_>,
-        (message, help): (String, String),
+        (message, help): (String, Help),
         beside: Beside<'_>,
     ) {
         let kept = if is_warning { self.warnings.len() } else { self.errors.len() };
@@ -142,9 +166,14 @@ impl<'t> Notes<'t> {
             return;
         }
         let beside = beside.and_then(|(path, label)| Some((self.place(path)?, label.to_string())));
-        let problem = Problem::new(path.to_string(), self.place(path), message, help).beside(beside);
+        // A default has no place, so the problem is shown at the struct that leaves it out.
+        let steps = path.steps();
+        let written = &steps[..self.document.written_steps(&steps)];
+        let place =
+            if written.is_empty() { Some(self.document.root.head()) } else { self.document.place(written) };
+        let problem = Problem::new(display(written), place, message, help).beside(beside);
         let touches = |place| self.touches_unread(place);
-        if self.are_in_part() && (problem.place().is_none() || problem.places().any(touches)) {
+        if self.are_in_part() && (written.len() < steps.len() || problem.places().any(touches)) {
             return;
         }
         if is_warning { self.warnings.push(problem) } else { self.errors.push(problem) }
@@ -155,21 +184,16 @@ impl<'t> Notes<'t> {
         &mut self,
         place: Range<usize>,
         message: impl Into<String>,
-        help: impl Into<String>,
+        help: impl Into<Help>,
     ) {
         if self.is_complete(&place) {
-            self.push(Problem::new(self.document.path(&place), Some(place), message.into(), help.into()));
+            self.push(Problem::new(self.document.path(&place), Some(place), message.into(), help));
         }
     }
 
     /// Notes that what stands at a place is doubtful.
-    pub(super) fn warn_at(
-        &mut self,
-        place: Range<usize>,
-        message: impl Into<String>,
-        help: impl Into<String>,
-    ) {
-        self.doubt(Problem::new(self.document.path(&place), Some(place), message.into(), help.into()));
+    pub(super) fn warn_at(&mut self, place: Range<usize>, message: impl Into<String>, help: impl Into<Help>) {
+        self.doubt(Problem::new(self.document.path(&place), Some(place), message.into(), help));
     }
 
     /// Notes an error that was found elsewhere.
@@ -217,7 +241,7 @@ impl<'t> Notes<'t> {
         }
         let is_wrong =
             |place: &Range<usize>| problems.iter().flat_map(Problem::places).any(|it| overlap(it, place));
-        warnings.retain(|Warning(doubt)| doubt.place().is_some() && !doubt.places().any(is_wrong));
+        warnings.retain(|Warning(doubt)| !doubt.places().any(is_wrong));
         Err(Errors { problems, more, warnings })
     }
 }

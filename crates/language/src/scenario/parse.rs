@@ -4,6 +4,8 @@
 //! The library `ron` decides what is valid: it reads every text that seems right here, and all texts in quotes.
 
 use super::document::{Content, Document, Mistake, Value};
+use super::help::Help;
+use super::problem::excerpt;
 use ron::extensions::Extensions;
 use serde::de::IgnoredAny;
 use std::borrow::Cow;
@@ -54,17 +56,18 @@ impl<'t> Parser<'t> {
     }
 
     /// Notes a mistake and goes to the end of the text, so that everything that is open ends there.
-    fn fail(&mut self, place: Range<usize>, message: impl Into<String>, help: impl Into<String>) {
+    fn fail(&mut self, place: Range<usize>, message: impl Into<String>, help: impl Into<Help>) {
         let mistake = Mistake { place, message: message.into(), help: help.into() };
         self.mistake.get_or_insert(mistake);
         self.at = self.text.len();
     }
 
     /// Notes a mistake at the next character.
-    fn unexpected(&mut self, message: impl Into<String>, help: impl Into<String>) {
+    fn unexpected(&mut self, message: impl Into<String>, help: impl Into<Help>) {
         let end = self.at + self.next().map_or(0, char::len_utf8);
         if self.next() == Some('#') {
-            return self.fail(self.at..end, "`#` begins no comment", "comments begin with `//`");
+            let help = Help::replace("comments begin with `//`", self.at..end, "//");
+            return self.fail(self.at..end, "`#` begins no comment", help);
         }
         self.fail(self.at..end, message, help);
     }
@@ -109,6 +112,14 @@ impl<'t> Parser<'t> {
             _ => None,
         };
         if let Some(text) = text {
+            // `"1s".."2s"` is one word, so that the reader can make a range of it.
+            let upper = self.rest().trim_start_matches(' ').strip_prefix("..");
+            let upper =
+                upper.and_then(|upper| upper.trim_start_matches(' ').strip_prefix('"')?.split_once('"'));
+            if let Some((_, after)) = upper {
+                self.at = self.text.len() - after.len();
+                return Value { place: start..self.at, word: &self.text[start..self.at], ..Value::default() };
+            }
             return Value { place: start..self.at, content: Content::Text(text), ..Value::default() };
         }
         let end = self.at;
@@ -145,7 +156,7 @@ impl<'t> Parser<'t> {
                 let quote = inner.char_indices().skip(1).find(is_end);
                 quote.map_or(1, |(at, _)| at + 2)
             }
-            None => rest.find(|c| !is_of_word(c)).unwrap_or(rest.len()),
+            None => word_length(rest),
         };
         self.at += length;
         &rest[..length]
@@ -169,8 +180,9 @@ impl<'t> Parser<'t> {
                 }
                 Some(other @ (')' | ']' | '}')) => self.wrong_bracket(open, other, close),
                 Some(_) => {
-                    items.push(self.item(depth + 1));
-                    self.comma(open, close);
+                    let item = self.item(depth + 1);
+                    self.comma(&item, open, close);
+                    items.push(item);
                 }
                 None => {
                     let help = format!("put a `{close}` where it ends");
@@ -186,7 +198,8 @@ impl<'t> Parser<'t> {
         let first = self.value(depth);
         self.skip_blank();
         if self.next() == Some('=') {
-            self.unexpected("a `:` has to stand here", "a field is written `name: value`");
+            let help = Help::replace("a field is written `name: value`", self.at..self.at + 1, ":");
+            self.unexpected("a `:` has to stand here", help);
         }
         let key = match first.content {
             Content::Word => Cow::Borrowed(first.word),
@@ -202,24 +215,55 @@ impl<'t> Parser<'t> {
     }
 
     /// The comma after a value, or the end of the brackets around it.
-    fn comma(&mut self, open: usize, close: char) {
+    fn comma(&mut self, before: &Value<'_>, open: usize, close: char) {
         self.skip_blank();
         match self.next() {
             Some(',') => self.at += 1,
             Some(next) if next == close => {}
             Some(other @ (')' | ']' | '}')) => self.wrong_bracket(open, other, close),
-            Some(';') => self.unexpected("a comma has to stand here", "fields are separated by `,`"),
-            Some(_) => {
-                let rest = self.rest();
-                let name = &rest[..rest.find(|c| !is_of_word(c)).unwrap_or(0)];
-                if !name.is_empty() && rest[name.len()..].trim_start().starts_with(':') {
-                    let message = format!("a comma is missing before `{}`", super::problem::excerpt(name));
-                    return self.unexpected(message, "fields are separated by `,`");
-                }
-                self.unexpected("a comma or a closing bracket has to stand here", "put a `,` before it");
+            Some(';') => {
+                let help = Help::replace("fields are separated by `,`", self.at..self.at + 1, ",");
+                self.unexpected("a comma has to stand here", help);
             }
+            Some(_) => self.no_comma(before),
             None => {}
         }
+    }
+
+    /// Something else than a comma after a value.
+    fn no_comma(&mut self, before: &Value<'_>) {
+        let comma = |words| Help::replace(words, before.place.end..before.place.end, ",");
+        let rest = self.rest();
+        let name = &rest[..rest.find(|c| !is_of_word(c)).unwrap_or(0)];
+        if !name.is_empty() && rest[name.len()..].trim_start().starts_with(':') {
+            let message = format!("a comma is missing before `{}`", excerpt(name));
+            return self.unexpected(message, comma("fields are separated by `,`"));
+        }
+        let written = &self.text[before.place.clone()];
+        let is_on_line = !self.text[before.place.end..self.at].contains('\n');
+        if matches!(before.content, Content::Word) && is_on_line && written.starts_with(char::is_alphabetic) {
+            let next = rest[..rest.find([',', ')', ']', '\n']).unwrap_or(rest.len())].trim_end();
+            let (word, shown) = (excerpt(written), excerpt(next) + if next.contains('(') { ")" } else { "" });
+            let help = match &before.key {
+                _ if written.starts_with(char::is_uppercase) && !next.contains(' ') => {
+                    format!("put a `,` between them, or brackets, for example `{word}({shown})`")
+                }
+                None => format!("if `{word}` is a field, put a `:` after it"),
+                Some(_) => format!("a text stands in quotes, for example `\"{word} {shown}\"`"),
+            };
+            return self.fail(
+                before.place.start..self.at + next.len(),
+                "these words are no single value",
+                help,
+            );
+        }
+        let help = match before.key {
+            None if rest.starts_with(|c: char| c.is_alphanumeric() || "([\"".contains(c)) => {
+                comma("put a `,` before it")
+            }
+            _ => "put a `,` before it, or remove it".into(),
+        };
+        self.unexpected("a comma or a closing bracket has to stand here", help);
     }
 
     /// A closing bracket that is not the one of the bracket that is open.
@@ -272,8 +316,8 @@ impl<'t> Parser<'t> {
             return self.fail(start..self.at, "this text seems to end too late", help);
         };
         let line = line.trim_end();
-        let meant = super::problem::excerpt(line.trim_end_matches([',', ')', ']']));
-        let help = format!("put one where it ends: {meant}\"");
+        let meant = line.trim_end_matches([',', ')', ']']);
+        let help = format!("put one where it ends, for example {}\"", excerpt(meant));
         self.fail(start..start + line.len(), "the closing quote of this text is missing", help);
     }
 
@@ -311,6 +355,24 @@ fn is_blank(c: char) -> bool {
 /// Whether a word or a number may have this character.
 fn is_of_word(c: char) -> bool {
     c.is_ascii_alphanumeric() || !is_blank(c) && !c.is_control() && !"()[]{},:;=\"'/#".contains(c)
+}
+
+/// How long the word is that a text begins with. A number takes its unit along, as in `5 s` and `1 Gbit/s`, so that the reader can
+/// convert it.
+fn word_length(text: &str) -> usize {
+    let end = |from: usize| from + text[from..].find(|c| !is_of_word(c)).unwrap_or(text.len() - from);
+    let mut length = end(0);
+    for between in [" ", "/"] {
+        let unit =
+            text[length..].strip_prefix(between).filter(|_| text.starts_with(|c: char| c.is_ascii_digit()));
+        if unit.is_some_and(|unit| {
+            unit.starts_with(|c: char| c.is_alphabetic() || c == '%' || between == "/" && c.is_ascii_digit())
+        }) && !text[end(length + 1)..].trim_start().starts_with([':', '=', '('])
+        {
+            length = end(length + 1);
+        }
+    }
+    length
 }
 
 /// How long the block comment is that the text begins with; none if it never ends.

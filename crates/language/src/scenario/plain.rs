@@ -2,6 +2,8 @@
 
 use super::described::{Default, Names, Reader, Section, Shape, Text, Value};
 use super::document::Content;
+use super::help::Help;
+use super::rewrite::{Number, Rewrite, share_of_percent};
 use crate::adapters;
 use squall_core::ids::{Index, NodeId, NodeSet, Term};
 use squall_core::plan::{Between, Guest};
@@ -24,7 +26,7 @@ macro_rules! whole_numbers {
 
             fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
                 let Some(number) = whole(value.word) else {
-                    reader.no_number("a whole number", value);
+                    reader.no_number(Number::Whole, value);
                     return None;
                 };
                 let number = reader.within(value, number, whole);
@@ -98,7 +100,7 @@ impl Shape for NodeId {
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let Some(number) = whole(value.word) else {
-            reader.no_number("a node number", value);
+            reader.no_number(Number::Node, value);
             return None;
         };
         let node = u32::try_from(number).ok().filter(|node| (1..=MOST_NODES).contains(node));
@@ -126,7 +128,7 @@ impl Shape for f64 {
         match value.word.replace('_', "").parse() {
             Ok(number) => Some(reader.within(value, number, |bound| bound.parse().ok())),
             Err(_) => {
-                reader.no_number("a number", value);
+                reader.no_number(Number::Any, value);
                 None
             }
         }
@@ -146,8 +148,7 @@ impl Shape for Rate {
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let Ok(number) = value.word.replace('_', "").parse::<f64>() else {
-            let has_range = !reader.entry.rules.least.is_empty();
-            reader.no_number(if has_range { "a number" } else { "a number from 0 to 1" }, value);
+            reader.no_number(Number::Share, value);
             return None;
         };
         if let Some(rate) = Self::new(number) {
@@ -158,8 +159,11 @@ impl Shape for Rate {
         }
         let message = format!("a rate is a number from 0 to 1, not {number}");
         let help = match number > 1.0 && number <= 100.0 {
-            true => rate_of_percent(number),
-            false => "for one in a hundred write 0.01".to_string(),
+            true => {
+                let share = Rewrite::certain(share_of_percent(number).to_string());
+                reader.help(value, Some(share)).reworded(|write| format!("for {number} percent {write}"))
+            }
+            false => "for example, 0.01 is one in a hundred".into(),
         };
         reader.notes.error_at(value.place.clone(), message, help);
         Some(if number > 1.0 { Self::ONE } else { Self::ZERO })
@@ -174,19 +178,13 @@ impl Shape for Rate {
     }
 }
 
-/// The help for a rate that was written in percent.
-pub(super) fn rate_of_percent(percent: f64) -> String {
-    // A division would show the digits that binary adds.
-    format!("for {percent} percent write {}", (percent * 1e10).round() / 1e12)
-}
-
 impl Shape for bool {
     const FORM: &'static str = "true or false";
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let read = value.word.parse().ok();
         if read.is_none() {
-            reader.expected("`true` or `false`", value);
+            reader.expected("`true` or `false`", value, reader.as_switch(value));
         }
         read
     }
@@ -206,7 +204,7 @@ impl Shape for String {
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let Content::Text(text) = &value.content else {
-            reader.expected("a text in quotes", value);
+            reader.expected("a text in quotes", value, reader.as_text(value));
             return None;
         };
         let most = reader.entry.rules.most.parse::<usize>();
@@ -246,25 +244,13 @@ impl Shape for &'static Guest {
     }
 }
 
-/// How to write a time without its quotes, or without its unit, which is then the one of the example.
-fn as_time(found: &str, example: &str) -> Option<String> {
-    let found = found.trim_matches('\'');
-    let (_, of_example) = example.split_once('"')?;
-    let unit: String =
-        of_example.chars().skip_while(|c| !c.is_alphabetic()).take_while(|c| c.is_alphabetic()).collect();
-    let time =
-        [found.to_owned(), format!("{found}{unit}")].into_iter().find(|it| it.parse::<Duration>().is_ok())?;
-    Some(format!("write it like this: `\"{time}\"`"))
-}
-
 impl Shape for Duration {
     const FORM: &'static str = "time";
     const PAIR: &'static str = "(time, time)";
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let Content::Text(text) = &value.content else {
-            let help = as_time(value.word, &reader.example()).unwrap_or_else(|| reader.example());
-            reader.mistake(value.place.clone(), "a time with its unit, in quotes, has to stand here", help);
+            reader.expected("a time with its unit, in quotes,", value, reader.as_time(value));
             return None;
         };
         let time: Self = match text.parse() {
@@ -273,11 +259,9 @@ impl Shape for Duration {
                 let error = error.to_string();
                 let (message, help) =
                     error.split_once("; ").unwrap_or((&error, "a time looks like \"150ms\""));
-                // Wall clocks are put ahead or back by fields of their own.
-                let help = match (reader.entry.name, text.strip_prefix('-')) {
-                    ("ahead", Some(time)) => format!("write `back: \"{time}\"`"),
-                    ("back", Some(time)) => format!("write `ahead: \"{time}\"`"),
-                    _ => help.to_string(),
+                let help = match reader.best(value, reader.as_time(value)) {
+                    None => help.replacen(": ", ", such as ", 1).into(),
+                    rewrite => reader.help(value, rewrite),
                 };
                 reader.mistake(value.place.clone(), format!("`{text}` is no time: {message}"), help);
                 return None;
@@ -326,7 +310,7 @@ impl<T: Shape> Shape for Option<T> {
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         match (value.word, value.wrapped()) {
             ("None", None) => Some(None),
-            ("Some", Some(inner)) => T::read(inner, reader).map(Some),
+            ("Some", Some(inner)) => reader.read(inner).map(Some),
             _ => T::read(value, reader).map(Some),
         }
     }
@@ -350,10 +334,15 @@ impl<T: Shape> Shape for Vec<T> {
             reader.expected(
                 if is_round { "a list in `[` and `]`, not in `(` and `)`," } else { "a list" },
                 value,
+                reader.as_list(value),
             );
             return None;
         };
-        Some(items.iter().map(|item| T::read(item, reader).unwrap_or_else(T::stand_in)).collect())
+        if items.iter().any(|item| item.key.is_some()) {
+            reader.misfit(value, "fields stand in `(` and `)`, also in a list", reader.as_list(value));
+            return None;
+        }
+        Some(items.iter().map(|item| reader.read(item).unwrap_or_else(T::stand_in)).collect())
     }
 
     fn stand_in() -> Self {
@@ -370,7 +359,15 @@ impl<T: Shape> Shape for (T, T) {
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let items = reader.items(value, 2)?;
-        let [first, second] = [&items[0], &items[1]].map(|item| T::read(item, reader));
+        if matches!(value.word, "Normal" | "Exponential") {
+            let message = format!("`{}` has no effect: this is a range, not a distribution", value.word);
+            reader.notes.warn_at(
+                value.place.clone(),
+                message,
+                "write the lower and the upper end, without a name",
+            );
+        }
+        let [first, second] = [&items[0], &items[1]].map(|item| reader.read(item));
         Some((first?, second?))
     }
 
@@ -387,10 +384,16 @@ impl<T: Shape + Copy + PartialOrd + std::fmt::Display> Shape for Between<T> {
     const FORM: &'static str = T::PAIR;
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
+        let before = reader.notes.count();
         let (least, most) = <(T, T)>::read(value, reader)?;
         if least > most {
             let message = format!("the range begins at {least}, above its end at {most}");
-            reader.notes.error_at(value.place.clone(), message, "write the lower end first");
+            let help =
+                match reader.notes.count() == before && matches!(value.word, "" | "Uniform" | "Between") {
+                    true => Help::exchange(reader.document.text, value),
+                    false => "write a range, the lower end first".into(),
+                };
+            reader.notes.error_at(value.place.clone(), message, help);
         }
         Some(Self { least, most: if most > least { most } else { least } })
     }
@@ -408,13 +411,20 @@ impl Shape for NodeSet {
     const FORM: &'static str = "list of node numbers";
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
+        let before = reader.notes.count();
         let nodes = Vec::<NodeId>::read(value, reader)?;
+        // Stand-ins are all the same node.
+        let are_read = reader.notes.count() == before;
         if nodes.is_empty() {
-            reader.notes.error_at(value.place.clone(), "this names no node", "name at least one: `[1, 3]`");
+            reader.notes.error_at(
+                value.place.clone(),
+                "this names no node",
+                "name at least one, for example `[1, 3]`",
+            );
         }
         let mut set = Self::EMPTY;
         for (node, item) in nodes.into_iter().zip(value.items()) {
-            if set.contains(node) {
+            if set.contains(node) && are_read {
                 let message = format!("node {} is named twice", node.0);
                 reader.notes.error_at(item.place.clone(), message, "remove one of the two");
             }

@@ -1,5 +1,6 @@
 //! What is wrong with a file, shown as compilers do: the place, the line with a caret, and a remedy.
 
+use super::help::{Help, Replacement};
 use annotate_snippets::{AnnotationKind, Level, Origin, Renderer, Snippet, normalize_untrusted_str};
 use std::fmt;
 use std::ops::Range;
@@ -37,13 +38,21 @@ pub struct Problem {
     place: Option<Range<usize>>,
     /// Another place that it has to do with, and how.
     beside: Option<(Range<usize>, String)>,
+    /// The change of the text that the help asks for.
+    change: Option<Replacement>,
 }
 
 impl Problem {
     /// A problem with what stands in this place of the text, and the path to it.
-    pub(super) fn new(path: String, place: Option<Range<usize>>, message: String, help: String) -> Self {
-        let [path, message, help] = [path, message, help].map(|text| shortened(&text, LONGEST_TEXT));
-        Self { path, message, help, place, beside: None }
+    pub(super) fn new(
+        path: String,
+        place: Option<Range<usize>>,
+        message: String,
+        help: impl Into<Help>,
+    ) -> Self {
+        let Help { words, replacement } = help.into();
+        let [path, message, help] = [path, message, words].map(|text| shortened(&text, LONGEST_TEXT));
+        Self { path, message, help, place, beside: None, change: replacement }
     }
 
     /// A problem with a text of another kind: its place, and another place that it has to do with, and how.
@@ -69,6 +78,21 @@ impl Problem {
     /// How to correct it.
     pub fn help(&self) -> &str {
         &self.help
+    }
+
+    /// The change of the text that the help asks for. None if the remedy takes a decision, or if the help only shows an example.
+    pub fn replacement(&self) -> Option<&Replacement> {
+        self.change().filter(|change| change.is_certain)
+    }
+
+    /// The change of the text that the help asks for, or shows as an example.
+    pub(super) fn change(&self) -> Option<&Replacement> {
+        self.change.as_ref()
+    }
+
+    /// Replaces the help.
+    pub(super) fn set_help(&mut self, help: Help) {
+        (self.help, self.change) = (shortened(&help.words, LONGEST_TEXT), help.replacement);
     }
 
     /// Where it is, in bytes of the text.

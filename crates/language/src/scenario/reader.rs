@@ -6,28 +6,32 @@
 
 use super::described::Shape;
 use super::document::{Content, Document, Value};
-use super::nearest::nearest;
+use super::help::Help;
 use super::notes::Notes;
 use super::problem::excerpt;
-use super::suggest::{candidates, for_single_nodes, meant, whom};
-use super::vocabulary::{self, Entry, Language, Rules, Section, homes, in_words};
+use super::rewrite::{Allowance, Expected, Number, Rewrite, bare};
+use super::vocabulary::{self, Entry, Language, Rules, Section, in_words};
 use squall_core::collections::SortedMap;
+use squall_core::time::Duration;
 use std::fmt::Display;
 use std::ops::Range;
+use std::rc::Rc;
 use std::sync::LazyLock;
 
 /// Reads one file.
 #[derive(Debug)]
 pub(super) struct Reader<'t> {
     pub(super) notes: Notes<'t>,
-    language: Language,
-    document: &'t Document<'t>,
+    pub(super) language: Language,
+    pub(super) document: &'t Document<'t>,
     /// The field or variant whose value is being read.
     pub(super) entry: &'static Entry,
-    pub(super) references: References<'t>,
+    pub(super) expected: Expected,
+    pub(super) references: Rc<References<'t>>,
+    pub(super) allowance: Allowance,
 }
 
-/// The names that a file defines, whether they have been read or not, each with its index.
+/// The names that a file defines, whether they have been read or not, each with its index; and what examples have to fit.
 #[derive(Debug, Default)]
 pub(super) struct References<'t> {
     /// The faults that have an id.
@@ -36,11 +40,18 @@ pub(super) struct References<'t> {
     pub(super) names: SortedMap<&'t str, usize>,
     /// Whether one of them can't be read, so that any unknown one may be meant.
     pub(super) are_in_part: bool,
+    /// The length of the run, if it can be read.
+    pub(super) duration: Option<Duration>,
+    /// How many nodes there are, as far as that can be read.
+    pub(super) nodes: usize,
 }
 
 impl<'t> References<'t> {
     fn new(file: &'t Value<'t>) -> Self {
-        let mut references = Self::default();
+        let duration = file.field("duration").and_then(|duration| bare(duration)?.parse().ok());
+        let count = |name| file.field("cluster")?.field(name)?.word.parse::<u8>().ok().map(usize::from);
+        let nodes = ["voters", "learners", "spares"].into_iter().filter_map(count).sum::<usize>().max(1);
+        let mut references = Self { duration, nodes, ..Self::default() };
         let names = file.field("names");
         references.are_in_part = names.is_some_and(|names| !matches!(names.content, Content::Curly(_)));
         for (place, name) in names.map_or(&[][..], Value::items).iter().enumerate() {
@@ -86,6 +97,13 @@ impl Fields<'_> {
         position(self.entries, name).is_some()
     }
 
+    /// Whether this field is written with a value, which may be one that can't be read.
+    pub(super) fn is_given(&self, name: &str) -> bool {
+        position(self.entries, name)
+            .and_then(|place| self.values[place])
+            .is_some_and(|value| value.word != "None")
+    }
+
     /// Where the value of this field stands; of one that is left out the struct's place.
     pub(super) fn place(&self, name: &str) -> Range<usize> {
         position(self.entries, name).and_then(|place| self.values[place]).unwrap_or(self.around).place.clone()
@@ -100,8 +118,40 @@ impl Fields<'_> {
 
 impl<'t> Reader<'t> {
     pub(super) fn new(document: &'t Document<'t>, language: Language) -> Self {
-        let (notes, references) = (Notes::new(document), References::new(&document.root));
-        Self { notes, language, document, entry: &Entry::NONE, references }
+        Self {
+            notes: Notes::new(document),
+            language,
+            document,
+            entry: &Entry::NONE,
+            expected: Expected { read: |_, _| false, entry: &Entry::NONE },
+            references: Rc::new(References::new(&document.root)),
+            allowance: Allowance::WHOLE,
+        }
+    }
+
+    /// A reader for a text that stands in for the value that is being read.
+    pub(super) fn for_part<'p>(&self, document: &'p Document<'p>, allowance: Allowance) -> Reader<'p>
+    where
+        't: 'p,
+    {
+        Reader {
+            notes: Notes::new(document),
+            language: self.language,
+            document,
+            entry: self.expected.entry,
+            expected: self.expected,
+            references: Rc::clone(&self.references),
+            allowance,
+        }
+    }
+
+    /// Reads a value in a struct, a list or a variant. Remedies for it are tried with the same type.
+    pub(super) fn read<T: Shape>(&mut self, value: &Value<'_>) -> Option<T> {
+        let expected = Expected { read: |value, reader| T::read(value, reader).is_some(), entry: self.entry };
+        let outer = std::mem::replace(&mut self.expected, expected);
+        let read = T::read(value, self);
+        self.expected = outer;
+        read
     }
 
     /// A reader for [`Fields::left_out`].
@@ -116,7 +166,7 @@ impl<'t> Reader<'t> {
         entries: &'static [Entry],
     ) -> Option<Fields<'v>> {
         let Content::Round(items) = &value.content else {
-            self.mistake(value.place.clone(), no_opening(value), self.example());
+            self.misfit(value, no_opening(value), self.as_struct(value));
             return None;
         };
         if let Some(inner) = value
@@ -128,18 +178,25 @@ impl<'t> Reader<'t> {
         if let Some(unnamed) = items.iter().find(|item| item.key.is_none())
             && self.notes.is_complete(&value.place)
         {
-            self.value_without_name(value, unnamed, entries);
+            let message = format!("the values in {} have names", self.name_of(value));
+            let named = self.named(value, entries);
+            self.mistake(unnamed.place.clone(), message, self.help(value, named));
             return None;
         }
         let mut values = vec![None; entries.len()];
         for item in items {
             let Some(key) = &item.key else { continue };
             if self.has_quoted_key(item) {
-                let help = format!("write it without quotes: `{key}: ..`");
+                let words = format!("write it without quotes: `{}`", excerpt(key));
+                let help = match position(entries, key) {
+                    Some(_) => Help::replace(words, item.key_place.clone(), key.as_ref()),
+                    None => words.into(),
+                };
                 self.mistake(item.key_place.clone(), "the name of a field stands without quotes", help);
             }
             let named = |name: &str| position(entries, name);
-            let place = named(key).or_else(|| named(self.unknown_field(value, item, entries)?));
+            let place = self.number_of_nodes(value, item).map_or(named(key), named);
+            let place = place.or_else(|| named(self.unknown_field(value, item, entries)?));
             let Some(place) = place else { continue };
             if values[place].is_none() {
                 values[place] = Some(item);
@@ -154,7 +211,7 @@ impl<'t> Reader<'t> {
     /// Reads the field at this place of a struct. If it is left out or can't be read, something else takes its place.
     pub(super) fn field<T: Shape>(&mut self, fields: &Fields<'_>, place: usize) -> T {
         let mut read = None;
-        self.visit_field(fields, place, &mut |value, reader| read = T::read(value, reader));
+        self.visit_field(fields, place, &mut |value, reader| read = reader.read(value));
         read.unwrap_or_else(T::stand_in)
     }
 
@@ -173,6 +230,20 @@ impl<'t> Reader<'t> {
                 let message = format!("`{}` is one value for all nodes", entry.name);
                 return self.mistake(value.place.clone(), message, help);
             }
+            if let Some((other, text)) = self.other_field(entry.name, value)
+                && position(fields.entries, other).is_some_and(|place| fields.values[place].is_none())
+            {
+                let help = Help::replace(
+                    format!("write `{other}: {text}`"),
+                    value.whole_place(),
+                    format!("{other}: {text}"),
+                );
+                return self.mistake(
+                    value.place.clone(),
+                    format!("this is no value for `{}`", entry.name),
+                    help,
+                );
+            }
             let outer = std::mem::replace(&mut self.entry, entry);
             read(value, self);
             self.entry = outer;
@@ -181,7 +252,7 @@ impl<'t> Reader<'t> {
             read(&default.root, &mut Reader { entry, ..Reader::new(&default, Language::Scenario) });
         } else if entry.default == vocabulary::Default::Required && self.notes.is_complete(&around.place) {
             let message = format!("`{}` is missing in {}", entry.name, self.name_of(around));
-            self.mistake(around.head(), message, format!("add `{}`", entry.written()));
+            self.mistake(around.head(), message, self.help_with_missing(around, entry));
         }
     }
 
@@ -205,6 +276,10 @@ impl<'t> Reader<'t> {
             self.unknown_variant(value, section);
             return None;
         };
+        if let Some((message, proposal)) = self.as_other_target(value, section) {
+            self.misfit(value, message, vec![proposal]);
+            return None;
+        }
         let entry = &section.entries[number];
         let has_values = entry.form != entry.name;
         let message = match (&value.content, has_values) {
@@ -213,22 +288,26 @@ impl<'t> Reader<'t> {
             (Content::Round(_), false) => format!("`{}` takes no values", entry.name),
             _ => no_opening(value),
         };
-        self.mistake(value.place.clone(), message, entry.help());
+        let help = match self.best(value, self.as_variant(value, has_values)) {
+            None => entry.help().into(),
+            rewrite => self.help(value, rewrite),
+        };
+        self.mistake(value.place.clone(), message, help);
         None
     }
 
     /// The `count` unnamed values of a variant or a tuple.
     pub(super) fn items<'v, 'u>(&mut self, value: &'v Value<'u>, count: usize) -> Option<&'v [Value<'u>]> {
         let Content::Round(items) = &value.content else {
-            self.expected("an opening `(`", value);
+            self.expected("an opening `(`", value, self.as_items(value, count));
             return None;
         };
         let first_named = items.iter().position(|item| item.key.is_some());
         let (place, message) = if let Some(extra) = items.get(count).filter(|_| first_named == Some(count)) {
-            (
-                extra.key_place.clone(),
-                format!("this has no field `{}`", extra.key.as_deref().unwrap_or_default()),
-            )
+            let key = extra.key.as_deref().unwrap_or_default();
+            let help = self.home(key).unwrap_or_else(|| "remove it".to_string());
+            self.mistake(extra.key_place.clone(), format!("this has no field `{key}`"), help);
+            return None;
         } else if let Some(named) = first_named.map(|place| &items[place]) {
             (named.key_place.clone(), "values are written without names here".to_string())
         } else if items.len() != count {
@@ -237,23 +316,19 @@ impl<'t> Reader<'t> {
         } else {
             return Some(items);
         };
-        self.mistake(place, message, self.example());
+        let rewrite = self.best(value, self.as_items(value, count));
+        self.mistake(place, message, self.help(value, rewrite));
         None
     }
 
     /// Notes a value that can't be read.
-    pub(super) fn mistake(
-        &mut self,
-        place: Range<usize>,
-        message: impl Into<String>,
-        help: impl Into<String>,
-    ) {
+    pub(super) fn mistake(&mut self, place: Range<usize>, message: impl Into<String>, help: impl Into<Help>) {
         self.notes.mistake(place, message.into(), help.into());
     }
 
     /// Notes that something else than this stands where such a value has to be.
-    pub(super) fn expected(&mut self, what: &str, value: &Value<'_>) {
-        self.mistake(value.place.clone(), format!("{what} has to stand here"), self.example());
+    pub(super) fn expected(&mut self, what: &str, value: &Value<'_>, proposals: Vec<Rewrite>) {
+        self.misfit(value, format!("{what} has to stand here"), proposals);
     }
 
     /// How to write the field or variant whose value is being read.
@@ -277,10 +352,11 @@ impl<'t> Reader<'t> {
             _ => return found,
         };
         let range = allowed(self.entry).unwrap_or_default();
-        let found = excerpt(self.document_text(value));
+        let found = excerpt(self.text(value));
         let message = format!("`{}` has to be {range}, not {}", self.entry.name, found.trim_matches('"'));
         let help = match is_above && least == Some(nearest) {
             true => self.example(),
+            false if found.starts_with('"') => format!("the nearest that is allowed is \"{nearest}\""),
             false => format!("the nearest that is allowed is {nearest}"),
         };
         self.notes.error_at(value.place.clone(), message, help);
@@ -288,17 +364,17 @@ impl<'t> Reader<'t> {
     }
 
     /// Notes that no number stands where one has to be.
-    pub(super) fn no_number(&mut self, kind: &str, value: &Value<'_>) {
-        let found = self.document_text(value).lines().next().unwrap_or_default();
+    pub(super) fn no_number(&mut self, number: Number, value: &Value<'_>) {
+        let kind = match number {
+            Number::Whole => "a whole number",
+            Number::Node => "a node number",
+            Number::Share if self.entry.rules.least.is_empty() => "a number from 0 to 1",
+            Number::Share | Number::Any => "a number",
+        };
+        let found = self.text(value).lines().next().unwrap_or_default();
         let range = allowed(self.entry).map_or(String::new(), |range| format!(" {range}"));
         let message = format!("`{}` has to be {kind}{range}, not {}", self.entry.name, excerpt(found));
-        let percent =
-            found.trim_matches('"').strip_suffix('%').and_then(|percent| percent.trim().parse().ok());
-        let help = match percent {
-            Some(percent) => super::plain::rate_of_percent(percent),
-            None if found.starts_with(|c: char| c.is_ascii_digit()) => self.example(),
-            None => format!("write it in digits, without quotes: `{}`", self.entry.written()),
-        };
+        let help = self.help_with_number(value, number);
         self.mistake(value.place.clone(), message, help);
     }
 
@@ -307,12 +383,13 @@ impl<'t> Reader<'t> {
         self.document.text[value.key_place.clone()].starts_with('"')
     }
 
-    fn document_text(&self, value: &Value<'_>) -> &'t str {
+    /// A value as it is written.
+    pub(super) fn text(&self, value: &Value<'_>) -> &'t str {
         &self.document.text[value.place.clone()]
     }
 
     /// The struct or variant that this value is, for people.
-    fn name_of(&self, value: &Value<'_>) -> String {
+    pub(super) fn name_of(&self, value: &Value<'_>) -> String {
         let path = self.document.path(&value.place);
         match value.word {
             _ if path.is_empty() => format!("the {}", self.language.name()),
@@ -321,83 +398,20 @@ impl<'t> Reader<'t> {
         }
     }
 
-    /// Notes a field that doesn't exist. The one that was meant by it, if that isn't there as well.
-    fn unknown_field(
-        &mut self,
-        around: &Value<'_>,
-        item: &Value<'_>,
-        entries: &'static [Entry],
-    ) -> Option<&'static str> {
-        let found = item.key.as_deref().unwrap_or_default();
-        let names = names(entries);
-        let is_fault = self.entry.rules.is_variant;
-        let message = format!("unknown field `{}` in {}", excerpt(found), self.name_of(around));
-        let meant = meant(found, &names, is_fault);
-        let homes = homes(self.language, found);
-        let help = match &homes[..] {
-            [_, ..] if meant.is_empty() && homes.len() <= 3 => {
-                format!("`{found}` belongs {}", homes.join(", or "))
-            }
-            _ => candidates(found, &names, is_fault),
-        };
-        let single = self.single_nodes(self.entry.name).filter(|_| matches!(found, "node" | "nodes"));
-        self.mistake(item.key_place.clone(), message, single.unwrap_or(help));
-        let is_free =
-            |name: &&'static str| !around.items().iter().any(|item| item.key.as_deref() == Some(*name));
-        meant.first().copied().filter(is_free)
-    }
-
-    /// The help for a value that was meant for single nodes, which only scenarios have.
-    fn single_nodes(&self, field: &str) -> Option<String> {
-        for_single_nodes(field).filter(|_| self.language == Language::Scenario)
-    }
-
-    /// Notes a value that stands among fields without the name of one.
-    fn value_without_name(&mut self, around: &Value<'_>, item: &Value<'_>, entries: &[Entry]) {
-        let found = excerpt(self.document_text(item));
-        let is_target = <squall_core::plan::Target as Shape>::SECTION
-            .is_some_and(|section| position(section.entries, item.word).is_some());
-        let help = match whom(&names(entries)).filter(|_| is_target) {
-            Some(field) => format!("to name these nodes write `{field}: {found}`"),
-            None => self.example(),
-        };
-        let message = format!("the values in {} have names", self.name_of(around));
-        self.mistake(item.place.clone(), message, help);
-    }
-
     /// Notes a variant that doesn't exist, or something else where one has to be.
     fn unknown_variant(&mut self, value: &Value<'_>, section: &'static Section) {
         let name = in_words(section.name);
-        let names = names(section.entries);
+        let help = self.help_with_variant(value, section);
         if value.word.starts_with(char::is_alphabetic) {
-            let message = format!("unknown {name} `{}`", excerpt(value.word));
-            return self.mistake(value.head(), message, candidates(value.word, &names, false));
+            return self.mistake(value.head(), format!("unknown {name} `{}`", excerpt(value.word)), help);
         }
         let article = if name.starts_with(['a', 'e', 'i', 'o']) { "an" } else { "a" };
-        let help = match &value.content {
-            Content::Text(text) if section.name == "Distribution" => {
-                format!("say how it is distributed: `Constant(\"{}\")`", excerpt(text))
-            }
-            Content::Text(text) => {
-                let word = text.split(|c: char| !c.is_alphanumeric()).next().unwrap_or_default();
-                let entry = section.entries.iter().find(|entry| Some(entry.name) == nearest(word, &names));
-                format!("write it without quotes: `{}`", entry.unwrap_or(&section.entries[0]).example)
-            }
-            Content::Word if section.name == "Target" => {
-                format!("a node is written `Node({})`", excerpt(value.word))
-            }
-            _ => format!("write one such as `{}`", section.entries[0].example),
-        };
         self.mistake(value.place.clone(), format!("{article} {name} has to stand here"), help);
     }
 }
 
-fn position(entries: &[Entry], name: &str) -> Option<usize> {
+pub(super) fn position(entries: &[Entry], name: &str) -> Option<usize> {
     entries.iter().position(|entry| entry.name == name)
-}
-
-fn names(entries: &[Entry]) -> Vec<&'static str> {
-    entries.iter().map(|entry| entry.name).collect()
 }
 
 /// The message for a value that has no round brackets around its fields.

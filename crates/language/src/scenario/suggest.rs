@@ -1,7 +1,7 @@
 //! Which of the possible names was meant by one that doesn't exist.
 
 use super::foreign::ELSEWHERE;
-use super::nearest::nearest;
+use super::nearest::all_nearest;
 
 /// The longest list of names, in characters, that a help shows in full.
 const LONGEST_LIST: usize = 240;
@@ -28,14 +28,15 @@ const IN_FAULTS: &[(&[&str], &[&str])] = &[
 
 /// The names that `found` was most likely meant to be, perhaps among the fields of a fault; none if none is close.
 pub(super) fn meant<'a>(found: &str, expected: &[&'a str], is_of_fault: bool) -> Vec<&'a str> {
-    if let Some(name) = nearest(found, expected) {
-        return vec![name];
-    }
     let known = |here: &&str| expected.iter().copied().find(|name| name == here);
     let elsewhere = ELSEWHERE.iter().filter(|(word, _)| word.eq_ignore_ascii_case(found));
     let names: Vec<&str> = elsewhere.filter_map(|(_, here)| known(here)).collect();
     if !names.is_empty() {
         return names;
+    }
+    let nearest = all_nearest(found, expected);
+    if !nearest.is_empty() {
+        return nearest;
     }
     let row = IN_FAULTS.iter().find(|(words, _)| is_of_fault && words.contains(&found));
     row.map_or(Vec::new(), |(_, names)| names.iter().filter_map(known).collect())
@@ -50,24 +51,18 @@ pub(super) fn for_single_nodes(field: &str) -> Option<String> {
         "host" | "cost_per_frame" => r#"host: (cost_per_frame: "1ms")"#,
         _ => return None,
     };
-    Some(format!("for single nodes write in `cluster`: `nodes: [(node: 1, {example})]`"))
+    Some(format!("single nodes differ in `cluster`, for example `nodes: [(node: 1, {example})]`"))
 }
 
-/// The one of a fault's fields that says whom it hits.
-pub(super) fn whom<'a>(fields: &[&'a str]) -> Option<&'a str> {
-    WHOM.iter().find_map(|whom| fields.iter().copied().find(|name| name == whom))
-}
-
-/// Which names are possible where `found` stands; of many the most likely ones.
-pub(super) fn candidates(found: &str, expected: &[&str], is_of_fault: bool) -> String {
+/// Which names are possible where `found` stands; of many the most likely ones. Those that were `meant` come first.
+pub(super) fn candidates(found: &str, expected: &[&str], meant: &[&str]) -> String {
     let all = quoted(expected, ", ");
-    let meant = meant(found, expected, is_of_fault);
     let is_long = all.chars().count() > LONGEST_LIST;
     let rest = match is_long {
         true => "`squall list --vocabulary` prints all".to_string(),
         false => format!("There are {all}"),
     };
-    match &meant[..] {
+    match meant {
         _ if expected.len() == 1 => format!("the only one is {all}"),
         [] if is_long => format!("there are {}, ..; {rest}", quoted(&alike(found, expected), ", ")),
         [] => format!("there are {all}"),
@@ -112,7 +107,6 @@ mod tests {
     fn each_fault_has_its_own_field_for_whom_it_hits() {
         assert_eq!(meant("isolate", &["links", "rate"], true), ["links"]);
         assert_eq!(meant("by", &["nodes", "ahead", "back"], true), ["ahead", "back"]);
-        assert_eq!(whom(&["kind", "to"]), Some("to"));
         assert!(meant("isolate", &["links", "rate"], false).is_empty());
     }
 
@@ -121,8 +115,8 @@ mod tests {
         let names: Vec<String> = (0..60).map(|i| format!("Event{i}Happened")).collect();
         let mut names: Vec<&str> = names.iter().map(String::as_str).collect();
         names.push("InboxOverflowed");
-        let help = candidates("InboxFull", &names, false);
+        let help = candidates("InboxFull", &names, &[]);
         assert_eq!(help, "there are `InboxOverflowed`, ..; `squall list --vocabulary` prints all");
-        assert!(candidates("Elephant", &names, false).starts_with("there are `Event0Happened`, "));
+        assert!(candidates("Elephant", &names, &[]).starts_with("there are `Event0Happened`, "));
     }
 }

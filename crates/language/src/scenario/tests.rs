@@ -264,6 +264,8 @@ fn a_hostile_text_is_refused_at_once() {
             fill("(every: Constant(\"0s\"), for: Constant(\"0s\"), do: Crash(Rest)),")
         ),
         format!("{head}{}: 1)", fill("v")),
+        format!("{head}faults: [{}])", fill("(5s, Kill([n1, n2])),")),
+        format!("{head}faults: ({}))", fill("[[[[Leader]]]],")),
         format!("{head}about: \"{}\")", fill("\\n")),
         format!("(format: 1, name: \"x\", duration: \"{}\")", fill("1s ")),
         format!("(format: 1, name: \"x\", seed: {})", fill("9")),
@@ -378,6 +380,7 @@ fn survives(text: &str) {
                 assert!(!problem.message().is_empty() && !problem.help().is_empty());
                 let place = problem.place().expect("every error of a text of usual size has a place");
                 assert!(text.get(place).is_some(), "{problem}");
+                assert!(problem.change().is_none_or(|change| change.apply(text).is_some()), "{problem}");
             }
             let shown = errors.render("x.ron", text, false);
             assert!(shown.starts_with("error: ") && !shown.contains('\u{1b}'), "{shown}");

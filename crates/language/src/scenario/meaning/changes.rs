@@ -113,7 +113,7 @@ impl Changes<'_> {
         const ALWAYS_VOTES: &str = "is a voter from the beginning";
         const NEVER_VOTES: &str = "is no voter, and nothing makes it one";
         const NEVER_MEMBER: &str = "is no member, and nothing makes it one";
-        const NAME_A_VOTER: &str = "name a voter: `Node(1)`, `Follower(1)`";
+        const NAME_A_VOTER: &str = "name a voter, for example `Node(1)`, `Follower(1)`";
         const ADD_A_SPARE: &str = "add a node that is none: ask for some with `cluster: (spares: 1)`";
         if let Some(problem) = self.of_a_voter(action) {
             return Some(problem);
@@ -147,7 +147,8 @@ impl Changes<'_> {
                 refuse(node, NEVER_MEMBER, &help)
             }
             Action::Remove(_) if never_member() => {
-                let help = format!("add it before: `(at: \"1s\", do: AddLearner(Node({})))`", node.0);
+                let help =
+                    format!("add it before, for example `(at: \"1s\", do: AddLearner(Node({})))`", node.0);
                 refuse(node, NEVER_MEMBER, &help)
             }
             Action::Remove(_) | Action::Demote(_)
@@ -165,7 +166,7 @@ impl Changes<'_> {
                 "name a node that is none: ask for some with `cluster: (spares: 1)`",
             ),
             Action::Replace { .. } if never_votes() => {
-                refuse(node, NEVER_VOTES, "name a voter as `old`: `Node(1)`, `Follower(1)`")
+                refuse(node, NEVER_VOTES, "name a voter as `old`, for example `Node(1)`, `Follower(1)`")
             }
             _ => None,
         }

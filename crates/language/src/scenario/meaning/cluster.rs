@@ -2,10 +2,10 @@
 
 use super::{MOST_DRIFT, hosts, logs, node};
 use crate::scenario::notes::Notes;
-use crate::scenario::path::{CLUSTER, Path};
+use crate::scenario::path::{CLUSTER, FAULTS, NETWORK, Path, STORM};
 use crate::scenario::plain::MOST_NODES;
 use crate::scenario::shape::{self, Integrity};
-use squall_core::plan::{self, Cluster, Cpu, Expectation, Network, Plan, Property};
+use squall_core::plan::{self, Action, Cluster, Cpu, Expectation, Network, Plan, Property};
 use squall_core::replica::{Options, ReadBy};
 use squall_core::time::Duration;
 
@@ -75,7 +75,11 @@ fn integrity(cluster: &shape::Cluster, notes: &mut Notes<'_>) -> plan::Integrity
         (Integrity::Keyed, Some(secret)) => return plan::Integrity::Keyed { secret: secret.clone() },
         (Integrity::Keyed, None) => {
             let message = "keys are made from a secret, and there is none";
-            notes.error(&CLUSTER.field("integrity"), message, "add one beside it: `secret: \"storm\"`");
+            notes.error(
+                &CLUSTER.field("integrity"),
+                message,
+                "add one beside it, for example `secret: \"storm\"`",
+            );
         }
         (_, Some(_)) => {
             let help = "write `integrity: Keyed`, or remove the secret";
@@ -108,27 +112,34 @@ pub(super) fn check_timers(
     let timeout = path.field("election_timeout");
     if least > most {
         let message = format!("the shortest election timeout, {least}, is above the longest, {most}");
-        notes.error(&timeout, message, format!("write (\"{most}\", \"{least}\")"));
+        let help = match most > heartbeat {
+            true => notes.exchange(&timeout),
+            false => "write the shorter one first, and make both longer than `heartbeat`".into(),
+        };
+        notes.error(&timeout, message, help);
     }
     if least <= heartbeat {
         let message =
             format!("the shortest election timeout, {least}, is not above the heartbeat of {heartbeat}");
         let (three, six) = (heartbeat.saturating_mul(3), heartbeat.saturating_mul(6));
         let help = format!(
-            "a healthy leader would be challenged again and again; write `election_timeout: (\"{three}\", \"{six}\")`"
+            "a healthy leader would be challenged again and again; write, for example, `election_timeout: (\"{three}\", \"{six}\")`"
         );
         let heartbeat = path.field("heartbeat");
-        notes.error(if notes.is_written(&timeout) { &timeout } else { &heartbeat }, message, help);
+        notes.error(notes.first_written([&timeout, &heartbeat]), message, help);
     }
     least > heartbeat
 }
 
 pub(super) fn check_raft(path: &Path<'_>, raft: &Options, notes: &mut Notes<'_>) {
     let (least, most) = raft.election_timeout;
-    if check_timers(path, raft.heartbeat, (least, most), notes) && least == most {
+    if check_timers(path, raft.heartbeat, (least, most), notes)
+        && least == most
+        && notes.is_written(&path.field("election_timeout"))
+    {
         let message = "all nodes wait equally long, so they campaign at once and may split the vote for ever";
         let wider = format!("(\"{least}\", \"{}\")", least.saturating_mul(2));
-        notes.warn(&path.field("election_timeout"), message, format!("write a range: {wider}"));
+        notes.warn(&path.field("election_timeout"), message, format!("write a range, for example `{wider}`"));
     }
     if raft.reads.by == ReadBy::Lease && !raft.sticky {
         let message =
@@ -150,12 +161,16 @@ pub(super) fn election_margin(cluster: &Cluster, network: &Network, notes: &mut 
             "the shortest election timeout, {least}, is not above a slow round trip with its flush, {slowest}"
         );
         let help = "elections may fail or start without need; lengthen the timeout, or shorten the latency or the flush";
-        notes.warn(&CLUSTER.field("raft").field("election_timeout"), message, help);
+        let (raft, link, disk) = (CLUSTER.field("raft"), NETWORK.field("default"), CLUSTER.field("disk"));
+        let (timeout, latency, flush) =
+            (raft.field("election_timeout"), link.field("latency"), disk.field("flush"));
+        let is_disk = cluster.flush.max() > network.default.latency.max().saturating_mul(2);
+        notes.warn(notes.first_written([&timeout, if is_disk { &flush } else { &latency }]), message, help);
     }
 }
 
-/// Warns of reads that may be out of date, unless that is what the scenario is about.
-pub(super) fn doubtful_reads(plan: &Plan, notes: &mut Notes<'_>) {
+/// Warns of reads that may be out of date, unless that is what the scenario is about. `written` is `cluster.nodes`.
+pub(super) fn doubtful_reads(plan: &Plan, written: &[shape::Node], notes: &mut Notes<'_>) {
     if plan.expectations.contains(&Expectation::Violates(Property::Linearizability)) {
         return;
     }
@@ -168,7 +183,9 @@ pub(super) fn doubtful_reads(plan: &Plan, notes: &mut Notes<'_>) {
     }
     if reads.by == ReadBy::Lease && plan.timeouts_differ() {
         let message = "nodes have different election timeouts: leases may last too long";
-        notes.warn(&CLUSTER.field("nodes"), message, format!("write `read: Index`, or {expect}"));
+        at_other_timeout(plan, written, &mut |path| {
+            notes.warn(path, message, format!("write `read: Index`, or {expect}"))
+        });
     }
     let drifts = || plan.cluster.drifts_ppm.iter().copied().map(i64::from);
     let (slowest, fastest) = (drifts().min().unwrap_or(0), drifts().max().unwrap_or(0));
@@ -176,6 +193,24 @@ pub(super) fn doubtful_reads(plan: &Plan, notes: &mut Notes<'_>) {
         let most = slowest.abs().max(fastest.abs());
         let message = format!("a clock drifts by {most} parts per million: leases may last too long");
         let help = format!("write `max_drift: {}` in `raft`, or {expect}", most.min(MOST_DRIFT as i64));
-        notes.warn(&CLUSTER.field("clock").field("drift"), message, help);
+        let (clock, nodes) = (CLUSTER.field("clock"), CLUSTER.field("nodes"));
+        let is_worst = |own: &shape::Node| own.drift.is_some_and(|drift| i64::from(drift).abs() == most);
+        match written.iter().position(is_worst) {
+            Some(place) => notes.warn(&nodes.item(place).field("drift"), message, help),
+            None => notes.warn(&clock.field("drift"), message, help),
+        }
+    }
+}
+
+/// Calls `note` with the path of the first election timeout that differs from the cluster's.
+fn at_other_timeout(plan: &Plan, written: &[shape::Node], note: &mut dyn FnMut(&Path<'_>)) {
+    let differs = |timeout: (Duration, Duration)| timeout.0 != plan.cluster.raft.election_timeout.0;
+    let tunes = |action: &Action| matches!(action, Action::Configure { raft, .. } if differs(plan.tuned(raft).0.election_timeout));
+    let node = written.iter().position(|own| own.overrides().election_timeout.is_some_and(differs));
+    let fault = plan.faults.iter().position(|fault| tunes(&fault.action)).map(|place| FAULTS.item(place));
+    let storm = plan.storms.iter().position(|storm| tunes(&storm.action)).map(|place| STORM.item(place));
+    match (node, fault.or(storm)) {
+        (None, Some(item)) => note(&item.field("do").field("raft").field("election_timeout")),
+        (node, _) => note(&CLUSTER.field("nodes").item(node.unwrap_or(0)).field("election_timeout")),
     }
 }

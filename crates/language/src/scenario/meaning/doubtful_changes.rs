@@ -39,10 +39,18 @@ pub(super) fn warn(plan: &Plan, meant: &[bool], notes: &mut Notes<'_>) {
     for (place, fault) in plan.faults.iter().enumerate() {
         if !has_changes && matches!(fault.start, Start::When { milestone: Milestone::Changed(_), .. }) {
             let message = "nobody changes the members, so this never happens";
-            notes.warn(&FAULTS.item(place).field("when"), message, "add a change: `Remove(Node(1))`");
+            notes.warn(
+                &FAULTS.item(place).field("when"),
+                message,
+                "add a change, for example `Remove(Node(1))`",
+            );
         } else if refuses_early_changes && !meant[place] && is_hasty(fault) {
             let message = "a leader refuses changes until an entry of its own term is committed, and it has just been elected";
-            notes.warn(&FAULTS.item(place).field("when"), message, "wait a little: `after: \"100ms\"`");
+            notes.warn(
+                &FAULTS.item(place).field("when"),
+                message,
+                "wait a little, for example `after: \"100ms\"`",
+            );
         }
     }
 }

@@ -2,6 +2,7 @@
 
 use super::possible::impossible;
 use super::setting::Setting;
+use crate::scenario::nearest::nearest;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{EXPECT, Path};
 use squall_core::plan::{End, Event, Expectation, Goodput, Implementation, Logs, Moment, Plan, Span, Start};
@@ -10,9 +11,9 @@ use squall_core::time::{Duration, Time};
 
 /// Notes the expectations that can't be met.
 pub(super) fn check(plan: &Plan, notes: &mut Notes<'_>) {
-    let setting = &Setting::of_plan(plan);
+    let (setting, time_to_settle) = (&Setting::of_plan(plan), super::settle::possible_time(plan));
     for (i, expectation) in plan.expectations.iter().enumerate() {
-        Check { setting, plan, path: EXPECT.item(i) }.expectation(*expectation, notes);
+        Check { setting, plan, time_to_settle, path: EXPECT.item(i) }.expectation(*expectation, notes);
     }
     contradictions(&plan.expectations, notes);
 }
@@ -21,6 +22,8 @@ pub(super) fn check(plan: &Plan, notes: &mut Notes<'_>) {
 struct Check<'a> {
     setting: &'a Setting<'a>,
     plan: &'a Plan,
+    /// When the run could settle, if it doesn't.
+    time_to_settle: Option<Time>,
     path: Path<'a>,
 }
 
@@ -41,7 +44,7 @@ impl Check<'_> {
             | Expectation::Violates(_) => {}
             _ if self.plan.clients.is_none() => {
                 let message = "without clients nothing can show this";
-                notes.error(&self.path, message, "add a load: `clients: (count: 4)`");
+                notes.error(&self.path, message, "add a load, for example `clients: (count: 4)`");
             }
             _ => {}
         }
@@ -52,8 +55,7 @@ impl Check<'_> {
                 if let Some(Goodput { before, .. }) = to {
                     self.moment("before", before, notes);
                     if self.earliest(before) == Some(Time::ZERO) && !notes.are_in_part() {
-                        let help =
-                            "let it be after something, or say with what to compare: `before: At(\"10s\")`";
+                        let help = "let it be after something, or say with what to compare, for example `before: At(\"10s\")`";
                         notes.error(&self.path.field("to"), "no operation succeeds before the run", help);
                     }
                 }
@@ -109,12 +111,18 @@ impl Check<'_> {
             );
         }
         let groups = &self.plan.extras.groups;
-        if expectation.group().is_some_and(|name| groups.iter().all(|it| it.name != name))
+        if let Some(name) = expectation.group().filter(|name| groups.iter().all(|it| it.name != *name))
             && !notes.are_in_part()
         {
-            let help = match groups.first() {
-                Some(group) => format!("name one of `clients.groups`, such as {:?}", group.name.as_str()),
-                None => "define it in `clients`: `groups: [(name: \"east\", nodes: [1])]`".into(),
+            let (name, names): (_, Vec<&str>) =
+                (name.as_str(), groups.iter().map(|it| it.name.as_str()).collect());
+            let help = match (nearest(name, &names), names.first()) {
+                (Some(near), _) => notes.respell(&self.path.field("clients"), near),
+                (None, Some(first)) => format!("name one of `clients.groups`, such as {first:?}").into(),
+                (None, None) => {
+                    format!("define it in `clients`, for example `groups: [(name: {name:?}, nodes: [1])]`")
+                        .into()
+                }
             };
             notes.error(&self.path.field("clients"), "no group of clients has this name", help);
         }
@@ -213,7 +221,11 @@ impl Check<'_> {
         match span {
             Span::Between(from, to) if from >= to => {
                 let message = format!("the span from {from} to {to} is empty");
-                notes.error(&path, message, "write the earlier time first: `Between(\"5s\", \"12s\")`");
+                let help = match from > to && from.since(Time::ZERO) <= run {
+                    true => notes.exchange(&path),
+                    false => "write two times of the run, the earlier one first".into(),
+                };
+                notes.error(&path, message, help);
             }
             Span::Between(_, to) if to.since(Time::ZERO) > run => {
                 let message = format!("the span ends at {to}, but the run ends at {run}");
@@ -227,9 +239,10 @@ impl Check<'_> {
     /// Notes an error if the run never settles.
     fn settles(&self, path: &Path<'_>, notes: &mut Notes<'_>) {
         if self.plan.settle.is_none() {
-            let late = Duration::from_nanos(self.plan.duration.nanos() / 4 * 3);
-            let help =
-                format!("add `settle: (from: \"{late}\")` beside `faults`: from then on nothing goes wrong");
+            let help = match self.time_to_settle {
+                Some(from) => format!("add `settle: (from: \"{from}\")` beside `faults`: from then on nothing goes wrong"),
+                None => "add `settle` beside `faults`, with a time by which all faults are over, and lengthen `duration`".into(),
+            };
             notes.error(path, "this run never settles", help);
         }
     }
@@ -262,7 +275,11 @@ impl Check<'_> {
     fn limits(&self, limits: (Option<u128>, Option<u128>), examples: &str, notes: &mut Notes<'_>) {
         match limits {
             (None, None) => {
-                notes.error(&self.path, "this has no limit", format!("write one of {examples}, or both"));
+                notes.error(
+                    &self.path,
+                    "this has no limit",
+                    format!("write one or both, for example {examples}"),
+                );
             }
             (Some(least), Some(most)) if least > most => {
                 notes.error(&self.path, "`at_least` is above `at_most`, so nothing fits", "exchange the two");

@@ -61,7 +61,10 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
 /// Notes a shortest and a longest wait that make no sense.
 fn check_waits(path: &Path<'_>, who: &str, waits: Option<(Duration, Duration)>, notes: &mut Notes<'_>) {
     if let Some((least, most)) = waits.filter(|(least, most)| *least == Duration::ZERO || least > most) {
-        let help = "write two times above 0s, the shorter one first: (\"1s\", \"2s\")";
+        let help = match least.min(most) > Duration::ZERO {
+            true => notes.exchange(path),
+            false => "write two times above 0s, the shorter one first, for example `(\"1s\", \"2s\")`".into(),
+        };
         notes.error(path, format!("{who} can't wait from {least} to {most}"), help);
     }
 }
@@ -77,7 +80,7 @@ pub(super) fn check_variations(
     if u64::from(raft.snapshot_chunk.get()) < least_chunk {
         let message = format!("a snapshot would have more than {MOST_CHUNKS} chunks");
         notes.error(
-            &path.field("snapshot_chunk"),
+            notes.first_written([&path.field("snapshot_chunk"), &path.field("snapshot_bytes")]),
             message,
             format!("write `snapshot_chunk: {least_chunk}` or more"),
         );
@@ -109,7 +112,7 @@ pub(super) fn check_variations(
         ("sticky_against_transfers", variations.sticky_against_transfers, sticky),
     ] {
         if is_set && !has_effect && notes.is_written(&path.field(field)) {
-            notes.warn(&path.field(field), message, format!("add `{needed}`, or remove it"));
+            notes.warn(&path.field(field), message, format!("add, for example, `{needed}`, or remove it"));
         }
     }
 }

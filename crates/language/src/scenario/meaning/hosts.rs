@@ -15,7 +15,7 @@ pub(super) fn doubtful(path: &Path<'_>, cluster: &Cluster, some_wait: bool, note
             let path = path.field(field);
             if notes.is_written(&path) {
                 let message = format!("`{field}` has no effect: messages cost nothing, so none waits");
-                let help = "let them cost something: `host: (cost_per_frame: \"20us\")`";
+                let help = "let them cost something, for example `host: (cost_per_frame: \"20us\")`";
                 notes.warn(&path, message, help);
             }
         }
@@ -24,7 +24,7 @@ pub(super) fn doubtful(path: &Path<'_>, cluster: &Cluster, some_wait: bool, note
         (cpu.cost_per_frame, cluster.raft.heartbeat, cluster.raft.election_timeout.0);
     let followers = cluster.voters + cluster.learners - 1;
     let answers = cost.saturating_mul(u64::from(followers));
-    let help = "no leader will last; a busy server needs some microseconds: \"20us\"";
+    let help = "no leader will last; a busy server needs some microseconds, for example \"20us\"";
     let message = if followers == 0 {
         return;
     } else if cost >= timeout {
@@ -53,21 +53,21 @@ pub(super) fn check_faults(plan: &Plan, notes: &mut Notes<'_>) {
                 true => "this may hit a node at which messages cost nothing, so it can't be slow",
                 false => "messages cost nothing, so no node can be slow",
             };
-            let help = "let them cost something: `cluster: (host: (cost_per_frame: \"20us\"))`";
+            let help = "let them cost something, for example `cluster: (host: (cost_per_frame: \"20us\"))`";
             notes.error(&path.field("do"), message, help);
         }
         Action::SlowStateMachine { costs, .. } if costs == StateCosts::default() => {
-            let help = "say what takes time: `apply: \"20ms\"`, `save: \"2s\"` or `load: \"5s\"`";
+            let help = "say what takes time, for example `apply: \"20ms\"`, `save: \"2s\"` or `load: \"5s\"`";
             notes.error(&path.field("do"), "nothing is slow here", help);
         }
         Action::SlowStateMachine { costs, .. }
             if costs.save.max(costs.load) > Duration::ZERO && !plan.takes_snapshots() =>
         {
-            let help = "let them take some: `raft: (snapshot_every: 10000)`";
+            let help = "let them take some, for example `raft: (snapshot_every: 10000)`";
             notes.warn(&path.field("do"), "nodes take no snapshots, so none is saved or loaded", help);
         }
         Action::NewAddress(_) | Action::NewClusterId(_) if setting.nodes == 1 => {
-            let help = "if the address is the node's identity, `Stop` it and give its disk to a spare: `CopyDisk(from: 1, to: Node(2))`";
+            let help = "if the address is the node's identity, `Stop` it and give its disk to a spare, for example `CopyDisk(from: 1, to: Node(2))`";
             notes.warn(&path.field("do"), "this has no effect: no other node calls this one", help);
         }
         Action::CopyDisk { from, to } if setting.unnamed(to) == Target::Node(from) => {
@@ -89,7 +89,7 @@ pub(super) fn check_faults(plan: &Plan, notes: &mut Notes<'_>) {
             );
         }
         Action::RotIn { part: DiskPart::Snapshot, .. } if !plan.takes_snapshots() => {
-            let help = "let them take some: `raft: (snapshot_every: 10000)`";
+            let help = "let them take some, for example `raft: (snapshot_every: 10000)`";
             notes.warn(&path.field("do"), "nodes take no snapshots, so none can rot", help);
         }
         Action::Restore { copy_at, .. } if copy_at > latest => {

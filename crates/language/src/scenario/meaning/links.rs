@@ -36,7 +36,7 @@ pub(super) fn check_links(path: &Path<'_>, links: &Shape, setting: &Setting<'_>,
         Shape::Keep(links) => edges(path, links, setting, notes),
         Shape::Cut(links) => {
             if links.is_empty() {
-                notes.error(path, "no link is cut", "name at least one: \"1-2\"");
+                notes.error(path, "no link is cut", "name at least one, for example \"1-2\"");
             }
             edges(path, links, setting, notes);
         }
@@ -82,7 +82,7 @@ fn edges(path: &Path<'_>, links: &[Edge], setting: &Setting<'_>, notes: &mut Not
 /// The targets of a list that stands alone; each at most once.
 fn list(path: &Path<'_>, targets: &[Target], setting: &Setting<'_>, notes: &mut Notes<'_>) {
     if targets.is_empty() {
-        notes.error(path, "this list is empty", "name at least one: `[All]`, `[Leader, Rest]`");
+        notes.error(path, "this list is empty", "name at least one, for example `[All]`, `[Leader, Rest]`");
     }
     let mut seen = SortedMap::new();
     for (i, target) in targets.iter().enumerate() {
@@ -101,7 +101,7 @@ fn list(path: &Path<'_>, targets: &[Target], setting: &Setting<'_>, notes: &mut 
 
 fn groups(path: &Path<'_>, groups: &[Vec<Target>], setting: &Setting<'_>, notes: &mut Notes<'_>) {
     if groups.is_empty() {
-        notes.error(path, "there is no group", "name at least one: `[[Leader], [Rest]]`");
+        notes.error(path, "there is no group", "name at least one, for example `[[Leader], [Rest]]`");
     }
     let before = notes.count();
     let mut seen = SortedMap::new();

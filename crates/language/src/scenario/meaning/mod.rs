@@ -60,6 +60,7 @@ pub(super) fn plan(
 ) -> Plan {
     about(&scenario.about, notes);
     let mut extras = extras::extras(&scenario, notes);
+    let single_nodes = scenario.cluster.nodes.clone();
     let mut cluster = cluster::cluster(scenario.cluster, notes);
     cluster.implementation = implementation.unwrap_or(cluster.implementation);
     let network = network::network(scenario.network, cluster.nodes(), notes);
@@ -113,7 +114,7 @@ pub(super) fn plan(
     settle::quorum(&plan, notes);
     expectations::check(&plan, notes);
     doubtful_changes::leader_all_along(&plan, notes);
-    cluster::doubtful_reads(&plan, notes);
+    cluster::doubtful_reads(&plan, &single_nodes, notes);
     load::doubtful_retries(&plan, notes);
     if !notes.are_in_part() {
         adapters::check(&plan, implementation.is_some(), notes);

@@ -29,7 +29,7 @@ pub(super) fn names(names: &Targets, cluster: &Cluster, notes: &mut Notes<'_>) -
         check(&path_of_name.key(), name, notes);
         let is_name = matches!(target, Target::Named(_));
         if is_name {
-            let help = "write the target itself: `Leader`, `Follower(1)`";
+            let help = "write the target itself, for example `Leader`, `Follower(1)`";
             notes.error(&path_of_name, "a name stands for nodes, not for another name", help);
         }
         // A name of nothing is kept, so that its uses don't seem wrong as well.
@@ -45,14 +45,14 @@ fn check(path: &Path<'_>, name: &str, notes: &mut Notes<'_>) {
     let follower = name.strip_prefix("follower");
     if name.is_empty() || name.len() > LONGEST_NAME {
         let message = format!("a name has 1 to {LONGEST_NAME} characters");
-        notes.error(path, message, "use a word: \"slowpoke\"");
+        notes.error(path, message, "use a word, for example \"slowpoke\"");
     } else if let Some(c) = name.chars().find(|c| !c.is_ascii_alphanumeric() && *c != '_') {
         let message = format!("`{}` can't be in a name", c.escape_debug());
         let help = "letters, digits and `_` can: \"slowpoke\", \"old_leader\"";
         notes.error(path, message, help);
     } else if is_number(name) || matches!(name, "leader" | "random") || follower.is_some_and(is_number) {
         let message = format!("`{name}` has a meaning of its own in links, so it can't be a name here");
-        notes.error(path, message, "use another word: \"slowpoke\"");
+        notes.error(path, message, "use another word, for example \"slowpoke\"");
     }
 }
 

@@ -16,7 +16,8 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
     let some = |is_it: fn(&Action) -> bool| plan.actions().any(is_it);
     let unless = |is_possible: bool, why, help| (!is_possible).then_some((why, help));
     let has = |is_it: fn(&Clients) -> bool| clients.is_some_and(is_it);
-    let load = unless(clients.is_some(), "there are no clients", "add a load: `clients: (count: 4)`");
+    let load =
+        unless(clients.is_some(), "there are no clients", "add a load, for example `clients: (count: 4)`");
     let others = unless(cluster.nodes() > 1, "a single node sends no messages", "ask for more `voters`");
     let group_reads = plan.extras.groups.iter().filter_map(|it| it.mix).any(|mix| mix.get > 0);
     let reads = load.or(unless(
@@ -68,12 +69,12 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
         | Event::ChangeRefused => unless(
             some(Action::changes_members),
             "nobody changes the members",
-            "add a change to `faults`: `Remove(Node(1))`",
+            "add a change to `faults`, for example `Remove(Node(1))`",
         ),
         Event::SnapshotTaken | Event::SnapshotInstalled | Event::SnapshotSent => unless(
             plan.takes_snapshots(),
             "nodes take no snapshots",
-            "let them take some: `raft: (snapshot_every: 1000000)`",
+            "let them take some, for example `raft: (snapshot_every: 1000000)`",
         ),
         Event::RepeatAnswered | Event::SessionExpired => load.or(unless(
             has(|it| it.sessions.is_some()),
@@ -104,7 +105,7 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
             plan.all_options().any(|it| it.flow.max_uncommitted_bytes.is_some())
                 || some(|it| it.transfers() || matches!(it, Action::WriteErrors(_) | Action::QuotaAlarm(_))),
             "leaders accept every request",
-            "limit what they accept: `raft: (max_uncommitted_bytes: 1000000)`",
+            "limit what they accept, for example `raft: (max_uncommitted_bytes: 1000000)`",
         )),
         Event::RetryBudgetSpent => load.or(unless(
             has(|it| it.backoff.budget.is_some()),
@@ -120,7 +121,7 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
         Event::InboxOverflowed => unless(
             plan.machines().any(|machine| machine.has_inbox()),
             "messages cost nothing, so none waits in an inbox",
-            "let them cost something: `cluster: (host: (cost_per_frame: \"20us\"))`",
+            "let them cost something, for example `cluster: (host: (cost_per_frame: \"20us\"))`",
         ),
         Event::TornTailCut if plan.extras.refuse_torn_tail => Some((
             "nodes don't start with a torn write",
@@ -150,40 +151,40 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
         Event::FaultSkipped => unless(
             plan.actions().next().is_some(),
             "there are no faults",
-            "add some: `faults: [(at: \"5s\", do: Crash(Leader))]`",
+            "add some, for example `faults: [(at: \"5s\", do: Crash(Leader))]`",
         ),
         Event::FrameLost | Event::CallFailed => others,
         Event::FrameDuplicated => {
             let mut links = plan.network.links.iter().map(|(.., link)| link).chain([&plan.network.default]);
             let is_possible = links.any(|link| link.duplicate != Rate::ZERO)
                 || some(|it| matches!(it, Action::Duplicate { .. }));
-            let help = "give links a rate: `network: (default: (duplicate: 0.01))`";
+            let help = "give links a rate, for example `network: (default: (duplicate: 0.01))`";
             others.or(unless(is_possible, "no link duplicates messages", help))
         }
         Event::FrameCorrupted => unless(
             some(|it| matches!(it, Action::Corrupt { .. })),
             "nothing changes messages",
-            "add `Corrupt(links: All, rate: 0.01, kind: BitFlip(1, 8))` to `faults`",
+            "add a fault that does it, for example `Corrupt(links: All, rate: 0.01, kind: BitFlip(1, 8))`",
         ),
         Event::FrameMisdirected => unless(
             some(|it| matches!(it, Action::Misdirect { .. })),
             "nothing misdirects messages",
-            "add `Misdirect(links: All, rate: 0.01)` to `faults`",
+            "add a fault that does it, for example `Misdirect(links: All, rate: 0.01)`",
         ),
         Event::FrameReplayed => unless(
             some(|it| matches!(it, Action::Replay { .. })),
             "nothing replays messages",
-            "add `Replay(links: All, rate: 0.1)` to `faults`",
+            "add a fault that does it, for example `Replay(links: All, rate: 0.1)`",
         ),
         Event::FrameDelayed => unless(
             some(|it| matches!(it, Action::Delay { .. })),
             "nothing delays messages",
-            "add `Delay(links: All, by: Constant(\"20ms\"))` to `faults`",
+            "add a fault that does it, for example `Delay(links: All, by: Constant(\"20ms\"))`",
         ),
         Event::FrameForged => unless(
             some(|it| matches!(it, Action::Forge { .. })),
             "no stranger sends messages",
-            "add `Forge(to: All, rate: 20.0)` to `faults`",
+            "add a fault that does it, for example `Forge(to: All, rate: 20.0)`",
         ),
         Event::FrameBelieved => unless(
             some(|it| matches!(it, Action::Corrupt { .. } | Action::Forge { .. })),

@@ -3,7 +3,7 @@
 use super::node;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::SETTLE;
-use squall_core::plan::{Action, Core, Plan, Settle};
+use squall_core::plan::{Action, Core, End, Expectation, Fault, Milestone, Moment, Plan, Settle, Start};
 use squall_core::time::{Duration, Time};
 
 /// When nothing goes wrong any more, and for whom.
@@ -45,4 +45,32 @@ pub(super) fn quorum(plan: &Plan, notes: &mut Notes<'_>) {
             format!("{nodes} are no quorum: that needs {needed} of the {} voters", plan.cluster.voters);
         notes.error(&SETTLE.field("core"), message, "name more voters, or let the core be `Random`");
     }
+}
+
+/// A time at which the run can settle: after its faults, and early enough for what is expected then. None if there is none.
+pub(super) fn possible_time(plan: &Plan) -> Option<Time> {
+    let end = Time::ZERO + plan.duration;
+    let over = |fault: &Fault| {
+        let begin = match fault.start {
+            Start::At(at) => at,
+            Start::When { milestone: Milestone::On { from, .. }, after } => from + after,
+            Start::When { after, .. } => Time::ZERO + after,
+        };
+        match fault.end {
+            End::Until(until) => until,
+            End::For(length) => begin + fault.spread + length,
+            End::Never | End::When(_) => begin + fault.spread + Duration::from_millis(1),
+        }
+    };
+    let storms = plan.storms.iter().map(|storm| storm.during.1).filter(|until| *until < end);
+    let earliest = plan.faults.iter().map(over).chain(storms).max().unwrap_or(Time::ZERO);
+    let needed = |expectation: &Expectation| match *expectation {
+        Expectation::LeaderWithin { bound: within, after: Moment::Settle }
+        | Expectation::Returns { within, after: Moment::Settle, .. }
+        | Expectation::Settled { within } => within.nanos(),
+        _ => 1,
+    };
+    let latest = plan.duration.nanos().checked_sub(plan.expectations.iter().map(needed).max()?)?;
+    let from = Time::from_nanos(latest.min(plan.duration.nanos() / 4 * 3)).max(earliest);
+    (Time::ZERO < from && from <= Time::from_nanos(latest)).then_some(from)
 }

@@ -25,13 +25,13 @@ pub(super) fn storms(
         extras.storm_triggers.extend(storm_trigger(&path, &storm, setting, notes).map(|it| (i as u32, it)));
         let is_read = notes.is_clean() || !(notes.is_unread(&path) || notes.is_written(&path.field("every")));
         if storm.every.is_none() && storm.on.is_none() && is_read {
-            let help = "add `every: Exponential(mean: \"10s\")`, or an event: `on: LeaderElected`";
+            let help = "add a time or an event, for example `every: Exponential(mean: \"10s\")` or `on: LeaderElected`";
             notes.error(&path, "nothing says when the faults of this storm come", help);
         }
         let every = storm.every.unwrap_or(Distribution::Constant(SHORTEST_MEAN));
         if mean(&every) < SHORTEST_MEAN {
             let message = format!("faults can't come more often than once in {SHORTEST_MEAN} on average");
-            let help = format!("write `Exponential(mean: \"{SHORTEST_MEAN}\")` or more");
+            let help = format!("let the mean be \"{SHORTEST_MEAN}\" or more");
             notes.error(&path.field("every"), message, help);
         }
         let is_read = notes.is_clean() || !(notes.is_unread(&path) || notes.is_written(&path.field("for")));
@@ -39,12 +39,12 @@ pub(super) fn storms(
             notes.error(
                 &path,
                 "nothing says how long the faults of this storm last",
-                "add `for: Constant(\"1s\")`",
+                "add, for example, `for: Constant(\"1s\")`",
             );
         }
         let length = storm.r#for.unwrap_or(Distribution::Constant(SHORTEST_MEAN));
         if length.max() == Duration::ZERO {
-            let help = "write `Constant(\"100ms\")` or more";
+            let help = "write, for example, `for: Constant(\"100ms\")`";
             notes.error(&path.field("for"), "these faults last no time at all", help);
         }
         check_action(&path.field("do"), &storm.r#do, setting, notes);
@@ -64,7 +64,11 @@ fn during(
     let (from, to) = during.unwrap_or((Time::ZERO, stop));
     if from >= to {
         let message = format!("the storm ends at {to}, which is not after its beginning at {from}");
-        notes.error(path, message, "both are times of the run: (\"5s\", \"40s\")");
+        let help = match from > to && from <= stop {
+            true => notes.exchange(path),
+            false => format!("both are times of the run, for example `(\"0s\", \"{stop}\")`").into(),
+        };
+        notes.error(path, message, help);
     } else if to > end {
         let message = format!("the storm ends at {to}, after the run, which ends at {end}");
         notes.error(path, message, "leave `during` out if it lasts as long as possible");

@@ -25,7 +25,7 @@ pub(super) fn check_action(
     if let Action::Corrupt { kind: Corruption::BitFlip(least, most), .. } = action
         && least > most
     {
-        let help = format!("write `BitFlip({most}, {least})`");
+        let help = notes.exchange(&path.field("kind"));
         notes.error(&path.field("kind"), format!("the least, {least}, is above the greatest, {most}"), help);
     }
     if let Action::Replace { new, .. } = action
@@ -68,7 +68,11 @@ fn voters(path: &Path<'_>, target: Target, setting: &Setting<'_>, notes: &mut No
     let fits = setting.numbered(target).and_then(Voters::new).is_some();
     if !fits {
         let message = format!("the new voters have to be named by number, up to node {}", Voters::LAST.0);
-        notes.error(path, message, "write `SetVoters(Nodes([1, 4, 5]))`, or change one voter with `Replace`");
+        notes.error(
+            path,
+            message,
+            "write, for example, `SetVoters(Nodes([1, 4, 5]))`, or change one voter with `Replace`",
+        );
     }
     fits
 }
@@ -77,13 +81,11 @@ fn voters(path: &Path<'_>, target: Target, setting: &Setting<'_>, notes: &mut No
 fn check_flapping(path: &Path<'_>, time: &Distribution, notes: &mut Notes<'_>) {
     if mean(time) < SHORTEST_MEAN {
         let message = format!("links can't flap faster than once in {SHORTEST_MEAN} on average");
-        notes.error(path, message, format!("write `Constant(\"{SHORTEST_MEAN}\")` or more"));
+        notes.error(path, message, format!("let it take \"{SHORTEST_MEAN}\" or more"));
     } else if time.min() == Duration::ZERO {
         let help = match time {
-            Distribution::Exponential { mean, .. } => {
-                format!(
-                    "give it a shortest length: `Exponential(min: \"{SHORTEST_MEAN}\", mean: \"{mean}\")`"
-                )
+            Distribution::Exponential { .. } => {
+                format!("give it a shortest length, for example `min: \"{SHORTEST_MEAN}\"`")
             }
             Distribution::Normal { .. } => "make `deviation` less than a quarter of `mean`".to_string(),
             _ => format!("make the shortest length \"{SHORTEST_MEAN}\""),
@@ -96,7 +98,7 @@ fn check_flapping(path: &Path<'_>, time: &Distribution, notes: &mut Notes<'_>) {
 pub(super) fn several(path: &Path<'_>, target: Target, setting: &Setting<'_>, notes: &mut Notes<'_>) -> bool {
     if target == Target::Rest {
         let message = "`Rest` means the nodes that a list leaves out, and there is no list here";
-        notes.error(path, message, "name the nodes: `Leader`, `Node(1)`, `Minority`, `All`");
+        notes.error(path, message, "name the nodes, for example `Leader`, `Node(1)`, `Minority`, `All`");
         return false;
     }
     listed(path, target, setting, notes)
@@ -126,7 +128,7 @@ pub(super) fn single(path: &Path<'_>, target: Target, setting: &Setting<'_>, not
         }
         _ => format!("`{many}` can be several nodes, but this has to be one"),
     };
-    notes.error(path, message, "name one: `Leader`, `Node(1)`, `Follower(1)`, `Random`");
+    notes.error(path, message, "name one, for example `Leader`, `Node(1)`, `Follower(1)`, `Random`");
     false
 }
 

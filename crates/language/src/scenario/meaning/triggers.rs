@@ -61,7 +61,7 @@ fn check_milestone(
 }
 
 /// The remedy for a storm that needs an event.
-pub(super) const STORM_HELP: &str = "say what sets each fault off: `on: LeaderElected`";
+pub(super) const STORM_HELP: &str = "say what sets each fault off, for example `on: LeaderElected`";
 
 /// What the faults of a storm wait for, if anything.
 pub(super) fn storm_trigger(
@@ -146,7 +146,8 @@ pub(super) fn check_event(
             );
         }
         Some(event) if !event.has_node() && needs_node => {
-            let help = "hit `Leader` or `Node(1)`, or wait for one node: `Stays(Leaderless, \"2s\")`";
+            let help =
+                "hit `Leader` or `Node(1)`, or wait for one node, for example `Stays(Leaderless, \"2s\")`";
             notes.error(&path.field("do"), "`InState` is no event of one node", help);
         }
         Some(event) if needs_peer && !event.has_peer() => {

@@ -442,7 +442,7 @@ impl Group for Ahead {
             // What is written can't be read.
             (None, None, Some(_)) => return Self(1),
             (None, None, None) => {
-                ("nothing says where the clock is put", "add `ahead: \"2s\"` or `back: \"2s\"`")
+                ("nothing says where the clock is put", "add `ahead` or `back`, for example `ahead: \"2s\"`")
             }
             (Some(_), Some(_), _) => ("a clock is put `ahead` or `back`, not both", "remove one of the two"),
         };

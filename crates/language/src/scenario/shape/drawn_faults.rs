@@ -53,8 +53,8 @@ impl Group for Beginning {
 
     fn read(fields: &Fields<'_>, reader: &mut Reader<'_>) -> Self {
         let Begins { at, elected, after } = <Begins as Group>::read(fields, reader);
-        if elected.is_none() && after.is_some() {
-            let help = "say after which election: `elected: (1, 10)`";
+        if !fields.is_given("elected") && after.is_some() {
+            let help = "say after which election, for example `elected: (1, 10)`";
             let message = "`after` counts from an election, and this has no `elected`";
             reader.notes.error_at(fields.place("after"), message, help);
         }
@@ -64,7 +64,8 @@ impl Group for Beginning {
                 reader.notes.error_at(fields.place("elected"), message, "remove one of the two");
             }
             (None, None) if fields.written().is_empty() => {
-                let help = "add times, `at: (\"1s\", \"10s\")`, or elections, `elected: (1, 10)`";
+                let help =
+                    "add times or elections, for example `at: (\"1s\", \"10s\")` or `elected: (1, 10)`";
                 reader.notes.error_at(fields.around.place.clone(), "these faults have no beginning", help);
             }
             _ => {}

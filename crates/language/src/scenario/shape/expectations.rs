@@ -2,7 +2,7 @@
 
 use super::numbers::Thousandths;
 use super::references::FaultId;
-use crate::scenario::described::{Entry, Fields, Group, Names, Reader, Shape, Text};
+use crate::scenario::described::{Entry, Fields, Group, Names, Reader, Text};
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{self, Expectation, Goodput, GroupName};
 use squall_core::rng::Rate;
@@ -13,37 +13,37 @@ use squall_describe::describe;
 #[describe("Expectation", of = Expectation)]
 enum Expected {
     /// There is an effective leader soon after a moment.
-    #[value(example = LeaderWithin(bound: "2s", after: Settle))]
+    #[value(example = LeaderWithin(bound: "2s", after: Start))]
     LeaderWithin {
         /// How long it may take.
         #[value(example = "2s", range = > "0s"..)]
         bound: Duration,
         /// After which moment.
-        #[value(example = Settle)]
+        #[value(example = Start)]
         after: plan::Moment,
     },
     /// A new command is committed in a span of time.
-    #[value(example = Progress(during: Settle))]
+    #[value(example = Progress(during: Run))]
     Progress {
         /// In which span.
-        #[value(example = Settle)]
+        #[value(example = Run)]
         during: plan::Span,
     },
     /// No new command is committed in a span of time.
     #[value(example = NoProgress(during: Between("6s", "12s")))]
     NoProgress {
         /// In which span.
-        #[value(example = Settle)]
+        #[value(example = Run)]
         during: plan::Span,
     },
     /// Clients are served again soon after a moment: every operation that begins later succeeds.
-    #[value(example = Returns(within: "2s", after: Settle))]
+    #[value(example = Returns(within: "2s", after: At("1s")))]
     Returns {
         /// How long it may take.
         #[value(example = "2s", range = > "0s"..)]
         within: Duration,
         /// After which moment.
-        #[value(example = Settle)]
+        #[value(example = Start)]
         after: plan::Moment,
         #[value(flat)]
         to: Restored,
@@ -58,7 +58,7 @@ enum Expected {
         #[value(example = 0.5, limit = "0 to 1")]
         at_most: Option<Rate>,
         /// In which span.
-        #[value(example = Settle)]
+        #[value(example = Run)]
         during: plan::Span,
     },
     /// As `Availability`, for one group of clients.
@@ -258,8 +258,8 @@ impl Group for Restored {
 
     fn read(fields: &Fields<'_>, reader: &mut Reader<'_>) -> Self {
         let Compared { to, before } = <Compared as Group>::read(fields, reader);
-        if to.is_none() && before.is_some() {
-            let help = "say how much of it has to return: `to: 0.9`";
+        if !fields.is_given("to") && before.is_some() {
+            let help = "say how much of it has to return, for example `to: 0.9`";
             reader.notes.warn_at(
                 fields.around.place.clone(),
                 "nothing is compared with what was before",
@@ -267,7 +267,7 @@ impl Group for Restored {
             );
         }
         let after = fields.around.items().iter().find(|item| item.key.as_deref() == Some("after"));
-        let usual = || match after.and_then(|after| plan::Moment::read(after, reader)) {
+        let usual = || match after.and_then(|after| reader.read(after)) {
             Some(plan::Moment::End(fault)) => plan::Moment::Fault(fault),
             after => after.unwrap_or(plan::Moment::Start),
         };

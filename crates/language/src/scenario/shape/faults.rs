@@ -2,6 +2,7 @@
 
 use super::references::TargetName;
 use crate::scenario::described::{Entry, Fields, Group, Names, Reader, Text};
+use crate::scenario::help::Help;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, End, Milestone, Start, Target};
 use squall_core::time::{Duration, Time};
@@ -68,13 +69,15 @@ impl Group for Beginning {
 
     fn read(fields: &Fields<'_>, reader: &mut Reader<'_>) -> Self {
         let Begins { at, when, after } = <Begins as Group>::read(fields, reader);
-        if let (None, Some(after)) = (when, after) {
+        if let Some(after) =
+            after.filter(|_| !fields.is_given("when") && at.is_some() == fields.is_given("at"))
+        {
             let help = match at {
                 Some(at) => format!(
-                    "write `at: \"{}\"`, or count from an election: `when: Elected(1), after: \"{after}\"`",
+                    "write `at: \"{}\"` without `after`, or replace `at`, for example by `when: Elected(1)`",
                     at + after
                 ),
-                None => "say what it waits for: `when: Elected(1)`".to_string(),
+                None => "say what it waits for, for example `when: Elected(1)`".to_string(),
             };
             let message = "`after` counts from `when`, which this fault doesn't have";
             reader.notes.error_at(fields.place("after"), message, help);
@@ -85,7 +88,8 @@ impl Group for Beginning {
                 reader.mistake(fields.place("when"), "a fault begins by `at` or by `when`, not both", help);
             }
             (None, None) if fields.written().is_empty() => {
-                let help = "add a time, `at: \"5s\"`, or what it waits for, `when: Elected(1)`";
+                let words = "add a time or what it waits for, for example `at: \"1s\"` or `when: Elected(1)`";
+                let help = Help::add(words, fields.around, "at: \"1s\"");
                 reader.mistake(fields.around.place.clone(), "this fault has no beginning", help);
             }
             _ => {}

@@ -100,7 +100,7 @@ fn one_way_of(ways: Ways, all: Option<Target>, fields: &Fields<'_>, reader: &mut
     if let Some(message) = message {
         let all = if fields.has("isolate") { "isolate" } else { "links" };
         let help = format!(
-            "write one of `groups: [[Leader], [Rest]]`, `{all}: Leader`, `cut: [\"1-2\"]`, `keep: [\"1-2\"]`, \
+            "write one of these, for example `groups: [[Leader], [Rest]]`, `{all}: Leader`, `cut: [\"1-2\"]`, `keep: [\"1-2\"]`, \
              `oneway: (from: [Leader], to: [Rest])`, `bridge: Node(3)`, `chain: [All]`, `ring: [All]`"
         );
         reader.mistake(fields.around.place.clone(), message, help);

@@ -7,6 +7,8 @@ use squall_describe::describe;
 use std::num::NonZeroU64;
 
 use crate::scenario::described::{Names, Reader, Section, Shape, Text, Value};
+use crate::scenario::document::Content;
+use crate::scenario::help::Help;
 
 /// The links.
 #[describe("network")]
@@ -57,14 +59,14 @@ pub(in crate::scenario) struct DirectedLink {
     pub link: Link,
 }
 
-/// How a length of time is distributed.
+/// How a length of time is distributed. The values stand with their names, or in this order without them.
 #[describe]
 enum Distribution {
     /// Always the same.
     #[value(example = Constant("1ms"))]
     Constant(Duration),
     /// Every length from the first to the second is equally likely.
-    #[value(example = Uniform("1ms", "5ms"))]
+    #[value(form = "Uniform(min, max)", example = Uniform("1ms", "5ms"))]
     Uniform(Duration, Duration),
     /// A shortest length plus an exponentially distributed part.
     #[value(example = Exponential(mean: "10s"))]
@@ -94,22 +96,49 @@ enum Distribution {
 /// An exponential distribution whose `max` is left out is cut off at this many times its mean: one draw in 485 million is cut.
 const USUAL_MOST: u64 = 20;
 
+/// A distribution in the form in which it is described, if it is written in the other: with names for values that have none, or the reverse.
+fn as_described<'t>(value: &Value<'t>) -> Option<Value<'t>> {
+    let Content::Round(items) = &value.content else { return None };
+    let (names, are_described): (&[&'static str], bool) = match (value.word, items.len()) {
+        ("Constant", 1) => (&["time"], false),
+        ("Uniform", 2) => (&["min", "max"], false),
+        ("Normal", 2) => (&["mean", "deviation"], true),
+        ("Exponential", 1) => (&["mean"], true),
+        ("Exponential", 3) => (&["min", "mean", "max"], true),
+        _ => return None,
+    };
+    let item = |(item, name): (&Value<'t>, &&'static str)| {
+        if !are_described {
+            let named = items.iter().find(|item| item.key.as_deref() == Some(name))?;
+            return Some(Value { key: None, ..named.clone() });
+        }
+        // `Exponential((mean: "1s"))` has needless brackets around its fields.
+        let is_time =
+            item.key.is_none() && !(item.word.is_empty() && matches!(item.content, Content::Round(_)));
+        let key_place = item.place.start..item.place.start;
+        is_time.then(|| Value { key: Some((*name).into()), key_place, ..item.clone() })
+    };
+    let items = items.iter().zip(names).map(item).collect::<Option<_>>()?;
+    Some(Value { content: Content::Round(items), ..value.clone() })
+}
+
 impl Shape for rng::Distribution {
     const FORM: &'static str = Distribution::FORM;
     const SECTION: Option<&'static Section> = Distribution::SECTION;
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let before = reader.notes.count();
-        let read = Distribution::read(value, reader).filter(|_| reader.notes.count() == before)?;
+        let read = Distribution::read(as_described(value).as_ref().unwrap_or(value), reader);
+        let (read, file) = (read.filter(|_| reader.notes.count() == before)?, reader.document.text);
         let mut error =
-            |message: String, help: String| reader.notes.error_at(value.place.clone(), message, help);
+            |message: String, help: Help| reader.notes.error_at(value.place.clone(), message, help);
         Some(match read {
             Distribution::Constant(length) => Self::Constant(length),
             Distribution::Normal { mean, deviation } => Self::Normal { mean, deviation },
             Distribution::Uniform(min, max) => {
                 if min > max {
                     let message = format!("the shortest length, {min}, is above the longest, {max}");
-                    error(message, format!("write `Uniform(\"{max}\", \"{min}\")`"));
+                    error(message, Help::exchange(file, value));
                 }
                 Self::Uniform(min.min(max), max)
             }
@@ -119,7 +148,7 @@ impl Shape for rng::Distribution {
                     let message = format!(
                         "the mean, {mean}, is not between the shortest and the longest, {min} and {max}"
                     );
-                    error(message, "put them in order: min, mean, max".to_string());
+                    error(message, "put them in order: min, mean, max".into());
                 }
                 Self::Exponential { min: min.min(mean), mean, max: max.max(mean) }
             }

@@ -8,6 +8,7 @@ use squall_describe::describe;
 
 /// A node that differs from the others. Fields left out have the cluster's values.
 #[describe("nodes")]
+#[derive(Clone)]
 pub(in crate::scenario) struct Node {
     /// Which node.
     #[value(example = 1, limit = "a node of the cluster")]
@@ -39,6 +40,7 @@ pub(in crate::scenario) struct Node {
 
 /// The disk of one node.
 #[describe("node_disk")]
+#[derive(Clone)]
 struct Disk {
     /// How long a flush takes.
     #[value(example = Uniform("100ms", "400ms"))]
@@ -53,6 +55,7 @@ struct Disk {
 
 /// The processor of one node. Its inbox is as in `cluster.host`.
 #[describe("node_host")]
+#[derive(Clone)]
 struct Host {
     /// What each message costs.
     #[value(example = "1ms", range = ..="1s")]

@@ -378,20 +378,37 @@ wraps!(Voters, Vec<(u32, u32)>);
 /// A number of voters, and its weight.
 struct Weighted(u32, f64);
 
+/// How likely a number of voters is, compared with the others.
+struct Weight(f64);
+
+impl Shape for Weight {
+    const FORM: &'static str = f64::FORM;
+
+    fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
+        let weight = value.word.parse().ok().filter(|weight| (0.0..=1e12).contains(weight));
+        if weight.is_none() {
+            let help = reader.help_with_number(value, crate::scenario::rewrite::Number::Any);
+            reader.mistake(value.place.clone(), "a weight is a number from 0 to 1000000000000", help);
+        }
+        weight.map(Self)
+    }
+
+    fn stand_in() -> Self {
+        Self(1.0)
+    }
+
+    fn write(&self, names: &Names<'_>) -> Text {
+        self.0.write(names)
+    }
+}
+
 impl Shape for Weighted {
     const FORM: &'static str = "(whole number, number)";
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let items = reader.items(value, 2)?;
-        let number = u32::read(&items[0], reader)?;
-        let Some(weight) = items[1].word.parse().ok().filter(|weight| (0.0..=1e12).contains(weight)) else {
-            reader.mistake(
-                items[1].place.clone(),
-                "a weight is a number from 0 to 1000000000000",
-                "write 1 for all if they are equally likely",
-            );
-            return None;
-        };
+        let number = reader.read(&items[0])?;
+        let Weight(weight) = reader.read(&items[1])?;
         Some(Self(number, weight))
     }
 
@@ -419,7 +436,7 @@ impl Shape for Voters {
         }
         let sum: f64 = voters.iter().map(|Weighted(_, weight)| weight).sum();
         if sum == 0.0 {
-            let help = "give one of them a weight: `[(5, 1.0)]`";
+            let help = "give one of them a weight, for example `[(5, 1.0)]`";
             reader.mistake(value.place.clone(), "no number of voters can be drawn", help);
             return None;
         }

@@ -79,7 +79,7 @@ impl Shape for Box<Tuning> {
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let fields = reader.fields(value, Raft::ENTRIES)?;
         if value.items().is_empty() {
-            reader.expected("at least one setting", value);
+            reader.expected("at least one setting", value, Vec::new());
         }
         Some(tuning(fields.written(), Group::read(&fields, reader)))
     }

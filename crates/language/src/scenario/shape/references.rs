@@ -2,13 +2,19 @@
 
 use crate::scenario::described::{Names, Reader, Section, Shape, Text, Value};
 use crate::scenario::document::Content;
-use crate::scenario::nearest::nearest;
+use crate::scenario::help::Help;
+use crate::scenario::nearest::all_nearest;
 use crate::scenario::problem::excerpt;
+use crate::scenario::rewrite::quoted;
+use crate::scenario::vocabulary::Language;
 use squall_core::ids::NodeId;
 use squall_core::plan::{Edge, Target};
 
 /// To how many names an unknown one is compared.
 const MOST_COMPARED: usize = 50;
+
+/// How links are written.
+const LINKS: &str = "for example, \"1-2\" is both directions and \"1>2\" is one";
 
 /// The place of a fault, which is written by its id.
 pub(super) struct FaultId(u32);
@@ -27,13 +33,10 @@ impl Shape for FaultId {
             return Some(Self(*place as u32));
         }
         let known: Vec<&str> = reader.references.ids.keys().copied().take(MOST_COMPARED).collect();
-        let help = match nearest(&id, &known) {
-            Some(near) => format!("did you mean \"{near}\"?"),
-            None if known.is_empty() => {
-                format!("give the fault that is meant an id: `(id: \"{}\", ..)`", excerpt(&id))
-            }
-            None => format!("there are {}", in_quotes(&known)),
-        };
+        let help = respelt(&id, value, &known).unwrap_or_else(|| match known[..] {
+            [] => format!("give the fault that is meant an id: `(id: \"{}\", ..)`", excerpt(&id)).into(),
+            _ => format!("there are {}", in_quotes(&known)).into(),
+        });
         if !reader.references.are_in_part {
             reader.mistake(value.place.clone(), format!("no fault has the id `{}`", excerpt(&id)), help);
         }
@@ -59,13 +62,17 @@ impl Shape for TargetName {
             return Some(Self(*place as u32));
         }
         let known: Vec<&str> = reader.references.names.keys().copied().take(MOST_COMPARED).collect();
-        let help = match nearest(&name, &known) {
-            Some(near) => format!("did you mean \"{near}\"?"),
-            None if known.is_empty() => {
-                "define it beside `faults`: `names: {\"slowpoke\": Follower(1)}`".to_string()
+        let help = respelt(&name, value, &known).unwrap_or_else(|| match known[..] {
+            _ if reader.language == Language::Profile => {
+                "a profile has no names; write a target such as `Leader`".into()
             }
-            None => format!("`names` has {}", in_quotes(&known)),
-        };
+            [] => format!(
+                "define it beside `faults`, for example `names: {{\"{}\": Follower(1)}}`",
+                excerpt(&name)
+            )
+            .into(),
+            _ => format!("`names` has {}", in_quotes(&known)).into(),
+        });
         if !reader.references.are_in_part {
             reader.mistake(value.place.clone(), format!("nothing has the name `{}`", excerpt(&name)), help);
         }
@@ -78,6 +85,17 @@ impl Shape for TargetName {
 
     fn write(&self, names: &Names<'_>) -> Text {
         Text::quoted(&names.plan.names[self.0 as usize].name)
+    }
+}
+
+/// The help for a misspelt name in quotes; none if no known one is near.
+fn respelt(found: &str, value: &Value<'_>, known: &[&str]) -> Option<Help> {
+    let near: Vec<String> = all_nearest(found, known).into_iter().map(quoted).collect();
+    let words = format!("did you mean {}?", near.join(" or "));
+    match &near[..] {
+        [] => None,
+        [only] => Some(Help::replace(words, value.place.clone(), only)),
+        _ => Some(words.into()),
     }
 }
 
@@ -97,7 +115,7 @@ impl Shape for Targets {
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
         let Content::Curly(items) = &value.content else {
-            reader.expected("a map of names in `{` and `}`", value);
+            reader.expected("a map of names in `{` and `}`", value, reader.as_map(value));
             return None;
         };
         let mut targets = Vec::with_capacity(items.len());
@@ -107,10 +125,11 @@ impl Shape for Targets {
                 return None;
             };
             if !reader.has_quoted_key(item) {
-                let help = format!("write `\"{name}\": ..`");
+                let help =
+                    Help::replace(format!("write `{}`", quoted(name)), item.key_place.clone(), quoted(name));
                 reader.mistake(item.key_place.clone(), "names for targets stand in quotes", help);
             }
-            let target = Target::read(item, reader).unwrap_or_else(Target::stand_in);
+            let target = reader.read(item).unwrap_or_else(Target::stand_in);
             targets.push((name.to_string(), target));
         }
         Some(Self(targets))
@@ -132,13 +151,15 @@ impl Shape for Edge {
     const LIST: &'static str = "list of links";
 
     fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
-        let text = String::read(value, reader)?;
+        let Content::Text(text) = &value.content else {
+            no_link(value, "a link in quotes has to stand here", LINKS, reader);
+            return None;
+        };
         let (from, to, one_way) = match (text.split_once('>'), text.split_once('-')) {
             (Some((from, to)), None) => (from, to, true),
             (None, Some((from, to))) => (from, to, false),
             _ => {
-                let help = "write \"1-2\" for both directions or \"1>2\" for one";
-                reader.mistake(value.place.clone(), "this is no link", help);
+                no_link(value, "this is no link", LINKS, reader);
                 return None;
             }
         };
@@ -191,17 +212,21 @@ fn link_end(text: &str, value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Ta
         "event_peer" => return Some(Target::EventPeer),
         _ => {}
     }
+    let help = "an end is a node's number, `leader`, `follower1` and so on, `random`, or one of `names`";
+    no_link(value, &format!("`{}` is no end of a link", excerpt(text)), help, reader);
+    None
+}
+
+/// Notes a link that can't be read. `help` is for one that can't be rewritten.
+fn no_link(value: &Value<'_>, message: &str, help: &str, reader: &mut Reader<'_>) {
     let names = reader.references.names.keys().copied().take(MOST_COMPARED);
     let known: Vec<&str> =
         ["leader", "follower1", "random", "event_node", "event_peer"].into_iter().chain(names).collect();
-    let help = match nearest(text, &known) {
-        _ if text.contains(' ') => "write the link without blanks: \"leader-2\"".to_string(),
-        Some(name) => format!("did you mean `{name}`?"),
-        None => "an end is a node's number, `leader`, `follower1` and so on, `random`, or one of `names`"
-            .to_string(),
+    let help = match reader.best(value, reader.as_link(value, &known)) {
+        None => help.into(),
+        rewrite => reader.help(value, rewrite),
     };
-    reader.mistake(value.place.clone(), format!("`{}` is no end of a link", excerpt(text)), help);
-    None
+    reader.mistake(value.place.clone(), message, help);
 }
 
 /// The digest of a run, in hexadecimal digits.

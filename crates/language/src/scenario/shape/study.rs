@@ -82,7 +82,11 @@ pub(in crate::scenario) struct Part {
 impl Shape for Part {
     const FORM: &'static str = "value";
 
-    fn read(value: &Value<'_>, _: &mut Reader<'_>) -> Option<Self> {
+    fn read(value: &Value<'_>, reader: &mut Reader<'_>) -> Option<Self> {
+        if matches!(&value.content, Content::Curly(items) if items.iter().any(|item| item.key.is_none())) {
+            reader.expected("an opening `(`", value, reader.as_variant(value, true));
+            return None;
+        }
         let text = match &value.content {
             Content::Text(text) => Some(text.to_string()),
             _ => None,

@@ -7,6 +7,7 @@
 mod doubts;
 mod patchwork;
 
+use super::help::{Help, Replacement};
 use super::meaning;
 use super::nearest::nearest;
 use super::notes::Notes;
@@ -46,9 +47,19 @@ pub fn read_study_for(
     fetch: Fetch<'_>,
     implementation: Option<Implementation>,
 ) -> Result<(Study, Vec<Warning>), Errors> {
-    super::meaning_of(text, Language::Study, |shape, notes| {
-        Reading { text, fetch, implementation, notes, reported: SortedSet::new(), doubts: Doubts::default() }
+    super::foreseen(text, |text| {
+        super::meaning_of(text, Language::Study, |shape, notes| {
+            Reading {
+                text,
+                fetch,
+                implementation,
+                notes,
+                reported: SortedSet::new(),
+                doubts: Doubts::default(),
+                grid_values: Vec::new(),
+            }
             .study(&shape)
+        })
     })
 }
 
@@ -63,6 +74,8 @@ struct Reading<'a, 't, 'n> {
     reported: SortedSet<(usize, String)>,
     /// The warnings about cells.
     doubts: Doubts,
+    /// The places of the values of the cell that is being read.
+    grid_values: Vec<Range<usize>>,
 }
 
 /// A problem with the scenario of a cell.
@@ -70,7 +83,7 @@ struct Traced {
     /// Where that stands in the study.
     place: Option<Range<usize>>,
     message: String,
-    help: String,
+    help: Help,
     /// Another place that it has to do with, and how.
     beside: Option<(Range<usize>, String)>,
 }
@@ -82,7 +95,8 @@ impl Traced {
     }
 
     fn with_prefix(self, prefix: &str) -> Problem {
-        Problem::of_text(self.place, format!("{prefix}{}", self.message), self.help, self.beside)
+        Problem::new(String::new(), self.place, format!("{prefix}{}", self.message), self.help)
+            .beside(self.beside)
     }
 }
 
@@ -112,8 +126,14 @@ impl Reading<'_, '_, '_> {
         let trials = end.saturating_sub(first_seed);
         if !(1..=Study::MOST_TRIALS).contains(&trials) {
             let message = format!("a cell has 1 to {} trials, not {trials}", Study::MOST_TRIALS);
-            let help = "name the first seed and the one after the last: `seeds: (0, 1000)`";
-            self.notes.error(&Path::Root.field("seeds"), message, help);
+            let seeds = Path::Root.field("seeds");
+            let help = match (1..=Study::MOST_TRIALS).contains(&first_seed.saturating_sub(end)) {
+                true => self.notes.exchange(&seeds),
+                false => {
+                    "name the first seed and the one after the last, for example `seeds: (0, 1000)`".into()
+                }
+            };
+            self.notes.error(&seeds, message, help);
         }
         let axes: Vec<Axis> =
             shape.grid.iter().enumerate().filter_map(|(i, axis)| self.axis(i, axis)).collect();
@@ -201,7 +221,7 @@ impl Reading<'_, '_, '_> {
         let grid = Path::Root.field("grid");
         let path = grid.item(i);
         if axis.field.is_some() != axis.fields.is_empty() {
-            let help = "write `field: \"cluster.voters\"`, or `fields: [..]` for some that vary together";
+            let help = "write, for example, `field: \"cluster.voters\"`, or `fields: [..]` for some that vary together";
             self.notes.error(&path, "an axis names a `field`, or `fields`, and not both", help);
             return None;
         }
@@ -210,7 +230,7 @@ impl Reading<'_, '_, '_> {
         for (k, name) in axis.field.iter().chain(&axis.fields).enumerate() {
             let at = if axis.field.is_some() { path.field("field") } else { list.item(k) };
             if parsed(name).is_none() {
-                let help = "write it as errors do: \"cluster.raft.heartbeat\", \"faults[0].at\"";
+                let help = "write it as errors do, for example \"cluster.raft.heartbeat\", \"faults[0].at\"";
                 self.notes.error(&at, format!("`{name}` is no path of a field"), help);
             }
             fields.push((name.clone(), self.notes.place(&at).unwrap_or_default()));
@@ -313,6 +333,7 @@ impl Reading<'_, '_, '_> {
         let named = |(axis, value): (&Axis, &&Value)| format!("{} = {}", axis.name, value.label);
         let about: Vec<String> = axes.iter().zip(chosen).map(named).collect();
         let about = Some(about.join(", ")).filter(|about| !about.is_empty());
+        self.grid_values = chosen.iter().flat_map(|value| value.parts.clone()).collect();
         let mut is_whole = true;
         for (axis, value) in axes.iter().zip(chosen) {
             for ((field, place), part) in axis.fields.iter().zip(&value.parts) {
@@ -320,7 +341,10 @@ impl Reading<'_, '_, '_> {
                 let put = text.put(&steps, (&self.text[part.clone()], part.start), place);
                 if let Err((message, help)) = put {
                     is_whole = false;
-                    self.report(Traced { place: Some(place.clone()), message, help, beside: None }, None);
+                    self.report(
+                        Traced { place: Some(place.clone()), message, help: help.into(), beside: None },
+                        None,
+                    );
                 }
             }
         }
@@ -347,20 +371,21 @@ impl Reading<'_, '_, '_> {
             return Some(Measure::Election { after: place });
         }
         let ids: Vec<&str> = plan.faults.iter().filter_map(|fault| fault.id.as_deref()).collect();
+        let measure = Path::Root.field("measure");
         let help = match nearest(after, &ids) {
-            Some(id) => format!("did you mean `{id}`?"),
-            None if ids.is_empty() => "give a fault of the scenario an `id`, and name that".to_string(),
-            None => format!("there are {}", ids.join(", ")),
+            Some(id) => self.notes.respell(&measure.field("after"), id),
+            None if ids.is_empty() => "give a fault of the scenario an `id`, and name that".into(),
+            None => format!("there are {}", ids.join(", ")).into(),
         };
         let message = format!("no fault of the scenario has the id `{after}`");
-        let place = self.notes.place(&Path::Root.field("measure").field("after"));
+        let place = self.notes.place(&measure.field("after"));
         self.report(Traced { place, message, help, beside: None }, about);
         None
     }
 
     /// Reads the scenario of a cell, or of all cells, and reports its errors.
     fn read(&mut self, text: &Patchwork, about: Option<&str>) -> Option<(Plan, Vec<Warning>)> {
-        let read = super::read_for(text.text(), self.implementation);
+        let read = super::understand(text.text(), self.implementation, meaning::limit);
         for problem in read.as_ref().err().map_or(&[][..], Errors::problems) {
             self.report(self.traced(problem, text), about);
         }
@@ -377,7 +402,34 @@ impl Reading<'_, '_, '_> {
         let at = problem.path();
         let at = if at.is_empty() { String::new() } else { format!(" (`{at}` of the scenario)") };
         let message = format!("{}{at}", problem.message());
-        Traced { place, message, help: problem.help().to_string(), beside }
+        Traced { place, message, help: self.traced_help(problem, text), beside }
+    }
+
+    /// The help for a problem with the scenario of a cell, as a change of the study.
+    fn traced_help(&self, problem: &Problem, text: &Patchwork) -> Help {
+        let scenario = self.notes.place(&Path::Root.field("scenario"));
+        let in_study = |change: &Replacement| {
+            // A name that is not in the scenario comes from the path of a field.
+            let in_path = || {
+                let (path, old) = (
+                    text.origin(&change.place).filter(|it| Some(it) != scenario.as_ref())?,
+                    &text.text()[change.place.clone()],
+                );
+                let at =
+                    path.start + self.text[path].rfind(&format!(".{old}")).filter(|_| !old.is_empty())? + 1;
+                Some(at..at + old.len()).filter(|it| self.text[it.end..].starts_with(['.', '"', '[']))
+            };
+            Some(Replacement { place: text.source(&change.place).or_else(in_path)?, ..change.clone() })
+        };
+        let help =
+            Help { words: problem.help().to_string(), replacement: problem.change().and_then(in_study) };
+        // A value of the grid stands without the name of its field.
+        let field = problem.path().rsplit('.').next().unwrap_or_default();
+        let place = problem.place().and_then(|place| text.source(&place));
+        match place.is_some_and(|place| self.grid_values.contains(&place)) {
+            true => help.reworded(|words| words.replace(&format!("`{field}: "), "`")),
+            false => help,
+        }
     }
 
     /// Notes an error of a cell, unless another cell has the same one.

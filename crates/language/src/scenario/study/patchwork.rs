@@ -49,8 +49,7 @@ impl Patchwork {
             self.splice(place, &[(value, Origin::At(at))]);
             return Ok(());
         }
-        let there = (0..steps.len()).rev().find(|&length| document.value(&steps[..length]).is_some());
-        let (there, missing) = steps.split_at(there.unwrap_or(0));
+        let (there, missing) = steps.split_at(document.written_steps(steps));
         let item = |step: &Step<'_>| matches!(step, Step::Item(_));
         if let Some(at) = missing.iter().position(item) {
             let list = display(&[there, &missing[..at]].concat());
@@ -108,6 +107,21 @@ impl Patchwork {
         let text: String = put.iter().map(|(text, _)| *text).collect();
         self.text.replace_range(place, &text);
         self.parts = parts;
+    }
+
+    /// The place in the study where all of a place in this text stands, letter for letter.
+    pub(super) fn source(&self, place: &Range<usize>) -> Option<Range<usize>> {
+        let mut start = 0;
+        for &(length, origin) in &self.parts {
+            if let Origin::At(first) = origin
+                && start <= place.start
+                && place.end <= start + length
+            {
+                return Some(first + place.start - start..first + place.end - start);
+            }
+            start += length;
+        }
+        None
     }
 
     /// The place in the study that a place in this text comes from.

@@ -121,9 +121,9 @@ impl Entry {
         all
     }
 
-    /// The help that shows how to write it.
+    /// The help that shows how to write it, where the user's own value can't be used.
     pub(in crate::scenario) fn help(&self) -> String {
-        format!("write it like this: `{}`", self.written())
+        format!("write it as in this example: `{}`", self.written())
     }
 
     /// Its example as it stands in a scenario: a field with its name.

@@ -1,7 +1,7 @@
 //! Whether leaders can be elected at all.
 
 use crate::scenario::notes::Notes;
-use crate::scenario::path::{CLUSTER, NETWORK};
+use crate::scenario::path::{CLUSTER, NETWORK, Path};
 use crate::scenario::plain::LONGEST;
 use squall_core::plan::Profile;
 use squall_core::time::Duration;
@@ -31,7 +31,8 @@ pub(super) fn possible(profile: &Profile, notes: &mut Notes<'_>) {
             "no run could elect a leader: nobody campaigns before {soonest}, and runs end at {}",
             profile.duration
         );
-        let written = if notes.is_written(&timeout) { &timeout } else { &heartbeat };
+        let duration = Path::Root.field("duration");
+        let written = notes.first_written([&timeout, &heartbeat, &duration]);
         return notes.error(written, message, "draw shorter timeouts, or lengthen `duration`");
     }
     let greatest = times(cluster.heartbeat.most, cluster.election_timeout_permille.most);
@@ -46,8 +47,7 @@ pub(super) fn possible(profile: &Profile, notes: &mut Notes<'_>) {
              {greatest}"
         );
         let latency = NETWORK.field("latency");
-        let written = if notes.is_written(&latency) { &latency } else { &timeout };
-        let written = if notes.is_written(written) { written } else { &heartbeat };
+        let written = notes.first_written([&latency, &timeout, &heartbeat]);
         notes.error(written, message, "draw shorter latencies, or longer timeouts");
     }
 }

@@ -116,7 +116,8 @@ fn possible(
         notes.error(&path, "random runs can't tell how soon a cluster has to recover from this", help);
     }
     if matches!(action, Action::Slow { .. }) && profile.cluster.hosts.likely == Rate::ZERO {
-        let help = "let them cost something: `cluster: (hosts: (cost_per_frame: (\"1us\", \"50us\")))`";
+        let help =
+            "let them cost something, for example `cluster: (hosts: (cost_per_frame: (\"1us\", \"50us\")))`";
         notes.error(&path, "messages cost nothing, so no node can be slow", help);
     }
     if notes.count() > before {

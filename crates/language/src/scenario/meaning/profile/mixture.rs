@@ -36,9 +36,9 @@ pub(super) fn mixture(list: &Path<'_>, others: &[Other], notes: &mut Notes<'_>) 
 fn found(path: &Path<'_>, name: &str, notes: &mut Notes<'_>) -> Option<Profile> {
     let Some(text) = shipped::profile(name) else {
         let names = shipped::profiles();
-        let help = nearest(name, &names).map_or_else(
-            || format!("there are {}", names.join(", ")),
-            |name| format!("did you mean `{name}`?"),
+        let help = nearest(shipped::bare(name).trim_start_matches("profiles/"), &names).map_or_else(
+            || format!("there are {}", names.join(", ")).into(),
+            |name| notes.respell(path, name),
         );
         notes.error(path, format!("no profile that comes with Squall is called `{name}`"), help);
         return None;

@@ -82,7 +82,11 @@ fn nodes(cluster: &ClusterRanges, notes: &mut Notes<'_>) {
 fn load(clients: &ClientRanges, notes: &mut Notes<'_>) {
     if clients.attempts.is_some() && clients.restraint == Rate::ZERO {
         let message = "no run has clients with random `backoff`, and only these are limited";
-        notes.warn(&CLIENTS.field("attempts"), message, "say in what share of the runs: `restraint: 1`");
+        notes.warn(
+            &CLIENTS.field("attempts"),
+            message,
+            "say in what share of the runs, for example `restraint: 1`",
+        );
     }
     let rate = f64::from(clients.rate_milli.least) / 1e3;
     if notes.is_clean() && mean_between(clients.count.most, rate) > LONGEST {
