@@ -45,6 +45,8 @@ mod shrink;
 mod study;
 #[path = "cli/usage.rs"]
 mod usage;
+#[path = "cli/worst.rs"]
+mod worst;
 
 use crate::common;
 use common::path;

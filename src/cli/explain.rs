@@ -9,10 +9,12 @@ use super::options::Jobs;
 use super::shrink::{Given, read};
 use super::{Failure, Output, Status};
 use crate::report::format::{count, counted, moment, short};
-use crate::report::json::versioned_sorted;
-use crate::report::page::{BAD, FAINT, GOOD, Grid, Page};
+use crate::report::json::{client_groups, versioned_sorted};
+use crate::report::page::{BAD, FAINT, GOOD, Grid, ODD, Page};
 use crate::report::times::longest;
-use crate::report::{Answer, Candidacy, Cause, Election, FaultSpan, Outage, Report, with_other};
+use crate::report::{
+    Answer, Candidacy, Cause, Election, ExtendedReport, FaultSpan, Outage, Report, text, with_other,
+};
 use crate::runner::{self, BrokenRules, Tried};
 use anstyle::Style;
 use help::Help;
@@ -85,7 +87,7 @@ pub(super) fn explain(arguments: &Arguments, output: &Output) -> Result<Status, 
 
 fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let plan = read(&arguments.given, output)?;
-    let report = runner::report(&plan);
+    let report = runner::extended_report(&plan);
     let chosen = chosen(arguments, &report)?;
     let all = match chosen {
         None => explained(&plan, &report, None),
@@ -109,6 +111,8 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let total = report.outages.iter().fold(Duration::ZERO, |sum, outage| sum + outage.length);
     let whose = format!("seed {}{}", plan.seed, with_other(plan.cluster.implementation));
     page.title(&plan.name, &format!("{whose}: {outages}, {} of {}", short(total), short(report.simulated)));
+    page.lost_writes(&report);
+    text::unserved_group(&report).iter().for_each(|group| page.paragraph(group, ODD));
     if let Some(why) = report.panicked.as_ref().filter(|_| broken.told.is_empty()) {
         page.paragraph(&format!("The run broke off at {}: {why}", report.simulated), BAD);
     }
@@ -176,7 +180,7 @@ impl Page<'_> {
                     let (length, from) = (short(outage.length), moment(outage.from));
                     self.heading(
                         &format!("Outage {number}  while {leader} led"),
-                        &format!("{length} without service from {from} on"),
+                        &format!("{length} without progress from {from} on"),
                     );
                     self.paragraph(&format!("Why: {}.", began(outage)), Style::new());
                 }
@@ -388,7 +392,7 @@ impl Page<'_> {
 
 fn document(
     plan: &Plan,
-    report: &Report,
+    report: &ExtendedReport,
     broken: &BrokenRules,
     help: Option<&Help>,
     all: &[Explained],
@@ -411,6 +415,8 @@ fn document(
         "seed": plan.seed.to_string(),
         "implementation": plan.cluster.implementation.name(),
         "digest": report.digest,
+        "lost_writes": report.lost_writes,
+        "client_groups": client_groups(report),
         "panicked": report.panicked,
         "violations": broken.told.iter().map(broken_rule::value).collect::<Vec<_>>(),
         "more_violations": broken.more,

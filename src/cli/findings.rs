@@ -68,7 +68,7 @@ impl<'a> Findings<'a> {
         let first = campaign.groups.values().next().filter(|group| plans.contains_key(&group.seed));
         if !brief && let Some(Group { seed, .. }) = first {
             text += &format!("{}, seed {seed}: the smallest run of the first finding\n", campaign.profile);
-            text += &text::render_brief_among_others(&runner::report(&plans[seed]), &form);
+            text += &text::render_brief_among_others(&runner::extended_report(&plans[seed]), &form);
             text += &format!("replay: {}\n\n", campaign.replay(*seed));
         }
         text.extend(files.values().map(|file| format!("written: {file}\n")));
@@ -105,13 +105,14 @@ impl<'a> Findings<'a> {
             let mut names = (1..).map(|n| if n == 1 { base.clone() } else { format!("{base}-{n}") });
             let name = names.find(|name| !is_known(name) && taken.insert(name.clone())).unwrap_or(base);
             let file = path(&name, "ron").display().to_string();
-            let report = Report { file: Some(file.clone()), ..runner::report(&plan) };
+            let mut report = runner::extended_report(&plan);
+            report.report.file = Some(file.clone());
             let version = campaign.implementation.version();
             plan.found = Some(Found { version, seed: group.seed, digest: report.digest.value() });
             let contents = [
                 ("ron", head(campaign, signature, group, &report) + &scenario::write(&plan)),
-                ("txt", text::render(&report, None, &FILED)),
-                ("json", json::document(std::slice::from_ref(&report), &Host::default()) + "\n"),
+                ("txt", text::full(&report, None, &FILED)),
+                ("json", json::document_of_run(&report, &Host::default()) + "\n"),
                 (page::FORM, page::again(&plan, &report)),
             ];
             for (extension, content) in contents {

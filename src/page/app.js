@@ -106,6 +106,8 @@ class Player {
     if (head.replay) about.append(make('p', '', 'Run it again: ', make('code', '', head.replay)));
     about.append(make('p', '', 'Keys: space plays; ← and → go from event to event, with Shift from caption to caption; Enter on the timeline shows the causes; + and − zoom; Escape closes.'));
     const header = make('header', '', make('h1', '', head.lesson?.title ?? head.scenario), verdict, make('span', 'faint', facts));
+    if (head.lost_writes) header.append(make('p', 'bad', make('strong', '', head.lost_writes)));
+    if (head.unserved_group) header.append(make('p', 'odd', head.unserved_group));
     if (head.end < head.duration) header.append(make('p', 'odd', `This run has too many events: the page ends at ${moment(head.end)}.`));
     for (const rule of head.broken.filter((it) => !it.record)) header.append(make('p', 'bad', `At ${moment(rule.time)} ${rule.rule} is broken: ${rule.message}.`));
     if (head.lesson) header.append(make('p', '', head.lesson.text));

@@ -2,7 +2,7 @@
 
 use super::excerpt::{Excerpt, Extent};
 use super::recorder::{KINDS, Recorder};
-use crate::report::{Lag, Report, html, with_other};
+use crate::report::{ExtendedReport, Lag, Report, html, text, with_other};
 use serde::Serialize;
 use squall_core::check::{Check, Verdict};
 use squall_core::ids::RecordId;
@@ -46,6 +46,10 @@ struct Head<'a> {
     replay: Option<String>,
     verdict: String,
     reason: Option<String>,
+    /// A sentence about the acknowledged writes that were lost, if any were.
+    lost_writes: Option<String>,
+    /// A sentence about the group of clients that was served worst, if it stands out.
+    unserved_group: Option<String>,
     /// How the verdict is to look: `good`, `odd` or `bad`.
     mood: &'static str,
     duration: u64,
@@ -117,7 +121,7 @@ impl Sheet {
     /// make the run once more for an observer.
     pub(crate) fn new(
         plan: &Plan,
-        report: &Report,
+        report: &ExtendedReport,
         mut recorder: Recorder,
         proofs: &[Proof],
         lesson: Option<Lesson>,
@@ -142,6 +146,8 @@ impl Sheet {
             replay: report.replay(),
             verdict: report.verdict.to_string(),
             reason: report.reason(),
+            lost_writes: report.lost_writes.map(|lost| format!("{lost}.")),
+            unserved_group: text::unserved_group(report),
             mood: html::class(report.verdict),
             duration: end,
             extent: &extent,

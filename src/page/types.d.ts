@@ -9,6 +9,8 @@ interface Head {
   replay: string | null;
   verdict: string;
   reason: string | null;
+  lost_writes: string | null;
+  unserved_group: string | null;
   mood: 'good' | 'odd' | 'bad';
   duration: number;
   /** Where the page ends: at `duration`, unless even the outline of the run was too long. */

@@ -2,6 +2,7 @@
 //!
 //! Only figures of each run are kept, so that a million seeds fit into memory, and the report of the first one that failed.
 
+mod clients;
 mod document;
 mod each;
 mod intervals;
@@ -15,7 +16,11 @@ pub use not_run::{Lacking, NotRun, not_run};
 use super::format::{count, short};
 use super::page::{FAINT, Form, Grid, Page, WIDE};
 use super::text::verdict_style;
-use super::{Cause, Interruption, Report, RunVerdict, StandstillSums, Summary, with_other};
+use super::{
+    Cause, ExtendedReport, GroupService, Interruption, LostWrites, Report, RunVerdict, StandstillSums,
+    Summary, with_other,
+};
+use clients::{Groups, Lost};
 use intervals::Intervals;
 use serde::Serialize;
 use shares::{Share, Shares, Standstills, Waived, greatest};
@@ -64,6 +69,8 @@ pub struct Figures {
     waived: Vec<&'static str>,
     /// Why it passed without a chance to fail by liveness, if it did.
     pub(crate) unjudged: Option<&'static str>,
+    lost_writes: Option<LostWrites>,
+    groups: Vec<GroupService>,
 }
 
 impl Figures {
@@ -91,7 +98,14 @@ impl Figures {
             standstills: report.standstill_sums(),
             waived: report.waived().map(|check| check.name).collect(),
             unjudged: report.liveness_not_judged(),
+            lost_writes: None,
+            groups: Vec::new(),
         }
+    }
+
+    /// The figures of a run, with its lost writes and groups of clients.
+    pub(crate) fn of_extended(report: &ExtendedReport) -> Self {
+        Self { lost_writes: report.lost_writes, groups: report.groups.clone(), ..Self::of(report) }
     }
 
     /// Whether the run did not pass.
@@ -179,8 +193,10 @@ pub struct Batch {
     standstills: Standstills,
     waived: Waived,
     unjudged: Option<&'static str>,
+    lost_writes: Lost,
+    groups: Groups,
     failing: Vec<Figures>,
-    first: Option<Box<Report>>,
+    first: Option<Box<ExtendedReport>>,
     causes: BTreeMap<Cause, CauseSum>,
     each: Vec<OfSeed>,
     /// Computed once, for all forms.
@@ -207,6 +223,11 @@ impl Batch {
 
     /// Adds a run. Keeps the report of the first one that failed.
     pub fn add(&mut self, run: &Figures, report: Option<Report>) {
+        self.add_extended(run, report.map(Into::into));
+    }
+
+    /// [`add`](Self::add) for a report with lost writes and groups of clients.
+    pub(crate) fn add_extended(&mut self, run: &Figures, report: Option<ExtendedReport>) {
         let seed = run.seed;
         self.total.add(run.verdict, run.digest.value());
         *self.verdicts.entry(run.verdict).or_default() += 1;
@@ -222,6 +243,8 @@ impl Batch {
         self.standstills.add(&run.standstills, seed);
         self.waived.add(run);
         self.unjudged = self.unjudged.or(run.unjudged);
+        self.lost_writes.add(run);
+        self.groups.add(run);
         for (cause, time) in &run.causes {
             let sum = self.causes.entry(*cause).or_default();
             sum.time_ns = sum.time_ns.saturating_add(time.nanos());
@@ -272,6 +295,16 @@ impl Batch {
     pub(super) fn with(&self) -> String {
         with_other(self.implementation)
     }
+}
+
+/// A line for each run that lost acknowledged writes.
+pub(crate) fn lost_writes(runs: &[Figures], form: &Form<'_>) -> String {
+    let mut page = Page::new(form);
+    for run in runs {
+        let name = format!("{}{}", run.scenario, with_other(run.implementation));
+        run.lost_writes.iter().for_each(|lost| page.warning(&format!("{name}: {}.", lost.headline())));
+    }
+    page.text
 }
 
 /// A table with a row for each run.

@@ -2,6 +2,7 @@
 
 use super::format::{count, counted, moment, percent, short, wrap};
 use super::page::{FAINT, Grid};
+use super::text::WITHOUT_SERVICE;
 use super::times::short_ns;
 use super::{Breakers, Counters, Flooded, FrameFaults, Inbox, Lag, Report};
 use squall_core::replica::NoChange;
@@ -52,6 +53,10 @@ pub(super) fn lagging(report: &Report) -> Vec<String> {
             snapshots => format!(", got {}", counted(snapshots, "snapshot")),
         };
         let never = if lags().any(|lag| lag.to.is_none()) { ", still behind at the end" } else { "" };
+        let periods = match lags().count() {
+            1 => String::new(),
+            periods => format!(" in {periods} periods"),
+        };
         // A fault that caused an outage is explained there.
         let longest = lags().max_by_key(|lag| lag.to.unwrap_or(end).since(lag.from));
         let is_explained =
@@ -63,7 +68,10 @@ pub(super) fn lagging(report: &Report) -> Vec<String> {
             }
             _ => String::new(),
         };
-        (Reverse(time), format!("{node} for {} by up to {entries}{snapshots}{never}{cause}", short(time)))
+        (
+            Reverse(time),
+            format!("{node} for {} by up to {entries}{periods}{snapshots}{never}{cause}", short(time)),
+        )
     };
     let sorted: BTreeSet<_> = nodes.into_iter().map(describe).collect();
     sorted.into_iter().map(|(_, text)| text).collect()
@@ -127,12 +135,16 @@ impl Table {
         self.count("not done", service.invoked - service.done, &meaning);
         let longest = service.windows.iter().max_by_key(|window| (window.length(), Reverse(window.from)));
         let longest = longest.map_or(String::new(), |window| {
-            format!(", the longest from {} to {}", moment(window.from), moment(window.to))
+            format!(
+                ", the longest {} from {} to {}",
+                short(window.length()),
+                moment(window.from),
+                moment(window.to)
+            )
         });
         let unserved = service.windows.iter().fold(Duration::ZERO, |sum, window| sum + window.length());
         let meaning = format!(
-            "periods of more than {} (the minimum election timeout) in which clients had open operations and none completed; {} \
-             in total{longest}",
+            "times without service of more than {} (the minimum election timeout), {WITHOUT_SERVICE}; {} in total{longest}",
             service.threshold,
             short(unserved)
         );

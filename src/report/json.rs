@@ -5,10 +5,11 @@
 
 use super::batch::NotRun;
 use super::over_time_json::OverTime;
+use super::text::share_done;
 use super::{
-    Candidacy, Cause, Counters, Election, Evidence, Excuse, Expected, FaultSpan, Group, Host, Inbox,
-    Interruption, Judgement, Lag, Laggard, Leadership, OfNode, OneBreaker, Outage, Point, Reached, Report,
-    RunVerdict, StandstillSums, Summary,
+    Candidacy, Cause, Counters, Election, Evidence, Excuse, Expected, ExtendedReport, FaultSpan, Group,
+    GroupService, Host, Inbox, Interruption, Judgement, Lag, Laggard, Leadership, LostWrites, OfNode,
+    OneBreaker, Outage, Point, Reached, Report, RunVerdict, StandstillSums, Summary,
 };
 use serde::{Serialize, Serializer};
 use serde_json::Value;
@@ -27,6 +28,11 @@ pub fn document(reports: &[Report], host: &Host) -> String {
     format!("{}{}{}", opening(), runs.join(","), closing(&[], None, host))
 }
 
+/// The document about one run, with its lost writes and groups of clients.
+pub(crate) fn document_of_run(report: &ExtendedReport, host: &Host) -> String {
+    format!("{}{}{}", opening(), extended_element(report), closing(&[], None, host))
+}
+
 /// The document up to its first run. Runs are separated by commas.
 pub fn opening() -> String {
     format!("{{\n  \"format\": {FORMAT},\n  \"version\": \"{VERSION}\",\n  \"runs\": [")
@@ -34,6 +40,11 @@ pub fn opening() -> String {
 
 /// One run of the document.
 pub fn element(report: &Report) -> String {
+    extended_element(&report.clone().into())
+}
+
+/// [`element`] with lost writes and groups of clients.
+pub(crate) fn extended_element(report: &ExtendedReport) -> String {
     format!("\n{}", indented(&run(report), "    "))
 }
 
@@ -103,6 +114,9 @@ struct Run<'a> {
     implementation: &'static str,
     digest: Digest,
     verdict: RunVerdict,
+    /// Left out if none were lost.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lost_writes: Option<LostWrites>,
     /// What the run lacks for a verdict; left out if it has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     lacking: Option<&'a str>,
@@ -129,6 +143,9 @@ struct Run<'a> {
     /// The distribution of periods without a leader: for each length the number of longer ones.
     vacant_longer: Vec<Longer>,
     liveness: Liveness,
+    /// Left out if the scenario names no group and no client was cut off.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    client_groups: Vec<ClientGroup>,
     /// Left out if processing messages takes no time.
     #[serde(skip_serializing_if = "Option::is_none")]
     inboxes: Option<Inboxes<'a>>,
@@ -268,7 +285,40 @@ struct Unserved {
     to_ns: u64,
 }
 
-fn run(report: &Report) -> Run<'_> {
+/// The service of a group of clients, or of a single client that was cut off.
+#[derive(Serialize)]
+pub(crate) struct ClientGroup {
+    /// None for clients in no group.
+    name: Option<&'static str>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    client: Option<u32>,
+    clients: u32,
+    invoked: u64,
+    done: u64,
+    availability: Option<f64>,
+    /// The longest time without service, and its start.
+    downtime_ns: u64,
+    downtime_from_ns: Option<u64>,
+    latency_ns: Option<Summary>,
+}
+
+/// The groups of clients of a run.
+pub(crate) fn client_groups(report: &ExtendedReport) -> Vec<ClientGroup> {
+    let group = |group: &GroupService| ClientGroup {
+        name: group.name,
+        client: group.client.map(|client| client.0),
+        clients: group.clients,
+        invoked: group.invoked,
+        done: group.done,
+        availability: share_done(group),
+        downtime_ns: group.downtime().nanos(),
+        downtime_from_ns: group.longest.map(|window| window.from.nanos()),
+        latency_ns: group.latency,
+    };
+    report.groups.iter().map(group).collect()
+}
+
+fn run(report: &ExtendedReport) -> Run<'_> {
     Run {
         scenario: &report.scenario,
         file: report.file.as_deref(),
@@ -276,6 +326,7 @@ fn run(report: &Report) -> Run<'_> {
         implementation: report.implementation.name(),
         digest: report.digest,
         verdict: report.verdict,
+        lost_writes: report.lost_writes,
         lacking: report.lacking.as_deref(),
         liveness_not_judged: report.liveness_not_judged(),
         panicked: report.panicked.as_deref(),
@@ -299,6 +350,7 @@ fn run(report: &Report) -> Run<'_> {
         },
         vacant_longer: longer(report),
         liveness: liveness(report),
+        client_groups: client_groups(report),
         inboxes: report.inboxes.as_ref().map(inboxes),
         breakers: &report.breakers,
         coverage: report.coverage.as_ref().map(covered),

@@ -4,18 +4,19 @@ use super::batch::{Batch, NotRun};
 use super::format::short;
 use super::links::{Links, PAGE_LINK};
 use super::page::{BAD, Block, Grid, ODD};
-use super::{Report, over_time, text, with_other};
+use super::{ExtendedReport, Report, over_time, text, with_other};
 use squall_core::plan::Implementation;
 
 /// The report as Markdown, verdict first. `kind` names kinds of message.
 pub fn render(report: &Report, kind: &dyn Fn(u8) -> String) -> String {
-    render_linked(report, kind, &Links::default())
+    render_linked(&report.clone().into(), kind, &Links::default())
 }
 
 /// The same with its picture, and a link to the page of the run.
-pub(crate) fn render_linked(report: &Report, kind: &dyn Fn(u8) -> String, links: &Links) -> String {
+pub(crate) fn render_linked(report: &ExtendedReport, kind: &dyn Fn(u8) -> String, links: &Links) -> String {
     let parts = text::parts(report, kind);
     let mut page = format!("# {}\n\n", prose(&report.scenario));
+    page += &blocks(&parts.lost_writes);
     let file = report.file.as_ref().map_or(String::new(), |file| format!("{}, ", code(file)));
     let with = with_other(report.implementation);
     page += &format!(
@@ -82,6 +83,7 @@ pub(crate) fn render_batch_linked(
     let parts = batch.parts(kind);
     let total = batch.total();
     let mut page = format!("# {}\n\n", prose(&batch.scenario));
+    page += &blocks(&parts.lost_writes);
     page += &format!(
         "**Verdict: {}** ({}), digest `{}`; {}, {}{}.\n\n",
         total.verdict,

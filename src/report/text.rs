@@ -2,6 +2,7 @@
 
 mod breakers;
 mod brief;
+mod clients;
 mod coverage;
 mod expected;
 mod faults;
@@ -12,12 +13,15 @@ mod outages;
 use super::format::{count, counted, folded, moment, short, wrap};
 pub use super::page::Form;
 use super::page::{BAD, Block, FAINT, GOOD, Grid, ODD, Page, TITLE, WIDE, blocks};
-use super::{Election, Excuse, Host, Report, RunVerdict, figures, with_other};
+use super::{Election, Excuse, ExtendedReport, Host, Report, RunVerdict, figures, with_other};
 use crate::report::times::{longest, short_ns};
 use anstyle::Style;
 pub use brief::render_brief;
-pub(crate) use brief::{render_brief_among_others, render_brief_of_many};
+pub(crate) use brief::{brief, render_brief_among_others, render_brief_of_many};
+pub(crate) use clients::unserved_group;
+pub(super) use clients::{WITHOUT_SERVICE, group_name, share_done};
 use squall_core::check::{Check, Verdict, Violation};
+use squall_core::property::Property;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Digest, FaultSource};
 use std::collections::BTreeSet;
@@ -27,6 +31,11 @@ const SPANS: usize = 20;
 
 /// The report with all tables. Its last lines are the command that repeats a failed run, the verdict and the digest.
 pub fn render(report: &Report, host: Option<&Host>, form: &Form<'_>) -> String {
+    full(&report.clone().into(), host, form)
+}
+
+/// [`render`] with lost writes and groups of clients.
+pub(crate) fn full(report: &ExtendedReport, host: Option<&Host>, form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     page.body(report, host);
     page.gap();
@@ -44,8 +53,20 @@ pub fn render_end(report: &Report, form: &Form<'_>) -> String {
     page.text
 }
 
+/// The last lines of the report, after its lost writes.
+pub(crate) fn quiet(report: &ExtendedReport, form: &Form<'_>) -> String {
+    let mut page = Page::new(form);
+    page.lost_writes(report);
+    page.text + &render_end(report, form)
+}
+
 /// The report of one run among others. Its last lines differ from those of the whole output.
 pub fn render_among_others(report: &Report, form: &Form<'_>) -> String {
+    full_among_others(&report.clone().into(), form)
+}
+
+/// [`render_among_others`] with lost writes and groups of clients.
+pub(crate) fn full_among_others(report: &ExtendedReport, form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     page.body(report, None);
     page.gap();
@@ -56,17 +77,19 @@ pub fn render_among_others(report: &Report, form: &Form<'_>) -> String {
 
 /// The report as blocks, cut where Markdown and HTML put their own content.
 pub(super) struct Parts {
+    pub(super) lost_writes: Vec<Block>,
     pub(super) notes: Vec<Block>,
     pub(super) failures: Vec<Block>,
-    /// Faults, outages and elections.
+    /// Faults, outages, groups of clients and elections.
     pub(super) events: Vec<Block>,
     /// Figures, verdicts and coverage.
     pub(super) results: Vec<Block>,
     pub(super) parameters: Vec<Block>,
 }
 
-pub(super) fn parts(report: &Report, kind: &dyn Fn(u8) -> String) -> Parts {
+pub(super) fn parts(report: &ExtendedReport, kind: &dyn Fn(u8) -> String) -> Parts {
     Parts {
+        lost_writes: blocks(kind, |page| page.lost_writes(report)),
         notes: blocks(kind, |page| {
             page.notes(report);
             page.liveness(report);
@@ -85,7 +108,7 @@ pub(super) fn parts(report: &Report, kind: &dyn Fn(u8) -> String) -> Parts {
 }
 
 impl Page<'_> {
-    fn body(&mut self, report: &Report, host: Option<&Host>) {
+    fn body(&mut self, report: &ExtendedReport, host: Option<&Host>) {
         self.header(report, host);
         self.events(report);
         self.results(report);
@@ -94,13 +117,14 @@ impl Page<'_> {
         self.missed(report);
     }
 
-    fn events(&mut self, report: &Report) {
+    fn events(&mut self, report: &ExtendedReport) {
         self.faults(report);
         self.outages(report);
+        self.groups(report);
         self.elections(report);
     }
 
-    fn results(&mut self, report: &Report) {
+    fn results(&mut self, report: &ExtendedReport) {
         self.heading("Liveness", "");
         self.grid(figures::table(report, self.room() - 35));
         self.inboxes(report);
@@ -109,12 +133,13 @@ impl Page<'_> {
         self.expectations(report);
     }
 
-    fn header(&mut self, report: &Report, host: Option<&Host>) {
+    fn header(&mut self, report: &ExtendedReport, host: Option<&Host>) {
         let title = self.styled(TITLE, &report.scenario);
         let file = report.file.as_ref().map_or(String::new(), |file| format!("{file}, "));
         let whence = format!("{file}seed {}{}", report.seed, with_other(report.implementation));
         let fits = report.scenario.chars().count() + whence.chars().count() <= self.room();
         self.text += &format!("{title}{}{whence}\n", if fits { "  " } else { "\n  " });
+        self.lost_writes(report);
         if !report.about.is_empty() {
             self.paragraph(&report.about, Style::new());
         }
@@ -178,7 +203,7 @@ impl Page<'_> {
         );
     }
 
-    fn checks(&mut self, report: &Report) {
+    fn checks(&mut self, report: &ExtendedReport) {
         self.heading("Safety", "");
         let room = self.room() - 42;
         let mut grid = Grid::with_head(["property", "verdict", "examined", "demands that"]).numbers([2]);
@@ -194,6 +219,13 @@ impl Page<'_> {
         if report.checks.iter().any(|check| matches!(check.verdict, Verdict::Undecided(_))) {
             let text = "undecided: the search for a valid order took too long, or needs data that is no longer kept.";
             self.paragraph(text, FAINT);
+        }
+        let is_unbroken =
+            |it: &Check| is_about_writes(it.name) && !matches!(it.verdict, Verdict::Violated(_));
+        if let Some(lost) = report.lost_writes.filter(|_| report.checks.iter().any(is_unbroken)) {
+            let text =
+                "the rule looks at commits and at the disks that remain, not at what the last leader has";
+            self.paragraph(&format!("acknowledged writes: {text}. All the same, {}.", lost.headline()), ODD);
         }
         for waiver in &report.waivers {
             let since = match waiver.since {
@@ -252,6 +284,8 @@ impl Page<'_> {
         };
         let more = match violation.count {
             1 => String::new(),
+            // Each node shows the loss of an entry again, and reads have entries too.
+            count if is_about_writes(name) => format!(" (seen in {} records)", self::count(count)),
             count => format!(" ({} in all)", self::count(count)),
         };
         self.alert(style, &title, &format!(" at {}, record {}{more}", violation.time, violation.record));
@@ -321,6 +355,11 @@ impl Page<'_> {
         let word = self.styled(verdict_style(verdict), &verdict.to_string());
         self.text += &format!("verdict: {word}\ndigest: {digest}\n");
     }
+}
+
+/// Whether this is the name of the rule that no acknowledged write is lost.
+fn is_about_writes(rule: &str) -> bool {
+    rule == Property::AcknowledgedWrites.name()
 }
 
 fn election_row(election: &Election) -> Vec<String> {

@@ -157,9 +157,6 @@ pub fn windows(operations: &[Asked], patience: Duration, end: Time) -> Vec<(Time
     let mut windows = Vec::new();
     for place in 0..=done.len() {
         let last = place.checked_sub(1).map(|place| done[place]);
-        let waits = |asked: &Asked| {
-            last.is_some_and(|(id, _)| asked.id < id && asked.ended.is_none_or(|(_, ended, _)| ended > id))
-        };
         let next =
             || operations.iter().find(|asked| last.is_none_or(|(id, _)| asked.id > id)).map(|it| it.began);
         let to = done.get(place).map_or(end, |(_, at)| *at);
@@ -167,8 +164,7 @@ pub fn windows(operations: &[Asked], patience: Duration, end: Time) -> Vec<(Time
         if to.since(earliest) <= patience {
             continue;
         }
-        let from = if operations.iter().any(waits) { Some(earliest) } else { next() };
-        windows.extend(from.filter(|from| *from < to && to.since(*from) > patience).map(|from| (from, to)));
+        windows.extend(next().filter(|from| *from < to && to.since(*from) > patience).map(|from| (from, to)));
     }
     windows
 }

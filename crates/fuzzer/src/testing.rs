@@ -315,7 +315,9 @@ impl Storm {
         let reason = report.reason().map_or(String::new(), |reason| format!(": {reason}"));
         let story = story.lines().skip(1).map(|line| line.trim_start_matches("//")).collect::<Vec<_>>();
         let story = report.nondeterminism.clone().unwrap_or_else(|| story.join("\n"));
-        format!("{name}: {}{reason}{}\n{story}\n", report.verdict, notes(report))
+        let lost = runner::lost_writes(plan, report, &self.options());
+        let lost = lost.map_or(String::new(), |lost| format!("\n{lost}."));
+        format!("{name}: {}{reason}{lost}{}\n{story}\n", report.verdict, notes(report))
     }
 
     /// The story of a failure, as a comment.

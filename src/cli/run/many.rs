@@ -10,7 +10,9 @@ use crate::report::batch::{self, Batch, Figures, Total};
 use crate::report::format::counted;
 use crate::report::links::sibling;
 use crate::report::page::ODD;
-use crate::report::{Host, Interruption, Judges, Report, Timeline, html, json, markdown, text, with_other};
+use crate::report::{
+    ExtendedReport, Host, Interruption, Judges, Report, Timeline, html, json, markdown, text, with_other,
+};
 use crate::runner::{self, Checkpoints, Progress};
 use squall_core::plan::Implementation;
 use squall_core::trace::Observer;
@@ -35,7 +37,7 @@ pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result
 struct Ran {
     figures: Figures,
     element: Option<String>,
-    report: Option<Report>,
+    report: Option<ExtendedReport>,
     /// The page to move through the run, where it is to be written.
     page: Option<String>,
     trouble: Option<anyhow::Error>,
@@ -74,11 +76,12 @@ impl Ran {
             let is_chosen = runner::is_repeated(number, plan.seed);
             report = runner::repeat(report, &plan, (is_chosen, arguments.fail_fast), &|| again.options());
         }
+        let report = runner::extend(report, &plan, &judges, &options);
         let wanted = report.failed() && !arguments.json || shows;
         Self {
-            figures: Figures::of(&report),
+            figures: Figures::of_extended(&report),
             page: recorder.map(|recorder| page::of_run(&plan, &report, recorder)),
-            element: arguments.json.then(|| json::element(&report)),
+            element: arguments.json.then(|| json::extended_element(&report)),
             report: wanted.then_some(report),
             trouble,
             wall: std::time::Duration::from_nanos(watch.nanos()),
@@ -100,7 +103,7 @@ struct Results<'a> {
     /// The runs, without --seeds.
     rows: Vec<Figures>,
     /// The reports of failed ones.
-    failed: Vec<Report>,
+    failed: Vec<ExtendedReport>,
     troubles: Vec<anyhow::Error>,
     cases: Cases,
     /// Whether printing failed, so that nothing more is printed.
@@ -154,7 +157,7 @@ impl<'a> Results<'a> {
             None => self.take_row(scenario, figures, report, page),
             Some(seeds) => {
                 let fresh = || (scenario, Batch::new(&scenario.plan, scenario.name(), seeds.clone()));
-                self.batch.get_or_insert_with(fresh).1.add(&figures, report);
+                self.batch.get_or_insert_with(fresh).1.add_extended(&figures, report);
                 if (number + 1).is_multiple_of(self.work.seeds()) {
                     self.end_batch();
                 }
@@ -183,7 +186,7 @@ impl<'a> Results<'a> {
         &mut self,
         scenario: &Scenario,
         figures: Figures,
-        report: Option<Report>,
+        report: Option<ExtendedReport>,
         page: Option<String>,
     ) {
         let Some(report) = report else { return self.rows.push(figures) };
@@ -217,7 +220,7 @@ impl<'a> Results<'a> {
         }
         if !self.arguments.json {
             let first =
-                if self.arguments.full { text::render_among_others } else { text::render_brief_of_many };
+                if self.arguments.full { text::full_among_others } else { text::render_brief_of_many };
             self.section(&batch.render_with(&self.output.form(), self.arguments.quiet, first));
         }
     }
@@ -283,11 +286,12 @@ impl<'a> Results<'a> {
                 json::closing_with(not_run, &self.work.invalid, self.interruption(), &Host { wall_ns });
             self.print(&(before + &closing + "\n"));
         } else if self.work.count() > 0 {
+            self.section(&batch::lost_writes(&self.rows, &form));
             if !self.rows.is_empty() && !self.arguments.quiet {
                 self.section(&batch::table(&self.rows, &form));
             }
             for report in std::mem::take(&mut self.failed) {
-                self.section(&text::render_among_others(&report, &form));
+                self.section(&text::full_among_others(&report, &form));
             }
             if !not_run.is_empty() {
                 self.section(&batch::not_run(not_run, self.implementation(), &form));

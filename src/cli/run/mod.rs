@@ -20,7 +20,7 @@ use super::output::{FILED, kind_name};
 use super::{Failure, Output, Status};
 use crate::report::batch::{NotRun, not_run};
 use crate::report::links::{Links, sibling};
-use crate::report::{Host, Report, html, json, markdown, text};
+use crate::report::{ExtendedReport, Host, html, json, markdown, text};
 use crate::runner;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::{Duration, Time};
@@ -264,15 +264,15 @@ fn begin_report(folder: Option<&Path>) -> Result<(), Failure> {
 pub(super) const FORMS: [&str; 5] = ["txt", "json", "md", "html", "svg"];
 
 /// Writes the report of a run, and the page to move through it. They do not depend on the machine.
-fn write_run_report(folder: &Path, name: &Path, report: &Report, page: String) -> anyhow::Result<()> {
-    let document = json::document(std::slice::from_ref(report), &Host::default()) + "\n";
+fn write_run_report(folder: &Path, name: &Path, report: &ExtendedReport, page: String) -> anyhow::Result<()> {
+    let document = json::document_of_run(report, &Host::default()) + "\n";
     let picture = html::picture(report).map(|picture| ("svg", picture));
     let links = Links {
         page: Some(sibling(name, page::FORM)),
         picture: picture.as_ref().map(|_| sibling(name, "svg")),
     };
     let mut forms = vec![
-        ("txt", text::render(report, None, &FILED)),
+        ("txt", text::full(report, None, &FILED)),
         ("json", document),
         ("md", markdown::render_linked(report, &kind_name, &links)),
         ("html", html::render_linked(report, &kind_name, &links)),

@@ -7,7 +7,9 @@ use crate::cli::output::kind_name;
 use crate::cli::stopwatch::timed;
 use crate::cli::{Failure, Output, Status};
 use crate::report::batch::Figures;
-use crate::report::{Coverage, Host, Judges, Reached, Report, Timeline, json, text, with_other};
+use crate::report::{
+    Coverage, ExtendedReport, Host, Judges, Reached, Report, Timeline, json, text, with_other,
+};
 use crate::runner::{self, Checkpoints, Options, Progress};
 use squall_core::plan::Plan;
 use squall_core::trace::{Focus, Focused, Observer, Record};
@@ -71,6 +73,7 @@ pub(super) fn run(
     if !arguments.check_determinism {
         report = runner::repeat(report, plan, (true, arguments.fail_fast), &|| again.options());
     }
+    let report = runner::extend(report, plan, &judges, &again.options());
     // Files that can't be written must not hide the verdict.
     troubles.extend(print(&report, &Host { wall_ns }, arguments, output).err());
     if closer.until.is_none() && closer.events.is_none() && !arguments.fail_fast {
@@ -111,19 +114,18 @@ fn tell_ci(
     cases.end("squall run", &statement, arguments.junit.as_deref(), output)
 }
 
-fn print(report: &Report, host: &Host, arguments: &Arguments, output: &Output) -> anyhow::Result<()> {
+fn print(report: &ExtendedReport, host: &Host, arguments: &Arguments, output: &Output) -> anyhow::Result<()> {
     if arguments.json {
-        output.print(format_args!("{}\n", json::document(std::slice::from_ref(report), host)))
+        output.print(format_args!("{}\n", json::document_of_run(report, host)))
     } else if arguments.quiet && !report.failed() {
-        report
-            .liveness_not_judged()
-            .iter()
-            .for_each(|why| output.diagnose(&format_args!("liveness not judged: {why}")));
-        output.print(text::render_end(report, &output.form()))
+        if let Some(why) = report.liveness_not_judged() {
+            output.diagnose(&format_args!("liveness not judged: {why}"));
+        }
+        output.print(text::quiet(report, &output.form()))
     } else if arguments.full || arguments.closer.coverage {
-        output.print(text::render(report, None, &output.form()))
+        output.print(text::full(report, None, &output.form()))
     } else {
-        output.print(text::render_brief(report, &output.form()))
+        output.print(text::brief(report, &output.form()))
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::cli::Failure;
 use crate::page::{self, Lesson, Proof, Recorder, Sheet};
-use crate::report::{Report, with_other};
+use crate::report::{ExtendedReport, with_other};
 use crate::runner::{self, NewFile, Options};
 use anyhow::Context;
 use squall_core::plan::Plan;
@@ -43,13 +43,13 @@ impl Target {
 }
 
 /// The page of a run that was recorded.
-pub(in crate::cli) fn of_run(plan: &Plan, report: &Report, recorder: Recorder) -> String {
+pub(in crate::cli) fn of_run(plan: &Plan, report: &ExtendedReport, recorder: Recorder) -> String {
     let title = format!("{}{}, seed {}", report.scenario, with_other(report.implementation), report.seed);
     page::render(&title, &[sheet(plan, report, recorder, None)])
 }
 
 /// The page of a run that is made once more for it.
-pub(in crate::cli) fn again(plan: &Plan, report: &Report) -> String {
+pub(in crate::cli) fn again(plan: &Plan, report: &ExtendedReport) -> String {
     let mut recorder = recorder();
     // Where the world panics, the records up to there are what counts.
     let _ = runner::watch(plan, plan.seed, &mut recorder, &Options::default());
@@ -59,7 +59,7 @@ pub(in crate::cli) fn again(plan: &Plan, report: &Report) -> String {
 /// What the page shows of a run, with what led to each broken rule.
 pub(in crate::cli) fn sheet(
     plan: &Plan,
-    report: &Report,
+    report: &ExtendedReport,
     recorder: Recorder,
     lesson: Option<Lesson>,
 ) -> Sheet {

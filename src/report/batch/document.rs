@@ -1,5 +1,6 @@
 //! The summary of many runs as JSON.
 
+use super::clients::{Element, Lost};
 use super::intervals::{Known, PERCENTILES};
 use super::{Batch, CauseSum, OfSeed, Shares, Standstills, Waived};
 use crate::report::json::versioned;
@@ -33,10 +34,12 @@ impl Batch {
             statement: self.statement(),
             verdict: self.total.verdict,
             liveness_not_judged: self.unjudged,
+            lost_writes: Some(&self.lost_writes).filter(|lost| !lost.is_empty()),
             digest: self.total.digest,
             verdicts: self.verdicts.clone(),
             leader_availability: Availability::new(&self.leader, intervals.leader),
             client_availability: Availability::new(&self.clients, intervals.clients),
+            client_groups: self.groups.elements(),
             vacant_ns: Summary::of(self.vacant.clone()),
             vacant_mean_interval_ns: intervals.span.ok(),
             vacant_intervals_ns: percentiles.zip(intervals.spans.iter().copied()).collect(),
@@ -75,10 +78,16 @@ struct Document<'a> {
     /// Why runs that passed could not have failed by liveness; left out if they could.
     #[serde(skip_serializing_if = "Option::is_none")]
     liveness_not_judged: Option<&'static str>,
+    /// Left out if none were lost.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lost_writes: Option<&'a Lost>,
     digest: Digest,
     verdicts: BTreeMap<RunVerdict, u64>,
     leader_availability: Availability,
     client_availability: Availability,
+    /// Left out if the scenario names no group and no client was cut off.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    client_groups: Vec<Element>,
     vacant_ns: Option<Summary>,
     /// 95 % confidence interval of the mean.
     vacant_mean_interval_ns: Option<Interval>,

@@ -5,13 +5,15 @@ use super::{Batch, CauseSum, Figures, LISTED};
 use crate::report::format::{at_most, count, counted, percent, wrap};
 use crate::report::page::{BAD, Block, FAINT, Form, Grid, Page, blocks};
 use crate::report::times::{short_mean, short_ns};
-use crate::report::{Cause, Report, RunVerdict, option_of_other, shell_word, text};
+use crate::report::{Cause, ExtendedReport, RunVerdict, option_of_other, shell_word, text};
 use anstyle::Style;
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, has_percentile};
 use std::ops::Range;
 
 /// The parts of the summary.
 pub(in crate::report) struct Parts {
+    /// The acknowledged writes that were lost.
+    pub(in crate::report) lost_writes: Vec<Block>,
     /// The figures.
     pub(in crate::report) summary: Vec<Block>,
     /// The lengths of periods without a leader.
@@ -25,7 +27,7 @@ pub(in crate::report) struct Parts {
 impl Batch {
     /// The summary as text, followed by the failed runs, the first of them in full. With `brief` only these.
     pub fn render(&self, form: &Form<'_>, brief: bool) -> String {
-        self.render_with(form, brief, text::render_among_others)
+        self.render_with(form, brief, text::full_among_others)
     }
 
     /// The same with the first failed run as `report` shows it.
@@ -33,11 +35,12 @@ impl Batch {
         &self,
         form: &Form<'_>,
         brief: bool,
-        report: fn(&Report, &Form<'_>) -> String,
+        report: fn(&ExtendedReport, &Form<'_>) -> String,
     ) -> String {
         let mut page = Page::new(form);
-        if !brief || self.failed() {
+        if !brief || self.failed() || !self.lost_writes.is_empty() {
             page.title(&self.scenario, &format!("{}, {}{}", self.file, self.seeds_text(), self.with()));
+            self.lost_writes.show(self.total.runs, &mut page);
             page.package(self.implementation);
         }
         if !brief {
@@ -59,9 +62,11 @@ impl Batch {
         let mut failed = blocks(kind, |page| self.failures(page));
         if let Some(first) = &self.first {
             failed.push(Block::Heading("The first that failed".into(), format!("seed {}", first.seed)));
-            failed.extend(text::parts(first, kind).failures);
+            let parts = text::parts(first, kind);
+            failed.extend(parts.lost_writes.into_iter().chain(parts.failures));
         }
         Parts {
+            lost_writes: blocks(kind, |page| self.lost_writes.show(self.total.runs, page)),
             summary: blocks(kind, |page| {
                 page.heading("All runs", "");
                 self.summary(page);
@@ -116,6 +121,7 @@ impl Batch {
             page.paragraph(note, FAINT);
         }
         page.paragraph(&format!("Shown: {}.", self.statement()), Style::new());
+        self.groups.show(page);
     }
 
     /// The table of figures, with definitions wrapped to `room` characters.

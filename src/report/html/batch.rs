@@ -12,6 +12,8 @@ use maud::{Markup, html};
 pub fn render(batch: &Batch, kind: &dyn Fn(u8) -> String) -> String {
     let parts = batch.parts(kind);
     let body = html! {
+        h1 { (batch.scenario) }
+        (blocks(&parts.lost_writes))
         (opening(batch))
         (blocks(&parts.summary))
         (outcomes(batch))
@@ -38,7 +40,6 @@ fn title(batch: &Batch) -> String {
 fn opening(batch: &Batch) -> Markup {
     let total = batch.total();
     html! {
-        h1 { (batch.scenario) }
         p.verdict { "Verdict: " strong class=(class(total.verdict)) { (total.verdict) } " (" (batch.statement()) ")" }
         p { "digest: " code { (total.digest) } "; " code { (batch.file) } ", " (batch.seeds_text()) (batch.with()) }
         div.scroll tabindex="0" role="region" aria-label="How to run it again" { pre { (batch.replay()) } }

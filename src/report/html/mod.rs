@@ -12,7 +12,7 @@ mod timeline;
 use super::batch::NotRun;
 use super::links::{Links, PAGE_LINK};
 use super::page::Block;
-use super::{Report, RunVerdict, text, with_other};
+use super::{ExtendedReport, Report, RunVerdict, text, with_other};
 pub use batch::{picture as picture_batch, render as render_batch};
 pub(crate) use curves::{Axes, Curve, MOST as MOST_CURVES, curves};
 pub(crate) use growth::{Grown, growth};
@@ -28,14 +28,16 @@ const PICTURE_STYLE: &str = include_str!("picture.css");
 
 /// The report as a self-contained page. `kind` names kinds of message.
 pub fn render(report: &Report, kind: &dyn Fn(u8) -> String) -> String {
-    render_linked(report, kind, &Links::default())
+    render_linked(&report.clone().into(), kind, &Links::default())
 }
 
 /// The same with links to the files beside it.
-pub(crate) fn render_linked(report: &Report, kind: &dyn Fn(u8) -> String, links: &Links) -> String {
+pub(crate) fn render_linked(report: &ExtendedReport, kind: &dyn Fn(u8) -> String, links: &Links) -> String {
     let parts = text::parts(report, kind);
     let lengths = report.elections.iter().map(|election| election.vacant.nanos()).collect();
     let body = html! {
+        h1 { (report.scenario) }
+        (blocks(&parts.lost_writes))
         (opening(report))
         @if let Some(page) = &links.page { p { a href=(page) { (PAGE_LINK) } } }
         (blocks(&parts.notes))
@@ -96,7 +98,6 @@ pub fn picture(report: &Report) -> Option<String> {
 /// The verdict and how to repeat the run.
 fn opening(report: &Report) -> Markup {
     html! {
-        h1 { (report.scenario) }
         p.verdict {
             "Verdict: " strong class=(class(report.verdict)) { (report.verdict) }
             @if let Some(reason) = report.reason() { " (" (reason) ")" }

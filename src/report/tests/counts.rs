@@ -6,23 +6,23 @@ use squall_core::ids::{CallId, ClientId};
 use squall_core::trace::{FIRST_CLIENT_KIND, Forgery};
 
 #[test]
-fn clients_are_unserved_from_the_last_one_served_or_the_first_that_asked() {
+fn clients_are_unserved_from_the_first_operation_after_a_success() {
     let mut s = Script::of(3);
     // Served in time: 100 ms, below the threshold of 150 ms.
     s.ms(100).invokes(1, 1).ms(200).done(1, 1);
     // Nobody asks until 500 ms; then nobody is served until 700 ms.
     s.ms(500).invokes(1, 2).ms(600).invokes(2, 3).ms(700).done(2, 3);
-    // The first one is still open and fails; the next one is served at 1000 ms.
-    s.ms(800).returns(1, 2, Returned::Unknown).ms(900).invokes(1, 4).ms(1000).done(1, 4);
+    // The first one is still open and fails; the next one begins at 840 ms and is served at 1000 ms.
+    s.ms(800).returns(1, 2, Returned::Unknown).ms(840).invokes(1, 4).ms(1000).done(1, 4);
     // Refused, and then nobody asks: nobody knows whether anybody would have been served, but the last word was no.
     s.ms(1200).invokes(1, 5).ms(1210).returns(1, 5, Returned::Refused);
     let service = measured(&s, 3).service(at(2000));
     let window = |from, to| Window { from: at(from), to: at(to) };
-    assert_eq!(service.windows, [window(500, 700), window(700, 1000), window(1200, 2000)]);
+    assert_eq!(service.windows, [window(500, 700), window(840, 1000), window(1200, 2000)]);
     assert_eq!((service.invoked, service.done, service.refused, service.unknown), (5, 3, 1, 1));
     assert_eq!(service.open, 0);
     let latency = service.latency.expect("some were done");
-    assert_eq!((latency.count, latency.max, latency.p50), (3, 100_000_000, 100_000_000));
+    assert_eq!((latency.count, latency.max, latency.p50), (3, 160_000_000, 100_000_000));
     assert_eq!(report(&s, 3, at(2000)).client_availability(), Some(0.6));
 }
 

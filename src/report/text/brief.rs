@@ -1,10 +1,11 @@
 //! The report of one run on a screen: what came of it, who led, when nobody was served and why, and what to type next.
 
+use super::clients::{group_line, share_done};
 use crate::report::figures::lagging;
 use crate::report::format::{count, counted, folded, moment, percent, short, wrap};
 use crate::report::page::{FAINT, Form, Grid, Page};
 use crate::report::times::{longest, short_ns};
-use crate::report::{FaultSpan, Judgement, Leadership, Report, RunVerdict, with_other};
+use crate::report::{ExtendedReport, FaultSpan, Judgement, Leadership, Report, RunVerdict, with_other};
 use squall_core::check::Verdict;
 use squall_core::ids::NodeSet;
 use squall_core::plan::Implementation;
@@ -18,11 +19,19 @@ const LAGGING: usize = 2;
 const BROKEN: usize = 3;
 const RECORDS: usize = 6;
 
+/// A second group is shown if its share of failed operations exceeds that of the worst by this much.
+const CLEARLY_MORE: f64 = 0.05;
+
 /// The longest name of a row of the picture.
 const NAME: usize = 16;
 
 /// The report in at most 40 lines of 80 columns. Its last two lines are the verdict and the digest, as in the full one.
 pub fn render_brief(report: &Report, form: &Form<'_>) -> String {
+    brief(&report.clone().into(), form)
+}
+
+/// [`render_brief`] with lost writes and the worst group of clients.
+pub(crate) fn brief(report: &ExtendedReport, form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     page.brief(report);
     page.notes(report);
@@ -34,14 +43,14 @@ pub fn render_brief(report: &Report, form: &Form<'_>) -> String {
 }
 
 /// The short report as a part of a longer text, which ends with a verdict of its own.
-pub(crate) fn render_brief_among_others(report: &Report, form: &Form<'_>) -> String {
+pub(crate) fn render_brief_among_others(report: &ExtendedReport, form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     page.brief(report);
     page.text
 }
 
 /// The short report of one of many runs, with the commands that show more of it.
-pub(crate) fn render_brief_of_many(report: &Report, form: &Form<'_>) -> String {
+pub(crate) fn render_brief_of_many(report: &ExtendedReport, form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     page.brief(report);
     page.next(report);
@@ -50,8 +59,9 @@ pub(crate) fn render_brief_of_many(report: &Report, form: &Form<'_>) -> String {
 }
 
 impl Page<'_> {
-    fn brief(&mut self, report: &Report) {
+    fn brief(&mut self, report: &ExtendedReport) {
         self.summary(report);
+        self.lost_writes(report);
         self.package(report.implementation);
         self.picture(report);
         self.longest_outages(report);
@@ -110,7 +120,7 @@ impl Page<'_> {
         self.grid(grid);
     }
 
-    fn clients_and_rules(&mut self, report: &Report) {
+    fn clients_and_rules(&mut self, report: &ExtendedReport) {
         self.text.push('\n');
         let mut grid = Grid::default();
         let room = self.room() - 10;
@@ -126,6 +136,14 @@ impl Page<'_> {
             });
             let all = counted(service.invoked, "operation");
             row("clients", format!("{} of {all} done{latency}", percent(share)));
+        }
+        if let Some(worst) = report.worst_group() {
+            row("worst", group_line(worst));
+            // A group that is served now and then may fail far more often than one that was cut off once.
+            let failed = |group| 1.0 - share_done(group).unwrap_or(1.0);
+            let least =
+                report.least_served_group().filter(|least| failed(least) > failed(worst) + CLEARLY_MORE);
+            least.into_iter().for_each(|least| row("", group_line(least)));
         }
         let mut lagging = lagging(report);
         if lagging.len() > LAGGING {
@@ -153,7 +171,7 @@ impl Page<'_> {
     }
 
     /// Rules and expectations that did not hold, with what shows it.
-    fn broken(&mut self, report: &Report) {
+    fn broken(&mut self, report: &ExtendedReport) {
         let violated = report.checks.iter().filter_map(|check| match &check.verdict {
             Verdict::Violated(violation) => Some((check, violation)),
             _ => None,
@@ -163,7 +181,9 @@ impl Page<'_> {
         let proven = report.evidence.as_ref().and_then(|evidence| evidence.chain.last());
         let proven = violated.iter().position(|(_, violation)| Some(&violation.record) == proven);
         for (place, (check, violation)) in violated.into_iter().enumerate() {
-            if place < BROKEN || Some(place) == proven {
+            // Writes that are not lost yet may be in danger.
+            let is_worst = super::is_about_writes(check.name) && report.lost_writes.is_none();
+            if place < BROKEN || Some(place) == proven || is_worst {
                 self.violation(check.name, violation, report.excuse(check));
             }
             if Some(place) == proven {

@@ -1,9 +1,12 @@
 //! The table of expectations.
 
+use super::WITHOUT_SERVICE;
 use crate::report::format::{count, wrap};
 use crate::report::page::{BAD, FAINT, GOOD, Grid, ODD, Page, WIDE};
-use crate::report::{Judgement, Report};
+use crate::report::{Expected, Judgement, Lag, Report};
 use anstyle::Style;
+use squall_core::plan::{Event, Expectation};
+use std::collections::BTreeSet;
 
 /// Width of the column of expectations, in narrow and wide terminals.
 const TEXT: (usize, usize) = (34, 54);
@@ -34,6 +37,8 @@ impl Page<'_> {
             let text = "vacuous: nothing in this run tested the expectation, so it is no pass.";
             self.paragraph(text, FAINT);
         }
+        let notes: BTreeSet<_> = report.expectations.iter().filter_map(|it| difference(it, report)).collect();
+        notes.iter().for_each(|note| self.paragraph(note, FAINT));
     }
 
     /// Repeats the expectations that did not hold, at the end, where they are seen first.
@@ -46,8 +51,42 @@ impl Page<'_> {
             };
             self.alert(style, title, "");
             self.paragraph(&format!("{}: {}", expected.text, expected.why), Style::new());
+            difference(expected, report).iter().for_each(|note| self.paragraph(note, FAINT));
         }
     }
+}
+
+/// How the figure of an expectation differs from a similar one in the report, if it does.
+fn difference(expected: &Expected, report: &Report) -> Option<String> {
+    let counters = &report.counters;
+    let is_other_lag = || {
+        let is_named = |lag: &Lag| expected.why.contains(&format!("lag was {} entr", count(lag.entries)));
+        !report.lags.is_empty() && !report.lags.iter().any(is_named)
+    };
+    Some(match expected.expectation {
+        _ if expected.verdict == Judgement::Vacuous => return None,
+        Expectation::Downtime { .. } => format!(
+            "Downtime is what clients saw, {WITHOUT_SERVICE}. An outage is a time in which the cluster had no leader or made no \
+             progress."
+        ),
+        Expectation::Count { event: Event::RequestRefused, .. } if counters.floods.refused > 0 => {
+            "RequestRefused includes the requests of floods, which the report counts apart.".into()
+        }
+        Expectation::Count { event: Event::FrameRejected, .. }
+            if counters.client_frames_rejected != Default::default() =>
+        {
+            "FrameRejected includes the messages to and from clients, which the report counts apart.".into()
+        }
+        Expectation::Count { event: Event::RepeatAnswered | Event::SessionExpired, node: None, .. } => {
+            "Count counts an event of a session on every node that applies it. The report counts it once.".into()
+        }
+        Expectation::Lag { .. } if is_other_lag() => {
+            "Lag looks only at its span and node, and counts the shortest lags too. The report lists the members that stayed behind \
+             for an election timeout."
+                .into()
+        }
+        _ => return None,
+    })
 }
 
 fn word(verdict: Judgement) -> (&'static str, Style) {

@@ -70,8 +70,14 @@ pub fn content(bytes: &[u8]) -> u64 {
 /// equal entries.
 #[inline]
 pub fn chain(previous: u64, term: Term, data: &[u8]) -> u64 {
+    chain_content(previous, term, content(data))
+}
+
+/// [`chain`] for an entry whose data has this [`content`] hash.
+#[inline]
+pub fn chain_content(previous: u64, term: Term, content: u64) -> u64 {
     let product =
-        u128::from(previous ^ content(data) ^ KEYS[0]) * u128::from(term.0.wrapping_mul(KEYS[3]) ^ KEYS[1]);
+        u128::from(previous ^ content ^ KEYS[0]) * u128::from(term.0.wrapping_mul(KEYS[3]) ^ KEYS[1]);
     previous.wrapping_mul(KEYS[2]).wrapping_add(product as u64) ^ (product >> 64) as u64
 }
 

@@ -29,8 +29,10 @@ pub use pool::in_order;
 pub use progress::Progress;
 pub use reach::out_of_reach;
 pub use repeat::{is_repeated, repeat};
-pub(crate) use run::report_with;
-pub use run::{Look, Options, evidence, excerpt, judge, look, report, simulate, trial, watch};
+pub use run::{
+    Look, Options, evidence, excerpt, extend, extended_report, judge, look, report, simulate, trial, watch,
+};
+pub(crate) use run::{lost_writes, report_with};
 pub use squall_language::adapters::Own;
 pub use text::{FileError, Text, TextError, is_standard_input, open_text, read_text};
 #[doc(hidden)]

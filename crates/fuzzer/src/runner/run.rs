@@ -9,7 +9,10 @@ use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Excerpt, Focus, Focused, Observer, Record, Stretch};
 use squall_core::world::{End, View, World};
-use squall_judges::report::{Evidence, FaultSpan, Judges, LastRecords, Livelock, Outcome, Report};
+use squall_judges::report::{
+    Evidence, ExtendedReport, FaultSpan, Judges, LastRecords, Livelock, LostWrites, Outcome, Report,
+    WriteAudit,
+};
 use squall_language::adapters::{self, Own};
 use std::num::NonZeroU64;
 
@@ -136,6 +139,32 @@ pub(crate) fn report_with(plan: &Plan, others: &mut [&mut dyn Observer], options
     let mut judges = Judges::new(plan);
     let outcome = judge(plan, &mut judges, others, options);
     Report { evidence: evidence(plan, &judges, options), ..Report::new(plan, &judges, outcome) }
+}
+
+/// Runs a plan and returns its report with lost writes and groups of clients.
+pub fn extended_report(plan: &Plan) -> ExtendedReport {
+    let (mut judges, options) = (Judges::new(plan), Options::default());
+    let outcome = judge(plan, &mut judges, &mut [], &options);
+    let report =
+        Report { evidence: evidence(plan, &judges, &options), ..Report::new(plan, &judges, outcome) };
+    extend(report, plan, &judges, &options)
+}
+
+/// Adds lost writes and groups of clients to the report that was made from these judges, in a run with these options.
+pub fn extend(report: Report, plan: &Plan, judges: &Judges, options: &Options) -> ExtendedReport {
+    let lost = lost_writes(plan, &report, options);
+    ExtendedReport::new(report, judges, lost)
+}
+
+/// The acknowledged writes that a run with these options lost. If there may be any, the run is made once more.
+pub(crate) fn lost_writes(plan: &Plan, report: &Report, options: &Options) -> Option<LostWrites> {
+    if report.nondeterminism.is_some() || !WriteAudit::is_needed(report) {
+        return None;
+    }
+    let mut audit = WriteAudit::new(plan, report);
+    // Where the world panics, the records up to there are what counts.
+    let _ = watch(plan, plan.seed, &mut audit, &options.again());
+    audit.lost()
 }
 
 /// The last records before the first violation that these judges saw in a run with these options; none if they saw

@@ -5,6 +5,7 @@ use super::clocks::Clocks;
 use super::counters::Counters;
 use super::elections::{Announced, Arrival, Election, Elections};
 use super::faults::{FaultSpan, Faults};
+use super::groups::GroupService;
 use super::inboxes::{Inbox, Inboxes};
 use super::laggards::{Laggard, Laggards};
 use super::lags::{Lag, Lags};
@@ -52,7 +53,7 @@ pub struct Metrics {
     breakers: EachBreaker,
     inboxes: Inboxes,
     laggards: Laggards,
-    lags: Lags,
+    pub(super) lags: Lags,
     /// The members as leaders had them, and from when on.
     pub(super) memberships: Vec<(Time, Members)>,
     /// The nodes that could not start from their disks, and from when on.
@@ -82,7 +83,7 @@ impl Metrics {
             places: Places::new(plan),
             elections: Elections::new(plan),
             faults: Faults::new(plan),
-            service: Service::new(threshold),
+            service: Service::new(plan, threshold),
             standstills: Standstills::new(threshold),
             unanswered: Standstills::new(threshold),
             breakers: EachBreaker::default(),
@@ -155,6 +156,11 @@ impl Metrics {
         self.service.all(end)
     }
 
+    /// The service of groups and of clients that were cut off, in a run that ended at `end`.
+    pub(super) fn groups(&self, end: Time) -> Vec<GroupService> {
+        self.service.groups(end)
+    }
+
     /// The spans with an effective leader and without progress, in a run that ended at `end`.
     pub fn standstills(&self, end: Time) -> Vec<Standstill> {
         self.with_last_leader(&self.standstills).all(end)
@@ -186,12 +192,18 @@ impl Metrics {
 
     /// The members that lag in a run that ended at `end`.
     pub fn laggards(&self, end: Time) -> Vec<Laggard> {
-        self.laggards.all(self.members().all(), end)
+        let laggards = self.laggards.all(self.members().all(), end);
+        laggards.into_iter().map(|laggard| self.lags.with_exact_time(laggard)).collect()
     }
 
     /// The periods in which members lagged, in a run that ended at `end`.
     pub fn lags(&self, end: Time) -> Vec<Lag> {
-        self.lags.all(&self.laggards(end))
+        self.lags.backdated(self.noticed_lags(end))
+    }
+
+    /// The same, each from when it was noticed. By then the fault behind it has begun.
+    pub(super) fn noticed_lags(&self, end: Time) -> Vec<Lag> {
+        self.lags.all(&self.laggards.all(self.members().all(), end))
     }
 
     pub(super) fn set_outage_threshold(&mut self, threshold: Duration) {
@@ -390,9 +402,9 @@ impl Metrics {
     }
 
     #[inline]
-    fn returned(&mut self, now: Time, operation: OperationId, outcome: Outcome) {
+    fn returned(&mut self, now: Time, client: Address, operation: OperationId, outcome: Outcome) {
         let is_done = matches!(outcome, Outcome::Done { .. });
-        self.service.returned(now, operation, outcome);
+        self.service.returned(now, client, operation, outcome);
         self.standstills.returned(now, is_done);
         self.unanswered.returned(now, is_done);
         if !is_done {
@@ -411,7 +423,8 @@ impl Metrics {
     /// Handles the rare records that bear on lags and standstills.
     fn note_progress(&mut self, record: &Record) {
         match (record.body, record.node.as_node()) {
-            (Body::Booted { .. }, Some(node)) => {
+            (Body::Booted { last, .. }, Some(node)) => {
+                self.lags.booted(record.time, node, last);
                 self.laggards.booted(record.node);
                 self.note_start(record.time, node, false);
             }
@@ -430,6 +443,7 @@ impl Metrics {
                 self.laggards.applied(record.time, node, index);
                 self.lags.installed(record.time, node, index);
             }
+            (Body::Restored { index, .. }, Some(node)) => self.lags.keeps(record.time, node, index),
             (Body::SnapshotSent { to }, _) => self.lags.sent(record.time, to),
             (_, None) => self.standstills.note_fault(&record.body),
             _ => {}
@@ -535,11 +549,13 @@ impl Observer for Metrics {
             }
             Body::Committed { index, .. } => self.committed(record.time, record.node, index),
             Body::Invoked { operation, .. } => {
-                self.service.invoked(record.time, operation);
+                self.service.invoked(record.time, record.node, operation);
                 self.standstills.invoked(record.time);
                 self.unanswered.invoked(record.time);
             }
-            Body::Returned { operation, outcome } => self.returned(record.time, operation, outcome),
+            Body::Returned { operation, outcome } => {
+                self.returned(record.time, record.node, operation, outcome)
+            }
             _ => {
                 let record = &record.apart();
                 self.mistakes.take(record);

@@ -12,9 +12,11 @@ mod elections;
 mod emptiness;
 mod evidence;
 mod expectations;
+mod extended;
 mod faults;
 #[doc(hidden)]
 pub mod format;
+mod groups;
 mod inboxes;
 mod interruption;
 mod judges;
@@ -22,6 +24,7 @@ mod laggards;
 mod lags;
 mod links;
 mod liveness;
+mod lost_writes;
 mod metrics;
 mod mistakes;
 mod omissions;
@@ -50,13 +53,16 @@ pub use evidence::{Evidence, LastRecords};
 #[doc(hidden)]
 pub use expectations::Shortfall;
 pub use expectations::{Excuse, Expected, Judgement};
+pub use extended::ExtendedReport;
 pub use faults::FaultSpan;
+pub use groups::GroupService;
 pub use inboxes::{Inbox, OfNode, Waits};
 pub use interruption::Interruption;
 pub use judges::Judges;
 pub use laggards::Laggard;
 pub use lags::Lag;
 pub use links::kept_apart;
+pub use lost_writes::{LostWrites, WriteAudit};
 pub use metrics::{Believed, Metrics};
 pub use outages::Outage;
 pub use outsiders::Flooded;
@@ -292,7 +298,7 @@ impl Report {
         let standstills = metrics.standstills(end);
         let settled = metrics.settled();
         let leaderships = elections::leaderships(&settled.reigns, end);
-        let lags = metrics.lags(end);
+        let lags = metrics.noticed_lags(end);
         let run = outages::Run {
             plan,
             memberships: &metrics.memberships,
@@ -306,7 +312,7 @@ impl Report {
             strains: settled.causes.strains(),
             is_deceived: believed != Believed::default(),
         };
-        let (mut outages, lags) = (run.outages(), run.explained_lags());
+        let (mut outages, lags) = (run.outages(), metrics.lags.backdated(run.explained_lags()));
         Self {
             mistakes: metrics.mistakes.report(plan, &counters, end, &mut outages),
             scenario: plan.name.clone(),
@@ -344,6 +350,11 @@ impl Report {
             events: outcome.events,
             timeline: None,
         }
+    }
+
+    /// When the run ended.
+    fn end(&self) -> Time {
+        Time::ZERO + self.simulated
     }
 
     /// Whether the verdict is anything but a pass.

@@ -142,6 +142,12 @@ impl Places {
         self.ids().filter(|node| self.is_rival(*node))
     }
 
+    /// The leader that can commit: the effective leader unless its quorum has seen a higher term, or else a rival.
+    pub(super) fn serving_leader(&self) -> Option<NodeId> {
+        let highest = self.highest_leader().filter(|leader| self.is_answered(*leader, self.term(*leader)));
+        highest.or_else(|| self.rivals().next())
+    }
+
     /// Whether this leader runs, and a quorum of its members whose terms are at most `term` can answer it.
     fn is_answered(&self, leader: NodeId, term: Term) -> bool {
         let nodes = (1..).map(NodeId).zip(&self.nodes).zip(self.hearing(leader));

@@ -4,28 +4,29 @@ use super::limits::Limits;
 use super::moments::Moments;
 use super::shortfall::Shortfall;
 use super::{Judged, Miss, Run};
+use crate::report::service::Wait;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Outcome, Record};
 
 #[derive(Clone, Debug)]
 pub(super) struct Downtime {
     limits: Limits<Duration>,
-    /// When the first operation after the last success began.
-    asked: Option<Time>,
+    wait: Wait,
     /// Length and beginning of the longest wait that has ended, as far as it lies in the span.
     longest: Option<(Duration, Time)>,
 }
 
 impl Downtime {
     pub(super) fn new(limits: Limits<Duration>) -> Self {
-        Self { limits, asked: None, longest: None }
+        Self { limits, wait: Wait::default(), longest: None }
     }
 
     pub(super) fn take(&mut self, record: &Record, moments: &Moments) {
         match record.body {
-            Body::Invoked { .. } => self.asked = self.asked.or(Some(record.time)),
+            Body::Invoked { .. } => self.wait.ask(record.time),
             Body::Returned { outcome: Outcome::Done { .. }, .. } => {
-                (self.longest, self.asked) = (self.longest_until(record.time, moments), None);
+                self.longest = self.longest_until(record.time, moments);
+                self.wait.serve();
             }
             _ => {}
         }
@@ -33,7 +34,8 @@ impl Downtime {
 
     /// The longest wait if the current one ends now.
     fn longest_until(&self, now: Time, moments: &Moments) -> Option<(Duration, Time)> {
-        let current = self.asked.and_then(|asked| moments.overlap(self.limits.during, (asked, now)));
+        let current =
+            self.wait.until(now).and_then(|it| moments.overlap(self.limits.during, (it.from, it.to)));
         self.longest.max(current.map(|(from, to)| (to.since(from), from)))
     }
 
@@ -50,7 +52,7 @@ impl Downtime {
         let shortfall = if self.limits.is_too_little(length) {
             Shortfall::absence(self.limits.during, run)?
         } else {
-            let is_lasting = self.asked.is_some_and(|asked| asked <= from);
+            let is_lasting = self.wait.until(run.end).is_some_and(|wait| wait.from <= from);
             Shortfall::between(from, from + length).lasting(is_lasting)
         };
         Some(shortfall.by(length.nanos()))

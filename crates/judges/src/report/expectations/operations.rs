@@ -22,6 +22,8 @@ struct Tally {
     refused: u64,
     unknown: u64,
     open: u64,
+    /// Those that had just begun when the run ended, and don't count.
+    ignored: u64,
     /// The highest latency of those that were done.
     longest: Duration,
 }
@@ -43,11 +45,22 @@ impl Tally {
         self.done + self.refused + self.unknown + self.open
     }
 
+    /// Says why the report counts more operations, if it does.
+    fn ignored_text(&self) -> String {
+        match self.ignored {
+            0 => String::new(),
+            ignored => format!("; not counted: {} more that had just begun at the end", count(ignored)),
+        }
+    }
+
     /// The span, and the tally with those of its operations that count as unanswered. Vacuous if there are no operations.
     fn at_end(&self, during: Span, run: &Run<'_>) -> Result<(Stretch, Self), Miss> {
         let span = run.moments.lasted(during, run.end)?;
         let open = self.unanswered(run, |began| run.moments.contains(during, began)).count() as u64;
-        let tally = Self { open, ..*self };
+        let is_meant =
+            |it: &Happening| run.subject.includes(it.node) && run.moments.contains(during, it.time);
+        let ignored = run.requests.open().filter(|(_, began)| is_meant(began)).count() as u64 - open;
+        let tally = Self { open, ignored, ..*self };
         if tally.all() == 0 {
             return Err(Miss::Vacuous(format!("no operation that began {span} has ended")));
         }
@@ -264,12 +277,13 @@ impl Availability {
             open => format!(", still without any: {}", count(open)),
         };
         let why = format!(
-            "{} done of {} that began {span}, {}; refused: {}, without answer in time: {}{open}",
+            "{} done of {} that began {span}, {}; refused: {}, without answer in time: {}{open}{}",
             count(tally.done),
             counted(all, "operation"),
             percent(tally.done as f64 / all as f64),
             count(tally.refused),
             count(tally.unknown),
+            tally.ignored_text(),
         );
         let is_enough = self.limits.at_least.is_none_or(|least| least.is_reached(tally.done, all));
         let is_too_much = self.limits.at_most.is_some_and(|most| most.is_exceeded(tally.done, all));
@@ -329,9 +343,15 @@ impl Latency {
     pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
         let (span, tally) = self.tally.at_end(self.limits.during, run)?;
         let all = tally.all();
-        let (name, operations) = (f64::from(self.thousandths) / 1e3, counted(all, "operation"));
-        let sample = format!("{operations} began {span}, {} failed", count(all - self.tally.done));
-        let Some(latency) = self.percentile(all) else {
+        let (done, name) = (self.tally.done, f64::from(self.thousandths) / 1e3);
+        let mut sample = format!("{} began {span}, {} failed", counted(all, "operation"), count(all - done));
+        let latency = self.percentile(all);
+        // The report's percentiles are those of the operations that were done.
+        if let Some(of_done) = self.percentile(done).filter(|of_done| Some(*of_done) != latency) {
+            sample += &format!(" and count as slowest; without them p{name} was {of_done}");
+        }
+        sample += &tally.ignored_text();
+        let Some(latency) = latency else {
             let endless = Duration::from_nanos(u64::MAX);
             return self.limits.judge(endless, format!("p{name} is a failed operation; {sample}"));
         };

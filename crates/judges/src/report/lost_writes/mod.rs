@@ -1,0 +1,188 @@
+//! Counts the acknowledged writes that a run lost, whatever rules were broken or waived.
+//!
+//! A write is **acknowledged** once its client has the answer that the key was written. Reads, a compare-and-set that found another
+//! value, and answers that never arrived don't count.
+//!
+//! It is **lost** if the last leader lacks it at the end of the run: in its log and snapshot, or because its state machine dropped it.
+//! The last leader is the one that a quorum follows at the end, or else the last one that committed. In that second case a write is
+//! also lost if no node has it. A node that is down counts with the log that it had, unless its disk was emptied.
+//!
+//! The audit keeps every entry and every write. So it is no part of the judges, and watches a second run if the first one
+//! [may have lost writes](WriteAudit::is_needed).
+
+mod answers;
+mod logs;
+
+use super::Report;
+use super::format::{count, counted, moment};
+use super::places::{Change, Places};
+use answers::{Answers, Write};
+use logs::{Logs, Replica};
+use serde::Serialize;
+use squall_core::check::{Check, Verdict};
+use squall_core::ids::{NodeId, OperationId, Term};
+use squall_core::plan::Plan;
+use squall_core::property::Property;
+use squall_core::time::Time;
+use squall_core::trace::{ActionKind, Body, Observer, Record};
+use std::fmt;
+
+/// The acknowledged writes that a run lost. It is displayed as a sentence without its full stop.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct LostWrites {
+    /// Number of lost writes; at least 1.
+    pub count: u64,
+    /// Number of all acknowledged writes.
+    pub acknowledged: u64,
+    /// The first lost write.
+    pub first_operation: OperationId,
+    /// When its client got the acknowledgement.
+    #[serde(rename = "first_ns")]
+    pub first: Time,
+    /// When the last lost write was acknowledged.
+    #[serde(rename = "last_ns")]
+    pub last: Time,
+    /// The last leader, which lacks them; none if nobody leads at the end and no node has them.
+    pub leader: Option<NodeId>,
+}
+
+impl LostWrites {
+    /// How many were lost, such as "23 acknowledged writes were lost".
+    pub fn headline(&self) -> String {
+        format!(
+            "{} {} lost",
+            counted(self.count, "acknowledged write"),
+            if self.count == 1 { "was" } else { "were" }
+        )
+    }
+
+    /// When they were acknowledged and where they are missing, to follow the headline.
+    pub fn details(&self) -> String {
+        let (when, them) = match self.count {
+            1 => (format!("It was acknowledged at {}", moment(self.first)), "it"),
+            _ => (
+                format!("They were acknowledged from {} to {}", moment(self.first), moment(self.last)),
+                "them",
+            ),
+        };
+        let missing = match self.leader {
+            Some(leader) => format!("{leader}, the last leader, lacks {them}"),
+            None => format!("no node has {them} at the end"),
+        };
+        format!(", of {} in the run. {when}; {missing}", count(self.acknowledged))
+    }
+}
+
+impl fmt::Display for LostWrites {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}{}", self.headline(), self.details())
+    }
+}
+
+/// Watches a run to find the acknowledged writes that it lost.
+#[derive(Clone, Debug)]
+pub struct WriteAudit {
+    /// Number of records to look at.
+    records: u64,
+    seen: u64,
+    places: Places,
+    logs: Logs,
+    answers: Answers,
+    /// The last term that each node led.
+    led: Vec<Option<Term>>,
+    /// The last leader that committed: its term, and its state then.
+    committer: Option<(NodeId, Term, Replica)>,
+}
+
+impl WriteAudit {
+    /// An audit of the run that this report is about. It ends with the last record of that run.
+    pub fn new(plan: &Plan, report: &Report) -> Self {
+        let nodes = plan.cluster.nodes() as usize;
+        Self {
+            records: report.counters.records,
+            seen: 0,
+            places: Places::new(plan),
+            logs: Logs::new(nodes),
+            answers: Answers::default(),
+            led: vec![None; nodes],
+            committer: None,
+        }
+    }
+
+    /// Whether the run may have lost a write. That takes a broken rule, or a fault that destroys data without breaking one.
+    pub fn is_needed(report: &Report) -> bool {
+        use ActionKind::{Amnesia, CopyDisk, Diverge, Reinstall, Wipe};
+        let is_broken = |check: &Check| {
+            matches!(check.verdict, Verdict::Violated(_)) && check.name != Property::Linearizability.name()
+        };
+        let destroys = |action| matches!(action, Amnesia | CopyDisk | Diverge | Reinstall | Wipe);
+        report.service.done > 0
+            && (report.checks.iter().any(is_broken) || report.faults.iter().any(|it| destroys(it.action)))
+    }
+
+    /// The writes that are lost after the last record; none if all are there.
+    pub fn lost(&self) -> Option<LostWrites> {
+        let serving = self.places.serving_leader();
+        let (leader, replica) = match (serving, &self.committer) {
+            (Some(leader), _) => (leader, self.logs.replica(leader)),
+            (None, Some((leader, _, replica))) => (*leader, replica),
+            (None, None) => return None,
+        };
+        let writes = &self.answers.writes;
+        let held_by = |replica: &Replica| -> Vec<bool> {
+            let history = self.logs.history(replica);
+            let holds = |write: &Write| self.answers.entries(write).any(|it| history.has(write, it));
+            writes.iter().map(holds).collect()
+        };
+        let by_leader = held_by(replica);
+        let mut by_any = vec![serving.is_some(); writes.len()];
+        for replica in self.logs.replicas().filter(|_| serving.is_none()) {
+            by_any.iter_mut().zip(held_by(replica)).for_each(|(any, holds)| *any |= holds);
+        }
+        let lost: Vec<usize> = (0..writes.len()).filter(|at| !(by_leader[*at] && by_any[*at])).collect();
+        let (first, last) = (&writes[*lost.first()?], &writes[*lost.last()?]);
+        Some(LostWrites {
+            count: lost.len() as u64,
+            acknowledged: writes.len() as u64,
+            first_operation: first.operation,
+            first: first.at,
+            last: last.at,
+            leader: (serving.is_some() || lost.iter().any(|at| by_any[*at])).then_some(leader),
+        })
+    }
+
+    /// Notes the commit of an entry of this term. A deposed leader may still commit, but its successor has more.
+    fn committed(&mut self, node: NodeId, term: Term) {
+        // A leader that removes itself steps down before its last commit is recorded.
+        let led = self.led[node.slot()].filter(|led| self.places.leads(node) || *led == term);
+        let Some(led) = led else { return };
+        let is_latest = self.committer.as_ref().is_none_or(|(_, latest, _)| led >= *latest);
+        if is_latest || self.places.serving_leader() == Some(node) {
+            self.committer = Some((node, led, self.logs.replica(node).clone()));
+        }
+    }
+}
+
+impl Observer for WriteAudit {
+    fn observe(&mut self, record: &Record) {
+        if self.is_done() {
+            return;
+        }
+        self.seen += 1;
+        let change = self.places.take(record);
+        self.logs.take(record, &self.places);
+        self.answers.take(record);
+        let Some(node) = record.node.as_node().filter(|node| node.slot() < self.led.len()) else { return };
+        match (record.body, change) {
+            (_, Some(Change::Elected(term))) => self.led[node.slot()] = Some(term),
+            (Body::Booted { .. }, _) => self.led[node.slot()] = None,
+            (Body::Committed { term, .. } | Body::Applied { term, .. }, _) => self.committed(node, term),
+            _ => {}
+        }
+    }
+
+    fn is_done(&self) -> bool {
+        self.seen >= self.records
+    }
+}
