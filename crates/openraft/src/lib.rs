@@ -48,8 +48,18 @@ impl Software for OpenRaftSoftware {
         commit: Index,
         out: &mut Effects,
     ) -> Result<Box<dyn Replica>, Unrecoverable> {
+        self.boot_with_files(boot, commit, &[], out)
+    }
+
+    fn boot_with_files(
+        &self,
+        boot: Boot<'_>,
+        commit: Index,
+        files: &[u8],
+        out: &mut Effects,
+    ) -> Result<Box<dyn Replica>, Unrecoverable> {
         let Some(genesis) = boot.recovered.genesis else { return Ok(Box::new(Silent)) };
-        guarded(|| node::Node::boot(boot, (&genesis, commit), self.leader_restore, out))
+        guarded(|| node::Node::boot(boot, (&genesis, commit, files), self.leader_restore, out))
     }
 
     fn classify(&self, kind: u8, payload: &[u8]) -> Option<Class> {

@@ -1,8 +1,8 @@
 //! The crate's log storage on Squall's disk. As the crate demands, `save_vote` returns when the vote is durable, while
 //! `append` returns at once and calls back.
 //!
-//! The crate's vote also says whether its candidate has won. Squall's disk has no such flag, so a restarted server
-//! knows it only of itself: it has won if the vote is its own and its log has an entry of that term.
+//! The crate's vote also says whether its candidate has won (`committed`). Squall's hard state has no such flag, so the
+//! last committed vote is kept in the server's files, as `term: u64 | leader: u32`. It holds until a later term is written.
 
 use crate::server::{Server, State};
 use crate::types::{
@@ -34,7 +34,7 @@ pub(crate) struct Log {
 
 impl Log {
     /// The log of a disk; `None` if its entries can't be decoded.
-    pub(crate) fn recover(id: NodeId, disk: &Recovered, genesis: &Members, commit: Index) -> Option<Self> {
+    pub(crate) fn recover(disk: &Recovered, genesis: &Members, commit: Index, files: &[u8]) -> Option<Self> {
         let base = log_id(disk.base.index, disk.base.term);
         let mut entries = VecDeque::from(decode_entries(base.index + 1, &disk.entries)?);
         let first =
@@ -48,10 +48,9 @@ impl Log {
             });
         }
         let HardState { term, vote } = disk.hard_state;
-        let last = entries.back().map_or(base, |entry| entry.log_id);
-        let committed = vote == Some(id) && last.leader_id.term == term.0;
         // Only a disk that a scenario has prepared has a term without a vote. There is no node 0.
-        let vote = Vote { committed, ..Vote::new(term.0, vote.map_or(0, |node| node.0)) };
+        let given = Vote::new(term.0, vote.map_or(0, |node| node.0));
+        let vote = decode_committed(files).filter(|vote| vote.leader_id.term == term.0).unwrap_or(given);
         Some(Self {
             vote: (term > Term::ZERO).then_some(vote),
             has_voted: false,
@@ -87,6 +86,11 @@ impl Log {
         let start = self.entries.partition_point(|entry| !from.contains(&entry.log_id.index));
         self.entries.range(start..).take_while(move |entry| range.contains(&entry.log_id.index))
     }
+}
+
+fn decode_committed(files: &[u8]) -> Option<Vote> {
+    let (term, leader) = files.split_first_chunk()?;
+    Some(Vote::new_committed(u64::from_le_bytes(*term), u32::from_le_bytes(leader.try_into().ok()?)))
 }
 
 fn membership_in(entry: &Entry) -> Option<Membership> {
@@ -153,7 +157,16 @@ impl RaftLogStorage<Types> for Server {
             let candidate = Some(NodeId(vote.leader_id.voted_for)).filter(|node| node.0 > 0);
             state.log.hard_state = HardState { term, vote: given.or(candidate) };
             (state.log.vote, state.log.has_voted, state.is_pre_candidate) = (Some(*vote), true, false);
-            state.write(Write::HardState(state.log.hard_state));
+            if !vote.committed || state.log.hard_state != old {
+                state.write(Write::HardState(state.log.hard_state));
+            }
+            if vote.committed {
+                let files = state.out.write(|buffer| {
+                    buffer.extend(term.0.to_le_bytes());
+                    buffer.extend(vote.leader_id.voted_for.to_le_bytes());
+                });
+                state.write(Write::Files(files));
+            }
         }
         self.flush().await;
         Ok(())

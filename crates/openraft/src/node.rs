@@ -29,7 +29,7 @@ pub(crate) struct Node {
 impl Node {
     pub(crate) fn boot(
         mut boot: Boot<'_>,
-        (genesis, commit): (&Members, Index),
+        (genesis, commit, files): (&Members, Index, &[u8]),
         leader_restore: bool,
         out: &mut Effects,
     ) -> Result<Self, Unrecoverable> {
@@ -37,7 +37,7 @@ impl Node {
         let config = config(boot.options, leader_restore)
             .validate()
             .map_err(|error| Unrecoverable(error.to_string()))?;
-        let log = Log::recover(boot.id, boot.recovered, genesis, commit).ok_or_else(damaged)?;
+        let log = Log::recover(boot.recovered, genesis, commit, files).ok_or_else(damaged)?;
         let mut machine = Machine::recover(boot.recovered.snapshot.as_ref(), genesis).ok_or_else(damaged)?;
         machine.turns = usize::MAX;
         let server = Server::new(boot.id, boot.options, log, machine, Network::new(boot.stream.word()));

@@ -44,6 +44,15 @@ fn it_has_the_faults_that_the_docs_name() {
 }
 
 #[test]
+fn a_restarted_follower_has_its_vote_as_committed() {
+    let trace = concat!(env!("CARGO_TARGET_TMPDIR"), "/restarted-follower.txt");
+    squall(0, "OpenRaft", &format!("run crates/guests/tests/restarted-follower.ron --trace {trace}"));
+    let text = std::fs::read_to_string(trace).expect("a trace");
+    let (_, after) = text.split_once("booted, life 2").expect("a restart");
+    assert!(after.contains("is follower of n1 in term 1"), "{after}");
+}
+
+#[test]
 fn a_slow_first_commit_is_put_down_to_the_election() {
     let text = squall(3, "OpenRaft", "run handed-over-to-the-dead --seed 0 --json");
     assert!(text.contains("n1 handed over; afterwards n3 was slow to replicate to a quorum"), "{text}");
