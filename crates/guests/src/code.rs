@@ -1,22 +1,51 @@
 //! Changes to a module's functions before they are compiled.
 //!
-//! - **Loops use fuel**, one unit a turn, and trap when it is gone. So an endless loop ends at the same point on every machine.
+//! - **Calls use a counted stack**, and trap when it is full. So a recursion ends at the same depth on every machine. A global holds the room
+//!   for the next callee. A function keeps that room less its own frame in a local, and sets the global before each call.
+//! - **No work is free of fuel.** A wide frame costs some, and a long function checks the fuel after each call.
 //! - **Forward jumps become direct.** Go wraps each function in a loop around a table of its blocks, and jumps by way of that table.
+//!   A loop that no branch is left for becomes a block, which needs no check of the fuel.
 //! - **Go's `File.Sync` calls Squall's package**, where a goroutine can wait. A call to the host would stop all goroutines.
 
-use wasm_encoder::{BlockType as Type, InstructionSink};
-use wasmparser::{BlockType, FunctionBody, KnownCustom, Name, Operator, Parser, Payload};
-use wasmtime::Result;
+use super::fuel;
+use super::limits::MOST_STACK;
+use std::collections::BTreeSet;
+use wasm_encoder::{BlockType as Type, Encode, InstructionSink};
+use wasmparser::{
+    BlockType, FuncValidator, FunctionBody, KnownCustom, Name, Operator, OperatorsReader, Parser, Payload,
+    ValType, ValidatorResources,
+};
+use wasmtime::{Error, Result};
 
 /// The function of Go's library that syncs a file, and the one that replaces it. Both have the same signature.
 const SYNC: [&str; 2] = ["syscall.fd_sync", "example.org_squall_go.syncFile"];
 
+/// The value of the stack's global after a call has found no room.
+pub(super) const STACK_IS_FULL: i32 = -1;
+
+/// The bytes of a frame besides its locals and operands.
+const FRAME: u64 = 64;
+
+/// A function that calls nothing is not counted if its frame has at most this many bytes.
+const SMALL_FRAME: u64 = 1024;
+
+/// A function of more bytes checks the fuel after each call. Otherwise the way back from a deep recursion could take minutes.
+const LONG_FUNCTION: usize = 1 << 16;
+
+/// Maximum product of a function's locals and blocks. The compiler needs time and memory in proportion to it.
+const MOST_COMPLEXITY: u64 = 10_000_000;
+
+/// The opcode of `block`.
+const BLOCK: u8 = 0x02;
+
 /// Rewrites the functions of one module.
 pub(super) struct Rewriter {
-    /// The instructions that use a unit of fuel.
-    charge: Vec<u8>,
+    /// The number of the global that holds the room on the stack.
+    stack: u32,
     /// The numbers of the functions in [`SYNC`].
     sync: [Option<u32>; 2],
+    /// Whether a function changes a table or a segment.
+    pub(super) changes_tables: bool,
 }
 
 /// A loop that begins with nothing but blocks and a branch to the end of one of them, chosen by a local.
@@ -28,13 +57,18 @@ struct JumpTable {
     targets: Vec<usize>,
 }
 
+/// What the rewriting needs to know of a whole function.
+struct Survey {
+    /// The size of its frame in bytes: more than machines need.
+    frame: i32,
+    /// The number of its parameters and locals.
+    locals: u32,
+    calls: bool,
+}
+
 impl Rewriter {
-    /// `fuel` is the number of the global that holds the fuel.
-    pub(super) fn new(module: &[u8], fuel: u32) -> Result<Self> {
-        let mut charge = Vec::new();
-        let mut sink = InstructionSink::new(&mut charge);
-        sink.global_get(fuel).i32_const(1).i32_sub().global_set(fuel);
-        sink.global_get(fuel).i32_eqz().if_(Type::Empty).unreachable().end();
+    /// `stack` is the number of the global that holds the room on the stack.
+    pub(super) fn new(module: &[u8], stack: u32) -> Result<Self> {
         let mut sync = [None; 2];
         for payload in Parser::new(0).parse_all(module) {
             let Payload::CustomSection(section) = payload? else { continue };
@@ -48,69 +82,229 @@ impl Rewriter {
                 }
             }
         }
-        Ok(Self { charge, sync })
+        Ok(Self { stack, sync, changes_tables: false })
     }
 
-    /// The new body of the function with this number.
-    pub(super) fn rewrite(&self, module: &[u8], number: u32, body: &FunctionBody<'_>) -> Result<Vec<u8>> {
-        let mut out = Vec::with_capacity(body.range().len() + self.charge.len());
+    /// Whether the module has Squall's Go package.
+    pub(super) fn is_go(&self) -> bool {
+        self.sync[1].is_some()
+    }
+
+    /// The new body of a function.
+    ///
+    /// # Errors
+    /// If it is not valid. So it can't name the global and the local that are added.
+    pub(super) fn rewrite(
+        &mut self,
+        module: &[u8],
+        body: &FunctionBody<'_>,
+        validator: &mut FuncValidator<ValidatorResources>,
+    ) -> Result<Vec<u8>> {
+        let survey = self.survey(body, validator)?;
+        let mut out = Vec::with_capacity(body.range().len() * 9 / 8 + 64);
         if let [Some(old), Some(new)] = self.sync
-            && number == old
+            && validator.index() == old
         {
             out.push(0); // No locals. The arguments are on Go's own stack.
             InstructionSink::new(&mut out).local_get(0).call(new).end();
             return Ok(out);
         }
-        let (mut reader, mut copied) = (body.get_operators_reader()?, body.range().start);
-        // The offsets of the open blocks, and of the loop that only blocks have followed.
-        let (mut open, mut new_loop) = (vec![0], None);
-        let mut table: Option<JumpTable> = None;
-        let mut last = [Operator::Nop, Operator::Nop];
+        let (locals, reader) = (body.get_locals_reader()?, body.get_operators_reader()?);
+        (locals.get_count() + 1).encode(&mut out);
+        out.extend_from_slice(&module[locals.original_position()..reader.original_position()]);
+        out.push(1);
+        wasm_encoder::ValType::I32.encode(&mut out);
+        self.enter(&survey, &mut InstructionSink::new(&mut out));
+        self.copy_instructions(module, (reader, body.range().end), &survey, &mut out)?;
+        Ok(out)
+    }
+
+    fn survey(
+        &mut self,
+        body: &FunctionBody<'_>,
+        validator: &mut FuncValidator<ValidatorResources>,
+    ) -> Result<Survey> {
+        use Operator::*;
+        validator.read_locals(&mut body.get_binary_reader())?;
+        let mut reader = body.get_operators_reader()?;
+        let (mut operands, mut blocks, mut calls) = (0, 0, false);
+        while !reader.eof() {
+            let (operator, at) = reader.read_with_offset()?;
+            validator.op(at, &operator)?;
+            operands = operands.max(validator.operand_stack_height());
+            match operator {
+                Block { .. } | Loop { .. } | If { .. } => blocks += 1,
+                TableSet { .. }
+                | TableGrow { .. }
+                | TableFill { .. }
+                | TableCopy { .. }
+                | TableInit { .. }
+                | ElemDrop { .. }
+                | DataDrop { .. } => self.changes_tables = true,
+                _ => calls |= is_call(&operator) || is_tail_call(&operator),
+            }
+        }
+        reader.finish()?;
+        let locals = validator.len_locals();
+        if u64::from(locals + operands) * blocks > MOST_COMPLEXITY {
+            return Err(Error::msg(format!(
+                "its function {} has {locals} locals and {blocks} blocks, and the limit of their product is {MOST_COMPLEXITY}; \
+                 split it, or build it with optimisation",
+                validator.index()
+            )));
+        }
+        let size = |local| match validator.get_local_type(local) {
+            Some(ValType::F32 | ValType::F64 | ValType::V128) => 16,
+            _ => 8,
+        };
+        let frame = FRAME + (0..locals).map(size).sum::<u64>() + 16 * u64::from(operands);
+        Ok(Survey { frame: frame.min(MOST_STACK + 1) as i32, locals, calls })
+    }
+
+    /// The instructions that a function begins with.
+    fn enter(&self, &Survey { frame, locals, calls }: &Survey, sink: &mut InstructionSink<'_>) {
+        if calls || frame as u64 > SMALL_FRAME {
+            sink.global_get(self.stack).i32_const(frame).i32_sub().local_tee(locals).i32_const(0).i32_lt_s();
+            sink.if_(Type::Empty).i32_const(STACK_IS_FULL).global_set(self.stack).unreachable().end();
+        }
+        // Wide frames take time to set up: a unit of fuel for every two bytes.
+        for _ in 0..frame / 2 / i32::from(fuel::NOP) {
+            sink.nop();
+        }
+    }
+
+    fn copy_instructions(
+        &self,
+        module: &[u8],
+        (mut reader, body_end): (OperatorsReader<'_>, usize),
+        survey: &Survey,
+        out: &mut Vec<u8>,
+    ) -> Result<()> {
+        let mut copied = reader.original_position();
+        let is_long = body_end - copied > LONG_FUNCTION;
+        let mut jumps = Jumps::default();
+        // The offset of each loop in the module, and its place in `out`.
+        let mut loops = Vec::new();
         while !reader.eof() {
             let (operator, at) = reader.read_with_offset()?;
             let end = reader.original_position();
-            let label = |depth: u32| open.iter().rev().nth(depth as usize).copied();
-            match (&last, &operator) {
-                (_, Operator::Block { .. } | Operator::If { .. }) => open.push(at),
-                (_, Operator::End) => drop(open.pop()),
-                (_, Operator::Loop { .. }) => {
-                    open.push(at);
-                    out.extend_from_slice(&module[copied..end]);
-                    out.extend_from_slice(&self.charge);
-                    copied = end;
-                }
-                ([_, Operator::LocalGet { local_index }], Operator::BrTable { targets }) => {
-                    if let Some(start) = new_loop {
-                        let blocks = targets.targets().map_while(|depth| label(depth.ok()?));
-                        let targets = blocks.take_while(|block| *block > start).collect();
-                        table = Some(JumpTable { start, local: *local_index, targets });
-                    }
-                }
-                (
-                    [Operator::I32Const { value }, Operator::LocalSet { local_index }],
-                    Operator::Br { relative_depth },
-                ) => {
-                    if let Some(table) = &table
-                        && (label(*relative_depth), *local_index) == (Some(table.start), table.local)
-                        && let Some(target) = table.targets.get(*value as usize)
-                        && let Ok(level) = open.binary_search(target)
-                    {
-                        out.extend_from_slice(&module[copied..at]);
-                        InstructionSink::new(&mut out).br((open.len() - 1 - level) as u32);
-                        copied = end;
-                    }
-                }
-                _ => {}
-            }
-            new_loop = match operator {
-                Operator::Loop { blockty: BlockType::Empty } => Some(at),
-                Operator::Block { blockty: BlockType::Empty } | Operator::LocalGet { .. } => new_loop,
-                _ => None,
+            let mut copy = |until: usize, next: usize, out: &mut Vec<u8>| {
+                out.extend_from_slice(&module[std::mem::replace(&mut copied, next)..until]);
             };
-            last.swap(0, 1);
-            last[1] = operator;
+            if is_call(&operator) {
+                copy(at, at, out);
+                InstructionSink::new(out).local_get(survey.locals).global_set(self.stack);
+                if is_long {
+                    copy(end, end, out);
+                    InstructionSink::new(out).loop_(Type::Empty).end();
+                }
+            } else if is_tail_call(&operator) {
+                copy(at, at, out);
+                let mut sink = InstructionSink::new(out);
+                sink.local_get(survey.locals).i32_const(survey.frame).i32_add().global_set(self.stack);
+            } else if matches!(operator, Operator::Nop) {
+                copy(at, end, out);
+            } else if matches!(operator, Operator::Loop { .. }) {
+                copy(at, at, out);
+                loops.push((at, out.len()));
+            }
+            if let Some(depth) = jumps.follow(operator, at) {
+                copy(at, end, out);
+                InstructionSink::new(out).br(depth);
+            }
         }
-        out.extend_from_slice(&module[copied..body.range().end]);
-        Ok(out)
+        out.extend_from_slice(&module[copied..body_end]);
+        for (_, place) in loops.into_iter().filter(|(at, _)| !jumps.targets.contains(at)) {
+            out[place] = BLOCK;
+        }
+        Ok(())
+    }
+}
+
+fn is_call(operator: &Operator<'_>) -> bool {
+    matches!(operator, Operator::Call { .. } | Operator::CallIndirect { .. } | Operator::CallRef { .. })
+}
+
+fn is_tail_call(operator: &Operator<'_>) -> bool {
+    use Operator::{ReturnCall, ReturnCallIndirect, ReturnCallRef};
+    matches!(operator, ReturnCall { .. } | ReturnCallIndirect { .. } | ReturnCallRef { .. })
+}
+
+/// Finds the forward jumps of a function that go by way of a [`JumpTable`].
+struct Jumps<'a> {
+    /// The offsets of the open blocks.
+    open: Vec<usize>,
+    /// The offset of the loop that only blocks have followed.
+    new_loop: Option<usize>,
+    table: Option<JumpTable>,
+    last: [Operator<'a>; 2],
+    /// The offsets of the blocks that the other branches go to.
+    targets: BTreeSet<usize>,
+}
+
+impl Default for Jumps<'_> {
+    fn default() -> Self {
+        let last = [Operator::Nop, Operator::Nop];
+        Self { open: vec![0], new_loop: None, table: None, last, targets: BTreeSet::new() }
+    }
+}
+
+impl<'a> Jumps<'a> {
+    /// Takes the next instruction, at this offset. If it is such a jump, returns the depth of the direct branch.
+    fn follow(&mut self, operator: Operator<'a>, at: usize) -> Option<u32> {
+        let open = &mut self.open;
+        let label = |depth: u32| open.iter().rev().nth(depth as usize).copied();
+        let mut direct = None;
+        match (&self.last, &operator) {
+            (_, Operator::Block { .. } | Operator::If { .. } | Operator::Loop { .. }) => open.push(at),
+            (_, Operator::End) => drop(open.pop()),
+            ([_, Operator::LocalGet { local_index }], Operator::BrTable { targets }) => {
+                if let Some(start) = self.new_loop {
+                    let blocks = targets.targets().map_while(|depth| label(depth.ok()?));
+                    let targets = blocks.take_while(|block| *block > start).collect();
+                    self.table = Some(JumpTable { start, local: *local_index, targets });
+                }
+            }
+            (
+                [Operator::I32Const { value }, Operator::LocalSet { local_index }],
+                Operator::Br { relative_depth },
+            ) => {
+                if let Some(table) = &self.table
+                    && (label(*relative_depth), *local_index) == (Some(table.start), table.local)
+                    && let Some(target) = table.targets.get(*value as usize)
+                    && let Ok(level) = open.binary_search(target)
+                {
+                    direct = Some((open.len() - 1 - level) as u32);
+                }
+            }
+            _ => {}
+        }
+        if direct.is_none() {
+            self.note_targets(&operator);
+        }
+        self.new_loop = match operator {
+            Operator::Loop { blockty: BlockType::Empty } => Some(at),
+            Operator::Block { blockty: BlockType::Empty } | Operator::LocalGet { .. } => self.new_loop,
+            _ => None,
+        };
+        self.last.swap(0, 1);
+        self.last[1] = operator;
+        direct
+    }
+
+    fn note_targets(&mut self, operator: &Operator<'_>) {
+        let mut note = |depth: u32| self.targets.extend(self.open.iter().rev().nth(depth as usize).copied());
+        match operator {
+            Operator::Br { relative_depth }
+            | Operator::BrIf { relative_depth }
+            | Operator::BrOnNull { relative_depth }
+            | Operator::BrOnNonNull { relative_depth }
+            | Operator::BrOnCast { relative_depth, .. }
+            | Operator::BrOnCastFail { relative_depth, .. } => note(*relative_depth),
+            Operator::BrTable { targets } => {
+                targets.targets().flatten().chain([targets.default()]).for_each(note)
+            }
+            _ => {}
+        }
     }
 }

@@ -1,14 +1,18 @@
 //! The files of one server. Each file and folder has two contents: the current one, and the one that was synced.
 //!
-//! Each sync is a write of all synced contents to the server's disk:
-//!
-//! ```text
-//! inode: number u64 | 0 u64 | length u64, bytes      or      number u64 | 1 u64 | count u64, (length u64, name, inode u64) each
-//! ```
-//!
-//! So they stall, tear and rot with that write, and a restart finds nothing that was not synced.
+//! Each sync is a write of all synced contents to the server's disk (`format`). So they stall, tear and rot with that write, and a
+//! restart finds nothing that was not synced. Paths and the operations on names are in `names`.
 
+mod format;
+mod names;
+#[cfg(test)]
+mod tests;
+
+use super::fuel;
+use super::limits::MIB;
+use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
 
 /// The number of a file or folder.
 pub(super) type Inode = u64;
@@ -17,7 +21,10 @@ pub(super) type Inode = u64;
 pub(super) const ROOT: Inode = 1;
 
 /// Maximum size of all files together, in bytes.
-const CAPACITY: usize = 1 << 28;
+const CAPACITY: u64 = 256 * MIB;
+
+/// Maximum number of names in all folders together.
+const MOST_NAMES: u64 = 1 << 14;
 
 /// What makes the name of a file durable.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,31 +38,62 @@ pub(super) enum Naming {
 /// Why an operation fails, by the numbers of WASI.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Errno {
+    Again = 6,
     BadFile = 8,
     Exists = 20,
-    Fault = 21,
+    IllegalBytes = 25,
     Invalid = 28,
     IsFolder = 31,
+    TooManyDescriptors = 33,
+    NameTooLong = 37,
     NotFound = 44,
     NoSpace = 51,
     NoFolder = 54,
     NotEmpty = 55,
+    NoSocket = 57,
     NotSupported = 58,
+    NotPermitted = 63,
+    NoSeek = 70,
+    NotCapable = 76,
 }
 
 /// What an inode holds.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Content {
     File(Vec<u8>),
-    Folder(BTreeMap<String, Inode>),
+    Folder(Names),
 }
 
-/// An open file or folder.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Descriptor {
+pub(super) type Names = BTreeMap<String, Link>;
+
+/// What a name in a folder stands for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Link {
     pub(super) inode: Inode,
-    pub(super) offset: u64,
-    pub(super) appends: bool,
+    /// Rises with each new name. A folder is listed in this order, so a change in between makes a reader miss no other name.
+    pub(super) serial: u64,
+}
+
+/// A file or folder.
+#[derive(Debug)]
+pub(super) struct Item {
+    pub(super) current: Content,
+    synced: Content,
+    /// The number of its current names.
+    pub(super) links: u64,
+    /// The folder in which it last got a name.
+    pub(super) parent: Inode,
+    /// The number of its descriptors.
+    opened: u32,
+    /// The times of its last access, modification and change of status, in nanoseconds. They are 0 after a restart.
+    pub(super) times: [u64; 3],
+}
+
+/// An amount of space.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+struct Space {
+    bytes: u64,
+    names: u64,
 }
 
 /// A folder, and a path from there.
@@ -63,257 +101,229 @@ pub(super) type Path<'a> = (Inode, &'a str);
 
 /// Files and folders.
 ///
-/// - `current` and `synced` have the same inodes, among them all that a folder or a descriptor names.
+/// - `items` has all that a current or synced folder or a descriptor names. Others are freed when space is short.
+/// - `used` is the sum of their spaces.
 #[derive(Debug)]
 pub(super) struct FileSystem {
     naming: Naming,
-    current: BTreeMap<Inode, Content>,
-    synced: BTreeMap<Inode, Content>,
-    pub(super) open: BTreeMap<u32, Descriptor>,
-    /// What each sync of this step has to write.
-    pub(super) writes: VecDeque<Vec<u8>>,
+    items: BTreeMap<Inode, Item>,
+    used: Space,
+    last_serial: u64,
+    /// What each sync of this step has to write. Syncs that change nothing share it with the one before.
+    writes: VecDeque<Arc<Vec<u8>>>,
+    /// The size of the distinct ones.
+    waiting: u64,
+    /// The fuel that operations have used, and that is not paid yet.
+    work: Cell<u64>,
+    /// The time that changes are stamped with.
+    pub(super) now: u64,
+}
+
+impl Content {
+    fn len(&self) -> u64 {
+        match self {
+            Self::File(bytes) => bytes.len() as u64,
+            Self::Folder(names) => names.len() as u64,
+        }
+    }
+
+    /// The fuel that it takes to copy it.
+    fn cost(&self) -> u64 {
+        fuel::NAME + self.len() * if matches!(self, Self::File(_)) { fuel::BYTE } else { fuel::NAME }
+    }
+}
+
+impl Item {
+    fn new(content: Content, now: u64) -> Self {
+        Self { synced: content.clone(), current: content, links: 0, parent: ROOT, opened: 0, times: [now; 3] }
+    }
+
+    pub(super) fn is_folder(&self) -> bool {
+        matches!(self.current, Content::Folder(_))
+    }
+
+    /// The size of a file in bytes; 0 for a folder.
+    pub(super) fn size(&self) -> u64 {
+        if self.is_folder() { 0 } else { self.current.len() }
+    }
+
+    /// The space that it takes. Synced content takes space until another sync replaces it.
+    fn space(&self) -> Space {
+        let most = self.current.len().max(self.synced.len());
+        if self.is_folder() { Space { bytes: 0, names: most } } else { Space { bytes: most, names: 0 } }
+    }
 }
 
 impl FileSystem {
-    /// The files that [`Self::encode`] wrote; an empty folder for no bytes.
-    pub(super) fn decode(naming: Naming, mut bytes: &[u8]) -> Option<Self> {
-        let rest = &mut bytes;
-        let mut synced = BTreeMap::from([(ROOT, Content::Folder(BTreeMap::new()))]);
-        while let Some(inode) = take_number(rest) {
-            let content = if take_number(rest)? == 0 {
-                Content::File(take_bytes(rest)?)
-            } else {
-                let names = (0..take_number(rest)?)
-                    .map(|_| Some((String::from_utf8(take_bytes(rest)?).ok()?, take_number(rest)?)));
-                Content::Folder(names.collect::<Option<_>>()?)
-            };
-            synced.insert(inode, content);
-        }
-        Some(Self { naming, current: synced.clone(), synced, open: BTreeMap::new(), writes: VecDeque::new() })
+    pub(super) fn item(&self, inode: Inode) -> &Item {
+        &self.items[&inode]
     }
 
-    /// Appends all that was synced.
-    fn encode(&self, out: &mut Vec<u8>) {
-        let put = |numbers: &[u64], bytes: &[u8], out: &mut Vec<u8>| {
-            out.extend(numbers.iter().flat_map(|number| number.to_le_bytes()));
-            out.extend_from_slice(bytes);
-        };
-        for inode in reachable(&[&self.synced], vec![ROOT]) {
-            match &self.synced[&inode] {
-                Content::File(bytes) => put(&[inode, 0, bytes.len() as u64], bytes, out),
-                Content::Folder(names) => {
-                    put(&[inode, 1, names.len() as u64], &[], out);
-                    for (name, inode) in names {
-                        put(&[name.len() as u64], name.as_bytes(), out);
-                        put(&[*inode], &[], out);
-                    }
-                }
-            }
-        }
+    /// Changes an item, and keeps count of the space.
+    fn change<T>(&mut self, inode: Inode, change: impl FnOnce(&mut Item) -> T) -> T {
+        let item = self.items.get_mut(&inode).expect("an item that is in use is kept");
+        let before = item.space();
+        let result = change(item);
+        let after = item.space();
+        self.used.bytes = self.used.bytes - before.bytes + after.bytes;
+        self.used.names = self.used.names - before.names + after.names;
+        result
     }
 
-    pub(super) fn content(&self, inode: Inode) -> &Content {
-        &self.current[&inode]
+    /// Notes that a descriptor names an item, which is kept until it is closed.
+    pub(super) fn open(&mut self, inode: Inode) {
+        self.change(inode, |item| item.opened += 1);
     }
 
-    pub(super) fn find(&self, (folder, path): Path<'_>) -> Result<Inode, Errno> {
-        let mut names = path.split('/').filter(|name| !matches!(*name, "" | "."));
-        names.try_fold(folder, |folder, name| match self.content(folder) {
-            Content::Folder(names) => names.get(name).copied().ok_or(Errno::NotFound),
-            Content::File(_) => Err(Errno::NoFolder),
-        })
+    pub(super) fn close(&mut self, inode: Inode) {
+        // The root is open from the start.
+        self.change(inode, |item| item.opened = item.opened.saturating_sub(1));
     }
 
-    /// Makes a file or folder, whose content has to be empty.
-    pub(super) fn create(&mut self, path: Path<'_>, empty: Content) -> Result<Inode, Errno> {
-        if self.find(path).is_ok() {
-            return Err(Errno::Exists);
-        }
-        self.free_unused();
-        let inode = self.current.keys().next_back().unwrap_or(&ROOT) + 1;
-        let (names, name) = self.parent(path)?;
-        names.insert(name.into(), inode);
-        self.current.insert(inode, empty.clone());
-        self.synced.insert(inode, empty);
-        Ok(inode)
-    }
-
-    pub(super) fn remove(&mut self, path: Path<'_>, is_folder: bool) -> Result<(), Errno> {
-        match self.content(self.find(path)?) {
-            Content::File(_) if is_folder => Err(Errno::NoFolder),
-            Content::Folder(_) if !is_folder => Err(Errno::IsFolder),
-            Content::Folder(names) if !names.is_empty() => Err(Errno::NotEmpty),
-            _ => {
-                let (names, name) = self.parent(path)?;
-                names.remove(name);
-                Ok(())
-            }
-        }
-    }
-
-    pub(super) fn rename(&mut self, from: Path<'_>, to: Path<'_>) -> Result<(), Errno> {
-        let inode = self.find(from)?;
-        self.parent(from)?;
-        self.parent(to)?;
-        let (folder, name) = split(to.1);
-        let to = (self.find((to.0, folder))?, name);
-        if reachable(&[&self.current], vec![inode]).contains(&to.0) {
-            return Err(Errno::Invalid);
-        }
-        if self.find(to).is_ok_and(|replaced| replaced != inode) {
-            self.remove(to, matches!(self.content(inode), Content::Folder(_)))?;
-        }
-        let (names, name) = self.parent(from)?;
-        names.remove(name);
-        let (names, name) = self.parent(to)?;
-        names.insert(name.into(), inode);
-        Ok(())
+    /// Sets the times of access and of modification that are given.
+    pub(super) fn set_times(&mut self, inode: Inode, [accessed, modified]: [Option<u64>; 2]) {
+        let now = self.now;
+        self.change(inode, |Item { times, .. }| {
+            *times = [accessed.unwrap_or(times[0]), modified.unwrap_or(times[1]), now];
+        });
     }
 
     /// The bytes of a file.
     pub(super) fn read(&self, inode: Inode) -> Result<&[u8], Errno> {
-        match self.content(inode) {
+        match &self.item(inode).current {
             Content::File(bytes) => Ok(bytes),
             Content::Folder(_) => Err(Errno::IsFolder),
         }
     }
 
     pub(super) fn write(&mut self, inode: Inode, offset: u64, bytes: &[u8]) -> Result<(), Errno> {
-        let end = offset.saturating_add(bytes.len() as u64);
-        let length = end.max(self.read(inode)?.len() as u64);
-        self.resize(inode, length)?[offset as usize..end as usize].copy_from_slice(bytes);
+        let (end, length) = (offset.saturating_add(bytes.len() as u64), self.read(inode)?.len() as u64);
+        if !bytes.is_empty() {
+            self.resize(inode, end.max(length))?;
+            self.change_file(inode, |file| file[offset as usize..end as usize].copy_from_slice(bytes));
+        }
         Ok(())
     }
 
-    /// Cuts a file or fills it with zeros, and returns its bytes.
-    pub(super) fn resize(&mut self, inode: Inode, length: u64) -> Result<&mut [u8], Errno> {
-        let others = self.current.keys().filter(|other| **other != inode);
-        let used: usize = others.map(|other| self.read(*other).map_or(0, <[u8]>::len)).sum();
-        let Some(Content::File(bytes)) = self.current.get_mut(&inode) else { return Err(Errno::IsFolder) };
-        if length > CAPACITY.saturating_sub(used) as u64 {
-            return Err(Errno::NoSpace);
+    /// Cuts a file, or fills it with zeros.
+    pub(super) fn resize(&mut self, inode: Inode, length: u64) -> Result<(), Errno> {
+        let before = self.read(inode)?.len() as u64;
+        self.make_room(Space { bytes: length.saturating_sub(self.item(inode).space().bytes), names: 0 })?;
+        self.charge(length.saturating_sub(before) * fuel::BYTE);
+        self.change_file(inode, |file| {
+            file.resize(length as usize, 0);
+            if length < before {
+                file.shrink_to_fit();
+            }
+        });
+        if length < before {
+            // Growing again may move the file.
+            self.charge(length);
         }
-        bytes.resize(length as usize, 0);
-        Ok(bytes)
+        self.set_times(inode, [None, Some(self.now)]);
+        Ok(())
     }
 
+    fn change_file(&mut self, inode: Inode, change: impl FnOnce(&mut Vec<u8>)) {
+        self.change(inode, |item| {
+            if let Content::File(bytes) = &mut item.current {
+                change(bytes);
+            }
+        });
+    }
+
+    /// Makes an item's content durable, by a write that [`Self::take_write`] returns.
     pub(super) fn sync(&mut self, inode: Inode) {
-        for (other, content) in &self.current {
-            if *other == inode || self.naming == Naming::Journaled && matches!(content, Content::Folder(_)) {
-                self.synced.insert(*other, content.clone());
+        self.charge(self.items.len() as u64 * fuel::NAME / 8);
+        let is_journaled = self.naming == Naming::Journaled;
+        let covered =
+            self.items.iter().filter(|(other, item)| **other == inode || is_journaled && item.is_folder());
+        let mut has_changed = false;
+        for inode in covered.map(|(inode, _)| *inode).collect::<Vec<_>>() {
+            self.charge(self.item(inode).current.cost());
+            if self.item(inode).synced != self.item(inode).current {
+                self.change(inode, |item| item.synced = item.current.clone());
+                has_changed = true;
             }
         }
-        let mut write = Vec::new();
-        self.encode(&mut write);
+        let write = self.writes.back().filter(|_| !has_changed).cloned().unwrap_or_else(|| {
+            let write = self.encode();
+            self.waiting += write.len() as u64;
+            Arc::new(write)
+        });
         self.writes.push_back(write);
     }
 
-    /// The folder in which a path ends, and its last name.
-    fn parent<'a>(&mut self, path: Path<'a>) -> Result<(&mut BTreeMap<String, Inode>, &'a str), Errno> {
-        let (folder, name) = split(path.1);
-        let folder = self.find((path.0, folder))?;
-        match self.current.get_mut(&folder) {
-            _ if matches!(name, "" | "." | "..") => Err(Errno::Invalid),
-            Some(Content::Folder(names)) => Ok((names, name)),
-            _ => Err(Errno::NoFolder),
+    /// What the next sync of this step has to write.
+    pub(super) fn take_write(&mut self) -> Option<Arc<Vec<u8>>> {
+        let write = self.writes.pop_front()?;
+        if !self.writes.front().is_some_and(|next| Arc::ptr_eq(next, &write)) {
+            self.waiting -= write.len() as u64;
         }
+        Some(write)
+    }
+
+    pub(super) fn has_writes(&self) -> bool {
+        !self.writes.is_empty()
+    }
+
+    /// The bytes that are kept for the syncs of this step.
+    pub(super) fn waiting_bytes(&self) -> u64 {
+        self.waiting
+    }
+
+    /// The fuel that operations have used since the last call.
+    pub(super) fn take_work(&self) -> u64 {
+        self.work.take()
+    }
+
+    fn charge(&self, fuel: u64) {
+        self.work.set(self.work.get() + fuel);
+    }
+
+    /// Makes sure that this much more space is there.
+    fn make_room(&mut self, more: Space) -> Result<(), Errno> {
+        let fits = |used: Space| {
+            more.bytes <= CAPACITY.saturating_sub(used.bytes)
+                && more.names <= MOST_NAMES.saturating_sub(used.names)
+        };
+        if !fits(self.used) || self.items.len() as u64 > 4 * MOST_NAMES {
+            self.free_unused();
+        }
+        if fits(self.used) { Ok(()) } else { Err(Errno::NoSpace) }
     }
 
     fn free_unused(&mut self) {
-        let roots = self.open.values().map(|open| open.inode).chain([ROOT]).collect();
-        let used = reachable(&[&self.current, &self.synced], roots);
-        self.current.retain(|inode, _| used.contains(inode));
-        self.synced.retain(|inode, _| used.contains(inode));
+        self.charge(self.items.len() as u64 * fuel::NAME);
+        let open = self.items.iter().filter(|(_, item)| item.opened > 0).map(|(inode, _)| *inode);
+        let used = self.reachable(open.chain([ROOT]).collect(), |item| [&item.current, &item.synced]);
+        self.items.retain(|inode, _| used.contains(inode));
+        self.count_space();
     }
-}
 
-/// Splits a path before its last name.
-fn split(path: &str) -> (&str, &str) {
-    let path = path.trim_end_matches('/');
-    path.rsplit_once('/').unwrap_or(("", path))
-}
+    fn count_space(&mut self) {
+        let add =
+            |sum: Space, more: Space| Space { bytes: sum.bytes + more.bytes, names: sum.names + more.names };
+        self.used = self.items.values().map(Item::space).fold(Space::default(), add);
+    }
 
-/// The inodes in `next`, and all below them in any of these trees.
-fn reachable(trees: &[&BTreeMap<Inode, Content>], mut next: Vec<Inode>) -> BTreeSet<Inode> {
-    let mut found = BTreeSet::new();
-    while let Some(inode) = next.pop() {
-        if found.insert(inode) {
-            for tree in trees {
-                if let Content::Folder(names) = &tree[&inode] {
-                    next.extend(names.values());
+    /// The inodes in `next`, and all below them by these contents.
+    fn reachable<const N: usize>(
+        &self,
+        mut next: Vec<Inode>,
+        contents: impl Fn(&Item) -> [&Content; N],
+    ) -> BTreeSet<Inode> {
+        let mut found = BTreeSet::new();
+        while let Some(inode) = next.pop() {
+            self.charge(2 * fuel::NAME);
+            if found.insert(inode) {
+                for content in contents(self.item(inode)) {
+                    if let Content::Folder(names) = content {
+                        next.extend(names.values().map(|link| link.inode));
+                    }
                 }
             }
         }
-    }
-    found
-}
-
-fn take_number(bytes: &mut &[u8]) -> Option<u64> {
-    bytes.split_off(..8)?.try_into().ok().map(u64::from_le_bytes)
-}
-
-fn take_bytes(bytes: &mut &[u8]) -> Option<Vec<u8>> {
-    let length = take_number(bytes)? as usize;
-    bytes.split_off(..length).map(<[u8]>::to_vec)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn write(files: &mut FileSystem, path: &str, bytes: &[u8]) -> Inode {
-        let inode = files.create((ROOT, path), Content::File(Vec::new())).unwrap();
-        files.write(inode, 0, bytes).unwrap();
-        inode
-    }
-
-    fn after_a_restart(files: &FileSystem, path: &str) -> Result<Vec<u8>, Errno> {
-        let files = FileSystem::decode(files.naming, files.writes.back().map_or(&[], Vec::as_slice)).unwrap();
-        files.read(files.find((ROOT, path))?).map(<[u8]>::to_vec)
-    }
-
-    #[test]
-    fn a_journal_keeps_all_names_and_only_synced_bytes() {
-        let mut files = FileSystem::decode(Naming::Journaled, &[]).unwrap();
-        let inode = write(&mut files, "a", b"synced");
-        write(&mut files, "b", b"lost");
-        assert_eq!(after_a_restart(&files, "a"), Err(Errno::NotFound));
-        files.sync(inode);
-        files.write(inode, 6, b" and more").unwrap();
-        assert_eq!(after_a_restart(&files, "a").unwrap(), b"synced");
-        assert_eq!(after_a_restart(&files, "b").unwrap(), b"");
-    }
-
-    #[test]
-    fn by_posix_a_name_is_durable_once_its_folder_is_synced() {
-        let mut files = FileSystem::decode(Naming::Posix, &[]).unwrap();
-        let mut before = Err(Errno::NotFound);
-        for bytes in [b"old", b"new"] {
-            let inode = write(&mut files, "a.tmp", bytes);
-            files.rename((ROOT, "a.tmp"), (ROOT, "a")).unwrap();
-            files.sync(inode);
-            files.free_unused();
-            assert_eq!(after_a_restart(&files, "a"), before);
-            files.sync(ROOT);
-            before = Ok(bytes.to_vec());
-            assert_eq!(after_a_restart(&files, "a"), before);
-        }
-        files.free_unused();
-        assert_eq!(files.current.len(), 2, "the old file is freed");
-    }
-
-    #[test]
-    fn wrong_operations_fail_and_change_nothing() {
-        let mut files = FileSystem::decode(Naming::Posix, &[]).unwrap();
-        files.create((ROOT, "d"), Content::Folder(BTreeMap::new())).unwrap();
-        let inode = write(&mut files, "d/a", b"x");
-        let before = files.current.clone();
-        assert_eq!(files.remove((ROOT, "d"), true), Err(Errno::NotEmpty));
-        assert_eq!(files.remove((ROOT, "d"), false), Err(Errno::IsFolder));
-        assert_eq!(files.rename((ROOT, "d"), (ROOT, "d/e")), Err(Errno::Invalid));
-        assert_eq!(files.rename((ROOT, "d/a"), (ROOT, "e/a")), Err(Errno::NotFound));
-        assert_eq!(files.create((ROOT, "d/a/b"), Content::File(Vec::new())), Err(Errno::NoFolder));
-        assert_eq!(files.write(inode, u64::MAX, b"x"), Err(Errno::NoSpace));
-        assert_eq!(files.current, before);
+        found
     }
 }

@@ -10,21 +10,27 @@
 //!
 //! - **Each server is an instance of its own**, so servers share nothing. An instance starts from an image: the module is initialised once,
 //!   and what its memory holds then is where all of them begin (`image`).
-//! - **Nothing of the machine gets in.** Of WASI there is what a language's runtime needs: a clock that shows the simulated time, chance from
-//!   the seed, text for people, and files on the simulated disk (`wasi`, `file_system`).
-//! - **A guest can't harm a run.** A trap, an endless loop, too much memory or an effect that makes no sense ends its server with a message,
-//!   and the run with a verdict (`node`).
-//! - **An endless loop is found by counting**, so the verdict does not depend on the machine (`code`).
+//! - **Nothing of the machine gets in.** WASI preview 1 has a clock that shows the simulated time, chance from the seed, text for people,
+//!   and files on the simulated disk (`wasi`, `file_system`).
+//! - **A guest can't harm a run.** A trap, an exceeded limit or an effect that makes no sense ends its server with a message, and the run
+//!   with a verdict (`node`, `last_words`).
+//! - **Limits are counted, not measured**, so the verdict does not depend on the machine: work (`fuel`, `budget`), the stack (`code`) and
+//!   memory (`limits`). A thread that runs a guest needs 2 MiB of stack, which is Rust's default.
 
 mod about;
+mod budget;
 mod code;
+mod endless;
 mod file_system;
+mod fuel;
 mod image;
 mod input;
+mod last_words;
 mod limits;
 mod module;
 mod node;
 mod output;
+mod prepare;
 mod shape;
 mod software;
 mod wasi;

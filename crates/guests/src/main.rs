@@ -1,7 +1,13 @@
 //! The program `squall`, with guests: `--implementation` and scenarios may name a WebAssembly module.
 
-fn main() -> std::process::ExitCode {
-    let main = || squall::cli::main_with_guests(&squall_guests::Files);
+use std::process::ExitCode;
+
+/// The stack of the program's thread, in bytes. That of the main thread depends on the machine, and may be too small for a guest.
+const STACK: usize = 8 << 20;
+
+fn main() -> ExitCode {
+    let thread = std::thread::Builder::new().name("main".into()).stack_size(STACK);
+    let program = thread.spawn(|| squall::cli::main_with_guests(&squall_guests::Files));
     // A panic that reaches this point is Squall's own bug: worlds keep theirs to themselves.
-    std::panic::catch_unwind(main).unwrap_or_else(|_| std::process::ExitCode::from(6))
+    program.expect("a thread can be started").join().unwrap_or_else(|_| ExitCode::from(6))
 }

@@ -1,15 +1,18 @@
 //! One server: an instance of the module, stepped with one input at a time. Whatever goes wrong inside ends it with a message.
 
+use super::budget::Budget;
+use super::endless::EndlessSteps;
 use super::file_system::FileSystem;
 use super::input;
 use super::module::{Loaded, Parts, at};
 use super::output::{Wrong, output};
 use super::shape::Shape;
-use super::wasi::Host;
 use squall::ids::{Index, WriteId};
 use squall::replica::{Boot, Effect, Effects, Input, Members, Replica, Unrecoverable};
 use squall::time::LocalTime;
-use wasmtime::{Result, TypedFunc};
+use std::sync::Arc;
+use wasmtime::{Result, Trap, TypedFunc};
+use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 /// A server.
 pub(super) struct Node {
@@ -19,9 +22,15 @@ pub(super) struct Node {
     /// Where inputs go, and how long they may be.
     room: (usize, usize),
     shape: Shape,
+    budget: Budget,
     written: WriteId,
     input: Vec<u8>,
     is_dead: bool,
+    endless: Arc<EndlessSteps>,
+    /// The hash of its files at the start, and of all its inputs. The first input has a word of its random stream.
+    history: u64,
+    /// The random words drawn by the end of a step that was known to be endless.
+    final_words: Option<u64>,
 }
 
 impl Node {
@@ -32,19 +41,22 @@ impl Node {
     pub(super) fn boot(
         loaded: &Loaded,
         boot: Boot<'_>,
-        (commit, members, files): (Index, &Members, &[u8]),
+        (commit, members, stored): (Index, &Members, &[u8]),
         out: &mut Effects,
     ) -> std::result::Result<Self, Unrecoverable> {
         let decode = |naming| {
-            FileSystem::decode(naming, files).ok_or_else(|| Unrecoverable("its files can't be read".into()))
+            FileSystem::decode(naming, stored).ok_or_else(|| Unrecoverable("its files can't be read".into()))
         };
         let files = loaded.about.files.map(decode).transpose()?;
         let mut laid_out = Vec::new();
         let mut chance = boot.stream.clone();
         input::boot(&boot, chance.word(), commit, members, &mut laid_out);
-        let node = Self::new(loaded, Host::new(boot.now.nanos(), chance, files), Shape::new(boot.recovered));
+        let (now, shape) = (boot.now.nanos(), Shape::new(boot.recovered));
+        let snapshot = boot.recovered.snapshot.as_ref().map_or(0, |snapshot| snapshot.data.len());
+        let budget = Budget::new(now, [shape.bytes(), snapshot as u64, stored.len() as u64]);
+        let node = loaded.start(now, chance, files).and_then(|parts| Self::new(loaded, parts, shape, budget));
         let mut node = node.map_err(|error| Unrecoverable(format!("no instance can be made: {error}")))?;
-        node.input = laid_out;
+        (node.input, node.history) = (laid_out, xxh3_64(stored));
         match node.take(out) {
             Err(Wrong::Unrecoverable(why)) => Err(Unrecoverable(why)),
             Err(Wrong::Senseless(what)) => {
@@ -55,37 +67,74 @@ impl Node {
         }
     }
 
-    fn new(loaded: &Loaded, host: Host, shape: Shape) -> Result<Self> {
-        let mut parts = loaded.start(host)?;
+    fn new(loaded: &Loaded, mut parts: Parts, shape: Shape, budget: Budget) -> Result<Self> {
         let step = parts.instance.get_typed_func(&mut parts.store, "squall_step")?;
         let buffer = parts.instance.get_typed_func(&mut parts.store, "squall_buffer")?;
         let (written, input) = (WriteId::ZERO, Vec::new());
-        Ok(Self { parts, step, buffer, room: (0, 0), shape, written, input, is_dead: false })
+        Ok(Self {
+            parts,
+            step,
+            buffer,
+            room: (0, 0),
+            shape,
+            budget,
+            written,
+            input,
+            is_dead: false,
+            endless: loaded.endless.clone(),
+            history: 0,
+            final_words: None,
+        })
     }
 
     /// Lets the guest take the input that is laid out, and reads what it wants done.
     fn take(&mut self, out: &mut Effects) -> std::result::Result<(), Wrong> {
-        let place = self.call().map_err(|error| Wrong::Senseless(self.last_words(&error)))?;
+        let place = self
+            .call_unless_endless()
+            .map_err(|error| Wrong::Senseless(self.parts.why(&error, || self.budget.out_of_fuel())))?;
         let (memory, host) = self.parts.memory.data_and_store_mut(&mut self.parts.store);
         let outside = || Wrong::Senseless("it pointed outside of its memory".into());
         let files = host.files.as_mut();
-        output(at(memory, place).ok_or_else(outside)?, &mut self.shape, &mut self.written, files, out)?;
+        output(
+            at(memory, place).ok_or_else(outside)?,
+            (&mut self.shape, &mut self.written, &mut self.budget),
+            files,
+            out,
+        )?;
         let timer = host.timer.take().map(LocalTime::from_nanos);
         out.deadline = out.deadline.into_iter().chain(timer).min();
         Ok(())
     }
 
+    fn call_unless_endless(&mut self) -> Result<u64> {
+        self.history = xxh3_64_with_seed(&self.input, self.history);
+        // What the step prints is not kept, so it has to run if that is captured.
+        if self.parts.store.data().output.is_none() {
+            self.final_words = self.endless.get(self.history);
+        }
+        if self.final_words.is_some() {
+            return Err(Trap::OutOfFuel.into());
+        }
+        self.call().inspect_err(|error| {
+            if error.downcast_ref::<Trap>() == Some(&Trap::OutOfFuel) {
+                self.endless.insert(self.history, self.words_drawn());
+            }
+        })
+    }
+
     fn call(&mut self) -> Result<u64> {
-        self.parts.refuel()?;
-        let Parts { store, memory, .. } = &mut self.parts;
-        store.data_mut().words.clear();
+        self.parts.begin_call(self.budget.fuel())?;
         let length = self.input.len();
         if length > self.room.1 {
-            let place = self.buffer.call(&mut *store, length as u32)?;
+            let place = self.buffer.call(&mut self.parts.store, length as u32)?;
             self.room = ((place >> 32) as usize, place as u32 as usize);
+            self.parts.empty_stack()?;
         }
+        let Parts { store, memory, .. } = &mut self.parts;
         memory.write(&mut *store, self.room.0, &self.input)?;
-        self.step.call(&mut *store, length as u32)
+        let place = self.step.call(&mut *store, length as u32)?;
+        self.budget.set_fuel(store.get_fuel()?);
+        Ok(place)
     }
 
     /// The process ends with this message.
@@ -97,36 +146,6 @@ impl Node {
         let message = out.bytes(message.as_bytes());
         out.push(Effect::Panicked { message });
     }
-
-    /// What the guest said before it ended, or else why it did.
-    fn last_words(&mut self, error: &wasmtime::Error) -> String {
-        if let Some(why) = self.parts.endless_loop() {
-            return why;
-        }
-        let host = self.parts.store.data();
-        let words = String::from_utf8_lossy(&host.words);
-        let is_last = |line: &&str| line.starts_with("panic: ") || line.starts_with("fatal error: ");
-        let Some(message) = words.lines().find(is_last) else {
-            let words = words.trim();
-            return if words.is_empty() { format!("{error:#}") } else { words.to_owned() };
-        };
-        let hint = if host.limits.wants_too_much {
-            " (it wanted more memory than a server may have)"
-        } else if message.ends_with("deadlock!") {
-            " (a boot, `Step` and `Settled` must not wait, not even for a lock)"
-        } else {
-            ""
-        };
-        // Go names the functions from the innermost on, each with its place in the next line after a tab.
-        let calls = words.lines().zip(words.lines().skip(1));
-        let calls = calls.filter_map(|(function, place)| Some((function, place.strip_prefix('\t')?)));
-        let own = calls.take_while(|(function, _)| !function.starts_with("example.org/squall/go."));
-        let places = own.filter(|(_, place)| !place.contains("/runtime/") && !place.contains("/sync/"));
-        let places = places.filter_map(|(_, place)| place.split(" +0x").next()?.rsplit('/').next());
-        let places: Vec<&str> = places.take(4).collect();
-        let at = if places.is_empty() { String::new() } else { format!(", at {}", places.join(" < ")) };
-        format!("{message}{at}{hint}")
-    }
 }
 
 impl Replica for Node {
@@ -134,14 +153,24 @@ impl Replica for Node {
         if self.is_dead {
             return;
         }
-        self.parts.store.data_mut().now = now.nanos();
+        self.parts.store.data_mut().advance_to(now.nanos());
+        self.budget.begin_step(now.nanos(), &input);
         input::input(now, &input, &mut self.input);
         if let Err(Wrong::Unrecoverable(what) | Wrong::Senseless(what)) = self.take(out) {
             self.end(&what, out);
+        } else if matches!(input, Input::Wake) && is_due_again(now, out) {
+            self.end("it asks to be woken at once: after a wake its deadline has to lie beyond `now`", out);
         }
     }
 
     fn words_drawn(&self) -> u64 {
-        self.parts.store.data().chance.position()
+        self.final_words.unwrap_or_else(|| self.parts.store.data().chance.position())
     }
+}
+
+/// Whether the deadline has passed, and no write or snapshot can bring a step that moves it.
+fn is_due_again(now: LocalTime, out: &Effects) -> bool {
+    let brings_step =
+        |effect: &Effect| matches!(effect, Effect::Persist { .. } | Effect::TakeSnapshot { .. });
+    out.deadline.is_some_and(|deadline| deadline <= now) && !out.list().iter().any(brings_step)
 }

@@ -1,5 +1,6 @@
 //! What a guest wants done, read from bytes that may be anything.
 
+use super::budget::Budget;
 use super::file_system::FileSystem;
 use super::shape::Shape;
 use squall::ids::{Index, NodeId, RequestId, Term, WriteId};
@@ -70,6 +71,15 @@ impl<'a> Reader<'a> {
         self.u64().map(Index)
     }
 
+    /// The index of a snapshot, which leaves room for the entries after it.
+    fn snapshot_index(&mut self) -> Read<Index> {
+        let index = self.index()?;
+        if index.0 > u64::MAX - (1 << 32) {
+            return Err(format!("it has a snapshot at entry {index}, which no log can reach").into());
+        }
+        Ok(index)
+    }
+
     fn data(&mut self) -> Read<&'a [u8]> {
         let length = self.u32()?;
         self.take(length as usize)
@@ -103,11 +113,11 @@ impl<'a> Reader<'a> {
 /// What is wrong with it.
 pub(super) fn output(
     bytes: &[u8],
-    shape: &mut Shape,
-    written: &mut WriteId,
+    (shape, written, budget): (&mut Shape, &mut WriteId, &mut Budget),
     mut files: Option<&mut FileSystem>,
     out: &mut Effects,
 ) -> Read<()> {
+    budget.pay_for_bytes(bytes.len() as u64)?;
     let mut from = Reader(bytes);
     let deadline = from.u64()?;
     out.deadline = (deadline != NONE).then(|| LocalTime::from_nanos(deadline));
@@ -122,7 +132,7 @@ pub(super) fn output(
     if commit != NONE {
         out.keep_commit(Index(commit));
     }
-    let mut last_sent = None;
+    let (mut last_sent, mut awaited) = (None, WriteId::ZERO);
     while !from.0.is_empty() {
         let effect = match from.u8()? {
             1 => send(&mut from, &mut last_sent, out)?,
@@ -133,11 +143,19 @@ pub(super) fn output(
             }
             tag => other(tag, &mut from, shape, out)?,
         };
+        if let Effect::Send { after: Some(after), .. } = effect {
+            awaited = awaited.max(after);
+        }
+        budget.pay_for_effect(&effect, out, shape)?;
         out.push(effect);
     }
-    if files.is_some_and(|files| !files.writes.is_empty()) {
+    if awaited > *written {
+        let (awaited, written) = (awaited.0, written.0);
+        return Err(format!("a message waits for write {awaited}, and it has made {written} writes").into());
+    }
+    if files.is_some_and(|files| files.has_writes()) {
         return Err(Wrong::Senseless(
-            "it synced a file without reporting the write; build Go modules without `-ldflags=-s`".into(),
+            "it synced a file without reporting the write; in Go, build without `-ldflags=-s`".into(),
         ));
     }
     Ok(())
@@ -175,7 +193,7 @@ fn write(
             Write::TruncateFrom(index)
         }
         5 => {
-            let (index, term) = (from.index()?, Term(from.u64()?));
+            let (index, term) = (from.snapshot_index()?, Term(from.u64()?));
             let (membership, data) = (from.data()?, from.data()?);
             if Membership::decode(membership).is_none() {
                 return Err(Wrong::Senseless("the members of its snapshot are none".into()));
@@ -184,7 +202,7 @@ fn write(
             Write::Snapshot { index, term, membership: out.bytes(membership), data: out.bytes(data) }
         }
         SYNC => {
-            let synced = files.and_then(|files| files.writes.pop_front());
+            let synced = files.and_then(FileSystem::take_write);
             Write::Files(
                 out.bytes(&synced.ok_or_else(|| "it reports a sync that it has not made".to_owned())?),
             )
@@ -225,7 +243,7 @@ fn other(tag: u8, from: &mut Reader<'_>, shape: &mut Shape, out: &mut Effects) -
             Effect::TakeSnapshot { at }
         }
         12 => {
-            let (index, term, data) = (from.index()?, Term(from.u64()?), from.data()?);
+            let (index, term, data) = (from.snapshot_index()?, Term(from.u64()?), from.data()?);
             shape.restore(index);
             Effect::RestoreSnapshot { index, term, data: out.bytes(data) }
         }

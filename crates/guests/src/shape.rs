@@ -3,26 +3,42 @@
 use squall::ids::{Index, Term};
 use squall::replica::{Entries, Recovered};
 use std::collections::VecDeque;
+use std::ops::RangeBounds;
 
-/// The terms of the entries, after those that were cut off; and how far the state machine is.
+/// The terms and sizes of the entries, after those that were cut off; and how far the state machine is.
 #[derive(Debug, Default)]
 pub(super) struct Shape {
     base: u64,
-    terms: VecDeque<u64>,
+    entries: VecDeque<(u64, u64)>,
+    /// The sum of their sizes.
+    bytes: u64,
     applied: u64,
 }
 
 impl Shape {
     pub(super) fn new(recovered: &Recovered) -> Self {
-        Self {
-            base: recovered.base.index.0,
-            terms: Entries::new(&recovered.entries).map(|entry| entry.term.0).collect(),
-            applied: recovered.snapshot.as_ref().map_or(0, |snapshot| snapshot.index.0),
-        }
+        let applied = recovered.snapshot.as_ref().map_or(0, |snapshot| snapshot.index.0);
+        let mut shape = Self { base: recovered.base.index.0, applied, ..Self::default() };
+        shape.extend(&recovered.entries);
+        shape
+    }
+
+    /// The size of the log's entries, in bytes.
+    pub(super) fn bytes(&self) -> u64 {
+        self.bytes
+    }
+
+    fn extend(&mut self, entries: &[u8]) {
+        self.entries.extend(Entries::new(entries).map(|entry| (entry.term.0, entry.wire_len() as u64)));
+        self.bytes += entries.len() as u64;
+    }
+
+    fn remove(&mut self, places: impl RangeBounds<usize>) {
+        self.bytes -= self.entries.drain(places).map(|(_, size)| size).sum::<u64>();
     }
 
     fn last(&self) -> u64 {
-        self.base + self.terms.len() as u64
+        self.base + self.entries.len() as u64
     }
 
     /// # Errors
@@ -34,7 +50,7 @@ impl Shape {
         if first.0 != self.last() + 1 {
             return Err(format!("it appends an entry at {first}, and its log ends at {}", self.last()));
         }
-        self.terms.extend(Entries::new(entries).map(|entry| entry.term.0));
+        self.extend(entries);
         Ok(())
     }
 
@@ -42,14 +58,15 @@ impl Shape {
         if from.0 <= self.base || from.0 > self.last() {
             return Err(format!("it takes entry {from} off its log, which has {}", self.description()));
         }
-        self.terms.truncate((from.0 - self.base - 1) as usize);
+        self.remove((from.0 - self.base - 1) as usize..);
         Ok(())
     }
 
     pub(super) fn snapshot(&mut self, index: Index, term: Term) {
-        let place = index.0.checked_sub(self.base + 1).and_then(|place| self.terms.get(place as usize));
-        if place != Some(&term.0) && index.0 != self.base {
-            (self.base, self.terms) = (index.0, VecDeque::new());
+        let place = index.0.checked_sub(self.base + 1).and_then(|place| self.entries.get(place as usize));
+        if place.is_none_or(|(own, _)| *own != term.0) && index.0 != self.base {
+            self.remove(..);
+            self.base = index.0;
         }
     }
 
@@ -57,7 +74,7 @@ impl Shape {
         if to.0 <= self.base || to.0 > self.last() {
             return Err(format!("it cuts its log after entry {to}, and it has {}", self.description()));
         }
-        self.terms.drain(..(to.0 - self.base) as usize);
+        self.remove(..(to.0 - self.base) as usize);
         self.base = to.0;
         Ok(())
     }
@@ -83,7 +100,7 @@ impl Shape {
     }
 
     fn description(&self) -> String {
-        match self.terms.len() {
+        match self.entries.len() {
             0 => "no entry".into(),
             _ => format!("entries {} to {}", self.base + 1, self.last()),
         }

@@ -1,12 +1,16 @@
 //! A module as software for Squall.
 
 use super::about::{Kind, MORE_CHANGES};
+use super::limits::{MIB, MOST_MODULE_BYTES};
 use super::module::Loaded;
 use super::node::Node;
+use super::wasi::Capture;
 use squall::adapters::{Guests, Own};
 use squall::ids::{Index, Term};
 use squall::replica::{Boot, Class, Effects, Flaw, Replica, Silent, Software, Status, Unrecoverable};
 use squall::rng::{Expansion, below};
+use std::fs::File;
+use std::io::Read;
 use std::path::Path;
 use std::sync::mpsc::{Receiver, channel};
 use xxhash_rust::xxh3::xxh3_64;
@@ -34,6 +38,12 @@ impl Guest {
         if !bytes.starts_with(b"\0asm") {
             return Err("it is no WebAssembly module; in Go, build it with GOOS=wasip1 GOARCH=wasm".into());
         }
+        if bytes.len() as u64 > MOST_MODULE_BYTES {
+            return Err(format!(
+                "it is larger than the limit of {} MiB for a module",
+                MOST_MODULE_BYTES / MIB
+            ));
+        }
         let mut loaded = Loaded::new(bytes).map_err(|error| format!("{error:#}"))?;
         // Names are shown for as long as the process lasts.
         let all: &'static [Kind] = std::mem::take(&mut loaded.about.kinds).leak();
@@ -56,9 +66,10 @@ impl Guest {
     /// What is wrong with it, and what helps.
     pub fn read(name: &str) -> Result<Self, (String, String)> {
         let help = "docs/guests.md says how a module is made".to_owned();
-        let bytes = std::fs::read(Path::new(name));
-        let bytes =
-            bytes.map_err(|error| (format!("the module `{name}` can't be read: {error}"), help.clone()))?;
+        let mut bytes = Vec::new();
+        File::open(name)
+            .and_then(|file| file.take(MOST_MODULE_BYTES + 1).read_to_end(&mut bytes))
+            .map_err(|error| (format!("the module `{name}` can't be read: {error}"), help.clone()))?;
         Self::new(&bytes).map_err(|why| (format!("`{name}` can't be run: {why}"), help))
     }
 
@@ -133,7 +144,7 @@ impl Software for Guest {
 
     fn capture_output(&self) -> Option<Receiver<Vec<u8>>> {
         let (sender, receiver) = channel();
-        *self.loaded.output.lock().ok()? = Some(sender);
+        *self.loaded.output.lock().ok()? = Some(Capture::new(sender));
         Some(receiver)
     }
 

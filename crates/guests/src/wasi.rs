@@ -1,54 +1,194 @@
-//! Version 1 of WASI's preview, as far as the runtimes of languages need it: a clock that shows the simulated time, chance from the seed,
-//! text for people, and simulated files. What else a module imports of WASI answers that it is not supported.
+//! WASI preview 1: a clock that shows the simulated time, chance from the seed, text for people, and simulated files.
+//!
+//! There are no arguments, variables, sockets, signals or symbolic links. Each call costs fuel for the work that it makes. A pointer
+//! outside of the module's memory is a trap, as the specification demands.
 
+mod descriptors;
 mod files;
+mod paths;
+mod streams;
+mod time;
 
-use super::file_system::FileSystem;
+pub(super) use descriptors::Descriptors;
+pub(super) use streams::{Capture, is_go_panic};
+
+use super::file_system::{Errno, FileSystem};
+use super::fuel;
 use super::limits::Limits;
 use squall::rng::Stream;
-use std::sync::mpsc::Sender;
-use wasmtime::{Caller, Error, Extern, ExternType, Linker, Memory, Module, Result, Val};
+use wasmtime::{Caller, Error, Extern, ExternType, Linker, Memory, Module, Result, Trap, Val};
 
 /// The module of imports.
 const WASI: &str = "wasi_snapshot_preview1";
 
-/// Numbers of errors.
-const AGAIN: i32 = 6;
-const NOT_SUPPORTED: i32 = 58;
-
 /// When simulated time begins, for whoever asks for the date: 2001-09-09.
 const EPOCH: u64 = 1_000_000_000_000_000_000;
 
-/// The most bytes that are kept of what a guest prints.
-const MOST_WORDS: usize = 1 << 16;
-
 /// What is outside of an instance.
 pub(super) struct Host {
-    /// The simulated time, in nanoseconds.
-    pub(super) now: u64,
+    /// The time in nanoseconds. It is ahead of the simulated time after a sleep, and stands still until that has caught up.
+    now: u64,
     pub(super) chance: Stream,
     /// When the next timer of the guest's runtime is due.
     pub(super) timer: Option<u64>,
     /// What it has printed in this step.
     pub(super) words: Vec<u8>,
     /// Where standard output goes, if it is captured.
-    pub(super) output: Option<Sender<Vec<u8>>>,
+    pub(super) output: Option<Capture>,
     pub(super) limits: Limits,
+    pub(super) descriptors: Descriptors,
     /// Its files; `None` if it has not asked for any, and while the module is initialised.
     pub(super) files: Option<FileSystem>,
     /// Whether the file that says so is readable: all of the guest is blocked.
     is_idle: bool,
+    /// Whether Squall's Go package reports the module's syncs. It knows only those by `File.Sync`.
+    is_go: bool,
     memory: Option<Memory>,
 }
 
 impl Host {
-    pub(super) fn new(now: u64, chance: Stream, files: Option<FileSystem>) -> Self {
-        let (words, limits) = (Vec::new(), Limits::default());
-        Self { now, chance, timer: None, words, output: None, limits, files, is_idle: false, memory: None }
+    /// What a module is initialised with.
+    pub(super) fn new(is_go: bool) -> Self {
+        Self {
+            now: 0,
+            chance: Stream::new(0, "image", 0, 0),
+            timer: None,
+            words: Vec::new(),
+            output: None,
+            limits: Limits::default(),
+            descriptors: Descriptors::default(),
+            files: None,
+            is_idle: false,
+            is_go,
+            memory: None,
+        }
+    }
+
+    pub(super) fn now(&self) -> u64 {
+        self.now
+    }
+
+    /// Sets the clock to this time, unless it is past it.
+    pub(super) fn advance_to(&mut self, now: u64) {
+        self.now = self.now.max(now);
+    }
+
+    /// The time since 1970, in nanoseconds.
+    fn date(&self) -> u64 {
+        EPOCH.saturating_add(self.now)
+    }
+
+    fn files(&mut self) -> Outcome<&mut FileSystem> {
+        let now = self.date();
+        let files = self.files.as_mut().ok_or(Errno::NotSupported)?;
+        files.now = now;
+        Ok(files)
     }
 }
 
-/// Lets a linker offer what a module imports.
+/// Why a call does not succeed.
+enum Failure {
+    /// The module gets this number.
+    Errno(Errno),
+    /// The module ends.
+    Trap(Error),
+}
+
+type Outcome<T = ()> = std::result::Result<T, Failure>;
+
+impl From<Errno> for Failure {
+    fn from(errno: Errno) -> Self {
+        Self::Errno(errno)
+    }
+}
+
+impl From<String> for Failure {
+    fn from(why: String) -> Self {
+        Self::Trap(Error::msg(why))
+    }
+}
+
+/// A call in progress.
+struct Call<'a> {
+    memory: Bytes<'a>,
+    host: &'a mut Host,
+    fuel: Fuel,
+}
+
+/// The memory of a module.
+struct Bytes<'a>(&'a mut [u8]);
+
+/// The fuel that a module has left.
+struct Fuel(u64);
+
+/// A place in a module's memory, and a number of bytes or items there.
+type Slice = (u32, u32);
+
+impl Fuel {
+    fn spend(&mut self, cost: u64) -> Outcome {
+        self.0 = self.0.saturating_sub(cost);
+        if self.0 == 0 { Err(Failure::Trap(Trap::OutOfFuel.into())) } else { Ok(()) }
+    }
+}
+
+impl Bytes<'_> {
+    fn get(&mut self, at: impl Into<u64>, length: impl Into<u64>) -> Outcome<&mut [u8]> {
+        let at = at.into();
+        let range = usize::try_from(at).ok().zip(usize::try_from(at + length.into()).ok());
+        let bytes = range.and_then(|(start, end)| self.0.get_mut(start..end));
+        Ok(bytes.ok_or_else(|| "it pointed outside of its memory".to_owned())?)
+    }
+
+    fn put(&mut self, at: impl Into<u64>, bytes: &[u8]) -> Outcome {
+        self.get(at, bytes.len() as u64)?.copy_from_slice(bytes);
+        Ok(())
+    }
+
+    fn put_words<const N: usize>(&mut self, at: impl Into<u64>, words: [u64; N]) -> Outcome {
+        self.put(at, words.map(u64::to_le_bytes).as_flattened())
+    }
+
+    /// One item of an array whose items have `N` words.
+    fn item<const N: usize>(&mut self, array: u32, number: u32) -> Outcome<[u64; N]> {
+        let size = 8 * N as u64;
+        let (words, _) = self.get(u64::from(array) + size * u64::from(number), size)?.as_chunks();
+        Ok(std::array::from_fn(|at| u64::from_le_bytes(words[at])))
+    }
+}
+
+/// Runs a function for a module, and returns its error number; 0 for none.
+fn call(mut caller: Caller<'_, Host>, function: impl FnOnce(&mut Call<'_>) -> Outcome) -> Result<i32> {
+    let memory = caller.data().memory.or_else(|| caller.get_export("memory").and_then(Extern::into_memory));
+    caller.data_mut().memory = memory;
+    let fuel = Fuel(caller.get_fuel()?);
+    let memory = memory.ok_or_else(|| Error::msg("it exports no memory"))?;
+    let (bytes, host) = memory.data_and_store_mut(&mut caller);
+    let mut call = Call { memory: Bytes(bytes), host, fuel };
+    let outcome = function(&mut call);
+    let work = call.host.files.as_ref().map_or(0, FileSystem::take_work);
+    let outcome = call.fuel.spend(fuel::CALL + work).and(outcome);
+    let Fuel(left) = call.fuel;
+    caller.set_fuel(left)?;
+    match outcome {
+        Ok(()) => Ok(0),
+        Err(Failure::Errno(errno)) => Ok(errno as i32),
+        Err(Failure::Trap(error)) => Err(error),
+    }
+}
+
+/// Lets a linker offer functions: `name(arguments) => |call| body`.
+macro_rules! functions {
+    ($linker:ident: $($name:ident($($argument:ident: $kind:ty),*) => $body:expr;)+) => {$(
+        $linker.func_wrap(
+            $crate::wasi::WASI,
+            stringify!($name),
+            |caller: wasmtime::Caller<'_, $crate::wasi::Host>, $($argument: $kind),*| $crate::wasi::call(caller, $body),
+        )?;
+    )+};
+}
+use functions;
+
+/// Lets a linker offer what a module imports. Functions that are not there answer that they are not supported.
 ///
 /// # Errors
 /// If it imports anything but WASI.
@@ -61,192 +201,42 @@ pub(super) fn offer(linker: &mut Linker<Host>, module: &Module) -> Result<()> {
             let help = if import.module() == "gojs" { "; build it with GOOS=wasip1" } else { "" };
             return Err(Error::msg(format!("it imports `{name}`, and Squall offers `{WASI}` alone{help}")));
         }
-        linker.func_new(WASI, import.name(), kind, |_, _, results| {
-            results.iter_mut().for_each(|result| *result = Val::I32(NOT_SUPPORTED));
+        linker.func_new(WASI, import.name(), kind, |caller, arguments, results| {
+            let cost = fuel::CALL * (1 + (arguments.len() + results.len()) as u64 / 4);
+            let errno = call(caller, |call| call.fuel.spend(cost).and(Err(Errno::NotSupported.into())))?;
+            results.fill(Val::I32(errno));
             Ok(())
         })?;
     }
-    linker.func_wrap(WASI, "clock_time_get", clock_time_get)?;
-    linker.func_wrap(WASI, "random_get", random_get)?;
-    linker.func_wrap(WASI, "fd_write", fd_write)?;
-    linker.func_wrap(WASI, "fd_read", fd_read)?;
-    linker.func_wrap(WASI, "fd_fdstat_get", fd_fdstat_get)?;
-    linker.func_wrap(WASI, "poll_oneoff", poll_oneoff)?;
-    files::offer(linker)?;
-    linker.func_wrap(WASI, "sched_yield", || 0)?;
-    for name in ["args_sizes_get", "environ_sizes_get"] {
-        linker.func_wrap(WASI, name, |caller: Caller<'_, Host>, count: i32, bytes: i32| {
-            let mut guest = Outside::new(caller)?;
-            guest.put(count, &[0; 4])?;
-            guest.put(bytes, &[0; 4])?;
-            Ok(0)
-        })?;
-    }
-    for name in ["args_get", "environ_get"] {
-        linker.func_wrap(WASI, name, |_: i32, _: i32| 0)?;
+    functions! { linker:
+        args_sizes_get(count: u32, bytes: u32) => |call| call.no_texts(count, bytes);
+        environ_sizes_get(count: u32, bytes: u32) => |call| call.no_texts(count, bytes);
+        args_get(_texts: u32, _bytes: u32) => |_| Ok(());
+        environ_get(_texts: u32, _bytes: u32) => |_| Ok(());
+        random_get(at: u32, length: u32) => |call| call.random(at, length);
+        sched_yield() => |_| Ok(());
     }
     linker.func_wrap(WASI, "proc_exit", |code: i32| -> Result<()> {
         Err(Error::msg(format!("it ended itself with exit code {code}")))
     })?;
-    Ok(())
+    descriptors::offer(linker)?;
+    files::offer(linker)?;
+    paths::offer(linker)?;
+    time::offer(linker)
 }
 
-/// The memory of a guest that asks for something, and what is outside of it.
-struct Outside<'a> {
-    caller: Caller<'a, Host>,
-    memory: Memory,
-}
-
-impl<'a> Outside<'a> {
-    fn new(mut caller: Caller<'a, Host>) -> Result<Self> {
-        let memory = match caller.data().memory {
-            Some(memory) => memory,
-            None => {
-                let export = caller.get_export("memory").and_then(Extern::into_memory);
-                export.ok_or_else(|| Error::msg("it exports no memory"))?
-            }
-        };
-        caller.data_mut().memory = Some(memory);
-        Ok(Self { caller, memory })
+impl Call<'_> {
+    fn no_texts(&mut self, count: u32, bytes: u32) -> Outcome {
+        self.memory.put(count, &[0; 4])?;
+        self.memory.put(bytes, &[0; 4])
     }
 
-    fn bytes(&mut self, at: i32, length: usize) -> Result<&mut [u8]> {
-        let at = at as u32 as usize;
-        let all = self.memory.data_mut(&mut self.caller);
-        let place = at.checked_add(length).and_then(|end| all.get_mut(at..end));
-        place.ok_or_else(|| Error::msg("it pointed outside of its memory"))
-    }
-
-    fn put(&mut self, at: i32, bytes: &[u8]) -> Result<()> {
-        self.bytes(at, bytes.len())?.copy_from_slice(bytes);
+    fn random(&mut self, at: u32, length: u32) -> Outcome {
+        let bytes = self.memory.get(at, length)?;
+        self.fuel.spend(u64::from(length) * 2 * fuel::BYTE)?;
+        for piece in bytes.chunks_mut(8) {
+            piece.copy_from_slice(&self.host.chance.word().to_le_bytes()[..piece.len()]);
+        }
         Ok(())
     }
-
-    fn number<const N: usize>(&mut self, at: i32) -> Result<[u8; N]> {
-        let mut number = [0; N];
-        number.copy_from_slice(self.bytes(at, N)?);
-        Ok(number)
-    }
-
-    /// The place and the length of one of several buffers.
-    fn buffer(&mut self, buffers: i32, at: i32) -> Result<(i32, usize)> {
-        let place = i32::from_le_bytes(self.number(buffers.wrapping_add(8 * at))?);
-        let length = u32::from_le_bytes(self.number(buffers.wrapping_add(8 * at + 4))?);
-        Ok((place, length as usize))
-    }
-}
-
-fn clock_time_get(caller: Caller<'_, Host>, _clock: i32, _precision: i64, at: i32) -> Result<i32> {
-    let mut guest = Outside::new(caller)?;
-    let now = EPOCH + guest.caller.data().now;
-    guest.put(at, &now.to_le_bytes())?;
-    Ok(0)
-}
-
-fn random_get(caller: Caller<'_, Host>, at: i32, length: i32) -> Result<i32> {
-    let mut guest = Outside::new(caller)?;
-    let length = length as u32 as usize;
-    // It has to be there before chance is spent on it.
-    guest.bytes(at, length)?;
-    let chance = &mut guest.caller.data_mut().chance;
-    let bytes: Vec<u8> = (0..length.div_ceil(8)).flat_map(|_| chance.word().to_le_bytes()).collect();
-    guest.put(at, &bytes[..length])?;
-    Ok(0)
-}
-
-fn fd_write(caller: Caller<'_, Host>, file: u32, buffers: i32, count: i32, written: i32) -> Result<i32> {
-    if !(1..=2).contains(&file) {
-        return files::call(caller, |guest| guest.write(file, (buffers, count), None, written));
-    }
-    let mut guest = Outside::new(caller)?;
-    let mut total = 0;
-    for at in 0..count {
-        let (place, length) = guest.buffer(buffers, at)?;
-        let text = guest.bytes(place, length)?.to_vec();
-        let words = &mut guest.caller.data_mut().words;
-        let room = MOST_WORDS.saturating_sub(words.len()).min(text.len());
-        words.extend_from_slice(&text[..room]);
-        total += length as u32;
-        if let (1, Some(output)) = (file, &guest.caller.data().output) {
-            // The run goes on if nobody listens.
-            let _ = output.send(text);
-        }
-    }
-    guest.put(written, &total.to_le_bytes())?;
-    Ok(0)
-}
-
-/// File 0 has a byte to read exactly when all of the guest is blocked, and never makes it wait.
-fn fd_read(mut caller: Caller<'_, Host>, file: u32, buffers: i32, count: i32, read: i32) -> Result<i32> {
-    if file != 0 {
-        return files::call(caller, |guest| guest.read(file, (buffers, count), None, read));
-    }
-    if !std::mem::take(&mut caller.data_mut().is_idle) {
-        return Ok(AGAIN);
-    }
-    let mut guest = Outside::new(caller)?;
-    let (place, _) = guest.buffer(buffers, 0)?;
-    guest.put(place, &[1])?;
-    guest.put(read, &1_u32.to_le_bytes())?;
-    Ok(0)
-}
-
-fn fd_fdstat_get(caller: Caller<'_, Host>, file: u32, at: i32) -> Result<i32> {
-    if file >= files::PREOPENED {
-        return files::call(caller, |guest| guest.describe(file, at));
-    }
-    let mut stat = [0; 24];
-    // A character device; file 0 does not block.
-    stat[0] = 2;
-    stat[2] = if file == 0 { 4 } else { 0 };
-    stat[8..].fill(0xff);
-    Outside::new(caller)?.put(at, &stat)?;
-    Ok(0)
-}
-
-/// A runtime polls when nothing of the guest can go on. Where it waits for file 0 beside its next timer, it gets the file, and the clock stands
-/// still: the step ends.
-fn poll_oneoff(caller: Caller<'_, Host>, wishes: i32, events: i32, count: i32, happened: i32) -> Result<i32> {
-    let mut guest = Outside::new(caller)?;
-    let now = EPOCH + guest.caller.data().now;
-    let (mut timer, mut file) = (None, None);
-    for at in 0..count {
-        let wish: [u8; 48] = guest.number(wishes.wrapping_add(48 * at))?;
-        let number = |at: usize| u64::from_le_bytes(*wish[at..].first_chunk().expect("within"));
-        match wish[8] {
-            0 => {
-                let is_absolute = wish[40] & 1 != 0;
-                let due = if is_absolute { number(24) } else { now.saturating_add(number(24)) };
-                timer = Some((number(0), due));
-            }
-            1 if number(16) as u32 == 0 => file = Some(number(0)),
-            _ => {}
-        }
-    }
-    let (wish, kind) = match (file, timer) {
-        // It looks by the way, and has work left to do.
-        (_, Some((_, due))) if due <= now && file.is_some() => {
-            guest.put(happened, &[0; 4])?;
-            return Ok(0);
-        }
-        (Some(wish), timer) => {
-            let host = guest.caller.data_mut();
-            host.timer = timer.map(|(_, due)| due - EPOCH);
-            host.is_idle = true;
-            (wish, 1)
-        }
-        // Nobody waits for the step to end, so it may as well be later.
-        (None, Some((wish, due))) => {
-            guest.caller.data_mut().now = due.max(now) - EPOCH;
-            (wish, 0)
-        }
-        (None, None) => return Err(Error::msg("it waits for something that never comes")),
-    };
-    let mut event = [0; 32];
-    event[..8].copy_from_slice(&wish.to_le_bytes());
-    event[10] = kind;
-    event[16] = kind;
-    guest.put(events, &event)?;
-    guest.put(happened, &1_u32.to_le_bytes())?;
-    Ok(0)
 }

@@ -1,241 +1,236 @@
-//! The functions of WASI for files, on a server's own [`FileSystem`]. The machine's files are out of reach.
+//! The functions that work on what a descriptor stands for. The machine's files are out of reach.
 
-use super::{Host, Outside, WASI};
-use crate::file_system::{Content, Descriptor, Errno, FileSystem, Inode, ROOT};
-use std::collections::BTreeMap;
-use wasmtime::{Caller, Linker, Result};
+use super::descriptors::{Descriptor, Target, flag, right};
+use super::{Call, Failure, Host, Outcome, Slice, functions};
+use crate::budget::allow_sync;
+use crate::file_system::{Errno, FileSystem, Inode};
+use crate::fuel;
+use wasmtime::{Linker, Result};
 
-/// The descriptor of the one folder that is open from the start, and its path.
-pub(super) const PREOPENED: u32 = 3;
-const FOLDER: &str = "/data";
+/// The largest offset in a file.
+const FURTHEST: u64 = i64::MAX as u64;
 
-/// Flags of `path_open`.
-const CREATE: u32 = 1;
-const DIRECTORY: u32 = 2;
-const EXCLUSIVE: u32 = 4;
-const TRUNCATE: u32 = 8;
+/// The last of the kinds of advice.
+const LAST_ADVICE: u32 = 5;
 
-/// The one flag of descriptors that is supported.
-const APPEND: u32 = 1;
+/// The `whence` of a seek from the current offset.
+const FROM_OFFSET: u32 = 1;
 
-type Outcome<T = ()> = std::result::Result<T, Errno>;
-
-/// A guest that points outside of its memory gets an error, as from a kernel.
-impl From<wasmtime::Error> for Errno {
-    fn from(_: wasmtime::Error) -> Self {
-        Self::Fault
-    }
-}
-
-/// Runs a function for a guest, and returns its error number; 0 for none.
-pub(super) fn call(
-    caller: Caller<'_, Host>,
-    function: impl FnOnce(&mut Outside<'_>) -> Outcome,
-) -> Result<i32> {
-    Ok(function(&mut Outside::new(caller)?).map_or_else(|errno| errno as i32, |()| 0))
-}
-
-/// Lets a linker offer the functions that only files need.
 pub(super) fn offer(linker: &mut Linker<Host>) -> Result<()> {
-    macro_rules! offer {
-        ($name:ident($($argument:ident: $kind:ty),*), $function:expr) => {
-            linker.func_wrap(WASI, stringify!($name), |caller: Caller<'_, Host>, $($argument: $kind),*| {
-                call(caller, $function)
-            })?
+    functions! { linker:
+        fd_read(file: u32, buffers: u32, count: u32, at: u32) => |call| call.read(file, (buffers, count), None, at);
+        fd_write(file: u32, buffers: u32, count: u32, at: u32) => |call| call.write(file, (buffers, count), None, at);
+        fd_pread(file: u32, buffers: u32, count: u32, offset: u64, at: u32) => |call| {
+            call.read(file, (buffers, count), Some(offset), at)
+        };
+        fd_pwrite(file: u32, buffers: u32, count: u32, offset: u64, at: u32) => |call| {
+            call.write(file, (buffers, count), Some(offset), at)
+        };
+        fd_seek(file: u32, by: i64, whence: u32, at: u32) => |call| call.seek(file, by, whence, at);
+        fd_tell(file: u32, at: u32) => |call| call.seek(file, 0, FROM_OFFSET, at);
+        fd_sync(file: u32) => |call| call.inode(file, right::SYNC).and_then(|inode| call.sync(inode));
+        // The right to sync includes the one to sync data, which C's library gives to writers alone.
+        fd_datasync(file: u32) => |call| {
+            let inode = call.inode(file, right::DATASYNC).or_else(|_| call.inode(file, right::SYNC))?;
+            call.sync(inode)
+        };
+        fd_advise(file: u32, _offset: u64, _length: u64, advice: u32) => |call| {
+            call.inode(file, right::ADVISE)?;
+            if advice <= LAST_ADVICE { Ok(()) } else { Err(Errno::Invalid.into()) }
+        };
+        fd_allocate(file: u32, offset: u64, length: u64) => |call| call.allocate(file, offset, length);
+        fd_readdir(file: u32, buffer: u32, room: u32, cookie: u64, at: u32) => |call| {
+            call.list(file, (buffer, room), cookie, at)
+        };
+        fd_filestat_get(file: u32, at: u32) => |call| {
+            let open = *call.host.descriptors.get(file)?;
+            open.allow(right::STAT)?;
+            call.stat(open.target, at)
+        };
+        fd_filestat_set_size(file: u32, length: u64) => |call| {
+            let inode = call.inode(file, right::SET_SIZE)?;
+            Ok(call.host.files()?.resize(inode, length)?)
+        };
+        fd_filestat_set_times(file: u32, accessed: u64, modified: u64, flags: u32) => |call| {
+            let inode = call.inode(file, right::SET_TIMES)?;
+            call.set_times(inode, [accessed, modified], flags)
         };
     }
-    offer!(fd_prestat_get(file: u32, at: i32), |guest| match file {
-        PREOPENED => Ok(guest.put(at, &((FOLDER.len() as u64) << 32).to_le_bytes())?),
-        _ => Err(Errno::BadFile),
-    });
-    offer!(fd_prestat_dir_name(_file: u32, at: i32, _length: u32), |guest| Ok(guest.put(at, FOLDER.as_bytes())?));
-    offer!(fd_close(file: u32), |guest| match file {
-        ..=PREOPENED => Ok(()),
-        _ => guest.files()?.open.remove(&file).map(drop).ok_or(Errno::BadFile),
-    });
-    offer!(fd_sync(file: u32), |guest| guest.sync(file));
-    offer!(fd_datasync(file: u32), |guest| guest.sync(file));
-    offer!(fd_seek(file: u32, by: i64, whence: u32, at: i32), |guest| guest.seek(file, by, whence, at));
-    offer!(fd_pread(file: u32, buffers: i32, count: i32, offset: u64, at: i32), |guest| {
-        guest.read(file, (buffers, count), Some(offset), at)
-    });
-    offer!(fd_pwrite(file: u32, buffers: i32, count: i32, offset: u64, at: i32), |guest| {
-        guest.write(file, (buffers, count), Some(offset), at)
-    });
-    offer!(fd_readdir(file: u32, buffer: i32, room: u32, cookie: u64, at: i32), |guest| {
-        guest.list(file, (buffer, room), cookie, at)
-    });
-    offer!(fd_filestat_get(file: u32, at: i32), |guest| guest.stat((file, 0, 0), at));
-    offer!(fd_filestat_set_size(file: u32, length: u64), |guest| {
-        let inode = guest.inode(file)?;
-        guest.files()?.resize(inode, length).map(drop)
-    });
-    offer!(path_filestat_get(folder: u32, _links: u32, path: i32, length: u32, at: i32), |guest| {
-        guest.stat((folder, path, length), at)
-    });
-    offer!(
-        path_open(
-            folder: u32, _links: u32, path: i32, length: u32, how: u32, _rights: u64, _inherited: u64, flags: u32, at: i32
-        ),
-        |guest| guest.open((folder, path, length), how, flags, at)
-    );
-    offer!(path_create_directory(folder: u32, path: i32, length: u32), |guest| {
-        let (folder, path) = guest.path((folder, path, length))?;
-        guest.files()?.create((folder, &path), Content::Folder(BTreeMap::new())).map(drop)
-    });
-    offer!(path_unlink_file(folder: u32, path: i32, length: u32), |guest| guest.remove((folder, path, length), false));
-    offer!(path_remove_directory(folder: u32, path: i32, length: u32), |guest| guest.remove((folder, path, length), true));
-    offer!(path_rename(folder: u32, path: i32, length: u32, new_folder: u32, new_path: i32, new_length: u32), |guest| {
-        let (from, to) = (guest.path((folder, path, length))?, guest.path((new_folder, new_path, new_length))?);
-        guest.files()?.rename((from.0, &from.1), (to.0, &to.1))
-    });
     Ok(())
 }
 
-/// The descriptor of a folder, and place and length of a path from there.
-type PathInMemory = (u32, i32, u32);
+/// What a descriptor of this inode stands for.
+pub(super) fn target(files: &FileSystem, inode: Inode) -> Target {
+    if files.item(inode).is_folder() { Target::Folder(inode) } else { Target::File(inode) }
+}
 
-impl Outside<'_> {
+impl Call<'_> {
     /// Reads from `offset`, or else from the descriptor's own offset, which then moves.
-    pub(super) fn read(&mut self, file: u32, buffers: (i32, i32), offset: Option<u64>, at: i32) -> Outcome {
-        self.transfer(file, buffers, offset, at, |guest, inode, offset, (place, room)| {
-            let rest = guest.files()?.read(inode)?.get(offset as usize..).unwrap_or_default();
-            let bytes = rest[..room.min(rest.len())].to_vec();
-            guest.put(place, &bytes)?;
+    fn read(&mut self, file: u32, buffers: Slice, offset: Option<u64>, at: u32) -> Outcome {
+        let open = self.for_transfer(file, right::READ, offset)?;
+        let start = offset.unwrap_or(open.offset);
+        let count = self.transfer(buffers, |host, done, buffer| {
+            let Target::File(inode) = open.target else { return host.read_input(buffer) };
+            let start = usize::try_from(start + done).unwrap_or(usize::MAX);
+            let rest = host.files()?.read(inode)?.get(start..).unwrap_or_default();
+            let length = buffer.len().min(rest.len());
+            buffer[..length].copy_from_slice(&rest[..length]);
+            Ok(length)
+        })?;
+        self.end_transfer(file, offset.is_none().then_some(start), count, at)
+    }
+
+    /// Writes at `offset`, or else at the descriptor's own offset or the file's end. Then that offset moves.
+    fn write(&mut self, file: u32, buffers: Slice, offset: Option<u64>, at: u32) -> Outcome {
+        let open = self.for_transfer(file, right::WRITE, offset)?;
+        let start = match (offset, open.target) {
+            (None, Target::File(inode)) if open.flags & flag::APPEND != 0 => {
+                self.host.files()?.item(inode).size()
+            }
+            _ => offset.unwrap_or(open.offset),
+        };
+        let count = self.transfer(buffers, |host, done, bytes| {
+            match open.target {
+                Target::File(inode) => host.files()?.write(inode, start + done, bytes)?,
+                stream => host.print(bytes, stream == Target::Output),
+            }
             Ok(bytes.len())
-        })
-    }
-
-    /// Writes at `offset`, or else at the descriptor's own offset, which then moves.
-    pub(super) fn write(&mut self, file: u32, buffers: (i32, i32), offset: Option<u64>, at: i32) -> Outcome {
-        let Descriptor { inode, appends, .. } = *self.descriptor(file)?;
-        if appends {
-            self.descriptor(file)?.offset = self.files()?.read(inode)?.len() as u64;
+        })?;
+        if let Target::File(inode) = open.target
+            && open.flags & flag::SYNCS_WRITES != 0
+            && count > 0
+        {
+            self.sync(inode)?;
         }
-        self.transfer(file, buffers, offset, at, |guest, inode, offset, (place, length)| {
-            let bytes = guest.bytes(place, length)?.to_vec();
-            guest.files()?.write(inode, offset, &bytes).map(|()| length)
-        })
+        self.end_transfer(file, (offset.is_none() && count > 0).then_some(start), count, at)
     }
 
-    /// Puts a descriptor's type, flags and rights at this place. It has all rights.
-    pub(super) fn describe(&mut self, file: u32, at: i32) -> Outcome {
-        let inode = self.inode(file)?;
-        let appends = self.descriptor(file).is_ok_and(|open| open.appends);
-        let head = file_type(self.files()?.content(inode)) | (u64::from(appends) << 16);
-        Ok(self.put(at, [head, u64::MAX, u64::MAX].map(u64::to_le_bytes).as_flattened())?)
+    /// A descriptor that has this right, and can be used at this offset.
+    fn for_transfer(&mut self, file: u32, right: u64, offset: Option<u64>) -> Outcome<Descriptor> {
+        let open = *self.host.descriptors.get(file)?;
+        match (open.target, offset) {
+            (Target::Folder(_), _) if right == right::READ => Err(Errno::IsFolder.into()),
+            (_, None) => open.allow(right),
+            (Target::Input | Target::Output | Target::Error, Some(_)) => Err(Errno::NoSeek.into()),
+            (_, Some(..=FURTHEST)) => open.allow(right | right::SEEK),
+            (_, Some(_)) => Err(Errno::Invalid.into()),
+        }
+        .map(|()| open)
     }
 
+    /// Calls `copy` with the bytes done so far and each buffer, until it does less than the whole. Returns the bytes done.
     fn transfer(
         &mut self,
-        file: u32,
-        (buffers, count): (i32, i32),
-        offset: Option<u64>,
-        at: i32,
-        copy: impl Fn(&mut Self, Inode, u64, (i32, usize)) -> Outcome<usize>,
-    ) -> Outcome {
-        let open = *self.descriptor(file)?;
-        let start = offset.unwrap_or(open.offset);
-        let mut end = start;
+        (buffers, count): Slice,
+        copy: impl Fn(&mut Host, u64, &mut [u8]) -> Outcome<usize>,
+    ) -> Outcome<u32> {
+        let mut done = 0;
         for number in 0..count {
-            let buffer = self.buffer(buffers, number)?;
-            end += copy(self, open.inode, end, buffer)? as u64;
+            let [buffer] = self.memory.item::<1>(buffers, number)?;
+            let (place, length) = (buffer as u32, ((buffer >> 32) as u32).min(i32::MAX as u32 - done));
+            let copied = match copy(self.host, done.into(), self.memory.get(place, length)?) {
+                Err(Failure::Errno(_)) if done > 0 => break,
+                copied => copied? as u32,
+            };
+            self.fuel.spend(fuel::CALL + u64::from(copied) * fuel::BYTE)?;
+            done += copied;
+            if copied < (buffer >> 32) as u32 {
+                break;
+            }
         }
-        if offset.is_none() {
-            self.descriptor(file)?.offset = end;
-        }
-        Ok(self.put(at, &((end - start) as u32).to_le_bytes())?)
+        Ok(done)
     }
 
-    fn open(&mut self, path: PathInMemory, how: u32, flags: u32, at: i32) -> Outcome {
-        if flags & !APPEND != 0 {
-            return Err(Errno::NotSupported);
+    /// Tells the module how many bytes were done, and moves the descriptor's offset past them if they began at `start`.
+    fn end_transfer(&mut self, file: u32, start: Option<u64>, count: u32, at: u32) -> Outcome {
+        let open = self.host.descriptors.get(file)?;
+        if let (Some(start), Target::File(_)) = (start, open.target) {
+            open.offset = start + u64::from(count);
         }
-        let (folder, path) = self.path(path)?;
-        let files = self.files()?;
-        let inode = match files.find((folder, &path)) {
-            Ok(_) if how & EXCLUSIVE != 0 => return Err(Errno::Exists),
-            Err(_) if how & CREATE != 0 => files.create((folder, &path), Content::File(Vec::new()))?,
-            found => found?,
-        };
-        if how & DIRECTORY != 0 && files.read(inode).is_ok() {
-            return Err(Errno::NoFolder);
-        }
-        if how & TRUNCATE != 0 {
-            files.resize(inode, 0)?;
-        }
-        let file = files.open.keys().next_back().unwrap_or(&PREOPENED) + 1;
-        files.open.insert(file, Descriptor { inode, offset: 0, appends: flags == APPEND });
-        Ok(self.put(at, &file.to_le_bytes())?)
+        self.memory.put(at, &count.to_le_bytes())
     }
 
-    fn seek(&mut self, file: u32, by: i64, whence: u32, at: i32) -> Outcome {
-        let open = *self.descriptor(file)?;
-        let end = self.files()?.read(open.inode)?.len() as u64;
-        let from = [0, open.offset, end].get(whence as usize).copied();
-        let offset = from.and_then(|from| from.checked_add_signed(by)).ok_or(Errno::Invalid)?;
-        self.descriptor(file)?.offset = offset;
-        Ok(self.put(at, &offset.to_le_bytes())?)
+    fn seek(&mut self, file: u32, by: i64, whence: u32, at: u32) -> Outcome {
+        let open = *self.host.descriptors.get(file)?;
+        let inode = open.target.inode().ok_or(Errno::NoSeek)?;
+        let only_tells = (by, whence) == (0, FROM_OFFSET) && open.rights & right::TELL != 0;
+        open.allow(if only_tells { right::TELL } else { right::SEEK })?;
+        let from = [0, open.offset, self.host.files()?.item(inode).size()].get(whence as usize).copied();
+        let offset = from.and_then(|from| from.checked_add_signed(by)).filter(|offset| *offset <= FURTHEST);
+        let offset = offset.ok_or(Errno::Invalid)?;
+        self.host.descriptors.get(file)?.offset = offset;
+        self.memory.put_words(at, [offset])
     }
 
-    /// Lists a folder's names after the first `cookie` ones. The last one may be cut short.
-    fn list(&mut self, file: u32, (buffer, room): (i32, u32), cookie: u64, at: i32) -> Outcome {
-        let inode = self.inode(file)?;
-        let files = self.files()?;
-        let Content::Folder(names) = files.content(inode) else { return Err(Errno::NoFolder) };
+    fn allocate(&mut self, file: u32, offset: u64, length: u64) -> Outcome {
+        let inode = self.inode(file, right::ALLOCATE)?;
+        let (files, end) = (self.host.files()?, offset.saturating_add(length));
+        match length {
+            0 => Err(Errno::Invalid.into()),
+            _ if end > files.item(inode).size() => Ok(files.resize(inode, end)?),
+            _ => Ok(()),
+        }
+    }
+
+    /// Lists a folder from a cookie on: `.` at 0, `..` at 1, and each name at its serial number. The last one may be cut short.
+    fn list(&mut self, file: u32, (buffer, room): Slice, cookie: u64, at: u32) -> Outcome {
+        let folder = self.host.descriptors.folder(file, right::READDIR)?;
+        let files = self.host.files()?;
+        let names = files.names(folder)?;
+        self.fuel.spend(names.len() as u64 * fuel::NAME / 2)?;
+        let dots = [(0, ".", folder), (1, "..", files.item(folder).parent)];
+        let names = names.iter().map(|(name, link)| (link.serial, name.as_str(), link.inode));
+        let mut entries: Vec<_> = dots.into_iter().chain(names).filter(|entry| entry.0 >= cookie).collect();
+        entries.sort_unstable_by_key(|entry| entry.0);
         let mut bytes = Vec::new();
-        for ((name, inode), next) in names.iter().zip(1..).skip(cookie as usize) {
-            let length_and_type = name.len() as u64 | (file_type(files.content(*inode)) << 32);
-            bytes.extend([next, *inode, length_and_type].map(u64::to_le_bytes).as_flattened());
+        for (serial, name, inode) in entries {
+            if bytes.len() >= room as usize {
+                break;
+            }
+            // The folder above may be gone.
+            let kind = if name == ".." { Target::Folder(inode) } else { target(files, inode) }.file_type();
+            bytes.extend(
+                [serial + 1, inode, name.len() as u64 | kind << 32].map(u64::to_le_bytes).as_flattened(),
+            );
             bytes.extend(name.as_bytes());
         }
         bytes.truncate(room as usize);
-        self.put(buffer, &bytes)?;
-        Ok(self.put(at, &(bytes.len() as u32).to_le_bytes())?)
+        self.fuel.spend(bytes.len() as u64 * fuel::BYTE)?;
+        self.memory.put(buffer, &bytes)?;
+        self.memory.put(at, &(bytes.len() as u32).to_le_bytes())
     }
 
-    fn stat(&mut self, path: PathInMemory, at: i32) -> Outcome {
-        let (folder, path) = self.path(path)?;
-        let files = self.files()?;
-        let inode = files.find((folder, &path))?;
-        let size = files.read(inode).map_or(0, <[u8]>::len) as u64;
-        // Device, inode, type, links, size and three times.
-        let stat = [0, inode, file_type(files.content(inode)), 1, size, 0, 0, 0];
-        Ok(self.put(at, stat.map(u64::to_le_bytes).as_flattened())?)
+    /// Puts a `filestat` at this place: device, inode, type, links, size and three times.
+    pub(super) fn stat(&mut self, target: Target, at: u32) -> Outcome {
+        let kind = target.file_type();
+        let Some(inode) = target.inode() else {
+            return self.memory.put_words(at, [0, 0, kind, 1, 0, 0, 0, 0]);
+        };
+        let item = self.host.files()?.item(inode);
+        let [accessed, modified, changed] = item.times;
+        self.memory.put_words(at, [0, inode, kind, item.links, item.size(), accessed, modified, changed])
     }
 
-    fn remove(&mut self, path: PathInMemory, is_folder: bool) -> Outcome {
-        let (folder, path) = self.path(path)?;
-        self.files()?.remove((folder, &path), is_folder)
-    }
-
-    fn sync(&mut self, file: u32) -> Outcome {
-        let inode = self.inode(file)?;
-        self.files()?.sync(inode);
+    /// `flags` has two bits for each time: one to set it as given, and one to set it to the present.
+    pub(super) fn set_times(&mut self, inode: Inode, [accessed, modified]: [u64; 2], flags: u32) -> Outcome {
+        let files = self.host.files()?;
+        let time = |given, bits: u32| [None, Some(given), Some(files.now)].get(bits as usize).copied();
+        let times = time(accessed, flags & 3).zip(time(modified, flags >> 2)).ok_or(Errno::Invalid)?;
+        files.set_times(inode, times.into());
         Ok(())
     }
 
-    fn path(&mut self, (folder, place, length): PathInMemory) -> Outcome<(Inode, String)> {
-        let path = String::from_utf8(self.bytes(place, length as usize)?.to_vec());
-        Ok((self.inode(folder)?, path.map_err(|_| Errno::Invalid)?))
+    fn sync(&mut self, inode: Inode) -> Outcome {
+        let files = self.host.files()?;
+        allow_sync(files.waiting_bytes())?;
+        files.sync(inode);
+        Ok(())
     }
 
-    fn inode(&mut self, file: u32) -> Outcome<Inode> {
-        if file == PREOPENED { Ok(ROOT) } else { Ok(self.descriptor(file)?.inode) }
-    }
-
-    fn descriptor(&mut self, file: u32) -> Outcome<&mut Descriptor> {
-        self.files()?.open.get_mut(&file).ok_or(Errno::BadFile)
-    }
-
-    fn files(&mut self) -> Outcome<&mut FileSystem> {
-        self.caller.data_mut().files.as_mut().ok_or(Errno::NotSupported)
-    }
-}
-
-fn file_type(content: &Content) -> u64 {
-    match content {
-        Content::Folder(_) => 3,
-        Content::File(_) => 4,
+    /// The file or folder of a descriptor that has these rights.
+    fn inode(&mut self, file: u32, rights: u64) -> Outcome<Inode> {
+        let open = self.host.descriptors.get(file)?;
+        let inode = open.target.inode().ok_or(Errno::Invalid)?;
+        open.allow(rights).map(|()| inode)
     }
 }

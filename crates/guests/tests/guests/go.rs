@@ -87,6 +87,14 @@ fn garbage_is_collected_and_a_blocked_step_is_named() {
 }
 
 #[test]
+fn a_panic_in_init_shows_its_message() {
+    let Some(panics) = module("testdata/panics", "panics", &[]) else { return };
+    let (code, text) = squall(&["run", "leader-crash"], &panics);
+    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!(code == Some(2) && text.contains("panic: no settings, at main.go:10"), "{code:?}: {text}");
+}
+
+#[test]
 fn etcd_passes_and_two_processes_agree() {
     let Some(etcd) = etcd() else { return };
     let (code, first) = squall(&["run", "leader-crash", "--check-determinism"], etcd);
@@ -202,6 +210,10 @@ fn hashicorp_has_the_faults_that_the_docs_name() {
     assert_finds("go/hashicorp/term-goes-back.ron", hashicorp, "the term of n3 went back from 2 to 1");
     assert_finds("go/hashicorp/learner-confirms-leader.ron", hashicorp, "Violation of linearizability");
     assert_finds("go/hashicorp/unknown-voter.ron", hashicorp, "nobody led from 3s");
+    let three = concat!(env!("CARGO_TARGET_TMPDIR"), "/three-voters.ron");
+    let two = include_str!("../../../../go/hashicorp/unknown-voter.ron");
+    std::fs::write(three, two.replace("voters: 2", "voters: 3").replace("new: 3", "new: 4")).expect("a file");
+    assert_eq!(squall(&["run", three], hashicorp).0, Some(0), "it needs two voters");
     assert_finds("go/hashicorp/endless-transfer.ron", hashicorp, "expectation failed: Progress");
     let flags = ["-ldflags=-X=main.files=posix -X=main.fastPath=off"];
     let switched = module("hashicorp", "hashicorp-switched", &flags).expect("Go is there");

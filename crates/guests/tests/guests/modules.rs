@@ -40,7 +40,7 @@ fn module(about: &str, library: &str, step: impl Fn(&mut InstructionSink<'_>)) -
     module.finish()
 }
 
-fn assert_ends(name: &str, module: &[u8], code: i32, words: &str) -> String {
+pub(super) fn assert_ends(name: &str, module: &[u8], code: i32, words: &str) -> String {
     let file = format!("{}/{name}", env!("CARGO_TARGET_TMPDIR"));
     let (wasm, scenario) = (format!("{file}.wasm"), format!("{file}.ron"));
     std::fs::write(&wasm, module).expect("a file");
@@ -50,7 +50,7 @@ fn assert_ends(name: &str, module: &[u8], code: i32, words: &str) -> String {
 }
 
 /// Runs the program, which has to end with this code and print these words. Returns all its words.
-fn squall(arguments: &str, code: i32, words: &str) -> String {
+pub(super) fn squall(arguments: &str, code: i32, words: &str) -> String {
     let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
     let output = command
         .current_dir(env!("CARGO_TARGET_TMPDIR"))
@@ -90,7 +90,7 @@ fn two_builds_of_a_module_are_told_apart() {
 #[test]
 fn endless_loops_traps_and_nonsense_are_verdicts() {
     let endless = module(ABOUT, WASI, |step| _ = step.loop_(BlockType::Empty).br(0).end());
-    assert_ends("endless", &endless, 1, "within 250 million turns");
+    assert_ends("endless", &endless, 1, "an endless loop");
     assert_ends("trap", &module(ABOUT, WASI, |step| _ = step.unreachable()), 1, "unreachable");
     assert_ends("nonsense", &module(ABOUT, WASI, |_| {}), 1, "ends in the middle");
 }

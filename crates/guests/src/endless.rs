@@ -1,0 +1,32 @@
+//! The steps of a module that have run out of fuel.
+//!
+//! A run that fails is repeated several times, to check and to explain it. A step depends only on what its server has been given since its
+//! start, so one that has used up its fuel need not do so again.
+
+use std::collections::BTreeMap;
+use std::sync::RwLock;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+/// Steps that have run out of fuel, by the hash of their server's files and inputs.
+#[derive(Debug, Default)]
+pub(super) struct EndlessSteps {
+    /// Spares sound modules the lock.
+    has_any: AtomicBool,
+    /// The number of random words that the server had drawn in the end.
+    words_drawn: RwLock<BTreeMap<u64, u64>>,
+}
+
+impl EndlessSteps {
+    /// The number of random words drawn by the end of this step, if it is known to run out of fuel.
+    pub(super) fn get(&self, history: u64) -> Option<u64> {
+        if !self.has_any.load(Ordering::Relaxed) {
+            return None;
+        }
+        self.words_drawn.read().expect("no holder panics").get(&history).copied()
+    }
+
+    pub(super) fn insert(&self, history: u64, words_drawn: u64) {
+        self.words_drawn.write().expect("no holder panics").insert(history, words_drawn);
+        self.has_any.store(true, Ordering::Relaxed);
+    }
+}
