@@ -81,18 +81,18 @@ impl Parts {
 
     /// Calls the start function, `_initialize` and `squall_about`. Returns the place of what the last one says.
     fn initialise(&mut self) -> Result<u64> {
-        let about =
-            self.instance.get_typed_func::<(), u64>(&mut self.store, "squall_about").map_err(|_| {
-                Error::msg(
-                    "it does not export `squall_about`: it is a module, but not one that was made for Squall",
-                )
-            })?;
         for (export, name) in [(START_EXPORT, "its start function"), ("_initialize", "its initialisation")] {
             if let Ok(function) = self.instance.get_typed_func::<(), ()>(&mut self.store, export) {
                 self.begin_call(MOST_FUEL)?;
                 function.call(&mut self.store, ()).map_err(|error| self.failure(name, &error))?;
             }
         }
+        let about =
+            self.instance.get_typed_func::<(), u64>(&mut self.store, "squall_about").map_err(|_| {
+                Error::msg(
+                    "it does not export `squall_about`: it is a module, but not one that was made for Squall",
+                )
+            })?;
         self.begin_call(MOST_FUEL)?;
         about.call(&mut self.store, ()).map_err(|error| self.failure("`squall_about`", &error))
     }
