@@ -346,7 +346,7 @@ fn a_run_tells_what_it_reached() {
 
 #[test]
 fn a_pass_without_a_demand_for_liveness_says_so() {
-    const LINE: &str = "liveness not judged: `expect` asks for no leader or service; add `Progress`\n";
+    const LINE: &str = "liveness not judged: `expect` allows a deadlock; add `Downtime(at_most: \"5s\")`\n";
     let (_folder, file) =
         written(r#"(format: 1, name: "x", duration: "2s", cluster: (voters: 3), clients: (count: 1))"#);
     for (options, next) in
@@ -359,6 +359,23 @@ fn a_pass_without_a_demand_for_liveness_says_so() {
     assert_eq!(stderr(&squall(["run", &file, "--quiet"])), LINE);
     assert!(stdout(&squall(["run", &file, "--json"])).contains("\"liveness_not_judged\": \"`expect`"));
     assert!(!stdout(&squall(["run", "leader-crash"])).contains("not judged"));
+}
+
+#[test]
+fn the_proposed_expectation_fails_a_cluster_that_has_stopped() {
+    let run = |expectation: &str| {
+        let (_folder, file) = written(&format!(
+            r#"(format: 1, name: "x", duration: "10s", cluster: (voters: 3), clients: (count: 1),
+                faults: [(at: "2s", do: Crash(Majority))], expect: [{expectation}])"#
+        ));
+        squall(["run", &file])
+    };
+    let weak = run("Progress(during: Run)");
+    exits(&weak, 0);
+    let text = stdout(&weak);
+    let proposed =
+        text.lines().find_map(|line| line.strip_prefix("liveness not judged: ")?.split('`').nth(3));
+    exits(&run(proposed.expect("a proposal")), 3);
 }
 
 #[test]

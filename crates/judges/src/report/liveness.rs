@@ -1,15 +1,16 @@
 //! Whether a run could have failed by liveness: a cluster that stops breaks no rule of safety.
 
 use super::{Report, RunVerdict};
-use squall_core::plan::{Event, Expectation, NodeState};
+use squall_core::plan::{Event, Expectation, NodeState, Span};
 
 impl Report {
     /// Why a run that passed would have passed with a deadlock too, and what to do; none if it would not.
     pub fn liveness_not_judged(&self) -> Option<&'static str> {
         let is_judged = self.expectations.iter().any(|it| demands_liveness(&it.expectation));
-        (self.verdict == RunVerdict::Pass && !is_judged).then_some(match self.cut {
-            true => "the run was stopped early; let it run to its end",
-            false => "`expect` asks for no leader or service; add `Progress`",
+        (self.verdict == RunVerdict::Pass && !is_judged).then_some(match self.service.invoked {
+            _ if self.cut => "the run was stopped early; let it run to its end",
+            0 => "`expect` allows a deadlock; add `LeaderWithin` after a fault",
+            _ => "`expect` allows a deadlock; add `Downtime(at_most: \"5s\")`",
         })
     }
 }
@@ -17,6 +18,8 @@ impl Report {
 /// Whether this fails in a cluster that stops electing or serving.
 const fn demands_liveness(expectation: &Expectation) -> bool {
     match expectation {
+        // One early commit meets it.
+        Expectation::Progress { during: Span::Run } => false,
         Expectation::LeaderWithin { .. }
         | Expectation::Progress { .. }
         | Expectation::Returns { .. }
