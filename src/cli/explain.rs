@@ -10,10 +10,10 @@ use super::shrink::{Given, read};
 use super::{Failure, Output, Status};
 use crate::report::format::{count, counted, moment, short};
 use crate::report::json::{client_groups, versioned_sorted};
-use crate::report::page::{BAD, FAINT, GOOD, Grid, ODD, Page};
+use crate::report::page::{BAD, FAINT, GOOD, Grid, Page};
 use crate::report::times::longest;
 use crate::report::{
-    Answer, Candidacy, Cause, Election, ExtendedReport, FaultSpan, Outage, Report, text, with_other,
+    Answer, Candidacy, Cause, Election, ExtendedReport, FaultSpan, Outage, Report, with_other,
 };
 use crate::runner::{self, BrokenRules, Tried};
 use anstyle::Style;
@@ -111,8 +111,7 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let total = report.outages.iter().fold(Duration::ZERO, |sum, outage| sum + outage.length);
     let whose = format!("seed {}{}", plan.seed, with_other(plan.cluster.implementation));
     page.title(&plan.name, &format!("{whose}: {outages}, {} of {}", short(total), short(report.simulated)));
-    page.lost_writes(&report);
-    text::unserved_group(&report).iter().for_each(|group| page.paragraph(group, ODD));
+    page.harm(&report);
     if let Some(why) = report.panicked.as_ref().filter(|_| broken.told.is_empty()) {
         page.paragraph(&format!("The run broke off at {}: {why}", report.simulated), BAD);
     }

@@ -16,7 +16,7 @@ pub fn render(report: &Report, kind: &dyn Fn(u8) -> String) -> String {
 pub(crate) fn render_linked(report: &ExtendedReport, kind: &dyn Fn(u8) -> String, links: &Links) -> String {
     let parts = text::parts(report, kind);
     let mut page = format!("# {}\n\n", prose(&report.scenario));
-    page += &blocks(&parts.lost_writes);
+    page += &blocks(&parts.harm);
     let file = report.file.as_ref().map_or(String::new(), |file| format!("{}, ", code(file)));
     let with = with_other(report.implementation);
     page += &format!(

@@ -56,7 +56,7 @@ pub fn render_end(report: &Report, form: &Form<'_>) -> String {
 /// The last lines of the report, after its lost writes.
 pub(crate) fn quiet(report: &ExtendedReport, form: &Form<'_>) -> String {
     let mut page = Page::new(form);
-    page.lost_writes(report);
+    page.harm(report);
     page.text + &render_end(report, form)
 }
 
@@ -77,7 +77,7 @@ pub(crate) fn full_among_others(report: &ExtendedReport, form: &Form<'_>) -> Str
 
 /// The report as blocks, cut where Markdown and HTML put their own content.
 pub(super) struct Parts {
-    pub(super) lost_writes: Vec<Block>,
+    pub(super) harm: Vec<Block>,
     pub(super) notes: Vec<Block>,
     pub(super) failures: Vec<Block>,
     /// Faults, outages, groups of clients and elections.
@@ -89,7 +89,7 @@ pub(super) struct Parts {
 
 pub(super) fn parts(report: &ExtendedReport, kind: &dyn Fn(u8) -> String) -> Parts {
     Parts {
-        lost_writes: blocks(kind, |page| page.lost_writes(report)),
+        harm: blocks(kind, |page| page.harm(report)),
         notes: blocks(kind, |page| {
             page.notes(report);
             page.liveness(report);
@@ -139,7 +139,7 @@ impl Page<'_> {
         let whence = format!("{file}seed {}{}", report.seed, with_other(report.implementation));
         let fits = report.scenario.chars().count() + whence.chars().count() <= self.room();
         self.text += &format!("{title}{}{whence}\n", if fits { "  " } else { "\n  " });
-        self.lost_writes(report);
+        self.harm(report);
         if !report.about.is_empty() {
             self.paragraph(&report.about, Style::new());
         }

@@ -60,7 +60,8 @@ fn lost_writes_come_first_in_every_form_and_the_verdict_stays() {
 fn a_group_without_service_shows_in_every_form() {
     let (_folder, file) = written(SITES);
     let brief = printed("run", &file, &[]);
-    assert!(brief.contains("group <e|ast> had no service for 4.") && !brief.contains("west"), "{brief}");
+    let second = brief.lines().nth(1).expect("a line");
+    assert!(second.contains("group <e|ast> had no service for 4.") && !brief.contains("west"), "{brief}");
     assert!(printed("explain", &file, &["--trials", "0"]).contains("group <e|ast> had no service for 4."));
     for options in [&[][..], &["--seeds", "0..3"]] {
         let (pages, json) = forms(&file, options);

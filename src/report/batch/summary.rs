@@ -63,7 +63,7 @@ impl Batch {
         if let Some(first) = &self.first {
             failed.push(Block::Heading("The first that failed".into(), format!("seed {}", first.seed)));
             let parts = text::parts(first, kind);
-            failed.extend(parts.lost_writes.into_iter().chain(parts.failures));
+            failed.extend(parts.harm.into_iter().chain(parts.failures));
         }
         Parts {
             lost_writes: blocks(kind, |page| self.lost_writes.show(self.total.runs, page)),

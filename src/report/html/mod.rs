@@ -37,7 +37,7 @@ pub(crate) fn render_linked(report: &ExtendedReport, kind: &dyn Fn(u8) -> String
     let lengths = report.elections.iter().map(|election| election.vacant.nanos()).collect();
     let body = html! {
         h1 { (report.scenario) }
-        (blocks(&parts.lost_writes))
+        (blocks(&parts.harm))
         (opening(report))
         @if let Some(page) = &links.page { p { a href=(page) { (PAGE_LINK) } } }
         (blocks(&parts.notes))

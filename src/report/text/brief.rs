@@ -1,6 +1,6 @@
 //! The report of one run on a screen: what came of it, who led, when nobody was served and why, and what to type next.
 
-use super::clients::{group_line, share_done};
+use super::clients::{group_line, share_done, unserved_group};
 use crate::report::figures::lagging;
 use crate::report::format::{count, counted, folded, moment, percent, short, wrap};
 use crate::report::page::{FAINT, Form, Grid, Page};
@@ -61,7 +61,7 @@ pub(crate) fn render_brief_of_many(report: &ExtendedReport, form: &Form<'_>) -> 
 impl Page<'_> {
     fn brief(&mut self, report: &ExtendedReport) {
         self.summary(report);
-        self.lost_writes(report);
+        self.harm(report);
         self.package(report.implementation);
         self.picture(report);
         self.longest_outages(report);
@@ -138,12 +138,15 @@ impl Page<'_> {
             row("clients", format!("{} of {all} done{latency}", percent(share)));
         }
         if let Some(worst) = report.worst_group() {
-            row("worst", group_line(worst));
+            let mut name = "worst";
+            if unserved_group(report).is_none() {
+                row(std::mem::take(&mut name), group_line(worst));
+            }
             // A group that is served now and then may fail far more often than one that was cut off once.
             let failed = |group| 1.0 - share_done(group).unwrap_or(1.0);
             let least =
                 report.least_served_group().filter(|least| failed(least) > failed(worst) + CLEARLY_MORE);
-            least.into_iter().for_each(|least| row("", group_line(least)));
+            least.into_iter().for_each(|least| row(name, group_line(least)));
         }
         let mut lagging = lagging(report);
         if lagging.len() > LAGGING {
