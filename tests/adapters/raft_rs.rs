@@ -74,6 +74,13 @@ fn a_lone_voter_loses_what_was_committed() {
     }
 }
 
+#[test]
+fn a_priority_and_a_longer_log_block_the_only_candidate_that_could_win() {
+    let report = runner::report(&shipped("findings/raft-rs-priority-deadlock"));
+    assert_eq!((report.verdict, report.counters.elections), (RunVerdict::Expectation, 0));
+    assert!(report.counters.candidacies > 20, "{}", report.counters.candidacies);
+}
+
 /// A panic takes one node down. The run continues, and reports the command that repeats it.
 #[test]
 fn a_panic_is_a_verdict() {
