@@ -364,7 +364,7 @@ fn a_pass_without_a_demand_for_liveness_says_so() {
 #[test]
 fn the_proposed_expectation_fails_a_cluster_that_has_stopped() {
     let run = |expectation: &str| {
-        let (_folder, file) = written(&format!(
+        let (_folder, file) = written(format!(
             r#"(format: 1, name: "x", duration: "10s", cluster: (voters: 3), clients: (count: 1),
                 faults: [(at: "2s", do: Crash(Majority))], expect: [{expectation}])"#
         ));

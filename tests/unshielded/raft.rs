@@ -263,7 +263,8 @@ impl Node {
                 self.votes.insert(from);
             }
             (VOTE_REPLY, Role::Follower) if a == 1 && self.mistake == Some(Mistake::VoteAsFollower) => {
-                if self.votes.insert(from) && self.votes.len() == self.majority() {
+                let is_new = self.votes.insert(from);
+                if is_new && self.votes.len() == self.majority() {
                     self.lead(out);
                 }
             }
