@@ -7,6 +7,7 @@
 //! No message names a write that it has to wait for: the crate itself decides when to wait for the disk.
 
 mod executor;
+mod files;
 mod log;
 mod machine;
 mod members;

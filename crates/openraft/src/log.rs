@@ -2,8 +2,9 @@
 //! `append` returns at once and calls back.
 //!
 //! The crate's vote also says whether its candidate has won (`committed`). Squall's hard state has no such flag, so the
-//! last committed vote is kept in the server's files, as `term: u64 | leader: u32`. It holds until a later term is written.
+//! last committed vote is kept in the server's files. It holds until a later term is written.
 
+use crate::files::Files;
 use crate::server::{Server, State};
 use crate::types::{
     Entry, LogId, Types, Vote, decode_entries, encode_entry, index_and_term, log_id, to_members,
@@ -18,6 +19,7 @@ use std::io;
 use std::ops::{Bound, RangeBounds};
 
 pub(crate) struct Log {
+    pub(crate) files: Files,
     /// The latest vote, durable or not.
     pub(crate) vote: Option<Vote>,
     /// Whether a vote was written since the start.
@@ -34,7 +36,7 @@ pub(crate) struct Log {
 
 impl Log {
     /// The log of a disk; `None` if its entries can't be decoded.
-    pub(crate) fn recover(disk: &Recovered, genesis: &Members, commit: Index, files: &[u8]) -> Option<Self> {
+    pub(crate) fn recover(disk: &Recovered, genesis: &Members, commit: Index, files: Files) -> Option<Self> {
         let base = log_id(disk.base.index, disk.base.term);
         let mut entries = VecDeque::from(decode_entries(base.index + 1, &disk.entries)?);
         let first =
@@ -50,10 +52,11 @@ impl Log {
         let HardState { term, vote } = disk.hard_state;
         // Only a disk that a scenario has prepared has a term without a vote. There is no node 0.
         let given = Vote::new(term.0, vote.map_or(0, |node| node.0));
-        let vote = decode_committed(files).filter(|vote| vote.leader_id.term == term.0).unwrap_or(given);
+        let vote = files.committed.filter(|vote| vote.leader_id.term == term.0).unwrap_or(given);
         Some(Self {
             vote: (term > Term::ZERO).then_some(vote),
             has_voted: false,
+            files,
             hard_state: disk.hard_state,
             purged: (base.index > 0).then_some(base),
             entries,
@@ -86,11 +89,6 @@ impl Log {
         let start = self.entries.partition_point(|entry| !from.contains(&entry.log_id.index));
         self.entries.range(start..).take_while(move |entry| range.contains(&entry.log_id.index))
     }
-}
-
-fn decode_committed(files: &[u8]) -> Option<Vote> {
-    let (term, leader) = files.split_first_chunk()?;
-    Some(Vote::new_committed(u64::from_le_bytes(*term), u32::from_le_bytes(leader.try_into().ok()?)))
 }
 
 fn membership_in(entry: &Entry) -> Option<Membership> {
@@ -161,11 +159,8 @@ impl RaftLogStorage<Types> for Server {
                 state.write(Write::HardState(state.log.hard_state));
             }
             if vote.committed {
-                let files = state.out.write(|buffer| {
-                    buffer.extend(term.0.to_le_bytes());
-                    buffer.extend(vote.leader_id.voted_for.to_le_bytes());
-                });
-                state.write(Write::Files(files));
+                state.log.files.committed = Some(*vote);
+                state.write_files();
             }
         }
         self.flush().await;

@@ -1,8 +1,6 @@
 //! The crate's state machine: passes entries and snapshots on to Squall's, and writes snapshots to the disk.
-//!
-//! A snapshot on disk is Squall's data, followed by the term of the entry that names its members. Squall's state
-//! machine ignores these eight bytes, which are too few for a value.
 
+use crate::files::Files;
 use crate::runtime::Runtime;
 use crate::server::Server;
 use crate::types::{
@@ -12,7 +10,7 @@ use crate::types::{
 use futures_util::{Stream, TryStreamExt};
 use openraft::storage::{EntryResponder, RaftStateMachine};
 use openraft::{AsyncRuntime, EntryPayload, RaftSnapshotBuilder};
-use squall_core::ids::{Index, Term};
+use squall_core::ids::Index;
 use squall_core::replica::{self, Effect, Members, Membership, Write};
 use std::io;
 use std::rc::Rc;
@@ -36,17 +34,22 @@ pub(crate) struct Machine {
 }
 
 impl Machine {
-    /// The state machine of a snapshot on disk; `None` if that can't be decoded.
-    pub(crate) fn recover(snapshot: Option<&replica::Snapshot>, genesis: &Members) -> Option<Self> {
+    /// The state machine of a snapshot on disk; `None` if the files don't fit it. They forget any later snapshot.
+    pub(crate) fn recover(
+        snapshot: Option<&replica::Snapshot>,
+        genesis: &Members,
+        files: &mut Files,
+    ) -> Option<Self> {
         let Some(snapshot) = snapshot else { return Some(Self::default()) };
-        let (data, term) = snapshot.data.split_last_chunk()?;
         let Membership { index, members } = snapshot.membership.unwrap_or(Membership::initial(*genesis));
-        let named_by = log_id(index, Term(u64::from_le_bytes(*term)));
+        let term = files.term_of_members(index)?;
+        files.members_named_by = [(index, term); 2];
+        let named_by = log_id(index, term);
         let meta = SnapshotMeta {
             last_log_id: Some(log_id(snapshot.index, snapshot.term)),
             last_membership: StoredMembership::new(Some(named_by), to_membership(&members)),
         };
-        let snapshot = Some(Snapshot { meta: meta.clone(), snapshot: data.into() });
+        let snapshot = Some(Snapshot { meta: meta.clone(), snapshot: snapshot.data[..].into() });
         Some(Self { written: meta.last_log_id, applied: meta, snapshot, ..Self::default() })
     }
 
@@ -136,7 +139,12 @@ impl Server {
             let (index, term) = index_and_term(*meta.last_membership.log_id());
             let members = Membership { index, members: to_members(meta.last_membership.membership()) };
             let membership = state.out.write(|buffer| members.encode(buffer));
-            let data = state.out.bytes(&[&snapshot.snapshot[..], &term.0.to_le_bytes()].concat());
+            let data = state.out.bytes(&snapshot.snapshot);
+            let [latest, _] = state.log.files.members_named_by;
+            if latest != (index, term) {
+                state.log.files.members_named_by = [(index, term), latest];
+                state.write_files();
+            }
             let (index, term) = index_and_term(Some(last));
             state.write(Write::Snapshot { index, term, membership, data });
             state.fit_log_to_snapshot(last, members);

@@ -1,6 +1,7 @@
 //! A replica: starts the crate, turns inputs into tasks, and reports the status.
 
 use crate::executor::{Executor, spawn};
+use crate::files::Files;
 use crate::log::Log;
 use crate::machine::Machine;
 use crate::network::Network;
@@ -37,8 +38,10 @@ impl Node {
         let config = config(boot.options, leader_restore)
             .validate()
             .map_err(|error| Unrecoverable(error.to_string()))?;
-        let log = Log::recover(boot.recovered, genesis, commit, files).ok_or_else(damaged)?;
-        let mut machine = Machine::recover(boot.recovered.snapshot.as_ref(), genesis).ok_or_else(damaged)?;
+        let files = Files::decode(files);
+        let mut log = Log::recover(boot.recovered, genesis, commit, files).ok_or_else(damaged)?;
+        let mut machine = Machine::recover(boot.recovered.snapshot.as_ref(), genesis, &mut log.files)
+            .ok_or_else(damaged)?;
         machine.turns = usize::MAX;
         let server = Server::new(boot.id, boot.options, log, machine, Network::new(boot.stream.word()));
         if server.state().log.membership().index > Index::ZERO {

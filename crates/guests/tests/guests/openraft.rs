@@ -53,6 +53,11 @@ fn a_restarted_follower_has_its_vote_as_committed() {
 }
 
 #[test]
+fn a_snapshot_survives_a_restart_after_deletes_and_changes() {
+    squall(0, "OpenRaftNoRestore", "run crates/guests/tests/snapshot-after-changes.ron --seeds 0..5");
+}
+
+#[test]
 fn a_slow_first_commit_is_put_down_to_the_election() {
     let text = squall(3, "OpenRaft", "run handed-over-to-the-dead --seed 0 --json");
     assert!(text.contains("n1 handed over; afterwards n3 was slow to replicate to a quorum"), "{text}");
