@@ -242,6 +242,16 @@ fn software_without_heartbeats_recovers_from_open_breakers() {
     assert!(first_failure(hunt(&profile, Strategy::Blind, &EmptyAppends), 20).is_none());
 }
 
+/// Its window holds one entry, and often stays full until the next heartbeat. So its leader commits too slowly for its clients.
+#[test]
+fn a_load_above_what_a_small_window_carries_owes_progress_and_no_service() {
+    let profile = shipped("default");
+    let RandomRun { plan, report, .. } = Hunt::new(&profile, Strategy::Blind).hunter().run(1649);
+    assert!(plan.cluster.raft.flow.max_inflight_bytes.is_some() && report.client_availability() < Some(0.1));
+    assert!(plan.expectations.iter().any(|it| matches!(it, Expectation::Progress { .. })));
+    assert_eq!(report.verdict, RunVerdict::Pass);
+}
+
 #[test]
 fn the_user_names_the_bound() {
     let slow = Storm::over(software(Timers::Fixed(5_000), false, None)).jobs(1);
@@ -287,12 +297,20 @@ fn a_pass_says_whether_liveness_was_judged() {
         );
         runner::report(&read(&text).expect("a scenario").0).liveness_not_judged().is_some()
     };
-    for expect in ["", "Linearizable", "TermAtMost(9)", r#"Downtime(at_least: "1ms", during: Run)"#] {
+    for expect in [
+        "",
+        "Progress(during: Run)",
+        "Linearizable",
+        "TermAtMost(9)",
+        r#"Downtime(at_least: "1ms", during: Run)"#,
+    ] {
         assert!(unjudged(expect), "{expect}");
     }
-    for expect in
-        ["Progress(during: Run)", r#"LeaderWithin(bound: "1s", after: Start)"#, "Never(LeaderElected)"]
-    {
+    for expect in [
+        r#"Progress(during: Between("1s", "2s"))"#,
+        r#"LeaderWithin(bound: "1s", after: Start)"#,
+        "Never(LeaderElected)",
+    ] {
         assert!(!unjudged(expect), "{expect}");
     }
 }

@@ -370,6 +370,14 @@ impl Times {
         (gained > 0.0).then(|| installed + (load.entries + terms + behind) / gained + rounds)
     }
 
+    /// Like [`caught_up`](Self::caught_up), if a full window may stay full until the next heartbeat. That happens where
+    /// messages overtake each other, and limits a leader to one batch for each heartbeat.
+    pub(super) fn caught_up_slowly(&self, load: &Load, plan: &Plan) -> Option<f64> {
+        let flow = &plan.cluster.raft.flow;
+        let wait = if flow.max_inflight.or(flow.max_inflight_bytes).is_some() { self.heartbeat } else { 0.0 };
+        Self { usual_way: self.usual_way + wait, ..*self }.caught_up(load, plan)
+    }
+
     /// Time to find where two logs differ by going back one entry in each round trip, as the paper's Raft does.
     pub(super) fn backed_up(&self, load: &Load) -> f64 {
         load.entries * self.round_trip()

@@ -262,10 +262,12 @@ fn bounds(plan: &Plan, tested: Tested) -> Result<Bounds, Exemption> {
         stable.and_then(|it| Ok(it + found + times.breakers_closed(plan).ok_or(Exemption::Breakers)?));
     // A leader commits once it has sent what it began with, however many commands arrive meanwhile.
     let backlog = times.caught_up(&load.without_arrivals(), plan).filter(|time| *time <= most);
+    let backlog = backlog.and(times.caught_up_slowly(&load.without_arrivals(), plan)).map(|it| it.min(most));
     let progress = ready.and_then(|ready| Ok(ready + backlog.ok_or(Exemption::Backlog)?));
     let answer = 2.0 * (times.round_trip() + seconds(plan.network.clients.latency.max()) + times.heartbeat);
-    let caught_up =
-        times.caught_up(&load, plan).filter(|time| *time <= most && seconds(clients.timeout) >= answer);
+    let caught_up = times
+        .caught_up_slowly(&load, plan)
+        .filter(|time| *time <= most && seconds(clients.timeout) >= answer);
     Ok(Bounds { leader, progress, service: progress.ok().and(ready.ok()).zip(caught_up).map(|(a, b)| a + b) })
 }
 
