@@ -118,7 +118,7 @@ impl Call<'_> {
         .map(|()| open)
     }
 
-    /// Calls `copy` with the bytes done so far and each buffer, until it does less than the whole. Returns the bytes done.
+    /// Calls `copy` with the running total of bytes and each buffer, until it copies only a part. Returns the total.
     fn transfer(
         &mut self,
         (buffers, count): Slice,

@@ -63,7 +63,7 @@ pub(super) struct Bursts {
     good: Time,
 }
 
-/// Bad operations of which each began while another was open, or soon after.
+/// A series of bad operations. Each began while another was open, or soon after.
 #[derive(Clone, Copy, Debug, Default)]
 struct Burst {
     operations: u64,

@@ -50,7 +50,7 @@ impl Quantity {
         }
     }
 
-    /// What is said after a number that was converted.
+    /// The remark that follows a converted number.
     const fn remark(self) -> &'static str {
         match self {
             Self::Bytes => ", which is in bytes",
