@@ -31,6 +31,7 @@ mod options;
 mod output;
 mod problems;
 mod run;
+mod score;
 mod shard;
 mod shrink;
 mod stopwatch;
@@ -103,6 +104,8 @@ enum Command {
     Compare(compare::Arguments),
     /// Explain outages, what would have helped, and how a safety rule came to be broken.
     Explain(explain::Arguments),
+    /// Measure how often reports blame the right faults, by runs without each fault.
+    Score(score::Arguments),
     /// Plant bugs and report which check catches each, and how soon.
     Gallery(gallery::Arguments),
     /// Write a page that teaches Raft with ten runs to play with.
@@ -270,6 +273,7 @@ pub fn main() -> ExitCode {
         Command::Learn(arguments) => learn::learn(arguments, &output),
         Command::List(arguments) => list::list(arguments, &output),
         Command::From(arguments) => from::from(arguments, &output),
+        Command::Score(arguments) => score::command(arguments, &output),
         Command::Gallery(arguments) => gallery::gallery(arguments, &output),
         Command::Explain(arguments) => explain::explain(arguments, &output),
         Command::Access(arguments) => access::access(arguments, &output),

@@ -4,6 +4,7 @@ mod files;
 pub mod gallery;
 mod paired;
 mod results;
+pub(crate) mod score;
 mod together;
 
 pub use files::{

@@ -173,6 +173,11 @@ impl<'p> Client<'p> {
         self.timers.drain(..)
     }
 
+    /// Gives it the random stream of another seed.
+    pub(crate) fn reseed(&mut self, seed: u64) {
+        self.stream = Stream::new(seed, "client", u64::from(self.id.0), 0);
+    }
+
     /// Number of random words drawn.
     pub fn words_drawn(&self) -> u64 {
         self.stream.position()

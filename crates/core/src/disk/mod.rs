@@ -284,6 +284,11 @@ impl Disk {
         self.slowed.iter().map(|latency| latency.sample(word)).max()
     }
 
+    /// Draws the latencies of further flushes from this stream.
+    pub(crate) fn reseed(&mut self, stream: Stream) {
+        self.stream = stream;
+    }
+
     /// Begins a fault that gives flushes this latency.
     pub(crate) fn slow_down(&mut self, latency: Distribution) {
         self.slowed.push(latency);

@@ -58,6 +58,13 @@ impl Host {
         self.process.iter_mut().for_each(|process| process.state.machine.drops_writes = self.divergences > 0);
     }
 
+    /// Gives its disk and its replica the random streams of another seed. Returns false if the replica keeps its own.
+    pub(crate) fn reseed(&mut self, seed: u64) -> bool {
+        let stream = |label| Stream::new(seed, label, u64::from(self.id.0), 0);
+        self.disk.reseed(stream("disk"));
+        self.process.as_mut().is_none_or(|process| process.replica.reseed(stream("replica")))
+    }
+
     /// Whether it knows that an entry of its current term is committed.
     pub(crate) fn has_committed_in_term(&self) -> bool {
         self.process

@@ -68,6 +68,13 @@ impl FrameFaults {
         Self { seed, links: IdMap::default() }
     }
 
+    pub(super) fn reseed(&mut self, seed: u64, links: impl Iterator<Item = LinkId>) {
+        self.seed = seed;
+        for id in links {
+            self.links.get_mut(&id).into_iter().for_each(|link| link.stream = None);
+        }
+    }
+
     pub(super) fn add(&mut self, id: LinkId, fault: FrameFault) {
         self.links.entry(id).or_default().faults.push(fault);
     }

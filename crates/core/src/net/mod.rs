@@ -148,6 +148,13 @@ impl Network {
         LinkId(self.place(from, to) as u32)
     }
 
+    /// Gives all links the random streams of another seed.
+    pub(crate) fn reseed(&mut self, seed: u64) {
+        self.seed = seed;
+        self.links.iter_mut().for_each(|link| link.stream = None);
+        self.frame_faults.reseed(seed, (0..self.links.len() as u32).map(LinkId));
+    }
+
     /// Sets the loss of all links to zero.
     pub fn lose_nothing(&mut self) {
         self.models.iter_mut().for_each(|model| model.loss = Rate::ZERO);

@@ -405,6 +405,12 @@ impl Replica for Raft {
         }
     }
 
+    fn reseed(&mut self, stream: Stream) -> bool {
+        self.stream = stream;
+        self.draw_timeout();
+        true
+    }
+
     fn vary(&mut self, variations: Variations) {
         self.variations = variations;
     }

@@ -1,6 +1,7 @@
 //! Helpers for adapters of other people's software: a guard against panics, and a silent replica.
 
 use super::{Effect, Effects, Input, Replica, Unrecoverable};
+use crate::rng::Stream;
 use crate::time::LocalTime;
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};
@@ -55,6 +56,10 @@ impl<N: Replica> Replica for Guarded<N> {
 
     fn words_drawn(&self) -> u64 {
         self.node.words_drawn()
+    }
+
+    fn reseed(&mut self, stream: Stream) -> bool {
+        self.node.reseed(stream)
     }
 }
 

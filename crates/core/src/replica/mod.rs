@@ -171,6 +171,12 @@ pub trait Replica {
     /// The number of words drawn from its random stream.
     fn words_drawn(&self) -> u64;
 
+    /// Takes another random stream, and draws its next election timeout from it. Returns false if it can't. Used only to
+    /// tell a cause from chance, never in a run that is judged.
+    fn reseed(&mut self, _stream: Stream) -> bool {
+        false
+    }
+
     /// Sets the variations of the protocol. Scenarios ask only Squall's Raft for any.
     fn vary(&mut self, _variations: Variations) {}
 

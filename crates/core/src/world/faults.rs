@@ -41,6 +41,10 @@ pub(super) struct Faults<'p> {
     pub(super) names: Vec<Named>,
     /// Kinds of faults that no longer begin: a counterfactual has removed them.
     lifted: &'static [ActionKind],
+    /// The faults and storms that hit nothing from some time on, for a counterfactual.
+    pub(super) left_out: Vec<(FaultSource, Time)>,
+    /// The seed of the run.
+    pub(super) seed: u64,
     /// The random stream for forged messages to each node, made at its first use.
     pub(super) forgers: SortedMap<NodeId, Stream>,
     /// The nodes among which no more faults occur, if the run has settled for a core.
@@ -132,6 +136,7 @@ impl Faults<'_> {
             storms: StormFaults::new_all(plan, seed),
             crashes: vec![0; plan.cluster.nodes() as usize],
             names: plan.names.iter().map(named).collect(),
+            seed,
             ..Self::default()
         }
     }
@@ -307,7 +312,10 @@ impl<'p, O: Observer> World<'p, O> {
         }
         let fault = self.faults.begun;
         self.faults.begun += 1;
+        // A fault that is left out still begins and ends, so the faults that wait for it come as before.
+        let is_left_out = self.faults.left_out.iter().any(|it| it.0 == source && it.1 <= self.now);
         let bound = match hit {
+            _ if is_left_out => Bound::Nodes(Vec::new()),
             Hit::Links(links) => Bound::Links(links),
             Hit::Nodes(nodes) => {
                 Bound::Nodes(nodes.iter().map(|node| (node, self.hosts[node.slot()].epoch())).collect())
@@ -320,6 +328,7 @@ impl<'p, O: Observer> World<'p, O> {
             Bound::Nodes(nodes) => nodes.iter().for_each(|(node, _)| self.hit_node(*node, action)),
         }
         match *action {
+            _ if is_left_out => {}
             Action::SetVoters(_) => self.set_voters(bound.nodes()),
             Action::NewClusterId(target) => self.change_cluster_id(bound.nodes(), target),
             Action::ForceVoters(_) => self.force_voters(bound.nodes()),

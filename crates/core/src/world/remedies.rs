@@ -7,7 +7,12 @@ use super::World;
 use super::agenda::Step;
 use super::targets::with_best_log;
 use crate::host::Host;
-use crate::trace::{ActionKind, Observer};
+use crate::rng::{Stream, below};
+use crate::time::Time;
+use crate::trace::{ActionKind, FaultSource, Observer};
+
+/// The greatest drift that stands in for new timeouts, in parts per million.
+const DRIFT: u64 = 200_000;
 
 /// The obstacles to remove from a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -29,6 +34,28 @@ pub struct Remedy {
 }
 
 impl<O: Observer> World<'_, O> {
+    /// Lets the faults of this source hit nothing if they begin at `from` or later.
+    pub fn leave_out(&mut self, source: FaultSource, from: Time) {
+        self.faults.left_out.push((source, from));
+    }
+
+    /// Draws all further timeouts, latencies, losses and operations from other random streams; each number gives other ones.
+    /// The faults stay as they are. A replica that can't change its stream gets a clock that drifts by up to 20 % instead.
+    pub fn change_luck(&mut self, number: u64) {
+        let seed = Stream::new(self.faults.seed, "luck", number, 0).word();
+        self.setup.seed = seed;
+        self.network.reseed(seed);
+        self.clients.iter_mut().for_each(|client| client.reseed(seed));
+        self.trace.outside(self.now);
+        for slot in 0..self.hosts.len() {
+            if !self.hosts[slot].reseed(seed) {
+                let word = Stream::new(seed, "drift", slot as u64, 0).word();
+                let ppm = below(word, 2 * DRIFT + 1) as i64 - DRIFT as i64;
+                self.with_host(slot, |host, _, wire| host.drift(ppm, wire));
+            }
+        }
+    }
+
     /// Removes the obstacles, before anything else happens at this instant. [`Remedy::campaign`] also needs
     /// [`World::have_the_best_campaign`].
     pub fn take_away(&mut self, remedy: &Remedy) {

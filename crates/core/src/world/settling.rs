@@ -42,7 +42,7 @@ impl<O: Observer> World<'_, O> {
         let votes = |view: &&NodeView| members.votes(view.id);
         let (fit, unfit): (Vec<&NodeView>, Vec<&NodeView>) =
             views.iter().filter(votes).partition(|view| !view.blank);
-        let mut words = Expansion::new(Stream::new(self.setup.seed, "core", 0, 0).word());
+        let mut words = Expansion::new(Stream::new(self.faults.seed, "core", 0, 0).word());
         let mut core = NodeSet::EMPTY;
         for mut left in [fit, unfit] {
             while !left.is_empty() && !members.is_quorum(core) {

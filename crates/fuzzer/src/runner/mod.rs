@@ -11,6 +11,7 @@ mod pool;
 mod probe;
 #[cfg_attr(not(feature = "progress"), path = "no_progress.rs")]
 mod progress;
+mod proof;
 mod reach;
 mod repeat;
 mod run;
@@ -27,6 +28,7 @@ pub use hunter::{Hunt, Hunter, RandomRun};
 pub use panics::Panicked;
 pub use pool::in_order;
 pub use progress::Progress;
+pub use proof::{Harm, Proof, Proven, Prover};
 pub use reach::out_of_reach;
 pub use repeat::{is_repeated, repeat};
 pub use run::{

@@ -171,6 +171,16 @@ impl Metrics {
         self.with_last_leader(&self.unanswered).all_outside(standstills, end)
     }
 
+    /// The beginning and the end of each outage in a run of this plan that ended at `end`.
+    #[doc(hidden)]
+    pub fn downtimes(&self, plan: &Plan, end: Time) -> Vec<(Time, Time)> {
+        let standstills = self.standstills(end);
+        let timeout = plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout);
+        let in_vain = self.unanswered(&standstills, end).into_iter().filter(|it| it.length() > timeout);
+        let led = standstills.iter().copied().chain(in_vain).map(|it| it.period());
+        self.elections(end).iter().map(Election::period).chain(led).collect()
+    }
+
     /// A copy of these standstills that knows the leader of the last instant.
     fn with_last_leader(&self, standstills: &Standstills) -> Standstills {
         let mut standstills = standstills.clone();

@@ -41,6 +41,7 @@ mod sources;
 mod standstills;
 mod statistics;
 mod strengths;
+mod suspect;
 mod takings;
 mod timeline;
 
@@ -71,6 +72,7 @@ pub use reasons::{Aborts, NoChanges, NoTransfers};
 pub use service::{Served, Window};
 pub use standstills::{Standstill, StandstillSums};
 pub use statistics::Summary;
+pub use suspect::Suspect;
 pub use timeline::{Bucket, Lane, State, Stretch, Timeline, Timelines};
 
 use serde::{Deserialize, Serialize};

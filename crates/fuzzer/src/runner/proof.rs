@@ -1,0 +1,282 @@
+//! Proves that a fault caused an outage, a lag or a slow period: the run is repeated without it.
+//!
+//! Any change to a run may end an outage by chance, for example because another node wins an election. So the difference has to
+//! show again when both runs, with and without the fault, draw other random numbers from shortly before the fault on.
+
+use super::panics::contain;
+use squall_core::ids::NodeId;
+use squall_core::plan::{Action, Plan};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{FaultSource, Observer};
+use squall_core::world::World;
+use squall_judges::report::{Metrics, Report, Suspect};
+use squall_language::adapters;
+use std::collections::BTreeMap;
+
+/// Number of runs with other luck that have to agree. An outage that depends on one toss of a coin passes in 3 % of cases.
+const LUCKS: u64 = 5;
+
+/// The same for a fault that matters only together with others.
+const LUCKS_TOGETHER: u64 = 2;
+
+/// A fault matters if the harm is shorter by at least one part in this many without it.
+const LEAST_PART: u64 = 10;
+
+/// Maximum number of sets of other faults that are left out together with one.
+const CONTEXTS: usize = 32;
+
+/// Maximum number of faults that may have caused one harm: those that began last.
+const SUSPECTS: usize = 16;
+
+type Period = (Time, Time);
+
+/// A period in which something went wrong.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Harm {
+    period: Period,
+    kind: Kind,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Kind {
+    Outage,
+    Lag(NodeId),
+}
+
+impl Harm {
+    /// An outage, with a leader or without.
+    pub const fn outage(from: Time, to: Time) -> Self {
+        Self { period: (from, to), kind: Kind::Outage }
+    }
+
+    /// A period in which this member lagged.
+    pub const fn lag(node: NodeId, from: Time, to: Time) -> Self {
+        Self { period: (from, to), kind: Kind::Lag(node) }
+    }
+
+    /// How long it lasted.
+    pub const fn length(self) -> Duration {
+        self.period.1.since(self.period.0)
+    }
+}
+
+/// What the runs without a fault show.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Proof {
+    /// Without the fault the harm is gone or shorter, also with other luck.
+    Confirmed,
+    /// The same, but only if these faults are left out as well.
+    Together(Vec<Suspect>),
+    /// Without the fault the harm is gone or shorter, but not with every luck; or other luck alone ends it.
+    Chance,
+    /// The fault makes no difference.
+    NotConfirmed,
+}
+
+/// The proof for one fault and one harm.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Proven {
+    /// The fault.
+    pub suspect: Suspect,
+    /// The result.
+    pub proof: Proof,
+    /// For how much of its period the harm remains without the fault, and without those that it needs.
+    pub remains: Duration,
+}
+
+/// A variation of a run: the faults that are left out, and from when on it has which other luck.
+type Variation = (Vec<(FaultSource, Time)>, Option<(Time, u64)>);
+
+/// Repeats one run without some of its faults. It makes each variation once, for all harms.
+#[derive(Debug)]
+pub struct Prover<'a> {
+    plan: &'a Plan,
+    report: &'a Report,
+    /// When the runs end.
+    end: Time,
+    harms: BTreeMap<Variation, Vec<Harm>>,
+}
+
+impl<'a> Prover<'a> {
+    /// A prover for the run of this plan and report, and for harms that are over at `until`.
+    pub fn new(plan: &'a Plan, report: &'a Report, until: Time) -> Self {
+        // An outage under a leader is noticed only once it has lasted for a while.
+        let timeout = plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout);
+        let later = plan.cluster.raft.election_timeout.1.saturating_mul(2).saturating_add(timeout);
+        let end = shifted(until, later).min(Time::ZERO + report.simulated);
+        Self { plan, report, end, harms: BTreeMap::new() }
+    }
+
+    /// Number of runs made.
+    pub fn runs(&self) -> u64 {
+        self.harms.len() as u64
+    }
+
+    /// The `blamed` faults, then all others that may have caused a harm: each scripted fault that began before its end, and each
+    /// storm that was active in it or shortly before.
+    pub fn suspects(&self, harm: Harm, blamed: &[Suspect]) -> Vec<Suspect> {
+        let (from, to) = self.widened(harm);
+        let mut all = blamed.to_vec();
+        let begun = || self.report.faults.iter().filter(|it| it.from_ns.is_some_and(|at| at < to.nanos()));
+        let active = begun().filter(|it| it.to_ns.is_none_or(|to| to >= from.nanos()));
+        let over = begun().filter(|it| matches!(it.source, FaultSource::Fault(_)));
+        let mut others: Vec<Suspect> = Vec::new();
+        for suspect in active.chain(over).filter_map(Suspect::since) {
+            let is_known = all.iter().chain(&others).any(|it| it.source == suspect.source);
+            if !is_known && suspect.from < harm.period.1 {
+                others.push(suspect);
+            }
+        }
+        others.sort_by_key(|it| std::cmp::Reverse(it.from));
+        all.extend(others.into_iter().take(SUSPECTS));
+        all
+    }
+
+    /// The proof for each of the `blamed` faults.
+    pub fn prove(&mut self, harm: Harm, blamed: &[Suspect]) -> Vec<Proven> {
+        let all = self.suspects(harm, blamed);
+        let prove = |suspect: &Suspect| {
+            let alone = self.alone(harm, suspect);
+            match alone.proof {
+                Proof::Confirmed => alone,
+                _ => self.together(harm, suspect, &all).unwrap_or(alone),
+            }
+        };
+        blamed.iter().map(prove).collect()
+    }
+
+    /// What becomes of a harm without this one fault. The result is never [`Proof::Together`].
+    pub fn alone(&mut self, harm: Harm, suspect: &Suspect) -> Proven {
+        let remains = self.harm(harm.kind, harm.period, &[suspect], None);
+        let proof = match self.saving(harm, suspect, &[]) {
+            None => Proof::NotConfirmed,
+            Some(saved) if self.repeats(harm, suspect, &[], saved, LUCKS) => Proof::Confirmed,
+            Some(_) => Proof::Chance,
+        };
+        Proven { suspect: suspect.clone(), proof, remains }
+    }
+
+    /// Looks for the fewest other faults without which this one makes a difference.
+    fn together(&mut self, harm: Harm, suspect: &Suspect, all: &[Suspect]) -> Option<Proven> {
+        let others: Vec<&Suspect> = all.iter().filter(|it| it.source != suspect.source).collect();
+        let mut context = contexts(&others).into_iter().find(|context| {
+            let saved = self.saving(harm, suspect, context);
+            saved.is_some_and(|saved| self.repeats(harm, suspect, context, saved, LUCKS_TOGETHER))
+        })?;
+        let proof = Proof::Together(context.iter().copied().cloned().collect());
+        context.push(suspect);
+        let remains = self.harm(harm.kind, harm.period, &context, None);
+        Some(Proven { suspect: suspect.clone(), proof, remains })
+    }
+
+    /// By how much the harm is shorter without this fault, in a run without those of the `context`; none if by too little.
+    fn saving(&mut self, harm: Harm, suspect: &Suspect, context: &[&Suspect]) -> Option<u64> {
+        let least = (harm.length().nanos() / LEAST_PART).max(1);
+        let with = match context {
+            [] => harm.length(),
+            _ => self.harm(harm.kind, harm.period, context, None),
+        };
+        if with.nanos() < least {
+            return None;
+        }
+        let without = self.harm(harm.kind, harm.period, &[context, &[suspect]].concat(), None);
+        Some(with.nanos().saturating_sub(without.nanos())).filter(|saved| *saved >= least)
+    }
+
+    /// Whether leaving the fault out saves at least a quarter as much with each of some other lucks. Timers move with the luck, so
+    /// the time around the harm counts too.
+    fn repeats(
+        &mut self,
+        harm: Harm,
+        suspect: &Suspect,
+        context: &[&Suspect],
+        saved: u64,
+        lucks: u64,
+    ) -> bool {
+        // Followers have to restart their timers before the fault begins.
+        let lead = self.plan.cluster.raft.heartbeat.saturating_mul(2);
+        let since = Time::from_nanos(suspect.from.nanos().saturating_sub(lead.nanos()));
+        let (around, all) = (self.widened(harm), [context, &[suspect]].concat());
+        (0..lucks).all(|luck| {
+            let with = self.harm(harm.kind, around, context, Some((since, luck))).nanos();
+            with > saved / 4
+                && with > self.harm(harm.kind, around, &all, Some((since, luck))).nanos() + saved / 4
+        })
+    }
+
+    /// The period of a harm, with an election timeout more on both sides.
+    fn widened(&self, Harm { period: (from, to), .. }: Harm) -> Period {
+        let timeout = self.plan.cluster.raft.election_timeout.1;
+        (Time::from_nanos(from.nanos().saturating_sub(timeout.nanos())), shifted(to, timeout))
+    }
+
+    /// For how long within this period there is harm of this kind, in a run without these faults.
+    fn harm(
+        &mut self,
+        kind: Kind,
+        (from, to): Period,
+        without: &[&Suspect],
+        luck: Option<(Time, u64)>,
+    ) -> Duration {
+        let mut left_out: Vec<_> = without.iter().map(|it| (it.source, self.left_out_from(it))).collect();
+        left_out.sort();
+        let (plan, end) = (self.plan, self.end);
+        let harms = self.harms.entry((left_out, luck)).or_insert_with_key(|it| harms(plan, it, end));
+        let within = |harm: &Harm| {
+            let (begun, ended) = (harm.period.0.max(from), harm.period.1.min(to));
+            ended.nanos().saturating_sub(begun.nanos())
+        };
+        Duration::from_nanos(harms.iter().filter(|it| it.kind == kind).map(within).sum())
+    }
+
+    /// A scripted fault that begins once is left out whenever it comes: without other faults it may come sooner.
+    fn left_out_from(&self, suspect: &Suspect) -> Time {
+        let FaultSource::Fault(place) = suspect.source else { return suspect.from };
+        let flaps = matches!(self.plan.faults[place as usize].action, Action::Flap { .. });
+        if flaps { suspect.from } else { Time::ZERO }
+    }
+}
+
+fn shifted(time: Time, by: Duration) -> Time {
+    Time::from_nanos(time.nanos().saturating_add(by.nanos()))
+}
+
+/// Sets of these faults, the smallest first: single ones, pairs, triples; then all but one, and all.
+fn contexts<'s>(faults: &[&'s Suspect]) -> Vec<Vec<&'s Suspect>> {
+    let count = faults.len().min(SUSPECTS) as u32;
+    let mut few: Vec<u32> = (1..1 << count).filter(|set: &u32| set.count_ones() <= 3).collect();
+    few.sort_by_key(|set| set.count_ones());
+    few.truncate(CONTEXTS);
+    let all = (1 << count) - 1;
+    let many =
+        (0..count).map(|place| all ^ 1 << place).chain([all]).filter(|set| *set != 0 && !few.contains(set));
+    let members = |set: u32| {
+        (0..count).filter(|place| set >> place & 1 == 1).map(|place| faults[place as usize]).collect()
+    };
+    few.iter().copied().chain(many).map(members).collect()
+}
+
+/// The harms in a variation of a run. One that breaks off shows nothing, so all of it counts as an outage.
+fn harms(plan: &Plan, (left_out, luck): &Variation, end: Time) -> Vec<Harm> {
+    let mut metrics = Metrics::new(plan).without_causes();
+    let mut reached = Time::ZERO;
+    let _ = contain(|| {
+        let software = adapters::of(plan.cluster.implementation);
+        let mut world = World::new(plan, software, plan.seed, &mut metrics as &mut dyn Observer);
+        left_out.iter().for_each(|(source, from)| world.leave_out(*source, *from));
+        if let Some((since, number)) = *luck {
+            world.run_until(since);
+            world.change_luck(number);
+        }
+        world.run_until(end);
+        reached = world.now();
+    });
+    if reached < end {
+        return vec![Harm::outage(Time::ZERO, end)];
+    }
+    let outages = metrics.downtimes(plan, end).into_iter().map(|(from, to)| Harm::outage(from, to));
+    let lags = metrics.lags(end).into_iter().map(|lag| Harm::lag(lag.node, lag.from, lag.to.unwrap_or(end)));
+    outages.chain(lags).collect()
+}
