@@ -51,12 +51,7 @@ pub(crate) fn score(plan: &Plan, overlap: usize) -> Vec<Scored> {
     let mut prover = Prover::new(plan, &report, last.from + last.length);
     let score = |&(place, outage): &(usize, &Outage)| {
         let harm = Harm::outage(outage.from, outage.from + outage.length);
-        let end = (outage.from + outage.length).nanos();
-        let named = report
-            .faults
-            .iter()
-            .rfind(|it| Some(&it.name) == outage.fault.as_ref() && it.from_ns <= Some(end));
-        let blamed: Vec<Suspect> = named.and_then(Suspect::since).into_iter().collect();
+        let blamed: Vec<Suspect> = report.blames[place].faults().cloned().collect();
         let suspects = prover.suspects(harm, &blamed);
         let is_needed = |suspect: &Suspect| {
             let Proven { proof, remains, .. } = prover.alone(harm, suspect);

@@ -24,7 +24,7 @@ use crate::rng::{Rate, Stream, below, exponential};
 use crate::rpc::frame::{self, CLIENT_REPLY, CLIENT_REQUEST, Header};
 use crate::rpc::store::{Command, Reply, decode_reply, encode_command};
 use crate::time::Time;
-use crate::trace::{Body, Observer, Operation, Outcome, Rejection};
+use crate::trace::{Body, Channel, Observer, Operation, Outcome, Rejection, Setting};
 use errand::{OpenOperation, RequestState};
 use retries::RetryPolicy;
 use session::SessionState;
@@ -487,6 +487,10 @@ impl<'p> Client<'p> {
     ) {
         let body = Body::CallFailed { to: node.into(), kind: CLIENT_REQUEST, call };
         wire.trace.event(wire.now, self.address(), Some(sent), body);
+        if node == self.leader {
+            let waited = self.model.retry_after.map_or(self.model.timeout, |it| it.min(self.model.timeout));
+            wire.note_wait(Channel::Link(self.address(), node.into()), waited, Setting::ClientTimeout);
+        }
         self.note_call_result(node, call, false, wire);
         self.silent = Some(node);
         self.change_leader(node);

@@ -95,6 +95,11 @@ impl<F: Copy> Cpu<F> {
         self.lanes.iter().map(VecDeque::len).sum()
     }
 
+    /// Whether the messages of clients have a queue of their own.
+    pub(crate) fn has_two_lanes(&self) -> bool {
+        self.model.lanes == Lanes::Two
+    }
+
     /// Whether it is serving a message or blocked by a flush.
     pub fn is_busy(&self) -> bool {
         self.serving.is_some() || self.flushing

@@ -5,7 +5,7 @@ use super::{Host, Setup};
 use crate::ids::{CallId, NodeId, RecordId};
 use crate::net::{Outgoing, Wire};
 use crate::replica::{Call, Class};
-use crate::trace::{Body, Observer};
+use crate::trace::{Body, Channel, Impact, Observer, Setting};
 
 impl Process {
     /// Drops a request if too many calls to its receiver are open. Returns whether it did.
@@ -18,13 +18,20 @@ impl Process {
         setup: &Setup<'_>,
         wire: &mut Wire<'_, O>,
     ) -> bool {
-        let (Some(peer), Some(Class { call: Call::Request, .. })) = (frame.to.as_node(), class) else {
+        let (Some(peer), Some(Class { call: Call::Request, function, .. })) = (frame.to.as_node(), class)
+        else {
             return false;
         };
         self.expire_calls(peer, setup, wire);
         let is_full = self.send_queue.is_some_and(|most| self.calls[peer.slot()].len() >= most as usize);
         if is_full {
             wire.trace.because(self.id.into(), cause, Body::Shed { to: frame.to, kind: frame.kind });
+            wire.hinder(
+                Channel::Link(self.id.into(), frame.to),
+                Impact::Dropped,
+                Setting::SendQueue,
+                function,
+            );
             wire.frames.release(frame.slot);
         }
         is_full

@@ -10,11 +10,11 @@ use super::requests::Asker;
 use super::{Host, Setup};
 use crate::cpu::{Admission, Lane, Served};
 use crate::net::{Slot, Wire};
-use crate::replica::Role;
+use crate::replica::{Function, Role};
 use crate::rpc::frame::{self, CLIENT_REQUEST, FIRST_CLIENT_KIND};
 use crate::rpc::store::Reply;
 use crate::time::{Duration, Time};
-use crate::trace::{Body, Loss, Observer};
+use crate::trace::{Body, Channel, Impact, Loss, Observer, Setting};
 
 impl Host {
     /// Whether messages wait in an inbox before the process sees them.
@@ -57,10 +57,16 @@ impl Host {
         let Some(cpu) = &mut self.cpu else { return };
         let arrived = wire.frames.get(slot);
         let lane = if arrived.kind < FIRST_CLIENT_KIND { Lane::Nodes } else { Lane::Clients };
-        match cpu.arrive(slot, lane, arrived.bytes.len() as u32, wire.now) {
+        let has_own_lane = lane == Lane::Clients && cpu.has_two_lanes();
+        let admission = cpu.arrive(slot, lane, arrived.bytes.len() as u32, wire.now);
+        match admission {
             Admission::Waits => {}
             Admission::Dropped(dropped) => wire.lose_on_arrival(dropped, Loss::InboxFull),
             Admission::Refused(refused) => self.refuse_request(refused, setup, wire),
+        }
+        if admission != Admission::Waits {
+            let function = has_own_lane.then_some(Function::Propose);
+            wire.hinder(Channel::Inbox(self.id), Impact::Dropped, Setting::Inbox, function);
         }
         self.serve(setup, wire);
     }
@@ -138,6 +144,7 @@ impl Host {
         wire.trace.event(wire.now, self.id.into(), frame.sent, frame.delivered());
         if waited > Duration::ZERO {
             wire.trace.effect(self.id.into(), Body::Waited { waited, ahead });
+            wire.note_wait(Channel::Inbox(self.id), waited, Setting::Inbox);
         }
         self.receive(slot, setup, wire);
     }

@@ -9,13 +9,13 @@ use crate::ids::{CallId, NodeId, RecordId};
 use crate::net::{Outgoing, Slot, Wire};
 use crate::replica::{Call, Class, Role};
 use crate::time::{Duration, Time};
-use crate::trace::Observer;
+use crate::trace::{Channel, Observer, Setting};
 
 /// The requests that wait for their follower's turn.
 #[derive(Default)]
 pub(super) struct SerialSender {
-    /// Oldest first, each with its cause.
-    queue: Vec<(Outgoing, Option<Class>, Option<RecordId>)>,
+    /// Oldest first, each with its cause and since when it waits.
+    queue: Vec<(Outgoing, Option<Class>, Option<RecordId>, Time)>,
     /// The last call of the current turn.
     awaited: Option<(NodeId, CallId)>,
     /// When the world will call [`Host::next_turn`].
@@ -37,11 +37,12 @@ impl Process {
         frame: &Outgoing,
         class: Option<Class>,
         cause: Option<RecordId>,
+        now: Time,
     ) -> bool {
         let waits =
             self.status.role == Role::Leader && class.is_some_and(|class| class.call == Call::Request);
         let Some(sender) = self.serial.as_mut().filter(|_| waits) else { return false };
-        sender.queue.push((*frame, class, cause));
+        sender.queue.push((*frame, class, cause, now));
         true
     }
 
@@ -72,7 +73,12 @@ impl Host {
         if is_due {
             wire.trace.outside(wire.now);
             let to = sender.queue[0].0.to;
-            for (frame, class, cause) in sender.queue.extract_if(.., |(frame, ..)| frame.to == to) {
+            for (frame, class, cause, since) in sender.queue.extract_if(.., |(frame, ..)| frame.to == to) {
+                wire.note_wait(
+                    Channel::Link(self.id.into(), to),
+                    wire.now.since(since),
+                    Setting::SerialCalls,
+                );
                 sender.awaited = to.as_node().map(|peer| (peer, frame.call));
                 process.hand_over(frame, class, cause, setup, wire);
             }

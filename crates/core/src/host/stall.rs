@@ -133,6 +133,11 @@ impl Host {
         !self.state_costs.is_empty()
     }
 
+    /// Number of entries and snapshots that wait for its state machine.
+    pub(crate) fn work_ahead(&self) -> u64 {
+        self.process.as_ref().map_or(0, |process| process.deferred.len() as u64)
+    }
+
     /// Whether its state machine is loading a snapshot.
     pub(crate) fn is_loading(&self) -> bool {
         self.process.as_ref().is_some_and(|process| matches!(process.deferred.front(), Some(Deferred::Load)))

@@ -45,6 +45,8 @@ pub struct Plight {
 pub(super) struct FrameFaults {
     seed: u64,
     links: IdMap<LinkId, FaultyLink>,
+    /// The faults that have lost, corrupted, misdirected or delayed the last message, each with its delay.
+    pub(super) hits: Vec<(FrameFault, Duration)>,
 }
 
 #[derive(Debug, Default)]
@@ -65,7 +67,7 @@ impl FaultyLink {
 
 impl FrameFaults {
     pub(super) fn new(seed: u64) -> Self {
-        Self { seed, links: IdMap::default() }
+        Self { seed, links: IdMap::default(), hits: Vec::new() }
     }
 
     pub(super) fn reseed(&mut self, seed: u64, links: impl Iterator<Item = LinkId>) {
@@ -107,6 +109,7 @@ impl FrameFaults {
         (number, latency): (u64, &Distribution),
         mut plight: Plight,
     ) -> Plight {
+        self.hits.clear();
         let Some(link) = self.links.get_mut(&id) else { return plight };
         let stream = link.stream.get_or_insert_with(|| link_stream(self.seed, "frame faults", ends));
         let mut of_kind: [Option<Expansion>; FrameFault::KINDS] = [None; FrameFault::KINDS];
@@ -117,11 +120,24 @@ impl FrameFaults {
             let mut words = Expansion::new(words.word());
             let [hit, choice, long] = std::array::from_fn(|_| words.word());
             match *fault {
-                FrameFault::Lose(rate) => plight.lost |= rate.hits(hit),
+                FrameFault::Lose(rate) if rate.hits(hit) => {
+                    plight.lost = true;
+                    self.hits.push((*fault, Duration::ZERO));
+                }
                 FrameFault::Duplicate(rate) if rate.hits(hit) => plight.again.push(latency.sample(long)),
-                FrameFault::Delay(by) => plight.delayed = plight.delayed.saturating_add(by.sample(choice)),
-                FrameFault::Corrupt(rate, how) if rate.hits(hit) => plight.changes.push((how, choice)),
-                FrameFault::Misdirect(rate) if rate.hits(hit) => plight.misdirected = Some(choice),
+                FrameFault::Delay(by) => {
+                    let delay = by.sample(choice);
+                    plight.delayed = plight.delayed.saturating_add(delay);
+                    self.hits.push((*fault, delay));
+                }
+                FrameFault::Corrupt(rate, how) if rate.hits(hit) => {
+                    plight.changes.push((how, choice));
+                    self.hits.push((*fault, Duration::ZERO));
+                }
+                FrameFault::Misdirect(rate) if rate.hits(hit) => {
+                    plight.misdirected = Some(choice);
+                    self.hits.push((*fault, Duration::ZERO));
+                }
                 FrameFault::Replay(rate) => {
                     plight.is_kept = true;
                     if rate.hits(hit) && !link.old.is_empty() {

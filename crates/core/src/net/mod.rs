@@ -257,6 +257,16 @@ impl Network {
         }
     }
 
+    /// Takes one of the faults that have lost, corrupted, misdirected or delayed the last afflicted message, with its delay.
+    pub(crate) fn take_hit(&mut self) -> Option<(FrameFault, Duration)> {
+        self.frame_faults.hits.pop()
+    }
+
+    /// The greatest latency of a link, without faults and queues.
+    pub(crate) fn longest_latency(&self, id: LinkId) -> Duration {
+        self.models[self.links[id.0 as usize].model as usize].latency.max()
+    }
+
     /// Begins a fault that affects the messages on this link.
     pub fn afflict(&mut self, from: Address, to: Address, fault: FrameFault) {
         self.link_mut(from, to).faults += 1;

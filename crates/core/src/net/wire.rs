@@ -2,10 +2,11 @@
 
 use super::{Frame, Frames, Slot};
 use crate::ids::{Address, CallId, Term};
+use crate::replica::Function;
 use crate::rpc::and_earlier;
 use crate::rpc::frame::Header;
-use crate::time::Time;
-use crate::trace::{Body, Loss, Observer, Trace, digest};
+use crate::time::{Duration, Time};
+use crate::trace::{Body, Channel, Hindrance, Impact, Loss, Observer, Origin, Setting, Trace, digest};
 
 /// Access to the network and the trace during one event.
 pub struct Wire<'a, O> {
@@ -79,6 +80,28 @@ impl<O> Wire<'_, O> {
 }
 
 impl<O: Observer> Wire<'_, O> {
+    /// Reports that a setting has dropped or held up something. `function` is that of the message, if others may pass.
+    #[cold]
+    pub(crate) fn hinder(
+        &mut self,
+        channel: Channel,
+        impact: Impact,
+        by: Setting,
+        function: Option<Function>,
+    ) {
+        self.trace
+            .hinder(Hindrance { function, ..Hindrance::new(self.now, channel, impact, Origin::Setting(by)) });
+    }
+
+    /// Reports that a setting has held up something for this long, until now, if that is notable.
+    #[inline]
+    pub(crate) fn note_wait(&mut self, channel: Channel, waited: Duration, by: Setting) {
+        if waited >= self.trace.notable {
+            let since = Time::from_nanos(self.now.nanos().saturating_sub(waited.nanos()));
+            self.hinder(channel, Impact::Delayed(since, self.now), by, None);
+        }
+    }
+
     /// Loses a message as an effect of the current event.
     pub(crate) fn lose(&mut self, slot: Slot, why: Loss) {
         let Frame { from, to, kind, sent, .. } = *self.frames.get(slot);

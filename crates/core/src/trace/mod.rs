@@ -8,6 +8,7 @@ mod body;
 pub mod digest;
 mod excerpt;
 mod focus;
+mod hindrance;
 mod parts;
 mod record;
 mod story;
@@ -21,6 +22,7 @@ pub use body::Body;
 pub use digest::Digest;
 pub use excerpt::{Excerpt, Stretch};
 pub use focus::{Condition, Focus, Focused};
+pub use hindrance::{Channel, Hindrance, Impact, Origin, Setting};
 pub use parts::{
     BreakerState, CorruptionKind, Denial, Disowned, FaultSource, Forgery, Forgone, Loss, MembersPart,
     Operation, Outcome, Rejection, StopReason,
@@ -31,7 +33,7 @@ pub use trail::{Chain, Trail};
 
 use crate::ids::{Address, RecordId};
 use crate::replica::Software;
-use crate::time::Time;
+use crate::time::{Duration, Time};
 use std::num::NonZeroU64;
 
 /// Sees every record as it is made.
@@ -45,6 +47,10 @@ pub trait Observer {
     /// A replica has made a message. Its records follow; they have the [hash](digest::content) of this payload.
     #[inline(always)]
     fn payload(&mut self, _software: &dyn Software, _kind: u8, _payload: &[u8]) {}
+
+    /// A fault or a setting has dropped or held up something. An observer that forwards records to the judges has to forward
+    /// this too, or reports blame only the faults that stop a node or cut a link.
+    fn hindered(&mut self, _hindrance: &Hindrance) {}
 
     /// Whether the run may end now.
     fn is_done(&self) -> bool {
@@ -78,6 +84,10 @@ impl<O: Observer + ?Sized> Observer for &mut O {
         (**self).payload(software, kind, payload);
     }
 
+    fn hindered(&mut self, hindrance: &Hindrance) {
+        (**self).hindered(hindrance);
+    }
+
     #[inline(always)]
     fn is_done(&self) -> bool {
         (**self).is_done()
@@ -97,6 +107,8 @@ pub struct Trace<O> {
     current: Option<RecordId>,
     /// Copies of the latest records that were not made in place, if faults wait for such events.
     pub(crate) tap: Option<Vec<Body>>,
+    /// The shortest delay that is a hindrance.
+    pub(crate) notable: Duration,
 }
 
 impl<O: Observer> Trace<O> {
@@ -109,6 +121,7 @@ impl<O: Observer> Trace<O> {
             next: NonZeroU64::MIN,
             current: None,
             tap: None,
+            notable: Duration::from_nanos(u64::MAX),
         }
     }
 
@@ -181,6 +194,12 @@ impl<O: Observer> Trace<O> {
     #[inline(always)]
     pub(crate) fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
         self.observer.payload(software, kind, payload);
+    }
+
+    /// Shows the observer a hindrance. Without a record of its own it gets the current event.
+    #[inline(never)]
+    pub(crate) fn hinder(&mut self, hindrance: Hindrance) {
+        self.observer.hindered(&Hindrance { record: hindrance.record.or(self.current), ..hindrance });
     }
 
     /// Ends the trace and returns the observer.

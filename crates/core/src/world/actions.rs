@@ -7,7 +7,7 @@ use crate::host::Host;
 use crate::ids::{Address, Epoch, NodeId, NodeSet};
 use crate::plan::{Action, FrameFault};
 use crate::replica::{Change, Order, Voters};
-use crate::trace::{ActionKind, Body, Loss, Observer};
+use crate::trace::{ActionKind, Body, Channel, Impact, Loss, Observer, Origin};
 
 /// The kind of an action, as in records.
 #[deprecated(note = "use `Action::kind`")]
@@ -35,6 +35,7 @@ impl<O: Observer> World<'_, O> {
             (true, false) => Body::Cut { to },
         };
         self.trace.effect(from, body);
+        self.report(Channel::Link(from, to), Impact::Blocked, Origin::Fault(self.faults.latest()));
     }
 
     /// Undoes an action on these links. If it affects all links of clients, also on those to the nodes `served`.
@@ -93,6 +94,7 @@ impl<O: Observer> World<'_, O> {
     }
 
     pub(super) fn hit_node(&mut self, node: NodeId, action: &Action) {
+        self.report_hit(node, action);
         self.withhold(node, action);
         let host = &mut self.hosts[node.slot()];
         match action {
@@ -161,8 +163,8 @@ impl<O: Observer> World<'_, O> {
     }
 
     /// Undoes an action on a node, given with its epoch when the fault began.
-    pub(super) fn mend_node(&mut self, (node, epoch): (NodeId, Epoch), action: &Action) {
-        self.stop_withholding(node, action);
+    pub(super) fn mend_node(&mut self, (node, epoch): (NodeId, Epoch), action: &Action, fault: u32) {
+        self.stop_withholding(node, fault);
         let host = &mut self.hosts[node.slot()];
         match action {
             Action::Pause(_) | Action::Suspend(_) => self.resume(node, epoch, action),

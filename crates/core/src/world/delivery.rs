@@ -6,7 +6,7 @@ use crate::ids::{Address, NodeId};
 use crate::net::{Fate, Slot};
 use crate::replica::Call;
 use crate::time::Duration;
-use crate::trace::{Body, Loss, Observer};
+use crate::trace::{Body, Impact, Loss, Observer, Origin, Setting};
 
 impl<O: Observer> World<'_, O> {
     /// Sends the messages that a host or client has handed over.
@@ -21,7 +21,7 @@ impl<O: Observer> World<'_, O> {
             }
             frame.link = self.network.link_id(frame.from, frame.to);
             match self.network.send_surely(frame.link) {
-                Some(delay) if self.disturbance.is_none() => {
+                Some(delay) if delay < self.trace.notable && self.disturbance.is_none() => {
                     self.push(self.now + delay, Event::Arrival(slot))
                 }
                 Some(delay) => self.send_frame(slot, Fate::Arrives(delay, None)),
@@ -53,9 +53,15 @@ impl<O: Observer> World<'_, O> {
                 self.note_unreachable(slot);
                 self.wire().lose(slot, Loss::CutAtSending);
             }
-            Fate::Lost => self.wire().lose(slot, Loss::Random),
+            Fate::Lost => {
+                self.report_message(slot, Impact::Dropped, Origin::Setting(Setting::Loss));
+                self.wire().lose(slot, Loss::Random);
+            }
             Fate::Afflicted(plight) => self.send_with_faults(slot, &plight),
             Fate::Arrives(delay, second) => {
+                if delay >= self.trace.notable {
+                    self.report_slow_link(slot, delay);
+                }
                 let delay = delay.saturating_add(self.take_disturbance());
                 self.push(self.now + delay, Event::Arrival(slot));
                 if let Some(second) = second {

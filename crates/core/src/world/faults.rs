@@ -148,6 +148,11 @@ impl Faults<'_> {
         active.map(|(fault, _)| *fault).collect()
     }
 
+    /// The number of the fault that began last.
+    pub(super) const fn latest(&self) -> u32 {
+        self.begun - 1
+    }
+
     fn set_state(&mut self, place: u32, state: State) {
         let old = std::mem::replace(&mut self.scripted[place as usize].state, state);
         self.waiting += usize::from(state == State::Waiting);
@@ -363,7 +368,7 @@ impl<'p, O: Observer> World<'p, O> {
         self.trace.event(self.now, Address::WORLD, None, body);
         match bound {
             Bound::Links(links) => self.mend_links(&links, action, self.outside_core()),
-            Bound::Nodes(nodes) => nodes.into_iter().for_each(|hit| self.mend_node(hit, action)),
+            Bound::Nodes(nodes) => nodes.into_iter().for_each(|hit| self.mend_node(hit, action, fault)),
         }
         self.floods.end(fault);
         if let Some(flap) = flap {

@@ -19,8 +19,12 @@ impl<O: Observer> World<'_, O> {
     /// they were first sent.
     #[cold]
     pub(super) fn send_with_faults(&mut self, slot: Slot, plight: &Plight) {
+        self.report_frame_faults(slot);
         if plight.lost {
             return self.wire().lose(slot, Loss::Random);
+        }
+        if plight.delay >= self.trace.notable {
+            self.report_slow_link(slot, plight.delay);
         }
         for &(old, delay) in &plight.replayed {
             self.send_copy(old, delay, |to, kind| Body::Replayed { to, kind });

@@ -29,6 +29,7 @@ mod floods;
 mod forger;
 mod frame_faults;
 mod genesis;
+mod hindrances;
 mod maintenance;
 mod milestones;
 mod reconnecting;
@@ -56,7 +57,7 @@ use crate::queue::Queue;
 use crate::replica::Status;
 use crate::time::{Duration, Time};
 use crate::trace::digest::content;
-use crate::trace::{Body, Digest, Observer, Trace};
+use crate::trace::{Body, Digest, Observer, Origin, Trace};
 use faults::Faults;
 use floods::Floods;
 use withholding::Withheld;
@@ -123,8 +124,8 @@ pub struct World<'p, O> {
     at_this_instant: u32,
     livelock: bool,
     most_events: u64,
-    /// The traffic withheld from nodes, one item for each active fault that does so.
-    withheld: Vec<(NodeId, Withheld)>,
+    /// The traffic withheld from nodes, one item for each active fault or setting that does so.
+    withheld: Vec<(NodeId, Withheld, Origin)>,
     /// The nodes that have failed to reach a peer, by caller and peer.
     backoffs: IdMap<(NodeId, NodeId), reconnecting::Backoff>,
     /// Whether clients and floods have stopped sending requests for good.
@@ -319,9 +320,13 @@ impl<'p, O: Observer> World<'p, O> {
     fn schedule_host(&mut self, slot: usize, watched: bool, before: Option<Status>) {
         let host = &mut self.hosts[slot];
         if let Some(due) = host.take_flush() {
-            let flush = Event::Flush(host.id(), host.epoch());
+            let (node, flush) = (host.id(), Event::Flush(host.id(), host.epoch()));
             self.queue.push(due, flush.class(), flush);
+            if due.nanos().wrapping_sub(self.now.nanos()) >= self.trace.notable.nanos() {
+                self.report_slow_flush(node, due);
+            }
         }
+        let host = &mut self.hosts[slot];
         if host.has_inbox()
             && let Some(due) = host.take_service()
         {
@@ -342,6 +347,7 @@ impl<'p, O: Observer> World<'p, O> {
     fn schedule_turn_and_work(&mut self, slot: usize) {
         if let Some(due) = self.hosts[slot].take_work(self.now) {
             self.push(due, Event::Work(self.hosts[slot].id()));
+            self.report_slow_state(self.hosts[slot].id(), due);
         }
         if let Some(due) = self.hosts[slot].take_turn(self.now) {
             self.push(due, Event::Turn(self.hosts[slot].id()));

@@ -108,7 +108,7 @@ impl<O: Observer> World<'_, O> {
                     return true;
                 }
                 *nodes = outside;
-                inside.into_iter().for_each(|hit| self.mend_node(hit, action));
+                inside.into_iter().for_each(|hit| self.mend_node(hit, action, fault));
             }
         }
         false

@@ -17,7 +17,7 @@ use crate::replica::{Software, Variations};
 use crate::rng::{Rate, Stream};
 use crate::rpc::Integrity;
 use crate::time::Time;
-use crate::trace::{Observer, Trace};
+use crate::trace::{Observer, Origin, Setting, Trace};
 use std::num::NonZeroU64;
 
 impl<'p, O: Observer> World<'p, O> {
@@ -77,6 +77,7 @@ impl<'p, O: Observer> World<'p, O> {
     }
 
     fn start(&mut self) {
+        self.trace.notable = super::hindrances::notable_delay(self.plan);
         if self.plan.extras != plan::Extras::default() || self.plan.counts_sent_snapshots() {
             for host in &mut self.hosts {
                 host.configure(settings(self.plan, host.id()));
@@ -89,7 +90,8 @@ impl<'p, O: Observer> World<'p, O> {
             self.hosts[node.slot()].make_joiner();
         }
         if self.plan.extras.reconnect_backoff.is_some() {
-            self.withheld.extend(self.hosts.iter().map(|host| (host.id(), Withheld::CallsDuringBackoff)));
+            let by = Origin::Setting(Setting::ReconnectBackoff);
+            self.withheld.extend(self.hosts.iter().map(|host| (host.id(), Withheld::CallsDuringBackoff, by)));
         }
         self.schedule_faults();
         for slot in 0..self.hosts.len() {

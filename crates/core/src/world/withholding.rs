@@ -6,7 +6,7 @@ use crate::net::Slot;
 use crate::plan::Action;
 use crate::replica::{Call, Function, Traffic};
 use crate::rpc::frame::{self, FIRST_CLIENT_KIND};
-use crate::trace::{FORWARDED_REPLY, Observer};
+use crate::trace::{FORWARDED_REPLY, Impact, Observer, Origin};
 
 /// The messages that a fault keeps from a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -47,46 +47,62 @@ impl Withheld {
 impl<O: Observer> World<'_, O> {
     /// Begins to withhold messages from a node, if the action does so.
     pub(super) fn withhold(&mut self, node: NodeId, action: &Action) {
-        self.withheld.extend(Withheld::by(action).map(|what| (node, what)));
+        let by = Origin::Fault(self.faults.latest());
+        self.withheld.extend(Withheld::by(action).map(|what| (node, what, by)));
     }
 
-    pub(super) fn stop_withholding(&mut self, node: NodeId, action: &Action) {
-        let own = Withheld::by(action).map(|what| (node, what));
-        if let Some(at) = self.withheld.iter().position(|withheld| Some(*withheld) == own) {
-            self.withheld.swap_remove(at);
-        }
+    pub(super) fn stop_withholding(&mut self, node: NodeId, fault: u32) {
+        self.withheld.retain(|(hit, _, by)| (*hit, *by) != (node, Origin::Fault(fault)));
     }
 
     /// Whether a node does nothing but heartbeats.
     pub(super) fn hangs(&self, node: NodeId) -> bool {
-        self.withheld.contains(&(node, Withheld::AllButHeartbeats))
+        self.withheld.iter().any(|(hit, what, _)| (*hit, *what) == (node, Withheld::AllButHeartbeats))
     }
 
-    /// Whether a fault withholds this message from its receiver.
+    /// Whether a fault withholds this message from its receiver. Reports each one that does.
     #[cold]
-    pub(super) fn is_withheld(&self, slot: Slot) -> bool {
+    pub(super) fn is_withheld(&mut self, slot: Slot) -> bool {
         let frame = self.frames.get(slot);
         let Some(node) = frame.to.as_node().filter(|_| frame.kind != FORWARDED_REPLY) else { return false };
-        let (kind, is_call) = if frame.kind >= FIRST_CLIENT_KIND {
-            (Some(Traffic::Requests), frame.from.as_node().is_some())
+        if self.withheld.iter().all(|(hit, ..)| *hit != node) {
+            return false;
+        }
+        let (function, is_call) = if frame.kind >= FIRST_CLIENT_KIND {
+            (Some(Function::Propose), frame.from.as_node().is_some())
         } else {
             let read = frame::decode(&frame.bytes, frame.intact, &self.frames.integrity).ok();
             let class = read.and_then(|(header, payload)| self.setup.software.classify(header.kind, payload));
             let is_call = class.is_none_or(|class| class.call != Call::Response);
-            (class.and_then(|class| class.function).and_then(Function::traffic), is_call)
+            (class.and_then(|class| class.function), is_call)
         };
+        let (kind, sender) = (function.and_then(Function::traffic), frame.from.as_node());
         let is_data = matches!(kind, Some(Traffic::Entries | Traffic::Snapshots));
-        self.withheld.iter().filter(|(hit, _)| *hit == node).any(|(_, what)| match *what {
-            Withheld::Traffic(withheld) => kind == Some(withheld),
-            Withheld::Data => is_data,
-            Withheld::DataWhileLoading => is_data && self.hosts[node.slot()].is_loading(),
-            Withheld::Calls => is_call,
-            Withheld::CallsFrom(nodes) => {
-                is_call && frame.from.as_node().is_some_and(|it| nodes.contains(it))
+        let mut is_withheld = false;
+        for place in 0..self.withheld.len() {
+            let (hit, what, by) = self.withheld[place];
+            let withholds = hit == node
+                && match what {
+                    Withheld::Traffic(withheld) => kind == Some(withheld),
+                    Withheld::Data => is_data,
+                    Withheld::DataWhileLoading => is_data && self.hosts[node.slot()].is_loading(),
+                    Withheld::Calls => is_call,
+                    Withheld::CallsFrom(nodes) => is_call && sender.is_some_and(|it| nodes.contains(it)),
+                    Withheld::CallsDuringBackoff => self.is_backing_off(slot),
+                    Withheld::AllButHeartbeats => {
+                        !matches!(kind, Some(Traffic::Heartbeats | Traffic::Answers))
+                    }
+                    Withheld::Longer(bytes) => self.length(slot) > bytes as usize,
+                };
+            if withholds {
+                let passes_later = matches!(what, Withheld::DataWhileLoading | Withheld::CallsDuringBackoff);
+                let on_link =
+                    matches!(what, Withheld::Calls | Withheld::CallsFrom(_) | Withheld::CallsDuringBackoff);
+                let impact = if passes_later { Impact::Dropped } else { Impact::Blocked };
+                self.report_withheld(slot, on_link, impact, by, function);
+                is_withheld = true;
             }
-            Withheld::CallsDuringBackoff => self.is_backing_off(slot),
-            Withheld::AllButHeartbeats => !matches!(kind, Some(Traffic::Heartbeats | Traffic::Answers)),
-            Withheld::Longer(bytes) => self.length(slot) > bytes as usize,
-        })
+        }
+        is_withheld
     }
 }

@@ -306,6 +306,10 @@ impl Observer for Scout {
         }
     }
 
+    fn hindered(&mut self, hindrance: &trace::Hindrance) {
+        self.judges.hindered(hindrance);
+    }
+
     fn is_done(&self) -> bool {
         self.has_recovered || self.judges.is_done()
     }

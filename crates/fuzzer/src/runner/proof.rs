@@ -40,6 +40,7 @@ pub struct Harm {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Kind {
     Outage,
+    SlowPeriod,
     Lag(NodeId),
 }
 
@@ -47,6 +48,11 @@ impl Harm {
     /// An outage, with a leader or without.
     pub const fn outage(from: Time, to: Time) -> Self {
         Self { period: (from, to), kind: Kind::Outage }
+    }
+
+    /// A period in which operations kept failing. An outage in its place is no better.
+    pub const fn slow_period(from: Time, to: Time) -> Self {
+        Self { period: (from, to), kind: Kind::SlowPeriod }
     }
 
     /// A period in which this member lagged.
@@ -228,7 +234,8 @@ impl<'a> Prover<'a> {
             let (begun, ended) = (harm.period.0.max(from), harm.period.1.min(to));
             ended.nanos().saturating_sub(begun.nanos())
         };
-        Duration::from_nanos(harms.iter().filter(|it| it.kind == kind).map(within).sum())
+        let counts = |it: &&Harm| it.kind == kind || (it.kind, kind) == (Kind::Outage, Kind::SlowPeriod);
+        Duration::from_nanos(harms.iter().filter(counts).map(within).sum())
     }
 
     /// A scripted fault that begins once is left out whenever it comes: without other faults it may come sooner.
@@ -276,7 +283,9 @@ fn harms(plan: &Plan, (left_out, luck): &Variation, end: Time) -> Vec<Harm> {
     if reached < end {
         return vec![Harm::outage(Time::ZERO, end)];
     }
-    let outages = metrics.downtimes(plan, end).into_iter().map(|(from, to)| Harm::outage(from, to));
+    let [outages, slow] = metrics.downtimes(plan, end);
+    let outages = outages.into_iter().map(|(from, to)| Harm::outage(from, to));
+    let slow = slow.into_iter().map(|(from, to)| Harm::slow_period(from, to));
     let lags = metrics.lags(end).into_iter().map(|lag| Harm::lag(lag.node, lag.from, lag.to.unwrap_or(end)));
-    outages.chain(lags).collect()
+    outages.chain(slow).chain(lags).collect()
 }

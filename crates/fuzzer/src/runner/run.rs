@@ -7,7 +7,7 @@ use crate::study::{Trial, Watch};
 use squall_core::plan::{Cell, Plan};
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Excerpt, Focus, Focused, Observer, Record, Stretch};
+use squall_core::trace::{Excerpt, Focus, Focused, Hindrance, Observer, Record, Stretch};
 use squall_core::world::{End, View, World};
 use squall_judges::report::{
     Evidence, ExtendedReport, FaultSpan, Judges, LastRecords, Livelock, LostWrites, Outcome, Report,
@@ -153,7 +153,7 @@ pub fn extended_report(plan: &Plan) -> ExtendedReport {
 /// Adds lost writes and groups of clients to the report that was made from these judges, in a run with these options.
 pub fn extend(report: Report, plan: &Plan, judges: &Judges, options: &Options) -> ExtendedReport {
     let lost = lost_writes(plan, &report, options);
-    ExtendedReport::new(report, judges, lost)
+    ExtendedReport::new(report, plan, judges, lost)
 }
 
 /// The acknowledged writes that a run with these options lost. If there may be any, the run is made once more.
@@ -191,6 +191,13 @@ impl Observer for Both<'_, '_> {
         self.0.observe(record);
         for observer in &mut *self.1 {
             observer.observe(record);
+        }
+    }
+
+    fn hindered(&mut self, hindrance: &Hindrance) {
+        self.0.hindered(hindrance);
+        for observer in &mut *self.1 {
+            observer.hindered(hindrance);
         }
     }
 

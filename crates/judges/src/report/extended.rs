@@ -2,7 +2,8 @@
 
 use super::groups::GroupService;
 use super::lost_writes::LostWrites;
-use super::{Judges, Report};
+use super::{Blame, Judges, Report, SlowPeriod, blame};
+use squall_core::plan::Plan;
 use std::cmp::Ordering;
 use std::ops::Deref;
 
@@ -16,13 +17,40 @@ pub struct ExtendedReport {
     pub lost_writes: Option<LostWrites>,
     /// The service of each named group of clients, then of the clients in no group, then of single clients that were cut off.
     pub groups: Vec<GroupService>,
+    /// The blame for each of the report's outages, in their order; empty if it was not looked for.
+    pub blames: Vec<Blame>,
+    /// The same for each of its lags.
+    pub lag_blames: Vec<Blame>,
+    /// The periods outside all outages in which operations kept failing.
+    pub slow_periods: Vec<SlowPeriod>,
 }
 
 impl ExtendedReport {
-    /// Extends the report that was made from these judges. A [`WriteAudit`](super::WriteAudit) finds the lost writes.
-    pub fn new(report: Report, judges: &Judges, lost_writes: Option<LostWrites>) -> Self {
-        let groups = judges.metrics().groups(report.end());
-        Self { report, lost_writes, groups }
+    /// Extends the report that was made from this plan and these judges. A [`WriteAudit`](super::WriteAudit) finds the lost writes.
+    pub fn new(report: Report, plan: &Plan, judges: &Judges, lost_writes: Option<LostWrites>) -> Self {
+        let (metrics, end) = (judges.metrics(), report.end());
+        let Report { faults, elections, leaderships, counters, .. } = &report;
+        let omissions = &metrics.mistakes.seen.omissions(plan, counters);
+        let run = blame::Run { plan, metrics, faults, elections, leaderships, omissions, end };
+        let blame::Blamed { outages, lags, slow_periods } = run.blamed(true);
+        Self {
+            lost_writes,
+            groups: metrics.groups(end),
+            blames: outages.into_iter().map(|(_, blame)| blame).collect(),
+            lag_blames: lags.into_iter().map(|(_, blame)| blame).collect(),
+            slow_periods,
+            report,
+        }
+    }
+
+    /// The names of the faults that are blamed for the outage at this place, the one with the greatest share first.
+    pub fn outage_faults(&self, place: usize) -> Vec<&str> {
+        names(self.blames.get(place), self.outages.get(place).and_then(|it| it.fault.as_deref()))
+    }
+
+    /// The same for the lag at this place.
+    pub fn lag_faults(&self, place: usize) -> Vec<&str> {
+        names(self.lag_blames.get(place), self.lags.get(place).and_then(|it| it.fault.as_deref()))
     }
 
     /// The group with the longest time without service; of several, the one with the lowest share of operations done.
@@ -37,6 +65,11 @@ impl ExtendedReport {
     }
 }
 
+/// The names of the blamed faults; without a blame only the first.
+fn names<'a>(blame: Option<&'a Blame>, first: Option<&'a str>) -> Vec<&'a str> {
+    blame.map_or(first.into_iter().collect(), |blame| blame.faults().map(|it| it.name.as_str()).collect())
+}
+
 fn by_share(a: &GroupService, b: &GroupService) -> Ordering {
     (u128::from(a.done) * u128::from(b.invoked)).cmp(&(u128::from(b.done) * u128::from(a.invoked)))
 }
@@ -44,7 +77,8 @@ fn by_share(a: &GroupService, b: &GroupService) -> Ordering {
 /// The report without further facts.
 impl From<Report> for ExtendedReport {
     fn from(report: Report) -> Self {
-        Self { report, lost_writes: None, groups: Vec::new() }
+        let (blames, lag_blames, slow_periods) = (Vec::new(), Vec::new(), Vec::new());
+        Self { report, lost_writes: None, groups: Vec::new(), blames, lag_blames, slow_periods }
     }
 }
 

@@ -8,7 +8,7 @@ use squall_core::ids::RecordId;
 use squall_core::plan::{Action, Expectation, Plan};
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Observer, Record};
+use squall_core::trace::{Hindrance, Observer, Record};
 
 /// The checkers, metrics and expectations of a run.
 #[derive(Clone, Debug)]
@@ -129,6 +129,10 @@ impl Observer for Judges {
             expectations.led(self.metrics.is_led());
             expectations.observe(record);
         }
+    }
+
+    fn hindered(&mut self, hindrance: &Hindrance) {
+        self.metrics.hindered(hindrance);
     }
 
     #[inline(always)]

@@ -35,11 +35,6 @@ pub struct Lag {
 }
 
 impl Lag {
-    /// Whether it is a lag of this node that overlaps or touches this period.
-    pub(super) fn touches(&self, node: NodeId, (from, to): (Time, Time)) -> bool {
-        self.node == node && self.from <= to && self.to.is_none_or(|end| end >= from)
-    }
-
     const fn new(node: NodeId, from: Time, entries: u64) -> Self {
         Self { node, from, to: None, entries, snapshots: 0, snapshots_sent: 0, why: None, fault: None }
     }

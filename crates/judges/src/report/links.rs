@@ -51,6 +51,27 @@ pub(super) fn words(links: &Links, nodes: u32) -> String {
     counted(links.len() as u64, "directed link")
 }
 
+/// The same as the subject of a sentence, and whether that is one link.
+pub(super) fn subject(links: &Links, nodes: u32) -> (String, bool) {
+    let is_one = links
+        .first()
+        .is_some_and(|&(from, to)| links.iter().all(|it| *it == (from, to) || *it == (to, from)));
+    let groups = kept_apart(links, nodes).filter(|_| nodes <= GROUPED);
+    let subject = match (groups, each(links)) {
+        (_, Some(link)) if is_one => format!("the link {link}"),
+        _ if links.len() as u64 == u64::from(nodes) * u64::from(nodes - 1) => "all links".into(),
+        (Some(groups), _) => {
+            format!(
+                "the links between {}",
+                joined(groups.iter().map(|group| names(group.iter().copied())), " and ")
+            )
+        }
+        (_, Some(each)) => format!("the links {each}"),
+        _ => counted(links.len() as u64, "directed link"),
+    };
+    (subject, is_one)
+}
+
 /// Two groups of nodes such that these are exactly the links between them, both ways; none if there are no such groups.
 fn two_sides(links: &Links) -> Option<(SortedSet<NodeId>, SortedSet<NodeId>)> {
     let (first, _) = links.first()?;

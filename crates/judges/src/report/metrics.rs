@@ -1,5 +1,6 @@
 //! The metrics of a run, taken from its records as they are made.
 
+use super::blame::Ledger;
 use super::breakers::{EachBreaker, OneBreaker};
 use super::clocks::Clocks;
 use super::counters::Counters;
@@ -13,13 +14,14 @@ use super::mistakes::Mistakes;
 use super::outsiders::{Floods, Forgeries};
 use super::places::{Change, Places};
 use super::service::{Served, Service};
+use super::slow_periods::Failures;
 use super::standstills::{Standstill, Standstills};
-use squall_core::collections::SortedSet;
+use squall_core::collections::{SharedSort, SortedSet};
 use squall_core::ids::{Address, Epoch, Index, NodeId, NodeSet, OperationId, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::{Members, Refusal, Role};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Body, Forgone, Loss, Observer, Outcome, Record, StopReason};
+use squall_core::trace::{Body, Forgone, Hindrance, Loss, Observer, Outcome, Record};
 
 /// When an altered or forged message was first accepted, if ever.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -56,8 +58,8 @@ pub struct Metrics {
     pub(super) lags: Lags,
     /// The members as leaders had them, and from when on.
     pub(super) memberships: Vec<(Time, Members)>,
-    /// The nodes that could not start from their disks, and from when on.
-    pub(super) unbootable: Vec<(Time, NodeSet)>,
+    pub(super) ledger: Ledger,
+    pub(super) failures: Failures,
     floods: Floods,
     forgeries: Forgeries,
     /// When an altered or forged message was first accepted.
@@ -91,7 +93,8 @@ impl Metrics {
             laggards: Laggards::new(plan),
             lags: Lags::new(plan),
             memberships: vec![(Time::ZERO, plan.cluster.members())],
-            unbootable: Vec::new(),
+            ledger: Ledger::new(plan),
+            failures: Failures::new(plan),
             floods: Floods::default(),
             forgeries: Forgeries::default(),
             first_believed: Believed::default(),
@@ -166,19 +169,26 @@ impl Metrics {
         self.with_last_leader(&self.standstills).all(end)
     }
 
-    /// The spans in which a leader committed, but no operation was done.
-    pub(super) fn unanswered(&self, standstills: &[Standstill], end: Time) -> Vec<Standstill> {
-        self.with_last_leader(&self.unanswered).all_outside(standstills, end)
-    }
-
-    /// The beginning and the end of each outage in a run of this plan that ended at `end`.
-    #[doc(hidden)]
-    pub fn downtimes(&self, plan: &Plan, end: Time) -> Vec<(Time, Time)> {
+    /// The outages under a leader in order of time, each with whether the leader went on committing. Commits are progress for as
+    /// long as their clients may still get the answers.
+    pub(super) fn unserved(&self, plan: &Plan, end: Time) -> Vec<(Standstill, bool)> {
         let standstills = self.standstills(end);
         let timeout = plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout);
-        let in_vain = self.unanswered(&standstills, end).into_iter().filter(|it| it.length() > timeout);
-        let led = standstills.iter().copied().chain(in_vain).map(|it| it.period());
-        self.elections(end).iter().map(Election::period).chain(led).collect()
+        let unanswered = self.with_last_leader(&self.unanswered).all_outside(&standstills, end);
+        let in_vain = unanswered.into_iter().filter(|it| it.length() > timeout).map(|it| (it, true));
+        let mut all: Vec<_> = standstills.into_iter().map(|it| (it, false)).chain(in_vain).collect();
+        all.sort_shared_by_key(|(it, _)| it.from.nanos());
+        all
+    }
+
+    /// The beginning and the end of each outage in a run of this plan that ended at `end`, and those of each slow period.
+    #[doc(hidden)]
+    pub fn downtimes(&self, plan: &Plan, end: Time) -> [Vec<(Time, Time)>; 2] {
+        let led = self.unserved(plan, end).into_iter().map(|(it, _)| it.period());
+        let mut outages: Vec<_> = self.elections(end).iter().map(Election::period).chain(led).collect();
+        outages.sort_shared();
+        let slow = self.failures.outside(&outages).into_iter().map(|it| (it.from, it.to)).collect();
+        [outages, slow]
     }
 
     /// A copy of these standstills that knows the leader of the last instant.
@@ -208,12 +218,7 @@ impl Metrics {
 
     /// The periods in which members lagged, in a run that ended at `end`.
     pub fn lags(&self, end: Time) -> Vec<Lag> {
-        self.lags.backdated(self.noticed_lags(end))
-    }
-
-    /// The same, each from when it was noticed. By then the fault behind it has begun.
-    pub(super) fn noticed_lags(&self, end: Time) -> Vec<Lag> {
-        self.lags.all(&self.laggards.all(self.members().all(), end))
+        self.lags.backdated(self.lags.all(&self.laggards.all(self.members().all(), end)))
     }
 
     pub(super) fn set_outage_threshold(&mut self, threshold: Duration) {
@@ -253,6 +258,7 @@ impl Metrics {
 
     #[inline(always)]
     fn sent(&mut self, record: &Record, to: Address) {
+        self.ledger.sent(record.time, record.node, to);
         match (record.node.as_node(), to.as_node()) {
             (Some(_), Some(_)) => {
                 self.counters.frames_sent += 1;
@@ -356,10 +362,11 @@ impl Metrics {
                 counters.frame_faults.forged += 1;
                 self.forgeries.begin(record.id);
             }
-            Body::Believed { .. } => {
+            Body::Believed { from, .. } => {
                 counters.frame_faults.believed += 1;
                 let is_forged = self.forged.is_some() && self.forged == record.cause;
                 self.first_believed.note(is_forged, record.time);
+                self.ledger.believed(record, from, is_forged);
             }
             Body::CallFailed { .. } if record.node.as_node().is_some() => counters.calls_failed += 1,
             Body::Refused { .. } if self.floods.exist() && self.floods.decided(record) => {}
@@ -399,6 +406,7 @@ impl Metrics {
         self.note_progress(record);
         self.breakers.take(record);
         self.faults.take(record);
+        self.ledger.take(record);
         self.weigh(record);
     }
 
@@ -417,16 +425,11 @@ impl Metrics {
         self.service.returned(now, client, operation, outcome);
         self.standstills.returned(now, is_done);
         self.unanswered.returned(now, is_done);
-        if !is_done {
+        if is_done {
+            self.failures.done += 1;
+        } else {
+            self.failures.add(now, client.as_client());
             self.unanswered.copy_backlog(&self.standstills);
-        }
-    }
-
-    fn note_start(&mut self, now: Time, node: NodeId, has_failed: bool) {
-        let before = self.unbootable.last().map_or(NodeSet::EMPTY, |(_, nodes)| *nodes);
-        if before.contains(node) != has_failed {
-            let others = before.iter().filter(|other| *other != node);
-            self.unbootable.push((now, others.chain(has_failed.then_some(node)).collect()));
         }
     }
 
@@ -436,10 +439,6 @@ impl Metrics {
             (Body::Booted { last, .. }, Some(node)) => {
                 self.lags.booted(record.time, node, last);
                 self.laggards.booted(record.node);
-                self.note_start(record.time, node, false);
-            }
-            (Body::Stopped { reason: StopReason::Unrecoverable }, Some(node)) => {
-                self.note_start(record.time, node, true)
             }
             (Body::Refused { reason: Refusal::Busy, .. }, _) => self.standstills.refused(record.time),
             (Body::Refused { .. }, Some(node)) => {
@@ -502,6 +501,10 @@ impl Metrics {
 }
 
 impl Observer for Metrics {
+    fn hindered(&mut self, hindrance: &Hindrance) {
+        self.ledger.hindered(hindrance);
+    }
+
     #[inline(always)]
     fn observe(&mut self, record: &Record) {
         if self.unsettled.is_some_and(|at| at < record.time) {

@@ -1,7 +1,7 @@
 //! Common mistakes of a new implementation that break no rule, but keep a cluster from working.
 
+use super::Counters;
 use super::omissions::{Omission, Seen};
-use super::{Counters, Outage};
 use squall_core::ids::Address;
 use squall_core::plan::Plan;
 use squall_core::time::Time;
@@ -36,18 +36,14 @@ impl Mistakes {
         }
     }
 
-    /// A sentence for each mistake in a run that ended at `end`. Outages that a mistake explains get it as their reason.
+    /// A sentence for each mistake in a run that ended at `end`.
     pub(super) fn report(
         &self,
         plan: &Plan,
         counters: &Counters,
         end: Time,
-        outages: &mut [Outage],
+        omissions: Vec<Omission>,
     ) -> Vec<String> {
-        let omissions = self.seen.omissions(plan, counters);
-        for omission in &omissions {
-            outages.iter_mut().for_each(|outage| omission.explain(outage));
-        }
         let refused = self.refused.map(|(node, why)| format!("{node} refused to start: {why}"));
         let undecodable = self.undecodable.filter(|_| counters.frame_faults == Default::default()).map(|from| {
             format!("{from} sent a message that its own software can't decode: check the kinds in `classify`, or `Kinds` in Go")

@@ -3,6 +3,7 @@
 //! [`Judges`] watches a run; [`Report`] is made from it when the run is over. All forms show the same numbers. Sums are integers,
 //! and floats appear only in rendering. Only [`Host`], which is passed to a form, depends on the machine.
 
+mod blame;
 mod breakers;
 mod causes;
 mod clocks;
@@ -28,7 +29,7 @@ mod lost_writes;
 mod metrics;
 mod mistakes;
 mod omissions;
-mod outages;
+mod outage;
 mod outsiders;
 mod owed;
 #[doc(hidden)]
@@ -37,6 +38,7 @@ mod places;
 mod reasons;
 mod rivals;
 mod service;
+mod slow_periods;
 mod sources;
 mod standstills;
 mod statistics;
@@ -45,6 +47,7 @@ mod suspect;
 mod takings;
 mod timeline;
 
+pub use blame::{Awaited, Blame, Share, Source};
 pub use breakers::OneBreaker;
 pub use causes::{Answer, Candidacy, Cause, Explanation, Reply};
 pub use counters::{Breakers, Counters, Denials, FrameFaults, Losses, Rejections};
@@ -65,11 +68,12 @@ pub use lags::Lag;
 pub use links::kept_apart;
 pub use lost_writes::{LostWrites, WriteAudit};
 pub use metrics::{Believed, Metrics};
-pub use outages::Outage;
+pub use outage::Outage;
 pub use outsiders::Flooded;
 pub use owed::{Waived, Waiver};
 pub use reasons::{Aborts, NoChanges, NoTransfers};
 pub use service::{Served, Window};
+pub use slow_periods::SlowPeriod;
 pub use standstills::{Standstill, StandstillSums};
 pub use statistics::Summary;
 pub use suspect::Suspect;
@@ -300,23 +304,19 @@ impl Report {
         let standstills = metrics.standstills(end);
         let settled = metrics.settled();
         let leaderships = elections::leaderships(&settled.reigns, end);
-        let lags = metrics.noticed_lags(end);
-        let run = outages::Run {
+        let omissions = metrics.mistakes.seen.omissions(plan, &counters);
+        let run = blame::Run {
             plan,
-            memberships: &metrics.memberships,
-            unbootable: &metrics.unbootable,
+            metrics,
             faults: &faults,
             elections: &elections,
-            lags: &lags,
             leaderships: &leaderships,
-            standstills: &standstills,
-            unanswered: &metrics.unanswered(&standstills, end),
-            strains: settled.causes.strains(),
-            is_deceived: believed != Believed::default(),
+            omissions: &omissions,
+            end,
         };
-        let (mut outages, lags) = (run.outages(), metrics.lags.backdated(run.explained_lags()));
+        let blame::Blamed { outages, lags, .. } = run.blamed(false);
         Self {
-            mistakes: metrics.mistakes.report(plan, &counters, end, &mut outages),
+            mistakes: metrics.mistakes.report(plan, &counters, end, omissions),
             scenario: plan.name.clone(),
             about: plan.about.clone(),
             file: outcome.file,
@@ -340,9 +340,9 @@ impl Report {
             elections,
             leaderships,
             rivals: settled.rivals.all(end),
-            outages,
+            outages: outages.into_iter().map(|(outage, _)| outage).collect(),
             laggards: metrics.laggards(end),
-            lags,
+            lags: lags.into_iter().map(|(lag, _)| lag).collect(),
             service,
             standstills,
             breakers: metrics.breakers(end),

@@ -1,6 +1,6 @@
 //! Effects that a new adapter forgets. Without them a working Raft looks broken, or a broken one is not checked.
 
-use super::{Counters, Outage};
+use super::Counters;
 use squall_core::plan::{Logs, Plan};
 use squall_core::replica::ReadBy;
 use squall_core::trace::ActionKind;
@@ -70,7 +70,8 @@ impl Omission {
         format!("{}: {remedy}", self.what())
     }
 
-    const fn what(self) -> &'static str {
+    /// What happened.
+    pub(super) const fn what(self) -> &'static str {
         match self {
             Self::Status => "the software never reported a role",
             Self::Votes => "no message was marked as a vote, so votes went unchecked",
@@ -80,16 +81,13 @@ impl Omission {
         }
     }
 
-    /// Makes this the reason of an outage, if it explains the outage better than a fault does.
-    pub(super) fn explain(self, outage: &mut Outage) {
-        let explains = match self {
+    /// Whether it explains an outage better than faults do.
+    pub(super) const fn explains(self, has_leader: bool, has_fault: bool) -> bool {
+        match self {
             Self::Status => true,
             Self::Votes => false,
-            Self::Accepted | Self::Apply => outage.leader.is_some(),
-            Self::Reads => outage.leader.is_some() && outage.fault.is_none(),
-        };
-        if explains {
-            (outage.why, outage.fault) = (self.what().into(), None);
+            Self::Accepted | Self::Apply => has_leader,
+            Self::Reads => has_leader && !has_fault,
         }
     }
 }

@@ -15,7 +15,6 @@ mod slow_links;
 
 pub use campaign::{Answer, Reply};
 pub use cause::Cause;
-pub(super) use overloads::Strain;
 
 use super::places::Places;
 use blocked::Blocked;
@@ -197,11 +196,6 @@ impl Causes {
         }
     }
 
-    /// The periods in which nodes were overloaded.
-    pub(super) fn strains(&self) -> &[Strain] {
-        self.overloads.strains()
-    }
-
     /// Whether messages are of interest.
     #[inline]
     pub(super) fn watches(&self) -> bool {
@@ -251,7 +245,7 @@ impl Causes {
         match record.body {
             Body::Waited { waited, .. } => {
                 if waited >= self.overloads.patience {
-                    self.overloads.note(record.node.as_node(), record.time, waited);
+                    self.overloads.note(record.node.as_node(), record.time);
                 }
                 if let Some((candidate, voter)) = self.delivered
                     && let Some(campaign) = self.campaigns.get_mut(&candidate)
@@ -260,7 +254,7 @@ impl Causes {
                 }
             }
             Body::Lost { to, why: Loss::InboxFull, .. } => {
-                self.overloads.note(to.as_node(), record.time, Duration::ZERO);
+                self.overloads.note(to.as_node(), record.time);
             }
             Body::VoteRefused { candidate, why, .. } => self.refused(candidate, why, record),
             Body::Rejected { .. } if self.watches() => self.frame(record, places),

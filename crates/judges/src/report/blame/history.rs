@@ -1,0 +1,176 @@
+//! Looks things up in a run that is over: stretches, roles and members at some time.
+
+use super::ledger::{Ledger, Stretch, Turn};
+use crate::report::{FaultSpan, Leadership};
+use squall_core::ids::NodeId;
+use squall_core::plan::Plan;
+use squall_core::replica::{Members, Role};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Channel, Origin};
+
+/// Number of stretches whose common period is checked first.
+const CHUNK: usize = 32;
+
+/// A beginning and an end.
+pub(super) type Period = (Time, Time);
+
+/// The time this much earlier, or the beginning of the run.
+pub(super) const fn before(time: Time, by: Duration) -> Time {
+    Time::from_nanos(time.nanos().saturating_sub(by.nanos()))
+}
+
+/// One part in so many of a duration.
+pub(super) const fn part(time: Duration, parts: u64) -> Duration {
+    Duration::from_nanos(time.nanos() / parts)
+}
+
+/// The facts of a run from which blame is found.
+pub(super) struct History<'a> {
+    pub(super) plan: &'a Plan,
+    pub(super) ledger: &'a Ledger,
+    /// The faults that began, by their numbers.
+    pub(super) faults: Vec<&'a FaultSpan>,
+    /// The members, and from when on. The first are those at time 0.
+    memberships: &'a [(Time, Members)],
+    leaderships: &'a [Leadership],
+    /// The period that each chunk of stretches covers.
+    chunks: Vec<Period>,
+    /// Whether each node stands still while its disk flushes.
+    blocking: Vec<bool>,
+}
+
+impl<'a> History<'a> {
+    pub(super) fn new(
+        plan: &'a Plan,
+        ledger: &'a Ledger,
+        faults: &'a [FaultSpan],
+        memberships: &'a [(Time, Members)],
+        leaderships: &'a [Leadership],
+    ) -> Self {
+        let cover = |chunk: &[Stretch]| {
+            chunk
+                .iter()
+                .fold((chunk[0].from, chunk[0].to), |(from, to), it| (from.min(it.from), to.max(it.to)))
+        };
+        let blocks =
+            |node| plan.extras.nodes.get(&node).and_then(|own| own.blocking).unwrap_or(plan.cluster.blocking);
+        Self {
+            plan,
+            ledger,
+            faults: faults.iter().filter(|fault| fault.from_ns.is_some()).collect(),
+            memberships,
+            leaderships,
+            chunks: ledger.stretches.chunks(CHUNK).map(cover).collect(),
+            blocking: (1..=plan.cluster.nodes()).map(NodeId).map(blocks).collect(),
+        }
+    }
+
+    /// The stretches that touch this period.
+    pub(super) fn during(&self, (from, to): Period) -> impl Iterator<Item = &'a Stretch> {
+        let chunks = self.ledger.stretches.chunks(CHUNK).zip(&self.chunks);
+        let near =
+            chunks.filter(move |(_, chunk)| chunk.0 <= to && chunk.1 >= from).flat_map(|(chunk, _)| chunk);
+        near.filter(move |it| it.from <= to && it.to >= from)
+    }
+
+    /// The marks that were made in this period, the latest first.
+    pub(super) fn marks(&self, (from, to): Period) -> impl Iterator<Item = &'a Stretch> + use<'a> {
+        let marks = &self.ledger.marks;
+        marks[..marks.partition_point(|it| it.from <= to)].iter().rev().take_while(move |it| it.from >= from)
+    }
+
+    /// The fault with this origin; none for a setting.
+    pub(super) fn fault(&self, by: Origin) -> Option<&'a FaultSpan> {
+        let Origin::Fault(number) = by else { return None };
+        self.faults.get(number as usize).copied()
+    }
+
+    pub(super) fn is_blocking(&self, node: NodeId) -> bool {
+        self.blocking.get(node.slot()) == Some(&true)
+    }
+
+    /// The roles of a node up to this time.
+    pub(super) fn turns(&self, node: NodeId, at: Time) -> &'a [Turn] {
+        let turns = self.ledger.turns.get(node.slot()).map_or(&[][..], Vec::as_slice);
+        &turns[..turns.partition_point(|it| it.from <= at)]
+    }
+
+    /// Whether a node is in the role of leader at this time.
+    pub(super) fn leads(&self, node: NodeId, at: Time) -> bool {
+        self.turns(node, at).last().is_some_and(|it| it.role == Role::Leader)
+    }
+
+    /// The node that is in the role of leader at this time, with the highest term if there are several.
+    pub(super) fn sitting_leader(&self, at: Time) -> Option<NodeId> {
+        let term =
+            |node| Some((self.turns(node, at).last().filter(|it| it.role == Role::Leader)?.term, node));
+        self.nodes().filter_map(term).max().map(|(_, node)| node)
+    }
+
+    /// The periods with an effective leader that have begun by this time.
+    pub(super) fn leaderships(&self, at: Time) -> &'a [Leadership] {
+        &self.leaderships[..self.leaderships.partition_point(|it| it.from <= at)]
+    }
+
+    /// When a node first asked for votes or pre-votes in this period, or was asking at its beginning.
+    pub(super) fn first_candidacy(&self, node: NodeId, (from, to): Period) -> Option<Time> {
+        let turns = self.turns(node, to);
+        let first = turns.partition_point(|it| it.from <= from).saturating_sub(1);
+        turns[first..]
+            .iter()
+            .find(|it| matches!(it.role, Role::Candidate | Role::PreCandidate))
+            .map(|it| it.from)
+    }
+
+    /// Whether a voter refused a candidate for its log or its priority in this period.
+    pub(super) fn refuses(&self, voter: NodeId, candidate: NodeId, (from, to): Period) -> bool {
+        let all = &self.ledger.refusals;
+        let within = all[all.partition_point(|it| it.0 < from)..].iter().take_while(|it| it.0 <= to);
+        within.take(CHUNK * CHUNK).any(|it| (it.1, it.2) == (voter, candidate))
+    }
+
+    pub(super) fn nodes(&self) -> impl Iterator<Item = NodeId> + use<> {
+        (1..=self.plan.cluster.nodes()).map(NodeId)
+    }
+
+    /// The members at this time.
+    pub(super) fn members(&self, at: Time) -> &'a Members {
+        &self.memberships[self.memberships.partition_point(|(since, _)| *since <= at).max(1) - 1].1
+    }
+
+    /// The last two requests that changed the voters by this time, the latest first, each with the members before it.
+    pub(super) fn changes(&self, at: Time) -> Vec<(&'a Stretch, &'a Members)> {
+        let known = &self.memberships[..self.memberships.partition_point(|(since, _)| *since <= at)];
+        let mut changes: Vec<(&Stretch, &Members)> = Vec::new();
+        for pair in known.windows(2).rev() {
+            let [(_, old), (since, new)] = pair else { continue };
+            if (old.voters, old.outgoing) == (new.voters, new.outgoing) {
+                continue;
+            }
+            let asked =
+                self.marks((Time::ZERO, *since)).find(|it| matches!(it.channel, Channel::Membership(_)));
+            let Some(asked) = asked else { break };
+            match (changes.len(), changes.last_mut()) {
+                (_, Some(last)) if last.0.by == asked.by => last.1 = old,
+                (2, _) => break,
+                _ => changes.push((asked, old)),
+            }
+        }
+        changes
+    }
+
+    /// The minimum and the maximum election timeout.
+    pub(super) const fn timeouts(&self) -> (Duration, Duration) {
+        self.plan.cluster.raft.election_timeout
+    }
+
+    pub(super) fn client_timeout(&self) -> Duration {
+        self.plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout)
+    }
+
+    /// For how long clients may stay away after the cluster has recovered: they wait for an answer, and then back off.
+    pub(super) fn client_delay(&self) -> Duration {
+        let backoff = self.plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.backoff.cap);
+        self.client_timeout().max(self.timeouts().0).saturating_add(backoff)
+    }
+}

@@ -1,0 +1,249 @@
+//! The inquiry into one outage, lag or slow period: which sources stood in the way at some moments, and which of them are blamed.
+
+use super::history::{History, Period};
+use super::ledger::{Functions, Grip, Stretch};
+use super::ways::{Sources, Ways};
+use super::{Share, Source};
+use crate::report::Suspect;
+use squall_core::collections::SharedSort;
+use squall_core::ids::{Address, NodeId};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Channel, FaultSource, Origin, Setting};
+use std::cell::{Cell, RefCell};
+use std::cmp::Reverse;
+
+/// A source is blamed if it stood in the way for at least one part in this many of the time.
+const LEAST_PART: usize = 4;
+
+/// A fault or storm, or a setting.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Key {
+    Fault(FaultSource),
+    Setting(Setting),
+}
+
+/// A stretch, and the source that answers for it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Evidence {
+    pub(super) stretch: Stretch,
+    /// The stretch itself, or that of the fault which built this backlog up.
+    pub(super) root: Stretch,
+}
+
+/// Numbers the sources of one inquiry, and keeps the evidence against each.
+pub(super) struct Inquiry<'a> {
+    pub(super) history: &'a History<'a>,
+    sources: RefCell<Vec<(Key, Vec<Evidence>)>>,
+}
+
+/// A stretch that is in force at some moment.
+struct Hurdle {
+    evidence: Evidence,
+    /// Its source, once it has stood in a way.
+    source: Cell<Sources>,
+}
+
+/// What stands in the way at one moment.
+pub(super) struct Moment<'a> {
+    pub(super) inquiry: &'a Inquiry<'a>,
+    pub(super) at: Time,
+    hurdles: Vec<Hurdle>,
+    /// Delays shorter than this don't count.
+    pub(super) patience: Cell<Duration>,
+    /// Whether everything counts that may hinder: any kind of message, any delay, wrong clocks, damaged logs.
+    pub(super) is_lenient: bool,
+}
+
+impl<'a> Inquiry<'a> {
+    pub(super) fn new(history: &'a History<'a>) -> Self {
+        Self { history, sources: RefCell::default() }
+    }
+
+    /// The source that answers for this evidence, which is kept. Sources beyond the 64th are left out.
+    pub(super) fn admit(&self, evidence: Evidence) -> Sources {
+        let key = match evidence.root.by {
+            Origin::Setting(setting) => Key::Setting(setting),
+            by => match self.history.fault(by) {
+                Some(fault) => Key::Fault(fault.source),
+                None => return 0,
+            },
+        };
+        let mut sources = self.sources.borrow_mut();
+        let place = sources.iter().position(|it| it.0 == key).unwrap_or(sources.len());
+        if place == Sources::BITS as usize {
+            return 0;
+        } else if place == sources.len() {
+            sources.push((key, Vec::new()));
+        }
+        if !sources[place].1.contains(&evidence) {
+            sources[place].1.push(evidence);
+        }
+        1 << place
+    }
+
+    /// The source of a stretch that answers for itself.
+    pub(super) fn admit_own(&self, stretch: &Stretch) -> Sources {
+        self.admit(Evidence { stretch: *stretch, root: *stretch })
+    }
+
+    /// The state at this time. `near` has at least all evidence in force then.
+    pub(super) fn moment(&'a self, at: Time, near: &[Evidence], is_lenient: bool) -> Moment<'a> {
+        let follow = |it: &Evidence| match it.root.by {
+            Origin::Setting(_) => {
+                Evidence { root: *self.history.behind(&it.root, at).unwrap_or(&it.root), ..*it }
+            }
+            _ => *it,
+        };
+        let hurdles = near.iter().filter(|it| it.is_in_force(at)).map(follow);
+        let hurdles = hurdles.map(|evidence| Hurdle { evidence, source: Cell::new(0) }).collect();
+        Moment { inquiry: self, at, hurdles, patience: Cell::default(), is_lenient }
+    }
+
+    /// The evidence of all stretches that touch this period.
+    pub(super) fn near(&self, period: Period) -> Vec<Evidence> {
+        self.history.during(period).map(|it| Evidence { stretch: *it, root: *it }).collect()
+    }
+
+    /// The fewest sources that stand in each of the ways, those that do so longest first. A way has to be there in a quarter of
+    /// the `samples`, or in one of the `triggers`.
+    pub(super) fn choose(&self, triggers: &[Ways], samples: &[&Ways]) -> Sources {
+        let sources = self.sources.borrow();
+        let mut chosen = 0;
+        loop {
+            let mut gains = [0; Sources::BITS as usize];
+            let weighted =
+                triggers.iter().map(|it| (it, samples.len().max(1))).chain(samples.iter().map(|it| (*it, 1)));
+            for (ways, weight) in weighted {
+                bits(ways.without(chosen)).for_each(|place| gains[place] += weight);
+            }
+            let rank = |place: &usize| {
+                let (key, evidence) = &sources[*place];
+                let grip = evidence.iter().map(|it| it.stretch.grip.min(it.root.grip.max(Grip::Drops))).max();
+                // Of two that stand in the same way, blame a fault rather than a setting, the stronger one, and the first.
+                let weight = match (key, grip) {
+                    (Key::Setting(_), _) => 2,
+                    (_, Some(Grip::Blocks)) => 4,
+                    _ => 3,
+                };
+                let longest = evidence.iter().map(|it| it.stretch.longest).max();
+                (gains[*place] * weight, longest, Reverse(evidence.iter().map(|it| it.root.from).min()))
+            };
+            let weighty =
+                (0..sources.len()).filter(|place| gains[*place] * LEAST_PART >= samples.len().max(1));
+            let Some(place) = weighty.max_by_key(rank) else { return chosen };
+            chosen |= 1 << place;
+        }
+    }
+
+    /// The shares of these sources in a period of this length, the greatest first. Of equal ones the latest is first: it tipped
+    /// the balance.
+    pub(super) fn shares(
+        &self,
+        chosen: Sources,
+        triggers: &[Ways],
+        samples: &[&Ways],
+        length: Duration,
+    ) -> Vec<Share> {
+        let sources = self.sources.borrow();
+        let share = |place: usize| {
+            let (key, evidence) = &sources[place];
+            let stands = |ways: &Ways| ways.without(0) >> place & 1 == 1;
+            let count = samples.iter().filter(|ways| stands(ways)).count() as u128;
+            let time = u128::from(length.nanos()) * count / samples.len().max(1) as u128;
+            let first = evidence.iter().min_by_key(|it| it.root.by)?;
+            let source = match key {
+                Key::Setting(setting) => Source::Setting(*setting),
+                Key::Fault(_) => Source::Fault(Suspect::since(self.history.fault(first.root.by)?)?),
+            };
+            Some(Share {
+                source,
+                time: Duration::from_nanos(time as u64),
+                is_trigger: triggers.iter().any(stands),
+                record: first.root.record,
+                evidence: evidence.clone(),
+            })
+        };
+        let mut shares: Vec<Share> = bits(chosen).filter_map(share).collect();
+        shares
+            .sort_shared_by_key(|it| Reverse((it.fault().is_some(), it.time, it.fault().map(|it| it.from))));
+        shares
+    }
+}
+
+impl Evidence {
+    pub(super) fn is_in_force(&self, at: Time) -> bool {
+        self.stretch.from <= at && at < self.stretch.to
+    }
+}
+
+/// The places of these sources.
+fn bits(mut sources: Sources) -> impl Iterator<Item = usize> {
+    std::iter::from_fn(move || {
+        let place = (sources != 0).then(|| sources.trailing_zeros() as usize);
+        sources &= sources.wrapping_sub(1);
+        place
+    })
+}
+
+impl Moment<'_> {
+    /// The sources of the stretches that meet a condition, and that hinder enough.
+    pub(super) fn sources(&self, concerns: impl Fn(&Stretch) -> bool) -> Sources {
+        let counts = |stretch: &Stretch| match stretch.grip {
+            Grip::Changes => self.is_lenient && !matches!(stretch.channel, Channel::Inbox(_)),
+            Grip::Delays => self.is_lenient || stretch.longest >= self.patience.get(),
+            Grip::Drops | Grip::Blocks => true,
+        };
+        let mut sources = 0;
+        for hurdle in
+            self.hurdles.iter().filter(|it| concerns(&it.evidence.stretch) && counts(&it.evidence.stretch))
+        {
+            if hurdle.source.get() == 0 {
+                hurdle.source.set(self.inquiry.admit(hurdle.evidence));
+            }
+            sources |= hurdle.source.get();
+        }
+        sources
+    }
+
+    /// Whether a stretch meets a condition. This makes it no evidence.
+    pub(super) fn find<T>(&self, found: impl Fn(&Stretch) -> Option<T>) -> Option<T> {
+        self.hurdles.iter().find_map(|it| found(&it.evidence.stretch))
+    }
+
+    /// Whether a stretch keeps a message with one of these functions from being handled by its receiver.
+    pub(super) fn is_on_way(
+        &self,
+        stretch: &Stretch,
+        from: Address,
+        to: Address,
+        functions: Functions,
+    ) -> bool {
+        let concerns = self.is_lenient || stretch.functions & functions != 0;
+        match stretch.channel {
+            Channel::Link(..) if stretch.by == Origin::Setting(Setting::ClientTimeout) => false,
+            Channel::Link(one, other) => (one, other) == (from, to) && concerns,
+            Channel::Inbox(node) => to == node.into() && concerns,
+            _ => to.as_node().is_some_and(|node| self.inquiry.history.stops(stretch, node)),
+        }
+    }
+
+    /// What keeps a call from reaching its receiver, or the answer from coming back.
+    pub(super) fn round_trip(
+        &self,
+        from: Address,
+        to: Address,
+        (call, answer): (Functions, Functions),
+    ) -> Sources {
+        self.sources(|it| self.is_on_way(it, from, to, call) || self.is_on_way(it, to, from, answer))
+    }
+
+    /// What keeps the process of a node from working.
+    pub(super) fn process(&self, node: NodeId) -> Sources {
+        self.sources(|it| self.inquiry.history.stops(it, node))
+    }
+
+    /// What hinders one channel.
+    pub(super) fn on(&self, channel: Channel) -> Sources {
+        self.sources(|it| it.channel == channel)
+    }
+}

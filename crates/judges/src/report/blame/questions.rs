@@ -1,0 +1,237 @@
+//! Asks of each outage, lag and slow period what was awaited, and what hindered it.
+
+use super::history::{History, Period, before, part};
+use super::inquiry::{Evidence, Inquiry, Moment};
+use super::ledger::{ALL, Grip, OPEN, Stretch};
+use super::triggers::moments;
+use super::ways::Ways;
+use super::{Awaited, Blame};
+use crate::report::{Election, Lag};
+use squall_core::ids::{ClientId, NodeId};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::Channel;
+
+/// Number of moments at which a period is looked at.
+const SAMPLES: u64 = 24;
+
+/// One period, and what is known about it before its moments are looked at.
+struct Question {
+    awaited: Awaited,
+    period: Period,
+    /// The ways in which it could have been avoided at its beginning.
+    triggers: Vec<Ways>,
+    /// What was last in the way before it began.
+    earlier: Ways,
+    /// For how long working software may wait while nothing is in its way.
+    usual_wait: Duration,
+}
+
+impl History<'_> {
+    /// Why there was no leader in this span. `lags` are the members that were behind, and why.
+    pub(super) fn without_leader(&self, span: &Election, lags: &[Evidence]) -> Blame {
+        let inquiry = Inquiry::new(self);
+        let (period @ (from, to), (least, most)) = (span.period(), self.timeouts());
+        let last = span.why.before.map(|(leader, _)| leader);
+        let triggers = last.map_or(Vec::new(), |leader| inquiry.triggers(leader, span));
+        let mut earlier = Ways::NONE;
+        triggers.iter().for_each(|ways| earlier.or(ways, 0));
+        // Until somebody campaigns only a timer is awaited.
+        let campaigns = |node| {
+            self.first_candidacy(node, period).filter(|at| *at >= from || span.why.deposed_by.is_some())
+        };
+        let votes_from = self.nodes().filter_map(campaigns).fold(from + most, Time::min);
+        let question = Question {
+            awaited: Awaited::Votes,
+            period,
+            triggers,
+            earlier,
+            usual_wait: most.saturating_mul(3),
+        };
+        let mut missed = vec![Ways::NONE; self.plan.cluster.nodes() as usize];
+        answer(&inquiry, question, lags, |moment| {
+            moment.patience.set(part(to.since(from).min(least), 2));
+            let sitting = self.sitting_leader(moment.at);
+            let mut ways = sitting.or(last).map_or(Ways::NONE, |leader| moment.commit(leader));
+            // A leader that is not effective yet, or no longer, is no way out by itself.
+            ways.retain(|way| way != 0);
+            if moment.at >= votes_from {
+                ways.or(&self.elections(moment, period, sitting, &mut missed), 0);
+            }
+            ways
+        })
+    }
+
+    /// Why these clients were not served under this leader. `earlier` is the blame for an outage that has just ended.
+    pub(super) fn without_service(
+        &self,
+        (leader, clients): (NodeId, &[ClientId]),
+        period @ (from, to): Period,
+        earlier: Option<&Blame>,
+        lags: &[Evidence],
+    ) -> Blame {
+        let inquiry = Inquiry::new(self);
+        let patience = part(to.since(from).min(self.client_timeout()), 4);
+        let service = |moment: &Moment<'_>| {
+            moment.patience.set(patience);
+            let leader = self.leaderships(moment.at.max(from)).last().map_or(leader, |it| it.leader);
+            (leader, moment.service(leader, clients.iter().copied()))
+        };
+        let mut before_it = Ways::NONE;
+        for share in earlier.iter().flat_map(|blame| &blame.shares) {
+            before_it.add(share.evidence.iter().fold(0, |all, it| all | inquiry.admit(*it)));
+        }
+        if !before_it.are_blocked() {
+            before_it = last_blocked(&inquiry, (before(from, self.client_delay()), from), |it| service(it).1);
+        }
+        let usual_wait = self.client_delay().saturating_add(self.timeouts().1);
+        let question = Question {
+            awaited: Awaited::Operation(leader),
+            period,
+            triggers: Vec::new(),
+            earlier: before_it,
+            usual_wait,
+        };
+        let mut missed = vec![Ways::NONE; self.plan.cluster.nodes() as usize];
+        answer(&inquiry, question, lags, |moment| {
+            let (leader, mut ways) = service(moment);
+            if !ways.has_clear() {
+                // Another leader would have ended it. That nothing stands in its way does not excuse this one.
+                let mut elections = self.elections(moment, period, Some(leader), &mut missed);
+                elections.retain(|way| way != 0);
+                ways.or(&elections, 0);
+            }
+            ways
+        })
+    }
+
+    /// Why a member lagged until `end`.
+    pub(super) fn behind_since(&self, lag: &Lag, end: Time) -> Blame {
+        let inquiry = Inquiry::new(self);
+        let (period, (least, most)) = ((lag.from, lag.to.unwrap_or(end)), self.timeouts());
+        let ways = |moment: &Moment<'_>| {
+            moment.patience.set(part(least, 2));
+            Ways::one(moment.catching_up(lag.node, self.leaderships(moment.at).last().map(|it| it.leader)))
+        };
+        let first = last_blocked(&inquiry, (before(lag.from, most), lag.from + part(least, 2)), ways);
+        let triggers = if first.are_blocked() { vec![first.clone()] } else { Vec::new() };
+        let usual_wait = most.saturating_mul(4);
+        answer(
+            &inquiry,
+            Question { awaited: Awaited::Entries(lag.node), period, triggers, earlier: first, usual_wait },
+            &[],
+            ways,
+        )
+    }
+
+    /// The ways to elect a leader in this outage, while `sitting` is in the role of leader.
+    ///
+    /// Only a node that does not hear that leader campaigns. If it has failed and follows again, the chance is gone: `missed` keeps
+    /// what stood in its way.
+    fn elections(
+        &self,
+        moment: &Moment<'_>,
+        outage: Period,
+        sitting: Option<NodeId>,
+        missed: &mut [Ways],
+    ) -> Ways {
+        let raft = &self.plan.cluster.raft;
+        let patience = moment.patience.replace(Duration::ZERO);
+        let mut all = Ways::NONE;
+        for node in self.nodes() {
+            let Some(leader) = sitting else {
+                all.or(&moment.election(node, outage, |_| false), 0);
+                if all.has_clear() {
+                    break;
+                }
+                continue;
+            };
+            let campaigns = || self.first_candidacy(node, (moment.at, moment.at)).is_some();
+            if node != leader && (moment.is_silent(leader, node) || campaigns()) {
+                let is_loyal = |voter| {
+                    (raft.pre_vote || raft.sticky) && (voter == leader || moment.silence(leader, voter) == 0)
+                };
+                let mut ways = moment.election(node, outage, is_loyal);
+                // Without the faults in such a way the node would hear the leader, and not campaign.
+                let silence = moment.silence(leader, node);
+                ways.retain(|way| silence == 0 || silence & !way != 0);
+                all.or(&ways, 0);
+                if campaigns() {
+                    missed[node.slot()] = if ways.are_blocked() { ways } else { Ways::NONE };
+                }
+            } else {
+                all.or(&missed[node.slot()], 0);
+            }
+        }
+        moment.patience.set(patience);
+        all
+    }
+}
+
+/// The ways at the last moment of a period at which they were blocked.
+fn last_blocked<'a>(inquiry: &'a Inquiry<'a>, period: Period, ways: impl Fn(&Moment<'_>) -> Ways) -> Ways {
+    let near = inquiry.near(period);
+    let mut all = moments(period, SAMPLES).rev().filter(|at| near.iter().any(|it| it.is_in_force(*at)));
+    all.find_map(|at| Some(ways(&inquiry.moment(at, &near, false))).filter(Ways::are_blocked))
+        .unwrap_or_default()
+}
+
+/// Looks at the moments of a period, and blames what stood in the `ways` for long enough.
+///
+/// While nothing is in the way, timers run and clients back off. That time goes to whatever was in the way last. If it is
+/// unusually long, everything that may hinder counts.
+fn answer<'a>(
+    inquiry: &'a Inquiry<'a>,
+    question: Question,
+    lags: &[Evidence],
+    mut ways: impl FnMut(&Moment<'_>) -> Ways,
+) -> Blame {
+    let Question { awaited, period: period @ (from, to), triggers, earlier, usual_wait } = question;
+    let mut near = inquiry.near(period);
+    near.extend(lags.iter().filter(|it| it.stretch.from <= to && it.stretch.to >= from));
+    let mut look = |at: Time, near: &[Evidence], is_lenient| match near.iter().any(|it| it.is_in_force(at))
+        || !inquiry.history.plan.extras.groups.is_empty()
+    {
+        true => ways(&inquiry.moment(at, near, is_lenient)),
+        false => Ways::NONE,
+    };
+    let mut samples: Vec<(Time, Ways)> =
+        moments(period, SAMPLES).map(|at| (at, look(at, &near, false))).collect();
+    let length = to.since(from);
+    let clear = |samples: &[(Time, Ways)]| {
+        part(length, SAMPLES).saturating_mul(samples.iter().filter(|it| !it.1.are_blocked()).count() as u64)
+    };
+    let has_no_lead = !earlier.are_blocked() && awaited != Awaited::Votes;
+    if clear(&samples) > part(length, 2) && (clear(&samples) > usual_wait || has_no_lead) {
+        let damage =
+            inquiry.history.marks((Time::ZERO, to)).filter(|it| matches!(it.channel, Channel::Log(_)));
+        near.extend(damage.take(SAMPLES as usize).map(|it| Evidence { stretch: *it, root: *it }));
+        for (at, ways) in samples.iter_mut().filter(|it| !it.1.are_blocked()) {
+            *ways = look(*at, &near, true);
+        }
+    }
+    let mut last = &earlier;
+    let carry = |ways| {
+        last = if Ways::are_blocked(ways) { ways } else { last };
+        last
+    };
+    let carried: Vec<&Ways> = samples.iter().map(|it| &it.1).map(carry).collect();
+    let shares = inquiry.shares(inquiry.choose(&triggers, &carried), &triggers, &carried, length);
+    let unhindered = if samples.iter().any(|it| it.1.are_blocked()) { clear(&samples) } else { length };
+    Blame { awaited, shares, unhindered, has_waited: unhindered > usual_wait }
+}
+
+/// The evidence that a member was behind, for the inquiries into outages meanwhile.
+pub(super) fn as_evidence<'a>(lag: &'a Lag, blame: &'a Blame) -> impl Iterator<Item = Evidence> + 'a {
+    // A member that only fails to apply entries stores them all the same.
+    let roots = blame.shares.iter().filter_map(|share| {
+        share
+            .evidence
+            .iter()
+            .find(|it| !matches!(it.stretch.channel, Channel::StateMachine(_)))
+            .map(|it| it.root)
+    });
+    roots.map(|root| {
+        let (channel, from, to) = (Channel::Log(lag.node), lag.from.max(root.from), lag.to.unwrap_or(OPEN));
+        Evidence { stretch: Stretch { channel, grip: Grip::Drops, functions: ALL, from, to, ..root }, root }
+    })
+}

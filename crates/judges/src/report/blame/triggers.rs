@@ -1,0 +1,207 @@
+//! What cost a leader its office: it awaited the answers of a quorum, and each follower awaited its heartbeats.
+
+use super::history::{Period, before, part};
+use super::inquiry::{Inquiry, Moment};
+use super::ledger::{ALL, Grip, OPEN, Stretch};
+use super::ways::{Sources, Ways};
+use crate::report::{Cause, Election};
+use squall_core::ids::NodeId;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{ActionKind, Channel, Origin};
+
+/// Number of moments at which a silence is looked at.
+const SAMPLES: u64 = 8;
+
+/// The middles of so many equal parts of a period.
+pub(super) fn moments((from, to): Period, count: u64) -> impl DoubleEndedIterator<Item = Time> {
+    let length = u128::from(to.since(from).nanos());
+    let middle = move |place: u64| (length * u128::from(2 * place + 1) / u128::from(2 * count)) as u64;
+    (0..count).map(move |place| from + Duration::from_nanos(middle(place)))
+}
+
+impl<'a> Inquiry<'a> {
+    /// The ways in which this leader could have stayed in office when the span began.
+    pub(super) fn triggers(&'a self, leader: NodeId, span: &Election) -> Vec<Ways> {
+        let (history, at) = (self.history, span.from);
+        let now = self.moment(at, &self.near((at, at)), false);
+        now.patience.set(Duration::from_nanos(u64::MAX));
+        let sources = match span.why.deposed_by {
+            _ if span.why.lost == Cause::HandedOver => self.handover(leader, at),
+            _ if history.leads(leader, at) => return self.standing(now.contact(leader), at),
+            _ if now.process(leader) != 0 => return vec![Ways::one(now.process(leader))],
+            Some((by, since)) => {
+                self.handover(leader, at).or_else(|| Some(self.deposal(leader, by, (since, at))))
+            }
+            None => self.handover(leader, at).or_else(|| Some(self.resignation(leader, at))),
+        };
+        self.each(sources.unwrap_or(0), at)
+    }
+
+    /// These ways if they are blocked, or else the fault that began at that very time.
+    fn standing(&self, ways: Ways, at: Time) -> Vec<Ways> {
+        if ways.are_blocked() { vec![ways] } else { self.each(0, at) }
+    }
+
+    /// A way for each of these sources; if there is none, for the fault that began at that very time.
+    fn each(&self, mut sources: Sources, at: Time) -> Vec<Ways> {
+        let faults = &self.history.faults;
+        let begun = faults.partition_point(|it| it.from_ns <= Some(at.nanos()));
+        if sources == 0
+            && let Some(fault) = faults[..begun].last().filter(|it| it.from_ns == Some(at.nanos()))
+            && let Some(channel) = fault.nodes.iter().next().map(Channel::Inbox).or_else(|| {
+                fault.directed.first().map(|(from, to)| Channel::Link((*from).into(), (*to).into()))
+            })
+        {
+            let (by, longest) = (Origin::Fault(begun as u32 - 1), Duration::ZERO);
+            let stretch = Stretch {
+                channel,
+                by,
+                grip: Grip::Blocks,
+                functions: ALL,
+                from: at,
+                to: OPEN,
+                longest,
+                record: None,
+            };
+            sources = self.admit_own(&stretch);
+        }
+        (0..Sources::BITS).map(|place| sources & 1 << place).filter(|it| *it != 0).map(Ways::one).collect()
+    }
+
+    /// What made a leader hand over, if it was doing so.
+    fn handover(&self, leader: NodeId, at: Time) -> Option<Sources> {
+        let mut stretches = self.history.during((at, at));
+        stretches.find(|it| it.channel == Channel::Role(leader)).map(|it| self.admit_own(it))
+    }
+
+    /// The sources that blocked these ways for a good part of a period, in which delays count from `patience` on.
+    fn over(&'a self, period: Period, patience: Duration, ways: impl Fn(&Moment<'_>) -> Ways) -> Sources {
+        let near = self.near(period);
+        let sample = |at| {
+            let moment = self.moment(at, &near, false);
+            moment.patience.set(patience);
+            ways(&moment)
+        };
+        let samples: Vec<Ways> = moments(period, SAMPLES).map(sample).collect();
+        self.choose(&[], &samples.iter().collect::<Vec<_>>())
+    }
+
+    /// The last mark of this period that meets a condition.
+    fn mark(&self, period: Period, fits: impl Fn(&Stretch) -> bool) -> Sources {
+        self.history.marks(period).find(|it| fits(it)).map_or(0, |it| self.admit_own(it))
+    }
+
+    /// The order of this kind that a node got in this period.
+    fn order(&self, period: Period, node: NodeId, action: ActionKind) -> Sources {
+        self.mark(period, |it| {
+            it.channel == Channel::Role(node) && self.history.ledger.action(it.by) == Some(action)
+        })
+    }
+
+    /// The faults that changed the timers of these nodes in this period.
+    fn clocks(&self, period: Period, nodes: [NodeId; 2]) -> Sources {
+        let changes = |it: &&Stretch| {
+            it.grip == Grip::Changes && nodes.iter().any(|node| it.channel == Channel::Timer(*node))
+        };
+        self.history.during(period).filter(changes).fold(0, |all, it| all | self.admit_own(it))
+    }
+
+    /// The message that one of these nodes believed at this time, although it was forged or corrupted.
+    fn deception(&self, at: Time, nodes: [NodeId; 2]) -> Sources {
+        self.mark((at, at), |it| {
+            it.grip == Grip::Changes && nodes.iter().any(|node| it.channel == Channel::Log(*node))
+        })
+    }
+
+    /// Why a node got into a later term at `since`, and so deposed the leader at `at`.
+    fn deposal(&'a self, leader: NodeId, by: NodeId, (since, at): Period) -> Sources {
+        let history = self.history;
+        let (least, most) = history.timeouts();
+        let told = self.deception(since, [by, leader])
+            | self.mark((since, at), |it| it.channel == Channel::Membership(by) && is_forced(self, it));
+        // It may have been without a leader for many terms.
+        let turns = history.turns(by, since);
+        let lost = turns
+            .iter()
+            .rposition(|it| it.is_led)
+            .and_then(|led| turns.get(led + 1))
+            .map_or(since, |it| it.from);
+        let told = told | self.order((lost, since), by, ActionKind::Campaign);
+        let patience = part(
+            Duration::from_nanos(least.nanos().saturating_sub(history.plan.cluster.raft.heartbeat.nanos())),
+            2,
+        );
+        let silence = |until: Time| {
+            let heard = history.leaderships(until).last().map_or(leader, |it| it.leader);
+            self.over((before(until, least), until), patience, |it| Ways::one(it.silence(heard, by)))
+        };
+        let mut sources = if told != 0 { told } else { silence(since) };
+        if told == 0 && sources == 0 {
+            sources = self.clocks((before(since, most), since), [by, leader]);
+        }
+        if told == 0 && (sources == 0 || !history.plan.cluster.raft.pre_vote) && lost < since {
+            sources |= silence(lost);
+        }
+        if at.since(since) > most {
+            sources |= self.over((before(at, most), at), patience, |it| Ways::one(it.separation(leader, by)));
+        }
+        if told == 0 && history.plan.cluster.raft.pre_vote {
+            sources |= self.over((before(since, least), since), patience, |it| it.contact(leader));
+        }
+        if sources == 0 {
+            let is_outsider = !history.members(since).contains(by);
+            let removal = history.changes(since).into_iter().find(|(_, old)| is_outsider && old.contains(by));
+            sources = removal.map_or(0, |(change, _)| self.admit_own(change));
+        }
+        if sources == 0 {
+            sources = self.mark((Time::ZERO, since), |it| {
+                matches!(it.channel, Channel::Membership(_)) && is_forced(self, it)
+            });
+        }
+        if sources == 0 {
+            sources = self.over((before(since, most), since), Duration::ZERO, |it| {
+                Ways::one(it.separation(leader, by))
+            });
+        }
+        sources
+    }
+
+    /// Why a leader stepped down by itself: it was told to, had lost its vote, or had heard from no quorum.
+    fn resignation(&'a self, leader: NodeId, at: Time) -> Sources {
+        let history = self.history;
+        let (least, most) = history.timeouts();
+        let told = self.order((at, at), leader, ActionKind::StepDown)
+            | self.deception(at, [leader; 2])
+            | self.mark((at, at), |it| it.channel == Channel::Membership(leader) && is_forced(self, it));
+        if told != 0 {
+            return told;
+        }
+        if !history.members(at).voters.contains(leader) {
+            return history.changes(at).first().map_or(0, |(change, _)| self.admit_own(change));
+        }
+        let timeout = history.plan.extras.raft.quorum_timeout.unwrap_or(least);
+        let sources = self.over((before(at, timeout), at), part(least, 4), |it| it.contact(leader));
+        let earlier = || {
+            self.over((before(at, timeout.saturating_add(most)), at), Duration::ZERO, |it| it.contact(leader))
+        };
+        let clocks =
+            || history.nodes().fold(0, |all, node| all | self.clocks((before(at, most), at), [leader, node]));
+        let own_clock = || self.clocks((before(at, most), at), [leader; 2]);
+        let change = || {
+            self.mark((before(at, most.saturating_mul(2)), at), |it| {
+                matches!(it.channel, Channel::Membership(_))
+            })
+        };
+        [&own_clock as &dyn Fn() -> Sources, &earlier, &change, &clocks].iter().fold(
+            sources,
+            |found, next| {
+                if found != 0 { found } else { next() }
+            },
+        )
+    }
+}
+
+/// Whether a mark is that of a membership which was forced on a node.
+fn is_forced(inquiry: &Inquiry<'_>, mark: &Stretch) -> bool {
+    inquiry.history.ledger.action(mark.by) == Some(ActionKind::ForceVoters)
+}
