@@ -9,6 +9,7 @@ use crate::report::json::versioned_sorted;
 use crate::report::page::{BAD, FAINT, Grid};
 use crate::runner::score::{Scored, overlapping_faults, score};
 use crate::runner::{self, Progress, Proof};
+use serde::Serialize;
 use serde_json::json;
 use squall_core::plan::Plan;
 use squall_language::scenario::Meant;
@@ -50,14 +51,32 @@ pub(super) struct Arguments {
     json: bool,
 }
 
-/// The totals over all outages.
+/// The two figures for some outages.
+#[derive(Clone, Copy, Debug, Default, Serialize)]
+struct Figures {
+    outages: u64,
+    with_needed_faults: u64,
+    all_needed_named: u64,
+    with_named_faults: u64,
+    with_an_innocent_fault: u64,
+}
+
+impl Figures {
+    fn add(&mut self, scored: &Scored) {
+        self.outages += 1;
+        self.with_needed_faults += u64::from(!scored.needed.is_empty());
+        self.all_needed_named += u64::from(!scored.needed.is_empty() && scored.missed().is_empty());
+        self.with_named_faults += u64::from(!scored.blamed.is_empty());
+        self.with_an_innocent_fault += u64::from(!scored.innocent().is_empty());
+    }
+}
+
+/// The totals over all runs.
 #[derive(Debug, Default)]
 struct Tally {
-    outages: u64,
-    /// The outages that needed a fault, and those of them for which one was not blamed.
-    needed: (u64, u64),
-    /// The outages for which a fault was blamed, and those of them for which one was innocent.
-    blamed: (u64, u64),
+    all: Figures,
+    /// Those of the outages that lasted for two election timeouts or more.
+    long: Figures,
     /// The blamed faults: confirmed, only together with others, could be chance, not confirmed.
     proofs: [u64; 4],
     /// The wrong blames, each with its seed.
@@ -66,12 +85,10 @@ struct Tally {
 
 impl Tally {
     fn add(&mut self, seed: u64, scored: Scored) {
-        let (misses, wrongs) = (!scored.missed().is_empty(), !scored.innocent().is_empty());
-        self.outages += 1;
-        self.needed =
-            (self.needed.0 + u64::from(!scored.needed.is_empty()), self.needed.1 + u64::from(misses));
-        self.blamed =
-            (self.blamed.0 + u64::from(!scored.blamed.is_empty()), self.blamed.1 + u64::from(wrongs));
+        self.all.add(&scored);
+        if scored.is_long {
+            self.long.add(&scored);
+        }
         for proven in &scored.blamed {
             self.proofs[match proven.proof {
                 Proof::Confirmed => 0,
@@ -80,7 +97,7 @@ impl Tally {
                 _ => 3,
             }] += 1;
         }
-        if misses || wrongs {
+        if !scored.missed().is_empty() || !scored.innocent().is_empty() {
             self.wrong.push((seed, scored));
         }
     }
@@ -123,27 +140,31 @@ pub(super) fn command(arguments: &Arguments, output: &Output) -> Result<Status, 
     });
     drop(progress);
     output.print(if arguments.json { document(&tally) } else { text(&tally, arguments, output) })?;
-    Ok(if tally.outages == 0 { Status::Vacuous } else { Status::Held })
+    Ok(if tally.all.outages == 0 { Status::Vacuous } else { Status::Held })
 }
 
 fn text(tally: &Tally, arguments: &Arguments, output: &Output) -> String {
     let mut page = output.page();
     let runs = counted(arguments.seeds.end - arguments.seeds.start, "run");
     let faults = counted(arguments.overlap, "fault");
-    page.title("Score", &format!("{} with at least {faults}, in {runs}", counted(tally.outages, "outage")));
-    if tally.outages == 0 {
+    page.title(
+        "Score",
+        &format!("{} with at least {faults}, in {runs}", counted(tally.all.outages, "outage")),
+    );
+    if tally.all.outages == 0 {
         page.paragraph("There is nothing to score. Try more seeds, or a lower --overlap.", BAD);
         return page.text;
     }
     page.gap();
-    let mut grid = Grid::with_head(["outages in which", "count", "of", "share"]).numbers(1..4);
-    let ((needed, missed), (blamed, innocent)) = (tally.needed, tally.blamed);
-    for (what, part, all) in [
-        ("every needed fault is named", needed - missed, needed),
-        ("a named fault is innocent", innocent, blamed),
-    ] {
-        let share = if all == 0 { "-".into() } else { percent(part as f64 / all as f64) };
-        grid.rows.push(vec![what.into(), count(part), count(all), share]);
+    let mut grid = Grid::with_head(["outages", "every needed fault is named", "a named fault is innocent"])
+        .numbers(1..3);
+    let share = |part: u64, all: u64| match all {
+        0 => "-".into(),
+        _ => format!("{} of {}, {}", count(part), count(all), percent(part as f64 / all as f64)),
+    };
+    for (what, it) in [("all", tally.all), ("long", tally.long)] {
+        let named = share(it.all_needed_named, it.with_needed_faults);
+        grid.rows.push(vec![what.into(), named, share(it.with_an_innocent_fault, it.with_named_faults)]);
     }
     page.grid(grid);
     page.gap();
@@ -152,7 +173,8 @@ fn text(tally: &Tally, arguments: &Arguments, output: &Output) -> String {
         &format!(
             "Of the named faults {confirmed} are confirmed, {together} only together with others, {chance} could be chance, and \
              {innocent} are innocent. A fault is needed if more than half of the outage goes with it, whatever the luck. It is \
-             innocent if leaving it out saves less than a tenth, alone and with others."
+             innocent if leaving it out saves less than a tenth, alone and with others. A long outage lasts for two election timeouts \
+             or more."
         ),
         FAINT,
     );
@@ -189,11 +211,8 @@ fn document(tally: &Tally) -> String {
     });
     let [confirmed, together, chance, not_confirmed] = tally.proofs;
     versioned_sorted(json!({
-        "outages": tally.outages,
-        "with_needed_faults": tally.needed.0,
-        "all_needed_named": tally.needed.0 - tally.needed.1,
-        "with_named_faults": tally.blamed.0,
-        "with_an_innocent_fault": tally.blamed.1,
+        "all": tally.all,
+        "long": tally.long,
         "named_faults": { "confirmed": confirmed, "together": together, "chance": chance, "not_confirmed": not_confirmed },
         "wrong": wrong.collect::<Vec<_>>(),
     }))

@@ -15,6 +15,8 @@ pub(crate) struct Scored {
     /// Its place among the outages of its run, from 1.
     pub(crate) number: usize,
     pub(crate) outage: Outage,
+    /// Whether it lasted for at least twice the maximum election timeout.
+    pub(crate) is_long: bool,
     /// The proof for each blamed fault.
     pub(crate) blamed: Vec<Proven>,
     /// The names of the faults without which more than half of it is gone, whatever the luck.
@@ -58,7 +60,14 @@ pub(crate) fn score(plan: &Plan, overlap: usize) -> Vec<Scored> {
             proof == Proof::Confirmed && remains.saturating_mul(2) < outage.length
         };
         let needed = suspects.into_iter().filter(is_needed).map(|it| it.name).collect();
-        Scored { number: place + 1, outage: outage.clone(), blamed: prover.prove(harm, &blamed), needed }
+        let is_long = outage.length >= plan.cluster.raft.election_timeout.1.saturating_mul(2);
+        Scored {
+            number: place + 1,
+            is_long,
+            outage: outage.clone(),
+            blamed: prover.prove(harm, &blamed),
+            needed,
+        }
     };
     chosen.into_iter().map(score).collect()
 }

@@ -5,7 +5,7 @@
 
 use crate::ids::{CallId, CommandId, NodeId, OperationId, RecordId};
 use crate::rpc::store::Reply;
-use crate::time::Duration;
+use crate::time::{Duration, Time};
 use crate::trace::Operation;
 
 /// Something that a client requests until it gets an answer or gives up.
@@ -33,6 +33,8 @@ pub(super) struct RequestState {
     pub(super) call: Option<(CallId, NodeId, RecordId)>,
     /// The node to ask first, if not the leader.
     pub(super) first: Option<NodeId>,
+    /// When that call was sent.
+    pub(super) sent_at: Time,
     /// Earlier calls that timed out and may still be answered.
     pub(super) earlier: Vec<CallId>,
     /// Whether it may take effect even if nodes refuse it: some call was never answered.

@@ -242,7 +242,7 @@ impl<'p> Client<'p> {
         self.calls.insert(call, (errand, to));
         let in_doubt = self.frames_repeat;
         if let Some(state) = self.state(errand) {
-            state.call = Some((call, to, sent));
+            (state.call, state.sent_at) = (Some((call, to, sent)), wire.now);
             state.in_doubt |= in_doubt;
         }
         if let Some(patience) = self.model.retry_after {
@@ -469,7 +469,8 @@ impl<'p> Client<'p> {
         let Some((_, node, sent)) = state.call.take_if(|(current, ..)| *current == call) else { return };
         state.earlier.push(call);
         (state.in_doubt, state.followed_hint) = (true, false);
-        self.note_timeout(call, node, sent, wire);
+        let sent_at = state.sent_at;
+        self.note_timeout(call, node, (sent, sent_at), wire);
         if self.retries.backoff.after_silence {
             self.wait_and_retry(errand, wire);
         } else if self.may_retry(errand, wire) {
@@ -482,15 +483,16 @@ impl<'p> Client<'p> {
         &mut self,
         call: CallId,
         node: NodeId,
-        sent: RecordId,
+        (sent, sent_at): (RecordId, Time),
         wire: &mut Wire<'_, O>,
     ) {
         let body = Body::CallFailed { to: node.into(), kind: CLIENT_REQUEST, call };
         wire.trace.event(wire.now, self.address(), Some(sent), body);
-        if node == self.leader {
-            let waited = self.model.retry_after.map_or(self.model.timeout, |it| it.min(self.model.timeout));
-            wire.note_wait(Channel::Link(self.address(), node.into()), waited, Setting::ClientTimeout);
-        }
+        wire.note_wait(
+            Channel::Link(self.address(), node.into()),
+            wire.now.since(sent_at),
+            Setting::ClientTimeout,
+        );
         self.note_call_result(node, call, false, wire);
         self.silent = Some(node);
         self.change_leader(node);
@@ -499,9 +501,9 @@ impl<'p> Client<'p> {
     /// Gives an errand up whose time is over.
     pub fn give_up<O: Observer>(&mut self, errand: Errand, wire: &mut Wire<'_, O>) {
         let Some(state) = self.state(errand) else { return };
-        let (call, since, in_doubt) = (state.call, state.waits_since, state.in_doubt);
+        let RequestState { call, sent_at, waits_since: since, in_doubt, .. } = *state;
         match call {
-            Some((call, node, sent)) => self.note_timeout(call, node, sent, wire),
+            Some((call, node, sent)) => self.note_timeout(call, node, (sent, sent_at), wire),
             None => {
                 wire.trace.event(wire.now, self.address(), since, Body::Woke);
             }

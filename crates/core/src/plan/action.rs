@@ -364,6 +364,14 @@ actions! {
 }
 
 impl Action {
+    /// All targets that it names.
+    pub fn targets(&self) -> Vec<Target> {
+        match self.hits() {
+            Hits::Links(shape) => shape.targets(),
+            Hits::Nodes(target) => vec![*target],
+        }
+    }
+
     /// Whether its nodes are down until it ends.
     pub const fn takes_down(&self) -> bool {
         self.kind().takes_down()

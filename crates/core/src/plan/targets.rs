@@ -29,6 +29,21 @@ pub enum Shape {
     Ring(Vec<Target>),
 }
 
+impl Shape {
+    /// All targets that it names.
+    pub fn targets(&self) -> Vec<Target> {
+        match self {
+            Self::Groups(groups) => groups.concat(),
+            Self::Keep(edges) | Self::Cut(edges) => {
+                edges.iter().flat_map(|edge| [edge.from, edge.to]).collect()
+            }
+            Self::Isolate(target) | Self::Bridge(target) => vec![*target],
+            Self::OneWay { from, to } => [&from[..], to].concat(),
+            Self::Chain(targets) | Self::Ring(targets) => targets.clone(),
+        }
+    }
+}
+
 /// A link, or the two links between two nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Edge {

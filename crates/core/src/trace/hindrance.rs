@@ -48,6 +48,8 @@ pub enum Channel {
     Log(NodeId),
     /// The state machine of a node.
     StateMachine(NodeId),
+    /// The way in which a leader takes commands.
+    Commands(NodeId),
     /// The role of a node.
     Role(NodeId),
     /// The membership of a node.
@@ -65,6 +67,7 @@ impl Channel {
             | Self::Disk(node)
             | Self::Log(node)
             | Self::StateMachine(node)
+            | Self::Commands(node)
             | Self::Role(node)
             | Self::Membership(node) => Some(node),
         }
@@ -142,7 +145,7 @@ impl Hindrance {
     /// What a fault of this kind does to a node from its beginning on. None if it affects only links or single messages.
     pub const fn of_node(time: Time, fault: u32, action: ActionKind, node: NodeId) -> [Option<Self>; 2] {
         use ActionKind as Kind;
-        use Channel::{Disk, Inbox, Log, Membership, Process, Role, StateMachine, Timer};
+        use Channel::{Commands, Disk, Inbox, Log, Membership, Process, Role, StateMachine, Timer};
         use Impact::{Blocked, Changed, Marked};
         let down = Some((Process(node), Blocked));
         let (first, second) = match action {
@@ -153,12 +156,24 @@ impl Hindrance {
                 (down, Some((Log(node), Marked)))
             }
             Kind::DiskStall => (Some((Disk(node), Blocked)), None),
-            Kind::DiskFull | Kind::Rot => (Some((Disk(node), Marked)), None),
+            Kind::Rot => (Some((Disk(node), Marked)), None),
+            // The process runs until it has something to write.
+            Kind::DiskFull => {
+                let mark = Self::new(time, Disk(node), Marked, Origin::Fault(fault));
+                return [
+                    Some(mark),
+                    Some(Self { impact: Blocked, function: Some(Function::AppendEntries), ..mark }),
+                ];
+            }
             Kind::LoseFlush => (Some((Log(node), Marked)), None),
             Kind::ApplyStall => (Some((StateMachine(node), Blocked)), None),
-            Kind::WriteErrors | Kind::QuotaAlarm => {
-                let refusal = Self::new(time, Inbox(node), Blocked, Origin::Fault(fault));
-                return [Some(Self { function: Some(Function::Propose), ..refusal }), None];
+            Kind::QuotaAlarm => (Some((Commands(node), Blocked)), None),
+            Kind::WriteErrors => {
+                let refusal = Self::new(time, Commands(node), Blocked, Origin::Fault(fault));
+                return [
+                    Some(refusal),
+                    Some(Self { channel: Inbox(node), function: Some(Function::AppendEntries), ..refusal }),
+                ];
             }
             Kind::Hang => (Some((Timer(node), Blocked)), None),
             Kind::Drift | Kind::Configure => (Some((Timer(node), Changed)), None),

@@ -70,7 +70,7 @@ impl Harm {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Proof {
-    /// Without the fault the harm is gone or shorter, also with other luck.
+    /// Without the fault the harm is gone, is shorter or begins later, also with other luck.
     Confirmed,
     /// The same, but only if these faults are left out as well.
     Together(Vec<Suspect>),
@@ -123,7 +123,9 @@ impl<'a> Prover<'a> {
     /// The `blamed` faults, then all others that may have caused a harm: each scripted fault that began before its end, and each
     /// storm that was active in it or shortly before.
     pub fn suspects(&self, harm: Harm, blamed: &[Suspect]) -> Vec<Suspect> {
-        let (from, to) = self.widened(harm);
+        let (from, to) = harm.period;
+        let from =
+            Time::from_nanos(from.nanos().saturating_sub(self.plan.cluster.raft.election_timeout.1.nanos()));
         let mut all = blamed.to_vec();
         let begun = || self.report.faults.iter().filter(|it| it.from_ns.is_some_and(|at| at < to.nanos()));
         let active = begun().filter(|it| it.to_ns.is_none_or(|to| to >= from.nanos()));
@@ -131,7 +133,7 @@ impl<'a> Prover<'a> {
         let mut others: Vec<Suspect> = Vec::new();
         for suspect in active.chain(over).filter_map(Suspect::since) {
             let is_known = all.iter().chain(&others).any(|it| it.source == suspect.source);
-            if !is_known && suspect.from < harm.period.1 {
+            if !is_known {
                 others.push(suspect);
             }
         }
@@ -147,7 +149,9 @@ impl<'a> Prover<'a> {
             let alone = self.alone(harm, suspect);
             match alone.proof {
                 Proof::Confirmed => alone,
-                _ => self.together(harm, suspect, &all).unwrap_or(alone),
+                _ => self
+                    .together(harm, suspect, &all)
+                    .unwrap_or_else(|| self.without_saving(harm, alone, &all)),
             }
         };
         blamed.iter().map(prove).collect()
@@ -162,6 +166,47 @@ impl<'a> Prover<'a> {
             Some(_) => Proof::Chance,
         };
         Proven { suspect: suspect.clone(), proof, remains }
+    }
+
+    /// Whether a harm mostly goes with other luck alone, and the run without this fault only happens to have another in its place.
+    fn is_coincidence(&mut self, harm: Harm, suspect: &Suspect) -> bool {
+        let is_near = |one: Time, other: Time| {
+            one.nanos().abs_diff(other.nanos()) <= harm.length().nanos() / LEAST_PART
+        };
+        let is_same = |it: &Harm| {
+            it.kind == harm.kind && is_near(it.period.0, harm.period.0) && is_near(it.period.1, harm.period.1)
+        };
+        if self.harms(&[suspect], None).iter().any(is_same) {
+            return false;
+        }
+        let (around, since) = (self.widened(harm), self.shortly_before(suspect));
+        let is_gone = |luck: &u64| {
+            self.harm(harm.kind, around, &[], Some((since, *luck))).saturating_mul(2) < harm.length()
+        };
+        (0..LUCKS).filter(is_gone).count() as u64 > LUCKS / 2
+    }
+
+    /// When the luck changes. Followers have to restart their timers before the fault begins.
+    fn shortly_before(&self, suspect: &Suspect) -> Time {
+        let lead = self.plan.cluster.raft.heartbeat.saturating_mul(2);
+        Time::from_nanos(suspect.from.nanos().saturating_sub(lead.nanos()))
+    }
+
+    /// The proof for a fault that saves little or nothing. It is confirmed if a long harm begins later without it.
+    fn without_saving(&mut self, harm: Harm, alone: Proven, all: &[Suspect]) -> Proven {
+        let ((from, to), suspect) = (harm.period, &alone.suspect);
+        let beginning =
+            Harm { period: (from, shifted(from, self.plan.cluster.raft.election_timeout.1)), ..harm };
+        let began_it = match beginning.period.1 < to {
+            true if self.alone(beginning, suspect).proof == Proof::Confirmed => Some(Proof::Confirmed),
+            true => self.together(beginning, suspect, all).map(|it| it.proof),
+            false => None,
+        };
+        let proof = began_it.unwrap_or_else(|| match alone.proof {
+            Proof::NotConfirmed if !self.is_coincidence(harm, suspect) => Proof::NotConfirmed,
+            _ => Proof::Chance,
+        });
+        Proven { proof, ..alone }
     }
 
     /// Looks for the fewest other faults without which this one makes a difference.
@@ -201,9 +246,7 @@ impl<'a> Prover<'a> {
         saved: u64,
         lucks: u64,
     ) -> bool {
-        // Followers have to restart their timers before the fault begins.
-        let lead = self.plan.cluster.raft.heartbeat.saturating_mul(2);
-        let since = Time::from_nanos(suspect.from.nanos().saturating_sub(lead.nanos()));
+        let since = self.shortly_before(suspect);
         let (around, all) = (self.widened(harm), [context, &[suspect]].concat());
         (0..lucks).all(|luck| {
             let with = self.harm(harm.kind, around, context, Some((since, luck))).nanos();
@@ -212,10 +255,16 @@ impl<'a> Prover<'a> {
         })
     }
 
-    /// The period of a harm, with an election timeout more on both sides.
-    fn widened(&self, Harm { period: (from, to), .. }: Harm) -> Period {
+    /// The period of a harm, with the time around it: up to an election timeout, and half of the way to the next harm.
+    fn widened(&self, Harm { period: (from, to), kind }: Harm) -> Period {
         let timeout = self.plan.cluster.raft.election_timeout.1;
-        (Time::from_nanos(from.nanos().saturating_sub(timeout.nanos())), shifted(to, timeout))
+        let outages = self.report.outages.iter().filter(|_| !matches!(kind, Kind::Lag(_)));
+        let periods = || outages.clone().map(|it| (it.from, it.from + it.length));
+        let room =
+            |gap: Option<Duration>| gap.map_or(timeout.nanos(), |gap| timeout.nanos().min(gap.nanos() / 2));
+        let earlier = room(periods().filter(|it| it.1 <= from).map(|it| from.since(it.1)).min());
+        let later = room(periods().filter(|it| it.1 > to).map(|it| it.0.since(to)).min());
+        (Time::from_nanos(from.nanos().saturating_sub(earlier)), shifted(to, Duration::from_nanos(later)))
     }
 
     /// For how long within this period there is harm of this kind, in a run without these faults.
@@ -226,16 +275,20 @@ impl<'a> Prover<'a> {
         without: &[&Suspect],
         luck: Option<(Time, u64)>,
     ) -> Duration {
-        let mut left_out: Vec<_> = without.iter().map(|it| (it.source, self.left_out_from(it))).collect();
-        left_out.sort();
-        let (plan, end) = (self.plan, self.end);
-        let harms = self.harms.entry((left_out, luck)).or_insert_with_key(|it| harms(plan, it, end));
         let within = |harm: &Harm| {
             let (begun, ended) = (harm.period.0.max(from), harm.period.1.min(to));
             ended.nanos().saturating_sub(begun.nanos())
         };
         let counts = |it: &&Harm| it.kind == kind || (it.kind, kind) == (Kind::Outage, Kind::SlowPeriod);
-        Duration::from_nanos(harms.iter().filter(counts).map(within).sum())
+        Duration::from_nanos(self.harms(without, luck).iter().filter(counts).map(within).sum())
+    }
+
+    /// The harms in a run without these faults.
+    fn harms(&mut self, without: &[&Suspect], luck: Option<(Time, u64)>) -> &[Harm] {
+        let mut left_out: Vec<_> = without.iter().map(|it| (it.source, self.left_out_from(it))).collect();
+        left_out.sort();
+        let (plan, end) = (self.plan, self.end);
+        self.harms.entry((left_out, luck)).or_insert_with_key(|it| harms(plan, it, end))
     }
 
     /// A scripted fault that begins once is left out whenever it comes: without other faults it may come sooner.

@@ -1,7 +1,7 @@
 //! Follows a backlog to the fault that built it up.
 
 use super::history::{History, before};
-use super::ledger::{Grip, Stretch};
+use super::ledger::{ALL, Grip, Stretch};
 use squall_core::ids::NodeId;
 use squall_core::time::Time;
 use squall_core::trace::{Channel, Origin, Setting};
@@ -52,7 +52,7 @@ impl<'a> History<'a> {
     /// Whether a stretch keeps the process of this node from working.
     pub(super) fn stops(&self, stretch: &Stretch, node: NodeId) -> bool {
         stretch.channel == Channel::Process(node)
-            || stretch.channel == Channel::Disk(node) && self.is_blocking(node)
+            || stretch.channel == Channel::Disk(node) && stretch.functions == ALL && self.is_blocking(node)
     }
 
     /// Whether a stretch adds to the load of the whole cluster.

@@ -1,12 +1,12 @@
 //! Looks things up in a run that is over: stretches, roles and members at some time.
 
 use super::ledger::{Ledger, Stretch, Turn};
-use crate::report::{FaultSpan, Leadership};
+use crate::report::{FaultSpan, Leadership, sources};
 use squall_core::ids::NodeId;
-use squall_core::plan::Plan;
+use squall_core::plan::{Action, FrameFault, Plan, Target};
 use squall_core::replica::{Members, Role};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Channel, Origin};
+use squall_core::trace::{Channel, FaultSource, Origin};
 
 /// Number of stretches whose common period is checked first.
 const CHUNK: usize = 32;
@@ -83,6 +83,46 @@ impl<'a> History<'a> {
     pub(super) fn fault(&self, by: Origin) -> Option<&'a FaultSpan> {
         let Origin::Fault(number) = by else { return None };
         self.faults.get(number as usize).copied()
+    }
+
+    /// Whether the fault of a stretch would hold up an exchange between these two nodes at this time for an election timeout, or
+    /// drop most of its messages.
+    pub(super) fn would_hinder(&self, stretch: &Stretch, (one, other): (NodeId, NodeId), at: Time) -> bool {
+        let is_active =
+            |it: &&FaultSpan| it.from_ns <= Some(at.nanos()) && it.to_ns.is_none_or(|to| to > at.nanos());
+        let Some(fault) = self.fault(stretch.by).filter(is_active) else { return false };
+        let is_long = stretch.longest.saturating_mul(2) >= self.timeouts().0;
+        match stretch.channel {
+            Channel::Link(..)
+                if fault.directed.contains(&(one, other)) || fault.directed.contains(&(other, one)) =>
+            {
+                match sources::action(self.plan, fault.source).and_then(Action::on_frames) {
+                    Some((
+                        _,
+                        FrameFault::Lose(rate) | FrameFault::Corrupt(rate, _) | FrameFault::Misdirect(rate),
+                    )) => !rate.is_exceeded(1, 2),
+                    _ => is_long,
+                }
+            }
+            Channel::Disk(_) => {
+                is_long && (fault.nodes.contains(other) || fault.nodes.contains(one) && self.is_blocking(one))
+            }
+            _ => false,
+        }
+    }
+
+    /// Number of times that a node began to ask for votes in this period.
+    pub(super) fn candidacies(&self, node: NodeId, (from, to): Period) -> u64 {
+        let within = self.turns(node, to).iter().rev().take_while(|it| it.from >= from);
+        within.filter(|it| it.role == Role::Candidate).count() as u64
+    }
+
+    /// Whether a fault chooses its targets by their roles, so that it would have hit any leader.
+    pub(super) fn follows_roles(&self, source: FaultSource) -> bool {
+        let by_role = |target: &Target| {
+            !matches!(target, Target::Node(_) | Target::Nodes(_) | Target::Random | Target::Rest)
+        };
+        sources::action(self.plan, source).is_some_and(|action| action.targets().iter().any(by_role))
     }
 
     pub(super) fn is_blocking(&self, node: NodeId) -> bool {
@@ -170,7 +210,10 @@ impl<'a> History<'a> {
 
     /// For how long clients may stay away after the cluster has recovered: they wait for an answer, and then back off.
     pub(super) fn client_delay(&self) -> Duration {
-        let backoff = self.plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.backoff.cap);
-        self.client_timeout().max(self.timeouts().0).saturating_add(backoff)
+        self.client_timeout().max(self.timeouts().0).saturating_add(self.longest_backoff())
+    }
+
+    pub(super) fn longest_backoff(&self) -> Duration {
+        self.plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.backoff.cap)
     }
 }

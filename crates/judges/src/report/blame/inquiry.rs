@@ -1,12 +1,13 @@
 //! The inquiry into one outage, lag or slow period: which sources stood in the way at some moments, and which of them are blamed.
 
 use super::history::{History, Period};
-use super::ledger::{Functions, Grip, Stretch};
+use super::ledger::{ALL, Functions, Grip, Stretch, functions};
 use super::ways::{Sources, Ways};
 use super::{Share, Source};
-use crate::report::Suspect;
+use crate::report::{FaultSpan, Suspect};
 use squall_core::collections::SharedSort;
 use squall_core::ids::{Address, NodeId};
+use squall_core::replica::Function;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Channel, FaultSource, Origin, Setting};
 use std::cell::{Cell, RefCell};
@@ -14,6 +15,16 @@ use std::cmp::Reverse;
 
 /// A source is blamed if it stood in the way for at least one part in this many of the time.
 const LEAST_PART: usize = 4;
+
+/// The messages between a leader and its followers.
+const REPLICATION: Functions = (ALL >> 1)
+    & !functions(&[
+        Function::RequestVote,
+        Function::RequestVoteReply,
+        Function::PreVote,
+        Function::PreVoteReply,
+        Function::Propose,
+    ]);
 
 /// A fault or storm, or a setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -48,6 +59,8 @@ pub(super) struct Moment<'a> {
     pub(super) inquiry: &'a Inquiry<'a>,
     pub(super) at: Time,
     hurdles: Vec<Hurdle>,
+    /// The evidence of the whole period.
+    near: &'a [Evidence],
     /// Delays shorter than this don't count.
     pub(super) patience: Cell<Duration>,
     /// Whether everything counts that may hinder: any kind of message, any delay, wrong clocks, damaged logs.
@@ -87,7 +100,7 @@ impl<'a> Inquiry<'a> {
     }
 
     /// The state at this time. `near` has at least all evidence in force then.
-    pub(super) fn moment(&'a self, at: Time, near: &[Evidence], is_lenient: bool) -> Moment<'a> {
+    pub(super) fn moment(&'a self, at: Time, near: &'a [Evidence], is_lenient: bool) -> Moment<'a> {
         let follow = |it: &Evidence| match it.root.by {
             Origin::Setting(_) => {
                 Evidence { root: *self.history.behind(&it.root, at).unwrap_or(&it.root), ..*it }
@@ -96,7 +109,7 @@ impl<'a> Inquiry<'a> {
         };
         let hurdles = near.iter().filter(|it| it.is_in_force(at)).map(follow);
         let hurdles = hurdles.map(|evidence| Hurdle { evidence, source: Cell::new(0) }).collect();
-        Moment { inquiry: self, at, hurdles, patience: Cell::default(), is_lenient }
+        Moment { inquiry: self, at, hurdles, near, patience: Cell::default(), is_lenient }
     }
 
     /// The evidence of all stretches that touch this period.
@@ -133,6 +146,30 @@ impl<'a> Inquiry<'a> {
             let Some(place) = weighty.max_by_key(rank) else { return chosen };
             chosen |= 1 << place;
         }
+    }
+
+    /// The restarts that made the damage of these sources count.
+    pub(super) fn restarts(&self, chosen: Sources) -> Sources {
+        let is_chosen = |by: Origin| {
+            let sources = self.sources.borrow();
+            bits(chosen).any(|place| {
+                sources[place]
+                    .1
+                    .iter()
+                    .any(|it| it.root.by == by && matches!(it.root.channel, Channel::Process(_)))
+            })
+        };
+        let restarts = self.history.ledger.restarts.iter().filter(|(by, _)| is_chosen(*by));
+        restarts.fold(0, |all, (_, restart)| all | self.admit_own(restart))
+    }
+
+    /// The faults behind these sources.
+    pub(super) fn faults(&self, chosen: Sources) -> Vec<&'a FaultSpan> {
+        let sources = self.sources.borrow();
+        bits(chosen)
+            .flat_map(|place| &sources[place].1)
+            .filter_map(|it| self.history.fault(it.root.by))
+            .collect()
     }
 
     /// The shares of these sources in a period of this length, the greatest first. Of equal ones the latest is first: it tipped
@@ -210,6 +247,14 @@ impl Moment<'_> {
         self.hurdles.iter().find_map(|it| found(&it.evidence.stretch))
     }
 
+    /// The waits of clients for answers that don't come.
+    pub(super) fn waits(&self) -> impl Iterator<Item = &Stretch> {
+        self.hurdles
+            .iter()
+            .map(|it| &it.evidence.stretch)
+            .filter(|it| it.by == Origin::Setting(Setting::ClientTimeout))
+    }
+
     /// Whether a stretch keeps a message with one of these functions from being handled by its receiver.
     pub(super) fn is_on_way(
         &self,
@@ -218,7 +263,8 @@ impl Moment<'_> {
         to: Address,
         functions: Functions,
     ) -> bool {
-        let concerns = self.is_lenient || stretch.functions & functions != 0;
+        let related = if self.is_lenient && functions & REPLICATION != 0 { REPLICATION } else { functions };
+        let concerns = stretch.functions & related != 0;
         match stretch.channel {
             Channel::Link(..) if stretch.by == Origin::Setting(Setting::ClientTimeout) => false,
             Channel::Link(one, other) => (one, other) == (from, to) && concerns,
@@ -235,6 +281,25 @@ impl Moment<'_> {
         (call, answer): (Functions, Functions),
     ) -> Sources {
         self.sources(|it| self.is_on_way(it, from, to, call) || self.is_on_way(it, to, from, answer))
+    }
+
+    /// These sources between two nodes, and unless there are none, those that would hinder a message which got past them.
+    pub(super) fn and_latent(&self, sources: Sources, ends: (NodeId, NodeId)) -> Sources {
+        let mut all = sources;
+        let mut last = None;
+        for evidence in self
+            .near
+            .iter()
+            .filter(|it| sources != 0 && matches!(it.stretch.grip, Grip::Drops | Grip::Delays))
+        {
+            if last != Some(evidence.stretch.by)
+                && self.inquiry.history.would_hinder(&evidence.stretch, ends, self.at)
+            {
+                last = Some(evidence.stretch.by);
+                all |= self.inquiry.admit(*evidence);
+            }
+        }
+        all
     }
 
     /// What keeps the process of a node from working.

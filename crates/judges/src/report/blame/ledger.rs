@@ -78,6 +78,8 @@ pub(in crate::report) struct Ledger {
     pub(super) turns: Vec<Vec<Turn>>,
     /// When which voter refused which candidate for its log or its priority, in order of time.
     pub(super) refusals: Vec<(Time, NodeId, NodeId)>,
+    /// The faults that did harm only because another restarted the node, each with the stretch of that other one.
+    pub(super) restarts: Vec<(Origin, Stretch)>,
     /// The place of the last stretch of each kind.
     latest: IdMap<(Channel, Origin, Grip), usize>,
     /// The places of the stretches that have no end yet.
@@ -104,6 +106,7 @@ impl Ledger {
             marks: Vec::new(),
             turns: vec![Vec::new(); plan.cluster.nodes() as usize],
             refusals: Vec::new(),
+            restarts: Vec::new(),
             latest: IdMap::default(),
             open: Vec::new(),
             dropping: Vec::new(),
@@ -249,6 +252,16 @@ impl Ledger {
             }
             Body::Stopped { reason } => {
                 let by = self.reason_to_stop(node, reason).unwrap_or(Origin::Setting(Setting::Software));
+                if reason == StopReason::Unrecoverable {
+                    self.close(now, |it| it.channel == Channel::Process(node) && it.by != by);
+                    let restart =
+                        self.stretches.iter().rfind(|it| it.channel == Channel::Process(node) && it.by != by);
+                    self.restarts.extend(
+                        restart
+                            .filter(|it| it.to == now && self.restarts.iter().all(|it| it.0 != by))
+                            .map(|it| (by, *it)),
+                    );
+                }
                 self.block(Channel::Process(node), by, None, record);
             }
             Body::VoteRefused { candidate, why: VoteRefusal::LogBehind | VoteRefusal::Outranked, .. } => {

@@ -14,6 +14,7 @@ mod inquiry;
 mod ledger;
 mod paths;
 mod questions;
+mod succession;
 mod triggers;
 mod ways;
 mod words;
@@ -26,6 +27,7 @@ use super::slow_periods::SlowPeriod;
 use super::{Election, FaultSpan, Lag, Leadership, Outage, Suspect};
 use history::History;
 use inquiry::Evidence;
+use questions::Past;
 use squall_core::ids::{ClientId, NodeId, RecordId};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
@@ -152,7 +154,7 @@ impl Run<'_> {
         let mut standstills = self.metrics.unserved(self.plan, self.end).into_iter().peekable();
         let mut all: Vec<(Outage, Blame)> = Vec::new();
         for (place, span) in self.elections.iter().enumerate() {
-            let blame = history.without_leader(span, behind);
+            let blame = history.without_leader(span, Past { outages: &all, lags: behind });
             let why = history.why_no_leader(span, &blame);
             all.push(self.outage((span.from, span.vacant), None, why, blame));
             let Some((elected, _)) = span.leader else { continue };
@@ -161,11 +163,11 @@ impl Run<'_> {
                 standstills.next_if(|it| next.is_none_or(|next| it.0.from < next))
             {
                 let leader = history.leaderships(stall.from).last().map_or(elected, |it| it.leader);
-                let last = all
-                    .last()
-                    .filter(|(it, _)| stall.from.since(it.from + it.length) < history.client_delay());
-                let blame =
-                    history.without_service((leader, &clients), stall.period(), last.map(|it| &it.1), behind);
+                let blame = history.without_service(
+                    (leader, &clients),
+                    stall.period(),
+                    Past { outages: &all, lags: behind },
+                );
                 let why = history.why_no_service(leader, (&stall, commits), &blame);
                 all.push(self.outage((stall.from, stall.length()), Some(leader), why, blame));
             }
@@ -200,8 +202,11 @@ impl Run<'_> {
         let explain = |failing: super::slow_periods::Failing| {
             let leader = history.leaderships(failing.to).last()?.leader;
             let leader = history.leaderships(failing.from).last().map_or(leader, |it| it.leader);
-            let blame =
-                history.without_service((leader, &failing.clients), (failing.from, failing.to), None, behind);
+            let past = Past {
+                outages: &outages[..periods.partition_point(|it| it.1 <= failing.from)],
+                lags: behind,
+            };
+            let blame = history.without_service((leader, &failing.clients), (failing.from, failing.to), past);
             let why = history.why_slow(&failing.clients, &blame);
             Some(SlowPeriod::new(failing, why, blame))
         };

@@ -1,6 +1,6 @@
 //! What a commit, an election, a client and a follower wait for, and so what can stand in their ways at one moment.
 
-use super::history::{History, Period};
+use super::history::{History, Period, before, part};
 use super::inquiry::Moment;
 use super::ledger::{ALL, Functions, Grip, OPEN, Stretch, functions};
 use super::ways::{Sources, Ways};
@@ -44,9 +44,12 @@ impl Moment<'_> {
         all
     }
 
-    /// What keeps a node from storing entries: its disk, and whatever has made it fall behind.
-    fn storage(&self, node: NodeId) -> Sources {
-        self.sources(|it| it.channel == Channel::Disk(node) || it.channel == Channel::Log(node))
+    /// What keeps a voter from acknowledging an entry. If nothing else does, whatever has made it fall behind.
+    fn acknowledgement(&self, leader: NodeId, voter: NodeId) -> Sources {
+        match self.round_trip(leader.into(), voter.into(), ENTRIES) | self.on(Channel::Disk(voter)) {
+            0 => self.on(Channel::Log(voter)),
+            sources => self.and_latent(sources, (leader, voter)),
+        }
     }
 
     /// The ways for this leader to commit an entry. Without clients it only has to be answered.
@@ -59,7 +62,7 @@ impl Moment<'_> {
         let own = self.process(leader) | if needs_own_disk { self.on(Channel::Disk(leader)) } else { 0 };
         let path = |voter: NodeId| match voter == leader {
             true => Some(own | self.on(Channel::Disk(leader))),
-            false => Some(own | self.round_trip(leader.into(), voter.into(), ENTRIES) | self.storage(voter)),
+            false => Some(own | self.acknowledgement(leader, voter)),
         };
         self.quorums(|members| Ways::to_quorum(members, path))
     }
@@ -83,7 +86,16 @@ impl Moment<'_> {
         self.sources(|it| self.silences(it, leader, node, SIGNS_OF_LIFE.0))
     }
 
-    /// The same, as far as it is certain to let no sign of life pass.
+    /// The ways for a node to hear this leader: by its heartbeats, or by its entries. Those that nothing hinders were not sent.
+    pub(super) fn hearing(&self, leader: NodeId, node: NodeId) -> Ways {
+        let mut ways = Ways::NONE;
+        let each = [HEARTBEATS.0, ENTRIES.0]
+            .map(|functions| self.sources(|it| self.silences(it, leader, node, functions)));
+        each.into_iter().filter(|way| *way != 0).for_each(|way| ways.add(way));
+        ways
+    }
+
+    /// Whether a node is certain to hear nothing of this leader.
     pub(super) fn is_silent(&self, leader: NodeId, node: NodeId) -> bool {
         let blocks = |functions| {
             self.find(|it| {
@@ -92,6 +104,11 @@ impl Moment<'_> {
             .is_some()
         };
         blocks(HEARTBEATS.0) && (self.history().plan.clients.is_none() || blocks(ENTRIES.0))
+    }
+
+    /// The sources that are certain to keep this leader's heartbeats from a node.
+    pub(super) fn barrier(&self, leader: NodeId, node: NodeId) -> Sources {
+        self.sources(|it| it.grip == Grip::Blocks && self.silences(it, leader, node, HEARTBEATS.0))
     }
 
     fn silences(&self, stretch: &Stretch, leader: NodeId, node: NodeId, functions: Functions) -> bool {
@@ -122,7 +139,9 @@ impl Moment<'_> {
                 false => 0,
             };
             let trip = self.round_trip(candidate.into(), voter.into(), VOTES);
-            (!is_loyal(voter)).then(|| own | behind | trip | self.on(Channel::Disk(voter)))
+            (!is_loyal(voter)).then(|| {
+                self.and_latent(own | behind | trip | self.on(Channel::Disk(voter)), (candidate, voter))
+            })
         };
         self.quorums(|members| {
             match members.votes(candidate) && !self.history().plan.extras.is_witness(candidate) {
@@ -133,20 +152,79 @@ impl Moment<'_> {
     }
 
     /// The ways for one of these clients to get an operation done by this leader.
-    pub(super) fn service(&self, leader: NodeId, clients: impl Iterator<Item = ClientId>) -> Ways {
-        let mut asking = Ways::NONE;
+    ///
+    /// Clients that nothing hinders are no way out: they would have ended the outage, had they asked for anything. But they show
+    /// that the leader's work is what matters, if that is hindered.
+    pub(super) fn service(&self, leader: NodeId, clients: &[ClientId]) -> Ways {
+        let (work, mut asking) = (self.work(leader), Ways::NONE);
         for client in clients {
-            asking.or(&self.asking(client, leader), 0);
-            if asking.has_clear() {
-                break;
+            let ways = self.asking(*client, leader);
+            if ways.are_blocked() {
+                asking.or(&ways, 0);
+            } else if work.are_blocked() {
+                return work;
             }
         }
-        self.work(leader).and(&asking)
+        if work.are_blocked() {
+            return work.and(&asking);
+        }
+        for wait in self.waits() {
+            let Channel::Link(from, _) = wait.channel else { continue };
+            // An answer of another node would not have helped a client that can't reach the leader.
+            if from
+                .as_client()
+                .is_some_and(|it| clients.contains(&it) && !self.asking(it, leader).are_blocked())
+            {
+                asking.or(&self.unanswered(wait), 0);
+            }
+        }
+        asking
+    }
+
+    /// The ways in which a client could have got the answer for which it waits in vain.
+    fn unanswered(&self, wait: &Stretch) -> Ways {
+        let Channel::Link(client, to) = wait.channel else { return Ways::NONE };
+        let Some(node) = to.as_node() else { return Ways::NONE };
+        let answer = |moment: &Moment<'_>| {
+            let history = moment.history();
+            let leader = history.sitting_leader(moment.at).filter(|_| history.plan.extras.forwards);
+            let ways = match leader {
+                _ if history.leads(node, moment.at) => {
+                    moment.work(node).and(&Ways::one(moment.request(client, node)))
+                }
+                Some(leader) => moment.work(leader).and(&Ways::one(moment.forwarded(client, node, leader))),
+                None => Ways::one(moment.request(client, node)),
+            };
+            Some(ways).filter(Ways::are_blocked)
+        };
+        // A request that was lost stays lost when the fault is over.
+        let sent = wait.from.max(before(self.at, wait.longest));
+        let earlier = |at: Time| {
+            let near = self.inquiry.near((at, at));
+            let moment = self.inquiry.moment(at, &near, self.is_lenient);
+            moment.patience.set(self.patience.get());
+            answer(&moment)
+        };
+        let soon_after = (sent + part(self.history().timeouts().0, 8)).min(self.at);
+        answer(self).or_else(|| earlier(sent)).or_else(|| earlier(soon_after)).unwrap_or_default()
+    }
+
+    /// What keeps a client's request from a node, or the answer from the client.
+    fn request(&self, client: Address, node: NodeId) -> Sources {
+        self.round_trip(client, node.into(), REQUESTS)
+    }
+
+    /// The same if the node forwards the request. It does so only to a leader that it knows.
+    fn forwarded(&self, client: Address, node: NodeId, leader: NodeId) -> Sources {
+        let unknown = if self.is_silent(leader, node) { self.silence(leader, node) } else { 0 };
+        self.request(client, node) | self.request(node.into(), leader) | unknown
     }
 
     /// The ways for a leader to do an operation that has reached it.
     fn work(&self, leader: NodeId) -> Ways {
-        let mut own = self.on(Channel::StateMachine(leader)) | self.on(Channel::Role(leader));
+        let mut own = self.on(Channel::StateMachine(leader))
+            | self.on(Channel::Role(leader))
+            | self.on(Channel::Commands(leader));
         if self.is_lenient {
             own |= self.on(Channel::Log(leader)) | self.on(Channel::Timer(leader));
         }
@@ -160,35 +238,26 @@ impl Moment<'_> {
         self.commit(leader).and(&Ways::one(own))
     }
 
+    /// The ways for a node to serve clients if it led.
+    pub(super) fn prospects(&self, node: NodeId) -> Ways {
+        let refusals =
+            self.sources(|it| it.channel == Channel::Inbox(node) && it.functions & REQUESTS.0 != 0);
+        self.work(node).and(&Ways::one(refusals))
+    }
+
     /// The ways for a client's request to reach the leader, and for the answer to come back.
     fn asking(&self, client: ClientId, leader: NodeId) -> Ways {
         let (address, extras) = (Address::from(client), &self.history().plan.extras);
-        let direct = |node: NodeId| self.round_trip(address, node.into(), REQUESTS);
-        let forwarded = |node: NodeId| {
-            let relay = self.round_trip(node.into(), leader.into(), REQUESTS);
-            // A node forwards only to a leader that it knows.
-            direct(node) | relay | if self.is_silent(leader, node) { self.silence(leader, node) } else { 0 }
-        };
         let group = extras.grouped_clients().find(|it| it.0 == client).and_then(|it| it.1.nodes);
         let mut ways = Ways::NONE;
         match group.filter(|nodes| !nodes.contains(leader)) {
-            None => ways.add(direct(leader)),
-            Some(nodes) if extras.forwards => nodes.iter().for_each(|node| ways.add(forwarded(node))),
+            None => ways.add(self.request(address, leader)),
+            Some(nodes) if extras.forwards => {
+                nodes.iter().for_each(|node| ways.add(self.forwarded(address, node, leader)))
+            }
             Some(nodes) => nodes.iter().for_each(|node| ways.add(self.endpoint(address, node))),
         }
-        let awaited = self.find(|it| match (it.channel, it.by) {
-            (Channel::Link(from, to), Origin::Setting(Setting::ClientTimeout)) if from == address => {
-                to.as_node()
-            }
-            _ => None,
-        });
-        match awaited.filter(|node| *node != leader) {
-            None => ways,
-            Some(node) if self.history().leads(node, self.at) => {
-                ways.and(&self.work(node)).and(&Ways::one(direct(node)))
-            }
-            Some(node) => ways.and(&Ways::one(if extras.forwards { forwarded(node) } else { direct(node) })),
-        }
+        ways
     }
 
     /// The setting that ties a client to a node which neither leads nor forwards.
@@ -207,7 +276,10 @@ impl Moment<'_> {
 
     /// What keeps a member from getting or applying the next entry or snapshot.
     pub(super) fn catching_up(&self, node: NodeId, leader: Option<NodeId>) -> Sources {
-        let own = self.process(node) | self.storage(node) | self.on(Channel::StateMachine(node));
+        let own = self.process(node)
+            | self.sources(|it| {
+                [Channel::Disk(node), Channel::Log(node), Channel::StateMachine(node)].contains(&it.channel)
+            });
         own | leader.filter(|leader| *leader != node).map_or(0, |leader| {
             let history = self.history();
             let on_way = |it: &Stretch| {

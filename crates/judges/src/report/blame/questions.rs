@@ -6,7 +6,7 @@ use super::ledger::{ALL, Grip, OPEN, Stretch};
 use super::triggers::moments;
 use super::ways::Ways;
 use super::{Awaited, Blame};
-use crate::report::{Election, Lag};
+use crate::report::{Election, Lag, Outage};
 use squall_core::ids::{ClientId, NodeId};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Channel;
@@ -26,9 +26,18 @@ struct Question {
     usual_wait: Duration,
 }
 
+/// What is known of the time before a period.
+#[derive(Clone, Copy)]
+pub(super) struct Past<'a> {
+    /// The outages before it, in order.
+    pub(super) outages: &'a [(Outage, Blame)],
+    /// The members that were behind, and why.
+    pub(super) lags: &'a [Evidence],
+}
+
 impl History<'_> {
-    /// Why there was no leader in this span. `lags` are the members that were behind, and why.
-    pub(super) fn without_leader(&self, span: &Election, lags: &[Evidence]) -> Blame {
+    /// Why there was no leader in this span.
+    pub(super) fn without_leader(&self, span: &Election, past: Past<'_>) -> Blame {
         let inquiry = Inquiry::new(self);
         let (period @ (from, to), (least, most)) = (span.period(), self.timeouts());
         let last = span.why.before.map(|(leader, _)| leader);
@@ -48,36 +57,39 @@ impl History<'_> {
             usual_wait: most.saturating_mul(3),
         };
         let mut missed = vec![Ways::NONE; self.plan.cluster.nodes() as usize];
-        answer(&inquiry, question, lags, |moment| {
+        answer(&inquiry, question, past, |moment| {
             moment.patience.set(part(to.since(from).min(least), 2));
             let sitting = self.sitting_leader(moment.at);
             let mut ways = sitting.or(last).map_or(Ways::NONE, |leader| moment.commit(leader));
             // A leader that is not effective yet, or no longer, is no way out by itself.
             ways.retain(|way| way != 0);
             if moment.at >= votes_from {
-                ways.or(&self.elections(moment, period, sitting, &mut missed), 0);
+                ways.or(&self.elections(moment, (period, false), sitting, &mut missed), 0);
             }
             ways
         })
     }
 
-    /// Why these clients were not served under this leader. `earlier` is the blame for an outage that has just ended.
+    /// Why these clients were not served under this leader.
     pub(super) fn without_service(
         &self,
         (leader, clients): (NodeId, &[ClientId]),
         period @ (from, to): Period,
-        earlier: Option<&Blame>,
-        lags: &[Evidence],
+        past: Past<'_>,
     ) -> Blame {
         let inquiry = Inquiry::new(self);
         let patience = part(to.since(from).min(self.client_timeout()), 4);
         let service = |moment: &Moment<'_>| {
             moment.patience.set(patience);
             let leader = self.leaderships(moment.at.max(from)).last().map_or(leader, |it| it.leader);
-            (leader, moment.service(leader, clients.iter().copied()))
+            (leader, moment.service(leader, clients))
         };
         let mut before_it = Ways::NONE;
-        for share in earlier.iter().flat_map(|blame| &blame.shares) {
+        // Clients that were refused in the last outage still back off.
+        let earlier =
+            past.outages.last().filter(|(it, _)| from.since(it.from + it.length) <= self.longest_backoff());
+        for share in earlier.iter().flat_map(|(_, blame)| &blame.shares).filter(|it| it.time > Duration::ZERO)
+        {
             before_it.add(share.evidence.iter().fold(0, |all, it| all | inquiry.admit(*it)));
         }
         if !before_it.are_blocked() {
@@ -92,11 +104,11 @@ impl History<'_> {
             usual_wait,
         };
         let mut missed = vec![Ways::NONE; self.plan.cluster.nodes() as usize];
-        answer(&inquiry, question, lags, |moment| {
+        answer(&inquiry, question, past, |moment| {
             let (leader, mut ways) = service(moment);
-            if !ways.has_clear() {
+            if ways.are_blocked() {
                 // Another leader would have ended it. That nothing stands in its way does not excuse this one.
-                let mut elections = self.elections(moment, period, Some(leader), &mut missed);
+                let mut elections = self.elections(moment, (period, true), Some(leader), &mut missed);
                 elections.retain(|way| way != 0);
                 ways.or(&elections, 0);
             }
@@ -118,19 +130,19 @@ impl History<'_> {
         answer(
             &inquiry,
             Question { awaited: Awaited::Entries(lag.node), period, triggers, earlier: first, usual_wait },
-            &[],
+            Past { outages: &[], lags: &[] },
             ways,
         )
     }
 
-    /// The ways to elect a leader in this outage, while `sitting` is in the role of leader.
+    /// The ways to elect a leader in this outage, while `sitting` is in the role of leader; with `must_serve` one that could serve.
     ///
     /// Only a node that does not hear that leader campaigns. If it has failed and follows again, the chance is gone: `missed` keeps
     /// what stood in its way.
     fn elections(
         &self,
         moment: &Moment<'_>,
-        outage: Period,
+        (outage, must_serve): (Period, bool),
         sitting: Option<NodeId>,
         missed: &mut [Ways],
     ) -> Ways {
@@ -152,8 +164,13 @@ impl History<'_> {
                 };
                 let mut ways = moment.election(node, outage, is_loyal);
                 // Without the faults in such a way the node would hear the leader, and not campaign.
-                let silence = moment.silence(leader, node);
+                let silence = Some(moment.barrier(leader, node))
+                    .filter(|it| *it != 0)
+                    .unwrap_or_else(|| moment.silence(leader, node));
                 ways.retain(|way| silence == 0 || silence & !way != 0);
+                if must_serve && ways.are_blocked() {
+                    ways = ways.and(&moment.prospects(node));
+                }
                 all.or(&ways, 0);
                 if campaigns() {
                     missed[node.slot()] = if ways.are_blocked() { ways } else { Ways::NONE };
@@ -182,12 +199,12 @@ fn last_blocked<'a>(inquiry: &'a Inquiry<'a>, period: Period, ways: impl Fn(&Mom
 fn answer<'a>(
     inquiry: &'a Inquiry<'a>,
     question: Question,
-    lags: &[Evidence],
+    past: Past<'_>,
     mut ways: impl FnMut(&Moment<'_>) -> Ways,
 ) -> Blame {
     let Question { awaited, period: period @ (from, to), triggers, earlier, usual_wait } = question;
     let mut near = inquiry.near(period);
-    near.extend(lags.iter().filter(|it| it.stretch.from <= to && it.stretch.to >= from));
+    near.extend(past.lags.iter().filter(|it| it.stretch.from <= to && it.stretch.to >= from));
     let mut look = |at: Time, near: &[Evidence], is_lenient| match near.iter().any(|it| it.is_in_force(at))
         || !inquiry.history.plan.extras.groups.is_empty()
     {
@@ -215,7 +232,14 @@ fn answer<'a>(
         last
     };
     let carried: Vec<&Ways> = samples.iter().map(|it| &it.1).map(carry).collect();
-    let shares = inquiry.shares(inquiry.choose(&triggers, &carried), &triggers, &carried, length);
+    let mut chosen = inquiry.choose(&triggers, &carried);
+    if awaited == Awaited::Votes {
+        chosen |= inquiry.haste(period);
+    }
+    if chosen != 0 && !matches!(awaited, Awaited::Entries(_)) {
+        chosen |= inquiry.succession(chosen, (awaited, period), past.outages, &near);
+    }
+    let shares = inquiry.shares(chosen | inquiry.restarts(chosen), &triggers, &carried, length);
     let unhindered = if samples.iter().any(|it| it.1.are_blocked()) { clear(&samples) } else { length };
     Blame { awaited, shares, unhindered, has_waited: unhindered > usual_wait }
 }

@@ -23,7 +23,8 @@ impl<'a> Inquiry<'a> {
     /// The ways in which this leader could have stayed in office when the span began.
     pub(super) fn triggers(&'a self, leader: NodeId, span: &Election) -> Vec<Ways> {
         let (history, at) = (self.history, span.from);
-        let now = self.moment(at, &self.near((at, at)), false);
+        let near = self.near((at, at));
+        let now = self.moment(at, &near, false);
         now.patience.set(Duration::from_nanos(u64::MAX));
         let sources = match span.why.deposed_by {
             _ if span.why.lost == Cause::HandedOver => self.handover(leader, at),
@@ -34,7 +35,11 @@ impl<'a> Inquiry<'a> {
             }
             None => self.handover(leader, at).or_else(|| Some(self.resignation(leader, at))),
         };
-        self.each(sources.unwrap_or(0), at)
+        // The term may have been made up long before it reached the leader.
+        let is_deceived = |it: &Stretch| it.grip == Grip::Changes && matches!(it.channel, Channel::Log(_));
+        let deception =
+            if span.why.lost == Cause::FrameBelieved { self.mark((Time::ZERO, at), is_deceived) } else { 0 };
+        self.each(sources.unwrap_or(0) | deception, at)
     }
 
     /// These ways if they are blocked, or else the fault that began at that very time.
@@ -69,7 +74,7 @@ impl<'a> Inquiry<'a> {
     }
 
     /// What made a leader hand over, if it was doing so.
-    fn handover(&self, leader: NodeId, at: Time) -> Option<Sources> {
+    pub(super) fn handover(&self, leader: NodeId, at: Time) -> Option<Sources> {
         let mut stretches = self.history.during((at, at));
         stretches.find(|it| it.channel == Channel::Role(leader)).map(|it| self.admit_own(it))
     }
@@ -106,6 +111,13 @@ impl<'a> Inquiry<'a> {
         self.history.during(period).filter(changes).fold(0, |all, it| all | self.admit_own(it))
     }
 
+    /// The faults that made nodes campaign more often in this period than the election timeout lets them.
+    pub(super) fn haste(&self, period @ (from, to): Period) -> Sources {
+        let usual = to.since(from).nanos() / self.history.timeouts().0.nanos().max(1) + 2;
+        let hasty = self.history.nodes().filter(|node| self.history.candidacies(*node, period) > usual);
+        hasty.fold(0, |all, node| all | self.clocks(period, [node; 2]))
+    }
+
     /// The message that one of these nodes believed at this time, although it was forged or corrupted.
     fn deception(&self, at: Time, nodes: [NodeId; 2]) -> Sources {
         self.mark((at, at), |it| {
@@ -118,6 +130,7 @@ impl<'a> Inquiry<'a> {
         let history = self.history;
         let (least, most) = history.timeouts();
         let told = self.deception(since, [by, leader])
+            | self.deception(at, [leader; 2])
             | self.mark((since, at), |it| it.channel == Channel::Membership(by) && is_forced(self, it));
         // It may have been without a leader for many terms.
         let turns = history.turns(by, since);
@@ -133,7 +146,7 @@ impl<'a> Inquiry<'a> {
         );
         let silence = |until: Time| {
             let heard = history.leaderships(until).last().map_or(leader, |it| it.leader);
-            self.over((before(until, least), until), patience, |it| Ways::one(it.silence(heard, by)))
+            self.over((before(until, least), until), patience, |it| it.hearing(heard, by))
         };
         let mut sources = if told != 0 { told } else { silence(since) };
         if told == 0 && sources == 0 {
@@ -148,7 +161,14 @@ impl<'a> Inquiry<'a> {
         if told == 0 && history.plan.cluster.raft.pre_vote {
             sources |= self.over((before(since, least), since), patience, |it| it.contact(leader));
         }
-        if sources == 0 {
+        let addition = history
+            .changes(since)
+            .into_iter()
+            .find(|(_, old)| !old.votes(by) && history.members(since).votes(by));
+        if sources != 0 {
+            return sources | addition.map_or(0, |(change, _)| self.admit_own(change));
+        }
+        {
             let is_outsider = !history.members(since).contains(by);
             let removal = history.changes(since).into_iter().find(|(_, old)| is_outsider && old.contains(by));
             sources = removal.map_or(0, |(change, _)| self.admit_own(change));

@@ -32,6 +32,11 @@ impl Ways {
         self.0.first() == Some(&0)
     }
 
+    /// Whether a way is clear once these sources are gone.
+    pub(super) fn opens_without(&self, gone: Sources) -> bool {
+        self.0.iter().any(|way| way & !gone == 0)
+    }
+
     /// The sources in those ways in which none of `known` stands.
     pub(super) fn without(&self, known: Sources) -> Sources {
         self.0.iter().filter(|way| *way & known == 0).fold(0, |all, way| all | way)
@@ -100,11 +105,6 @@ mod tests {
     use super::*;
     use squall_core::rng::{Stream, below};
 
-    /// Whether a way is clear once these sources are gone.
-    fn opens(ways: &Ways, gone: Sources) -> bool {
-        ways.0.iter().any(|way| way & !gone == 0)
-    }
-
     #[test]
     fn two_of_three_voters_are_awaited() {
         let members = Members::of_voters((1..=3).map(NodeId));
@@ -132,7 +132,7 @@ mod tests {
                     .map(NodeId)
                     .filter(|node| paths[node.slot()].is_some_and(|path| path & !gone == 0));
                 assert_eq!(
-                    opens(&ways, gone),
+                    ways.opens_without(gone),
                     members.is_quorum(clear.collect()),
                     "seed {seed}, without {gone:b}"
                 );

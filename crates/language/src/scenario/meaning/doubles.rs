@@ -1,7 +1,7 @@
 //! Scripted faults that repeat what another one does at the same time.
 
 use super::moments::{called, in_order};
-use super::names::targets_of;
+
 use super::overlaps::latest_end;
 use super::setting::Setting;
 use crate::scenario::notes::Notes;
@@ -62,7 +62,7 @@ const fn lasts(action: &Action) -> bool {
 
 /// Whether it is known before the run which nodes it hits.
 fn are_known(action: &Action, setting: &Setting<'_>) -> bool {
-    targets_of(action).into_iter().all(|target| {
+    action.targets().into_iter().all(|target| {
         matches!(setting.unnamed(target), Target::Node(_) | Target::Nodes(_) | Target::All | Target::Rest)
     })
 }

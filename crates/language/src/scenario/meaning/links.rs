@@ -1,6 +1,5 @@
 //! The links that a fault hits: whether there are such links, and whether the nodes at their ends can be told apart.
 
-use super::names::targets_in;
 use super::setting::Setting;
 use super::targets::{listed, mark, same, several, single};
 use crate::scenario::notes::Notes;
@@ -172,7 +171,7 @@ fn one_way(
 
 /// Notes a fault that names more nodes than there are.
 fn enough_nodes(path: &Path<'_>, links: &Shape, setting: &Setting<'_>, notes: &mut Notes<'_>) {
-    let targets = targets_in(links);
+    let targets = links.targets();
     let named = named(&targets, setting);
     if named <= setting.nodes {
         return;

@@ -6,7 +6,7 @@ use crate::scenario::notes::Notes;
 use crate::scenario::path::{NAMES, Path};
 use crate::scenario::shape::Targets;
 use squall_core::collections::{SortedMap, SortedSet};
-use squall_core::plan::{Action, Cluster, Hits, Name, Plan, Shape, Target};
+use squall_core::plan::{Action, Cluster, Name, Plan, Target};
 
 /// The most characters of a name.
 const LONGEST_NAME: usize = 100;
@@ -59,7 +59,7 @@ fn check(path: &Path<'_>, name: &str, notes: &mut Notes<'_>) {
 /// Warns of names that nothing uses.
 pub(super) fn unused(plan: &Plan, notes: &mut Notes<'_>) {
     let mut used = SortedSet::new();
-    for target in plan.actions().flat_map(targets_of) {
+    for target in plan.actions().flat_map(Action::targets) {
         if let Target::Named(place) = target {
             used.insert(place);
         }
@@ -67,26 +67,5 @@ pub(super) fn unused(plan: &Plan, notes: &mut Notes<'_>) {
     for (Name { name, .. }, place) in plan.names.iter().zip(0..).filter(|(_, place)| !used.contains(place)) {
         let help = format!("use it as `Named(\"{name}\")` or as the end of a link, or remove it");
         notes.warn(&NAMES.entry(name, place as usize).key(), format!("nothing uses the name `{name}`"), help);
-    }
-}
-
-/// All targets that an action names.
-pub(super) fn targets_of(action: &Action) -> Vec<Target> {
-    match action.hits() {
-        Hits::Links(shape) => targets_in(shape),
-        Hits::Nodes(target) => vec![*target],
-    }
-}
-
-/// All targets that a shape names.
-pub(super) fn targets_in(shape: &Shape) -> Vec<Target> {
-    match shape {
-        Shape::Groups(groups) => groups.concat(),
-        Shape::Keep(edges) | Shape::Cut(edges) => {
-            edges.iter().flat_map(|edge| [edge.from, edge.to]).collect()
-        }
-        Shape::Isolate(target) | Shape::Bridge(target) => vec![*target],
-        Shape::OneWay { from, to } => [&from[..], to].concat(),
-        Shape::Chain(targets) | Shape::Ring(targets) => targets.clone(),
     }
 }

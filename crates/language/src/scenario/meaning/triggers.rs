@@ -1,6 +1,5 @@
 //! The events that faults wait for, and the targets that only an event can name.
 
-use super::names::targets_of;
 use super::setting::Setting;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::Path;
@@ -134,7 +133,7 @@ pub(super) fn check_event(
         return;
     }
     check_possible(&path.field(field), event, notes);
-    let targets = targets_of(action);
+    let targets = action.targets();
     let needs_peer = targets.contains(&Target::EventPeer);
     let needs_node = needs_peer || targets.contains(&Target::EventNode);
     match event {
