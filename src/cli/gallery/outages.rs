@@ -10,7 +10,7 @@ use crate::runner::gallery::{Situation, Told};
 use serde_json::{Value, json};
 use std::ops::Range;
 
-/// Percentage of runs in which the right cause and fault have to be named.
+/// Percentage of runs in which the right faults have to be blamed.
 const WANTED: u64 = 95;
 
 /// A situation and the explanation of each of its runs.
@@ -57,19 +57,20 @@ fn table(shown: &[Shown<'_>], seeds: &Range<u64>, right: u64, runs: u64, output:
     let mut page = output.page();
     page.title("Gallery", "outages whose cause is known");
     page.gap();
-    let mut grid = Grid::with_head(["scenario", "right", "cause", "fault"]).numbers([1]);
+    let mut grid = Grid::with_head(["scenario", "right", "cause", "faults"]).numbers([1]);
     let each = seeds.end - seeds.start;
     for (at, one) in shown.iter().enumerate() {
         let right = one.right();
         grid.styles.push((at + 1, 1, if right == each { GOOD } else { BAD }));
-        let Situation { name, cause, fault, .. } = *one.situation;
-        grid.rows.push(vec![name.into(), count(right), cause.into(), fault.unwrap_or("-").into()]);
+        let Situation { name, cause, ref faults, .. } = *one.situation;
+        let faults = if faults.is_empty() { "-".into() } else { faults.join(", ") };
+        grid.rows.push(vec![name.into(), count(right), cause.into(), faults]);
     }
     page.grid(grid);
     page.gap();
     page.paragraph(
         &format!(
-            "right: of {}, how many named this cause and fault for their longest outage.",
+            "right: of {}, how many blamed exactly these faults for their longest outage.",
             counted(each, "run")
         ),
         FAINT,
@@ -91,6 +92,7 @@ fn document(shown: &[Shown<'_>], right: u64, runs: u64) -> Value {
             "scenario": one.situation.name,
             "cause": one.situation.cause,
             "fault": one.situation.fault,
+        "faults": one.situation.faults,
             "runs": one.told.len(),
             "right": one.right(),
             "otherwise": wrong.collect::<Vec<_>>(),

@@ -1,7 +1,7 @@
-//! The gallery of outages with known causes, which tests Squall's explanations.
+//! The gallery of outages with known causes: a catalogue of what Squall can explain, and a test of it.
 //!
-//! Each is a scenario in `scenarios/outages`. Its second line gives the expected explanation of its longest outage:
-//! `// Cause: .. Fault: ..`, with a part of the reason's text and the fault's id or `none`.
+//! Each is a scenario in `scenarios/outages`. Its second line describes its longest outage: `// Cause: .. Fault: ..`, with a part
+//! of the reason, and the ids of the faults that have to be blamed or `none`.
 
 use crate::report::Outage;
 use squall_core::plan::Plan;
@@ -16,10 +16,12 @@ const FOLDER: &str = "outages/";
 pub struct Situation {
     /// The name of its scenario, without the folder.
     pub name: &'static str,
-    /// Text that the reason has to contain.
+    /// The cause, in the words of the report.
     pub cause: &'static str,
-    /// The fault that has to be named; none if no fault may be named.
+    /// The first of the faults that have to be blamed; none if no fault may be blamed.
     pub fault: Option<&'static str>,
+    /// All of them.
+    pub(crate) faults: Vec<&'static str>,
     plan: Plan,
 }
 
@@ -28,7 +30,7 @@ pub struct Situation {
 pub struct Told {
     /// Its longest outage; none if there was none.
     pub outage: Option<Outage>,
-    /// Whether the cause and the fault are right.
+    /// Whether exactly the right faults are blamed.
     pub is_right: bool,
 }
 
@@ -40,23 +42,32 @@ impl Situation {
     pub fn all() -> Result<Vec<Self>, Errors> {
         let ours = shipped::all().into_iter().filter(|it| it.path.starts_with(FOLDER));
         let of = |it: shipped::Shipped| {
-            let (cause, fault) = wanted(it.text).unwrap_or(("", ""));
-            let fault = Some(fault).filter(|fault| *fault != "none");
-            read(it.text).map(|(plan, _)| Self { name: it.name(), cause, fault, plan })
+            let (cause, faults) = wanted(it.text).unwrap_or(("", ""));
+            let faults: Vec<&str> = faults.split(", ").filter(|fault| *fault != "none").collect();
+            read(it.text).map(|(plan, _)| Self {
+                name: it.name(),
+                cause,
+                fault: faults.first().copied(),
+                faults,
+                plan,
+            })
         };
         ours.map(of).collect()
     }
 
     /// Runs the situation with this seed and checks the explanation.
     pub fn tell(&self, seed: u64) -> Told {
-        let report = super::report(&Plan { seed, ..self.plan.clone() });
-        // Every run begins without a leader. That counts only if it is what the situation is about.
-        let is_about_start = self.cause.starts_with("nobody had led yet");
-        let outages = report.outages.into_iter().filter(|it| is_about_start || it.from > Time::ZERO);
-        let outage = outages.max_by_key(|outage| outage.length);
-        let is_right = outage
-            .as_ref()
-            .is_some_and(|it| it.why.contains(self.cause) && it.fault.as_deref() == self.fault);
+        let report = crate::runner::extended_report(&Plan { seed, ..self.plan.clone() });
+        // Every run begins without a leader. That counts only if a fault is active then.
+        let is_about_start = report.faults.iter().any(|it| it.from_ns == Some(0));
+        let outages =
+            report.outages.iter().enumerate().filter(|(_, it)| is_about_start || it.from > Time::ZERO);
+        let longest = outages.max_by_key(|(_, outage)| outage.length);
+        let is_right = longest.is_some_and(|(place, _)| {
+            let blamed = report.outage_faults(place);
+            blamed.len() == self.faults.len() && self.faults.iter().all(|fault| blamed.contains(fault))
+        });
+        let outage = longest.map(|(_, outage)| outage.clone());
         Told { outage, is_right }
     }
 }

@@ -20,11 +20,12 @@ use crate::collections::IdMap;
 use crate::ids::{Address, CallId, ClientId, NodeId, NodeSet, OperationId, RecordId, Term};
 use crate::net::{Payload, Slot, Wire};
 use crate::plan::{Arrival, ClientGroup, Clients};
+use crate::replica::Function;
 use crate::rng::{Rate, Stream, below, exponential};
 use crate::rpc::frame::{self, CLIENT_REPLY, CLIENT_REQUEST, Header};
 use crate::rpc::store::{Command, Reply, decode_reply, encode_command};
 use crate::time::Time;
-use crate::trace::{Body, Channel, Observer, Operation, Outcome, Rejection, Setting};
+use crate::trace::{Body, Channel, Impact, Observer, Operation, Outcome, Rejection, Setting};
 use errand::{OpenOperation, RequestState};
 use retries::RetryPolicy;
 use session::SessionState;
@@ -333,7 +334,11 @@ impl<'p> Client<'p> {
             }
             (_, Reply::NotLeader { hint }) => self.follow_hint(errand, from, hint, wire),
             (_, Reply::Busy) if self.leaves_busy => self.follow_hint(errand, from, None, wire),
-            (_, Reply::Busy) => self.retry_same_node(errand, wire),
+            (_, Reply::Busy) => {
+                let link = Channel::Link(self.address(), from.into());
+                wire.hinder(link, Impact::Dropped, Setting::ClientWait, Some(Function::Propose));
+                self.retry_same_node(errand, wire);
+            }
             // In a session it is safe to send the operation again.
             _ => {
                 self.end_call(errand);
@@ -491,7 +496,7 @@ impl<'p> Client<'p> {
         wire.note_wait(
             Channel::Link(self.address(), node.into()),
             wire.now.since(sent_at),
-            Setting::ClientTimeout,
+            Setting::ClientWait,
         );
         self.note_call_result(node, call, false, wire);
         self.silent = Some(node);

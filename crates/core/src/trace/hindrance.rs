@@ -133,8 +133,8 @@ pub enum Setting {
     SerialCalls,
     /// A node waits before it calls a peer again.
     ReconnectBackoff,
-    /// A client waits for an answer that does not come, before it asks another node.
-    ClientTimeout,
+    /// A client stays with a node that does not answer, or that is busy.
+    ClientWait,
     /// Clients may not ask the leader, and followers forward no requests.
     Endpoints,
     /// The software itself: it has panicked, refused to start, or begun a leadership transfer.

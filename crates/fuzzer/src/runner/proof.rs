@@ -39,7 +39,10 @@ pub struct Harm {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Kind {
+    /// Any outage.
     Outage,
+    /// An outage without a leader.
+    Leaderless,
     SlowPeriod,
     Lag(NodeId),
 }
@@ -192,16 +195,22 @@ impl<'a> Prover<'a> {
         Time::from_nanos(suspect.from.nanos().saturating_sub(lead.nanos()))
     }
 
-    /// The proof for a fault that saves little or nothing. It is confirmed if a long harm begins later without it.
+    /// The proof for a fault that saves little or nothing. It is confirmed if a long harm begins later without it, or if there is a
+    /// leader then, under which something else keeps clients waiting.
     fn without_saving(&mut self, harm: Harm, alone: Proven, all: &[Suspect]) -> Proven {
         let ((from, to), suspect) = (harm.period, &alone.suspect);
         let beginning =
             Harm { period: (from, shifted(from, self.plan.cluster.raft.election_timeout.1)), ..harm };
-        let began_it = match beginning.period.1 < to {
-            true if self.alone(beginning, suspect).proof == Proof::Confirmed => Some(Proof::Confirmed),
-            true => self.together(beginning, suspect, all).map(|it| it.proof),
-            false => None,
-        };
+        let is_leaderless = self.report.elections.binary_search_by_key(&from, |it| it.from).is_ok()
+            && harm.kind == Kind::Outage;
+        let parts = [
+            (beginning.period.1 < to).then_some(beginning),
+            is_leaderless.then_some(Harm { kind: Kind::Leaderless, ..harm }),
+        ];
+        let began_it = parts.into_iter().flatten().find_map(|part| match self.alone(part, suspect).proof {
+            Proof::Confirmed => Some(Proof::Confirmed),
+            _ => self.together(part, suspect, all).map(|it| it.proof),
+        });
         let proof = began_it.unwrap_or_else(|| match alone.proof {
             Proof::NotConfirmed if !self.is_coincidence(harm, suspect) => Proof::NotConfirmed,
             _ => Proof::Chance,
@@ -334,11 +343,15 @@ fn harms(plan: &Plan, (left_out, luck): &Variation, end: Time) -> Vec<Harm> {
         reached = world.now();
     });
     if reached < end {
-        return vec![Harm::outage(Time::ZERO, end)];
+        return [Kind::Outage, Kind::Leaderless].map(|kind| Harm { period: (Time::ZERO, end), kind }).into();
     }
     let [outages, slow] = metrics.downtimes(plan, end);
     let outages = outages.into_iter().map(|(from, to)| Harm::outage(from, to));
+    let leaderless = metrics
+        .elections(end)
+        .into_iter()
+        .map(|it| Harm { period: (it.from, it.from + it.vacant), kind: Kind::Leaderless });
     let slow = slow.into_iter().map(|(from, to)| Harm::slow_period(from, to));
     let lags = metrics.lags(end).into_iter().map(|lag| Harm::lag(lag.node, lag.from, lag.to.unwrap_or(end)));
-    outages.chain(slow).chain(lags).collect()
+    outages.chain(leaderless).chain(slow).chain(lags).collect()
 }

@@ -111,12 +111,6 @@ impl<'a> History<'a> {
         }
     }
 
-    /// Number of times that a node began to ask for votes in this period.
-    pub(super) fn candidacies(&self, node: NodeId, (from, to): Period) -> u64 {
-        let within = self.turns(node, to).iter().rev().take_while(|it| it.from >= from);
-        within.filter(|it| it.role == Role::Candidate).count() as u64
-    }
-
     /// Whether a fault chooses its targets by their roles, so that it would have hit any leader.
     pub(super) fn follows_roles(&self, source: FaultSource) -> bool {
         let by_role = |target: &Target| {
@@ -160,6 +154,12 @@ impl<'a> History<'a> {
             .iter()
             .find(|it| matches!(it.role, Role::Candidate | Role::PreCandidate))
             .map(|it| it.from)
+    }
+
+    /// The node to which a leader last began to hand over by this time.
+    pub(super) fn successor(&self, at: Time) -> Option<NodeId> {
+        let all = &self.ledger.successors;
+        all[..all.partition_point(|it| it.0 <= at)].last().map(|it| it.1)
     }
 
     /// Whether a voter refused a candidate for its log or its priority in this period.

@@ -1,7 +1,7 @@
 //! The inquiry into one outage, lag or slow period: which sources stood in the way at some moments, and which of them are blamed.
 
 use super::history::{History, Period};
-use super::ledger::{ALL, Functions, Grip, Stretch, functions};
+use super::ledger::{Functions, Grip, Stretch, functions};
 use super::ways::{Sources, Ways};
 use super::{Share, Source};
 use crate::report::{FaultSpan, Suspect};
@@ -16,15 +16,22 @@ use std::cmp::Reverse;
 /// A source is blamed if it stood in the way for at least one part in this many of the time.
 const LEAST_PART: usize = 4;
 
-/// The messages between a leader and its followers.
-const REPLICATION: Functions = (ALL >> 1)
-    & !functions(&[
-        Function::RequestVote,
-        Function::RequestVoteReply,
-        Function::PreVote,
-        Function::PreVoteReply,
-        Function::Propose,
-    ]);
+/// The calls of a leader to its followers, and their answers.
+const REPLICATION: [Functions; 2] = [
+    functions(&[
+        Function::AppendEntries,
+        Function::Heartbeat,
+        Function::InstallSnapshot,
+        Function::Contact,
+        Function::ReadIndexReply,
+    ]),
+    functions(&[
+        Function::AppendEntriesReply,
+        Function::InstallSnapshotReply,
+        Function::ContactReply,
+        Function::ReadIndex,
+    ]),
+];
 
 /// A fault or storm, or a setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -252,7 +259,7 @@ impl Moment<'_> {
         self.hurdles
             .iter()
             .map(|it| &it.evidence.stretch)
-            .filter(|it| it.by == Origin::Setting(Setting::ClientTimeout))
+            .filter(|it| it.by == Origin::Setting(Setting::ClientWait))
     }
 
     /// Whether a stretch keeps a message with one of these functions from being handled by its receiver.
@@ -263,10 +270,11 @@ impl Moment<'_> {
         to: Address,
         functions: Functions,
     ) -> bool {
-        let related = if self.is_lenient && functions & REPLICATION != 0 { REPLICATION } else { functions };
+        let related =
+            REPLICATION.into_iter().find(|all| self.is_lenient && all & functions != 0).unwrap_or(functions);
         let concerns = stretch.functions & related != 0;
         match stretch.channel {
-            Channel::Link(..) if stretch.by == Origin::Setting(Setting::ClientTimeout) => false,
+            Channel::Link(..) if stretch.by == Origin::Setting(Setting::ClientWait) => false,
             Channel::Link(one, other) => (one, other) == (from, to) && concerns,
             Channel::Inbox(node) => to == node.into() && concerns,
             _ => to.as_node().is_some_and(|node| self.inquiry.history.stops(stretch, node)),

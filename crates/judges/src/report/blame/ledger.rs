@@ -78,6 +78,8 @@ pub(in crate::report) struct Ledger {
     pub(super) turns: Vec<Vec<Turn>>,
     /// When which voter refused which candidate for its log or its priority, in order of time.
     pub(super) refusals: Vec<(Time, NodeId, NodeId)>,
+    /// When a leader began to hand over to which node.
+    pub(super) successors: Vec<(Time, NodeId)>,
     /// The faults that did harm only because another restarted the node, each with the stretch of that other one.
     pub(super) restarts: Vec<(Origin, Stretch)>,
     /// The place of the last stretch of each kind.
@@ -107,6 +109,7 @@ impl Ledger {
             turns: vec![Vec::new(); plan.cluster.nodes() as usize],
             refusals: Vec::new(),
             restarts: Vec::new(),
+            successors: Vec::new(),
             latest: IdMap::default(),
             open: Vec::new(),
             dropping: Vec::new(),
@@ -274,6 +277,7 @@ impl Ledger {
                     .fault_behind(record)
                     .or_else(|| Some(self.marks.iter().rev().take(8).find(is_order)?.by));
                 let by = by.unwrap_or(Origin::Setting(Setting::Software));
+                self.successors.push((now, to));
                 self.block(Channel::Role(node), by, Some(Function::Propose), record);
             }
             Body::Transfer { step: TransferStep::Aborted, .. } => {

@@ -188,7 +188,11 @@ impl Moment<'_> {
         let answer = |moment: &Moment<'_>| {
             let history = moment.history();
             let leader = history.sitting_leader(moment.at).filter(|_| history.plan.extras.forwards);
+            let refusal = moment.on(Channel::Commands(node)) | moment.on(Channel::Role(node));
             let ways = match leader {
+                _ if history.leads(node, moment.at) && refusal != 0 => {
+                    Ways::one(refusal | moment.request(client, node))
+                }
                 _ if history.leads(node, moment.at) => {
                     moment.work(node).and(&Ways::one(moment.request(client, node)))
                 }
@@ -222,9 +226,7 @@ impl Moment<'_> {
 
     /// The ways for a leader to do an operation that has reached it.
     fn work(&self, leader: NodeId) -> Ways {
-        let mut own = self.on(Channel::StateMachine(leader))
-            | self.on(Channel::Role(leader))
-            | self.on(Channel::Commands(leader));
+        let mut own = self.on(Channel::StateMachine(leader)) | self.on(Channel::Commands(leader));
         if self.is_lenient {
             own |= self.on(Channel::Log(leader)) | self.on(Channel::Timer(leader));
         }
@@ -235,7 +237,19 @@ impl Moment<'_> {
                 .first()
                 .map_or(0, |(change, _)| self.inquiry.admit_own(change));
         }
-        self.commit(leader).and(&Ways::one(own))
+        self.commit(leader).and(&Ways::one(own)).and(&self.handover(leader))
+    }
+
+    /// The ways for a leader not to be held up by a handover: nobody asks for one, or its successor takes over.
+    fn handover(&self, leader: NodeId) -> Ways {
+        let mut ways = Ways::one(self.on(Channel::Role(leader)));
+        if let Some(successor) = self.history().successor(self.at).filter(|_| ways.are_blocked()) {
+            let call = (ENTRIES.0 | functions(&[Function::TimeoutNow]), ANSWERS);
+            let sources =
+                self.round_trip(leader.into(), successor.into(), call) | self.on(Channel::Disk(successor));
+            Some(sources).filter(|it| *it != 0).into_iter().for_each(|way| ways.add(way));
+        }
+        ways
     }
 
     /// The ways for a node to serve clients if it led.

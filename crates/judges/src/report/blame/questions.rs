@@ -6,7 +6,7 @@ use super::ledger::{ALL, Grip, OPEN, Stretch};
 use super::triggers::moments;
 use super::ways::Ways;
 use super::{Awaited, Blame};
-use crate::report::{Election, Lag, Outage};
+use crate::report::{Cause, Election, Lag, Outage};
 use squall_core::ids::{ClientId, NodeId};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Channel;
@@ -24,6 +24,8 @@ struct Question {
     earlier: Ways,
     /// For how long working software may wait while nothing is in its way.
     usual_wait: Duration,
+    /// Whether it may matter which node led.
+    depends_on_leader: bool,
 }
 
 /// What is known of the time before a period.
@@ -55,6 +57,7 @@ impl History<'_> {
             triggers,
             earlier,
             usual_wait: most.saturating_mul(3),
+            depends_on_leader: span.why.deposed_by.is_none() && span.why.lost != Cause::FrameBelieved,
         };
         let mut missed = vec![Ways::NONE; self.plan.cluster.nodes() as usize];
         answer(&inquiry, question, past, |moment| {
@@ -93,7 +96,7 @@ impl History<'_> {
             before_it.add(share.evidence.iter().fold(0, |all, it| all | inquiry.admit(*it)));
         }
         if !before_it.are_blocked() {
-            before_it = last_blocked(&inquiry, (before(from, self.client_delay()), from), |it| service(it).1);
+            before_it = inquiry.last_blocked((before(from, self.client_delay()), from), |it| service(it).1);
         }
         let usual_wait = self.client_delay().saturating_add(self.timeouts().1);
         let question = Question {
@@ -101,6 +104,7 @@ impl History<'_> {
             period,
             triggers: Vec::new(),
             earlier: before_it,
+            depends_on_leader: true,
             usual_wait,
         };
         let mut missed = vec![Ways::NONE; self.plan.cluster.nodes() as usize];
@@ -124,12 +128,19 @@ impl History<'_> {
             moment.patience.set(part(least, 2));
             Ways::one(moment.catching_up(lag.node, self.leaderships(moment.at).last().map(|it| it.leader)))
         };
-        let first = last_blocked(&inquiry, (before(lag.from, most), lag.from + part(least, 2)), ways);
+        let first = inquiry.last_blocked((before(lag.from, most), lag.from + part(least, 2)), ways);
         let triggers = if first.are_blocked() { vec![first.clone()] } else { Vec::new() };
         let usual_wait = most.saturating_mul(4);
         answer(
             &inquiry,
-            Question { awaited: Awaited::Entries(lag.node), period, triggers, earlier: first, usual_wait },
+            Question {
+                awaited: Awaited::Entries(lag.node),
+                period,
+                triggers,
+                earlier: first,
+                depends_on_leader: false,
+                usual_wait,
+            },
             Past { outages: &[], lags: &[] },
             ways,
         )
@@ -184,14 +195,6 @@ impl History<'_> {
     }
 }
 
-/// The ways at the last moment of a period at which they were blocked.
-fn last_blocked<'a>(inquiry: &'a Inquiry<'a>, period: Period, ways: impl Fn(&Moment<'_>) -> Ways) -> Ways {
-    let near = inquiry.near(period);
-    let mut all = moments(period, SAMPLES).rev().filter(|at| near.iter().any(|it| it.is_in_force(*at)));
-    all.find_map(|at| Some(ways(&inquiry.moment(at, &near, false))).filter(Ways::are_blocked))
-        .unwrap_or_default()
-}
-
 /// Looks at the moments of a period, and blames what stood in the `ways` for long enough.
 ///
 /// While nothing is in the way, timers run and clients back off. That time goes to whatever was in the way last. If it is
@@ -202,7 +205,8 @@ fn answer<'a>(
     past: Past<'_>,
     mut ways: impl FnMut(&Moment<'_>) -> Ways,
 ) -> Blame {
-    let Question { awaited, period: period @ (from, to), triggers, earlier, usual_wait } = question;
+    let Question { awaited, period: period @ (from, to), triggers, earlier, usual_wait, depends_on_leader } =
+        question;
     let mut near = inquiry.near(period);
     near.extend(past.lags.iter().filter(|it| it.stretch.from <= to && it.stretch.to >= from));
     let mut look = |at: Time, near: &[Evidence], is_lenient| match near.iter().any(|it| it.is_in_force(at))
@@ -222,26 +226,42 @@ fn answer<'a>(
         let damage =
             inquiry.history.marks((Time::ZERO, to)).filter(|it| matches!(it.channel, Channel::Log(_)));
         near.extend(damage.take(SAMPLES as usize).map(|it| Evidence { stretch: *it, root: *it }));
+        // After a message is dropped, software may wait for long before it tries again.
+        for drop in near.iter_mut().filter(|it| it.stretch.grip == Grip::Drops && it.stretch == it.root) {
+            drop.stretch.to = drop.stretch.to + inquiry.history.timeouts().1;
+            drop.root = drop.stretch;
+        }
         for (at, ways) in samples.iter_mut().filter(|it| !it.1.are_blocked()) {
             *ways = look(*at, &near, true);
         }
     }
-    let mut last = &earlier;
-    let carry = |ways| {
-        last = if Ways::are_blocked(ways) { ways } else { last };
-        last
-    };
-    let carried: Vec<&Ways> = samples.iter().map(|it| &it.1).map(carry).collect();
+    let carried = carried(&samples, &earlier, awaited == Awaited::Votes);
     let mut chosen = inquiry.choose(&triggers, &carried);
-    if awaited == Awaited::Votes {
-        chosen |= inquiry.haste(period);
-    }
-    if chosen != 0 && !matches!(awaited, Awaited::Entries(_)) {
+    if chosen != 0 && depends_on_leader {
         chosen |= inquiry.succession(chosen, (awaited, period), past.outages, &near);
     }
     let shares = inquiry.shares(chosen | inquiry.restarts(chosen), &triggers, &carried, length);
     let unhindered = if samples.iter().any(|it| it.1.are_blocked()) { clear(&samples) } else { length };
     Blame { awaited, shares, unhindered, has_waited: unhindered > usual_wait }
+}
+
+/// The ways that answer for each sample: its own if they are blocked, or else the last that were.
+///
+/// An election goes on by timers, whatever was in its way for a moment. So with `is_election` a hindrance answers for at most as
+/// long again as it lasted, and the rest goes to what was there `earlier`.
+fn carried<'w>(samples: &'w [(Time, Ways)], earlier: &'w Ways, is_election: bool) -> Vec<&'w Ways> {
+    let (mut last, mut credit) = (earlier, 0_u32);
+    let answering = |(_, ways): &'w (Time, Ways)| {
+        if ways.are_blocked() {
+            (last, credit) = (ways, credit + 1);
+        } else if is_election && credit == 0 {
+            last = earlier;
+        } else {
+            credit = credit.saturating_sub(1);
+        }
+        last
+    };
+    samples.iter().map(answering).collect()
 }
 
 /// The evidence that a member was behind, for the inquiries into outages meanwhile.

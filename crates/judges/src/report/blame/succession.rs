@@ -9,8 +9,8 @@ use super::ways::Sources;
 use super::{Awaited, Blame};
 use crate::report::{FaultSpan, Leadership, Outage};
 use squall_core::ids::NodeId;
-use squall_core::time::Time;
-use squall_core::trace::Channel;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{ActionKind, Channel};
 
 /// Number of changes of the leader that are looked at.
 const CHANGES: usize = 3;
@@ -31,15 +31,19 @@ impl<'a> Inquiry<'a> {
         let faults = self.faults(chosen);
         let changes = led.windows(2).rev().filter(|pair| pair[0].leader != pair[1].leader).take(CHANGES);
         let mut blamed = 0;
+        let is_short = period.1.since(from) <= history.client_delay();
         if awaited != Awaited::Votes
+            && is_short
             && faults.iter().all(|it| !hits(it, leader))
             && !self.moment(from, near, false).prospects(leader).are_blocked()
         {
             blamed = self.search(from, outages);
         }
 
-        for (previous, next) in changes.map(|pair| (&pair[0], &pair[1])).filter(|it| it.0.leader != leader) {
-            let hits_leader = faults.iter().any(|it| hits(it, leader) && !hits(it, previous.leader));
+        for previous in changes.map(|pair| &pair[0]).filter(|it| it.leader != leader) {
+            let is_cut = |it: &FaultSpan| matches!(it.action, ActionKind::Partition | ActionKind::Clog);
+            let hits_leader =
+                faults.iter().any(|it| hits(it, leader) && !hits(it, previous.leader) || is_cut(it));
             let follows_leader =
                 |it: &&FaultSpan| history.follows_roles(it.source) && it.from_ns > Some(previous.to.nanos());
             if !hits_leader || faults.iter().filter(|it| hits(it, leader)).any(follows_leader) {
@@ -75,7 +79,10 @@ impl<'a> Inquiry<'a> {
         let Some((_, blame)) = recent.find(|(it, _)| it.leader.is_none()) else {
             return handover().unwrap_or(0);
         };
-        let faults = blame.shares.iter().filter(|it| it.fault().is_some());
+        let faults = blame
+            .shares
+            .iter()
+            .filter(|it| it.fault().is_some() && (it.is_trigger || it.time > Duration::ZERO));
         faults.flat_map(|it| &it.evidence).fold(0, |all, it| all | self.admit(*it))
     }
 

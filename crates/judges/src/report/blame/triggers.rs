@@ -26,20 +26,26 @@ impl<'a> Inquiry<'a> {
         let near = self.near((at, at));
         let now = self.moment(at, &near, false);
         now.patience.set(Duration::from_nanos(u64::MAX));
+        // The term may have been made up long before it reached the leader.
+        let is_deceived = |it: &Stretch| it.grip == Grip::Changes && matches!(it.channel, Channel::Log(_));
+        let deception = || {
+            if span.why.lost == Cause::FrameBelieved { self.mark((Time::ZERO, at), is_deceived) } else { 0 }
+        };
         let sources = match span.why.deposed_by {
-            _ if span.why.lost == Cause::HandedOver => self.handover(leader, at),
+            _ if span.why.lost == Cause::HandedOver => {
+                Some(self.handover(leader, at).unwrap_or(0) | self.successor(span))
+            }
             _ if history.leads(leader, at) => return self.standing(now.contact(leader), at),
             _ if now.process(leader) != 0 => return vec![Ways::one(now.process(leader))],
             Some((by, since)) => {
-                self.handover(leader, at).or_else(|| Some(self.deposal(leader, by, (since, at))))
+                self.handover(leader, at).or_else(|| Some(self.deposal(leader, by, (since, at), deception())))
             }
-            None => self.handover(leader, at).or_else(|| Some(self.resignation(leader, at))),
+            None => self
+                .handover(leader, at)
+                .or_else(|| Some(deception()).filter(|it| *it != 0))
+                .or_else(|| Some(self.resignation(leader, at))),
         };
-        // The term may have been made up long before it reached the leader.
-        let is_deceived = |it: &Stretch| it.grip == Grip::Changes && matches!(it.channel, Channel::Log(_));
-        let deception =
-            if span.why.lost == Cause::FrameBelieved { self.mark((Time::ZERO, at), is_deceived) } else { 0 };
-        self.each(sources.unwrap_or(0) | deception, at)
+        self.each(sources.unwrap_or(0), at)
     }
 
     /// These ways if they are blocked, or else the fault that began at that very time.
@@ -79,6 +85,17 @@ impl<'a> Inquiry<'a> {
         stretches.find(|it| it.channel == Channel::Role(leader)).map(|it| self.admit_own(it))
     }
 
+    /// What kept the successor in a handover from being elected at once.
+    fn successor(&'a self, span: &Election) -> Sources {
+        let (least, _) = self.history.timeouts();
+        let Some(successor) = self.history.successor(span.from).filter(|_| span.vacant >= part(least, 4))
+        else {
+            return 0;
+        };
+        let period = (span.from, span.from + span.vacant.min(least));
+        self.over(period, Duration::ZERO, |it| it.election(successor, span.period(), |_| false))
+    }
+
     /// The sources that blocked these ways for a good part of a period, in which delays count from `patience` on.
     fn over(&'a self, period: Period, patience: Duration, ways: impl Fn(&Moment<'_>) -> Ways) -> Sources {
         let near = self.near(period);
@@ -89,6 +106,15 @@ impl<'a> Inquiry<'a> {
         };
         let samples: Vec<Ways> = moments(period, SAMPLES).map(sample).collect();
         self.choose(&[], &samples.iter().collect::<Vec<_>>())
+    }
+
+    /// The ways at the last moment of a period at which they were blocked.
+    pub(super) fn last_blocked(&'a self, period: Period, ways: impl Fn(&Moment<'_>) -> Ways) -> Ways {
+        let near = self.near(period);
+        let mut all =
+            moments(period, 2 * SAMPLES).rev().filter(|at| near.iter().any(|it| it.is_in_force(*at)));
+        all.find_map(|at| Some(ways(&self.moment(at, &near, false))).filter(Ways::are_blocked))
+            .unwrap_or_default()
     }
 
     /// The last mark of this period that meets a condition.
@@ -111,13 +137,6 @@ impl<'a> Inquiry<'a> {
         self.history.during(period).filter(changes).fold(0, |all, it| all | self.admit_own(it))
     }
 
-    /// The faults that made nodes campaign more often in this period than the election timeout lets them.
-    pub(super) fn haste(&self, period @ (from, to): Period) -> Sources {
-        let usual = to.since(from).nanos() / self.history.timeouts().0.nanos().max(1) + 2;
-        let hasty = self.history.nodes().filter(|node| self.history.candidacies(*node, period) > usual);
-        hasty.fold(0, |all, node| all | self.clocks(period, [node; 2]))
-    }
-
     /// The message that one of these nodes believed at this time, although it was forged or corrupted.
     fn deception(&self, at: Time, nodes: [NodeId; 2]) -> Sources {
         self.mark((at, at), |it| {
@@ -126,10 +145,11 @@ impl<'a> Inquiry<'a> {
     }
 
     /// Why a node got into a later term at `since`, and so deposed the leader at `at`.
-    fn deposal(&'a self, leader: NodeId, by: NodeId, (since, at): Period) -> Sources {
+    fn deposal(&'a self, leader: NodeId, by: NodeId, (since, at): Period, deception: Sources) -> Sources {
         let history = self.history;
         let (least, most) = history.timeouts();
-        let told = self.deception(since, [by, leader])
+        let told = deception
+            | self.deception(since, [by, leader])
             | self.deception(at, [leader; 2])
             | self.mark((since, at), |it| it.channel == Channel::Membership(by) && is_forced(self, it));
         // It may have been without a leader for many terms.
@@ -144,34 +164,13 @@ impl<'a> Inquiry<'a> {
             Duration::from_nanos(least.nanos().saturating_sub(history.plan.cluster.raft.heartbeat.nanos())),
             2,
         );
-        let silence = |until: Time| {
-            let heard = history.leaderships(until).last().map_or(leader, |it| it.leader);
-            self.over((before(until, least), until), patience, |it| it.hearing(heard, by))
-        };
-        let mut sources = if told != 0 { told } else { silence(since) };
-        if told == 0 && sources == 0 {
-            sources = self.clocks((before(since, most), since), [by, leader]);
-        }
-        if told == 0 && (sources == 0 || !history.plan.cluster.raft.pre_vote) && lost < since {
-            sources |= silence(lost);
-        }
-        if at.since(since) > most {
-            sources |= self.over((before(at, most), at), patience, |it| Ways::one(it.separation(leader, by)));
-        }
-        if told == 0 && history.plan.cluster.raft.pre_vote {
-            sources |= self.over((before(since, least), since), patience, |it| it.contact(leader));
-        }
-        let addition = history
-            .changes(since)
-            .into_iter()
-            .find(|(_, old)| !old.votes(by) && history.members(since).votes(by));
-        if sources != 0 {
-            return sources | addition.map_or(0, |(change, _)| self.admit_own(change));
-        }
-        {
-            let is_outsider = !history.members(since).contains(by);
-            let removal = history.changes(since).into_iter().find(|(_, old)| is_outsider && old.contains(by));
-            sources = removal.map_or(0, |(change, _)| self.admit_own(change));
+        // A leader sends nothing to a node that was removed.
+        let changes = history.changes(since);
+        let is_outsider = !history.members(since).contains(by);
+        let removal = changes.iter().find(|(_, old)| is_outsider && old.contains(by));
+        let mut sources = told | removal.map_or(0, |(change, _)| self.admit_own(change));
+        if sources == 0 {
+            sources = self.unheard(leader, by, (lost, since), patience);
         }
         if sources == 0 {
             sources = self.mark((Time::ZERO, since), |it| {
@@ -179,11 +178,44 @@ impl<'a> Inquiry<'a> {
             });
         }
         if sources == 0 {
-            sources = self.over((before(since, most), since), Duration::ZERO, |it| {
+            return self.over((before(since, most), since), Duration::ZERO, |it| {
                 Ways::one(it.separation(leader, by))
             });
         }
+        let addition = changes.iter().find(|(_, old)| !old.votes(by) && history.members(since).votes(by));
+        // Whatever kept the two apart until shortly before has decided when its term reached the leader.
+        let lately = (before(at, most.saturating_mul(2)), at);
+        let apart =
+            self.last_blocked(lately, |it| Ways::one(it.barrier(leader, by) | it.barrier(by, leader)));
+        let apart = if apart.without(sources) == 0 { 0 } else { self.choose(&[apart], &[]) };
+        sources | apart | addition.map_or(0, |(change, _)| self.admit_own(change))
+    }
+
+    /// Why a node heard no leader before it first gave it up, and before it reached the term that deposed it.
+    fn unheard(&'a self, leader: NodeId, node: NodeId, (lost, since): Period, patience: Duration) -> Sources {
+        let history = self.history;
+        let ((least, most), has_pre_votes) = (history.timeouts(), history.plan.cluster.raft.pre_vote);
+        let silence = |until: Time| {
+            let heard = history.leaderships(until).last().map_or(leader, |it| it.leader);
+            self.over((before(until, least), until), patience, |it| it.hearing(heard, node))
+        };
+        let mut sources = silence(since);
+        if sources == 0 {
+            sources = self.clocks((before(since, most), since), [node; 2]);
+        }
+        if sources == 0 && lost < since {
+            sources = silence(lost);
+        }
+        if sources == 0 {
+            sources = self.clocks((before(since, most), since), [leader; 2]);
+        }
+        // A pre-vote succeeds only if a quorum has lost the leader.
         sources
+            | if has_pre_votes {
+                self.over((before(since, least), since), patience, |it| it.contact(leader))
+            } else {
+                0
+            }
     }
 
     /// Why a leader stepped down by itself: it was told to, had lost its vote, or had heard from no quorum.

@@ -1,6 +1,6 @@
 //! Puts blame into words. Nothing reads these sentences: programs use [`Blame`].
 
-use super::history::History;
+use super::history::{History, before};
 use super::inquiry::Evidence;
 use super::ledger::Grip;
 use super::{Blame, Share, Source};
@@ -16,13 +16,16 @@ use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Channel, Origin, Setting};
 use std::num::NonZeroU32;
 
+/// Introduces the faults that only set the stage.
+const BEFORE: &str = "; before that, ";
+
 /// Number of faults from which a storm hits "again and again".
 const REPEATS: usize = 3;
 
 impl History<'_> {
     /// Why there was no leader.
     pub(super) fn why_no_leader(&self, span: &Election, blame: &Blame) -> String {
-        let (first, then): (Vec<&Share>, Vec<&Share>) = blame.shares.iter().partition(|it| it.is_trigger);
+        let [first, then, earlier] = parts(blame);
         let obstacle = obstacle(span.why.cause);
         let waited = match obstacle {
             _ if !blame.has_waited => None,
@@ -63,6 +66,7 @@ impl History<'_> {
         let delay = match (self.list(&then, span.from), obstacle.filter(|_| span.why.cause != span.why.lost))
         {
             (Some(what), Some(obstacle)) => format!("; then {obstacle}: {what}"),
+            (Some(what), None) if first.len() + then.len() > 2 => format!("; also {what}"),
             (Some(what), None) => format!(", and {what}"),
             (None, Some(obstacle)) if span.why.cause == Cause::NoQuorumUp => format!(", so {obstacle}"),
             (None, Some(obstacle)) if span.why.cause == Cause::VotesRefused && waited.is_none() => {
@@ -70,7 +74,7 @@ impl History<'_> {
             }
             (None, _) => String::new(),
         };
-        joined(&(began + &delay), "; then ", waited)
+        joined(&joined(&(began + &delay), "; then ", waited), BEFORE, self.list(&earlier, Time::ZERO))
     }
 
     /// Why nobody was served under this leader. `commits` is whether it went on committing.
@@ -80,7 +84,10 @@ impl History<'_> {
         (stall, commits): (&Standstill, bool),
         blame: &Blame,
     ) -> String {
-        let what = self.list(&blame.shares.iter().collect::<Vec<_>>(), stall.from);
+        let [_, during, earlier] = parts(blame);
+        // Clients may still feel a fault that began a little earlier.
+        let what = self.list(&during, before(stall.from, self.client_delay()));
+        let elsewhere = self.awaited_elsewhere(leader, stall);
         let is_over = blame.unhindered.saturating_mul(2) > stall.length();
         let in_vain = format!("{leader} committed, but no client got an answer in time");
         let why = match what {
@@ -97,19 +104,21 @@ impl History<'_> {
                 format!("{what}; afterwards {leader} was slow to replicate to a quorum")
             }
             Some(what) if is_over => format!("{what}; afterwards clients took time to find {leader}"),
-            Some(what) if !stall.is_stuck && self.are_clients_elsewhere(leader, stall) => {
-                format!("{what}; clients waited for other nodes than {leader}")
+            Some(what) if !stall.is_stuck && !elsewhere.is_empty() => {
+                format!("{what}; clients still waited for {elsewhere}")
             }
             Some(what) => what,
         };
         let tied = blame.faults().next().and_then(|_| self.tied_to(leader)).filter(|_| !stall.is_stuck);
         let why = tied.map_or(why.clone(), |nodes| format!("clients were tied to {nodes}: {why}"));
-        joined(&why, ", and ", self.full_window(stall))
+        joined(&joined(&why, ", and ", self.full_window(stall)), BEFORE, self.list(&earlier, Time::ZERO))
     }
 
     /// Why operations of these clients failed although there was no outage.
     pub(super) fn why_slow(&self, clients: &[ClientId], blame: &Blame) -> String {
-        let what = self.list(&blame.shares.iter().collect::<Vec<_>>(), Time::ZERO);
+        let [_, during, earlier] = parts(blame);
+        let what =
+            self.list(&during, Time::ZERO).map(|what| joined(&what, BEFORE, self.list(&earlier, Time::ZERO)));
         let what = what.unwrap_or_else(|| {
             format!("nothing was in the way, and clients give up after {}", self.client_timeout())
         });
@@ -158,14 +167,11 @@ impl History<'_> {
         nodes.filter(|nodes| are_all && !nodes.contains(leader))
     }
 
-    /// Whether clients waited in vain for other nodes, and none for the leader.
-    fn are_clients_elsewhere(&self, leader: NodeId, stall: &Standstill) -> bool {
-        let waits =
-            || self.during(stall.period()).filter(|it| it.by == Origin::Setting(Setting::ClientTimeout));
-        let is_elsewhere = |channel: Channel| channel.nodes().all(|node| node != leader);
-        self.tied_to(leader).is_none()
-            && waits().next().is_some()
-            && waits().all(|it| is_elsewhere(it.channel))
+    /// The nodes for which clients waited in vain; none if the leader is one of them, or if clients may not ask it.
+    fn awaited_elsewhere(&self, leader: NodeId, stall: &Standstill) -> NodeSet {
+        let waits = self.during(stall.period()).filter(|it| it.by == Origin::Setting(Setting::ClientWait));
+        let nodes = nodes_of(waits.map(|it| it.channel));
+        if nodes.contains(leader) || self.tied_to(leader).is_some() { NodeSet::EMPTY } else { nodes }
     }
 
     /// The limit of flow control that the leader's uncommitted commands had reached, if any.
@@ -187,8 +193,12 @@ impl History<'_> {
     fn list(&self, shares: &[&Share], from: Time) -> Option<String> {
         let mut shares = shares.to_vec();
         shares.sort_shared_by_key(|share| share.fault().map(|fault| fault.from));
-        let mut all: Vec<String> = shares.iter().map(|share| self.deed(share, from)).collect();
-        all.dedup();
+        let mut all: Vec<String> = Vec::new();
+        for deed in shares.iter().map(|share| self.deed(share, from)) {
+            if !all.contains(&deed) {
+                all.push(deed);
+            }
+        }
         let last = all.pop()?;
         Some(if all.is_empty() { last } else { format!("{}, and {last}", all.join(", ")) })
     }
@@ -215,8 +225,9 @@ impl History<'_> {
         let is_backlog = |it: &&Evidence| outlasts(it) || is_indirect;
         match share.evidence.iter().find(is_backlog).map(|it| (it.stretch.by, it)) {
             Some((Origin::Setting(Setting::Inbox), it)) if it.root.grip == Grip::Changes => what,
+            Some((Origin::Setting(Setting::Inbox), _)) => format!("{what}, and messages piled up"),
             Some((Origin::Setting(_), it)) => format!("{what}, so {}", self.setting(&[*it])),
-            Some((_, it)) if it.stretch.from <= from && it.root.to <= from => {
+            Some((_, it)) if is_indirect && it.stretch.from <= from && it.root.to <= from => {
                 format!("{} had yet to catch up after {what}", nodes_of([it.stretch.channel]))
             }
             _ => what,
@@ -292,7 +303,10 @@ impl History<'_> {
             Kind::AddVoter | Kind::Promote => ("was made a voter", "were made voters"),
             Kind::SetVoters => ("was made the only voter", "were made the voters"),
             Kind::ForceVoters => return format!("a membership was forced on {nodes}"),
-            Kind::Transfer => return format!("the leadership was handed over to {}", fault.nodes),
+            Kind::Transfer => {
+                let leader = nodes_of(evidence.iter().map(|it| it.root.channel).take(1));
+                return format!("{leader} was told to hand over to {}", fault.nodes);
+            }
             action => match sources::action(self.plan, fault.source) {
                 Some(Action::Starve { kind, .. }) => {
                     return format!("{nodes} received no {}", traffic(*kind));
@@ -382,6 +396,13 @@ fn on_links(fault: &FaultSpan, evidence: &[Evidence], nodes: u32) -> String {
             format!("{subject} {}", if is_one { one } else { more })
         }
     }
+}
+
+/// The shares that began a period, those that prolonged it, and those that only set the stage for it.
+fn parts(blame: &Blame) -> [Vec<&Share>; 3] {
+    let part =
+        |share: &Share| if share.is_trigger { 0 } else { 1 + usize::from(share.time == Duration::ZERO) };
+    std::array::from_fn(|wanted| blame.shares.iter().filter(|share| part(share) == wanted).collect())
 }
 
 /// Whether a share is that of an order to this leader, or of a change of its membership.

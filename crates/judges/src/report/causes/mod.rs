@@ -105,6 +105,8 @@ pub(super) struct Causes {
     highest: Term,
     /// The first node to reach that term, and when.
     first_there: Option<(NodeId, Time)>,
+    /// The last term in which each node campaigned, and when it began to.
+    campaigned: SortedMap<NodeId, (Term, Time)>,
     /// The highest term that came only from an altered or forged message.
     made_up: Term,
     span: Option<Span>,
@@ -191,6 +193,7 @@ impl Causes {
             believed: None,
             highest: Term::ZERO,
             first_there: None,
+            campaigned: SortedMap::new(),
             made_up: Term::ZERO,
             span: Some(Span::new(None, Cause::Start, Time::ZERO)),
         }
@@ -301,6 +304,9 @@ impl Causes {
         match record.body {
             Body::RoleChanged { role, term, .. } if self.follows_candidacies => {
                 self.reaches(term, record);
+                if role == Role::Candidate {
+                    self.campaigned.insert(node, (term, record.time));
+                }
                 self.role(node, role, term, record, places);
             }
             Body::Crashed | Body::Stopped { .. } => self.end(node, Ending::Overtaken, record.time, places),
@@ -409,11 +415,7 @@ impl Causes {
     pub(super) fn vacant(&mut self, now: Time, before: Option<(NodeId, Term)>, places: &Places) {
         if self.span.is_none() {
             let loss = self.loss(now, before, places);
-            let is_deposed =
-                before.is_some_and(|(leader, term)| !places.leads(leader) && self.highest > term);
-            let deposed_by = self
-                .first_there
-                .filter(|(node, _)| is_deposed && before.is_some_and(|(leader, _)| *node != leader));
+            let deposed_by = before.and_then(|before| self.deposer(before, places));
             self.span = Some(Span { deposed_by, ..Span::new(before, loss, now) });
         }
         self.pass(now);
@@ -421,6 +423,18 @@ impl Causes {
         if let Some(span) = &mut self.span {
             span.obstacle.0 = obstacle;
         }
+    }
+
+    /// The node whose later term this leader has adopted, and since when it is in that term. A node that is cut off may be further
+    /// on still.
+    fn deposer(&self, (leader, led): (NodeId, Term), places: &Places) -> Option<(NodeId, Time)> {
+        let term = Some(places.term(leader)).filter(|term| *term > led && !places.leads(leader))?;
+        let candidates = self.campaigned.iter().filter(|(node, (own, _))| *node != leader && *own == term);
+        let nearest = candidates
+            .max_by_key(|(node, (_, since))| (places.is_linked(*node, leader), std::cmp::Reverse(*since)));
+        nearest
+            .map(|(node, (_, since))| (*node, *since))
+            .or(self.first_there.filter(|(node, _)| *node != leader))
     }
 
     /// Why the leader was lost.
