@@ -10,6 +10,7 @@ mod cli;
 mod cluster;
 mod common;
 mod corruption;
+mod decisive;
 mod determinism;
 mod duties;
 mod expectations;

@@ -1,20 +1,31 @@
-//! The safety rules that a run broke, each with the records that led to it.
-
-mod decisive;
+//! What went wrong in the software, with the records that show it: broken safety rules, and a campaign that
+//! never came.
 
 use super::output::kind_name;
-use crate::report::format::{counted, moment, wrap};
+use crate::report::format::{counted, moment, short, wrap};
 use crate::report::page::{BAD, FAINT, ODD, Page};
-use crate::runner::{BrokenRule, BrokenRules};
-use decisive::decisive;
+use crate::runner::{BrokenRule, BrokenRules, IdleCandidate, decisive_record};
+use anstyle::Style;
 use serde_json::{Value, json};
+use squall_core::ids::RecordId;
+use squall_core::plan::Plan;
 use squall_core::replica::Content;
 use squall_core::trace::{Body, FIRST_CLIENT_KIND, Record};
+use std::collections::BTreeMap;
+
+/// Records in order, with what their messages say.
+#[derive(Clone, Copy)]
+struct Listing<'a> {
+    records: &'a [Record],
+    contents: &'a BTreeMap<RecordId, Content>,
+    /// For records whose cause is not listed: the record that they build upon.
+    built_upon: &'a BTreeMap<RecordId, RecordId>,
+}
 
 impl Page<'_> {
     /// Each rule, and the records that lead to it.
-    pub(super) fn broken_rules(&mut self, broken: &BrokenRules) {
-        broken.told.iter().for_each(|broken| self.broken_rule(broken));
+    pub(super) fn broken_rules(&mut self, plan: &Plan, broken: &BrokenRules) {
+        broken.told.iter().for_each(|broken| self.broken_rule(plan, broken));
         if !broken.more.is_empty() {
             let rules = counted(broken.more.len() as u64, "rule");
             self.paragraph(&format!("{rules} more broke later: {}.", broken.more.join(", ")), FAINT);
@@ -22,63 +33,121 @@ impl Page<'_> {
     }
 
     /// A rule, and the records that lead to it.
-    fn broken_rule(&mut self, broken: &BrokenRule) {
+    fn broken_rule(&mut self, plan: &Plan, broken: &BrokenRule) {
         let violation = &broken.violation;
         self.heading("Broken rule", &format!("{} at {}", broken.check, moment(violation.time)));
         self.paragraph(&format!("{}.", violation.message), BAD);
-        let decisive = decisive(broken);
-        if let Some((record, what)) = &decisive {
-            self.paragraph(&format!("The decisive record is {record}: {what}."), ODD);
+        let decisive = decisive_record(plan, broken);
+        if let Some(decisive) = &decisive {
+            let lead = match (decisive.linked, decisive.record > violation.record) {
+                (true, false) => "The decisive record is",
+                (true, true) => "The decisive record comes after the chain. It is",
+                (false, _) => "No mistake concerns it directly. The last one is",
+            };
+            self.paragraph(&format!("{lead} {}: {}.", decisive.record, decisive.what), ODD);
         }
         self.paragraph(&chain_title(broken), FAINT);
-        for record in &broken.chain {
-            let (columns, what) = (columns(record, broken), description(record, broken));
-            let style = match record.body {
-                Body::FaultStarted { .. } => Some(ODD),
-                _ if decisive.as_ref().is_some_and(|(decisive, _)| *decisive == record.id) => Some(ODD),
-                _ if record.id == violation.record => Some(BAD),
-                _ => None,
-            };
+        self.listing(Listing::of_rule(broken), |record| match record.body {
+            Body::FaultStarted { .. } => ODD,
+            _ if decisive.as_ref().is_some_and(|decisive| decisive.record == record.id) => ODD,
+            _ if record.id == violation.record => BAD,
+            _ => Style::new(),
+        });
+    }
+
+    /// The node that could have ended an outage by a campaign, and what it did instead.
+    pub(super) fn idle_candidate(&mut self, idle: &IdleCandidate) {
+        let IdleCandidate { node, last: (index, term), .. } = idle;
+        self.heading("No campaign", &format!("by {node} from {} on", moment(idle.since)));
+        let (length, timeout) = (short(idle.length), short(idle.timeout));
+        let log =
+            format!("No running voter has a better log than {node}, up to entry {index} of term {term}");
+        let silence = format!(
+            "It did not campaign for {length}, although it heard no leader and gave no vote. Its election \
+             timeout is at most {timeout}"
+        );
+        self.paragraph(&format!("{log}. {silence}."), BAD);
+        if idle.refusals > 0 {
+            let requests = counted(idle.refusals, "request");
+            self.paragraph(&format!("It refused {requests} for its vote in that time."), ODD);
+        }
+        self.paragraph("Its last entry, its last reason to wait, and its first and last refusal:", FAINT);
+        self.listing(Listing::of_idle(idle), |_| Style::new());
+    }
+
+    fn listing(&mut self, listing: Listing<'_>, style: impl Fn(&Record) -> Style) {
+        for record in listing.records {
+            let (columns, what) = (listing.columns(record), listing.description(record));
             let indent = columns.chars().count();
             for (place, part) in
                 wrap(&what, self.form.width.max(80).saturating_sub(indent)).lines().enumerate()
             {
                 let line = format!("{:indent$}{part}", if place == 0 { &columns } else { "" });
-                self.text += &format!("{}\n", self.styled(style.unwrap_or_default(), &line));
+                self.text += &format!("{}\n", self.styled(style(record), &line));
             }
         }
     }
 }
 
-/// A record's number, cause, time and node. If its cause is not in the chain, the record it builds upon is named instead.
-fn columns(record: &Record, broken: &BrokenRule) -> String {
-    let cause = match (broken.built_upon.get(&record.id), record.cause) {
-        (Some(earlier), _) => format!("<~ {earlier}"),
-        (None, Some(cause)) => format!("<- {cause}"),
-        (None, None) => String::new(),
-    };
-    let digits = broken.violation.record.to_string().len();
-    let (id, time, node) = (record.id.to_string(), moment(record.time), record.node.to_string());
-    format!("  {id:>digits$} {cause:<0$} {time:>8}  {node:<5} ", digits + 3)
-}
+impl<'a> Listing<'a> {
+    fn of_rule(broken: &'a BrokenRule) -> Self {
+        Self { records: &broken.chain, contents: &broken.contents, built_upon: &broken.built_upon }
+    }
 
-/// What happened, as in a trace, but with what a message says instead of its call, length and hash.
-fn description(record: &Record, broken: &BrokenRule) -> String {
-    let content = broken.contents.get(&record.id).map(|content| format!(": {content}"));
-    match record.body {
-        Body::Sent { to, kind, .. } if kind >= FIRST_CLIENT_KIND => {
-            format!("sent {} to {to}", kind_name(kind))
+    fn of_idle(idle: &'a IdleCandidate) -> Self {
+        static NOTHING: BTreeMap<RecordId, RecordId> = BTreeMap::new();
+        Self { records: &idle.records, contents: &idle.contents, built_upon: &NOTHING }
+    }
+
+    /// A record's number, cause, time and node. If its cause is not listed, the record it builds upon is
+    /// named instead.
+    fn columns(self, record: &Record) -> String {
+        let cause = match (self.built_upon.get(&record.id), record.cause) {
+            (Some(earlier), _) => format!("<~ {earlier}"),
+            (None, Some(cause)) => format!("<- {cause}"),
+            (None, None) => String::new(),
+        };
+        let digits = self.records.last().unwrap_or(record).id.to_string().len();
+        let (id, time, node) = (record.id.to_string(), moment(record.time), record.node.to_string());
+        format!("  {id:>digits$} {cause:<0$} {time:>8}  {node:<5} ", digits + 3)
+    }
+
+    /// What happened, as in a trace, but with what a message says instead of its call, length and hash.
+    fn description(self, record: &Record) -> String {
+        let content = self.contents.get(&record.id).map(|content| format!(": {content}"));
+        match record.body {
+            Body::Sent { to, kind, .. } if kind >= FIRST_CLIENT_KIND => {
+                format!("sent {} to {to}", kind_name(kind))
+            }
+            Body::Sent { to, kind, term, grants_vote, .. } => {
+                let content = content.or_else(|| grants_vote.then(|| format!(": {}", Content::Vote(true))));
+                format!("sent {} to {to}, term {term}{}", kind_name(kind), content.unwrap_or_default())
+            }
+            Body::Delivered { from, kind, .. } => {
+                let is_shown = record.cause.is_some_and(|sent| self.contents.contains_key(&sent));
+                let content = content.filter(|_| !is_shown).unwrap_or_default();
+                format!("received {} from {from}{content}", kind_name(kind))
+            }
+            _ => record.body.line(&kind_name),
         }
-        Body::Sent { to, kind, term, grants_vote, .. } => {
-            let content = content.or_else(|| grants_vote.then(|| format!(": {}", Content::Vote(true))));
-            format!("sent {} to {to}, term {term}{}", kind_name(kind), content.unwrap_or_default())
-        }
-        Body::Delivered { from, kind, .. } => {
-            let is_shown = record.cause.is_some_and(|sent| broken.contents.contains_key(&sent));
-            let content = content.filter(|_| !is_shown).unwrap_or_default();
-            format!("received {} from {from}{content}", kind_name(kind))
-        }
-        _ => record.body.line(&kind_name),
+    }
+
+    /// The records as in JSON traces, each with the record it builds upon if its cause is not listed.
+    fn values(self) -> Vec<Value> {
+        let value = |record: &Record| {
+            let mut value = json!(record);
+            if let Some(earlier) = self.built_upon.get(&record.id) {
+                value["builds_upon"] = json!(earlier);
+            }
+            if let Some(kind) = record.body.kind() {
+                value["kind_name"] = kind_name(kind).into();
+            }
+            if let Some(content) = self.contents.get(&record.id) {
+                value["content"] = content.to_string().into();
+            }
+            value
+        };
+        self.records.iter().map(value).collect()
     }
 }
 
@@ -89,8 +158,8 @@ fn chain_title(broken: &BrokenRule) -> String {
             format!("The shortest chain of records from a fault, {fault}, to the broken rule:")
         }
         (Some(fault), false) => format!(
-            "No fault leads directly to it. The records that do, and the last fault before them that hit one of the nodes, \
-             {fault}:"
+            "No fault leads directly to it. The records that do, and the last fault before them that hit one \
+             of the nodes, {fault}:"
         ),
         (None, _) => {
             "No fault was needed. The shortest chain of records that leads to the broken rule:".into()
@@ -99,7 +168,8 @@ fn chain_title(broken: &BrokenRule) -> String {
 }
 
 /// The broken rule for the JSON document.
-pub(super) fn value(broken: &BrokenRule) -> Value {
+pub(super) fn value(plan: &Plan, broken: &BrokenRule) -> Value {
+    let decisive = decisive_record(plan, broken);
     json!({
         "check": broken.check,
         "message": broken.violation.message,
@@ -107,22 +177,18 @@ pub(super) fn value(broken: &BrokenRule) -> Value {
         "at_ns": broken.violation.time.nanos(),
         "fault": broken.fault,
         "linked": broken.linked,
-        "decisive": decisive(broken).map(|(record, what)| json!({ "record": record, "what": what })),
-        "chain": broken.chain.iter().map(|record| of_record(record, broken)).collect::<Vec<_>>(),
+        "decisive": decisive.map(|it| json!({ "record": it.record, "what": it.what, "linked": it.linked })),
+        "chain": Listing::of_rule(broken).values(),
     })
 }
 
-/// The record as in JSON traces, with the record it builds upon if its cause is not in the chain.
-fn of_record(record: &Record, broken: &BrokenRule) -> Value {
-    let mut value = json!(record);
-    if let Some(earlier) = broken.built_upon.get(&record.id) {
-        value["builds_upon"] = json!(earlier);
-    }
-    if let Some(kind) = record.body.kind() {
-        value["kind_name"] = kind_name(kind).into();
-    }
-    if let Some(content) = broken.contents.get(&record.id) {
-        value["content"] = content.to_string().into();
-    }
-    value
+/// The node that did not campaign, for the JSON document.
+pub(super) fn idle_value(idle: &IdleCandidate) -> Value {
+    json!({
+        "node": idle.node,
+        "from_ns": idle.since.nanos(),
+        "length_ns": idle.length.nanos(),
+        "refusals": idle.refusals,
+        "chain": Listing::of_idle(idle).values(),
+    })
 }

@@ -115,7 +115,8 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     if let Some(why) = report.panicked.as_ref().filter(|_| broken.told.is_empty()) {
         page.paragraph(&format!("The run broke off at {}: {why}", report.simulated), BAD);
     }
-    page.broken_rules(&broken);
+    page.broken_rules(&plan, &broken);
+    runner::idle_candidate(&plan, &report).iter().for_each(|idle| page.idle_candidate(idle));
     for waiver in &report.waivers {
         let rules: Vec<_> = report
             .checks
@@ -417,7 +418,8 @@ fn document(
         "lost_writes": report.lost_writes,
         "client_groups": client_groups(report),
         "panicked": report.panicked,
-        "violations": broken.told.iter().map(broken_rule::value).collect::<Vec<_>>(),
+        "violations": broken.told.iter().map(|it| broken_rule::value(plan, it)).collect::<Vec<_>>(),
+        "idle_candidate": runner::idle_candidate(plan, report).as_ref().map(broken_rule::idle_value),
         "more_violations": broken.more,
         "spans": spans.collect::<Vec<_>>(),
         "outages": report.outages,

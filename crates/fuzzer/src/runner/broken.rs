@@ -1,5 +1,6 @@
 //! The chain of records behind each safety rule that a run broke.
 
+use super::audit::{Audit, Decisive};
 use super::{Options, watch};
 use squall_core::check::{Verdict, Violation};
 use squall_core::collections::{IdMap, SharedSort};
@@ -7,7 +8,6 @@ use squall_core::ids::RecordId;
 use squall_core::plan::Plan;
 use squall_core::property::Property;
 use squall_core::replica::{Content, Software};
-use squall_core::time::Duration;
 use squall_core::trace::{Body, Chain, Observer, Record, Trail, digest};
 use squall_judges::report::Report;
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,7 +15,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Maximum number of broken rules that get a chain.
 const TOLD: usize = 3;
 
-/// A broken rule, with the shortest chain of records that leads from a fault to it.
+/// A broken rule, with the shortest chain of records that leads from a fault to it, and the evidence of its
+/// mistake.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BrokenRule {
     /// The name of the check.
@@ -30,8 +31,8 @@ pub struct BrokenRule {
     pub built_upon: BTreeMap<RecordId, RecordId>,
     /// The fault among them; none if none had to do with it.
     pub fault: Option<RecordId>,
-    /// Whether records lead from the fault to the violation, or to what it contradicts. If not, the fault is merely the last that
-    /// hit one of the nodes.
+    /// Whether records lead from the fault to the violation, or to what it contradicts. If not, the fault is
+    /// merely the last that hit one of the nodes.
     pub linked: bool,
 }
 
@@ -59,15 +60,32 @@ pub fn broken_rules(plan: &Plan, report: &Report) -> BrokenRules {
 
 /// The chain to this violation; none if the run broke off before it.
 fn chained(plan: &Plan, check: &'static str, violation: &Violation) -> Option<BrokenRule> {
-    let options = Options { until: Some(violation.time + Duration::from_nanos(1)), ..Options::default() };
-    let mut trail = Trail::of(violation.record);
-    // Where a replica panics, the records up to there are what counts.
-    let _ = watch(plan, plan.seed, &mut trail, &options);
-    let Chain { records, built_upon, fault, linked } = trail.chain()?;
-    let mut kept = Kept { wanted: records.into_iter().collect(), ..Kept::default() };
-    let _ = watch(plan, plan.seed, &mut kept, &options);
-    let Kept { records: chain, contents, .. } = kept;
+    let (Chain { records, built_upon, fault, linked }, audit) = examined(plan, check, violation)?;
+    let evidence = audit.evidence(&records);
+    let (chain, contents) = fetch(plan, records.into_iter().chain(evidence).collect());
     Some(BrokenRule { check, violation: violation.clone(), chain, contents, built_upon, fault, linked })
+}
+
+/// The record of a chain that shows the mistake; none if the records show no step that Raft forbids. Takes
+/// one more run.
+pub fn decisive_record(plan: &Plan, broken: &BrokenRule) -> Option<Decisive> {
+    let (chain, audit) = examined(plan, broken.check, &broken.violation)?;
+    audit.decisive(&chain.records)
+}
+
+/// Runs a plan again. Returns the shortest chain to a violation, and the audit of the run.
+fn examined(plan: &Plan, check: &'static str, violation: &Violation) -> Option<(Chain, Audit)> {
+    let (mut trail, mut audit) = (Trail::of(violation.record), Audit::new(plan, check, violation.record));
+    // Where a replica panics, the records up to there are what counts.
+    let _ = watch(plan, plan.seed, &mut Examiners(&mut trail, &mut audit), &Options::default());
+    Some((trail.chain()?, audit))
+}
+
+/// Runs a plan again for some of its records, and what their messages say.
+pub(super) fn fetch(plan: &Plan, wanted: BTreeSet<RecordId>) -> (Vec<Record>, BTreeMap<RecordId, Content>) {
+    let mut kept = Kept { wanted, ..Kept::default() };
+    let _ = watch(plan, plan.seed, &mut kept, &Options::default());
+    (kept.records, kept.contents)
 }
 
 /// The chain to the event in which a run broke off with a panic; none if it did not, or before any event.
@@ -79,6 +97,24 @@ pub fn chain_to_panic(plan: &Plan, report: &Report) -> Option<BrokenRule> {
     let message = format!("The run broke off during a step of {node}: {why}");
     let violation = Violation { record, time, message, count: 1, examined: 1 };
     chained(plan, Property::SoundImplementation.name(), &violation)
+}
+
+/// Shows a run to a trail and an audit.
+struct Examiners<'a>(&'a mut Trail, &'a mut Audit);
+
+impl Observer for Examiners<'_> {
+    fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
+        self.1.payload(software, kind, payload);
+    }
+
+    fn observe(&mut self, record: &Record) {
+        self.0.observe(record);
+        self.1.observe(record);
+    }
+
+    fn is_done(&self) -> bool {
+        self.1.is_done()
+    }
 }
 
 /// Keeps the last record that began a step.

@@ -1,11 +1,13 @@
 //! Makes runs: one or many at a time, with progress and files. A panic within a run becomes an error.
 
 mod alike;
+mod audit;
 mod broken;
 mod determinism;
 mod explain;
 mod findings;
 mod hunter;
+mod idle;
 mod panics;
 mod pool;
 mod probe;
@@ -20,11 +22,13 @@ pub mod shrunk;
 mod text;
 
 pub use alike::attempts_like;
-pub use broken::{BrokenRule, BrokenRules, broken_rules, chain_to_panic};
+pub use audit::Decisive;
+pub use broken::{BrokenRule, BrokenRules, broken_rules, chain_to_panic, decisive_record};
 pub use determinism::{ADVICE, Checkpoints, Difference, Window, compare, parse_checkpoints};
 pub use explain::{Tried, remedy, without_cause};
 pub use findings::{Finding, attempt, attempt_with, fails, find, find_with, statable};
 pub use hunter::{Hunt, Hunter, RandomRun};
+pub use idle::{IdleCandidate, idle_candidate};
 pub use panics::Panicked;
 pub use pool::in_order;
 pub use progress::Progress;
