@@ -37,6 +37,8 @@ mod many;
 mod others;
 #[path = "cli/released.rs"]
 mod released;
+#[path = "cli/remedies.rs"]
+mod remedies;
 #[path = "cli/shards.rs"]
 mod shards;
 #[path = "cli/shrink.rs"]

@@ -11,23 +11,35 @@
 //! by seed; if several settings tie, the closest to the present one wins, so that other seeds hardly change the recommendation. Each setting
 //! is checked as a scenario before it is tried, so the recommendation is always valid. It also has to hold in the whole scenario: short timers
 //! may suit a crash, but not a process that often pauses.
+//!
+//! `explain` shares the `measures`. It aims more of them at the `suspects` of a run, gives each a `price`, and makes a `ranking`.
 
 mod advice;
+mod by_hand;
 mod choice;
 mod grid;
 mod measures;
 mod picture;
+mod price;
+mod ranking;
 mod recommendation;
 mod rehearsal;
 mod runs;
+mod settings;
+mod suspects;
 mod text;
+mod trial;
 mod tried;
 
 pub use advice::{Advice, AsItStands, OfSetting, Versus, better};
 pub use choice::{FIRST, promising};
 pub use grid::{Setting, crash, grid, horizon, one_way, quiet, thesis_rule};
 pub use measures::{Measure, measures, other_options, other_timers};
+pub(crate) use measures::{Remedy, aimed_remedies, remedies};
+pub(crate) use ranking::{Goal, Ranking, Trials};
 pub use recommendation::{Change, Recommendation, SEARCH_SEEDS};
 pub use rehearsal::{Rehearsal, RuledOut};
 pub use runs::{Means, Runs};
+pub(crate) use suspects::usual_faults;
+pub(crate) use trial::{Operations, Trial};
 pub use tried::Tried;

@@ -3,12 +3,12 @@
 //! **A change helps only if it clearly does**: over the same seeds outages are shorter by more than luck explains, and there are neither
 //! more elections nor more failed operations. Nor may more scripted faults be skipped: then the runs had less to cope with.
 
+use super::Trial;
+use crate::report::Report;
 use crate::report::paired::{ERROR, Pairs};
-use crate::report::{Report, RunVerdict};
 use serde::Serialize;
 use squall_core::statistics::{Interval, mean};
 use squall_core::time::Duration;
-use squall_core::trace::FaultSource;
 
 /// The means of some runs.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
@@ -43,14 +43,17 @@ pub struct Runs {
 impl Runs {
     /// Takes the run with the next seed.
     pub fn add(&mut self, report: &Report) {
-        let unserved = report.outages.iter().map(|outage| outage.length.nanos());
-        self.unserved.push(unserved.fold(0, u64::saturating_add));
-        self.operations.push((report.service.done, report.service.invoked));
-        self.elections.push(report.counters.elections);
-        let scripted = report.faults.iter().filter(|fault| matches!(fault.source, FaultSource::Fault(_)));
-        self.skipped.push(scripted.filter(|fault| fault.from_ns.is_none()).count() as u64);
-        self.is_unsafe |= report.verdict >= RunVerdict::Panicked;
-        self.failures.extend(report.failed().then(|| report.reason().unwrap_or_default()));
+        self.push(&Trial::whole(report));
+    }
+
+    /// Takes the figures of the run with the next seed.
+    pub(crate) fn push(&mut self, trial: &Trial) {
+        self.unserved.push(trial.unserved);
+        self.operations.push(trial.operations);
+        self.elections.push(trial.elections);
+        self.skipped.push(trial.skipped);
+        self.is_unsafe |= trial.is_unsafe;
+        self.failures.extend(trial.failure.clone());
     }
 
     /// The means of all runs.

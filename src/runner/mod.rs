@@ -13,6 +13,7 @@ pub use files::{
 };
 pub(crate) use files::{files_in, folder_of, go_on_unless};
 pub use paired::paired_runs;
+pub(crate) use paired::{tried_remedies, usually_blamed};
 pub use results::{ResultsFile, ResultsReader};
 pub use squall_fuzzer::runner::*;
 pub(crate) use together::write_forms;

@@ -1,13 +1,19 @@
 //! Runs variants of a plan with the same seeds.
 
 use super::{Options, Progress, go_on_unless, in_order, judge, was_interrupted};
-use crate::advise::Runs;
-use crate::report::{Judges, Report};
+use crate::advise::{Operations, Remedy, Runs, Trial, Trials, aimed_remedies, usual_faults};
+use crate::report::{ExtendedReport, Judges, Report};
 use squall_core::plan::Plan;
+use squall_core::time::Duration;
+use squall_core::trace::FaultSource;
+
+/// Number of seeds that show which faults are usually blamed.
+const FEW_SEEDS: u64 = 5;
 
 /// Runs each variant of `original` with `seeds` seeds from `first` on. None if interrupted.
 ///
 /// Outages count by the original's threshold. Otherwise longer election timeouts would seem to cure stalls that they only hide.
+/// A usual first election does not count.
 pub fn paired_runs(
     original: &Plan,
     variants: &[&Plan],
@@ -18,17 +24,78 @@ pub fn paired_runs(
     let runs = (variants.len() as u64).saturating_mul(seeds);
     let progress = shows_progress.then(|| Progress::of_runs(runs));
     let one = |number: u64| {
-        let plan =
-            Plan { seed: first.wrapping_add(number % seeds), ..variants[(number / seeds) as usize].clone() };
-        let mut judges = Judges::new(&plan).with_outage_threshold(original.cluster.raft.election_timeout.0);
-        let outcome = judge(&plan, &mut judges, &mut [], &Options::default());
-        Report::new(&plan, &judges, outcome)
+        let seed = first.wrapping_add(number % seeds);
+        let variant = Plan { seed, ..variants[(number / seeds) as usize].clone() };
+        run(original, &variant, original.cluster.raft.election_timeout.0).0
     };
     let mut all = vec![Runs::default(); variants.len()];
-    in_order(threads, runs, one, |number, report| {
-        all[(number / seeds) as usize].add(&report);
+    in_order(threads, runs, one, |number, trial| {
+        all[(number / seeds) as usize].push(&trial);
         progress.iter().for_each(Progress::step);
         go_on_unless(false)
     });
     (!was_interrupted()).then_some(all)
+}
+
+/// The faults that are blamed with most of the first few seeds from the plan's on. One run can miss a fault by luck.
+pub(crate) fn usually_blamed(original: &Plan, seeds: u64, threads: usize) -> Vec<FaultSource> {
+    let one = |number: u64| {
+        let plan = Plan { seed: original.seed.wrapping_add(number), ..original.clone() };
+        let (_, report, judges) = run(original, &plan, original.cluster.raft.election_timeout.0);
+        ExtendedReport::new(report, &plan, &judges, None)
+    };
+    let mut reports = Vec::new();
+    in_order(threads, seeds.min(FEW_SEEDS), one, |_, report| {
+        reports.push(report);
+        go_on_unless(false)
+    });
+    usual_faults(&reports)
+}
+
+/// The runs of a plan as it stands and with each remedy, for `seeds` seeds from its own on. None if interrupted.
+///
+/// With another seed a fault may hit another node. So a remedy that acts on a node is aimed anew in each run, by that run's blame.
+/// Where it finds nothing to act on, the run stays as it is.
+///
+/// Stalls count from half the minimum election timeout on. Otherwise halved timeouts would seem to end those that they only shorten.
+pub(crate) fn tried_remedies(
+    original: &Plan,
+    (remedies, usual): (&[Remedy], &[FaultSource]),
+    seeds: u64,
+    threads: usize,
+) -> Option<(Trials, Vec<Trials>)> {
+    let progress = Progress::of_runs((remedies.len() as u64 + 1).saturating_mul(seeds));
+    let threshold = Duration::from_nanos(original.cluster.raft.election_timeout.0.nanos() / 2);
+    let one_seed = |number: u64| {
+        let seed = original.seed.wrapping_add(number);
+        let plan = Plan { seed, ..original.clone() };
+        let (present, report, judges) = run(original, &plan, threshold);
+        let aimed = aimed_remedies(&plan, &ExtendedReport::new(report, &plan, &judges, None), usual);
+        let with = |remedy: &Remedy| {
+            let remedy =
+                if remedy.is_aimed() { aimed.iter().find(|it| it.is_like(remedy)) } else { Some(remedy) };
+            let variant =
+                remedy.filter(|_| !was_interrupted()).map(|it| Plan { seed, ..it.measure.plan.clone() });
+            variant.map_or_else(|| present.clone(), |variant| run(original, &variant, threshold).0)
+        };
+        let tried: Vec<Trial> = remedies.iter().map(with).collect();
+        (present, tried)
+    };
+    let (mut present, mut all) = (Trials::default(), vec![Trials::default(); remedies.len()]);
+    in_order(threads, seeds, one_seed, |_, (as_it_stands, tried)| {
+        present.0.push(as_it_stands);
+        all.iter_mut().zip(tried).for_each(|(trials, trial)| trials.0.push(trial));
+        (0..=remedies.len()).for_each(|_| progress.step());
+        go_on_unless(false)
+    });
+    (!was_interrupted()).then_some((present, all))
+}
+
+/// One run, in which stalls count from this threshold on.
+fn run(original: &Plan, variant: &Plan, threshold: Duration) -> (Trial, Report, Judges) {
+    let mut judges = Judges::new(variant).with_outage_threshold(threshold);
+    let mut operations = Operations::new(original, variant);
+    let outcome = judge(variant, &mut judges, &mut [&mut operations], &Options::default());
+    let report = Report::new(variant, &judges, outcome);
+    (operations.trial(&report), report, judges)
 }

@@ -1,58 +1,51 @@
-//! Measures that an operator can take, tried over the same seeds and ranked by effect.
+//! Measures that an operator can take, tried over the same seeds and ranked by what clients get.
 
-use crate::advise::{Measure, Runs, measures};
+use crate::advise::{Goal, Ranking, Remedy, Trials, remedies};
 use crate::cli::Output;
 use crate::cli::options::Jobs;
-use crate::report::Report;
+use crate::report::ExtendedReport;
 use crate::report::format::{counted, percent, short};
 use crate::report::page::{FAINT, GOOD, ODD, Page};
-use crate::report::times::short_ns;
-use crate::runner::paired_runs;
+use crate::report::times::short_mean;
+use crate::runner::{tried_remedies, usually_blamed};
 use serde_json::{Value, json};
 use squall_core::plan::{Implementation, Plan};
-use squall_core::time::Time;
 use squall_language::adapters;
 
 /// Minimum and default number of seeds for each measure.
 const SEEDS: (u64, u64) = (10, 20);
 
-/// The usual and the maximum number of events of all trials together: a few seconds, and half a minute.
-const EVENTS: (u64, u64) = (40_000_000, 150_000_000);
+/// The usual and the maximum number of events of all trials together: about two seconds, and ten.
+const EVENTS: (u64, u64) = (25_000_000, 100_000_000);
 
 /// An event takes about this many times as long with a module or openraft as with Squall's Raft.
 const GUEST_COST: u64 = 30;
 
 /// How many of the measures that help are shown.
-const SHOWN: usize = 5;
+const SHOWN: usize = 3;
+
+/// Number of characters for the names of the measures that don't help.
+const ROOM: usize = 90;
 
 /// The results of all trials.
 pub(super) struct Help {
     seeds: u64,
     first: u64,
-    present: Runs,
-    /// The measures that help, best first.
-    helps: Vec<(Measure, Runs)>,
-    /// The measures that don't help, or make something worse.
-    others: Vec<Measure>,
+    ranking: Ranking,
 }
 
-/// Tries each measure, starting at the plan's seed. None if there is no outage to help against, or the runs would take too long.
+/// Tries each measure, starting at the plan's seed. None if the run had no trouble, or the runs would take too long.
 pub(super) fn tried(
     plan: &Plan,
-    report: &Report,
+    report: &ExtendedReport,
     seeds: Option<u64>,
     jobs: Jobs,
     output: &Output,
 ) -> Option<Help> {
-    let usual_start = plan.cluster.raft.election_timeout.1.saturating_mul(2);
-    let is_outage =
-        report.outages.iter().any(|outage| outage.from > Time::ZERO || outage.length > usual_start);
-    let all = if is_outage && seeds != Some(0) { measures(plan, report) } else { Vec::new() };
-    if all.is_empty() {
-        return None;
-    }
+    let goal = Goal::of_run(plan, report).filter(|_| seeds != Some(0))?;
+
     let is_slow = matches!(plan.cluster.implementation, Implementation::Guest(guest) if adapters::usual() != Some(guest.name));
-    let runs = all.len() as u64 + 1;
+    let runs = remedies(plan, report, &[]).len() as u64 + 1;
     let each = report.events.max(1).saturating_mul(runs * if is_slow { GUEST_COST } else { 1 });
     let affordable = (EVENTS.0 / each).clamp(SEEDS.0, SEEDS.1);
     if seeds.is_none() && each.saturating_mul(affordable) > EVENTS.1 {
@@ -63,27 +56,29 @@ pub(super) fn tried(
         return None;
     }
     let seeds = seeds.unwrap_or(affordable);
-    let plans: Vec<&Plan> = [plan].into_iter().chain(all.iter().map(|measure| &measure.plan)).collect();
-    let mut came_to = paired_runs(plan, &plans, (plan.seed, seeds), jobs.threads(), true)?;
-    let present = came_to.remove(0);
-    let count = all.len();
-    let (mut helps, others): (Vec<_>, Vec<_>) =
-        all.into_iter().zip(came_to).partition(|(_, runs)| runs.helps(&present, count));
-    helps.sort_by_key(|(_, runs)| runs.mean_unserved());
-    let others = others.into_iter().map(|(measure, _)| measure).collect();
-    Some(Help { seeds, first: plan.seed, present, helps, others })
+    let usual = usually_blamed(plan, seeds, jobs.threads());
+    let all = remedies(plan, report, &usual);
+    let (present, trials) = tried_remedies(plan, (&all, &usual), seeds, jobs.threads())?;
+    let ranking = Ranking::new(goal, present, all.into_iter().zip(trials).collect());
+    Some(Help { seeds, first: plan.seed, ranking })
 }
 
 impl Page<'_> {
-    /// Prints which measures help and which don't.
+    /// Prints the best measures with their prices, and names some that don't help.
     pub(super) fn help(&mut self, help: &Help) {
-        let Help { seeds, first, present, helps, others } = help;
+        let Help { seeds, first, ranking } = help;
         self.heading(
             "What would have helped",
             &format!("means of {} from {first} on, one change at a time", counted(*seeds, "seed")),
         );
-        for (measure, runs) in helps.iter().take(SHOWN) {
-            self.paragraph(&effect(measure, runs, present), GOOD);
+        let helps = &ranking.helps;
+        let is_new = |(place, (remedy, _)): &(usize, &(Remedy, Trials))| {
+            helps[..*place].iter().all(|(better, _)| !better.is_like(remedy))
+        };
+        let shown: Vec<_> = helps.iter().enumerate().filter(is_new).take(SHOWN).collect();
+        for (_, (remedy, trials)) in &shown {
+            let (name, effect, price) = (&remedy.measure.name, effect(trials, ranking), remedy.price.words());
+            self.paragraph(&format!("With {name}: {effect}. Price: {price}."), GOOD);
         }
         if helps.is_empty() {
             self.paragraph("Nothing that was tried clearly helps.", ODD);
@@ -91,54 +86,95 @@ impl Page<'_> {
         if *seeds < SEEDS.0 {
             self.paragraph("So few runs can miss even a large gain: use --trials 20.", ODD);
         }
-        let less = helps.iter().skip(SHOWN).map(|(measure, _)| measure);
-        self.measures("Helps less", less);
-        self.measures("Did not clearly help, or made something worse", others.iter());
-    }
-
-    /// Names these measures, if there are any.
-    fn measures<'a>(&mut self, label: &str, measures: impl Iterator<Item = &'a Measure>) {
-        let names: Vec<&str> = measures.map(|measure| measure.name.as_str()).collect();
-        if !names.is_empty() {
-            self.paragraph(&format!("{label}: {}.", names.join("; ")), FAINT);
+        let rest = rest(&ranking.others, helps.len() - shown.len());
+        if !rest.is_empty() {
+            self.paragraph(&rest, FAINT);
         }
     }
 }
 
-/// The effect of a measure, in a sentence.
-fn effect(measure: &Measure, runs: &Runs, present: &Runs) -> String {
-    let time = |nanos: f64| short_ns(nanos.max(0.0) as u64);
-    let spared = runs.spared(present).map_or(String::new(), |spared| {
-        format!(" (saves {} to {}, with 95 % confidence)", time(spared.low), time(spared.high))
-    });
-    let served = match (runs.served(), present.served()) {
-        (Some(now), Some(before)) if percent(now) != percent(before) => {
-            format!("; clients served {} instead of {}", percent(now), percent(before))
-        }
-        _ => String::new(),
+/// The first of the measures that don't help, and the number of those that help but are not shown.
+fn rest(others: &[Remedy], helping: usize) -> String {
+    let mut length = 0;
+    let fits = |name: &&str| {
+        length += name.len() + 2;
+        length <= ROOM
     };
-    let [now, before] = [runs, present].map(|runs| format!("{:.1}", runs.mean_elections()));
-    let elections =
-        if now == before { String::new() } else { format!("; {now} elections instead of {before}") };
-    format!(
-        "With {}: outages per run last {} instead of {}{spared}{elections}{served}.",
-        measure.name,
-        short(runs.mean_unserved()),
-        short(present.mean_unserved())
-    )
+    let names: Vec<&str> = others.iter().map(|it| it.measure.name.as_str()).take_while(fits).collect();
+    let more = others.len() - names.len();
+    let mut sentences = Vec::new();
+    if !names.is_empty() {
+        let more = if more > 0 { format!("; {more} more") } else { String::new() };
+        sentences.push(format!("No clear help: {}{more}.", names.join("; ")));
+    }
+    if helping > 0 {
+        sentences
+            .push(format!("--json has {helping} more that {}.", if helping == 1 { "helps" } else { "help" }));
+    }
+    sentences.join(" ")
+}
+
+/// The figures that a measure changes.
+fn effect(trials: &Trials, ranking: &Ranking) -> String {
+    let both = [trials, &ranking.present];
+    let runs = both.map(Trials::runs);
+    let time = |nanos: f64| if nanos < 1.0 { "0s".into() } else { short_mean(nanos) };
+    let mut figures = Vec::new();
+    let mut add = |words: &dyn Fn(&str) -> String, [now, before]: [String; 2]| {
+        if now != before {
+            figures.push(format!("{} instead of {before}", words(&now)));
+        }
+    };
+    if ranking.goal == Goal::Lag {
+        let [now, before] = both.map(|it| time(it.lagging()));
+        return format!("members lag for {now} instead of {before}");
+    }
+    let missing = if runs[1].served().is_some() { "service" } else { "leader" };
+    let outages = runs.each_ref().map(|it| it.mean_unserved());
+    add(
+        &|now| format!("no {missing} for {now}"),
+        outages.map(|it| if it.nanos() == 0 { time(0.0) } else { short(it) }),
+    );
+    if let [Some(now), Some(before)] = runs.each_ref().map(|it| it.served()) {
+        add(&|now| format!("{now} served"), [now, before].map(percent));
+    }
+    // The worst group is news only if it waits clearly longer than everybody.
+    if ranking.present.worst_group() > outages[1].nanos() as f64 * 1.5 {
+        add(&|now| format!("the worst group waits {now}"), both.map(|it| time(it.worst_group())));
+    }
+    figures.join(", ")
 }
 
 /// The results as JSON.
 pub(super) fn value(help: &Help) -> Value {
-    let helps = help.helps.iter().map(|(measure, runs)| {
-        let spared = runs.spared(&help.present).map(|spared| [spared.low, spared.high]);
-        json!({ "with": measure.name, "runs": runs.means(), "spared_ns": spared })
+    let Ranking { goal, present, helps, others } = &help.ranking;
+    let helps = helps.iter().map(|(Remedy { measure, price, .. }, trials)| {
+        let spared = trials.runs().spared(&present.runs()).map(|spared| [spared.low, spared.high]);
+        json!({
+            "with": measure.name,
+            "runs": means(trials),
+            "spared_ns": spared,
+            "price": {
+                "text": price.words(),
+                "failover_ns": price.failover.map(|(old, new)| json!({ "before": old.nanos(), "after": new.nanos() })),
+                "failures_tolerated": price.tolerated.map(|(old, new)| json!({ "before": old, "after": new })),
+            },
+        })
     });
     json!({
         "seeds": help.seeds,
         "first_seed": help.first.to_string(),
-        "present": help.present.means(),
+        "ranked_by": if *goal == Goal::Lag { "lag" } else { "service" },
+        "present": means(present),
         "helps": helps.collect::<Vec<_>>(),
-        "no_help": help.others.iter().map(|measure| &measure.name).collect::<Vec<_>>(),
+        "no_help": others.iter().map(|remedy| &remedy.measure.name).collect::<Vec<_>>(),
     })
+}
+
+fn means(trials: &Trials) -> Value {
+    let mut means = json!(trials.runs().means());
+    means["worst_group_ns"] = json!(trials.worst_group() as u64);
+    means["lag_ns"] = json!(trials.lagging() as u64);
+    means["messages"] = json!(trials.messages());
+    means
 }

@@ -4,6 +4,8 @@ use super::groups::GroupService;
 use super::lost_writes::LostWrites;
 use super::{Blame, Judges, Report, SlowPeriod, blame};
 use squall_core::plan::Plan;
+use squall_core::replica::Members;
+use squall_core::time::Time;
 use std::cmp::Ordering;
 use std::ops::Deref;
 
@@ -23,6 +25,8 @@ pub struct ExtendedReport {
     pub lag_blames: Vec<Blame>,
     /// The periods outside all outages in which operations kept failing.
     pub slow_periods: Vec<SlowPeriod>,
+    /// The members of the cluster, and from when on; empty if they were not tracked.
+    pub memberships: Vec<(Time, Members)>,
 }
 
 impl ExtendedReport {
@@ -39,6 +43,7 @@ impl ExtendedReport {
             blames: outages.into_iter().map(|(_, blame)| blame).collect(),
             lag_blames: lags.into_iter().map(|(_, blame)| blame).collect(),
             slow_periods,
+            memberships: metrics.memberships.clone(),
             report,
         }
     }
@@ -78,7 +83,8 @@ fn by_share(a: &GroupService, b: &GroupService) -> Ordering {
 impl From<Report> for ExtendedReport {
     fn from(report: Report) -> Self {
         let (blames, lag_blames, slow_periods) = (Vec::new(), Vec::new(), Vec::new());
-        Self { report, lost_writes: None, groups: Vec::new(), blames, lag_blames, slow_periods }
+        let (groups, memberships) = (Vec::new(), Vec::new());
+        Self { report, lost_writes: None, groups, blames, lag_blames, slow_periods, memberships }
     }
 }
 

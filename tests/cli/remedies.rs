@@ -1,0 +1,143 @@
+//! "What would have helped", the last part of `explain`.
+
+use super::{exits, squall, stdout, written};
+use serde_json::{Value, json};
+
+const CLIENTS: &str = r#"clients: (count: 2, arrival: OpenLoop(rate: 20), timeout: "1s")"#;
+
+/// A scenario of six seconds with these fields.
+fn scenario(fields: &str) -> String {
+    format!(r#"(format: 1, name: "trouble", duration: "6s", {fields})"#)
+}
+
+/// The `help` of a scenario with these fields.
+fn help(fields: &str) -> Value {
+    let (_folder, file) = written(scenario(fields));
+    let output = squall(["explain", &file, "--trials", "10", "--json"]);
+    exits(&output, 0);
+    serde_json::from_str::<Value>(&stdout(&output)).expect("JSON")["help"].clone()
+}
+
+/// The same with clients and three voters, of which n2 leads first.
+fn help_against(faults: &str) -> Value {
+    help(&format!("cluster: (voters: 3, first_leader: 2), {CLIENTS}, faults: [{faults}]"))
+}
+
+fn helps(help: &Value) -> &[Value] {
+    help["helps"].as_array().expect("a list")
+}
+
+/// The names of all measures, first those that help.
+fn tried(help: &Value) -> Vec<&str> {
+    let all = helps(help).iter().map(|it| &it["with"]).chain(help["no_help"].as_array().expect("a list"));
+    all.map(|name| name.as_str().expect("a name")).collect()
+}
+
+fn helping<'a>(help: &'a Value, name: &str) -> &'a Value {
+    let found = helps(help).iter().find(|it| it["with"].as_str().is_some_and(|with| with.contains(name)));
+    found.unwrap_or_else(|| panic!("{name} does not help: {help:#}"))
+}
+
+#[test]
+fn a_handover_is_not_rejected_for_its_election_and_every_measure_has_a_price() {
+    let help = help_against(r#"(at: "1s", do: WriteErrors(Node(2)))"#);
+    let best = &helps(&help)[0];
+    assert_eq!(best["with"], "a handover from n2 to n1 at 1.3s", "{help:#}");
+    assert_eq!(best["price"]["text"], "one election");
+    assert!(helps(&help).iter().all(|it| it["price"]["text"] != ""), "{help:#}");
+    let tolerated = &helping(&help, "n2 taken out")["price"]["failures_tolerated"];
+    assert_eq!(tolerated, &json!({ "before": 1, "after": 0 }));
+    assert!(!tried(&help).iter().any(|name| name.starts_with("n1") || name.starts_with("n3")), "{help:#}");
+}
+
+#[test]
+fn a_step_is_aimed_at_the_node_that_the_fault_hits_with_each_seed() {
+    let help =
+        help(&format!(r#"cluster: (voters: 5), {CLIENTS}, faults: [(at: "1s", do: WriteErrors(Leader))]"#));
+    assert!(helping(&help, "a handover")["runs"]["served"].as_f64() > Some(0.97), "{help:#}");
+}
+
+#[test]
+fn the_successor_is_healthy() {
+    let help = help_against(r#"(at: "500ms", do: Crash(Node(1))), (at: "2s", do: QuotaAlarm(Node(2)))"#);
+    helping(&help, "a handover from n2 to n3");
+}
+
+#[test]
+fn the_price_counts_the_voters_of_that_time() {
+    let help = help(&format!(
+        r#"cluster: (voters: 5, first_leader: 2, raft: (pre_vote: true)), {CLIENTS},
+        faults: [(at: "300ms", do: Remove(Node(5))), (at: "2s", do: WriteErrors(Node(2)))]"#
+    ));
+    let price = &helping(&help, "n2 taken out")["price"];
+    assert!(price["failures_tolerated"].is_null(), "four voters and three tolerate one: {help:#}");
+}
+
+#[test]
+fn a_node_in_a_planned_restart_stays_in_the_cluster() {
+    let help = help_against(
+        r#"(at: "1s", for: "2s", do: Stop(target: Node(2))),
+        (at: "2s", do: SlowStateMachine(target: Node(2), apply: "30ms")), (at: "3200ms", do: Transfer(Node(2)))"#,
+    );
+    assert!(!tried(&help).iter().any(|name| name.contains("taken out")), "{help:#}");
+}
+
+#[test]
+fn of_equal_measures_the_cheaper_comes_first_and_slower_failover_is_named() {
+    let help = help_against(r#"(at: "2s", for: "500ms", do: Partition(isolate: Node(3)))"#);
+    assert_eq!(helps(&help)[0]["with"], "pre-vote", "{help:#}");
+    let failover = &helping(&help, "timeouts from 750ms")["price"]["failover_ns"];
+    assert_eq!(failover, &json!({ "before": 200_000_000, "after": 1_000_000_000 }));
+}
+
+#[test]
+fn a_faster_first_election_is_no_help() {
+    let fields = r#"cluster: (voters: 3, raft: (pre_vote: true)), clients: (count: 2, arrival: OpenLoop(rate: 20)),
+        faults: [(at: "2s", for: "400ms", do: DiskStall(All))]"#;
+    let help = help(fields);
+    assert!(!help["helps"].to_string().contains("election timeouts"), "{help:#}");
+    let (_folder, file) = written(scenario("cluster: (voters: 3)"));
+    let text = stdout(&squall(["advise", &file, "--seeds", "0..10", "--quiet"]));
+    assert!(text.contains("Keep the present settings: nothing that was tried clearly helps."), "{text}");
+}
+
+#[test]
+fn a_slow_disk_in_the_quorum_is_replaced_and_not_the_leader_that_comes_back() {
+    let help = help_against(
+        r#"(at: "500ms", do: SlowDisk(target: Node(1), flush: Constant("120ms"))),
+        (at: "2s", for: "3s", do: Crash(Node(2)))"#,
+    );
+    helping(&help, "a sound disk for n1");
+    assert!(!tried(&help).iter().any(|name| name.starts_with("n2")), "{help:#}");
+}
+
+#[test]
+fn a_group_that_is_cut_off_gets_other_endpoints() {
+    let help = help(
+        r#"cluster: (voters: 3, first_leader: 2, rpc: (forward: true), raft: (pre_vote: true)),
+        clients: (count: 3, arrival: OpenLoop(rate: 30), timeout: "500ms", groups: [(name: "shop", count: 1, nodes: [3])]),
+        faults: [(at: "1s", do: Partition(isolate: Node(3)))]"#,
+    );
+    let waits = |runs: &Value| runs["worst_group_ns"].as_u64().expect("a time");
+    let with = helping(&help, "all nodes as endpoints of the group shop");
+    assert!(waits(&with["runs"]) * 4 < waits(&help["present"]), "{help:#}");
+}
+
+#[test]
+fn a_member_that_lags_for_good_is_replaced() {
+    let help = help(&format!(
+        r#"cluster: (voters: 3, first_leader: 2, raft: (pre_vote: true)), {CLIENTS},
+        faults: [(at: "1s", do: ApplyStall(Node(3)))]"#
+    ));
+    assert_eq!(help["ranked_by"], "lag", "{help:#}");
+    assert_eq!(tried(&help)[..helps(&help).len()], ["n3 replaced by a new node at 2s"], "{help:#}");
+}
+
+#[test]
+fn the_section_is_short() {
+    let faults = r#"faults: [(at: "1s", do: WriteErrors(Leader))]"#;
+    let (_folder, file) = written(scenario(&format!("cluster: (voters: 3), {CLIENTS}, {faults}")));
+    let text = stdout(&squall(["explain", &file, "--trials", "10"]));
+    let (_, section) = text.split_once("What would have helped").expect("a heading");
+    assert!(section.lines().count() <= 12 && section.matches("Price:").count() == 3, "{section}");
+}
