@@ -1,6 +1,8 @@
-//! What an operator can do with a node that is blamed, and how planned work that is blamed could have been done.
+//! What an operator can do with a node that is blamed, and how planned work that is blamed could have been
+//! done.
 //!
-//! **An operator can't foresee a fault.** A step against one comes some time after it has begun, and only while it lasts.
+//! **An operator can't foresee a fault.** A step against one comes some time after it has begun, and only
+//! while it lasts.
 
 use super::measures::{Add, Kind};
 use super::price::{Burden, Price};
@@ -15,7 +17,8 @@ use squall_core::trace::{ActionKind, FaultSource, Setting};
 /// Number of suspects that are acted on.
 const SUSPECTS: usize = 3;
 
-/// The time from the beginning of a fault to a step against it. A handover comes after an election timeout if that is shorter.
+/// The time from the beginning of a fault to a step against it. A handover comes after an election timeout if
+/// that is shorter.
 const REACTION: Duration = Duration::from_secs(1);
 
 /// A step on a node.
@@ -144,7 +147,8 @@ impl Case<'_> {
         });
     }
 
-    /// Takes the node out, or replaces it. It is shut down first, since a node that is removed may go on campaigning.
+    /// Takes the node out, or replaces it. It is shut down first, since a node that is removed may go on
+    /// campaigning.
     fn take_out(&self, add: Take<'_>) {
         let (node, back) = (self.suspect.node, self.planned_restart());
         let at = back.map_or(self.soon(), |back| rounded(back + REACTION));
@@ -285,12 +289,15 @@ impl Case<'_> {
         })
     }
 
-    /// Whether the suspect is a voter, and in trouble for a while yet.
+    /// Whether the suspect is a voter, in trouble for a while yet, and worse off than some other voter.
     fn may_stop(&self, at: Time) -> bool {
-        self.members(at).voters.contains(self.suspect.node) && self.lasts(at + REACTION)
+        let voters = self.members(at).voters;
+        let hits_all = self.suspect.fault.is_some_and(|it| it.nodes.intersection(voters) == voters);
+        voters.contains(self.suspect.node) && !hits_all && self.lasts(at + REACTION)
     }
 
-    /// When the suspect is back, if a planned restart falls between the beginning of its fault and a step against that.
+    /// When the suspect is back, if a planned restart falls between the beginning of its fault and a step
+    /// against that.
     fn planned_restart(&self) -> Option<Time> {
         let restarts = |it: &&FaultSpan| {
             it.action == ActionKind::Stop

@@ -1,7 +1,7 @@
 //! Measures that an operator can take: the same plan with one thing changed.
 //!
-//! Options of the protocol and timers are always tried. Everything else is aimed at what the run's blame names: `settings` changes
-//! those, and `by_hand` acts on nodes.
+//! Options of the protocol and timers are always tried. Everything else is aimed at what the run's blame
+//! names: `settings` changes those, and `by_hand` acts on nodes.
 
 use super::price::{Burden, Price};
 use super::suspects::{Culprit, Suspects};
@@ -30,7 +30,8 @@ pub(crate) struct Remedy {
     pub(super) kind: Kind,
 }
 
-/// What a measure does. It identifies measures on nodes across seeds, in which the same fault may hit other nodes.
+/// What a measure does. It identifies measures on nodes across seeds, in which the same fault may hit other
+/// nodes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Kind {
     Options,
@@ -54,13 +55,15 @@ impl Remedy {
 
 /// Everything that can be tried against the outages of this run.
 ///
-/// A `Report` names only the main fault of each outage and lag, so the measures on nodes are aimed at the nodes that it hit.
+/// A `Report` names only the main fault of each outage and lag, so the measures on nodes are aimed at the
+/// nodes that it hit.
 pub fn measures(plan: &Plan, report: &Report) -> Vec<Measure> {
     let report = ExtendedReport::from(report.clone());
     without_prices(all(plan, &report, &Suspects::without_blame(&report)))
 }
 
-/// Everything that can be tried against what is blamed in this run, and against the faults that are `usual` with other seeds.
+/// Everything that can be tried against what is blamed in this run, and against the faults that are `usual`
+/// with other seeds.
 pub(crate) fn remedies(plan: &Plan, report: &ExtendedReport, usual: &[FaultSource]) -> Vec<Remedy> {
     all(plan, report, &Suspects::new(plan, report, usual))
 }

@@ -12,7 +12,8 @@
 //! is checked as a scenario before it is tried, so the recommendation is always valid. It also has to hold in the whole scenario: short timers
 //! may suit a crash, but not a process that often pauses.
 //!
-//! `explain` shares the `measures`. It aims more of them at the `suspects` of a run, gives each a `price`, and makes a `ranking`.
+//! `explain` shares the `measures`. It aims more of them at the `suspects` of a run, gives each a `price`,
+//! and makes a `ranking`.
 
 mod advice;
 mod by_hand;

@@ -1,6 +1,7 @@
 //! Ranks remedies by what clients get. Where only luck tells two apart, the cheaper one comes first.
 //!
-//! A remedy helps if the [loss](Trial::loss) of clients clearly falls. Further elections and messages are part of its price.
+//! A remedy helps if the [loss](Trial::loss) of clients clearly falls. Further elections and messages are
+//! part of its price.
 
 use super::price::Burden;
 use super::suspects::{clients_suffer, members_suffer};
@@ -65,6 +66,11 @@ impl Trials {
         self.mean(|it| it.messages)
     }
 
+    /// Whether these first runs gain enough to make more of them.
+    pub(crate) fn may_help(&self, present: &Self, goal: Goal) -> bool {
+        self.mean(goal.loss()) < present.mean(goal.loss()) * (1.0 - WORTH / 2.0)
+    }
+
     fn values(&self, figure: Figure) -> Vec<u64> {
         self.0.iter().map(figure).collect()
     }
@@ -86,7 +92,7 @@ impl Trials {
         let parts: [Figure; 3] = [|it| it.unserved, Trial::failing, |it| it.worst_group];
         let done: Figure = |it| it.operations.0;
         let is_unsafe = |trials: &Self| trials.0.iter().any(|it| it.is_unsafe);
-        loss.fell(present.mean(goal.loss()) * WORTH, error)
+        self.0.len() == present.0.len() && loss.fell(present.mean(goal.loss()) * WORTH, error)
             && (is_unsafe(present) || !is_unsafe(self))
             && parts.into_iter().all(|part| !self.against(present, part).rose(bearable, ERROR / 2.0))
             && !self.against(present, done).fell(present.mean(done) / 10.0, ERROR / 2.0)

@@ -45,7 +45,8 @@ pub(super) struct Suspects<'a> {
 }
 
 impl<'a> Suspects<'a> {
-    /// The suspects of this run, and last the nodes that the `usual` faults hit in it: those are blamed with most seeds.
+    /// The suspects of this run, and last the nodes that the `usual` faults hit in it: those are blamed with
+    /// most seeds.
     pub(super) fn new(plan: &Plan, report: &'a ExtendedReport, usual: &[FaultSource]) -> Self {
         let mut all = Self::default();
         let end = Time::ZERO + report.simulated;

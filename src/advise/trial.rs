@@ -1,7 +1,8 @@
 //! What clients got in one run, once the cluster had started.
 //!
-//! **The first election of a run does not count**: nobody tunes a cluster for it. It does count from the first scheduled fault on,
-//! and where it takes unusually long. Otherwise a cluster that starts late would seem to be spared its faults.
+//! **The first election of a run does not count**: nobody tunes a cluster for it. It does count from the
+//! first scheduled fault on, and where it takes unusually long. Otherwise a cluster that starts late would
+//! seem to be spared its faults.
 
 use crate::report::{Report, RunVerdict};
 use squall_core::ids::OperationId;

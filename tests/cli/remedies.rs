@@ -77,7 +77,8 @@ fn the_price_counts_the_voters_of_that_time() {
 fn a_node_in_a_planned_restart_stays_in_the_cluster() {
     let help = help_against(
         r#"(at: "1s", for: "2s", do: Stop(target: Node(2))),
-        (at: "2s", do: SlowStateMachine(target: Node(2), apply: "30ms")), (at: "3200ms", do: Transfer(Node(2)))"#,
+        (at: "2s", do: SlowStateMachine(target: Node(2), apply: "30ms")),
+        (at: "3200ms", do: Transfer(Node(2)))"#,
     );
     assert!(!tried(&help).iter().any(|name| name.contains("taken out")), "{help:#}");
 }
@@ -92,7 +93,8 @@ fn of_equal_measures_the_cheaper_comes_first_and_slower_failover_is_named() {
 
 #[test]
 fn a_faster_first_election_is_no_help() {
-    let fields = r#"cluster: (voters: 3, raft: (pre_vote: true)), clients: (count: 2, arrival: OpenLoop(rate: 20)),
+    let fields = r#"cluster: (voters: 3, raft: (pre_vote: true)),
+        clients: (count: 2, arrival: OpenLoop(rate: 20)),
         faults: [(at: "2s", for: "400ms", do: DiskStall(All))]"#;
     let help = help(fields);
     assert!(!help["helps"].to_string().contains("election timeouts"), "{help:#}");
@@ -115,7 +117,8 @@ fn a_slow_disk_in_the_quorum_is_replaced_and_not_the_leader_that_comes_back() {
 fn a_group_that_is_cut_off_gets_other_endpoints() {
     let help = help(
         r#"cluster: (voters: 3, first_leader: 2, rpc: (forward: true), raft: (pre_vote: true)),
-        clients: (count: 3, arrival: OpenLoop(rate: 30), timeout: "500ms", groups: [(name: "shop", count: 1, nodes: [3])]),
+        clients: (count: 3, arrival: OpenLoop(rate: 30), timeout: "500ms",
+            groups: [(name: "shop", count: 1, nodes: [3])]),
         faults: [(at: "1s", do: Partition(isolate: Node(3)))]"#,
     );
     let waits = |runs: &Value| runs["worst_group_ns"].as_u64().expect("a time");

@@ -15,8 +15,9 @@ use squall_language::adapters;
 /// Minimum and default number of seeds for each measure.
 const SEEDS: (u64, u64) = (10, 20);
 
-/// The usual and the maximum number of events of all trials together: about two seconds, and ten.
-const EVENTS: (u64, u64) = (25_000_000, 100_000_000);
+/// The usual and the maximum number of events of all trials together: about two seconds on two cores, and
+/// ten.
+const EVENTS: (u64, u64) = (12_000_000, 60_000_000);
 
 /// An event takes about this many times as long with a module or openraft as with Squall's Raft.
 const GUEST_COST: u64 = 30;
@@ -34,7 +35,8 @@ pub(super) struct Help {
     ranking: Ranking,
 }
 
-/// Tries each measure, starting at the plan's seed. None if the run had no trouble, or the runs would take too long.
+/// Tries each measure, starting at the plan's seed. None if the run had no trouble, or the runs would take
+/// too long.
 pub(super) fn tried(
     plan: &Plan,
     report: &ExtendedReport,
@@ -44,7 +46,8 @@ pub(super) fn tried(
 ) -> Option<Help> {
     let goal = Goal::of_run(plan, report).filter(|_| seeds != Some(0))?;
 
-    let is_slow = matches!(plan.cluster.implementation, Implementation::Guest(guest) if adapters::usual() != Some(guest.name));
+    let software = plan.cluster.implementation;
+    let is_slow = matches!(software, Implementation::Guest(guest) if adapters::usual() != Some(guest.name));
     let runs = remedies(plan, report, &[]).len() as u64 + 1;
     let each = report.events.max(1).saturating_mul(runs * if is_slow { GUEST_COST } else { 1 });
     let affordable = (EVENTS.0 / each).clamp(SEEDS.0, SEEDS.1);
@@ -55,10 +58,10 @@ pub(super) fn tried(
         ));
         return None;
     }
-    let seeds = seeds.unwrap_or(affordable);
+    let (seeds, hurries) = (seeds.unwrap_or(affordable), seeds.is_none());
     let usual = usually_blamed(plan, seeds, jobs.threads());
     let all = remedies(plan, report, &usual);
-    let (present, trials) = tried_remedies(plan, (&all, &usual), seeds, jobs.threads())?;
+    let (present, trials) = tried_remedies(plan, (goal, &all, &usual), (seeds, hurries), jobs.threads())?;
     let ranking = Ranking::new(goal, present, all.into_iter().zip(trials).collect());
     Some(Help { seeds, first: plan.seed, ranking })
 }
@@ -129,10 +132,10 @@ fn effect(trials: &Trials, ranking: &Ranking) -> String {
         let [now, before] = both.map(|it| time(it.lagging()));
         return format!("members lag for {now} instead of {before}");
     }
-    let missing = if runs[1].served().is_some() { "service" } else { "leader" };
+    let label = if runs[1].served().is_some() { "downtime" } else { "leaderless" };
     let outages = runs.each_ref().map(|it| it.mean_unserved());
     add(
-        &|now| format!("no {missing} for {now}"),
+        &|now| format!("{label} {now}"),
         outages.map(|it| if it.nanos() == 0 { time(0.0) } else { short(it) }),
     );
     if let [Some(now), Some(before)] = runs.each_ref().map(|it| it.served()) {
@@ -148,6 +151,7 @@ fn effect(trials: &Trials, ranking: &Ranking) -> String {
 /// The results as JSON.
 pub(super) fn value(help: &Help) -> Value {
     let Ranking { goal, present, helps, others } = &help.ranking;
+    let change = |before: u64, after: u64| json!({ "before": before, "after": after });
     let helps = helps.iter().map(|(Remedy { measure, price, .. }, trials)| {
         let spared = trials.runs().spared(&present.runs()).map(|spared| [spared.low, spared.high]);
         json!({
@@ -156,8 +160,8 @@ pub(super) fn value(help: &Help) -> Value {
             "spared_ns": spared,
             "price": {
                 "text": price.words(),
-                "failover_ns": price.failover.map(|(old, new)| json!({ "before": old.nanos(), "after": new.nanos() })),
-                "failures_tolerated": price.tolerated.map(|(old, new)| json!({ "before": old, "after": new })),
+                "failover_ns": price.failover.map(|(old, new)| change(old.nanos(), new.nanos())),
+                "failures_tolerated": price.tolerated.map(|(old, new)| change(old.into(), new.into())),
             },
         })
     });
