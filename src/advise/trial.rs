@@ -35,7 +35,7 @@ pub(crate) struct Trial {
 
 impl Trial {
     /// The figures of a whole run, with its first election.
-    pub(super) fn whole(report: &Report) -> Self {
+    pub(crate) fn whole(report: &Report) -> Self {
         let scripted = report.faults.iter().filter(|fault| matches!(fault.source, FaultSource::Fault(_)));
         let end = Time::ZERO + report.simulated;
         Self {

@@ -13,7 +13,7 @@ const FEW_SEEDS: u64 = 5;
 /// Runs each variant of `original` with `seeds` seeds from `first` on. None if interrupted.
 ///
 /// Outages count by the original's threshold. Otherwise longer election timeouts would seem to cure stalls
-/// that they only hide. A usual first election does not count.
+/// that they only hide. A usual first election counts only in a scenario without faults, which has no other.
 pub fn paired_runs(
     original: &Plan,
     variants: &[&Plan],
@@ -26,7 +26,8 @@ pub fn paired_runs(
     let one = |number: u64| {
         let seed = first.wrapping_add(number % seeds);
         let variant = Plan { seed, ..variants[(number / seeds) as usize].clone() };
-        run(original, &variant, original.cluster.raft.election_timeout.0).0
+        let (trial, report, _) = run(original, &variant, original.cluster.raft.election_timeout.0);
+        if original.actions().next().is_some() { trial } else { Trial::whole(&report) }
     };
     let mut all = vec![Runs::default(); variants.len()];
     in_order(threads, runs, one, |number, trial| {

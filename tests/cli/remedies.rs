@@ -98,7 +98,8 @@ fn a_faster_first_election_is_no_help() {
         faults: [(at: "2s", for: "400ms", do: DiskStall(All))]"#;
     let help = help(fields);
     assert!(!help["helps"].to_string().contains("election timeouts"), "{help:#}");
-    let (_folder, file) = written(scenario("cluster: (voters: 3)"));
+    let (_folder, file) =
+        written(scenario(r#"cluster: (voters: 3), faults: [(at: "2s", do: Crash(Follower(1)))]"#));
     let text = stdout(&squall(["advise", &file, "--seeds", "0..10", "--quiet"]));
     assert!(text.contains("Keep the present settings: nothing that was tried clearly helps."), "{text}");
 }
