@@ -321,8 +321,8 @@ impl Case<'_> {
                 .any(|it| it.node == node && it.from <= at && it.to.is_none_or(|to| to > at))
         };
         let is_fit = |node: &NodeId| {
-            ![Some(instead), self.leader(at)].contains(&Some(*node))
-                && !(self.plan.extras.is_witness(*node) || is_blamed(*node) || lags(*node))
+            let is_taken = *node == instead || Some(*node) == self.leader(at);
+            !(is_taken || self.plan.extras.is_witness(*node) || is_blamed(*node) || lags(*node))
         };
         self.members(at)
             .voters
