@@ -90,10 +90,9 @@ fn looked_at(path: &Path, whose: Whose, output: &Output) -> File {
     let file = path.display().to_string();
     let text = match text_of(path, &ANY, output) {
         Ok(text) => text,
-        Err(message) => {
-            output.annotations.bad_file(&file, &message);
-            let (message, help) = message.split_once("\nhelp: ").unwrap_or((&message, ""));
-            let errors = vec![Told::of_file(message.to_owned(), None).with_fix(help)];
+        Err(unread) => {
+            output.annotations.bad_file(&file, &unread.to_string());
+            let errors = vec![Told::of_file(unread.message, None).with_fix(&unread.help.unwrap_or_default())];
             return File { file, valid: false, errors, more: 0, warnings: Vec::new() };
         }
     };

@@ -169,8 +169,21 @@ pub(super) fn is_file(name: &str) -> bool {
     is_there || name.ends_with(".ron") || name.contains(['/', '\\']) && shipped::find(name).is_empty()
 }
 
+/// Why a name gives no text, and what to do about it.
+pub(super) struct Unread {
+    pub(super) message: String,
+    pub(super) help: Option<String>,
+}
+
+impl std::fmt::Display for Unread {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&self.message)?;
+        self.help.iter().try_for_each(|help| write!(f, "\nhelp: {help}"))
+    }
+}
+
 /// The shipped file of this name, unless a file of the user has it. Prefers those in one of these languages.
-fn called(name: &Path, wanted: &[Language]) -> Result<Option<Shipped>, String> {
+fn called(name: &Path, wanted: &[Language]) -> Result<Option<Shipped>, Unread> {
     if built_in::inside(name).is_some() {
         return Ok(built_in::file(&with_ending(name)));
     }
@@ -229,7 +242,7 @@ pub(super) fn understand<T>(
         output.annotations.bad_file(&name, &text);
         Failure::bad_input(text)
     };
-    let text = text_of(path, wanted, output).map_err(bad)?;
+    let text = text_of(path, wanted, output).map_err(|error| bad(error.to_string()))?;
     let (meant, warnings) =
         read(&text).map_err(|errors| Failure::BadInput(output.reject(&name, &text, &errors)))?;
     warnings.iter().for_each(|warning| output.warn(&name, &text, warning));
@@ -237,7 +250,7 @@ pub(super) fn understand<T>(
 }
 
 /// The text of a file, or of the shipped file of this name.
-pub(super) fn text_of(path: &Path, wanted: &[Language], output: &Output) -> Result<Arc<str>, String> {
+pub(super) fn text_of(path: &Path, wanted: &[Language], output: &Output) -> Result<Arc<str>, Unread> {
     if let Some(shipped) = called(path, wanted)? {
         if built_in::inside(path).is_some() {
             // A command in the wrong folder must not seem to have run the user's files.
@@ -251,11 +264,13 @@ pub(super) fn text_of(path: &Path, wanted: &[Language], output: &Output) -> Resu
     let text = output.files.text(path, scenario::MAX_BYTES as u64, "scenario");
     let is_missing =
         || !is_standard_input(path) && path.metadata().is_err_and(|it| it.kind() == ErrorKind::NotFound);
-    text.map_err(|error| if is_missing() { unknown(path, wanted) } else { error.to_string() })
+    text.map_err(|error| {
+        if is_missing() { unknown(path, wanted) } else { Unread { message: error.to_string(), help: None } }
+    })
 }
 
 /// The error for a missing file, with a suggestion.
-fn unknown(path: &Path, wanted: &[Language]) -> String {
+fn unknown(path: &Path, wanted: &[Language]) -> Unread {
     let name = path.display().to_string();
     let missing = format!("{name}: there is no such file");
     let meant = list::meant(&name, wanted);
@@ -264,13 +279,9 @@ fn unknown(path: &Path, wanted: &[Language]) -> String {
         let same = meant
             .filter(|meant| path.file_stem().is_some_and(|stem| Some(stem) == Path::new(meant).file_name()));
         let hidden = built_in::inside(path).and_then(|inner| built_in::at(&inner)).filter(|_| same.is_none());
-        return match (same, hidden) {
-            (Some(same), _) => format!("{missing}\nhelp: `{same}` comes with Squall"),
-            (None, Some(_)) => {
-                format!("{missing}\nhelp: your folder `scenarios` hides the one that comes with Squall")
-            }
-            (None, None) => missing,
-        };
+        let hides = hidden.map(|_| "your folder `scenarios` hides the one that comes with Squall".into());
+        let help = same.map(|same| format!("`{same}` comes with Squall")).or(hides);
+        return Unread { message: missing, help };
     }
     let others = match wanted {
         [only] => format!("no {}", only.name()),
@@ -282,7 +293,7 @@ fn unknown(path: &Path, wanted: &[Language]) -> String {
         None if wanted == [Language::Profile] => format!("there are {}", shipped::profiles().join(", ")),
         None => "`squall list` shows all names; for a file, write its path".into(),
     };
-    format!("{missing}, and {others} of this name comes with Squall\nhelp: {help}")
+    Unread { message: format!("{missing}, and {others} of this name comes with Squall"), help: Some(help) }
 }
 
 /// Every language.
@@ -313,9 +324,13 @@ pub(super) fn beside<'a>(
         let name = if file.exists() || is_own {
             file
         } else {
-            called(Path::new(path), &[Language::Scenario])?.map_or(file, |_| path.into())
+            called(Path::new(path), &[Language::Scenario])
+                .map_err(|it| it.to_string())?
+                .map_or(file, |_| path.into())
         };
-        text_of(&name, &[Language::Scenario], output).map(|text| text.to_string())
+        text_of(&name, &[Language::Scenario], output)
+            .map(|text| text.to_string())
+            .map_err(|it| it.to_string())
     }
 }
 

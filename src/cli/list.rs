@@ -1,6 +1,7 @@
 //! `squall list`: the scenarios, profiles and studies that come with Squall.
 
 use super::inputs::ANY;
+use super::inputs::Unread;
 use super::{Failure, Output, Status, built_in};
 use crate::report::format::wrap;
 use crate::report::page::{FAINT, Form, Grid, Page, TITLE};
@@ -136,11 +137,12 @@ pub(super) fn meant(name: &str, wanted: &[Language]) -> Option<&'static str> {
 }
 
 /// The error for a name that several shipped files have.
-pub(super) fn ambiguous(name: &str, all: &[Shipped]) -> String {
+pub(super) fn ambiguous(name: &str, all: &[Shipped]) -> Unread {
     let names: Vec<&str> = all.iter().map(Shipped::full_name).collect();
     let kind = if all.iter().all(|it| it.language == Language::Scenario) { "scenarios" } else { "files" };
     let (count, names) = (all.len(), names.join(" or "));
-    format!("{count} {kind} that come with Squall are named {name}\nhelp: write {names}")
+    let message = format!("{count} {kind} that come with Squall are named {name}");
+    Unread { message, help: Some(format!("write {names}")) }
 }
 
 fn table(all: &[Entry], form: &Form<'_>) -> String {

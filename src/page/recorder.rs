@@ -149,7 +149,7 @@ impl Recorder {
     /// A record in words: a text with gaps, and what fills the first of them.
     fn as_text(&mut self, record: &Record, kind: Kind) -> (Kind, [u64; NUMBERS]) {
         let name = self.kind_name;
-        let line = record.body.line(&|kind| name(kind).to_owned());
+        let line = record.body.line_without_hashes(&|kind| name(kind).to_owned());
         let (text, [one, two, three]) = with_gaps(&line);
         (kind, [self.text(text), one, two, three])
     }
@@ -289,10 +289,9 @@ impl Observer for Recorder {
     }
 }
 
-/// A line without its first three numbers, and these. Hashes are left out: they tell a person nothing.
+/// A line without its first three numbers, and these.
 fn with_gaps(line: &str) -> (String, [u64; 3]) {
     let (mut text, mut numbers, mut taken) = (String::new(), [0; 3], 0);
-    let line = line.split(", hash ").next().unwrap_or_default();
     let mut rest = line;
     while let Some(start) = rest.find(|c: char| c.is_ascii_digit()) {
         let digits = rest[start..].find(|c: char| !c.is_ascii_digit()).unwrap_or(rest.len() - start);
@@ -324,6 +323,6 @@ mod tests {
     fn texts_that_differ_in_numbers_are_one() {
         let gaps = "n\u{1} gives \u{1} to n\u{1} in 4 steps, 0.05 s each".to_owned();
         assert_eq!(with_gaps("n1 gives 20 to n3 in 4 steps, 0.05 s each"), (gaps, [1, 20, 3]));
-        assert_eq!(with_gaps("no number, hash 0123"), ("no number".into(), [0; 3]));
+        assert_eq!(with_gaps("no number"), ("no number".into(), [0; 3]));
     }
 }

@@ -77,20 +77,36 @@ pub enum DurationError {
     Ambiguous,
 }
 
+impl DurationError {
+    /// What is wrong, without advice.
+    #[doc(hidden)]
+    pub fn problem(&self) -> &str {
+        match self {
+            Self::Syntax(word) => word,
+            Self::Negative => "a duration is not negative",
+            Self::TooLong => "too long: at most 584 years fit",
+            Self::TooFine => "finer than a nanosecond",
+            Self::Ambiguous => "months and years have no fixed length",
+        }
+    }
+
+    /// What to write instead, with `joint` before any examples; none if the problem says it all.
+    #[doc(hidden)]
+    pub fn advice(&self, joint: &str) -> Option<String> {
+        match self {
+            Self::Syntax(_) | Self::Negative => {
+                Some(format!("write a number and a unit{joint}\"150ms\", \"1.5s\", \"2m\""))
+            }
+            Self::Ambiguous => Some("write days, hours, minutes or seconds".into()),
+            Self::TooLong | Self::TooFine => None,
+        }
+    }
+}
+
 impl fmt::Display for DurationError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::Syntax(word) => write!(f, "{word}; write a number and a unit: \"150ms\", \"1.5s\", \"2m\""),
-            Self::Negative => write!(
-                f,
-                "a duration is not negative; write a number and a unit: \"150ms\", \"1.5s\", \"2m\""
-            ),
-            Self::TooLong => write!(f, "too long: at most 584 years fit"),
-            Self::TooFine => write!(f, "finer than a nanosecond"),
-            Self::Ambiguous => {
-                write!(f, "months and years have no fixed length; write days, hours, minutes or seconds")
-            }
-        }
+        f.write_str(self.problem())?;
+        self.advice(": ").map_or(Ok(()), |advice| write!(f, "; {advice}"))
     }
 }
 

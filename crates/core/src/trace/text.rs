@@ -34,12 +34,45 @@ impl Record {
 
 impl Body {
     /// What happened, in words.
-    #[expect(clippy::too_many_lines, reason = "one flat match over all bodies")]
     pub fn line(&self, name: &dyn Fn(u8) -> String) -> String {
+        let line = self.line_without_hashes(name);
+        match *self {
+            Self::SnapshotTaken { hash, store, .. } | Self::Restored { hash, store, .. } => {
+                format!("{line}, hash {hash:016x}, store {store:016x}")
+            }
+            Self::Delivered { hash, .. }
+            | Self::Sent { hash, .. }
+            | Self::Proposed { hash, .. }
+            | Self::Preloaded { hash, .. }
+            | Self::Booted { blank: false, hash, .. }
+            | Self::Appended { hash, .. }
+            | Self::SnapshotWritten { hash, .. }
+            | Self::Compacted { hash, .. }
+            | Self::Committed { hash, .. }
+            | Self::Applied { hash, .. } => format!("{line}, hash {hash:016x}"),
+            _ => line,
+        }
+    }
+
+    /// The same without hashes.
+    #[doc(hidden)]
+    pub fn line_without_hashes(&self, name: &dyn Fn(u8) -> String) -> String {
+        match *self {
+            Self::Delivered { call, bytes, .. } | Self::Sent { call, bytes, .. } => {
+                format!("{}, call {call}, {bytes} bytes", self.gist(name))
+            }
+            _ => self.gist(name),
+        }
+    }
+
+    /// The same without the call and the length of a message, too.
+    #[doc(hidden)]
+    #[expect(clippy::too_many_lines, reason = "one flat match over all bodies")]
+    pub fn gist(&self, name: &dyn Fn(u8) -> String) -> String {
         match *self {
             Self::Woke => "woke".into(),
-            Self::Delivered { from, kind, call, bytes, hash } => {
-                format!("received {} from {from}, call {call}, {bytes} bytes, hash {hash:016x}", name(kind))
+            Self::Delivered { from, kind, .. } => {
+                format!("received {} from {from}", name(kind))
             }
             Self::Waited { waited, ahead } => {
                 format!("that message had waited for {waited}, behind {ahead} others")
@@ -48,8 +81,8 @@ impl Body {
                 format!("refused the request of {from}, call {call}: its inbox is full")
             }
             Self::Flushed { write } => format!("flushed up to write {write}"),
-            Self::Proposed { bytes, hash } => {
-                format!("got a command of {bytes} bytes without a client, hash {hash:016x}")
+            Self::Proposed { bytes, .. } => {
+                format!("got a command of {bytes} bytes without a client")
             }
             Self::Invoked { operation, request } => format!("invoked operation {operation}: {request}"),
             Self::Returned { operation, outcome } => format!("operation {operation} returned: {outcome}"),
@@ -95,24 +128,19 @@ impl Body {
             }
             Self::Paused => "paused".into(),
             Self::Resumed => "resumed".into(),
-            Self::Preloaded { index, term, hash } => {
-                format!("had entry {index} of term {term} from before the run, hash {hash:016x}")
+            Self::Preloaded { index, term, .. } => {
+                format!("had entry {index} of term {term} from before the run")
             }
             Self::Booted { epoch, blank: true, .. } => format!("booted, life {epoch}, from a blank disk"),
-            Self::Booted { epoch, blank: false, term, vote, last, hash } => {
+            Self::Booted { epoch, blank: false, term, vote, last, .. } => {
                 let vote = vote.map_or("nobody".into(), |vote| vote.to_string());
-                format!(
-                    "booted, life {epoch}: term {term}, voted for {vote}, log to {last}, hash {hash:016x}"
-                )
+                format!("booted, life {epoch}: term {term}, voted for {vote}, log to {last}")
             }
             Self::Stopped { reason } => format!("stopped: {reason}"),
             Self::Panicked { message } => format!("panicked: {message}"),
-            Self::Sent { to, kind, call, bytes, hash, term, grants_vote } => {
+            Self::Sent { to, kind, term, grants_vote, .. } => {
                 let vote = if grants_vote { ", grants its vote" } else { "" };
-                format!(
-                    "sent {} to {to}, term {term}{vote}, call {call}, {bytes} bytes, hash {hash:016x}",
-                    name(kind)
-                )
+                format!("sent {} to {to}, term {term}{vote}", name(kind))
             }
             Self::Held { to, kind, after } => format!("{} to {to} waits for write {after}", name(kind)),
             Self::Lost { to, kind, why } => format!("{} to {to} lost: {why}", name(kind)),
@@ -136,36 +164,30 @@ impl Body {
                 format!("accepted a corrupted or forged {} from {from}", name(kind))
             }
             Self::Rejected { from, why } => format!("rejected a message from {from}: {why}"),
-            Self::Appended { write, index, term, hash } => {
-                format!("appended entry {index} of term {term} in write {write}, hash {hash:016x}")
+            Self::Appended { write, index, term, .. } => {
+                format!("appended entry {index} of term {term} in write {write}")
             }
             Self::Truncated { write, from } => {
                 format!("truncated its log from entry {from} in write {write}")
             }
-            Self::SnapshotTaken { index, term, hash, store } => {
-                format!(
-                    "took a snapshot up to entry {index} of term {term}, hash {hash:016x}, store {store:016x}"
-                )
+            Self::SnapshotTaken { index, term, .. } => {
+                format!("took a snapshot up to entry {index} of term {term}")
             }
-            Self::SnapshotWritten { write, index, term, hash, bytes } => {
+            Self::SnapshotWritten { write, index, term, bytes, .. } => {
                 format!(
-                    "wrote a snapshot up to entry {index} of term {term}, {bytes} bytes, in write {write}, hash {hash:016x}"
+                    "wrote a snapshot up to entry {index} of term {term}, {bytes} bytes, in write {write}"
                 )
             }
             Self::BootRefused { message } => format!("refused to start: {message}"),
             Self::FilesSynced { write, bytes } => {
                 format!("synced files in write {write}, {bytes} bytes in all")
             }
-            Self::Compacted { write, index, term, hash } => {
-                format!(
-                    "compacted its log up to entry {index} of term {term} in write {write}, hash {hash:016x}"
-                )
+            Self::Compacted { write, index, term, .. } => {
+                format!("compacted its log up to entry {index} of term {term} in write {write}")
             }
-            Self::Restored { index, term, hash, store, at_start } => {
+            Self::Restored { index, term, at_start, .. } => {
                 let whose = if at_start { "its own" } else { "a leader's" };
-                format!(
-                    "restored {whose} snapshot up to entry {index} of term {term}, hash {hash:016x}, store {store:016x}"
-                )
+                format!("restored {whose} snapshot up to entry {index} of term {term}")
             }
             Self::HardStateWritten { write, term, vote } => {
                 let vote = vote.map_or("nobody".into(), |vote| vote.to_string());
@@ -213,11 +235,11 @@ impl Body {
                 ChangeStep::Aborted(why) => format!("aborts the change to {change}: {why}"),
                 ChangeStep::Refused(why) => format!("refuses to {change}: {why}"),
             },
-            Self::Committed { index, term, hash } => {
-                format!("knows entry {index} of term {term} committed, hash {hash:016x}")
+            Self::Committed { index, term, .. } => {
+                format!("knows entry {index} of term {term} committed")
             }
-            Self::Applied { index, term, hash } => {
-                format!("applied entry {index} of term {term}, hash {hash:016x}")
+            Self::Applied { index, term, .. } => {
+                format!("applied entry {index} of term {term}")
             }
             Self::SessionOpened { session, dropped: None } => format!("opened session {session}"),
             Self::SessionOpened { session, dropped: Some(dropped) } => {

@@ -4,7 +4,7 @@ use crate::fuzz::Signature;
 use squall_core::check::Verdict;
 use squall_core::collections::SortedMap;
 use squall_core::plan::Plan;
-use squall_core::trace::Record;
+use squall_core::trace::{Body, Record};
 use squall_judges::report::Report;
 
 /// The beginning of every such file.
@@ -93,8 +93,8 @@ pub fn head(from: &str, plan: &Plan, signature: &Signature, report: &Report, kin
 
 /// A record of a story, without the numbers that matter only in a trace.
 fn step(record: &Record, kind: Names<'_>) -> String {
-    let line = record.body.line(kind);
-    let what = line.split(", call ").next().unwrap_or(&line);
+    let is_message = matches!(record.body, Body::Sent { .. } | Body::Delivered { .. });
+    let what = if is_message { record.body.gist(kind) } else { record.body.line(kind) };
     format!("{:>16} {:<3} {what}", record.time.to_string(), record.node.to_string())
 }
 

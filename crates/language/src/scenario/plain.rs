@@ -256,11 +256,12 @@ impl Shape for Duration {
         let time: Self = match text.parse() {
             Ok(time) => time,
             Err(error) => {
-                let error = error.to_string();
-                let (message, help) =
-                    error.split_once("; ").unwrap_or((&error, "a time looks like \"150ms\""));
+                let message = error.problem();
                 let help = match reader.best(value, reader.as_time(value)) {
-                    None => help.replacen(": ", ", such as ", 1).into(),
+                    None => error
+                        .advice(", such as ")
+                        .unwrap_or_else(|| "a time looks like \"150ms\"".into())
+                        .into(),
                     rewrite => reader.help(value, rewrite),
                 };
                 reader.mistake(value.place.clone(), format!("`{text}` is no time: {message}"), help);
