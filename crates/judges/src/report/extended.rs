@@ -1,8 +1,9 @@
 //! A report together with the facts that `Report` has no fields for.
 
+use super::expectations::Measured;
 use super::groups::GroupService;
 use super::lost_writes::LostWrites;
-use super::{Blame, Judges, Report, SlowPeriod, blame};
+use super::{Blame, Judges, Order, Report, Shortfall, SlowPeriod, blame};
 use squall_core::plan::Plan;
 use squall_core::replica::Members;
 use squall_core::time::Time;
@@ -27,6 +28,10 @@ pub struct ExtendedReport {
     pub slow_periods: Vec<SlowPeriod>,
     /// The members of the cluster, and from when on; empty if they were not tracked.
     pub memberships: Vec<(Time, Members)>,
+    /// The membership changes and handovers that nodes were asked for, in that order.
+    pub orders: Vec<Order>,
+    /// The figures behind each of the report's expectations; empty if none has any.
+    measured: Vec<Measured>,
 }
 
 impl ExtendedReport {
@@ -44,8 +49,22 @@ impl ExtendedReport {
             lag_blames: lags.into_iter().map(|(_, blame)| blame).collect(),
             slow_periods,
             memberships: metrics.memberships.clone(),
+            orders: metrics.faults.orders.all(&metrics.memberships),
+            measured: if report.cut { Vec::new() } else { judges.measured(&report) },
             report,
         }
+    }
+
+    /// When the expectation at this place failed, and by how much; none if it did not fail.
+    #[doc(hidden)]
+    pub fn shortfall(&self, place: usize) -> Option<&Shortfall> {
+        self.measured.get(place)?.shortfall.as_ref()
+    }
+
+    /// The greatest lag that the expectation at this place saw, in entries; none unless it is a `Lag`.
+    #[doc(hidden)]
+    pub fn greatest_lag(&self, place: usize) -> Option<u64> {
+        self.measured.get(place)?.greatest_lag
     }
 
     /// The names of the faults that are blamed for the outage at this place, the one with the greatest share first.
@@ -82,9 +101,17 @@ fn by_share(a: &GroupService, b: &GroupService) -> Ordering {
 /// The report without further facts.
 impl From<Report> for ExtendedReport {
     fn from(report: Report) -> Self {
-        let (blames, lag_blames, slow_periods) = (Vec::new(), Vec::new(), Vec::new());
-        let (groups, memberships) = (Vec::new(), Vec::new());
-        Self { report, lost_writes: None, groups, blames, lag_blames, slow_periods, memberships }
+        Self {
+            report,
+            lost_writes: None,
+            groups: Vec::new(),
+            blames: Vec::new(),
+            lag_blames: Vec::new(),
+            slow_periods: Vec::new(),
+            memberships: Vec::new(),
+            orders: Vec::new(),
+            measured: Vec::new(),
+        }
     }
 }
 

@@ -1,6 +1,7 @@
 //! The plan's faults as they happened.
 
 use super::links::{Links, words};
+use super::orders::Orders;
 use super::sources;
 use super::strengths::strength;
 use serde::Serialize;
@@ -137,6 +138,7 @@ pub(super) struct Faults {
     handover: Option<Handover>,
     /// The highest term that has had a leader.
     led: Term,
+    pub(super) orders: Orders,
 }
 
 impl Faults {
@@ -193,6 +195,9 @@ impl Faults {
             Body::Change { change, step } => {
                 let (action, nodes) = fault_of(change);
                 let latest = self.latest_request(action, nodes);
+                if let Some(node) = record.node.as_node() {
+                    self.orders.change((record.time, node), change, step, latest);
+                }
                 if step == ChangeStep::Begun {
                     self.changes.insert(record.node, latest);
                 }
@@ -202,7 +207,7 @@ impl Faults {
                 let fault = begun.copied().unwrap_or(latest);
                 self.set_outcome(fault, &outcome(step), record.time);
             }
-            Body::Transfer { to, step } => self.transfer(to, step, record.time),
+            Body::Transfer { to, step } => self.transfer(record.node, to, step, record.time),
             Body::RoleChanged { role: Role::Leader, term, .. } if term > self.led => {
                 self.led = term;
                 record.node.as_node().into_iter().for_each(|node| self.elected(node, record.time));
@@ -218,8 +223,11 @@ impl Faults {
 
     /// Handles a step of a leadership transfer. The transfer is done only once the successor leads.
     #[cold]
-    fn transfer(&mut self, to: NodeId, step: TransferStep, now: Time) {
+    fn transfer(&mut self, leader: Address, to: NodeId, step: TransferStep, now: Time) {
         let latest = self.latest_request(ActionKind::Transfer, NodeSet::from_iter([to]));
+        if let Some(leader) = leader.as_node() {
+            self.orders.handover((now, leader), to, step, latest);
+        }
         let begun = self.handover.filter(|handover| handover.to == to);
         match step {
             TransferStep::Begun => {
@@ -245,6 +253,7 @@ impl Faults {
     /// A node leads a later term than all before it: if that is the successor, the leader has handed over.
     #[cold]
     fn elected(&mut self, node: NodeId, now: Time) {
+        self.orders.elected(now, node);
         let Some(Handover { fault, to, asked }) = self.handover.take() else { return };
         if asked && node == to {
             self.set_outcome(fault, "handed over", now);

@@ -1,8 +1,8 @@
 //! Checkers and metrics as one observer.
 
-use super::expectations::{Expectations, Expected, Judgement, Shortfall};
+use super::expectations::{Expectations, Expected, Judgement, Measured, Shortfall};
 use super::metrics::Metrics;
-use super::owed;
+use super::{Report, owed};
 use squall_core::check::{Check, Checkers};
 use squall_core::ids::RecordId;
 use squall_core::plan::{Action, Expectation, Plan};
@@ -107,7 +107,17 @@ impl Judges {
     /// When the first failed expectation of a run that ended at `end` failed, and by how much.
     #[doc(hidden)]
     pub fn shortfall(&self, end: Time) -> Option<Shortfall> {
-        self.expectations.as_ref()?.shortfall(end, &self.metrics.settled().reigns, &self.verdicts())
+        let all = self.expectations.as_ref()?.measured(end, &self.metrics.settled().reigns, &self.verdicts());
+        all.into_iter().find(|it| it.has_failed)?.shortfall
+    }
+
+    /// The figures behind each expectation of this report; none if no expectation has any.
+    pub(super) fn measured(&self, report: &Report) -> Vec<Measured> {
+        let has_figures = |it: &Expected| {
+            it.verdict == Judgement::Failed || matches!(it.expectation, Expectation::Lag { .. })
+        };
+        let all = self.expectations.as_ref().filter(|_| report.expectations.iter().any(has_figures));
+        all.map_or(Vec::new(), |it| it.measured(report.end(), &self.metrics.settled().reigns, &report.checks))
     }
 
     /// The record that showed the first violation of safety, if there was one.

@@ -29,6 +29,7 @@ mod lost_writes;
 mod metrics;
 mod mistakes;
 mod omissions;
+mod orders;
 mod outage;
 mod outsiders;
 mod owed;
@@ -68,6 +69,7 @@ pub use lags::Lag;
 pub use links::kept_apart;
 pub use lost_writes::{LostWrites, WriteAudit};
 pub use metrics::{Believed, Metrics};
+pub use orders::{Order, OrderState, Task};
 pub use outage::Outage;
 pub use outsiders::Flooded;
 pub use owed::{Waived, Waiver};
@@ -402,13 +404,19 @@ impl Report {
 
     /// The command that makes this run again; none if it came from no file.
     pub fn replay(&self) -> Option<String> {
+        self.command("run")
+    }
+
+    /// The same with another subcommand, such as `explain`.
+    #[doc(hidden)]
+    pub fn command(&self, subcommand: &str) -> Option<String> {
         let events = match self.livelock {
             Some(Livelock::Events(most)) => format!(" --events {most}"),
             _ => String::new(),
         };
         let file = self.file.as_ref()?;
         Some(format!(
-            "{} run {} --seed {}{}{events}",
+            "{} {subcommand} {} --seed {}{}{events}",
             self.implementation.program(),
             shell_word(file),
             self.seed,

@@ -33,6 +33,16 @@ pub struct SlowPeriod {
 }
 
 impl SlowPeriod {
+    /// How long it lasted.
+    pub const fn length(&self) -> Duration {
+        self.to.since(self.from)
+    }
+
+    /// The names of the faults that are blamed, the one with the greatest share first.
+    pub fn faults(&self) -> Vec<&str> {
+        self.blame.faults().map(|fault| fault.name.as_str()).collect()
+    }
+
     pub(super) fn new(
         Failing { from, to, failed, done, clients }: Failing,
         why: String,

@@ -84,6 +84,11 @@ impl Lag {
             .judge(entries, format!("the greatest lag was {} {unit}, of {node} at {at}", count(entries)))
     }
 
+    /// The greatest lag, in entries.
+    pub(super) fn greatest(&self, run: &Run<'_>) -> Option<u64> {
+        self.peak_until(run.end, run.moments).map(|peak| peak.entries)
+    }
+
     pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
         let Peak { entries, at, .. } = self.peak_until(run.end, run.moments)?;
         let shortfall = if self.limits.is_too_little(entries) {

@@ -60,6 +60,7 @@ use requests::Requests;
 use roster::Roster;
 use serde::Serialize;
 use settled::Settled;
+pub(in crate::report) use shortfall::Measured;
 pub use shortfall::Shortfall;
 use squall_core::check::{Check, Verdict};
 use squall_core::plan::{Expectation, Plan, Property};
@@ -86,8 +87,8 @@ pub struct Expected {
 impl Expected {
     /// The failed expectation, with the failed step if it has several.
     pub fn failure(&self) -> String {
-        match self.expectation {
-            Expectation::Settled { .. } => format!("{}: {}", self.text, settled::step(&self.why)),
+        match (self.expectation, settled::Step::labelling(&self.why)) {
+            (Expectation::Settled { .. }, Some(step)) => format!("{}: {}", self.text, step.label()),
             _ => self.text.clone(),
         }
     }

@@ -26,6 +26,44 @@ use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Record, StopReason};
 use std::collections::{BTreeMap, VecDeque};
 
+/// A step that can fail.
+///
+/// Its label is a key: the signatures of findings store it. The released [`Expected`](super::Expected) has no
+/// field for it, so it travels in front of the evidence, which can be worded freely.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Step {
+    Leads,
+    Agrees,
+    Commits,
+    Serves,
+    Rests,
+    Drains,
+}
+
+impl Step {
+    pub(super) const fn label(self) -> &'static str {
+        match self {
+            Self::Leads => "no leader",
+            Self::Agrees => "no agreement",
+            Self::Commits => "no new command",
+            Self::Serves => "no new command on the whole core",
+            Self::Rests => "unstable terms",
+            Self::Drains => "queues",
+        }
+    }
+
+    /// The evidence behind the label of this step.
+    fn labelled(self, evidence: &str) -> String {
+        format!("{}: {evidence}", self.label())
+    }
+
+    /// The step whose label [`Step::labelled`] has put in front of this evidence.
+    pub(super) fn labelling(evidence: &str) -> Option<Self> {
+        let all = [Self::Leads, Self::Agrees, Self::Commits, Self::Serves, Self::Rests, Self::Drains];
+        all.into_iter().find(|step| evidence.starts_with(&step.labelled("")))
+    }
+}
+
 /// Tracks the nodes of the core.
 #[derive(Clone, Debug)]
 pub(super) struct Settled {
@@ -217,7 +255,7 @@ impl Settled {
         if settled.for_all {
             settled.core = settled.core.intersection(settled.members());
         }
-        let Err(failed) = settled.steps(settle, run) else {
+        let Err((step, evidence)) = settled.steps(settle, run) else {
             return match settled.first_asked() {
                 Some(asked) if asked + self.within <= run.end => Ok(settled.shown()),
                 Some(asked) => Err(Miss::Vacuous(format!(
@@ -229,7 +267,7 @@ impl Settled {
                 }
             };
         };
-        let lost = settled.lost();
+        let (failed, lost) = (step.labelled(&evidence), settled.lost());
         let voters = settled.roster.members().voters;
         let left = voters.iter().filter(|voter| !lost.contains(*voter)).count();
         if left <= voters.len() as usize / 2 {
@@ -243,7 +281,7 @@ impl Settled {
     }
 
     /// Takes the steps until one fails.
-    fn steps(&self, settle: Settle, run: &Run<'_>) -> Result<(), String> {
+    fn steps(&self, settle: Settle, run: &Run<'_>) -> Result<(), (Step, String)> {
         self.leads(settle, run)?;
         self.agrees(settle)?;
         if let Some(asked) = self.first_asked().filter(|asked| *asked + self.within <= run.end) {
@@ -253,63 +291,76 @@ impl Settled {
         self.drains(run)
     }
 
-    fn leads(&self, settle: Settle, run: &Run<'_>) -> Result<(), String> {
+    fn leads(&self, settle: Settle, run: &Run<'_>) -> Result<(), (Step, String)> {
         let (from, to) = (settle.from, settle.from + self.within);
         let mut led = since(run.reigns, from).iter().filter(|reign| reign.from <= to);
-        let why = || format!("no leader: nobody led from {from} to {to}");
+        let why = || (Step::Leads, format!("nobody led from {from} to {to}"));
         led.any(|reign| reign.leader.is_some()).then_some(()).ok_or_else(why)
     }
 
-    fn agrees(&self, settle: Settle) -> Result<(), String> {
+    fn agrees(&self, settle: Settle) -> Result<(), (Step, String)> {
         let to = settle.from + self.within;
         match self.core().find(|(_, node)| node.agreed.is_none_or(|at| at > to)) {
-            Some((id, node)) => Err(format!(
-                "no agreement: by {to} {id} had not applied entry {}, which was committed before {}; at the end it has {}",
-                self.before.unwrap_or_default(),
-                settle.from,
-                node.applied
+            Some((id, node)) => Err((
+                Step::Agrees,
+                format!(
+                    "by {to} {id} had not applied entry {}, which was committed before {}; \
+                     at the end it has {}",
+                    self.before.unwrap_or_default(),
+                    settle.from,
+                    node.applied
+                ),
             )),
             None => Ok(()),
         }
     }
 
-    fn serves(&self, asked: Time, settle: Settle) -> Result<(), String> {
+    fn serves(&self, asked: Time, settle: Settle) -> Result<(), (Step, String)> {
         let (from, to) = (settle.loaded(), asked + self.within);
         let Some((index, _)) = self.new.filter(|(_, at)| *at <= to) else {
-            return Err(format!(
-                "no new command: one reached the core at {asked}, and none that was accepted from {from} on was committed \
-                 by {to}"
+            return Err((
+                Step::Commits,
+                format!(
+                    "one reached the core at {asked}, and none that was accepted from {from} on was \
+                 committed by {to}"
+                ),
             ));
         };
         match self.core().find(|(_, node)| node.served.is_none_or(|at| at > to)) {
-            Some((id, node)) => Err(format!(
-                "no new command on the whole core: by {to} {id} had not applied entry {index}; at the end it has {}",
-                node.applied
+            Some((id, node)) => Err((
+                Step::Serves,
+                format!("by {to} {id} had not applied entry {index}; at the end it has {}", node.applied),
             )),
             None => Ok(()),
         }
     }
 
-    fn rests(&self, settle: Settle) -> Result<(), String> {
+    fn rests(&self, settle: Settle) -> Result<(), (Step, String)> {
         let turned =
             self.core().filter_map(|(id, node)| node.turned.map(|(at, from, to)| (at, id, from, to)));
         let Some((at, id, from, to)) = turned.min() else { return Ok(()) };
         let calm = settle.loaded() + self.within;
-        Err(format!("unstable terms: {id} went from term {from} to {to} at {at}, after {calm}"))
+        Err((Step::Rests, format!("{id} went from term {from} to {to} at {at}, after {calm}")))
     }
 
-    fn drains(&self, run: &Run<'_>) -> Result<(), String> {
+    fn drains(&self, run: &Run<'_>) -> Result<(), (Step, String)> {
         let waited = self.core().filter_map(|(id, node)| node.waited.map(|(at, waited)| (at, id, waited)));
         if let Some((at, id, waited)) = waited.min() {
-            return Err(format!("queues: at {at} a message had waited in the inbox of {id} for {waited}"));
+            return Err((
+                Step::Drains,
+                format!("at {at} a message had waited in the inbox of {id} for {waited}"),
+            ));
         }
         let lately = Time::from_nanos(run.end.nanos().saturating_sub(self.within.nanos()));
         let due = self.commits.iter().take_while(|(at, _)| *at <= lately).last();
         let due = due.map_or(Index::ZERO, |(_, index)| *index);
         if let Some((id, node)) = self.core().find(|(_, node)| node.applied < due) {
-            return Err(format!(
-                "queues: entry {due} was committed by {lately}, and at the end {id} has applied {}",
-                node.applied
+            return Err((
+                Step::Drains,
+                format!(
+                    "entry {due} was committed by {lately}, and at the end {id} has applied {}",
+                    node.applied
+                ),
             ));
         }
         let leader = run.reigns.last().and_then(|reign| reign.leader);
@@ -318,7 +369,7 @@ impl Settled {
         };
         match self.open.iter().find(is_left) {
             Some(((index, _), at)) => {
-                Err(format!("queues: entry {index}, accepted at {at}, is not committed at the end"))
+                Err((Step::Drains, format!("entry {index}, accepted at {at}, is not committed at the end")))
             }
             None => Ok(()),
         }
@@ -349,11 +400,6 @@ impl Settled {
             "{core} agreed by {agreed} and had applied entry {new} by {served}, in term {term} at the end{apart}"
         )
     }
-}
-
-/// The name of the failed step, with which `why` begins.
-pub(super) fn step(why: &str) -> &str {
-    why.split(':').next().unwrap_or_default()
 }
 
 /// The reign in force at `from`, and all later ones.

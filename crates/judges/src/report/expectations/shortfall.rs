@@ -101,22 +101,32 @@ impl Bursts {
     }
 }
 
+/// The figures behind the result of an expectation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(in crate::report) struct Measured {
+    pub(in crate::report) has_failed: bool,
+    pub(in crate::report) shortfall: Option<Shortfall>,
+    /// The greatest lag in entries, for a `Lag`.
+    pub(in crate::report) greatest_lag: Option<u64>,
+}
+
 impl Expectations {
-    /// The shortfall of the first expectation that failed in a run that ended at `end`.
-    pub(in crate::report) fn shortfall(
-        &self,
-        end: Time,
-        reigns: &[Reign],
-        checks: &[Check],
-    ) -> Option<Shortfall> {
+    /// The figures behind each expectation in a run that ended at `end`.
+    pub(in crate::report) fn measured(&self, end: Time, reigns: &[Reign], checks: &[Check]) -> Vec<Measured> {
         let mut settled = self.clone();
         settled.settle();
         let (patience, moments, requests) = (self.patience, &settled.moments, &settled.happenings.requests);
-        let failed = settled.watches.iter().find_map(|(_, _, subject, watch)| {
+        let all = settled.watches.iter().map(|(_, _, subject, watch)| {
             let run = Run { end, patience, moments, requests, reigns, checks, subject };
-            matches!(watch.judge(&run), Err(Miss::Failed(_))).then(|| watch.shortfall(&run))
+            let has_failed = matches!(watch.judge(&run), Err(Miss::Failed(_)));
+            let greatest_lag = if let Watch::Lag(lag) = watch { lag.greatest(&run) } else { None };
+            Measured {
+                has_failed,
+                shortfall: has_failed.then(|| watch.shortfall(&run)).flatten(),
+                greatest_lag,
+            }
         });
-        failed.flatten()
+        all.collect()
     }
 }
 

@@ -1,0 +1,169 @@
+//! Membership changes and handovers that leaders were asked for, and what became of each.
+
+use squall_core::ids::{NodeId, NodeSet};
+use squall_core::replica::{Abort, Change, ChangeStep, Members, NoChange, NoTransfer, TransferStep};
+use squall_core::time::Time;
+
+/// A membership change or a handover that a node was asked for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Order {
+    /// What was asked for.
+    pub task: Task,
+    /// The node that was asked.
+    pub leader: NodeId,
+    /// The place of the fault that asked, among the faults of the report; none if the software began it.
+    pub fault: Option<usize>,
+    /// When it was asked.
+    pub from: Time,
+    /// Its last state.
+    pub state: OrderState,
+    /// When it reached that state.
+    pub since: Time,
+}
+
+/// What a leader can be asked for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Task {
+    /// A membership change.
+    Change(Change),
+    /// A handover to this node.
+    Handover(NodeId),
+}
+
+/// How far an order has come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum OrderState {
+    /// The leader has begun it.
+    Begun,
+    /// The new member has caught up, or the successor was asked to campaign.
+    CaughtUp,
+    /// It is done.
+    Done,
+    /// The leader gave it up; for a change, with the reason.
+    GivenUp(Option<Abort>),
+    /// This node was elected before the handover was done.
+    Overtaken(NodeId),
+    /// The change was refused.
+    ChangeRefused(NoChange),
+    /// The handover was refused.
+    HandoverRefused(NoTransfer),
+}
+
+impl Order {
+    /// Whether it has not ended.
+    pub const fn is_open(&self) -> bool {
+        matches!(self.state, OrderState::Begun | OrderState::CaughtUp)
+    }
+
+    /// Whether it was refused, and so never began.
+    pub const fn is_refused(&self) -> bool {
+        matches!(self.state, OrderState::ChangeRefused(_) | OrderState::HandoverRefused(_))
+    }
+}
+
+/// Follows the orders of a run.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Orders {
+    all: Vec<Order>,
+    /// When the last leader was elected.
+    elected: Time,
+}
+
+impl Orders {
+    /// Handles a step of a change. `fault` is the last one that asked for it.
+    #[cold]
+    pub(super) fn change(
+        &mut self,
+        by: (Time, NodeId),
+        change: Change,
+        step: ChangeStep,
+        fault: Option<usize>,
+    ) {
+        let state = match step {
+            ChangeStep::Begun => OrderState::Begun,
+            ChangeStep::CaughtUp { .. } => OrderState::CaughtUp,
+            ChangeStep::Done => OrderState::Done,
+            ChangeStep::Aborted(why) => OrderState::GivenUp(Some(why)),
+            ChangeStep::Refused(why) => OrderState::ChangeRefused(why),
+        };
+        self.step(by, Task::Change(change), state, fault);
+    }
+
+    /// The same for a handover.
+    #[cold]
+    pub(super) fn handover(
+        &mut self,
+        by: (Time, NodeId),
+        to: NodeId,
+        step: TransferStep,
+        fault: Option<usize>,
+    ) {
+        let state = match step {
+            TransferStep::Begun => OrderState::Begun,
+            TransferStep::Asked => OrderState::CaughtUp,
+            TransferStep::Aborted => OrderState::GivenUp(None),
+            TransferStep::Refused(why) => OrderState::HandoverRefused(why),
+        };
+        self.step(by, Task::Handover(to), state, fault);
+    }
+
+    /// A node leads a later term than all before it, which ends each handover.
+    #[cold]
+    pub(super) fn elected(&mut self, now: Time, node: NodeId) {
+        self.elected = now;
+        for order in self.all.iter_mut().filter(|it| it.is_open()) {
+            let Task::Handover(to) = order.task else { continue };
+            order.state = if to == node { OrderState::Done } else { OrderState::Overtaken(node) };
+            order.since = now;
+        }
+    }
+
+    fn step(&mut self, (now, leader): (Time, NodeId), task: Task, state: OrderState, fault: Option<usize>) {
+        let is_taken = self.all.iter().any(|it| it.fault == fault);
+        let new = Order { task, leader, fault: fault.filter(|_| !is_taken), from: now, state, since: now };
+        let last = self.all.iter_mut().rfind(|it| (it.leader, it.task) == (leader, task) && !it.is_refused());
+        match last {
+            _ if state == OrderState::Begun || new.is_refused() => self.all.push(new),
+            Some(order) if order.is_open() => (order.state, order.since) = (state, now),
+            // A leader that can't hear its successor gives up a handover that is done.
+            Some(_) if matches!(state, OrderState::GivenUp(_)) => {}
+            _ => self.all.push(new),
+        }
+    }
+
+    /// All orders, given the members over time. A later leader may finish a change whose own leader went
+    /// away.
+    pub(super) fn all(&self, memberships: &[(Time, Members)]) -> Vec<Order> {
+        let settled = |order: &Order| {
+            let is_left = order.is_open() || order.state == OrderState::GivenUp(Some(Abort::Deposed));
+            // A leader uses new members before they are committed, so its own view proves nothing.
+            let is_succeeded = self.elected > order.from;
+            let (Task::Change(change), true) = (order.task, is_left && is_succeeded) else { return *order };
+            let later = self.all.iter().find(|it| it.from > order.from && it.state == OrderState::Done);
+            let until = later.map(|it| it.from);
+            let last = memberships.iter().rfind(|(since, _)| until.is_none_or(|until| *since < until));
+            match last.filter(|(since, members)| *since >= order.from && is_made(change, members)) {
+                Some((since, _)) => Order { state: OrderState::Done, since: *since, ..*order },
+                None => *order,
+            }
+        };
+        self.all.iter().map(settled).collect()
+    }
+}
+
+/// Whether these members show this change.
+fn is_made(change: Change, members: &Members) -> bool {
+    let votes = |node| members.voters.contains(node);
+    !members.is_joint()
+        && match change {
+            Change::AddLearner(node) => members.all().contains(node),
+            Change::Promote(node) | Change::AddVoter(node) => votes(node),
+            Change::Remove(node) => !members.all().contains(node),
+            Change::Replace { old, new } => votes(new) && !votes(old),
+            Change::Demote(node) => !votes(node),
+            Change::SetVoters(voters) => members.voters == NodeSet::from(voters),
+        }
+}
