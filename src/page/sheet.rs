@@ -2,7 +2,7 @@
 
 use super::excerpt::{Excerpt, Extent};
 use super::recorder::{KINDS, Recorder};
-use crate::report::{ExtendedReport, Lag, Report, html, text, with_other};
+use crate::report::{ExtendedReport, Lag, Report, SlowPeriod, html, text, with_other};
 use serde::Serialize;
 use squall_core::check::{Check, Verdict};
 use squall_core::ids::RecordId;
@@ -65,6 +65,7 @@ struct Head<'a> {
     reigns: Vec<Reign>,
     lags: &'a [Lag],
     outages: Vec<Span<'a>>,
+    slow_periods: Vec<Slow<'a>>,
     faults: Vec<Fault<'a>>,
     broken: Vec<Broken<'a>>,
     lesson: Option<Lesson>,
@@ -86,7 +87,18 @@ struct Span<'a> {
     to: u64,
     leader: Option<u32>,
     why: &'a str,
-    fault: Option<&'a str>,
+    /// The names of the blamed faults.
+    faults: Vec<&'a str>,
+}
+
+/// When operations kept failing although there was no outage.
+#[derive(Serialize)]
+struct Slow<'a> {
+    from: u64,
+    to: u64,
+    failed: u64,
+    why: &'a str,
+    faults: Vec<&'a str>,
 }
 
 #[derive(Serialize)]
@@ -161,6 +173,7 @@ impl Sheet {
             reigns: reigns(report),
             lags: &report.lags,
             outages: outages(report),
+            slow_periods: report.slow_periods.iter().map(slow_period).collect(),
             faults: faults(report),
             broken: report.checks.iter().filter_map(|check| broken(report, check, proofs, &extent)).collect(),
             lesson,
@@ -177,15 +190,20 @@ fn reigns(report: &Report) -> Vec<Reign> {
         .collect()
 }
 
-fn outages(report: &Report) -> Vec<Span<'_>> {
-    let all = report.outages.iter().map(|outage| Span {
+fn outages(report: &ExtendedReport) -> Vec<Span<'_>> {
+    let all = report.outages.iter().enumerate().map(|(place, outage)| Span {
         from: outage.from.nanos(),
         to: (outage.from + outage.length).nanos(),
         leader: outage.leader.map(|leader| leader.0),
         why: &outage.why,
-        fault: outage.fault.as_deref(),
+        faults: report.outage_faults(place),
     });
     all.collect()
+}
+
+fn slow_period(period: &SlowPeriod) -> Slow<'_> {
+    let (from, to) = (period.from.nanos(), period.to.nanos());
+    Slow { from, to, failed: period.failed, why: &period.why, faults: period.faults() }
 }
 
 /// Those that began, in that order: their places are their numbers in the records.

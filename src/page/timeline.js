@@ -19,6 +19,14 @@ function roundStep(span, most) {
   }
 }
 
+/**
+ * The end of a sentence that names these faults; empty if there are none.
+ * @param {string[]} names
+ */
+function blamed(names) {
+  return names.length === 0 ? '' : ` (${names.length === 1 ? 'fault' : 'faults'}: ${names.join(', ')})`;
+}
+
 class Timeline {
   /**
    * @param {HTMLCanvasElement} canvas
@@ -208,6 +216,7 @@ class Timeline {
     context.fillStyle = context.strokeStyle = style('vacant');
     context.textAlign = 'left';
     context.lineWidth = 1;
+    this.drawSlowPeriods(context, tops);
     /** The labels of outages that touch each other stand together, behind the last. @type {string[]} */
     let labels = [];
     outages.forEach((outage, place) => {
@@ -220,7 +229,7 @@ class Timeline {
         context.fillRect(x, tops.vacant + 3, width, LANES.row - 7);
       } else context.strokeRect(x, tops.vacant + 3.5, width, LANES.row - 8);
       const title = `${outage.leader === null ? 'no leader' : 'nobody served'} for ${lasting(outage.to - outage.from)}`;
-      const choose = () => ({ title: capital(title), text: `From ${moment(outage.from)} to ${moment(outage.to)}: ${outage.why}.`, record: 0 });
+      const choose = () => ({ title: capital(title), text: `From ${moment(outage.from)} to ${moment(outage.to)}: ${outage.why}${blamed(outage.faults)}.`, record: 0 });
       this.targets.push({ x, y: tops.vacant, width, height: LANES.row, choose });
       labels.push(labels.length > 0 ? title : `${outage.why}: ${title}`);
       const room = (outages[place + 1] ? this.x(outages[place + 1].from) : this.width) - x - width - 10;
@@ -229,6 +238,23 @@ class Timeline {
       context.fillText(texts.find((text) => context.measureText(text).width < room) ?? '', x + width + 5, tops.vacant + LANES.row / 2);
       labels = [];
     });
+  }
+
+  /**
+   * Draws a line below the outages wherever operations kept failing.
+   * @param {CanvasRenderingContext2D} context
+   * @param {{ vacant: number }} tops
+   */
+  drawSlowPeriods(context, tops) {
+    for (const { from, to, failed, why, faults } of this.film.run.head.slow_periods) {
+      if (to < this.from || from > this.to) continue;
+      const x = Math.max(this.x(from), GUTTER - 2);
+      const width = Math.max(2, Math.min(this.x(to), this.width + 2) - x);
+      context.fillRect(x, tops.vacant + LANES.row - 6, width, 2);
+      const text = `From ${moment(from)} to ${moment(to)}: ${why}${blamed(faults)}.`;
+      const choose = () => ({ title: `${failed} operations failed`, text, record: 0 });
+      this.targets.push({ x, y: tops.vacant, width, height: LANES.row, choose });
+    }
   }
 
   /**

@@ -28,6 +28,7 @@ interface Head {
   reigns: Reign[];
   lags: Lag[];
   outages: Outage[];
+  slow_periods: SlowPeriod[];
   faults: Fault[];
   broken: Broken[];
   lesson: { title: string; text: string } | null;
@@ -36,7 +37,8 @@ interface Head {
 interface Tally { from: number; to: number; done: number; failed: number }
 interface Reign { leader: number; term: number; from: number; to: number }
 interface Lag { node: number; from_ns: number; to_ns: number | null; entries: number; snapshots: number }
-interface Outage { from: number; to: number; leader: number | null; why: string; fault: string | null }
+interface Outage { from: number; to: number; leader: number | null; why: string; faults: string[] }
+interface SlowPeriod { from: number; to: number; failed: number; why: string; faults: string[] }
 interface Fault {
   name: string | null;
   action: string;

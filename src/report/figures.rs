@@ -2,9 +2,9 @@
 
 use super::format::{count, counted, moment, percent, short, wrap};
 use super::page::{FAINT, Grid};
-use super::text::WITHOUT_SERVICE;
+use super::text::{WITHOUT_SERVICE, blamed_faults};
 use super::times::short_ns;
-use super::{Breakers, Counters, Flooded, FrameFaults, Inbox, Lag, Report};
+use super::{Breakers, Counters, ExtendedReport, Flooded, FrameFaults, Inbox, Lag, Report};
 use squall_core::replica::NoChange;
 use squall_core::time::{Duration, Time};
 use std::cmp::Reverse;
@@ -12,7 +12,7 @@ use std::collections::BTreeSet;
 use std::fmt::Display;
 
 /// The table of a run's figures, with definitions wrapped to `room` characters. Features that the run did not use are left out.
-pub(super) fn table(report: &Report, room: usize) -> Grid {
+pub(super) fn table(report: &ExtendedReport, room: usize) -> Grid {
     let grid = Grid { right: vec![1], names: &["figure", "value", "definition"], ..Grid::default() };
     let mut table = Table { grid, room };
     let (counters, has_clients) = (&report.counters, report.service.invoked > 0);
@@ -39,42 +39,45 @@ pub(super) fn table(report: &Report, room: usize) -> Grid {
 }
 
 /// For how long and how far each member lagged, the longest first.
-pub(super) fn lagging(report: &Report) -> Vec<String> {
+pub(super) fn lagging(report: &ExtendedReport) -> Vec<String> {
     let end = Time::ZERO + report.simulated;
     let nodes: BTreeSet<_> = report.lags.iter().map(|lag| lag.node).collect();
     let describe = |node| {
         let lags = || report.lags.iter().filter(|lag| lag.node == node);
         let time = lags().fold(Duration::ZERO, |sum, lag| sum + lag.to.unwrap_or(end).since(lag.from));
-        let entries = counted_entries(lags().map(|lag| lag.entries).max().unwrap_or(0));
-        let sent = lags().map(|lag| lag.snapshots_sent).sum();
-        let snapshots = match lags().map(|lag| lag.snapshots).sum() {
-            got if got < sent => format!(", got {got} of {} sent to it", counted(sent, "snapshot")),
-            0 => String::new(),
-            snapshots => format!(", got {}", counted(snapshots, "snapshot")),
-        };
-        let never = if lags().any(|lag| lag.to.is_none()) { ", still behind at the end" } else { "" };
-        let periods = match lags().count() {
-            1 => String::new(),
-            periods => format!(" in {periods} periods"),
-        };
+        let extent = lag_extent(&lags().collect::<Vec<_>>());
         // A fault that caused an outage is explained there.
-        let longest = lags().max_by_key(|lag| lag.to.unwrap_or(end).since(lag.from));
-        let is_explained =
-            |lag: &Lag| lag.fault.is_some() && report.outages.iter().any(|it| it.fault == lag.fault);
-        let cause = match longest {
-            Some(lag @ Lag { why: Some(why), fault, .. }) if !is_explained(lag) => {
-                let fault = fault.as_ref().map_or(String::new(), |fault| format!(" (fault: {fault})"));
-                format!("; it fell behind when {why}{fault}")
+        let own = report.lags.iter().enumerate().filter(|(_, lag)| lag.node == node);
+        let longest = own.max_by_key(|(_, lag)| lag.to.unwrap_or(end).since(lag.from));
+        let is_known =
+            |name: &&str| (0..report.outages.len()).any(|it| report.outage_faults(it).contains(name));
+        let cause = match longest.map(|(place, lag)| (&lag.why, report.lag_faults(place))) {
+            Some((Some(why), faults)) if faults.is_empty() || !faults.iter().all(is_known) => {
+                format!("; it fell behind when {why}{}", blamed_faults(&faults))
             }
             _ => String::new(),
         };
-        (
-            Reverse(time),
-            format!("{node} for {} by up to {entries}{periods}{snapshots}{never}{cause}", short(time)),
-        )
+        (Reverse(time), format!("{node} for {} {extent}{cause}", short(time)))
     };
     let sorted: BTreeSet<_> = nodes.into_iter().map(describe).collect();
     sorted.into_iter().map(|(_, text)| text).collect()
+}
+
+/// How far a member was behind in these lags, and what came of it: "by up to 9 entries, got 1 snapshot".
+pub(crate) fn lag_extent(lags: &[&Lag]) -> String {
+    let entries = counted_entries(lags.iter().map(|lag| lag.entries).max().unwrap_or(0));
+    let sent = lags.iter().map(|lag| lag.snapshots_sent).sum();
+    let snapshots = match lags.iter().map(|lag| lag.snapshots).sum() {
+        got if got < sent => format!(", got {got} of {} sent to it", counted(sent, "snapshot")),
+        0 => String::new(),
+        snapshots => format!(", got {}", counted(snapshots, "snapshot")),
+    };
+    let never = if lags.iter().any(|lag| lag.to.is_none()) { ", still behind at the end" } else { "" };
+    let periods = match lags.len() {
+        1 => String::new(),
+        periods => format!(" in {periods} periods"),
+    };
+    format!("by up to {entries}{periods}{snapshots}{never}")
 }
 
 fn counted_entries(entries: u64) -> String {
@@ -108,7 +111,7 @@ impl Table {
         self.count(name, total(reasons), occurred(reasons).as_deref().unwrap_or(otherwise));
     }
 
-    fn leadership(&mut self, report: &Report) {
+    fn leadership(&mut self, report: &ExtendedReport) {
         let counters = &report.counters;
         let available = report.leader_availability().map_or("-".into(), percent);
         self.add("leader availability", available, "share of the run with a leader that can reach a quorum");

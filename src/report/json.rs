@@ -4,6 +4,7 @@
 //! 64 bits.
 
 use super::batch::NotRun;
+use super::blame_json::{self, Blamed, Slow};
 use super::over_time_json::OverTime;
 use super::text::share_done;
 use super::{
@@ -133,9 +134,12 @@ struct Run<'a> {
     evidence: Option<&'a Evidence>,
     faults: &'a [FaultSpan],
     elections: Vec<Span<'a>>,
-    outages: &'a [Outage],
+    outages: Vec<Blamed<'a, &'a Outage>>,
+    /// Left out if there were none.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    slow_periods: Vec<Blamed<'a, Slow<'a>>>,
     laggards: &'a [Laggard],
-    lags: &'a [Lag],
+    lags: Vec<Blamed<'a, &'a Lag>>,
     /// The second leaders of split brains; left out if there were none.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     rivals: Vec<Rival>,
@@ -337,9 +341,10 @@ fn run(report: &ExtendedReport) -> Run<'_> {
         evidence: report.evidence.as_ref(),
         faults: &report.faults,
         elections: report.elections.iter().map(span).collect(),
-        outages: &report.outages,
+        outages: blame_json::outages(report),
+        slow_periods: blame_json::slow_periods(report),
         laggards: &report.laggards,
-        lags: &report.lags,
+        lags: blame_json::lags(report),
         rivals: report.rivals.iter().map(rival).collect(),
         election_summary: Phases {
             vacant_ns: report.summary(|election| Some(election.vacant)),

@@ -1,7 +1,8 @@
 //! Reports as text, Markdown, HTML and JSON.
 
 pub mod batch;
-mod figures;
+pub(crate) mod blame_json;
+pub(crate) mod figures;
 pub mod html;
 pub mod json;
 pub(crate) mod links;

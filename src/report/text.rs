@@ -20,6 +20,7 @@ pub use brief::render_brief;
 pub(crate) use brief::{brief, render_brief_among_others, render_brief_of_many};
 pub(crate) use clients::unserved_group;
 pub(super) use clients::{WITHOUT_SERVICE, group_name, share_done};
+pub(crate) use outages::{blamed_faults, failed_operations};
 use squall_core::check::{Check, Verdict, Violation};
 use squall_core::property::Property;
 use squall_core::time::{Duration, Time};
@@ -120,6 +121,7 @@ impl Page<'_> {
     fn events(&mut self, report: &ExtendedReport) {
         self.faults(report);
         self.outages(report);
+        self.slow_periods(report);
         self.groups(report);
         self.elections(report);
     }
@@ -293,7 +295,7 @@ impl Page<'_> {
     }
 
     /// Notes on the verdict.
-    fn notes(&mut self, report: &Report) {
+    fn notes(&mut self, report: &ExtendedReport) {
         if report.cut {
             let at = moment(Time::ZERO + report.simulated);
             self.note(&format!("stopped at {at}, so expectations were not judged"));
@@ -318,9 +320,10 @@ impl Page<'_> {
             let names = report.skipped.iter().filter(|it| it.1 == why).map(|(name, _)| name.as_str());
             self.note(&format!("skipped {}: {why}", first_three(names)));
         }
-        let scripted = report.faults.iter().filter(|fault| matches!(fault.source, FaultSource::Fault(_)));
-        let outcomes = scripted.filter_map(|fault| Some((&fault.name, fault.outcome.as_ref()?)));
-        let mut refused = outcomes.filter(|(_, it)| it.starts_with("refused"));
+        let refused =
+            report.orders.iter().filter(|it| it.is_refused()).filter_map(|it| report.faults.get(it.fault?));
+        let scripted = refused.filter(|fault| matches!(fault.source, FaultSource::Fault(_)));
+        let mut refused = scripted.filter_map(|fault| Some((&fault.name, fault.outcome.as_ref()?)));
         if let Some((name, outcome)) = refused.next() {
             let more = match refused.count() {
                 0 => String::new(),

@@ -171,7 +171,7 @@ fn all_forms_show_the_same_figures() {
     let report = drawn(&leader_lost(), at(2000));
     let (page, markdown) = (html::render(&report, &name), markdown::render(&report, &name));
     let plain = shown(&report, 160, false);
-    for figure in figures::table(&report, usize::MAX).rows {
+    for figure in figures::table(&report.clone().into(), usize::MAX).rows {
         let (name, value) = (&figure[0], &figure[1]);
         let row = format!("scope=\"row\">{name}</th><td data-name=\"value\" class=\"number\">{value}</td>");
         assert!(page.contains(&row), "{row}");

@@ -1,6 +1,7 @@
 //! The report of one run on a screen: what came of it, who led, when nobody was served and why, and what to type next.
 
 use super::clients::{group_line, share_done, unserved_group};
+use super::outages::{blamed_faults, failed_operations};
 use crate::report::figures::lagging;
 use crate::report::format::{count, counted, folded, moment, percent, short, wrap};
 use crate::report::page::{FAINT, Form, Grid, Page};
@@ -87,7 +88,7 @@ impl Page<'_> {
     }
 
     /// Leaders, outages, lags and faults, from left to right.
-    fn picture(&mut self, report: &Report) {
+    fn picture(&mut self, report: &ExtendedReport) {
         let rows = rows(report);
         let names = rows.iter().map(|(name, _)| name.chars().count()).max().unwrap_or(0);
         let width = self.room().min(100) - names - 2;
@@ -102,19 +103,18 @@ impl Page<'_> {
         }
     }
 
-    fn longest_outages(&mut self, report: &Report) {
+    fn longest_outages(&mut self, report: &ExtendedReport) {
         let all = report.outages.len();
         if all == 0 {
             return;
         }
-        let shown = longest(&report.outages, OUTAGES, |it| it.length, |it| it.from);
+        let shown = longest(report.outages.iter().enumerate(), OUTAGES, |it| it.1.length, |it| it.0);
         let total = report.outages.iter().fold(Duration::ZERO, |sum, outage| sum + outage.length);
         let longest = if all > OUTAGES { format!(", the {OUTAGES} longest") } else { String::new() };
         self.heading("Outages", &format!("{} in {}{longest}", short(total), counted(all as u64, "period")));
         let mut grid = Grid { right: vec![0, 1], ..Grid::default() };
-        for outage in shown {
-            let fault = outage.fault.as_ref().map_or(String::new(), |fault| format!(" (fault: {fault})"));
-            let why = format!("{}{fault}", outage.why);
+        for (place, outage) in shown {
+            let why = format!("{}{}", outage.why, blamed_faults(&report.outage_faults(place)));
             grid.rows.push(vec![moment(outage.from), short(outage.length), wrap(&why, self.room() - 20)]);
         }
         self.grid(grid);
@@ -137,6 +137,7 @@ impl Page<'_> {
             let all = counted(service.invoked, "operation");
             row("clients", format!("{} of {all} done{latency}", percent(share)));
         }
+        slow_line(report).into_iter().for_each(|line| row("slow", line));
         if let Some(worst) = report.worst_group() {
             let mut name = "worst";
             if unserved_group(report).is_none() {
@@ -205,9 +206,7 @@ impl Page<'_> {
         let Some(evidence) = &report.evidence else { return };
         let led = evidence.records.iter().filter(|record| evidence.chain.contains(&record.id));
         let line = |record: &Record| {
-            let what = record.body.line(self.form.kind);
-            let details = [", call ", ", hash "].iter().filter_map(|detail| what.find(detail)).min();
-            let what = &what[..details.unwrap_or(what.len())];
+            let what = record.body.gist(self.form.kind);
             format!("  {:>7} {:>8}  {} {what}", record.id.to_string(), moment(record.time), record.node)
         };
         let led: Vec<String> = led.map(line).collect();
@@ -220,16 +219,17 @@ impl Page<'_> {
     }
 
     /// The commands that lead on from here.
-    fn next(&mut self, report: &Report) {
-        let Some(run) = report.replay() else { return };
+    fn next(&mut self, report: &ExtendedReport) {
+        let Some((run, explain)) = report.replay().zip(report.command("explain")) else { return };
         // A pipe can't be read again.
         let is_pipe = |file: &str| ["-", "/dev/stdin"].contains(&file) || file.starts_with("/dev/fd/");
         if report.file.as_deref().is_some_and(is_pipe) {
             self.text += "  For causes, save the scenario to a file and give that to `squall explain`.\n";
             return;
         }
-        let explain = run.replacen(" run ", " explain ", 1);
-        let has_outage = report.failed() || report.outages.iter().any(|outage| outage.from > Time::ZERO);
+        let has_outage = report.failed()
+            || !report.slow_periods.is_empty()
+            || report.outages.iter().any(|outage| outage.from > Time::ZERO);
         let next = match report.verdict {
             RunVerdict::Safety => Some((explain, "how the rule was broken")),
             RunVerdict::Panicked => Some((explain, "what led to the panic")),
@@ -246,11 +246,23 @@ impl Page<'_> {
     }
 }
 
+/// The slow periods in a line, with the reason for the one in which most operations failed.
+fn slow_line(report: &ExtendedReport) -> Option<String> {
+    let all = &report.slow_periods;
+    let worst = all.iter().rev().max_by_key(|it| it.failed)?;
+    let when = format!("{} from {} on", short(worst.length()), moment(worst.from));
+    let when = match all.len() {
+        1 => when,
+        periods => format!("{periods} periods, most in {when}"),
+    };
+    Some(format!("{} in {when}: {}{}", failed_operations(all), worst.why, blamed_faults(&worst.faults())))
+}
+
 /// A span of time and the character that stands for it.
 type Drawn = (Time, Time, char);
 
 /// The rows of the picture: their names, and what they show.
-fn rows(report: &Report) -> Vec<(String, Vec<Drawn>)> {
+fn rows(report: &ExtendedReport) -> Vec<(String, Vec<Drawn>)> {
     let end = Time::ZERO + report.simulated;
     let mut rows: Vec<(String, Vec<Drawn>)> = Vec::new();
     for &Leadership { leader, from, to, .. } in report.leaderships.iter().chain(&report.rivals) {
@@ -263,6 +275,9 @@ fn rows(report: &Report) -> Vec<(String, Vec<Drawn>)> {
     if !report.outages.is_empty() {
         let spans = report.outages.iter().map(|it| (it.from, it.from + it.length, '×'));
         rows.push(("outages".into(), spans.collect()));
+    }
+    if !report.slow_periods.is_empty() {
+        rows.push(("slow".into(), report.slow_periods.iter().map(|it| (it.from, it.to, '~')).collect()));
     }
     let lagging: NodeSet = report.lags.iter().map(|lag| lag.node).collect();
     let lags = |nodes: NodeSet| {

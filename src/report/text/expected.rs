@@ -3,7 +3,7 @@
 use super::WITHOUT_SERVICE;
 use crate::report::format::{count, wrap};
 use crate::report::page::{BAD, FAINT, GOOD, Grid, ODD, Page, WIDE};
-use crate::report::{Expected, Judgement, Lag, Report};
+use crate::report::{ExtendedReport, Judgement};
 use anstyle::Style;
 use squall_core::plan::{Event, Expectation};
 use std::collections::BTreeSet;
@@ -13,7 +13,7 @@ const TEXT: (usize, usize) = (34, 54);
 
 impl Page<'_> {
     /// Each expectation with its verdict.
-    pub(super) fn expectations(&mut self, report: &Report) {
+    pub(super) fn expectations(&mut self, report: &ExtendedReport) {
         if report.expectations.is_empty() {
             return;
         }
@@ -37,13 +37,14 @@ impl Page<'_> {
             let text = "vacuous: nothing in this run tested the expectation, so it is no pass.";
             self.paragraph(text, FAINT);
         }
-        let notes: BTreeSet<_> = report.expectations.iter().filter_map(|it| difference(it, report)).collect();
+        let notes: BTreeSet<_> =
+            (0..report.expectations.len()).filter_map(|place| difference(place, report)).collect();
         notes.iter().for_each(|note| self.paragraph(note, FAINT));
     }
 
     /// Repeats the expectations that did not hold, at the end, where they are seen first.
-    pub(super) fn missed(&mut self, report: &Report) {
-        for expected in &report.expectations {
+    pub(super) fn missed(&mut self, report: &ExtendedReport) {
+        for (place, expected) in report.expectations.iter().enumerate() {
             let (style, title) = match expected.verdict {
                 Judgement::Held | Judgement::Waived => continue,
                 Judgement::Failed => (BAD, "Expectation failed"),
@@ -51,17 +52,17 @@ impl Page<'_> {
             };
             self.alert(style, title, "");
             self.paragraph(&format!("{}: {}", expected.text, expected.why), Style::new());
-            difference(expected, report).iter().for_each(|note| self.paragraph(note, FAINT));
+            difference(place, report).iter().for_each(|note| self.paragraph(note, FAINT));
         }
     }
 }
 
-/// How the figure of an expectation differs from a similar one in the report, if it does.
-fn difference(expected: &Expected, report: &Report) -> Option<String> {
-    let counters = &report.counters;
+/// How the figure of the expectation at this place differs from a similar one in the report, if it does.
+fn difference(place: usize, report: &ExtendedReport) -> Option<String> {
+    let (expected, counters) = (&report.expectations[place], &report.counters);
     let is_other_lag = || {
-        let is_named = |lag: &Lag| expected.why.contains(&format!("lag was {} entr", count(lag.entries)));
-        !report.lags.is_empty() && !report.lags.iter().any(is_named)
+        let is_other = |entries| report.lags.iter().all(|lag| lag.entries != entries);
+        !report.lags.is_empty() && report.greatest_lag(place).is_some_and(is_other)
     };
     Some(match expected.expectation {
         _ if expected.verdict == Judgement::Vacuous => return None,
