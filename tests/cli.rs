@@ -12,6 +12,8 @@ mod compare;
 mod diff;
 #[path = "cli/explain.rs"]
 mod explain;
+#[path = "cli/explain_answer.rs"]
+mod explain_answer;
 #[path = "cli/files.rs"]
 mod files;
 #[path = "cli/from.rs"]

@@ -102,7 +102,7 @@ enum Command {
     Diff(diff::Arguments),
     /// Run the same scenarios with several implementations, side by side.
     Compare(compare::Arguments),
-    /// Explain outages, what would have helped, and how a safety rule came to be broken.
+    /// Explain what failed, which faults caused it, and what would have helped.
     Explain(explain::Arguments),
     /// Measure how often reports blame the right faults, by runs without each fault.
     Score(score::Arguments),

@@ -6,11 +6,13 @@ use std::fs;
 
 const CHAINED: &str = "scenarios/partial/chained-plain.ron";
 const REJOINING: &str = "outages/deposed-by-who-comes-back";
+const REFUSED: &str = "incidents/refused-successor";
 const FORGETFUL: &str = "scenarios/bugs/vote-not-persisted.ron";
 
 #[test]
 fn the_example_of_the_guide_is_what_is_printed() {
     let printed = stdout(&squall(["explain", CHAINED, "--outage", "2"]));
+    let answer = stdout(&squall(["explain", REFUSED, "--trials", "0"]));
     let guide = path("docs/causes.md");
     let text = fs::read_to_string(&guide).expect("the guide");
     let broken = stdout(&squall(["explain", FORGETFUL]));
@@ -18,7 +20,7 @@ fn the_example_of_the_guide_is_what_is_printed() {
     let (broken, _) = broken.split_once("\n\n").expect("spans follow");
     let helped = stdout(&squall(["explain", REJOINING]));
     let helped = &helped[helped.find("What would have helped").expect("a heading")..];
-    let mut examples = [helped, printed.as_str(), broken].into_iter();
+    let mut examples = [helped, answer.as_str(), printed.as_str(), broken].into_iter();
     let now = text.split_inclusive("```text\n").enumerate().map(|(place, part)| {
         let rest = part.split_once("```").filter(|_| place > 0);
         let Some((_, after)) = rest else { return part.to_owned() };
@@ -88,11 +90,14 @@ fn what_took_the_disks_is_told_where_too_few_have_a_say() {
         (id: "rots", at: "2s", do: Rot(Node(1))), (id: "lost", at: "2s", for: "100ms", do: Wipe(Node(2))),
         (id: "off", at: "3s", for: "500ms", do: Crash(Node(1)))])"#;
     std::fs::write(&path, scenario).expect("a file");
-    let text = stdout(&squall(["explain", path.to_str().expect("text"), "--trials", "0"]));
-    let last = text.split("\nOutage ").last().expect("an outage");
-    assert!(last.contains("no quorum up"), "{text}");
+    let file = path.to_str().expect("text");
+    let document: serde_json::Value =
+        serde_json::from_str(&stdout(&squall(["explain", file, "--trials", "0", "--json"]))).expect("JSON");
+    let last = document["outages"].as_array().expect("a list").len().to_string();
+    let text = stdout(&squall(["explain", file, "--outage", &last]));
+    assert!(text.contains("no quorum up"), "{text}");
     for fault in ["rots (rot) hit n1", "lost (wipe) hit n2", "off (crash) hit n1"] {
-        assert!(last.contains(fault), "{fault}: {text}");
+        assert!(text.contains(fault), "{fault}: {text}");
     }
 }
 

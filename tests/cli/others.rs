@@ -290,19 +290,19 @@ fn commands_that_run_something_take_the_implementation() {
 /// After a request for votes its sender may send other messages, and the request may cause more than its answer.
 #[test]
 fn what_became_of_each_request_for_votes_is_told() {
-    let asks = |file: &str, name: &str| {
-        let output = squall(["explain", file, "--trials", "0", "--implementation", name]);
+    let asks = |file: &str, name: &str, span: &str| {
+        let output = squall(["explain", file, "--span", span, "--implementation", name]);
         exits(&output, 0);
         stdout(&output)
     };
-    let told = asks("scenarios/leader-crash.ron", "OmniPaxos");
+    let told = asks("scenarios/leader-crash.ron", "OmniPaxos", "2");
     assert!(
         told.contains(
             "n1 asks for votes in term 2001: granted by n2 n3 n4; no answer from n5 (the receiver is"
         ),
         "{told}"
     );
-    let told = asks("scenarios/findings/raft-rs-pre-vote-in-term-0.ron", "RaftRs");
+    let told = asks("scenarios/findings/raft-rs-pre-vote-in-term-0.ron", "RaftRs", "1");
     assert!(
         told.contains("n3 asks whether it would get votes: n1: its software panicked; granted by n2."),
         "{told}"

@@ -1,0 +1,99 @@
+//! Decides what `explain` says about a run: what failed, and the stories that fit on two screens with it.
+
+use super::failures::{self, Failed};
+use super::periods::{self, Kind, Period};
+use super::proofs::{self, Proofs};
+use super::stories::{self, Story};
+use crate::report::ExtendedReport;
+use crate::report::page::{Form, NO_KINDS, Page};
+use crate::runner::BrokenRules;
+use squall_core::plan::Plan;
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+
+/// The lines that failures and stories may take, at 80 columns. The rest of two screens is for what would
+/// have helped.
+const LINES: usize = 32;
+
+/// Number of failures whose longest period is shown even if there is no room.
+const ALWAYS: usize = 2;
+
+/// What is said about a run.
+pub(super) struct Answer<'a> {
+    pub(super) plan: &'a Plan,
+    pub(super) report: &'a ExtendedReport,
+    pub(super) broken: &'a BrokenRules,
+    pub(super) failed: Vec<Failed<'a>>,
+    /// The stories that are shown, in that order.
+    pub(super) stories: Vec<(Story<'a>, Proofs)>,
+    /// The outages and slow periods that found no room. The usual first election is not among them.
+    pub(super) left_out: Vec<Period<'a>>,
+}
+
+impl<'a> Answer<'a> {
+    /// The answer about the whole run, or about the outage at the place `chosen`. `proves_all` lifts the
+    /// limit on proofs.
+    pub(super) fn new(
+        (plan, report): (&'a Plan, &'a ExtendedReport),
+        broken: &'a BrokenRules,
+        chosen: Option<usize>,
+        proves_all: bool,
+    ) -> Self {
+        let periods = periods::all(report);
+        let failed = failures::all(plan, report, &periods);
+        let mut answer = Self { plan, report, broken, failed, stories: Vec::new(), left_out: Vec::new() };
+        let shown = match chosen {
+            Some(place) => periods.get(place).copied().map(Story::single).into_iter().collect(),
+            None => answer.choose(stories::all(plan, &periods)),
+        };
+        let proofs = proofs::all(plan, report, &shown, proves_all);
+        answer.stories = shown.into_iter().zip(proofs).collect();
+        answer.stories.sort_by_key(|(story, _)| (story.first().laggard().is_none(), story.first().from));
+        answer
+    }
+
+    /// The stories that find room, the most important first: those behind a failure, then the longest.
+    fn choose(&mut self, mut all: Vec<Story<'a>>) -> Vec<Story<'a>> {
+        let behind: BTreeSet<_> = self.failed.iter().flat_map(|it| &it.behind).map(Period::id).collect();
+        let worst = self.failed.iter().filter_map(|it| it.behind.iter().max_by_key(|it| it.length()));
+        let worst: BTreeSet<_> = worst.take(ALWAYS).map(Period::id).collect();
+        let has = |story: &Story<'_>, ids: &BTreeSet<_>| story.periods().any(|it| ids.contains(&it.id()));
+        let is_lag = |story: &Story<'_>| story.first().laggard().is_some();
+        all.retain(|it| has(it, &behind) || !it.is_usual_start(self.plan));
+        // A lag harms no client, so it is told only if it explains a failure, or if nothing else happened.
+        let is_calm = self.failed.is_empty() && self.broken.told.is_empty() && all.iter().all(is_lag);
+        all.retain(|it| is_calm || has(it, &behind) || !is_lag(it));
+        all.sort_by_cached_key(|it| Reverse((has(it, &worst), has(it, &behind), self.weight(it))));
+        let (mut used, mut shown) = (lines(|page| page.failures(self)), Vec::new());
+        let mut is_full = false;
+        for story in all {
+            // Most proofs take two lines.
+            let needed = lines(|page| page.story(self, &story)) + 2 * story.suspects().len();
+            is_full |= used + needed > LINES;
+            if !is_full || has(&story, &worst) || shown.is_empty() && self.broken.told.is_empty() {
+                used += needed;
+                shown.push(story);
+            } else if !is_lag(&story) {
+                self.left_out.extend(story.periods());
+            }
+        }
+        shown
+    }
+
+    /// The time that a story cost, in nanoseconds. A slow period counts by its share of failed operations.
+    fn weight(&self, story: &Story<'_>) -> u128 {
+        let cost = |period: &Period<'_>| {
+            let slow = self.report.slow_periods.get(period.place).filter(|_| period.kind == Kind::Slow);
+            let (failed, all) = slow.map_or((1, 1), |it| (it.failed, it.failed + it.done));
+            u128::from(period.length().nanos()) * u128::from(failed) / u128::from(all.max(1))
+        };
+        story.periods().map(cost).sum()
+    }
+}
+
+/// Number of lines that something takes at 80 columns. The choice of stories does not depend on the terminal.
+fn lines(fill: impl FnOnce(&mut Page<'_>)) -> usize {
+    let mut page = Page::new(&Form { width: 80, colour: false, kind: NO_KINDS });
+    fill(&mut page);
+    page.text.lines().count()
+}

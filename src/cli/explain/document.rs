@@ -1,0 +1,122 @@
+//! The answer about one run as JSON.
+
+use super::answer::Answer;
+use super::failures::{Failed, What};
+use super::help::{self, Help};
+use super::periods::{self, Kind, Period};
+use super::proofs::{Proofs, Tested};
+use super::spans::Explained;
+use super::stories::Story;
+use crate::cli::broken_rule;
+use crate::report::json::{client_groups, versioned_sorted};
+use crate::report::{Order, OrderState, Report, Task, blame_json};
+use crate::runner::{self, Proof};
+use serde_json::{Value, json};
+use squall_core::time::Duration;
+
+pub(super) fn document(answer: &Answer<'_>, help: Option<&Help>, all: &[Explained]) -> String {
+    let Answer { plan, report, broken, .. } = *answer;
+    let spans = all.iter().map(|explained| {
+        let span = &explained.span;
+        json!({
+            "span": explained.number,
+            "from_ns": span.from.nanos(),
+            "vacant_ns": span.vacant.nanos(),
+            "cause": span.why.cause,
+            "candidacies": span.why.candidacies,
+            "remedy": runner::remedy(span.why.cause).map(|(_, words)| words),
+            "vacant_without_ns": explained.tried.and_then(|tried| tried.vacant).map(Duration::nanos),
+            "helps": explained.helps(),
+        })
+    });
+    versioned_sorted(json!({
+        "scenario": plan.name,
+        "seed": plan.seed.to_string(),
+        "implementation": plan.cluster.implementation.name(),
+        "digest": report.digest,
+        "lost_writes": report.lost_writes,
+        "client_groups": client_groups(report),
+        "panicked": report.panicked,
+        "violations": broken.told.iter().map(broken_rule::value).collect::<Vec<_>>(),
+        "more_violations": broken.more,
+        "spans": spans.collect::<Vec<_>>(),
+        "verdict": report.verdict,
+        "failures": answer.failed.iter().map(|it| failure(report, it)).collect::<Vec<_>>(),
+        "stories": answer.stories.iter().map(|(it, proofs)| story(it, proofs)).collect::<Vec<_>>(),
+        "outages": blame_json::outages(report),
+        "slow_periods": blame_json::slow_periods(report),
+        "lags": blame_json::lags(report),
+        "help": help.map(help::value),
+    }))
+}
+
+fn failure(report: &Report, failed: &Failed<'_>) -> Value {
+    let mut value = match failed.what {
+        What::Group(group) => json!({ "kind": "client_group", "name": group.name, "client": group.client }),
+        What::Expectation(it) => json!({ "kind": "expectation", "expect": it.text, "why": it.why }),
+        What::Order(it, more) => order(report, it, more),
+    };
+    value["from_ns"] = json!(failed.period.map(|it| it.0));
+    value["to_ns"] = json!(failed.period.map(|it| it.1));
+    with_periods(value, &failed.behind)
+}
+
+fn order(report: &Report, order: &Order, more: usize) -> Value {
+    let (state, why) = match order.state {
+        OrderState::GivenUp(why) => ("given_up", why.map(|why| why.to_string())),
+        OrderState::Overtaken(_) => ("overtaken", None),
+        OrderState::ChangeRefused(why) => ("refused", Some(why.to_string())),
+        OrderState::HandoverRefused(why) => ("refused", Some(why.to_string())),
+        _ => ("never_ended", None),
+    };
+    let asked_by = order.fault.and_then(|place| report.faults.get(place)).map(|fault| &fault.name);
+    let mut value =
+        json!({ "leader": order.leader, "asked_by": asked_by, "state": state, "why": why, "more": more });
+    match order.task {
+        Task::Change(change) => {
+            (value["kind"], value["change"]) = ("membership_change".into(), json!(change))
+        }
+        Task::Handover(to) => (value["kind"], value["successor"]) = ("handover".into(), json!(to)),
+        _ => {}
+    }
+    value
+}
+
+fn story(story: &Story<'_>, proofs: &Proofs) -> Value {
+    let value = json!({
+        "from_ns": story.first().from,
+        "total_ns": story.total().nanos(),
+        "why": story.main().why,
+        "tested_ns": periods::total(story.claim()).nanos(),
+        "proofs": proofs.faults.iter().map(proof).collect::<Vec<_>>(),
+    });
+    with_periods(value, &story.periods().copied().collect::<Vec<_>>())
+}
+
+fn proof(tested: &Tested) -> Value {
+    let (result, others) = match tested.proven.as_ref().map(|it| &it.proof) {
+        None => ("not_tested", &[][..]),
+        Some(Proof::Confirmed) => ("confirmed", &[][..]),
+        Some(Proof::Together(others)) => ("together", &others[..]),
+        Some(Proof::Chance) => ("chance", &[][..]),
+        Some(_) => ("not_confirmed", &[][..]),
+    };
+    json!({
+        "fault": tested.suspect.name,
+        "proof": result,
+        "together_with": others.iter().map(|it| &it.name).collect::<Vec<_>>(),
+        "remains_ns": tested.proven.as_ref().map(|it| it.remains.nanos()),
+        "complete": tested.is_complete,
+    })
+}
+
+/// Adds the numbers of these periods to an object, and the faults that are blamed for them.
+fn with_periods(mut value: Value, all: &[Period<'_>]) -> Value {
+    let numbers =
+        |is_kind: fn(Kind) -> bool| all.iter().filter(|it| is_kind(it.kind)).map(Period::number).collect();
+    value["outages"] = numbers(|kind| kind == Kind::Outage);
+    value["slow_periods"] = numbers(|kind| kind == Kind::Slow);
+    value["lags"] = numbers(|kind| matches!(kind, Kind::Lag(_)));
+    value["faults"] = periods::suspects(all).into_iter().map(|it| it.name).collect();
+    value
+}

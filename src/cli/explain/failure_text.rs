@@ -1,0 +1,239 @@
+//! The beginning of the answer: what failed, and what was behind it.
+
+use super::answer::Answer;
+use super::failures::{Concern, Failed, What, awaited_members};
+use super::periods::{self, Period, total};
+use super::words;
+use crate::report::format::{count, counted, moment, short};
+use crate::report::page::{BAD, FAINT, ODD, Page};
+use crate::report::text::blamed_faults;
+use crate::report::{
+    Expected, ExtendedReport, FaultSpan, Judgement, Order, OrderState, RunVerdict, Task, with_other,
+};
+use anstyle::Style;
+use squall_core::check::Verdict;
+use squall_core::plan::{Expectation, Plan};
+use squall_core::time::{Duration, Time};
+
+/// Maximum number of membership changes and handovers that are explained, and of faults that are listed as
+/// active.
+const ORDERS: usize = 2;
+const ACTIVE: usize = 2;
+
+impl Page<'_> {
+    /// The title, then all that failed.
+    pub(super) fn failures(&mut self, answer: &Answer<'_>) {
+        self.run_title(answer);
+        let is_group = |it: &&Failed<'_>| matches!(it.what, What::Group(_));
+        answer.failed.iter().filter(is_group).for_each(|it| self.behind(answer, it));
+        self.rules(answer);
+        let report = answer.report;
+        if matches!(report.verdict, RunVerdict::Livelock | RunVerdict::Vacuous | RunVerdict::Undecided) {
+            self.heading("Verdict", &report.verdict.to_string());
+            self.paragraph(&format!("{}.", reason(report)), ODD);
+        }
+        let mut orders = 0;
+        for failed in &answer.failed {
+            match failed.what {
+                What::Group(_) => {}
+                What::Expectation(expected) => self.expectation(answer, failed, expected),
+                What::Order(order, more) if orders < ORDERS => {
+                    orders += 1;
+                    self.order(answer, failed, (order, more));
+                }
+                What::Order(..) => {}
+            }
+        }
+        let more = answer.failed.iter().filter_map(|it| match it.what {
+            What::Order(_, more) => Some(more as u64 + 1),
+            _ => None,
+        });
+        if let more @ 1.. = more.skip(ORDERS).sum::<u64>() {
+            let text = format!("Other changes and handovers that failed: {}. --json has them.", count(more));
+            self.gap();
+            self.paragraph(&text, FAINT);
+        }
+    }
+
+    /// The first line, with the harm that every report shows below it.
+    pub(super) fn run_title(&mut self, Answer { plan, report, .. }: &Answer<'_>) {
+        let outages = counted(report.outages.len() as u64, "outage");
+        let total = report.outages.iter().fold(Duration::ZERO, |sum, outage| sum + outage.length);
+        let whose = format!("seed {}{}", plan.seed, with_other(plan.cluster.implementation));
+        self.title(
+            &plan.name,
+            &format!("{whose}: {outages}, {} of {}", short(total), short(report.simulated)),
+        );
+        self.harm(report);
+    }
+
+    /// The rules that broke, also those that were waived.
+    pub(super) fn rules(&mut self, Answer { report, broken, .. }: &Answer<'_>) {
+        if let Some(why) = report.panicked.as_ref().filter(|_| broken.told.is_empty()) {
+            self.paragraph(&format!("The run broke off at {}: {why}", report.simulated), BAD);
+        }
+        self.broken_rules(broken);
+        for waiver in &report.waivers {
+            let rules: Vec<_> = report
+                .checks
+                .iter()
+                .filter(|it| matches!(it.verdict, Verdict::Violated(_)) && report.waiver(it) == Some(waiver))
+                .map(|it| it.name)
+                .collect();
+            if !rules.is_empty() {
+                self.heading("Waived", &format!("from {} on", moment(waiver.since)));
+                let (why, rules) = (&waiver.why, rules.join(", "));
+                let text = format!("These rules broke, but Raft does not promise them once {why}: {rules}.");
+                self.paragraph(&text, Style::new());
+            }
+        }
+    }
+
+    fn expectation(&mut self, answer: &Answer<'_>, failed: &Failed<'_>, expected: &Expected) {
+        self.heading("Expectation failed", &expected.text);
+        self.paragraph(&format!("Evidence: {}.", expected.why), BAD);
+        let is_awaited = |it: &Failed<'_>| match (&it.what, expected.expectation) {
+            (What::Order(order, _), Expectation::Members { .. }) => matches!(order.task, Task::Change(_)),
+            (What::Order(order, _), Expectation::NoFailedTransfer { .. }) => {
+                matches!(order.task, Task::Handover(_))
+            }
+            _ => false,
+        };
+        let skipped = answer.report.skipped.first().filter(|_| failed.period.is_none());
+        match (answer.failed.iter().find(|it| is_awaited(it)).map(|it| &it.what), skipped) {
+            (Some(What::Order(order, _)), _) => {
+                let text = format!("Behind it: the {} {}.", task(order.task), ending(order));
+                self.paragraph(&text, Style::new());
+            }
+            (_, Some((name, why))) => {
+                self.paragraph(&format!("The fault {name} was skipped: {why}."), Style::new());
+            }
+            _ => self.behind(answer, failed),
+        }
+    }
+
+    fn order(&mut self, answer: &Answer<'_>, failed: &Failed<'_>, (order, more): (&Order, usize)) {
+        let (title, what) = match order.task {
+            Task::Change(change) => ("Membership change", change.to_string()),
+            Task::Handover(to) => ("Handover", format!("from {} to {to}", order.leader)),
+            _ => return,
+        };
+        let fault = order.fault.and_then(|place| answer.report.faults.get(place));
+        let name = fault.map_or(String::new(), |fault| format!(" ({})", fault.name));
+        let more = if more > 0 { format!(", and {} more", count(more as u64)) } else { String::new() };
+        self.heading(&format!("{title} {}", ending(order)), &format!("{what}{name}{more}"));
+        self.paragraph(&course(order, Time::ZERO + answer.report.simulated), BAD);
+        self.behind(answer, failed);
+    }
+
+    /// The periods behind a failure, or else the faults that were active in its time.
+    fn behind(&mut self, answer: &Answer<'_>, failed: &Failed<'_>) {
+        let concern = failed.what.concern();
+        let Some(period) = failed.period.filter(|_| concern != Concern::Nothing) else { return };
+        if failed.behind.is_empty() {
+            return self.paragraph(&unexplained(answer.report, failed, period), Style::new());
+        }
+        let suspects = periods::suspects(&failed.behind);
+        let faults = blamed_faults(&suspects.iter().map(|it| it.name.as_str()).collect::<Vec<_>>());
+        let label = match failed.what {
+            What::Expectation(Expected {
+                expectation:
+                    Expectation::Availability { .. }
+                    | Expectation::AvailabilityFor { .. }
+                    | Expectation::Latency { .. },
+                ..
+            }) => format!("Behind its worst time, from {} to {}", moment(period.0), moment(period.1)),
+            What::Expectation(Expected { expectation: Expectation::Settled { .. }, .. }) => {
+                "Behind it".into()
+            }
+            _ if concern == Concern::Any => "At that time".into(),
+            _ => "Behind it".into(),
+        };
+        let mut text = format!("{label}: {}{faults}.", words::periods(&failed.behind));
+        if concern == Concern::Service {
+            text += &clients_wait(answer.plan, &failed.behind, period.1.since(period.0)).unwrap_or_default();
+        }
+        self.paragraph(&text, Style::new());
+    }
+}
+
+/// A sentence for a failure of this length that is mostly the wait of clients after a short election.
+fn clients_wait(plan: &Plan, behind: &[Period<'_>], length: Duration) -> Option<String> {
+    let timeout = plan.clients.as_ref()?.timeout;
+    let election = total(behind.iter().filter(|it| it.election.is_some()));
+    let is_wait = (timeout..=timeout.saturating_mul(3)).contains(&length);
+    (is_wait && election > Duration::ZERO && election.saturating_mul(4) < timeout).then(|| {
+        let election = short(election);
+        format!(
+            " The election took only {election}, but a client waits {timeout} \
+             for a node that does not answer."
+        )
+    })
+}
+
+/// Why a run has no verdict of pass or fail.
+fn reason(report: &ExtendedReport) -> String {
+    let reason = report.reason().unwrap_or_default();
+    match report.expectations.iter().find(|it| it.verdict == Judgement::Vacuous) {
+        Some(it) if report.verdict == RunVerdict::Vacuous => format!("Not tested: {}: {}", it.text, it.why),
+        _ => format!("Why: {reason}"),
+    }
+}
+
+/// A sentence for a failure that no period explains.
+fn unexplained(report: &ExtendedReport, failed: &Failed<'_>, period: (Time, Time)) -> String {
+    let (own, awaited) = match failed.what {
+        What::Order(order, _) => (order.fault, Some(awaited_members(order.task))),
+        _ => (None, None),
+    };
+    let others = report.faults.iter().enumerate().filter(|(place, _)| Some(*place) != own).map(|it| it.1);
+    let mut active: Vec<&FaultSpan> = others.filter(|it| words::is_active(it, period)).collect();
+    // Those that hit the awaited member come first.
+    active.sort_by_key(|it| awaited.is_some_and(|nodes| nodes.intersection(it.nodes).is_empty()));
+    if active.is_empty() {
+        return "Nothing was in the way: there was no outage and no fault at that time.".into();
+    }
+    let more = active.len().saturating_sub(ACTIVE);
+    let more = if more > 0 { format!("; {} more", count(more as u64)) } else { String::new() };
+    let lines: Vec<String> = active.iter().take(ACTIVE).map(|it| words::fault_line(it)).collect();
+    format!("No outage or lag explains it. At that time: {}{more}.", lines.join("; "))
+}
+
+fn task(task: Task) -> String {
+    match task {
+        Task::Change(change) => format!("change to {change}"),
+        Task::Handover(to) => format!("handover to {to}"),
+        _ => "request".into(),
+    }
+}
+
+fn ending(order: &Order) -> &'static str {
+    match order.state {
+        _ if order.is_open() => "never ended",
+        _ if order.is_refused() => "was refused",
+        OrderState::Overtaken(_) => "was overtaken",
+        _ => "was given up",
+    }
+}
+
+/// What became of an order in a run that ended at `end`, and what it awaited.
+fn course(order: &Order, end: Time) -> String {
+    let (leader, from) = (order.leader, moment(order.from));
+    let members = awaited_members(order.task);
+    let after = short(order.since.since(order.from));
+    let awaited = match (order.task, order.state) {
+        (Task::Handover(to), OrderState::Begun) => format!("{to} to catch up"),
+        (Task::Handover(to), _) => format!("{to} to be elected"),
+        (_, OrderState::Begun) if !members.is_empty() => format!("{members} to catch up"),
+        _ => "a quorum to commit it".into(),
+    };
+    let rest = match order.state {
+        OrderState::ChangeRefused(why) => return format!("{leader} refused it at {from}: {why}."),
+        OrderState::HandoverRefused(why) => return format!("{leader} refused it at {from}: {why}."),
+        OrderState::GivenUp(Some(why)) => format!("and gave up after {after}: {why}"),
+        OrderState::GivenUp(None) => format!("and gave up after {after}: {members} had not been elected"),
+        OrderState::Overtaken(node) => format!("but {node} was elected {after} later"),
+        _ => format!("and waited for {awaited} until the run ended, {} later", short(end.since(order.from))),
+    };
+    format!("{leader} began it at {from}, {rest}.")
+}

@@ -1,0 +1,173 @@
+//! One outage in detail: its candidacies, the faults that were active, and the proofs.
+
+use super::answer::Answer;
+use super::periods::Period;
+use super::spans::Explained;
+use super::story_text::untested;
+use super::words::{fault_line, is_active};
+use crate::report::format::{count, moment, short};
+use crate::report::page::{FAINT, GOOD, Page};
+use crate::report::text::blamed_faults;
+use crate::report::{Answer as Reply, Blame, Candidacy, Cause, Election, ExtendedReport, FaultSpan};
+use crate::runner::{self, Tried};
+use anstyle::Style;
+use squall_core::time::Duration;
+use squall_core::trace::ActionKind;
+
+/// Maximum number of faults that are listed as blamed, and as also active.
+const FAULTS: usize = 6;
+
+impl Page<'_> {
+    /// The one outage of this answer. `spans` has its election, if it had no leader.
+    pub(super) fn outage_in_detail(&mut self, answer: &Answer<'_>, spans: &[Explained]) {
+        let (report, Some((story, proofs))) = (answer.report, answer.stories.first()) else { return };
+        let period = story.first();
+        let (number, outage) = (period.number(), &report.outages[period.place]);
+        let (length, from) = (short(outage.length), moment(outage.from));
+        let why = format!("Why: {}{}.", outage.why, blamed_faults(&report.outage_faults(period.place)));
+        match (period.election, outage.leader) {
+            (Some(span), _) => {
+                let title = format!("Outage {number}  {}", span.why.cause);
+                self.heading(&title, &format!("{length} without a leader from {from} on"));
+                self.paragraph(&leaders(span), FAINT);
+                self.paragraph(&why, Style::new());
+                self.election(span);
+            }
+            (None, leader) => {
+                let led = leader.map_or(String::new(), |leader| format!("  while {leader} led"));
+                self.heading(
+                    &format!("Outage {number}{led}"),
+                    &format!("{length} without progress from {from} on"),
+                );
+                self.paragraph(&why, Style::new());
+            }
+        }
+        self.active_faults(report, period);
+        self.proofs(report, story, proofs);
+        let reruns = spans.iter().filter_map(|it| rerun_line(&it.span, it.tried?));
+        reruns.for_each(|line| self.paragraph(&line, GOOD));
+        untested(answer).iter().for_each(|note| self.paragraph(note, FAINT));
+    }
+
+    fn election(&mut self, span: &Election) {
+        let why = &span.why;
+        let shares = why.shares.iter().map(|(cause, time)| match cause {
+            Cause::Start | Cause::LeaderDown | Cause::LeaderDeposed | Cause::LeaderGaveUp => {
+                format!("waiting for an election {}", short(*time))
+            }
+            Cause::DiskStalled => format!("waiting for disks {}", short(*time)),
+            _ => format!("{cause} {}", short(*time)),
+        });
+        self.paragraph(&format!("Where the time went: {}.", shares.collect::<Vec<_>>().join(", ")), FAINT);
+        for candidacy in &why.candidacies {
+            self.paragraph(&candidacy_line(candidacy), FAINT);
+        }
+        if why.more > 0 {
+            let noun = if why.more == 1 { "candidacy" } else { "candidacies" };
+            self.paragraph(&format!("And {} {noun} more.", count(why.more)), FAINT);
+        }
+    }
+
+    /// The faults that are blamed for a period, then the others that were active in it.
+    fn active_faults(&mut self, report: &ExtendedReport, period: &Period<'_>) {
+        let is_there =
+            |fault: &FaultSpan| is_active(fault, (period.from, period.to)) || took_a_vote(fault, period);
+        let is_blamed = |fault: &&FaultSpan| {
+            let Some(from) = fault.from_ns else { return false };
+            let mut own = period.blame.faults().filter(|it| it.source == fault.source);
+            own.any(|it| it.from.nanos() == from || it.from.nanos() < from && is_there(fault))
+        };
+        let (blamed, mut others): (Vec<&FaultSpan>, Vec<&FaultSpan>) =
+            report.faults.iter().partition(is_blamed);
+        others.retain(|it| is_there(it));
+        for (label, faults) in [("Blamed", blamed), ("Also active", others)] {
+            for fault in faults.iter().take(FAULTS) {
+                self.paragraph(&format!("{label}: {}.", fault_line(fault)), FAINT);
+            }
+            if faults.len() > FAULTS {
+                self.paragraph(&format!("{label}: {} more.", count((faults.len() - FAULTS) as u64)), FAINT);
+            }
+        }
+    }
+}
+
+/// Who led before and after a span.
+fn leaders(span: &Election) -> String {
+    let why = &span.why;
+    let before = match why.before {
+        Some((leader, term)) => format!("{leader} led before, in term {term}"),
+        None => "Nobody had led before".into(),
+    };
+    let after = match span.leader {
+        Some(_) if span.leader == why.before => "it went on afterwards, without an election".into(),
+        Some((leader, term)) => format!("then {leader} led, in term {term}"),
+        None => "then nobody led until the run ended".into(),
+    };
+    format!("{before}; {after}.")
+}
+
+/// Whether a fault had destroyed a disk before an outage in which too few nodes could vote. Lost data stays
+/// lost.
+fn took_a_vote(fault: &FaultSpan, period: &Period<'_>) -> bool {
+    let misses_some = |(cause, _): &(Cause, Duration)| matches!(cause, Cause::NoQuorumUp | Cause::LeaderDown);
+    matches!(fault.action, ActionKind::Wipe | ActionKind::Rot)
+        && fault.from_ns.is_some_and(|from| from <= period.to.nanos())
+        && period.election.is_some_and(|span| span.why.shares.iter().any(misses_some))
+}
+
+/// The result of the run without the obstacle of a span; none unless a leader came in half the time or less.
+pub(super) fn rerun_line(span: &Election, tried: Tried) -> Option<String> {
+    let (_, words) = runner::remedy(span.why.cause)?;
+    let outcome = match tried.vacant.filter(|vacant| vacant.saturating_mul(2) <= span.vacant)? {
+        Duration::ZERO => "no outage".into(),
+        vacant => format!("a leader after {} instead of {}", short(vacant), short(span.vacant)),
+    };
+    Some(format!("The same run again, but {words}. Result: {outcome}."))
+}
+
+/// A sentence about the votes, if they took most of the time of a span: the split votes, or the first
+/// refusal.
+pub(super) fn votes_line(span: &Election, blame: &Blame) -> Option<String> {
+    if let Some((Cause::SplitVote, time)) = span.why.shares.first().filter(|_| !blame.has_waited) {
+        return Some(format!("Split votes took {} of the election.", short(*time)));
+    }
+    let is_refused =
+        |it: &&Candidacy| it.replies.iter().any(|reply| matches!(reply.answer, Reply::Refused(_)));
+    let matter = matches!(span.why.cause, Cause::VotesRefused | Cause::LogsBehind);
+    span.why
+        .candidacies
+        .iter()
+        .find(is_refused)
+        .filter(|_| matter)
+        .map(|it| format!("At {}", candidacy_line(it)))
+}
+
+/// A candidacy in a line.
+fn candidacy_line(candidacy: &Candidacy) -> String {
+    let asked = match candidacy.term {
+        Some(term) => format!("asks for votes in term {term}"),
+        None => "asks whether it would get votes".into(),
+    };
+    let mut alike: Vec<(Reply, Vec<String>)> = Vec::new();
+    for reply in &candidacy.replies {
+        let same = if reply.answer == Reply::Underway { Reply::Awaited } else { reply.answer };
+        match alike.iter_mut().find(|(answer, _)| *answer == same) {
+            Some((_, voters)) => voters.push(reply.voter.to_string()),
+            None => alike.push((same, vec![reply.voter.to_string()])),
+        }
+    }
+    let replies = alike.iter().map(|(answer, voters)| {
+        let voters = voters.join(" ");
+        match answer {
+            Reply::Granted => format!("granted by {voters}"),
+            Reply::Refused(Some(why)) => format!("refused by {voters} ({why})"),
+            Reply::Refused(None) => format!("refused by {voters}"),
+            Reply::Awaited => format!("no answer yet from {voters}"),
+            Reply::Lost(why) => format!("no answer from {voters} ({why})"),
+            _ => format!("{voters}: {answer}"),
+        }
+    });
+    let replies = replies.collect::<Vec<_>>().join("; ");
+    let colon = if replies.is_empty() { "" } else { ": " };
+    format!("{} {} {asked}{colon}{replies}.", moment(candidacy.at), candidacy.node)
+}

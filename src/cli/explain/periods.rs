@@ -1,0 +1,104 @@
+//! The outages, lags and slow periods of a run, in one form.
+
+use crate::report::{Blame, Election, ExtendedReport, Suspect};
+use squall_core::ids::NodeId;
+use squall_core::plan::Plan;
+use squall_core::time::{Duration, Time};
+
+/// The kinds of periods.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Kind {
+    Lag(NodeId),
+    Slow,
+    Outage,
+}
+
+/// An outage, a lag or a slow period.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Period<'a> {
+    pub(super) kind: Kind,
+    /// Its place in the report's list of outages, lags or slow periods.
+    pub(super) place: usize,
+    pub(super) from: Time,
+    pub(super) to: Time,
+    pub(super) why: Option<&'a str>,
+    pub(super) blame: &'a Blame,
+    /// For an outage without a leader, its election.
+    pub(super) election: Option<&'a Election>,
+}
+
+impl Period<'_> {
+    pub(super) const fn length(&self) -> Duration {
+        self.to.since(self.from)
+    }
+
+    /// Its number as people count, from 1.
+    pub(super) const fn number(&self) -> usize {
+        self.place + 1
+    }
+
+    /// What tells it from all other periods of the run.
+    pub(super) const fn id(&self) -> (Kind, usize) {
+        (self.kind, self.place)
+    }
+
+    /// The member that lagged; none for the periods that clients feel.
+    pub(super) const fn laggard(&self) -> Option<NodeId> {
+        if let Kind::Lag(node) = self.kind { Some(node) } else { None }
+    }
+}
+
+/// The outages of a run, then its slow periods, then its lags; each kind in the order of the report.
+pub(super) fn all(report: &ExtendedReport) -> Vec<Period<'_>> {
+    let mut elections = report.elections.iter();
+    let outages = report.outages.iter().zip(&report.blames).enumerate().map(|(place, (it, blame))| Period {
+        kind: Kind::Outage,
+        place,
+        from: it.from,
+        to: it.from + it.length,
+        why: Some(&it.why),
+        blame,
+        election: if it.leader.is_none() { elections.next() } else { None },
+    });
+    let slow = report.slow_periods.iter().enumerate().map(|(place, it)| Period {
+        kind: Kind::Slow,
+        place,
+        from: it.from,
+        to: it.to,
+        why: Some(&it.why),
+        blame: &it.blame,
+        election: None,
+    });
+    let lags = report.lags.iter().zip(&report.lag_blames).enumerate().map(|(place, (it, blame))| Period {
+        kind: Kind::Lag(it.node),
+        place,
+        from: it.from,
+        to: it.to.unwrap_or(Time::ZERO + report.simulated),
+        why: it.why.as_deref(),
+        blame,
+        election: None,
+    });
+    outages.chain(slow).chain(lags).collect()
+}
+
+/// The sum of the lengths of these periods.
+pub(super) fn total<'a, 'r: 'a>(periods: impl IntoIterator<Item = &'a Period<'r>>) -> Duration {
+    periods.into_iter().fold(Duration::ZERO, |sum, it| sum + it.length())
+}
+
+/// The faults that are blamed for these periods, each once, from the first time at which it mattered.
+pub(super) fn suspects<'a, 'r: 'a>(periods: impl IntoIterator<Item = &'a Period<'r>>) -> Vec<Suspect> {
+    let mut all: Vec<Suspect> = Vec::new();
+    for fault in periods.into_iter().flat_map(|it| it.blame.faults()) {
+        match all.iter_mut().find(|it| it.source == fault.source) {
+            Some(known) => known.from = known.from.min(fault.from),
+            None => all.push(fault.clone()),
+        }
+    }
+    all
+}
+
+/// For how long clients may feel an outage after its end: they wait for an answer, and then back off.
+pub(super) fn aftermath(plan: &Plan) -> Duration {
+    plan.clients.as_ref().map_or(Duration::ZERO, |it| it.timeout.saturating_add(it.backoff.cap))
+}

@@ -1,0 +1,134 @@
+//! Proves the blame of stories by runs without each fault, as far as that takes no more than a few seconds.
+
+use super::periods::total;
+use super::stories::Story;
+use crate::report::{Election, Report, Suspect};
+use crate::runner::{self, Harm, Proof, Proven, Prover, Tried};
+use squall_core::plan::{Implementation, Plan};
+use squall_core::time::{Duration, Time};
+use squall_language::adapters;
+
+/// The events that all proofs together may take. They are counted instead of timed, so that the answer is the
+/// same on every machine.
+const EVENTS: u64 = 15_000_000;
+
+/// An event takes about this many times as long with a module or openraft as with Squall's Raft.
+const GUEST_COST: u64 = 30;
+
+/// Maximum number of runs that prove one fault alone.
+const RUNS_ALONE: u64 = 11;
+
+/// The usual number of runs for each set of other faults that is left out with one, and the most such sets.
+const RUNS_TOGETHER: (u64, u64) = (3, 48);
+
+/// What runs without its faults show about a story.
+#[derive(Debug)]
+pub(super) struct Proofs {
+    /// The harm that was put to the test.
+    harm: Harm,
+    pub(super) faults: Vec<Tested>,
+    /// If no fault is blamed for an election: the run without its obstacle.
+    pub(super) without_obstacle: Option<Tried>,
+}
+
+/// A blamed fault, and its proof.
+#[derive(Debug)]
+pub(super) struct Tested {
+    pub(super) suspect: Suspect,
+    /// None if the runs would have taken too long.
+    pub(super) proven: Option<Proven>,
+    /// Whether all runs were made, also those without other faults.
+    pub(super) is_complete: bool,
+}
+
+/// The events that are left for proofs.
+struct Budget {
+    left: u64,
+    /// The events of the whole run, by their cost.
+    run: u64,
+    simulated: Duration,
+}
+
+impl Budget {
+    /// The cost of this many runs up to this time.
+    fn cost(&self, runs: u64, until: Time) -> u64 {
+        let whole = u128::from(self.simulated.nanos().max(1));
+        let each = u128::from(self.run) * u128::from(until.nanos()).min(whole) / whole;
+        (each as u64).saturating_mul(runs)
+    }
+
+    fn allows(&self, runs: u64, until: Time) -> bool {
+        self.cost(runs, until) <= self.left
+    }
+
+    fn spend(&mut self, runs: u64, until: Time) {
+        self.left = self.left.saturating_sub(self.cost(runs, until));
+    }
+}
+
+/// The proofs for these stories, the most important first. `is_unlimited` is whether they may take any time.
+pub(super) fn all(plan: &Plan, report: &Report, stories: &[Story<'_>], is_unlimited: bool) -> Vec<Proofs> {
+    let is_slow = match plan.cluster.implementation {
+        Implementation::Guest(guest) => adapters::usual() != Some(guest.name),
+        _ => false,
+    };
+    let mut budget = Budget {
+        left: if is_unlimited { u64::MAX } else { EVENTS },
+        run: report.events.saturating_mul(if is_slow { GUEST_COST } else { 1 }),
+        simulated: report.simulated,
+    };
+    let end = |story: &Story<'_>| story.longest().iter().map(|it| it.to).max().unwrap_or_default();
+    let mut provers: Vec<Prover<'_>> = stories.iter().map(|it| Prover::new(plan, report, end(it))).collect();
+    // Each fault alone comes first: the search for those that matter together takes far more runs.
+    let each = stories.iter().zip(&mut provers);
+    let mut all: Vec<Proofs> =
+        each.map(|(story, prover)| alone(plan, story, (prover, end(story)), &mut budget)).collect();
+    for ((story, prover), proofs) in stories.iter().zip(&mut provers).zip(&mut all) {
+        together(proofs, (prover, end(story)), &mut budget);
+    }
+    all
+}
+
+fn alone(
+    plan: &Plan,
+    story: &Story<'_>,
+    (prover, end): (&mut Prover<'_>, Time),
+    budget: &mut Budget,
+) -> Proofs {
+    let (harm, suspects) = (story.harm(), story.suspects());
+    let main = story.main();
+    // An election that is called at once says nothing about a setting that is blamed.
+    let can_prove = |span: &&Election| {
+        main.blame.shares.is_empty() || runner::remedy(span.why.cause).is_some_and(|it| !it.0.campaign)
+    };
+    let is_wanted = suspects.is_empty() && main.length().saturating_mul(2) >= total(story.longest());
+    let election = main.election.filter(can_prove).filter(|_| is_wanted && budget.allows(1, end));
+    let without_obstacle = election.and_then(|span| {
+        budget.spend(1, end);
+        runner::without_cause(plan, span)
+    });
+    let test = |suspect: Suspect| {
+        let before = prover.runs();
+        let proven = budget.allows(RUNS_ALONE, end).then(|| prover.alone(harm, &suspect));
+        budget.spend(prover.runs() - before, end);
+        let is_complete = proven.as_ref().is_some_and(|it| it.proof == Proof::Confirmed);
+        Tested { suspect, proven, is_complete }
+    };
+    Proofs { harm, faults: suspects.into_iter().map(test).collect(), without_obstacle }
+}
+
+fn together(proofs: &mut Proofs, (prover, end): (&mut Prover<'_>, Time), budget: &mut Budget) {
+    let open = proofs.faults.iter().filter(|it| !it.is_complete).count() as u64;
+    let blamed: Vec<Suspect> = proofs.faults.iter().map(|it| it.suspect.clone()).collect();
+    let others = prover.suspects(proofs.harm, &blamed).len().saturating_sub(1).min(16);
+    let sets = ((1 << others) - 1).min(RUNS_TOGETHER.1);
+    let is_begun = proofs.faults.iter().all(|it| it.proven.is_some());
+    if open == 0 || !is_begun || !budget.allows(open * sets * RUNS_TOGETHER.0, end) {
+        return;
+    }
+    let before = prover.runs();
+    for (tested, proven) in proofs.faults.iter_mut().zip(prover.prove(proofs.harm, &blamed)) {
+        (tested.proven, tested.is_complete) = (Some(proven), true);
+    }
+    budget.spend(prover.runs() - before, end);
+}

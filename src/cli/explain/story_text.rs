@@ -1,0 +1,216 @@
+//! The stories of outages, slow periods and lags, each with the proofs of its blame.
+
+use super::answer::Answer;
+use super::outage_text::{rerun_line, votes_line};
+use super::periods::{Kind, Period, total};
+use super::proofs::{Proofs, Tested};
+use super::stories::Story;
+use super::words::{self, lasting, listed};
+use crate::report::figures::lag_extent;
+use crate::report::format::{count, counted, moment, percent, short};
+use crate::report::page::{FAINT, GOOD, ODD, Page};
+use crate::report::text::failed_operations;
+use crate::report::times::longest;
+use crate::report::{Lag, Report};
+use crate::runner::Proof;
+use anstyle::Style;
+use squall_core::ids::NodeId;
+use squall_core::plan::Plan;
+use squall_core::time::Duration;
+
+/// How many of the outages that found no room are named.
+const NAMED: usize = 3;
+
+impl Page<'_> {
+    /// The stories, and what was left out.
+    pub(super) fn stories(&mut self, answer: &Answer<'_>) {
+        for (story, proofs) in &answer.stories {
+            self.story(answer, story);
+            let rerun = story.main().election.zip(proofs.without_obstacle);
+            rerun
+                .and_then(|(span, tried)| rerun_line(span, tried))
+                .iter()
+                .for_each(|it| self.paragraph(it, GOOD));
+            self.proofs(answer.report, story, proofs);
+        }
+        let notes: Vec<String> = [calm(answer), left_out(answer), details(answer), untested(answer)]
+            .into_iter()
+            .flatten()
+            .collect();
+        if !notes.is_empty() {
+            self.gap();
+        }
+        notes.iter().for_each(|note| self.paragraph(note, FAINT));
+    }
+
+    /// A story without its proofs.
+    pub(super) fn story(&mut self, answer: &Answer<'_>, story: &Story<'_>) {
+        let (report, main, episode) = (answer.report, story.main(), story.longest());
+        let all: Vec<Period<'_>> = story.periods().copied().collect();
+        let is_series = story.episodes.len() > 1;
+        let extent = if is_series {
+            format!("{} in all, with one cause", short(story.total()))
+        } else {
+            course(report, episode)
+        };
+        let slow: Vec<_> =
+            all.iter().filter(|it| it.kind == Kind::Slow).map(|it| &report.slow_periods[it.place]).collect();
+        match main.laggard() {
+            Some(node) => {
+                let lags: Vec<&Lag> = all.iter().map(|it| &report.lags[it.place]).collect();
+                self.heading(&format!("Lag of {node}"), &extent);
+                self.paragraph(&format!("{node} lagged {}.", lag_extent(&lags)), Style::new());
+            }
+            None => self.heading(&words::title(&all), &extent),
+        }
+        let why = main.why.unwrap_or("no fault was in its way");
+        let mut text = match (is_series, episode) {
+            (false, _) => format!("Why: {why}."),
+            (true, [one]) if one.kind != Kind::Outage => {
+                format!("The longest took {}: {why}.", lasting(one.length(), one.from))
+            }
+            (true, _) => {
+                let time = lasting(total(episode), episode[0].from);
+                format!("The longest, {}, took {time}: {why}.", words::periods(episode))
+            }
+        };
+        if !slow.is_empty() {
+            let failed = format!("{} under a working leader.", failed_operations(slow));
+            text =
+                if main.kind == Kind::Slow { format!("{failed} {text}") } else { format!("{text} {failed}") };
+        }
+        self.paragraph(&text, Style::new());
+        let votes = episode.iter().find_map(|it| votes_line(it.election?, it.blame));
+        let snapshots = main.laggard().and_then(|node| snapshots(answer.plan, report, (node, main)));
+        votes.iter().chain(&snapshots).for_each(|line| self.paragraph(line, Style::new()));
+    }
+
+    /// A line for each blamed fault; last come those that made no difference.
+    pub(super) fn proofs(&mut self, report: &Report, story: &Story<'_>, proofs: &Proofs) {
+        let claim = story.claim();
+        let is_part = claim.len() < story.longest().len();
+        let part = if is_part { format!(" for {}", words::periods(claim)) } else { String::new() };
+        let mut all: Vec<&Tested> = proofs.faults.iter().collect();
+        all.sort_by_key(|it| it.proven.as_ref().is_some_and(|it| it.proof == Proof::NotConfirmed));
+        for tested in all {
+            let (fault, (result, style)) =
+                (words::suspect(report, &tested.suspect), result(tested, total(claim)));
+            self.paragraph(&format!("Fault {fault}{part}: {result}."), style);
+        }
+    }
+}
+
+/// How long an episode took, and whether there was a leader.
+fn course(report: &Report, episode: &[Period<'_>]) -> String {
+    let (all, from) = (total(episode), moment(episode[0].from));
+    let leaderless = total(episode.iter().filter(|it| it.election.is_some()));
+    let are_outages = episode.iter().all(|it| it.kind == Kind::Outage);
+    let leader = || report.outages[episode[0].place].leader.filter(|_| episode.len() == 1);
+    if leaderless == all {
+        format!("{} without a leader from {from} on", short(all))
+    } else if leaderless > Duration::ZERO {
+        format!("{} from {from} on, {} without a leader", short(all), short(leaderless))
+    } else if are_outages {
+        let under = leader().map_or(String::new(), |leader| format!(" under {leader}"));
+        format!("{} without progress{under} from {from} on", short(all))
+    } else {
+        lasting(all, episode[0].from)
+    }
+}
+
+/// What the runs without a fault show about a harm of this length.
+fn result(tested: &Tested, length: Duration) -> (String, Style) {
+    let Some(proven) = &tested.proven else { return ("not tested".into(), FAINT) };
+    let remains = match proven.remains {
+        Duration::ZERO => "nothing remains".into(),
+        remains if remains >= length => "all of it remains".into(),
+        remains => format!("{} of {} remain", short(remains), short(length)),
+    };
+    let alone = if tested.is_complete { "" } else { " alone" };
+    match &proven.proof {
+        Proof::Confirmed => (format!("confirmed. Without it, {remains}"), GOOD),
+        Proof::Together(others) => {
+            let all = if others.len() == 1 { "both" } else { "them all" };
+            let others = listed(others.iter().map(|it| &it.name));
+            (format!("only together with {others}. Without {all}, {remains}"), GOOD)
+        }
+        Proof::Chance => {
+            (format!("could be chance. Without it, {remains}, but other luck gives other results"), ODD)
+        }
+        _ => (format!("not confirmed{alone}. Without it, {remains}"), ODD),
+    }
+}
+
+/// How long a snapshot needs to reach a member, if that is a notable part of its lag.
+fn snapshots(plan: &Plan, report: &Report, (node, period): (NodeId, &Period<'_>)) -> Option<String> {
+    let lag = &report.lags[period.place];
+    let is_unblamed = period.blame.faults().next().is_none() && report.counters.snapshots_taken > 0;
+    let bytes =
+        plan.extras.raft.snapshot_bytes.filter(|_| lag.snapshots + lag.snapshots_sent > 0 || is_unblamed)?;
+    let leader = report.leaderships.iter().rfind(|it| it.from <= period.to && it.leader != node)?.leader;
+    let own = plan.network.links.iter().rfind(|it| (it.0, it.1) == (leader, node));
+    let bandwidth = own.map_or(&plan.network.default, |it| &it.2).bandwidth?;
+    let nanos = u128::from(bytes) * 1_000_000_000 / u128::from(bandwidth.get());
+    let time = Duration::from_nanos(u64::try_from(nanos).ok()?);
+    (time.saturating_mul(10) >= period.length()).then(|| {
+        format!(
+            "A snapshot of {} bytes needs at least {} from {leader} to {node}. If {leader} compacts its log \
+             meanwhile, {node} needs another.",
+            count(bytes),
+            short(time)
+        )
+    })
+}
+
+/// The outages and slow periods that found no room.
+fn left_out(answer: &Answer<'_>) -> Option<String> {
+    let (outages, slow): (Vec<Period<'_>>, Vec<Period<'_>>) =
+        answer.left_out.iter().partition(|it| it.kind == Kind::Outage);
+    let mut parts = Vec::new();
+    if !outages.is_empty() {
+        let named =
+            listed(longest(&outages, NAMED, |it| it.length(), |it| it.place).iter().map(|it| it.number()));
+        let which = match outages.len() {
+            1 => format!("number {named}"),
+            2..=NAMED => format!("numbers {named}"),
+            _ => format!("the longest are {named}"),
+        };
+        parts.push(format!(
+            "{}, {} in all ({which})",
+            counted(outages.len() as u64, "outage"),
+            short(total(&outages))
+        ));
+    }
+    if !slow.is_empty() {
+        parts.push(format!("{}, {} in all", counted(slow.len() as u64, "slow period"), short(total(&slow))));
+    }
+    (!parts.is_empty()).then(|| format!("Not shown: {}.", parts.join("; ")))
+}
+
+/// How to see more of an outage, if one was mentioned.
+fn details(answer: &Answer<'_>) -> Option<String> {
+    let mut all = answer.stories.iter().flat_map(|(story, _)| story.periods()).chain(&answer.left_out);
+    all.any(|it| it.kind == Kind::Outage).then(|| "`--outage K` shows the details of one outage.".into())
+}
+
+/// A sentence for a run in which nothing failed and no client was harmed.
+fn calm(answer: &Answer<'_>) -> Option<String> {
+    let are_lags = answer.stories.iter().all(|(story, _)| story.first().laggard().is_some());
+    let has_failed = answer.report.failed() || !answer.failed.is_empty() || !answer.broken.told.is_empty();
+    (are_lags && answer.left_out.is_empty() && !has_failed).then(|| {
+        let done = answer
+            .report
+            .client_availability()
+            .map(|it| format!(" {} of the operations were done.", percent(it)));
+        format!(
+            "Nothing failed, and there was no outage after the first election.{}",
+            done.unwrap_or_default()
+        )
+    })
+}
+
+/// How to get the proofs that would have taken too long, if there are any.
+pub(super) fn untested(answer: &Answer<'_>) -> Option<String> {
+    let mut all = answer.stories.iter().flat_map(|(_, proofs)| &proofs.faults);
+    all.any(|it| !it.is_complete).then(|| "Some proofs need too many runs; `--prove` makes them all.".into())
+}
