@@ -91,6 +91,15 @@ fn a_handover_that_is_given_up_names_what_hindered_the_successor() {
 }
 
 #[test]
+fn a_change_whose_leader_crashes_waits_no_longer_than_for_the_next_leader() {
+    let fields = r#"duration: "6s", cluster: (voters: 3, spares: 1, first_leader: 1), clients: (count: 1),
+        faults: [(at: "500ms", do: Crash(Node(4))), (id: "swap", at: "1s", do: Replace(old: Node(3), new: 4)),
+            (id: "off", at: "1100ms", do: Crash(Node(1)))]"#;
+    let parts = ["Membership change was overtaken", "was elected", "Fault off (crash n1)"];
+    assert_in_order(&said("explain", fields, &[]), &parts);
+}
+
+#[test]
 fn changes_and_handovers_that_are_done_are_no_failures() {
     let fields = r#"duration: "6s", clients: (count: 1),
         cluster: (voters: 3, spares: 1, first_leader: 1, raft: (pre_vote: true, check_quorum: true)),

@@ -232,6 +232,9 @@ fn course(order: &Order, end: Time) -> String {
         OrderState::HandoverRefused(why) => return format!("{leader} refused it at {from}: {why}."),
         OrderState::GivenUp(Some(why)) => format!("and gave up after {after}: {why}"),
         OrderState::GivenUp(None) => format!("and gave up after {after}: {members} had not been elected"),
+        OrderState::Overtaken(node) if node == leader => {
+            format!("but lost its office, and was elected again {after} later")
+        }
         OrderState::Overtaken(node) => format!("but {node} was elected {after} later"),
         _ => format!("and waited for {awaited} until the run ended, {} later", short(end.since(order.from))),
     };

@@ -88,8 +88,11 @@ impl Page<'_> {
     /// A line for each blamed fault; last come those that made no difference.
     pub(super) fn proofs(&mut self, report: &Report, story: &Story<'_>, proofs: &Proofs) {
         let claim = story.claim();
-        let is_part = claim.len() < story.longest().len();
-        let part = if is_part { format!(" for {}", words::periods(claim)) } else { String::new() };
+        let part = match claim {
+            _ if claim.len() == story.longest().len() => String::new(),
+            [one] if one.kind == Kind::Slow => format!(" for the slow period at {}", moment(one.from)),
+            _ => format!(" for {}", words::periods(claim)),
+        };
         let mut all: Vec<&Tested> = proofs.faults.iter().collect();
         all.sort_by_key(|it| it.proven.as_ref().is_some_and(|it| it.proof == Proof::NotConfirmed));
         for tested in all {

@@ -38,13 +38,13 @@ pub enum Task {
 pub enum OrderState {
     /// The leader has begun it.
     Begun,
-    /// The new member has caught up, or the successor was asked to campaign.
+    /// No member has to catch up any more: the change awaits its commit, or the successor its election.
     CaughtUp,
     /// It is done.
     Done,
     /// The leader gave it up; for a change, with the reason.
     GivenUp(Option<Abort>),
-    /// This node was elected before the handover was done.
+    /// This node was elected before it was done.
     Overtaken(NodeId),
     /// The change was refused.
     ChangeRefused(NoChange),
@@ -68,8 +68,8 @@ impl Order {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Orders {
     all: Vec<Order>,
-    /// When the last leader was elected.
-    elected: Time,
+    /// When each leader was elected.
+    elected: Vec<(Time, NodeId)>,
 }
 
 impl Orders {
@@ -113,7 +113,7 @@ impl Orders {
     /// A node leads a later term than all before it, which ends each handover.
     #[cold]
     pub(super) fn elected(&mut self, now: Time, node: NodeId) {
-        self.elected = now;
+        self.elected.push((now, node));
         for order in self.all.iter_mut().filter(|it| it.is_open()) {
             let Task::Handover(to) = order.task else { continue };
             order.state = if to == node { OrderState::Done } else { OrderState::Overtaken(node) };
@@ -134,23 +134,34 @@ impl Orders {
         }
     }
 
-    /// All orders, given the members over time. A later leader may finish a change whose own leader went
-    /// away.
+    /// All orders, given the members over time.
     pub(super) fn all(&self, memberships: &[(Time, Members)]) -> Vec<Order> {
-        let settled = |order: &Order| {
-            let is_left = order.is_open() || order.state == OrderState::GivenUp(Some(Abort::Deposed));
-            // A leader uses new members before they are committed, so its own view proves nothing.
-            let is_succeeded = self.elected > order.from;
-            let (Task::Change(change), true) = (order.task, is_left && is_succeeded) else { return *order };
-            let later = self.all.iter().find(|it| it.from > order.from && it.state == OrderState::Done);
-            let until = later.map(|it| it.from);
-            let last = memberships.iter().rfind(|(since, _)| until.is_none_or(|until| *since < until));
-            match last.filter(|(since, members)| *since >= order.from && is_made(change, members)) {
-                Some((since, _)) => Order { state: OrderState::Done, since: *since, ..*order },
-                None => *order,
-            }
+        self.all.iter().map(|order| self.completed(*order, memberships)).collect()
+    }
+
+    /// An order with what its leader did not report. One that crashes reports nothing, and a later leader may
+    /// finish its change.
+    fn completed(&self, order: Order, memberships: &[(Time, Members)]) -> Order {
+        let is_left = order.is_open() || order.state == OrderState::GivenUp(Some(Abort::Deposed));
+        let (Task::Change(change), true) = (order.task, is_left) else { return order };
+        let is_next_change = |it: &&Order| {
+            it.from > order.from && matches!(it.task, Task::Change(_)) && it.state == OrderState::Done
         };
-        self.all.iter().map(settled).collect()
+        let until = self.all.iter().find(is_next_change).map(|it| it.from);
+        let last = memberships.iter().rfind(|(since, _)| until.is_none_or(|until| *since < until));
+        let last = last.filter(|(since, _)| *since >= order.from);
+        let made = last.filter(|(_, members)| is_made(change, members)).map(|(since, _)| *since);
+        let is_joint = last.is_some_and(|(_, members)| members.is_joint());
+        let (state, since) = match (self.elected.iter().find(|(at, _)| *at > order.from), made) {
+            (Some(_), Some(since)) => (OrderState::Done, since),
+            (Some((at, node)), None) if order.is_open() => (OrderState::Overtaken(*node), *at),
+            // A leader uses new members before they are committed, so its own view does not end the change.
+            (None, _) if order.is_open() && (made.is_some() || is_joint) => {
+                (OrderState::CaughtUp, order.since)
+            }
+            _ => return order,
+        };
+        Order { state, since, ..order }
     }
 }
 
