@@ -3,6 +3,7 @@
 //! A test that takes more than ten seconds has `#[ignore = "slow"]`, unless it writes a golden file. `.ci/run` runs these too.
 
 mod adapters;
+mod blame;
 mod bring_your_own;
 mod catalogue;
 mod ci_guide;

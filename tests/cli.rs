@@ -41,6 +41,7 @@ mod others;
 mod released;
 #[path = "cli/remedies.rs"]
 mod remedies;
+mod score;
 #[path = "cli/shards.rs"]
 mod shards;
 #[path = "cli/shrink.rs"]

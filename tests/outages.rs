@@ -46,7 +46,7 @@ fn the_fault_behind_an_outage_is_named() {
         (
             "disk: (blocking: true)",
             r#"(id: "f", at: "5s", for: "400ms", do: DiskStall(Node(3)))"#,
-            "n3 deposed n1: n3 waited for its disk",
+            "n3 deposed n1: n3 waited for its stalled disk",
             "f",
         ),
         (
@@ -158,7 +158,7 @@ fn a_leader_that_follows_without_a_gap_is_reported() {
 #[test]
 fn both_faults_that_cost_the_quorum_are_described() {
     let faults = r#"(at: "2s", until: "7s", do: Crash(Node(3))), (id: "f", at: "4s", do: Partition(isolate: Node(2)))"#;
-    assert_cause(false, ("", faults), "were cut while n3 was down", "f");
+    assert_cause(false, ("", faults), "n3 was down, and n2 was cut off", "f");
 }
 
 #[test]
@@ -175,6 +175,6 @@ fn a_quorum_that_needs_a_lagging_voter_is_explained() {
         faults: [(at: "1s", until: "6s", do: Crash(Node(3))), (id: "second", at: "6.1s", do: Crash(Node(2)))])"#;
     let outages = report(&plan(text), 0).outages;
     let first = outages.iter().find(|outage| outage.leader.is_some()).expect("an outage under n1");
-    assert_eq!(first.why, "n2 was down while n3 had yet to catch up");
+    assert!(first.why.contains("n2 crashed") && first.why.contains("a slow link"), "{}", first.why);
     assert_eq!(first.fault.as_deref(), Some("second"));
 }

@@ -231,15 +231,15 @@ fn outages_are_put_down_to_these_faults() {
     let slow = r#"SlowDisk(target: Leader, flush: Constant("900ms"))"#;
     for (cluster, action, why) in [
         ("", "ApplyStall(Leader)", "n1 could not apply committed entries"),
-        ("raft: (wait_for_own_disk: true)", "DiskStall(Leader)", "n1 waited for its disk"),
-        ("raft: (wait_for_own_disk: true)", slow, "n1 waited for its disk"),
-        ("nodes: [(node: 1, disk: (blocking: true))]", slow, "n1 waited for its disk"),
-        ("", r#"SlowDisk(target: All, flush: Constant("900ms"))"#, "waited for their disks"),
+        ("raft: (wait_for_own_disk: true)", "DiskStall(Leader)", "n1 waited for its stalled disk"),
+        ("raft: (wait_for_own_disk: true)", slow, "n1 waited for its slow disk"),
+        ("nodes: [(node: 1, disk: (blocking: true))]", slow, "n1 waited for its slow disk"),
+        ("", r#"SlowDisk(target: All, flush: Constant("900ms"))"#, "waited for their slow disks"),
         ("", "Amnesia(Leader)", "n1 crashed and lost its disk"),
         ("", r#"Restore(target: Leader, copy_at: "1s")"#, "n1 went down to be restored"),
         ("", "Demote(Leader)", "n1 was demoted"),
-        ("", "SetVoters(Nodes([2, 3]))", "n1 was removed"),
-        (r#"rpc: (timeout: "1s", serial: true)"#, "Crash(Node(2))", "while it waited for n2"),
+        ("", "SetVoters(Nodes([2, 3]))", "n2 n3 were made the voters"),
+        (r#"rpc: (timeout: "1s", serial: true)"#, "Crash(Node(2))", "n1 served nobody else while it waited"),
     ] {
         let report = shows(cluster, &format!(r#"(id: "f", at: "2s", for: "2s", do: {action})"#), "");
         let longest = report.outages.iter().max_by_key(|outage| outage.length).expect("an outage");
@@ -363,7 +363,7 @@ fn deviation(text: &str, key: &str, wanted: &str) -> Option<String> {
             .filter(|found| key != "error" || !found.contains(wanted));
     }
     let plan = read_back(text);
-    (0..3).map(|seed| report(&plan, seed)).find_map(|report| {
+    (0..3).map(|seed| squall::runner::extended_report(&Plan { seed, ..plan.clone() })).find_map(|report| {
         if key == "expect" {
             let missed = report.expectations.iter().find(|it| it.verdict != Judgement::Held);
             let missed = missed.map(|it| format!("{}: {}", it.text, it.why));
@@ -379,12 +379,15 @@ fn deviation(text: &str, key: &str, wanted: &str) -> Option<String> {
         if key == "report" {
             let form =
                 squall::report::text::Form { width: 80, colour: false, kind: &|kind| kind.to_string() };
-            let text = squall::report::text::render_brief(&report, &form);
+            let text = squall::report::text::brief(&report, &form);
             return Some(text.split_whitespace().collect::<Vec<_>>().join(" "))
                 .filter(|found| !found.contains(wanted));
         }
+        let faults = |place| {
+            Some(report.outage_faults(place).join(", ")).filter(|it| !it.is_empty()).unwrap_or("none".into())
+        };
         let outages =
-            report.outages.iter().map(|it| format!("{} ({})", it.why, it.fault.as_deref().unwrap_or("none")));
+            report.outages.iter().enumerate().map(|(place, it)| format!("{} ({})", it.why, faults(place)));
         Some(outages.collect::<Vec<_>>().join(" | ")).filter(|found| !found.contains(wanted))
     })
 }

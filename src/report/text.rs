@@ -16,8 +16,9 @@ use super::page::{BAD, Block, FAINT, GOOD, Grid, ODD, Page, TITLE, WIDE, blocks}
 use super::{Election, Excuse, ExtendedReport, Host, Report, RunVerdict, figures, with_other};
 use crate::report::times::{longest, short_ns};
 use anstyle::Style;
+pub use brief::brief;
 pub use brief::render_brief;
-pub(crate) use brief::{brief, render_brief_among_others, render_brief_of_many};
+pub(crate) use brief::{render_brief_among_others, render_brief_of_many};
 pub(crate) use clients::unserved_group;
 pub(super) use clients::{WITHOUT_SERVICE, group_name, share_done};
 pub(crate) use outages::{blamed_faults, failed_operations};

@@ -37,7 +37,8 @@ pub(super) fn document(answer: &Answer<'_>, help: Option<&Help>, all: &[Explaine
         "lost_writes": report.lost_writes,
         "client_groups": client_groups(report),
         "panicked": report.panicked,
-        "violations": broken.told.iter().map(broken_rule::value).collect::<Vec<_>>(),
+        "violations": broken.told.iter().map(|it| broken_rule::value(plan, it)).collect::<Vec<_>>(),
+        "idle_candidate": runner::idle_candidate(plan, report).as_ref().map(broken_rule::idle_value),
         "more_violations": broken.more,
         "spans": spans.collect::<Vec<_>>(),
         "verdict": report.verdict,
@@ -89,6 +90,7 @@ fn story(story: &Story<'_>, proofs: &Proofs) -> Value {
         "why": story.main().why,
         "tested_ns": periods::total(story.claim()).nanos(),
         "proofs": proofs.faults.iter().map(proof).collect::<Vec<_>>(),
+        "also_needed": proofs.also_needed.iter().map(|it| &it.suspect.name).collect::<Vec<_>>(),
     });
     with_periods(value, &story.periods().copied().collect::<Vec<_>>())
 }

@@ -68,11 +68,12 @@ impl Page<'_> {
     }
 
     /// The rules that broke, also those that were waived.
-    pub(super) fn rules(&mut self, Answer { report, broken, .. }: &Answer<'_>) {
+    pub(super) fn rules(&mut self, Answer { plan, report, broken, .. }: &Answer<'_>) {
         if let Some(why) = report.panicked.as_ref().filter(|_| broken.told.is_empty()) {
             self.paragraph(&format!("The run broke off at {}: {why}", report.simulated), BAD);
         }
-        self.broken_rules(broken);
+        self.broken_rules(plan, broken);
+        crate::runner::idle_candidate(plan, report).iter().for_each(|idle| self.idle_candidate(idle));
         for waiver in &report.waivers {
             let rules: Vec<_> = report
                 .checks

@@ -9,8 +9,7 @@ use crate::report::page::{FAINT, GOOD, ODD, Page};
 use crate::report::times::short_mean;
 use crate::runner::{tried_remedies, usually_blamed};
 use serde_json::{Value, json};
-use squall_core::plan::{Implementation, Plan};
-use squall_language::adapters;
+use squall_core::plan::Plan;
 
 /// Minimum and default number of seeds for each measure.
 const SEEDS: (u64, u64) = (10, 20);
@@ -18,9 +17,6 @@ const SEEDS: (u64, u64) = (10, 20);
 /// The usual and the maximum number of events of all trials together: about two seconds on two cores, and
 /// ten.
 const EVENTS: (u64, u64) = (12_000_000, 60_000_000);
-
-/// An event takes about this many times as long with a module or openraft as with Squall's Raft.
-const GUEST_COST: u64 = 30;
 
 /// How many of the measures that help are shown.
 const SHOWN: usize = 3;
@@ -46,10 +42,8 @@ pub(super) fn tried(
 ) -> Option<Help> {
     let goal = Goal::of_run(plan, report).filter(|_| seeds != Some(0))?;
 
-    let software = plan.cluster.implementation;
-    let is_slow = matches!(software, Implementation::Guest(guest) if adapters::usual() != Some(guest.name));
     let runs = remedies(plan, report, &[]).len() as u64 + 1;
-    let each = report.events.max(1).saturating_mul(runs * if is_slow { GUEST_COST } else { 1 });
+    let each = super::proofs::cost_of_run(plan, report).saturating_mul(runs);
     let affordable = (EVENTS.0 / each).clamp(SEEDS.0, SEEDS.1);
     if seeds.is_none() && each.saturating_mul(affordable) > EVENTS.1 {
         let runs = runs * affordable;

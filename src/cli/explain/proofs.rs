@@ -27,6 +27,8 @@ pub(super) struct Proofs {
     /// The harm that was put to the test.
     harm: Harm,
     pub(super) faults: Vec<Tested>,
+    /// The faults that were not blamed, although more than half of the harm goes with each.
+    pub(super) also_needed: Vec<Proven>,
     /// If no fault is blamed for an election: the run without its obstacle.
     pub(super) without_obstacle: Option<Tried>,
 }
@@ -66,15 +68,17 @@ impl Budget {
     }
 }
 
+/// The cost of a run, in events of Squall's Raft.
+pub(super) fn cost_of_run(plan: &Plan, report: &Report) -> u64 {
+    let is_slow = matches!(plan.cluster.implementation, Implementation::Guest(guest) if adapters::usual() != Some(guest.name));
+    report.events.max(1).saturating_mul(if is_slow { GUEST_COST } else { 1 })
+}
+
 /// The proofs for these stories, the most important first. `is_unlimited` is whether they may take any time.
 pub(super) fn all(plan: &Plan, report: &Report, stories: &[Story<'_>], is_unlimited: bool) -> Vec<Proofs> {
-    let is_slow = match plan.cluster.implementation {
-        Implementation::Guest(guest) => adapters::usual() != Some(guest.name),
-        _ => false,
-    };
     let mut budget = Budget {
         left: if is_unlimited { u64::MAX } else { EVENTS },
-        run: report.events.saturating_mul(if is_slow { GUEST_COST } else { 1 }),
+        run: cost_of_run(plan, report),
         simulated: report.simulated,
     };
     let end = |story: &Story<'_>| story.longest().iter().map(|it| it.to).max().unwrap_or_default();
@@ -85,6 +89,9 @@ pub(super) fn all(plan: &Plan, report: &Report, stories: &[Story<'_>], is_unlimi
         each.map(|(story, prover)| alone(plan, story, (prover, end(story)), &mut budget)).collect();
     for ((story, prover), proofs) in stories.iter().zip(&mut provers).zip(&mut all) {
         together(proofs, (prover, end(story)), &mut budget);
+    }
+    for ((story, prover), proofs) in stories.iter().zip(&mut provers).zip(&mut all) {
+        unblamed(proofs, (prover, end(story)), &mut budget);
     }
     all
 }
@@ -114,7 +121,12 @@ fn alone(
         let is_complete = proven.as_ref().is_some_and(|it| it.proof == Proof::Confirmed);
         Tested { suspect, proven, is_complete }
     };
-    Proofs { harm, faults: suspects.into_iter().map(test).collect(), without_obstacle }
+    Proofs {
+        harm,
+        faults: suspects.into_iter().map(test).collect(),
+        also_needed: Vec::new(),
+        without_obstacle,
+    }
 }
 
 fn together(proofs: &mut Proofs, (prover, end): (&mut Prover<'_>, Time), budget: &mut Budget) {
@@ -131,4 +143,17 @@ fn together(proofs: &mut Proofs, (prover, end): (&mut Prover<'_>, Time), budget:
         (tested.proven, tested.is_complete) = (Some(proven), true);
     }
     budget.spend(prover.runs() - before, end);
+}
+
+/// Leaves out each fault that is not blamed. One that hindered nothing may still have decided who led, or whom another fault hit.
+fn unblamed(proofs: &mut Proofs, (prover, end): (&mut Prover<'_>, Time), budget: &mut Budget) {
+    let blamed: Vec<Suspect> = proofs.faults.iter().map(|it| it.suspect.clone()).collect();
+    for suspect in &prover.suspects(proofs.harm, &blamed)[blamed.len()..] {
+        if !budget.allows(RUNS_ALONE, end) {
+            return;
+        }
+        let before = prover.runs();
+        proofs.also_needed.extend(prover.needed(proofs.harm, suspect));
+        budget.spend(prover.runs() - before, end);
+    }
 }

@@ -12,7 +12,7 @@ use crate::report::page::{FAINT, GOOD, ODD, Page};
 use crate::report::text::failed_operations;
 use crate::report::times::longest;
 use crate::report::{Lag, Report};
-use crate::runner::Proof;
+use crate::runner::{Proof, Proven};
 use anstyle::Style;
 use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
@@ -100,6 +100,13 @@ impl Page<'_> {
                 (words::suspect(report, &tested.suspect), result(tested, total(claim)));
             self.paragraph(&format!("Fault {fault}{part}: {result}."), style);
         }
+        for proven in &proofs.also_needed {
+            let (fault, remains) = (words::suspect(report, &proven.suspect), remains(proven, total(claim)));
+            self.paragraph(
+                &format!("Fault {fault}{part}: not blamed, but needed too. Without it, {remains}."),
+                GOOD,
+            );
+        }
     }
 }
 
@@ -121,14 +128,19 @@ fn course(report: &Report, episode: &[Period<'_>]) -> String {
     }
 }
 
-/// What the runs without a fault show about a harm of this length.
-fn result(tested: &Tested, length: Duration) -> (String, Style) {
-    let Some(proven) = &tested.proven else { return ("not tested".into(), FAINT) };
-    let remains = match proven.remains {
+/// What is left of a harm of this length without a fault.
+fn remains(proven: &Proven, length: Duration) -> String {
+    match proven.remains {
         Duration::ZERO => "nothing remains".into(),
         remains if remains >= length => "all of it remains".into(),
         remains => format!("{} of {} remain", short(remains), short(length)),
-    };
+    }
+}
+
+/// What the runs without a fault show about a harm of this length.
+fn result(tested: &Tested, length: Duration) -> (String, Style) {
+    let Some(proven) = &tested.proven else { return ("not tested".into(), FAINT) };
+    let remains = remains(proven, length);
     let alone = if tested.is_complete { "" } else { " alone" };
     match &proven.proof {
         Proof::Confirmed => (format!("confirmed. Without it, {remains}"), GOOD),

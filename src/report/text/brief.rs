@@ -32,7 +32,7 @@ pub fn render_brief(report: &Report, form: &Form<'_>) -> String {
 }
 
 /// [`render_brief`] with lost writes and the worst group of clients.
-pub(crate) fn brief(report: &ExtendedReport, form: &Form<'_>) -> String {
+pub fn brief(report: &ExtendedReport, form: &Form<'_>) -> String {
     let mut page = Page::new(form);
     page.brief(report);
     page.notes(report);

@@ -55,11 +55,8 @@ pub(crate) fn score(plan: &Plan, overlap: usize) -> Vec<Scored> {
         let harm = Harm::outage(outage.from, outage.from + outage.length);
         let blamed: Vec<Suspect> = report.blames[place].faults().cloned().collect();
         let suspects = prover.suspects(harm, &blamed);
-        let is_needed = |suspect: &Suspect| {
-            let Proven { proof, remains, .. } = prover.alone(harm, suspect);
-            proof == Proof::Confirmed && remains.saturating_mul(2) < outage.length
-        };
-        let needed = suspects.into_iter().filter(is_needed).map(|it| it.name).collect();
+        let needed =
+            suspects.iter().filter_map(|it| prover.needed(harm, it)).map(|it| it.suspect.name).collect();
         let is_long = outage.length >= plan.cluster.raft.election_timeout.1.saturating_mul(2);
         Scored {
             number: place + 1,

@@ -142,7 +142,8 @@ pub enum Setting {
 }
 
 impl Hindrance {
-    /// What a fault of this kind does to a node from its beginning on. None if it affects only links or single messages.
+    /// What a fault of this kind does to a node from its beginning on. Nothing if it affects only links or single messages, or if
+    /// that depends on its parameters.
     pub const fn of_node(time: Time, fault: u32, action: ActionKind, node: NodeId) -> [Option<Self>; 2] {
         use ActionKind as Kind;
         use Channel::{Commands, Disk, Inbox, Log, Membership, Process, Role, StateMachine, Timer};
@@ -176,7 +177,7 @@ impl Hindrance {
                 ];
             }
             Kind::Hang => (Some((Timer(node), Blocked)), None),
-            Kind::Drift | Kind::Configure => (Some((Timer(node), Changed)), None),
+            Kind::Drift => (Some((Timer(node), Changed)), None),
             Kind::Slow | Kind::Flood => (Some((Inbox(node), Changed)), None),
             Kind::Transfer | Kind::StepDown | Kind::Campaign => (Some((Role(node), Marked)), None),
             Kind::ForceVoters => (Some((Membership(node), Marked)), None),

@@ -59,7 +59,7 @@ impl<O: Observer> World<'_, O> {
             }
             Fate::Afflicted(plight) => self.send_with_faults(slot, &plight),
             Fate::Arrives(delay, second) => {
-                if delay >= self.trace.notable {
+                if delay >= self.trace.notable || self.plan.extras.raft.snapshot_bytes.is_some() {
                     self.report_slow_link(slot, delay);
                 }
                 let delay = delay.saturating_add(self.take_disturbance());

@@ -23,9 +23,7 @@ impl<O: Observer> World<'_, O> {
         if plight.lost {
             return self.wire().lose(slot, Loss::Random);
         }
-        if plight.delay >= self.trace.notable {
-            self.report_slow_link(slot, plight.delay);
-        }
+        self.report_slow_link(slot, plight.delay);
         for &(old, delay) in &plight.replayed {
             self.send_copy(old, delay, |to, kind| Body::Replayed { to, kind });
         }

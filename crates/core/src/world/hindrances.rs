@@ -5,9 +5,12 @@ use super::faults::{Active, Bound};
 use crate::ids::{Address, NodeId};
 use crate::net::Slot;
 use crate::plan::{Action, FrameFault, Plan};
-use crate::replica::{Bug, Function};
+use crate::replica::{Bug, Flow, Function};
 use crate::time::{Duration, Time};
 use crate::trace::{Channel, Hindrance, Impact, Observer, Origin, Setting};
+
+/// The settings of Raft that set timers.
+const TIMERS: [&str; 3] = ["heartbeat", "election_timeout", "quorum_timeout"];
 
 /// The shortest delay that is reported: a quarter of the shortest timeout of a node or a client.
 pub(super) fn notable_delay(plan: &Plan) -> Duration {
@@ -36,10 +39,21 @@ impl<O: Observer> World<'_, O> {
         for hindrance in Hindrance::of_node(self.now, fault, action.kind(), node).into_iter().flatten() {
             self.trace.hinder(hindrance);
         }
-        let moves_timers = self.plan.cluster.raft.bug == Some(Bug::TimersByWallClock);
-        if moves_timers && matches!(action, Action::Skew { .. } | Action::Step { .. }) {
-            self.report(Channel::Timer(node), Impact::Changed, Origin::Fault(fault));
-        }
+        let channels = match action {
+            Action::Skew { .. } | Action::Step { .. } => [
+                (self.plan.cluster.raft.bug == Some(Bug::TimersByWallClock)).then_some(Channel::Timer(node)),
+                None,
+            ],
+            Action::Configure { raft, .. } => [
+                raft.names.iter().any(|name| TIMERS.contains(name)).then_some(Channel::Timer(node)),
+                (raft.options.flow != Flow::default()).then_some(Channel::Commands(node)),
+            ],
+            _ => return,
+        };
+        channels
+            .into_iter()
+            .flatten()
+            .for_each(|channel| self.report(channel, Impact::Changed, Origin::Fault(fault)));
     }
 
     pub(super) fn report(&mut self, channel: Channel, impact: Impact, by: Origin) {
@@ -58,8 +72,13 @@ impl<O: Observer> World<'_, O> {
     /// else every message between distant sites would be reported.
     #[cold]
     pub(super) fn report_slow_link(&mut self, slot: Slot, delay: Duration) {
-        let latency = self.network.longest_latency(self.frames.get(slot).link);
-        let setting = match delay >= latency.saturating_add(self.trace.notable) {
+        let frame = self.frames.get(slot);
+        let queued = Duration::from_nanos(
+            delay.nanos().saturating_sub(self.network.longest_latency(frame.link).nanos()),
+        );
+        // The chunks of a snapshot follow one another, so their short delays add up.
+        let is_chunk = frame.class.is_some_and(|it| it.function == Some(Function::InstallSnapshot));
+        let setting = match queued >= self.trace.notable || is_chunk && queued > Duration::ZERO {
             true => Setting::Bandwidth,
             false if delay >= self.trace.notable.saturating_mul(2) => Setting::Latency,
             false => return,

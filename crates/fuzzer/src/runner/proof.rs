@@ -195,6 +195,13 @@ impl<'a> Prover<'a> {
         Time::from_nanos(suspect.from.nanos().saturating_sub(lead.nanos()))
     }
 
+    /// The proof for a fault if more than half of a harm goes with it, whatever the luck.
+    pub fn needed(&mut self, harm: Harm, suspect: &Suspect) -> Option<Proven> {
+        let is_mostly_gone =
+            self.harm(harm.kind, harm.period, &[suspect], None).saturating_mul(2) < harm.length();
+        is_mostly_gone.then(|| self.alone(harm, suspect)).filter(|it| it.proof == Proof::Confirmed)
+    }
+
     /// The proof for a fault that saves little or nothing. It is confirmed if a long harm begins later without it, or if there is a
     /// leader then, under which something else keeps clients waiting.
     fn without_saving(&mut self, harm: Harm, alone: Proven, all: &[Suspect]) -> Proven {
@@ -245,7 +252,7 @@ impl<'a> Prover<'a> {
         Some(with.nanos().saturating_sub(without.nanos())).filter(|saved| *saved >= least)
     }
 
-    /// Whether leaving the fault out saves at least a quarter as much with each of some other lucks. Timers move with the luck, so
+    /// Whether leaving the fault out saves a quarter as much, or half an election timeout, with each of some other lucks. Timers move with the luck, so
     /// the time around the harm counts too.
     fn repeats(
         &mut self,
@@ -257,10 +264,10 @@ impl<'a> Prover<'a> {
     ) -> bool {
         let since = self.shortly_before(suspect);
         let (around, all) = (self.widened(harm), [context, &[suspect]].concat());
+        let least = saved.min(self.plan.cluster.raft.election_timeout.0.nanos() * 2) / 4;
         (0..lucks).all(|luck| {
             let with = self.harm(harm.kind, around, context, Some((since, luck))).nanos();
-            with > saved / 4
-                && with > self.harm(harm.kind, around, &all, Some((since, luck))).nanos() + saved / 4
+            with > least && with > self.harm(harm.kind, around, &all, Some((since, luck))).nanos() + least
         })
     }
 

@@ -191,6 +191,19 @@ impl Metrics {
         [outages, slow]
     }
 
+    /// The periods by this time that may get a blame: outages, lags, and failures of operations.
+    fn troubles(&self, now: Time) -> Vec<(Time, Time)> {
+        let led = self.standstills.all(now).into_iter().chain(self.unanswered.all(now)).map(|it| it.period());
+        let lags = self.lags(now).into_iter().map(|it| (it.from, it.to.unwrap_or(now)));
+        self.elections(now)
+            .iter()
+            .map(Election::period)
+            .chain(led)
+            .chain(lags)
+            .chain(self.failures.periods())
+            .collect()
+    }
+
     /// A copy of these standstills that knows the leader of the last instant.
     fn with_last_leader(&self, standstills: &Standstills) -> Standstills {
         let mut standstills = standstills.clone();
@@ -337,6 +350,15 @@ impl Metrics {
     /// Handles the rare kinds of records.
     fn rare(&mut self, record: &Record) {
         self.elections.causes.rare(record, &self.places);
+        self.count_rare(record);
+        self.note_progress(record);
+        self.breakers.take(record);
+        self.faults.take(record);
+        self.ledger.take(record);
+        self.weigh(record);
+    }
+
+    fn count_rare(&mut self, record: &Record) {
         let counters = &mut self.counters;
         match record.body {
             Body::Duplicated { to, .. } if record.node.as_node().is_some() && to.as_node().is_some() => {
@@ -403,11 +425,6 @@ impl Metrics {
             }
             _ => {}
         }
-        self.note_progress(record);
-        self.breakers.take(record);
-        self.faults.take(record);
-        self.ledger.take(record);
-        self.weigh(record);
     }
 
     #[inline]
@@ -502,6 +519,9 @@ impl Metrics {
 
 impl Observer for Metrics {
     fn hindered(&mut self, hindrance: &Hindrance) {
+        if self.ledger.is_full() {
+            self.ledger.forget(hindrance.time, self.troubles(hindrance.time));
+        }
         self.ledger.hindered(hindrance);
     }
 

@@ -104,6 +104,11 @@ impl Failures {
         }
     }
 
+    /// The periods in which operations failed.
+    pub(super) fn periods(&self) -> impl Iterator<Item = (Time, Time)> {
+        self.bursts.iter().map(|it| (it.first, it.last))
+    }
+
     /// The periods of failures whose operations were not open during any of these outages, which are in order of time.
     pub(super) fn outside(&self, outages: &[(Time, Time)]) -> Vec<Failing> {
         let begun = |time: Time| Time::from_nanos(time.nanos().saturating_sub(self.timeout.nanos()));

@@ -1,6 +1,6 @@
 //! Looks things up in a run that is over: stretches, roles and members at some time.
 
-use super::ledger::{Ledger, Stretch, Turn};
+use super::ledger::{Ledger, OPEN, Stretch, Turn};
 use crate::report::{FaultSpan, Leadership, sources};
 use squall_core::ids::NodeId;
 use squall_core::plan::{Action, FrameFault, Plan, Target};
@@ -127,6 +127,15 @@ impl<'a> History<'a> {
     pub(super) fn turns(&self, node: NodeId, at: Time) -> &'a [Turn] {
         let turns = self.ledger.turns.get(node.slot()).map_or(&[][..], Vec::as_slice);
         &turns[..turns.partition_point(|it| it.from <= at)]
+    }
+
+    /// The first time after this one at which a role, the leader or the members change.
+    pub(super) fn next_change(&self, at: Time) -> Time {
+        let turn =
+            |node: NodeId| self.ledger.turns[node.slot()].get(self.turns(node, at).len()).map(|it| it.from);
+        let leader = self.leaderships.get(self.leaderships(at).len()).map(|it| it.from);
+        let members = self.memberships.get(self.memberships.partition_point(|it| it.0 <= at)).map(|it| it.0);
+        self.nodes().map(turn).chain([leader, members]).flatten().fold(OPEN, Time::min)
     }
 
     /// Whether a node is in the role of leader at this time.

@@ -1,6 +1,6 @@
 //! Keeps the hindrances of a run as stretches of time, and the roles of the nodes.
 
-use squall_core::collections::IdMap;
+use squall_core::collections::{IdMap, SharedSort};
 use squall_core::ids::{Address, NodeId, NodeSet, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::{ChangeStep, Function, Role, TransferStep, VoteRefusal};
@@ -24,6 +24,9 @@ pub(super) const fn functions(all: &[Function]) -> Functions {
 
 /// Number of places in the table of links whose last message was dropped.
 const DROPPING: usize = 256;
+
+/// Number of stretches from which those that explain nothing are dropped.
+const ROOM: usize = 8_192;
 
 /// How a stretch hinders, from the weakest on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -94,6 +97,10 @@ pub(in crate::report) struct Ledger {
     forger: Option<Origin>,
     /// Whether the simulator's hindrances arrive. If not, those that the records show are used.
     is_told: bool,
+    /// Number of stretches at which the next ones are dropped.
+    room: usize,
+    /// How long before an outage a stretch may still explain it.
+    reach: Duration,
     /// For how long a drop counts if no further message is sent on its link.
     memory: Duration,
     /// For how long a drop counts that other messages may pass.
@@ -116,6 +123,10 @@ impl Ledger {
             faults: Vec::new(),
             forger: None,
             is_told: false,
+            room: ROOM,
+            reach: plan.clients.iter().fold(raft.election_timeout.1.saturating_mul(4), |sum, it| {
+                sum.saturating_add(it.timeout).saturating_add(it.backoff.cap)
+            }),
             memory: raft.election_timeout.1,
             moment: raft.heartbeat.saturating_mul(2),
         }
@@ -125,6 +136,42 @@ impl Ledger {
     pub(in crate::report) fn hindered(&mut self, hindrance: &Hindrance) {
         self.is_told = true;
         self.add(hindrance);
+    }
+
+    /// Whether it is time to [forget](Self::forget).
+    pub(in crate::report) fn is_full(&self) -> bool {
+        self.stretches.len() >= self.room
+    }
+
+    /// Forgets single drops and delays that are long over and far from these troubled periods, so that a long run on a lossy
+    /// network needs no more memory than a short one.
+    #[cold]
+    pub(in crate::report) fn forget(&mut self, now: Time, mut troubles: Vec<(Time, Time)>) {
+        troubles.push((now, OPEN));
+        troubles.sort_shared();
+        // For each period, the latest end of it and all earlier ones.
+        (1..troubles.len())
+            .for_each(|place| troubles[place].1 = troubles[place].1.max(troubles[place - 1].1));
+        let reach = self.reach.nanos();
+        self.stretches.retain(|it| {
+            let begun =
+                troubles.partition_point(|(from, _)| from.nanos() <= it.to.nanos().saturating_add(reach));
+            !matches!(it.grip, Grip::Drops | Grip::Delays)
+                || troubles[..begun].last().is_some_and(|(_, to)| *to >= it.from)
+        });
+        self.room = ROOM.max(self.stretches.len() * 2);
+        self.latest.clear();
+        self.open.clear();
+        self.dropping.fill(None);
+        for (place, it) in self.stretches.iter().enumerate() {
+            self.latest.insert((it.channel, it.by, it.grip), place);
+            self.open.extend((it.to == OPEN).then_some(place));
+            if let (Grip::Drops, Channel::Link(from, to), ALL, true) =
+                (it.grip, it.channel, it.functions, it.to > now)
+            {
+                self.dropping[hash(from, to)] = Some(place as u32);
+            }
+        }
     }
 
     fn add(&mut self, hindrance: &Hindrance) {

@@ -121,6 +121,17 @@ impl Moment<'_> {
         self.round_trip(leader.into(), node.into(), SIGNS_OF_LIFE)
     }
 
+    /// The ways for the timer of any voter to run.
+    pub(super) fn timers(&self) -> Ways {
+        let mut ways = Ways::NONE;
+        self.history()
+            .members(self.at)
+            .voters
+            .iter()
+            .for_each(|voter| ways.add(self.on(Channel::Process(voter))));
+        ways
+    }
+
     /// The ways for this node to be elected in an outage of this period. `is_loyal` says whether a voter stays with its leader.
     pub(super) fn election(
         &self,
@@ -228,7 +239,7 @@ impl Moment<'_> {
     fn work(&self, leader: NodeId) -> Ways {
         let mut own = self.on(Channel::StateMachine(leader)) | self.on(Channel::Commands(leader));
         if self.is_lenient {
-            own |= self.on(Channel::Log(leader)) | self.on(Channel::Timer(leader));
+            own |= self.on(Channel::Log(leader));
         }
         if !self.history().members(self.at).voters.contains(leader) {
             own |= self
@@ -288,8 +299,9 @@ impl Moment<'_> {
         })
     }
 
-    /// What keeps a member from getting or applying the next entry or snapshot.
-    pub(super) fn catching_up(&self, node: NodeId, leader: Option<NodeId>) -> Sources {
+    /// What keeps a member from getting or applying the next entry, and if it `is_behind` already, a snapshot.
+    pub(super) fn catching_up(&self, node: NodeId, leader: Option<NodeId>, is_behind: bool) -> Sources {
+        let (call, answer) = if is_behind { DATA } else { ENTRIES };
         let own = self.process(node)
             | self.sources(|it| {
                 [Channel::Disk(node), Channel::Log(node), Channel::StateMachine(node)].contains(&it.channel)
@@ -297,8 +309,8 @@ impl Moment<'_> {
         own | leader.filter(|leader| *leader != node).map_or(0, |leader| {
             let history = self.history();
             let on_way = |it: &Stretch| {
-                self.is_on_way(it, leader.into(), node.into(), DATA.0)
-                    || self.is_on_way(it, node.into(), leader.into(), DATA.1)
+                self.is_on_way(it, leader.into(), node.into(), call)
+                    || self.is_on_way(it, node.into(), leader.into(), answer)
             };
             // While the leader stands still, nobody falls behind.
             self.sources(|it| on_way(it) && !history.stops(it, leader))

@@ -24,6 +24,8 @@ struct Question {
     earlier: Ways,
     /// For how long working software may wait while nothing is in its way.
     usual_wait: Duration,
+    /// A time from which something else is awaited.
+    turn: Time,
     /// Whether it may matter which node led.
     depends_on_leader: bool,
 }
@@ -37,6 +39,18 @@ pub(super) struct Past<'a> {
     pub(super) lags: &'a [Evidence],
 }
 
+impl Past<'_> {
+    /// A way for each source that is blamed for the last outage, if that ended at most this long before `from`.
+    fn last_outage(self, inquiry: &Inquiry<'_>, from: Time, gap: Duration) -> Ways {
+        let last = self.outages.last().filter(|(it, _)| from.since(it.from + it.length) <= gap);
+        let mut ways = Ways::NONE;
+        for share in last.iter().flat_map(|(_, blame)| &blame.shares).filter(|it| it.time > Duration::ZERO) {
+            ways.add(share.evidence.iter().fold(0, |all, it| all | inquiry.admit(*it)));
+        }
+        ways
+    }
+}
+
 impl History<'_> {
     /// Why there was no leader in this span.
     pub(super) fn without_leader(&self, span: &Election, past: Past<'_>) -> Blame {
@@ -46,6 +60,10 @@ impl History<'_> {
         let triggers = last.map_or(Vec::new(), |leader| inquiry.triggers(leader, span));
         let mut earlier = Ways::NONE;
         triggers.iter().for_each(|ways| earlier.or(ways, 0));
+        if !earlier.are_blocked() && last.is_some() {
+            // A second election may only be the end of the first.
+            earlier = past.last_outage(&inquiry, from, most);
+        }
         // Until somebody campaigns only a timer is awaited.
         let campaigns = |node| {
             self.first_candidacy(node, period).filter(|at| *at >= from || span.why.deposed_by.is_some())
@@ -57,6 +75,7 @@ impl History<'_> {
             triggers,
             earlier,
             usual_wait: most.saturating_mul(3),
+            turn: votes_from,
             depends_on_leader: span.why.deposed_by.is_none() && span.why.lost != Cause::FrameBelieved,
         };
         let mut missed = vec![Ways::NONE; self.plan.cluster.nodes() as usize];
@@ -68,6 +87,10 @@ impl History<'_> {
             ways.retain(|way| way != 0);
             if moment.at >= votes_from {
                 ways.or(&self.elections(moment, (period, false), sitting, &mut missed), 0);
+            } else if sitting.is_none() {
+                let mut timers = moment.timers();
+                timers.retain(|way| way != 0);
+                ways.or(&timers, 0);
             }
             ways
         })
@@ -87,14 +110,8 @@ impl History<'_> {
             let leader = self.leaderships(moment.at.max(from)).last().map_or(leader, |it| it.leader);
             (leader, moment.service(leader, clients))
         };
-        let mut before_it = Ways::NONE;
         // Clients that were refused in the last outage still back off.
-        let earlier =
-            past.outages.last().filter(|(it, _)| from.since(it.from + it.length) <= self.longest_backoff());
-        for share in earlier.iter().flat_map(|(_, blame)| &blame.shares).filter(|it| it.time > Duration::ZERO)
-        {
-            before_it.add(share.evidence.iter().fold(0, |all, it| all | inquiry.admit(*it)));
-        }
+        let mut before_it = past.last_outage(&inquiry, from, self.longest_backoff());
         if !before_it.are_blocked() {
             before_it = inquiry.last_blocked((before(from, self.client_delay()), from), |it| service(it).1);
         }
@@ -104,6 +121,7 @@ impl History<'_> {
             period,
             triggers: Vec::new(),
             earlier: before_it,
+            turn: from,
             depends_on_leader: true,
             usual_wait,
         };
@@ -124,11 +142,16 @@ impl History<'_> {
     pub(super) fn behind_since(&self, lag: &Lag, end: Time) -> Blame {
         let inquiry = Inquiry::new(self);
         let (period, (least, most)) = ((lag.from, lag.to.unwrap_or(end)), self.timeouts());
-        let ways = |moment: &Moment<'_>| {
+        let ways = |moment: &Moment<'_>, is_behind| {
             moment.patience.set(part(least, 2));
-            Ways::one(moment.catching_up(lag.node, self.leaderships(moment.at).last().map(|it| it.leader)))
+            Ways::one(moment.catching_up(
+                lag.node,
+                self.leaderships(moment.at).last().map(|it| it.leader),
+                is_behind,
+            ))
         };
-        let first = inquiry.last_blocked((before(lag.from, most), lag.from + part(least, 2)), ways);
+        let first =
+            inquiry.last_blocked((before(lag.from, most), lag.from + part(least, 2)), |it| ways(it, false));
         let triggers = if first.are_blocked() { vec![first.clone()] } else { Vec::new() };
         let usual_wait = most.saturating_mul(4);
         answer(
@@ -138,11 +161,12 @@ impl History<'_> {
                 period,
                 triggers,
                 earlier: first,
+                turn: lag.from,
                 depends_on_leader: false,
                 usual_wait,
             },
             Past { outages: &[], lags: &[] },
-            ways,
+            |it| ways(it, true),
         )
     }
 
@@ -158,7 +182,7 @@ impl History<'_> {
         missed: &mut [Ways],
     ) -> Ways {
         let raft = &self.plan.cluster.raft;
-        let patience = moment.patience.replace(Duration::ZERO);
+        let patience = moment.patience.replace(part(self.timeouts().0, 4));
         let mut all = Ways::NONE;
         for node in self.nodes() {
             let Some(leader) = sitting else {
@@ -205,8 +229,15 @@ fn answer<'a>(
     past: Past<'_>,
     mut ways: impl FnMut(&Moment<'_>) -> Ways,
 ) -> Blame {
-    let Question { awaited, period: period @ (from, to), triggers, earlier, usual_wait, depends_on_leader } =
-        question;
+    let Question {
+        awaited,
+        period: period @ (from, to),
+        triggers,
+        earlier,
+        usual_wait,
+        turn,
+        depends_on_leader,
+    } = question;
     let mut near = inquiry.near(period);
     near.extend(past.lags.iter().filter(|it| it.stretch.from <= to && it.stretch.to >= from));
     let mut look = |at: Time, near: &[Evidence], is_lenient| match near.iter().any(|it| it.is_in_force(at))
@@ -215,8 +246,20 @@ fn answer<'a>(
         true => ways(&inquiry.moment(at, near, is_lenient)),
         false => Ways::NONE,
     };
-    let mut samples: Vec<(Time, Ways)> =
-        moments(period, SAMPLES).map(|at| (at, look(at, &near, false))).collect();
+    let mut samples: Vec<(Time, Ways)> = Vec::with_capacity(SAMPLES as usize);
+    let mut next_change = from;
+    for at in moments(period, SAMPLES) {
+        let ways = match samples.last() {
+            Some((_, same)) if at < next_change => same.clone(),
+            _ => {
+                let edges = near.iter().flat_map(|it| [it.stretch.from, it.stretch.to]).chain([turn]);
+                next_change =
+                    edges.filter(|edge| *edge > at).fold(inquiry.history.next_change(at), Time::min);
+                look(at, &near, false)
+            }
+        };
+        samples.push((at, ways));
+    }
     let length = to.since(from);
     let clear = |samples: &[(Time, Ways)]| {
         part(length, SAMPLES).saturating_mul(samples.iter().filter(|it| !it.1.are_blocked()).count() as u64)

@@ -25,7 +25,8 @@ const REPEATS: usize = 3;
 impl History<'_> {
     /// Why there was no leader.
     pub(super) fn why_no_leader(&self, span: &Election, blame: &Blame) -> String {
-        let [first, then, earlier] = parts(blame);
+        let [first, mut then, earlier] = parts(blame);
+        then.retain(|it| first.iter().all(|known| self.deed(known, span.from) != self.deed(it, span.from)));
         let obstacle = obstacle(span.why.cause);
         let waited = match obstacle {
             _ if !blame.has_waited => None,
@@ -95,6 +96,9 @@ impl History<'_> {
             None if stall.is_stuck => format!("nothing was committed: {}", waited(blame)),
             None if blame.has_waited => format!("{leader} had nothing to commit: {}", waited(blame)),
             None => format!("clients took time to find {leader}"),
+            Some(what) if commits && blame.faults().next().is_none() => {
+                format!("{what}; {in_vain}: clients give up after {}", self.client_timeout())
+            }
             Some(what) if commits => format!("{what}; {in_vain}"),
             Some(what) if blame.has_waited && stall.was_busy => {
                 format!("{what}; then {leader} kept refusing requests as busy")
@@ -127,23 +131,31 @@ impl History<'_> {
         };
         match clients.first().and_then(group).filter(|name| clients.iter().all(|it| group(it) == Some(*name)))
         {
-            Some(name) => format!("for the clients {:?} {what}", name.as_str()),
+            Some(name) => format!("{what}; this hit the clients {:?}", name.as_str()),
             None => what,
         }
     }
 
     /// Why a member lagged; none if nothing hindered it.
     pub(super) fn why_behind(&self, lag: &Lag, blame: &Blame) -> Option<String> {
-        let (first, then): (Vec<&Share>, Vec<&Share>) = blame.shares.iter().partition(|it| it.is_trigger);
-        let mut why = match (self.list(&first, lag.from), self.list(&then, lag.from)) {
-            (Some(first), Some(then)) => format!("{first}, and stayed behind because {then}"),
-            (first, then) => first.or(then)?,
-        };
+        let [first, then, _] = parts(blame);
+        let mut why =
+            match (self.list(&first, before(lag.from, self.timeouts().1)), self.list(&then, lag.from)) {
+                (Some(first), Some(then)) => format!("{first}, and stayed behind because {then}"),
+                (first, then) => first.or(then)?,
+            };
+        let is_loss =
+            |it: &Evidence| it.root.channel == Channel::Log(lag.node) && it.root.grip == Grip::Blocks;
+        let has_lost_entries = blame.shares.iter().any(|share| share.evidence.iter().any(is_loss));
         let limit = self.plan.extras.raft.max_snapshots_sent;
         match limit
             .filter(|most| lag.to.is_none() && lag.snapshots.max(lag.snapshots_sent) >= u64::from(*most))
         {
             Some(most) => why += &format!(", and no snapshot is sent beyond max_snapshots_sent: {most}"),
+            None if !blame.has_waited && lag.to.is_some() => {}
+            None if has_lost_entries && !self.plan.extras.raft.resend_lost_entries => {
+                why += ", which a leader does not send a second time"
+            }
             None if !blame.has_waited => {}
             None if lag.to.is_some() => {
                 why += &format!("; catching up then took {}", short(blame.unhindered))
@@ -212,7 +224,14 @@ impl History<'_> {
         let Some(fault) = faults.last().and_then(|by| self.fault(*by)) else { return String::new() };
         let is_old = fault.from_ns.is_some_and(|at| at < from.nanos()) && faults.len() == 1;
         let mut what = match fault.nodes.is_empty() {
-            true => on_links(fault, &share.evidence, self.plan.cluster.nodes()),
+            true if faults
+                .iter()
+                .all(|by| self.fault(*by).is_some_and(|it| it.directed == fault.directed)) =>
+            {
+                on_links(fault, &share.evidence, self.plan.cluster.nodes())
+            }
+            // A storm hits other links each time.
+            true => format!("links {}", befall_links(fault.action).1),
             false => self.on_nodes(fault, &share.evidence, is_old),
         };
         if faults.len() >= REPEATS {
@@ -222,7 +241,9 @@ impl History<'_> {
         let outlasts =
             |it: &&Evidence| it.stretch != it.root && it.stretch.to.since(it.root.to) > self.timeouts().0;
         let is_indirect = share.evidence.iter().all(|it| it.stretch != it.root);
-        let is_backlog = |it: &&Evidence| outlasts(it) || is_indirect;
+        let is_backlog = |it: &&Evidence| {
+            outlasts(it) || is_indirect || it.stretch.by == Origin::Setting(Setting::SerialCalls)
+        };
         match share.evidence.iter().find(is_backlog).map(|it| (it.stretch.by, it)) {
             Some((Origin::Setting(Setting::Inbox), it)) if it.root.grip == Grip::Changes => what,
             Some((Origin::Setting(Setting::Inbox), _)) => format!("{what}, and messages piled up"),
@@ -242,77 +263,40 @@ impl History<'_> {
             .filter_map(|it| self.fault(it.root.by))
             .fold(NodeSet::EMPTY, |all, it| all.union(it.nodes));
         let nodes = nodes_of(evidence.iter().map(|it| it.root.channel)).intersection(hit);
-        let nodes = if nodes.is_empty() || fault.action.changes_members() { fault.nodes } else { nodes };
+        let nodes =
+            if nodes.is_empty() || fault.action.changes_members() || fault.action == Kind::NewClusterId {
+                fault.nodes
+            } else {
+                nodes
+            };
         let on = |channel: fn(NodeId) -> Channel| {
             evidence.iter().any(|it| nodes.iter().any(|node| it.root.channel == channel(node)))
         };
-        let both = |what| (what, what);
-        let (one, more) = match fault.action {
-            Kind::Crash | Kind::Stop if is_old => ("was down", "were down"),
-            Kind::Crash => both("crashed"),
-            Kind::Stop => ("was stopped", "were stopped"),
-            Kind::Pause => ("was paused", "were paused"),
-            Kind::Wipe if is_old => ("had lost its disk", "had lost their disks"),
-            Kind::Amnesia
-            | Kind::Reinstall
-            | Kind::Restore
-            | Kind::CopyDisk
-            | Kind::TruncateLog
-            | Kind::LoseFlush
-                if on(Channel::Log) || fault.action == Kind::LoseFlush =>
-            {
+        let is_alone = self.members(Time::from_nanos(fault.from_ns.unwrap_or(0))).all().len() == 1;
+        let stays_down = evidence.iter().any(|it| fault.to_ns.is_some_and(|to| it.root.to.nanos() > to));
+        let (one, more) = match (fault.action, sources::action(self.plan, fault.source)) {
+            (Kind::Crash | Kind::Stop, _) if is_old => ("was down", "were down"),
+            (Kind::Wipe, _) if is_old => ("had lost its disk", "had lost their disks"),
+            (action, _) if on(Channel::Log) && action != Kind::Forge => {
                 ("lost entries that it had acknowledged", "lost entries that they had acknowledged")
             }
-            Kind::Wipe | Kind::Amnesia => ("crashed and lost its disk", "crashed and lost their disks"),
-            Kind::Reinstall => ("was reinstalled", "were reinstalled"),
-            Kind::Restore => both("went down to be restored"),
-            Kind::CopyDisk => ("went down to get another disk", "went down to get other disks"),
-            Kind::TruncateLog => {
-                ("went down to have its log truncated", "went down to have their logs truncated")
-            }
-            Kind::DiskStall if !is_old && nodes.iter().all(|node| self.is_blocking(node)) => {
+            (Kind::DiskStall, _) if !is_old && nodes.iter().all(|node| self.is_blocking(node)) => {
                 ("was frozen by its disk", "were frozen by their disks")
             }
-            Kind::DiskStall => ("waited for its stalled disk", "waited for their stalled disks"),
-            Kind::SlowDisk => ("waited for its slow disk", "waited for their slow disks"),
-            Kind::DiskFull => ("stopped: its disk was full", "stopped: their disks were full"),
-            Kind::Rot => ("could not start: its disk had rotted", "could not start: their disks had rotted"),
-            Kind::WriteErrors => ("could not write to its disk", "could not write to their disks"),
-            Kind::QuotaAlarm => both("refused writes under a quota alarm"),
-            Kind::ApplyStall => both("could not apply committed entries"),
-            Kind::SlowStateMachine => {
-                ("was held up by a slow state machine", "were held up by slow state machines")
+            (Kind::DiskFull, _) if stays_down => {
+                ("could not start after its disk was full", "could not start after their disks were full")
             }
-            Kind::Deaf => ("was deaf", "were deaf"),
-            Kind::Mute => both("could send nothing"),
-            Kind::SizeLimit => both("received no long messages"),
-            Kind::Hang if self.plan.cluster.nodes() == 1 => both("hung"),
-            Kind::Hang => both("hung while heartbeats went on"),
-            Kind::NewAddress => both("had moved to an unknown address"),
-            Kind::NewClusterId => both("had another cluster id"),
-            Kind::Slow => ("was slow", "were slow"),
-            Kind::Flood => ("was flooded with requests", "were flooded with requests"),
-            Kind::Forge => both("accepted a forged message"),
-            Kind::Drift | Kind::Skew | Kind::Step => ("had a clock that was off", "had clocks that were off"),
-            Kind::Configure => both("had new settings"),
-            Kind::StepDown => ("was made to step down", "were made to step down"),
-            Kind::Campaign => ("was made to campaign", "were made to campaign"),
-            Kind::Remove => ("was removed", "were removed"),
-            Kind::Replace => ("was replaced", "were replaced"),
-            Kind::Demote => ("was demoted", "were demoted"),
-            Kind::AddVoter | Kind::Promote => ("was made a voter", "were made voters"),
-            Kind::SetVoters => ("was made the only voter", "were made the voters"),
-            Kind::ForceVoters => return format!("a membership was forced on {nodes}"),
-            Kind::Transfer => {
+            (Kind::Hang, _) if is_alone => ("hung", "hung"),
+            (Kind::Configure, _) if on(Channel::Timer) => ("had new timers", "had new timers"),
+            (Kind::ForceVoters, _) => return format!("a membership was forced on {nodes}"),
+            (Kind::Transfer, _) => {
                 let leader = nodes_of(evidence.iter().map(|it| it.root.channel).take(1));
                 return format!("{leader} was told to hand over to {}", fault.nodes);
             }
-            action => match sources::action(self.plan, fault.source) {
-                Some(Action::Starve { kind, .. }) => {
-                    return format!("{nodes} received no {}", traffic(*kind));
-                }
-                _ => return format!("a {} hit {nodes}", action.noun()),
-            },
+            (_, Some(Action::Starve { kind, .. })) => {
+                return format!("{nodes} received no {}", traffic(*kind));
+            }
+            (action, _) => befall_nodes(action),
         };
         format!("{nodes} {}", if nodes.len() == 1 { one } else { more })
     }
@@ -368,16 +352,70 @@ impl History<'_> {
     }
 }
 
-/// What a fault did to the links that it hit, in a cluster of this many nodes.
-fn on_links(fault: &FaultSpan, evidence: &[Evidence], nodes: u32) -> String {
-    let (one, more) = match fault.action {
+/// What this kind of fault does to one node, and to several.
+const fn befall_nodes(action: ActionKind) -> (&'static str, &'static str) {
+    use ActionKind as Kind;
+    const fn both(what: &str) -> (&str, &str) {
+        (what, what)
+    }
+    match action {
+        Kind::Crash => both("crashed"),
+        Kind::Stop => ("was stopped", "were stopped"),
+        Kind::Pause => ("was paused", "were paused"),
+        Kind::Wipe | Kind::Amnesia => ("crashed and lost its disk", "crashed and lost their disks"),
+        Kind::Reinstall => ("was reinstalled", "were reinstalled"),
+        Kind::Restore => both("went down to be restored"),
+        Kind::CopyDisk => ("went down to get another disk", "went down to get other disks"),
+        Kind::TruncateLog => {
+            ("went down to have its log truncated", "went down to have their logs truncated")
+        }
+        Kind::DiskStall => ("waited for its stalled disk", "waited for their stalled disks"),
+        Kind::SlowDisk => ("waited for its slow disk", "waited for their slow disks"),
+        Kind::DiskFull => ("stopped: its disk was full", "stopped: their disks were full"),
+        Kind::Rot => ("could not start: its disk had rotted", "could not start: their disks had rotted"),
+        Kind::WriteErrors => ("could not write to its disk", "could not write to their disks"),
+        Kind::QuotaAlarm => both("refused writes under a quota alarm"),
+        Kind::ApplyStall => both("could not apply committed entries"),
+        Kind::SlowStateMachine => {
+            ("was held up by a slow state machine", "were held up by slow state machines")
+        }
+        Kind::Deaf => ("was deaf", "were deaf"),
+        Kind::Mute => both("could send nothing"),
+        Kind::SizeLimit => both("received no long messages"),
+        Kind::Hang => both("hung while heartbeats went on"),
+        Kind::NewAddress => both("had moved to an unknown address"),
+        Kind::NewClusterId => both("had another cluster id"),
+        Kind::Slow => ("was slow", "were slow"),
+        Kind::Flood => ("was flooded with requests", "were flooded with requests"),
+        Kind::Forge => both("accepted a forged message"),
+        Kind::Drift | Kind::Skew | Kind::Step => ("had a clock that was off", "had clocks that were off"),
+        Kind::Configure => ("was held up by a new limit", "were held up by new limits"),
+        Kind::StepDown => ("was made to step down", "were made to step down"),
+        Kind::Campaign => ("was made to campaign", "were made to campaign"),
+        Kind::Remove => ("was removed", "were removed"),
+        Kind::Replace => ("was replaced", "were replaced"),
+        Kind::Demote => ("was demoted", "were demoted"),
+        Kind::AddVoter | Kind::Promote => ("was made a voter", "were made voters"),
+        Kind::SetVoters => ("was made the only voter", "were made the voters"),
+        _ => ("was hit by a fault", "were hit by a fault"),
+    }
+}
+
+/// What this kind of fault does to one link, and to several.
+const fn befall_links(action: ActionKind) -> (&'static str, &'static str) {
+    match action {
         ActionKind::Partition => ("was cut", "were cut"),
         ActionKind::Clog => ("was clogged", "were clogged"),
         ActionKind::Delay => ("was slow", "were slow"),
         ActionKind::Corrupt => ("corrupted messages", "corrupted messages"),
         ActionKind::Misdirect => ("misdirected messages", "misdirected messages"),
         _ => ("lost messages", "lost messages"),
-    };
+    }
+}
+
+/// What a fault did to the links that it hit, in a cluster of this many nodes.
+fn on_links(fault: &FaultSpan, evidence: &[Evidence], nodes: u32) -> String {
+    let (one, more) = befall_links(fault.action);
     let mut links: Vec<Channel> = evidence.iter().map(|it| it.root.channel).collect();
     links.sort_shared();
     links.dedup();
