@@ -116,6 +116,7 @@ fn channel_keys(channel: Channel) -> ChannelKeys {
         Channel::Disk(_) => "disk",
         Channel::Log(_) => "log",
         Channel::StateMachine(_) => "state_machine",
+        Channel::Commands(_) => "commands",
         Channel::Role(_) => "role",
         Channel::Membership(_) => "membership",
         _ => "other",

@@ -30,3 +30,17 @@ fn runs_without_enough_faults_get_no_score() {
     exits(&output, 2);
     assert!(stderr(&output).contains("cannot be used with"), "{}", stderr(&output));
 }
+
+/// A short form of the figures in docs/causes.md. The bounds leave room for the luck of so few runs.
+#[test]
+#[ignore = "slow"]
+fn the_needed_faults_are_named_and_few_others() {
+    let document: serde_json::Value =
+        serde_json::from_str(&stdout(&squall(["score", "--seeds", "0..200", "--json"]))).expect("JSON");
+    for (outages, least_named, most_innocent) in [("all", 0.93, 0.08), ("long", 0.95, 0.04)] {
+        let figure = |key: &str| document[outages][key].as_f64().expect("a number");
+        let named = figure("all_needed_named") / figure("with_needed_faults");
+        let innocent = figure("with_an_innocent_fault") / figure("with_named_faults");
+        assert!(named >= least_named && innocent <= most_innocent, "{outages}: {:#}", document[outages]);
+    }
+}

@@ -145,7 +145,9 @@ impl Moment<'_> {
             if voter == candidate {
                 return Some(own);
             }
-            let behind = match self.history().refuses(voter, candidate, outage) {
+            // One of two logs is at least as good as the other. Voters that refuse each other are the software's own doing.
+            let refuses = |one, other| self.history().refuses(one, other, outage);
+            let behind = match refuses(voter, candidate) && !refuses(candidate, voter) {
                 true => Some(self.on(Channel::Log(candidate))).filter(|lag| *lag != 0)?,
                 false => 0,
             };

@@ -28,18 +28,30 @@ impl History<'_> {
         let [first, mut then, earlier] = parts(blame);
         then.retain(|it| first.iter().all(|known| self.deed(known, span.from) != self.deed(it, span.from)));
         let obstacle = obstacle(span.why.cause);
-        let waited = match obstacle {
+        let refuse = |(one, other): &(NodeId, NodeId)| {
+            self.refuses(*one, *other, span.period()) && self.refuses(*other, *one, span.period())
+        };
+        let mut pairs =
+            span.candidates.iter().flat_map(|one| span.candidates.iter().map(|other| (*one, *other)));
+        let standoff = || pairs.find(|it| it.0 < it.1 && refuse(it));
+        let waited = match (obstacle, blame.has_waited.then(standoff).flatten()) {
             _ if !blame.has_waited => None,
-            Some(obstacle) => {
+            (_, Some((one, other))) => {
+                Some(format!("{}: {one} and {other} refused each other's candidacies", waited(blame)))
+            }
+            (Some(obstacle), _) => {
                 Some(format!("nothing was in the way for {}, but {obstacle}", short(blame.unhindered)))
             }
-            None => Some(waited(blame)),
+            (None, _) => Some(waited(blame)),
         };
         let Some((leader, _)) = span.why.before else {
             let joins = |node| self.plan.extras.joiners.contains(node);
             let detail = match self.members(span.from).voters.iter().all(joins) {
                 true => Some("all voters waited to join, and none was bootstrapped".into()),
-                false => self.list(&then, span.from).or(waited),
+                false => self
+                    .list(&then, span.from)
+                    .map(|what| joined(&what, "; then ", waited.clone()))
+                    .or(waited),
             };
             return joined("nobody had led yet", ": ", detail);
         };
