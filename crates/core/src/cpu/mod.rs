@@ -63,6 +63,8 @@ pub struct Cpu<F> {
     flushing: bool,
     /// The factor of each active fault that slows it down, in thousandths.
     slowed: Vec<u32>,
+    /// From when on a wait, and a full inbox, are reported again.
+    next_reports: [Time; 2],
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -87,12 +89,31 @@ impl<F: Copy> Cpu<F> {
     pub fn of(model: plan::Cpu, blocking: bool) -> Option<Self> {
         let lanes = [VecDeque::new(), VecDeque::new()];
         let (serving, fresh, flushing, slowed) = (None, None, false, Vec::new());
-        (model.costs() || blocking).then_some(Self { model, lanes, serving, fresh, flushing, slowed })
+        (model.costs() || blocking).then_some(Self {
+            model,
+            lanes,
+            serving,
+            fresh,
+            flushing,
+            slowed,
+            next_reports: [Time::ZERO; 2],
+        })
     }
 
     /// Number of waiting messages.
     pub fn waiting(&self) -> usize {
         self.lanes.iter().map(VecDeque::len).sum()
+    }
+
+    /// Whether it is time to report a wait, or with `is_full` a full inbox. The next report is due half a `notable` delay later.
+    #[inline]
+    pub(crate) fn reports(&mut self, is_full: bool, now: Time, notable: Duration) -> bool {
+        let next = &mut self.next_reports[usize::from(is_full)];
+        let is_due = now >= *next;
+        if is_due {
+            *next = Time::from_nanos(now.nanos().saturating_add(notable.nanos() / 2));
+        }
+        is_due
     }
 
     /// Whether the messages of clients have a queue of their own.

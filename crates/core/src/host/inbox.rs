@@ -57,16 +57,15 @@ impl Host {
         let Some(cpu) = &mut self.cpu else { return };
         let arrived = wire.frames.get(slot);
         let lane = if arrived.kind < FIRST_CLIENT_KIND { Lane::Nodes } else { Lane::Clients };
-        let has_own_lane = lane == Lane::Clients && cpu.has_two_lanes();
         let admission = cpu.arrive(slot, lane, arrived.bytes.len() as u32, wire.now);
+        if admission != Admission::Waits && cpu.reports(true, wire.now, wire.trace.notable) {
+            let function = (lane == Lane::Clients && cpu.has_two_lanes()).then_some(Function::Propose);
+            wire.hinder(Channel::Inbox(self.id), Impact::Dropped, Setting::Inbox, function);
+        }
         match admission {
             Admission::Waits => {}
             Admission::Dropped(dropped) => wire.lose_on_arrival(dropped, Loss::InboxFull),
             Admission::Refused(refused) => self.refuse_request(refused, setup, wire),
-        }
-        if admission != Admission::Waits {
-            let function = has_own_lane.then_some(Function::Propose);
-            wire.hinder(Channel::Inbox(self.id), Impact::Dropped, Setting::Inbox, function);
         }
         self.serve(setup, wire);
     }
@@ -144,7 +143,11 @@ impl Host {
         wire.trace.event(wire.now, self.id.into(), frame.sent, frame.delivered());
         if waited > Duration::ZERO {
             wire.trace.effect(self.id.into(), Body::Waited { waited, ahead });
-            wire.note_wait(Channel::Inbox(self.id), waited, Setting::Inbox);
+            let notable = wire.trace.notable;
+            if waited >= notable && self.cpu.as_mut().is_some_and(|cpu| cpu.reports(false, wire.now, notable))
+            {
+                wire.note_wait(Channel::Inbox(self.id), waited, Setting::Inbox);
+            }
         }
         self.receive(slot, setup, wire);
     }

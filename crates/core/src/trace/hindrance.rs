@@ -3,7 +3,8 @@
 //! Records say what happened. A hindrance says why something did not, or not yet. Observers get them through
 //! [`Observer::hindered`](super::Observer::hindered); they have no numbers and are no part of the digest.
 //!
-//! A fault that closes a whole channel is reported once, when it begins. Everything else is reported for each message or flush.
+//! A fault that closes a whole channel is reported once, when it begins. A slow or full inbox is reported at
+//! intervals, and everything else for each message or flush.
 //! Delays below a quarter of the shortest timeout are left out, so a calm run has no hindrances.
 
 use crate::action_kind::ActionKind;

@@ -9,8 +9,14 @@ use squall_core::trace::{Channel, Origin, Setting};
 impl<'a> History<'a> {
     /// The fault's stretch that explains why a setting holds things up at this time; none if the setting does so by itself.
     pub(super) fn behind(&self, backlog: &Stretch, at: Time) -> Option<&'a Stretch> {
-        let Origin::Setting(setting) = backlog.by else { return None };
-        let backoff = self.plan.extras.reconnect_backoff.filter(|_| setting == Setting::ReconnectBackoff);
+        use Setting::{Bandwidth, Breaker, Inbox, ReconnectBackoff, SendQueue, SerialCalls};
+        let Origin::Setting(
+            setting @ (Inbox | Bandwidth | Breaker | SendQueue | SerialCalls | ReconnectBackoff),
+        ) = backlog.by
+        else {
+            return None;
+        };
+        let backoff = self.plan.extras.reconnect_backoff.filter(|_| setting == ReconnectBackoff);
         let memory =
             self.timeouts().1.saturating_add(backoff.map(|(_, longest)| longest).unwrap_or_default());
         let faults =
@@ -18,7 +24,7 @@ impl<'a> History<'a> {
         let began_it = |it: &Stretch| it.from <= backlog.from;
         // How close a stretch is to the backlog, if it can explain it at all.
         let closeness = |it: &Stretch| match (setting, backlog.channel) {
-            (Setting::Inbox, Channel::Inbox(node)) => match it.channel {
+            (Inbox, Channel::Inbox(node)) => match it.channel {
                 _ if self.stops(it, node) && it.to >= at => Some(5),
                 Channel::Inbox(own) if own == node && it.grip == Grip::Changes => {
                     Some(if it.to >= at { 4 } else { 2 })
@@ -28,15 +34,13 @@ impl<'a> History<'a> {
                 _ => (began_it(it) && it.grip == Grip::Blocks && it.channel.nodes().any(|it| it == node))
                     .then_some(0),
             },
-            (Setting::SerialCalls, Channel::Link(from, _)) => {
+            (SerialCalls, Channel::Link(from, _)) => {
                 let is_elsewhere = it.channel.nodes().any(|node| from != node.into());
                 (it.grip > Grip::Changes && is_elsewhere).then_some(u8::from(it.to >= at))
             }
-            (
-                Setting::Bandwidth | Setting::Breaker | Setting::SendQueue | Setting::ReconnectBackoff,
-                Channel::Link(from, to),
-            ) => match it.channel {
-                _ if self.is_flood(it) => (setting != Setting::ReconnectBackoff).then_some(1),
+            (Bandwidth | Breaker | SendQueue | ReconnectBackoff, Channel::Link(from, to)) => match it.channel
+            {
+                _ if self.is_flood(it) => (setting != ReconnectBackoff).then_some(1),
                 _ if it.grip == Grip::Changes || !began_it(it) => None,
                 Channel::Link(one, other) => {
                     ((one, other) == (from, to) || (other, one) == (from, to)).then_some(2)

@@ -66,11 +66,14 @@ impl<'a> History<'a> {
     }
 
     /// The stretches that touch this period.
-    pub(super) fn during(&self, (from, to): Period) -> impl Iterator<Item = &'a Stretch> {
-        let chunks = self.ledger.stretches.chunks(CHUNK).zip(&self.chunks);
-        let near =
-            chunks.filter(move |(_, chunk)| chunk.0 <= to && chunk.1 >= from).flat_map(|(chunk, _)| chunk);
-        near.filter(move |it| it.from <= to && it.to >= from)
+    pub(super) fn during(&self, (from, to): Period) -> std::vec::IntoIter<&'a Stretch> {
+        let mut all = Vec::new();
+        for (chunk, _) in
+            self.ledger.stretches.chunks(CHUNK).zip(&self.chunks).filter(|(_, it)| it.0 <= to && it.1 >= from)
+        {
+            all.extend(chunk.iter().filter(|it| it.from <= to && it.to >= from));
+        }
+        all.into_iter()
     }
 
     /// The marks that were made in this period, the latest first.
@@ -85,30 +88,31 @@ impl<'a> History<'a> {
         self.faults.get(number as usize).copied()
     }
 
-    /// Whether the fault of a stretch would hold up an exchange between these two nodes at this time for an election timeout, or
-    /// drop most of its messages.
-    pub(super) fn would_hinder(&self, stretch: &Stretch, (one, other): (NodeId, NodeId), at: Time) -> bool {
+    /// Whether the fault of a stretch is active at this time, and delays for half an election timeout or drops most messages.
+    pub(super) fn is_severe(&self, stretch: &Stretch, at: Time) -> bool {
         let is_active =
             |it: &&FaultSpan| it.from_ns <= Some(at.nanos()) && it.to_ns.is_none_or(|to| to > at.nanos());
         let Some(fault) = self.fault(stretch.by).filter(is_active) else { return false };
-        let is_long = stretch.longest.saturating_mul(2) >= self.timeouts().0;
-        match stretch.channel {
-            Channel::Link(..)
-                if fault.directed.contains(&(one, other)) || fault.directed.contains(&(other, one)) =>
-            {
-                match sources::action(self.plan, fault.source).and_then(Action::on_frames) {
-                    Some((
-                        _,
-                        FrameFault::Lose(rate) | FrameFault::Corrupt(rate, _) | FrameFault::Misdirect(rate),
-                    )) => !rate.is_exceeded(1, 2),
-                    _ => is_long,
-                }
+        match sources::action(self.plan, fault.source).and_then(Action::on_frames) {
+            Some((
+                _,
+                FrameFault::Lose(rate) | FrameFault::Corrupt(rate, _) | FrameFault::Misdirect(rate),
+            )) => !rate.is_exceeded(1, 2),
+            _ => stretch.longest.saturating_mul(2) >= self.timeouts().0,
+        }
+    }
+
+    /// Whether the fault of a stretch hits a link or a disk that a call of one node to another has to pass.
+    pub(super) fn lies_between(&self, stretch: &Stretch, (one, other): (NodeId, NodeId)) -> bool {
+        self.fault(stretch.by).is_some_and(|fault| match stretch.channel {
+            Channel::Link(..) => {
+                fault.directed.contains(&(one, other)) || fault.directed.contains(&(other, one))
             }
             Channel::Disk(_) => {
-                is_long && (fault.nodes.contains(other) || fault.nodes.contains(one) && self.is_blocking(one))
+                fault.nodes.contains(other) || fault.nodes.contains(one) && self.is_blocking(one)
             }
             _ => false,
-        }
+        })
     }
 
     /// Whether a fault chooses its targets by their roles, so that it would have hit any leader.

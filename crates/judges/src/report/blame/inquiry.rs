@@ -10,7 +10,7 @@ use squall_core::ids::{Address, NodeId};
 use squall_core::replica::Function;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Channel, FaultSource, Origin, Setting};
-use std::cell::{Cell, RefCell};
+use std::cell::{Cell, OnceCell, RefCell};
 use std::cmp::Reverse;
 
 /// A source is blamed if it stood in the way for at least one part in this many of the time.
@@ -68,6 +68,8 @@ pub(super) struct Moment<'a> {
     hurdles: Vec<Hurdle>,
     /// The evidence of the whole period.
     near: &'a [Evidence],
+    /// One hurdle for each active fault that delays or drops much, whether or not it does so now.
+    latent: OnceCell<Vec<Hurdle>>,
     /// Delays shorter than this don't count.
     pub(super) patience: Cell<Duration>,
     /// Whether everything counts that may hinder: any kind of message, any delay, wrong clocks, damaged logs.
@@ -116,7 +118,15 @@ impl<'a> Inquiry<'a> {
         };
         let hurdles = near.iter().filter(|it| it.is_in_force(at)).map(follow);
         let hurdles = hurdles.map(|evidence| Hurdle { evidence, source: Cell::new(0) }).collect();
-        Moment { inquiry: self, at, hurdles, near, patience: Cell::default(), is_lenient }
+        Moment {
+            inquiry: self,
+            at,
+            hurdles,
+            near,
+            latent: OnceCell::new(),
+            patience: Cell::default(),
+            is_lenient,
+        }
     }
 
     /// The evidence of all stretches that touch this period.
@@ -237,16 +247,9 @@ impl Moment<'_> {
             Grip::Delays => self.is_lenient || stretch.longest >= self.patience.get(),
             Grip::Drops | Grip::Blocks => true,
         };
-        let mut sources = 0;
-        for hurdle in
-            self.hurdles.iter().filter(|it| concerns(&it.evidence.stretch) && counts(&it.evidence.stretch))
-        {
-            if hurdle.source.get() == 0 {
-                hurdle.source.set(self.inquiry.admit(hurdle.evidence));
-            }
-            sources |= hurdle.source.get();
-        }
-        sources
+        let standing =
+            self.hurdles.iter().filter(|it| concerns(&it.evidence.stretch) && counts(&it.evidence.stretch));
+        standing.fold(0, |all, it| all | self.source(it))
     }
 
     /// Whether a stretch meets a condition. This makes it no evidence.
@@ -293,21 +296,32 @@ impl Moment<'_> {
 
     /// These sources between two nodes, and unless there are none, those that would hinder a message which got past them.
     pub(super) fn and_latent(&self, sources: Sources, ends: (NodeId, NodeId)) -> Sources {
-        let mut all = sources;
-        let mut last = None;
-        for evidence in self
-            .near
-            .iter()
-            .filter(|it| sources != 0 && matches!(it.stretch.grip, Grip::Drops | Grip::Delays))
-        {
-            if last != Some(evidence.stretch.by)
-                && self.inquiry.history.would_hinder(&evidence.stretch, ends, self.at)
-            {
-                last = Some(evidence.stretch.by);
-                all |= self.inquiry.admit(*evidence);
-            }
+        if sources == 0 {
+            return 0;
         }
-        all
+        let history = self.inquiry.history;
+        let latent = self.latent.get_or_init(|| {
+            let mut all: Vec<Hurdle> = Vec::new();
+            for evidence in
+                self.near.iter().filter(|it| matches!(it.stretch.grip, Grip::Drops | Grip::Delays))
+            {
+                if all.iter().all(|it| it.evidence.stretch.by != evidence.stretch.by)
+                    && history.is_severe(&evidence.stretch, self.at)
+                {
+                    all.push(Hurdle { evidence: *evidence, source: Cell::new(0) });
+                }
+            }
+            all
+        });
+        let between = latent.iter().filter(|it| history.lies_between(&it.evidence.stretch, ends));
+        between.fold(sources, |all, it| all | self.source(it))
+    }
+
+    fn source(&self, hurdle: &Hurdle) -> Sources {
+        if hurdle.source.get() == 0 {
+            hurdle.source.set(self.inquiry.admit(hurdle.evidence));
+        }
+        hurdle.source.get()
     }
 
     /// What keeps the process of a node from working.

@@ -54,6 +54,29 @@ pub(super) struct Stretch {
     pub(super) record: Option<RecordId>,
 }
 
+impl Stretch {
+    /// Its channel, origin and grip as two numbers, which are quick to hash.
+    fn kind(&self) -> (u64, u64) {
+        let (channel, ends) = match self.channel {
+            Channel::Link(from, to) => (0, u64::from(from.to_wire()) << 32 | u64::from(to.to_wire())),
+            Channel::Inbox(node) => (1, node.0.into()),
+            Channel::Process(node) => (2, node.0.into()),
+            Channel::Timer(node) => (3, node.0.into()),
+            Channel::Disk(node) => (4, node.0.into()),
+            Channel::StateMachine(node) => (5, node.0.into()),
+            Channel::Commands(node) => (6, node.0.into()),
+            // The log and the membership have only marks.
+            role => (7, role.node().map_or(0, |node| node.0.into())),
+        };
+        let by = match self.by {
+            Origin::Setting(setting) => 1 << 32 | setting as u64,
+            Origin::Fault(fault) => fault.into(),
+            _ => 2 << 32,
+        };
+        (ends, by << 8 | channel << 2 | self.grip as u64)
+    }
+}
+
 /// The role of a node from some time on.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Turn {
@@ -86,7 +109,7 @@ pub(in crate::report) struct Ledger {
     /// The faults that did harm only because another restarted the node, each with the stretch of that other one.
     pub(super) restarts: Vec<(Origin, Stretch)>,
     /// The place of the last stretch of each kind.
-    latest: IdMap<(Channel, Origin, Grip), usize>,
+    latest: IdMap<(u64, u64), usize>,
     /// The places of the stretches that have no end yet.
     open: Vec<usize>,
     /// The stretches that end with the next message on their link, by a hash of the link. Empty until one is dropped.
@@ -128,7 +151,10 @@ impl Ledger {
                 sum.saturating_add(it.timeout).saturating_add(it.backoff.cap)
             }),
             memory: raft.election_timeout.1,
-            moment: raft.heartbeat.saturating_mul(2),
+            moment: raft
+                .heartbeat
+                .saturating_mul(2)
+                .max(Duration::from_nanos(raft.election_timeout.0.nanos() / 4)),
         }
     }
 
@@ -164,7 +190,7 @@ impl Ledger {
         self.open.clear();
         self.dropping.fill(None);
         for (place, it) in self.stretches.iter().enumerate() {
-            self.latest.insert((it.channel, it.by, it.grip), place);
+            self.latest.insert(it.kind(), place);
             self.open.extend((it.to == OPEN).then_some(place));
             if let (Grip::Drops, Channel::Link(from, to), ALL, true) =
                 (it.grip, it.channel, it.functions, it.to > now)
@@ -207,7 +233,7 @@ impl Ledger {
 
     /// Adds a stretch, or extends the last one of its kind if that reaches it. Returns its place.
     fn merge(&mut self, new: Stretch) -> usize {
-        let place = self.latest.entry((new.channel, new.by, new.grip)).or_insert(usize::MAX);
+        let place = self.latest.entry(new.kind()).or_insert(usize::MAX);
         match self
             .stretches
             .get_mut(*place)

@@ -129,11 +129,9 @@ impl<'a> Inquiry<'a> {
         })
     }
 
-    /// The faults that changed the timers of these nodes in this period.
-    fn clocks(&self, period: Period, nodes: [NodeId; 2]) -> Sources {
-        let changes = |it: &&Stretch| {
-            it.grip == Grip::Changes && nodes.iter().any(|node| it.channel == Channel::Timer(*node))
-        };
+    /// The faults that changed the timers of this node in this period.
+    fn clocks(&self, period: Period, node: NodeId) -> Sources {
+        let changes = |it: &&Stretch| it.grip == Grip::Changes && it.channel == Channel::Timer(node);
         self.history.during(period).filter(changes).fold(0, |all, it| all | self.admit_own(it))
     }
 
@@ -201,21 +199,19 @@ impl<'a> Inquiry<'a> {
         };
         let mut sources = silence(since);
         if sources == 0 {
-            sources = self.clocks((before(since, most), since), [node; 2]);
+            sources = self.clocks((before(since, most), since), node);
         }
         if sources == 0 && lost < since {
             sources = silence(lost);
         }
         if sources == 0 {
-            sources = self.clocks((before(since, most), since), [leader; 2]);
+            sources = self.clocks((before(since, most), since), leader);
         }
         // A pre-vote succeeds only if a quorum has lost the leader.
+        if has_pre_votes {
+            sources |= self.over((before(since, least), since), patience, |it| it.contact(leader));
+        }
         sources
-            | if has_pre_votes {
-                self.over((before(since, least), since), patience, |it| it.contact(leader))
-            } else {
-                0
-            }
     }
 
     /// Why a leader stepped down by itself: it was told to, had lost its vote, or had heard from no quorum.
@@ -232,24 +228,21 @@ impl<'a> Inquiry<'a> {
             return history.changes(at).first().map_or(0, |(change, _)| self.admit_own(change));
         }
         let timeout = history.plan.extras.raft.quorum_timeout.unwrap_or(least);
-        let sources = self.over((before(at, timeout), at), part(least, 4), |it| it.contact(leader));
-        let earlier = || {
-            self.over((before(at, timeout.saturating_add(most)), at), Duration::ZERO, |it| it.contact(leader))
-        };
-        let clocks =
-            || history.nodes().fold(0, |all, node| all | self.clocks((before(at, most), at), [leader, node]));
-        let own_clock = || self.clocks((before(at, most), at), [leader; 2]);
-        let change = || {
-            self.mark((before(at, most.saturating_mul(2)), at), |it| {
-                matches!(it.channel, Channel::Membership(_))
-            })
-        };
-        [&own_clock as &dyn Fn() -> Sources, &earlier, &change, &clocks].iter().fold(
-            sources,
-            |found, next| {
-                if found != 0 { found } else { next() }
-            },
-        )
+        let lately = (before(at, most), at);
+        let mut sources = self.over((before(at, timeout), at), part(least, 4), |it| it.contact(leader));
+        if sources == 0 {
+            sources = self.clocks(lately, leader);
+        }
+        if sources == 0 {
+            // The leader may have checked its quorum only a while after it had lost it.
+            sources = self.over((before(lately.0, timeout), at), Duration::ZERO, |it| it.contact(leader));
+        }
+        if sources == 0 {
+            // A new voter has had no time to answer.
+            sources =
+                self.mark((before(lately.0, most), at), |it| matches!(it.channel, Channel::Membership(_)));
+        }
+        sources
     }
 }
 
