@@ -123,7 +123,8 @@ pub(super) fn learn(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         let (mut judges, mut recorder) = (Judges::new(&plan), recorder());
         let mut outcome = runner::judge(&plan, &mut judges, &mut [&mut recorder], &options);
         outcome.file = Some(name.into());
-        let report = runner::extend(Report::new(&plan, &judges, outcome), &plan, &judges, &options);
+        let report =
+            runner::extend(Report::without_periods(&plan, &judges, outcome), &plan, &judges, &options);
         sheets.push(sheet(&plan, &report, recorder, Some(lesson)));
     }
     target.end(&page::render("Learn Raft", &sheets))?;

@@ -71,7 +71,7 @@ impl Ran {
             }
         }
         let timeline = timeline.map(|timeline| timeline.all(outcome.end));
-        let mut report = Report { timeline, evidence, ..Report::new(&plan, &judges, outcome) };
+        let mut report = Report { timeline, evidence, ..Report::without_periods(&plan, &judges, outcome) };
         if !arguments.check_determinism {
             let is_chosen = runner::is_repeated(number, plan.seed);
             report = runner::repeat(report, &plan, (is_chosen, arguments.fail_fast), &|| again.options());

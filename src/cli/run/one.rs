@@ -69,7 +69,8 @@ pub(super) fn run(
     }
     let coverage = coverage.map(|seen| Reached::new(seen.into_reached(), runner::out_of_reach(plan)));
     let timeline = timeline.map(|timeline| timeline.all(outcome.end));
-    let mut report = Report { coverage, timeline, evidence, ..Report::new(plan, &judges, outcome) };
+    let mut report =
+        Report { coverage, timeline, evidence, ..Report::without_periods(plan, &judges, outcome) };
     if !arguments.check_determinism {
         report = runner::repeat(report, plan, (true, arguments.fail_fast), &|| again.options());
     }

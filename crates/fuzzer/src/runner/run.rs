@@ -145,8 +145,10 @@ pub(crate) fn report_with(plan: &Plan, others: &mut [&mut dyn Observer], options
 pub fn extended_report(plan: &Plan) -> ExtendedReport {
     let (mut judges, options) = (Judges::new(plan), Options::default());
     let outcome = judge(plan, &mut judges, &mut [], &options);
-    let report =
-        Report { evidence: evidence(plan, &judges, &options), ..Report::new(plan, &judges, outcome) };
+    let report = Report {
+        evidence: evidence(plan, &judges, &options),
+        ..Report::without_periods(plan, &judges, outcome)
+    };
     extend(report, plan, &judges, &options)
 }
 

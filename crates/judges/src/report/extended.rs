@@ -36,17 +36,18 @@ pub struct ExtendedReport {
 
 impl ExtendedReport {
     /// Extends the report that was made from this plan and these judges. A [`WriteAudit`](super::WriteAudit) finds the lost writes.
-    pub fn new(report: Report, plan: &Plan, judges: &Judges, lost_writes: Option<LostWrites>) -> Self {
+    pub fn new(mut report: Report, plan: &Plan, judges: &Judges, lost_writes: Option<LostWrites>) -> Self {
         let (metrics, end) = (judges.metrics(), report.end());
-        let Report { faults, elections, leaderships, counters, .. } = &report;
-        let omissions = &metrics.mistakes.seen.omissions(plan, counters);
-        let run = blame::Run { plan, metrics, faults, elections, leaderships, omissions, end };
-        let blame::Blamed { outages, lags, slow_periods } = run.blamed(true);
+        let blame::Blamed { outages, lags, slow_periods } =
+            blame::Run::new(plan, metrics, &report).blamed(true);
+        let (blames, lag_blames);
+        (report.outages, blames) = outages.into_iter().unzip();
+        (report.lags, lag_blames) = lags.into_iter().unzip();
         Self {
             lost_writes,
             groups: metrics.groups(end),
-            blames: outages.into_iter().map(|(_, blame)| blame).collect(),
-            lag_blames: lags.into_iter().map(|(_, blame)| blame).collect(),
+            blames,
+            lag_blames,
             slow_periods,
             memberships: metrics.memberships.clone(),
             orders: metrics.faults.orders.all(&metrics.memberships),

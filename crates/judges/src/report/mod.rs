@@ -291,6 +291,16 @@ fn expectations_of(judges: &Judges, checks: &[Check], outcome: &Outcome) -> Vec<
 impl Report {
     /// The report on a run of `plan` that is over.
     pub fn new(plan: &Plan, judges: &Judges, outcome: Outcome) -> Self {
+        let mut report = Self::without_periods(plan, judges, outcome);
+        let blamed = blame::Run::new(plan, judges.metrics(), &report).blamed(false);
+        report.outages = blamed.outages.into_iter().map(|(outage, _)| outage).collect();
+        report.lags = blamed.lags.into_iter().map(|(lag, _)| lag).collect();
+        report
+    }
+
+    /// The same without outages and lags, for [`ExtendedReport::new`], which finds these itself.
+    #[doc(hidden)]
+    pub fn without_periods(plan: &Plan, judges: &Judges, outcome: Outcome) -> Self {
         let (metrics, end) = (judges.metrics(), outcome.end);
         let checks = judges.verdicts();
         let counters = metrics.counters();
@@ -307,16 +317,6 @@ impl Report {
         let settled = metrics.settled();
         let leaderships = elections::leaderships(&settled.reigns, end);
         let omissions = metrics.mistakes.seen.omissions(plan, &counters);
-        let run = blame::Run {
-            plan,
-            metrics,
-            faults: &faults,
-            elections: &elections,
-            leaderships: &leaderships,
-            omissions: &omissions,
-            end,
-        };
-        let blame::Blamed { outages, lags, .. } = run.blamed(false);
         Self {
             mistakes: metrics.mistakes.report(plan, &counters, end, omissions),
             scenario: plan.name.clone(),
@@ -342,9 +342,9 @@ impl Report {
             elections,
             leaderships,
             rivals: settled.rivals.all(end),
-            outages: outages.into_iter().map(|(outage, _)| outage).collect(),
+            outages: Vec::new(),
             laggards: metrics.laggards(end),
-            lags: lags.into_iter().map(|(lag, _)| lag).collect(),
+            lags: Vec::new(),
             service,
             standstills,
             breakers: metrics.breakers(end),

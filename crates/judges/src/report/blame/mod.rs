@@ -24,7 +24,7 @@ pub(super) use ledger::Ledger;
 use super::metrics::Metrics;
 use super::omissions::Omission;
 use super::slow_periods::SlowPeriod;
-use super::{Election, FaultSpan, Lag, Leadership, Outage, Suspect};
+use super::{Election, FaultSpan, Lag, Leadership, Outage, Report, Suspect};
 use history::History;
 use inquiry::Evidence;
 use questions::Past;
@@ -119,16 +119,22 @@ pub(super) struct Blamed {
 
 /// The figures of a run from which blame is found.
 pub(super) struct Run<'a> {
-    pub(super) plan: &'a Plan,
-    pub(super) metrics: &'a Metrics,
-    pub(super) faults: &'a [FaultSpan],
-    pub(super) elections: &'a [Election],
-    pub(super) leaderships: &'a [Leadership],
-    pub(super) omissions: &'a [Omission],
-    pub(super) end: Time,
+    plan: &'a Plan,
+    metrics: &'a Metrics,
+    faults: &'a [FaultSpan],
+    elections: &'a [Election],
+    leaderships: &'a [Leadership],
+    omissions: Vec<Omission>,
+    end: Time,
 }
 
-impl Run<'_> {
+impl<'a> Run<'a> {
+    pub(super) fn new(plan: &'a Plan, metrics: &'a Metrics, report: &'a Report) -> Self {
+        let Report { faults, elections, leaderships, counters, .. } = report;
+        let omissions = metrics.mistakes.seen.omissions(plan, counters);
+        Self { plan, metrics, faults, elections, leaderships, omissions, end: report.end() }
+    }
+
     /// All outages and lags in the order in which they began, and with `slow_periods` these too.
     pub(super) fn blamed(&self, slow_periods: bool) -> Blamed {
         let Self { plan, metrics, end, .. } = *self;
