@@ -1,4 +1,5 @@
-//! Blame as data: which faults are named for an outage, what the simulator reports, and what runs without them prove.
+//! Blame as data: which faults are named for an outage, what the simulator reports, and what runs without
+//! them prove.
 
 use crate::common::{plan, shipped};
 use squall::ids::NodeId;

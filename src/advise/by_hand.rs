@@ -165,22 +165,28 @@ impl Case<'_> {
             // The request has to reach the next leader.
             plan.faults.push(once(at + Duration::from_millis(1), action));
         };
+        let stopped = if is_down { "" } else { "stopped and " };
         if back.is_none() {
             let price = self.election(at).and_voters(voters, voters - 1);
-            add(Step::TakeOut, format!("{node} taken out of the cluster at {at}"), price, &|plan| {
+            add(Step::TakeOut, format!("{node} {stopped}taken out of the cluster at {at}"), price, &|plan| {
                 then(plan, Action::Remove(Target::Node(node)));
             });
         }
         let new = NodeId(self.plan.cluster.nodes() + 1);
         let price = self.election(at).and(Burden::Hardware, "a new machine");
         let price = if is_down { price } else { price.and_one_down(voters) };
-        add(Step::Replace, format!("{node} replaced by a new node at {at}"), price, &|plan| {
-            let cluster = &mut plan.cluster;
-            cluster.spares += 1;
-            cluster.priorities.extend(cluster.priorities.first().map(|_| 0));
-            cluster.drifts_ppm.extend(cluster.drifts_ppm.first().map(|_| 0));
-            then(plan, Action::Replace { old: Target::Node(node), new });
-        });
+        add(
+            Step::Replace,
+            format!("{node} {stopped}replaced by a new node, {new}, at {at}"),
+            price,
+            &|plan| {
+                let cluster = &mut plan.cluster;
+                cluster.spares += 1;
+                cluster.priorities.extend(cluster.priorities.first().map(|_| 0));
+                cluster.drifts_ppm.extend(cluster.drifts_ppm.first().map(|_| 0));
+                then(plan, Action::Replace { old: Target::Node(node), new });
+            },
+        );
     }
 
     /// The last resort if a quorum is down for good.

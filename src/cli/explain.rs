@@ -115,6 +115,6 @@ fn chosen(arguments: &Arguments, report: &Report) -> Result<Option<usize>, Failu
     all.get(number.get() - 1).copied().map(Some).ok_or_else(|| {
         let kind = if arguments.span.is_some() { " without a leader" } else { "" };
         let outages = counted(all.len() as u64, "outage");
-        Failure::bad_input(format!("there is no outage {number}: the run has {outages}{kind}"))
+        Failure::bad_input(format!("there is no outage {number}{kind}: the run has {outages}{kind}"))
     })
 }

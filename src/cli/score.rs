@@ -156,8 +156,9 @@ fn text(tally: &Tally, arguments: &Arguments, output: &Output) -> String {
         return page.text;
     }
     page.gap();
-    let mut grid = Grid::with_head(["outages", "every needed fault is named", "a named fault is innocent"])
-        .numbers(1..3);
+    let mut grid =
+        Grid::with_head(["outages", "with every needed fault named", "with an innocent fault named"])
+            .numbers(1..3);
     let share = |part: u64, all: u64| match all {
         0 => "-".into(),
         _ => format!("{} of {}, {}", count(part), count(all), percent(part as f64 / all as f64)),
@@ -171,7 +172,7 @@ fn text(tally: &Tally, arguments: &Arguments, output: &Output) -> String {
     let [confirmed, together, chance, innocent] = tally.proofs.map(count);
     page.paragraph(
         &format!(
-            "Of the named faults {confirmed} are confirmed, {together} only together with others, {chance} could be chance, and \
+            "Of the faults named for these outages {confirmed} are confirmed, {together} only together with others, {chance} could be chance, and \
              {innocent} are innocent. A fault is needed if more than half of the outage goes with it, whatever the luck. It is \
              innocent if leaving it out saves less than a tenth, alone and with others. A long outage lasts for two election timeouts \
              or more."

@@ -134,7 +134,7 @@ fn a_member_that_lags_for_good_is_replaced() {
         faults: [(at: "1s", do: ApplyStall(Node(3)))]"#
     ));
     assert_eq!(help["ranked_by"], "lag", "{help:#}");
-    assert_eq!(tried(&help)[..helps(&help).len()], ["n3 replaced by a new node at 2s"], "{help:#}");
+    assert_eq!(tried(&help)[..helps(&help).len()], ["n3 replaced by a new node, n4, at 2s"], "{help:#}");
 }
 
 #[test]

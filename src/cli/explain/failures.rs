@@ -50,7 +50,12 @@ pub(super) fn all<'a>(plan: &Plan, report: &'a ExtendedReport, periods: &[Period
     let failed = |what: What<'a>, period: Option<(Time, Time)>| {
         let concern = what.concern();
         let is_behind = |it: &&Period<'a>| period.is_some_and(|period| concern.covers(plan, it, period));
-        Failed { what, period, behind: periods.iter().filter(is_behind).copied().collect() }
+        let mut behind: Vec<Period<'a>> = periods.iter().filter(is_behind).copied().collect();
+        // Outages while a change waits for a member that lags are rather its consequence.
+        if matches!(concern, Concern::Members(_)) && behind.iter().any(|it| it.laggard().is_some()) {
+            behind.retain(|it| it.laggard().is_some());
+        }
+        Failed { what, period, behind }
     };
     let group = report.worst_group().filter(|_| unserved_group(report).is_some());
     let group = group.map(|it| failed(What::Group(it), it.longest.map(|window| (window.from, window.to))));

@@ -145,7 +145,8 @@ fn together(proofs: &mut Proofs, (prover, end): (&mut Prover<'_>, Time), budget:
     budget.spend(prover.runs() - before, end);
 }
 
-/// Leaves out each fault that is not blamed. One that hindered nothing may still have decided who led, or whom another fault hit.
+/// Leaves out each fault that is not blamed. One that hindered nothing may still have decided who led, or
+/// whom another fault hit.
 fn unblamed(proofs: &mut Proofs, (prover, end): (&mut Prover<'_>, Time), budget: &mut Budget) {
     let blamed: Vec<Suspect> = proofs.faults.iter().map(|it| it.suspect.clone()).collect();
     for suspect in &prover.suspects(proofs.harm, &blamed)[blamed.len()..] {

@@ -151,10 +151,10 @@ pub(super) fn all<'a>(plan: &Plan, periods: &[Period<'a>]) -> Vec<Story<'a>> {
     stories.into_values().collect()
 }
 
-/// Whether only faults that began after the episode are blamed for this period: a storm has struck again.
+/// Whether a fault that began after the episode is blamed for this period: something has struck again.
 fn strikes_again(episode: &[Period<'_>], period: &Period<'_>) -> bool {
     let end = episode[episode.len() - 1].to;
-    period.blame.faults().map(|it| it.from).min().is_some_and(|first| first > end)
+    period.blame.faults().any(|it| it.from > end)
 }
 
 /// The faults that are blamed for a period, or else the settings.

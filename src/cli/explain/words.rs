@@ -42,7 +42,13 @@ pub(super) fn periods(all: &[Period<'_>]) -> String {
     };
     let lagging: NodeSet = all.iter().filter_map(Period::laggard).collect();
     let lags = (!lagging.is_empty()).then(|| format!("the lag of {lagging}"));
-    listed([(!numbers.is_empty()).then(|| outages(&numbers)), slow, lags].into_iter().flatten())
+    let others = listed([slow, lags].into_iter().flatten());
+    match (numbers.len(), others.is_empty()) {
+        (0, _) => others,
+        (_, true) => outages(&numbers),
+        (1, false) => format!("{} and {others}", outages(&numbers)),
+        (_, false) => format!("{}, and {others}", outages(&numbers)),
+    }
 }
 
 /// The same as a title.

@@ -1,7 +1,7 @@
 //! The gallery of outages with known causes: a catalogue of what Squall can explain, and a test of it.
 //!
-//! Each is a scenario in `scenarios/outages`. Its second line describes its longest outage: `// Cause: .. Fault: ..`, with a part
-//! of the reason, and the ids of the faults that have to be blamed or `none`.
+//! Each is a scenario in `scenarios/outages`. Its second line describes its longest outage: `// Cause: ..
+//! Fault: ..`, with a part of the reason, and the ids of the faults that have to be blamed or `none`.
 
 use crate::report::Outage;
 use squall_core::plan::Plan;

@@ -1,4 +1,5 @@
-//! Scores the faults that reports blame, without an answer key: each fault of a run is left out, blamed or not.
+//! Scores the faults that reports blame, without an answer key: each fault of a run is left out, blamed or
+//! not.
 
 mod overlaps;
 

@@ -1,11 +1,12 @@
-//! Draws short scenarios in which three to five faults overlap. Unlike profiles, these have faults of every kind.
+//! Draws short scenarios in which three to five faults overlap. Unlike profiles, these have faults of every
+//! kind.
 
 use squall_core::plan::{Implementation, Plan};
 use squall_core::rng::{Stream, below, log_uniform};
 use squall_language::scenario;
 
-/// What faults do. `$T` is a target, `$L` are links, `$N` and `$M` are two voters, `$S` is the spare, `$R` is a rate and `$D` a
-/// time. The faults of everyday operation stand there twice.
+/// What faults do. `$T` is a target, `$L` are links, `$N` and `$M` are two voters, `$S` is the spare, `$R` is
+/// a rate and `$D` a time. The faults of everyday operation stand there twice.
 const ACTIONS: &[&str] = &[
     "Partition($L)",
     "Partition($L)",

@@ -105,7 +105,8 @@ impl<F: Copy> Cpu<F> {
         self.lanes.iter().map(VecDeque::len).sum()
     }
 
-    /// Whether it is time to report a wait, or with `is_full` a full inbox. The next report is due half a `notable` delay later.
+    /// Whether it is time to report a wait, or with `is_full` a full inbox. The next report is due half a
+    /// `notable` delay later.
     #[inline]
     pub(crate) fn reports(&mut self, is_full: bool, now: Time, notable: Duration) -> bool {
         let next = &mut self.next_reports[usize::from(is_full)];

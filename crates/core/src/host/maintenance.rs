@@ -58,7 +58,8 @@ impl Host {
         self.process.iter_mut().for_each(|process| process.state.machine.drops_writes = self.divergences > 0);
     }
 
-    /// Gives its disk and its replica the random streams of another seed. Returns false if the replica keeps its own.
+    /// Gives its disk and its replica the random streams of another seed. Returns false if the replica keeps
+    /// its own.
     pub(crate) fn reseed(&mut self, seed: u64) -> bool {
         let stream = |label| Stream::new(seed, label, u64::from(self.id.0), 0);
         self.disk.reseed(stream("disk"));

@@ -257,7 +257,8 @@ impl Network {
         }
     }
 
-    /// Takes one of the faults that have lost, corrupted, misdirected or delayed the last afflicted message, with its delay.
+    /// Takes one of the faults that have lost, corrupted, misdirected or delayed the last afflicted message,
+    /// with its delay.
     pub(crate) fn take_hit(&mut self) -> Option<(FrameFault, Duration)> {
         self.frame_faults.hits.pop()
     }

@@ -80,7 +80,8 @@ impl<O> Wire<'_, O> {
 }
 
 impl<O: Observer> Wire<'_, O> {
-    /// Reports that a setting has dropped or held up something. `function` is that of the message, if others may pass.
+    /// Reports that a setting has dropped or held up something. `function` is that of the message, if others
+    /// may pass.
     #[cold]
     pub(crate) fn hinder(
         &mut self,

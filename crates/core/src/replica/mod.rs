@@ -171,8 +171,8 @@ pub trait Replica {
     /// The number of words drawn from its random stream.
     fn words_drawn(&self) -> u64;
 
-    /// Takes another random stream, and draws its next election timeout from it. Returns false if it can't. Used only to
-    /// tell a cause from chance, never in a run that is judged.
+    /// Takes another random stream, and draws its next election timeout from it. Returns false if it can't.
+    /// Used only to tell a cause from chance, never in a run that is judged.
     fn reseed(&mut self, _stream: Stream) -> bool {
         false
     }

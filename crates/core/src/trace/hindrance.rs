@@ -95,7 +95,8 @@ pub enum Impact {
     Dropped,
     /// One message, flush or entry is held up from the first time to the second.
     Delayed(Time, Time),
-    /// The channel works differently for as long as the fault lasts: a clock is off, or an inbox has more to do.
+    /// The channel works differently for as long as the fault lasts: a clock is off, or an inbox has more to
+    /// do.
     Changed,
     /// The fault leaves something behind that outlasts it: a lost disk, an order, another membership.
     Marked,
@@ -143,8 +144,8 @@ pub enum Setting {
 }
 
 impl Hindrance {
-    /// What a fault of this kind does to a node from its beginning on. Nothing if it affects only links or single messages, or if
-    /// that depends on its parameters.
+    /// What a fault of this kind does to a node from its beginning on. Nothing if it affects only links or
+    /// single messages, or if that depends on its parameters.
     pub const fn of_node(time: Time, fault: u32, action: ActionKind, node: NodeId) -> [Option<Self>; 2] {
         use ActionKind as Kind;
         use Channel::{Commands, Disk, Inbox, Log, Membership, Process, Role, StateMachine, Timer};

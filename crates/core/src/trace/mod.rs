@@ -48,8 +48,8 @@ pub trait Observer {
     #[inline(always)]
     fn payload(&mut self, _software: &dyn Software, _kind: u8, _payload: &[u8]) {}
 
-    /// A fault or a setting has dropped or held up something. An observer that forwards records to the judges has to forward
-    /// this too, or reports blame only the faults that stop a node or cut a link.
+    /// A fault or a setting has dropped or held up something. An observer that forwards records to the judges
+    /// has to forward this too, or reports blame only the faults that stop a node or cut a link.
     fn hindered(&mut self, _hindrance: &Hindrance) {}
 
     /// Whether the run may end now.

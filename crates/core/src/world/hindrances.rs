@@ -68,8 +68,8 @@ impl<O: Observer> World<'_, O> {
         self.trace.hinder(Hindrance { record: frame.sent, ..hindrance });
     }
 
-    /// Reports that the settings of its link hold a message up for this long. Latency has to take twice the notable delay, or
-    /// else every message between distant sites would be reported.
+    /// Reports that the settings of its link hold a message up for this long. Latency has to take twice the
+    /// notable delay, or else every message between distant sites would be reported.
     #[cold]
     pub(super) fn report_slow_link(&mut self, slot: Slot, delay: Duration) {
         let frame = self.frames.get(slot);

@@ -39,8 +39,9 @@ impl<O: Observer> World<'_, O> {
         self.faults.left_out.push((source, from));
     }
 
-    /// Draws all further timeouts, latencies, losses and operations from other random streams; each number gives other ones.
-    /// The faults stay as they are. A replica that can't change its stream gets a clock that drifts by up to 20 % instead.
+    /// Draws all further timeouts, latencies, losses and operations from other random streams; each number
+    /// gives other ones. The faults stay as they are. A replica that can't change its stream gets a clock
+    /// that drifts by up to 20 % instead.
     pub fn change_luck(&mut self, number: u64) {
         let seed = Stream::new(self.faults.seed, "luck", number, 0).word();
         self.setup.seed = seed;

@@ -1,7 +1,8 @@
 //! Proves that a fault caused an outage, a lag or a slow period: the run is repeated without it.
 //!
-//! Any change to a run may end an outage by chance, for example because another node wins an election. So the difference has to
-//! show again when both runs, with and without the fault, draw other random numbers from shortly before the fault on.
+//! Any change to a run may end an outage by chance, for example because another node wins an election. So the
+//! difference has to show again when both runs, with and without the fault, draw other random numbers from
+//! shortly before the fault on.
 
 use super::panics::contain;
 use squall_core::ids::NodeId;
@@ -13,7 +14,8 @@ use squall_judges::report::{Metrics, Report, Suspect};
 use squall_language::adapters;
 use std::collections::BTreeMap;
 
-/// Number of runs with other luck that have to agree. An outage that depends on one toss of a coin passes in 3 % of cases.
+/// Number of runs with other luck that have to agree. An outage that depends on one toss of a coin passes in
+/// 3 % of cases.
 const LUCKS: u64 = 5;
 
 /// The same for a fault that matters only together with others.
@@ -123,8 +125,8 @@ impl<'a> Prover<'a> {
         self.harms.len() as u64
     }
 
-    /// The `blamed` faults, then all others that may have caused a harm: each scripted fault that began before its end, and each
-    /// storm that was active in it or shortly before.
+    /// The `blamed` faults, then all others that may have caused a harm: each scripted fault that began
+    /// before its end, and each storm that was active in it or shortly before.
     pub fn suspects(&self, harm: Harm, blamed: &[Suspect]) -> Vec<Suspect> {
         let (from, to) = harm.period;
         let from =
@@ -171,7 +173,8 @@ impl<'a> Prover<'a> {
         Proven { suspect: suspect.clone(), proof, remains }
     }
 
-    /// Whether a harm mostly goes with other luck alone, and the run without this fault only happens to have another in its place.
+    /// Whether a harm mostly goes with other luck alone, and the run without this fault only happens to have
+    /// another in its place.
     fn is_coincidence(&mut self, harm: Harm, suspect: &Suspect) -> bool {
         let is_near = |one: Time, other: Time| {
             one.nanos().abs_diff(other.nanos()) <= harm.length().nanos() / LEAST_PART
@@ -202,8 +205,8 @@ impl<'a> Prover<'a> {
         is_mostly_gone.then(|| self.alone(harm, suspect)).filter(|it| it.proof == Proof::Confirmed)
     }
 
-    /// The proof for a fault that saves little or nothing. It is confirmed if a long harm begins later without it, or if there is a
-    /// leader then, under which something else keeps clients waiting.
+    /// The proof for a fault that saves little or nothing. It is confirmed if a long harm begins later
+    /// without it, or if there is a leader then, under which something else keeps clients waiting.
     fn without_saving(&mut self, harm: Harm, alone: Proven, all: &[Suspect]) -> Proven {
         let ((from, to), suspect) = (harm.period, &alone.suspect);
         let beginning =
@@ -238,7 +241,8 @@ impl<'a> Prover<'a> {
         Some(Proven { suspect: suspect.clone(), proof, remains })
     }
 
-    /// By how much the harm is shorter without this fault, in a run without those of the `context`; none if by too little.
+    /// By how much the harm is shorter without this fault, in a run without those of the `context`; none if
+    /// by too little.
     fn saving(&mut self, harm: Harm, suspect: &Suspect, context: &[&Suspect]) -> Option<u64> {
         let least = (harm.length().nanos() / LEAST_PART).max(1);
         let with = match context {
@@ -252,8 +256,8 @@ impl<'a> Prover<'a> {
         Some(with.nanos().saturating_sub(without.nanos())).filter(|saved| *saved >= least)
     }
 
-    /// Whether leaving the fault out saves a quarter as much, or half an election timeout, with each of some other lucks. Timers move with the luck, so
-    /// the time around the harm counts too.
+    /// Whether leaving the fault out saves a quarter as much, or half an election timeout, with each of some
+    /// other lucks. Timers move with the luck, so the time around the harm counts too.
     fn repeats(
         &mut self,
         harm: Harm,
@@ -271,7 +275,8 @@ impl<'a> Prover<'a> {
         })
     }
 
-    /// The period of a harm, with the time around it: up to an election timeout, and half of the way to the next harm.
+    /// The period of a harm, with the time around it: up to an election timeout, and half of the way to the
+    /// next harm.
     fn widened(&self, Harm { period: (from, to), kind }: Harm) -> Period {
         let timeout = self.plan.cluster.raft.election_timeout.1;
         let outages = self.report.outages.iter().filter(|_| !matches!(kind, Kind::Lag(_)));
@@ -307,7 +312,8 @@ impl<'a> Prover<'a> {
         self.harms.entry((left_out, luck)).or_insert_with_key(|it| harms(plan, it, end))
     }
 
-    /// A scripted fault that begins once is left out whenever it comes: without other faults it may come sooner.
+    /// A scripted fault that begins once is left out whenever it comes: without other faults it may come
+    /// sooner.
     fn left_out_from(&self, suspect: &Suspect) -> Time {
         let FaultSource::Fault(place) = suspect.source else { return suspect.from };
         let flaps = matches!(self.plan.faults[place as usize].action, Action::Flap { .. });

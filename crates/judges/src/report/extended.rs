@@ -35,7 +35,8 @@ pub struct ExtendedReport {
 }
 
 impl ExtendedReport {
-    /// Extends the report that was made from this plan and these judges. A [`WriteAudit`](super::WriteAudit) finds the lost writes.
+    /// Extends the report that was made from this plan and these judges. A [`WriteAudit`](super::WriteAudit)
+    /// finds the lost writes.
     pub fn new(mut report: Report, plan: &Plan, judges: &Judges, lost_writes: Option<LostWrites>) -> Self {
         let (metrics, end) = (judges.metrics(), report.end());
         let blame::Blamed { outages, lags, slow_periods } =
@@ -68,7 +69,8 @@ impl ExtendedReport {
         self.measured.get(place)?.greatest_lag
     }
 
-    /// The names of the faults that are blamed for the outage at this place, the one with the greatest share first.
+    /// The names of the faults that are blamed for the outage at this place, the one with the greatest share
+    /// first.
     pub fn outage_faults(&self, place: usize) -> Vec<&str> {
         names(self.blames.get(place), self.outages.get(place).and_then(|it| it.fault.as_deref()))
     }

@@ -169,8 +169,8 @@ impl Metrics {
         self.with_last_leader(&self.standstills).all(end)
     }
 
-    /// The outages under a leader in order of time, each with whether the leader went on committing. Commits are progress for as
-    /// long as their clients may still get the answers.
+    /// The outages under a leader in order of time, each with whether the leader went on committing. Commits
+    /// are progress for as long as their clients may still get the answers.
     pub(super) fn unserved(&self, plan: &Plan, end: Time) -> Vec<(Standstill, bool)> {
         let standstills = self.standstills(end);
         let timeout = plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout);
@@ -181,7 +181,8 @@ impl Metrics {
         all
     }
 
-    /// The beginning and the end of each outage in a run of this plan that ended at `end`, and those of each slow period.
+    /// The beginning and the end of each outage in a run of this plan that ended at `end`, and those of each
+    /// slow period.
     #[doc(hidden)]
     pub fn downtimes(&self, plan: &Plan, end: Time) -> [Vec<(Time, Time)>; 2] {
         let led = self.unserved(plan, end).into_iter().map(|(it, _)| it.period());

@@ -1,4 +1,5 @@
-//! Outages: periods without an effective leader, and periods with one in which clients waited and nothing was done.
+//! Outages: periods without an effective leader, and periods with one in which clients waited and nothing was
+//! done.
 
 use serde::{Serialize, Serializer};
 use squall_core::ids::NodeId;
@@ -17,8 +18,8 @@ pub struct Outage {
     pub leader: Option<NodeId>,
     /// The reason, as a sentence without its full stop.
     pub why: String,
-    /// The fault with the greatest share of the blame, by its id or its place in the scenario; none if no fault is blamed.
-    /// [`ExtendedReport::blames`](super::ExtendedReport::blames) has all of them.
+    /// The fault with the greatest share of the blame, by its id or its place in the scenario; none if no
+    /// fault is blamed. [`ExtendedReport::blames`](super::ExtendedReport::blames) has all of them.
     pub fault: Option<String>,
 }
 

@@ -109,7 +109,8 @@ impl Failures {
         self.bursts.iter().map(|it| (it.first, it.last))
     }
 
-    /// The periods of failures whose operations were not open during any of these outages, which are in order of time.
+    /// The periods of failures whose operations were not open during any of these outages, which are in order
+    /// of time.
     pub(super) fn outside(&self, outages: &[(Time, Time)]) -> Vec<Failing> {
         let begun = |time: Time| Time::from_nanos(time.nanos().saturating_sub(self.timeout.nanos()));
         let next_outage = |burst: &Burst| outages.partition_point(|(_, to)| *to < begun(burst.first));

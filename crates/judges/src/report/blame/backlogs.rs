@@ -7,7 +7,8 @@ use squall_core::time::Time;
 use squall_core::trace::{Channel, Origin, Setting};
 
 impl<'a> History<'a> {
-    /// The fault's stretch that explains why a setting holds things up at this time; none if the setting does so by itself.
+    /// The fault's stretch that explains why a setting holds things up at this time; none if the setting does
+    /// so by itself.
     pub(super) fn behind(&self, backlog: &Stretch, at: Time) -> Option<&'a Stretch> {
         use Setting::{Bandwidth, Breaker, Inbox, ReconnectBackoff, SendQueue, SerialCalls};
         let Origin::Setting(

@@ -2,7 +2,7 @@
 
 use super::ledger::{Ledger, OPEN, Stretch, Turn};
 use crate::report::{FaultSpan, Leadership, sources};
-use squall_core::ids::NodeId;
+use squall_core::ids::{ClientId, NodeId, NodeSet};
 use squall_core::plan::{Action, FrameFault, Plan, Target};
 use squall_core::replica::{Members, Role};
 use squall_core::time::{Duration, Time};
@@ -88,7 +88,8 @@ impl<'a> History<'a> {
         self.faults.get(number as usize).copied()
     }
 
-    /// Whether the fault of a stretch is active at this time, and delays for half an election timeout or drops most messages.
+    /// Whether the fault of a stretch is active at this time, and delays for half an election timeout or
+    /// drops most messages.
     pub(super) fn is_severe(&self, stretch: &Stretch, at: Time) -> bool {
         let is_active =
             |it: &&FaultSpan| it.from_ns <= Some(at.nanos()) && it.to_ns.is_none_or(|to| to > at.nanos());
@@ -191,7 +192,8 @@ impl<'a> History<'a> {
         &self.memberships[self.memberships.partition_point(|(since, _)| *since <= at).max(1) - 1].1
     }
 
-    /// The last two requests that changed the voters by this time, the latest first, each with the members before it.
+    /// The last two requests that changed the voters by this time, the latest first, each with the members
+    /// before it.
     pub(super) fn changes(&self, at: Time) -> Vec<(&'a Stretch, &'a Members)> {
         let known = &self.memberships[..self.memberships.partition_point(|(since, _)| *since <= at)];
         let mut changes: Vec<(&Stretch, &Members)> = Vec::new();
@@ -212,6 +214,40 @@ impl<'a> History<'a> {
         changes
     }
 
+    /// The learner that waits to become a voter at this time, and the members after that change.
+    pub(super) fn pending_change(&self, at: Time) -> Option<(NodeId, Members)> {
+        let mut members = *self.members(at);
+        if members.learners.is_empty() {
+            return None;
+        }
+        let asked = self.marks((Time::ZERO, at)).find(|it| matches!(it.channel, Channel::Membership(_)))?;
+        let target = asked.channel.node()?;
+        let learner = match sources::action(self.plan, self.fault(asked.by)?.source)? {
+            Action::Promote(_) => target,
+            Action::Replace { new, .. } => {
+                members.voters.remove(target);
+                *new
+            }
+            _ => return None,
+        };
+        members.voters.insert(learner);
+        members.learns(learner).then_some((learner, members))
+    }
+
+    /// The only nodes that a client asks; none if it may ask any.
+    pub(super) fn endpoints(&self, client: ClientId) -> Option<NodeSet> {
+        let mut first = 1;
+        self.plan
+            .extras
+            .groups
+            .iter()
+            .find(|group| {
+                first += group.count;
+                client.0 < first
+            })?
+            .nodes
+    }
+
     /// The minimum and the maximum election timeout.
     pub(super) const fn timeouts(&self) -> (Duration, Duration) {
         self.plan.cluster.raft.election_timeout
@@ -221,7 +257,8 @@ impl<'a> History<'a> {
         self.plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout)
     }
 
-    /// For how long clients may stay away after the cluster has recovered: they wait for an answer, and then back off.
+    /// For how long clients may stay away after the cluster has recovered: they wait for an answer, and then
+    /// back off.
     pub(super) fn client_delay(&self) -> Duration {
         self.client_timeout().max(self.timeouts().0).saturating_add(self.longest_backoff())
     }

@@ -1,6 +1,7 @@
-//! The inquiry into one outage, lag or slow period: which sources stood in the way at some moments, and which of them are blamed.
+//! The inquiry into one outage, lag or slow period: which sources stood in the way at some moments, and which
+//! of them are blamed.
 
-use super::history::{History, Period};
+use super::history::{History, Period, before};
 use super::ledger::{Functions, Grip, Stretch, functions};
 use super::ways::{Sources, Ways};
 use super::{Share, Source};
@@ -33,6 +34,12 @@ const REPLICATION: [Functions; 2] = [
     ]),
 ];
 
+/// Number of hurdles from which those on links are looked up, instead of gone through.
+const MANY: usize = 64;
+
+/// Maximum number of stretches that are kept as evidence against one source.
+const EVIDENCE: usize = 256;
+
 /// A fault or storm, or a setting.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Key {
@@ -48,6 +55,26 @@ pub(super) struct Evidence {
     pub(super) root: Stretch,
 }
 
+/// The same before it has stood in any way.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Clue<'a> {
+    pub(super) stretch: &'a Stretch,
+    pub(super) root: &'a Stretch,
+}
+
+impl<'a> Clue<'a> {
+    /// A stretch that answers for itself.
+    pub(super) const fn own(stretch: &'a Stretch) -> Self {
+        Self { stretch, root: stretch }
+    }
+
+    /// Whether it is in force at this time. A drop is for `lingering` longer.
+    pub(super) fn is_in_force(&self, at: Time, lingering: Duration) -> bool {
+        let since = if self.stretch.grip == Grip::Drops { before(at, lingering) } else { at };
+        self.stretch.from <= at && since < self.stretch.to
+    }
+}
+
 /// Numbers the sources of one inquiry, and keeps the evidence against each.
 pub(super) struct Inquiry<'a> {
     pub(super) history: &'a History<'a>,
@@ -55,8 +82,8 @@ pub(super) struct Inquiry<'a> {
 }
 
 /// A stretch that is in force at some moment.
-struct Hurdle {
-    evidence: Evidence,
+struct Hurdle<'a> {
+    clue: Clue<'a>,
     /// Its source, once it has stood in a way.
     source: Cell<Sources>,
 }
@@ -65,11 +92,14 @@ struct Hurdle {
 pub(super) struct Moment<'a> {
     pub(super) inquiry: &'a Inquiry<'a>,
     pub(super) at: Time,
-    hurdles: Vec<Hurdle>,
-    /// The evidence of the whole period.
-    near: &'a [Evidence],
+    hurdles: Vec<Hurdle<'a>>,
+    /// The hurdles on links if they are many, in the order of their links. They are not among the others
+    /// then.
+    links: Vec<Hurdle<'a>>,
+    /// The clues of the whole period.
+    near: &'a [Clue<'a>],
     /// One hurdle for each active fault that delays or drops much, whether or not it does so now.
-    latent: OnceCell<Vec<Hurdle>>,
+    latent: OnceCell<Vec<Hurdle<'a>>>,
     /// Delays shorter than this don't count.
     pub(super) patience: Cell<Duration>,
     /// Whether everything counts that may hinder: any kind of message, any delay, wrong clocks, damaged logs.
@@ -97,7 +127,7 @@ impl<'a> Inquiry<'a> {
         } else if place == sources.len() {
             sources.push((key, Vec::new()));
         }
-        if !sources[place].1.contains(&evidence) {
+        if sources[place].1.len() < EVIDENCE && !sources[place].1.contains(&evidence) {
             sources[place].1.push(evidence);
         }
         1 << place
@@ -108,20 +138,27 @@ impl<'a> Inquiry<'a> {
         self.admit(Evidence { stretch: *stretch, root: *stretch })
     }
 
-    /// The state at this time. `near` has at least all evidence in force then.
-    pub(super) fn moment(&'a self, at: Time, near: &'a [Evidence], is_lenient: bool) -> Moment<'a> {
-        let follow = |it: &Evidence| match it.root.by {
-            Origin::Setting(_) => {
-                Evidence { root: *self.history.behind(&it.root, at).unwrap_or(&it.root), ..*it }
-            }
-            _ => *it,
-        };
-        let hurdles = near.iter().filter(|it| it.is_in_force(at)).map(follow);
-        let hurdles = hurdles.map(|evidence| Hurdle { evidence, source: Cell::new(0) }).collect();
+    /// The state at this time. `near` has at least all clues in force then.
+    pub(super) fn moment(&'a self, at: Time, near: &'a [Clue<'a>], is_lenient: bool) -> Moment<'a> {
+        let follow =
+            |it: &Clue<'a>| Clue { root: self.history.behind(it.root, at).unwrap_or(it.root), ..*it };
+        // After a message is dropped, software may wait for long before it tries again.
+        let lingering = if is_lenient { self.history.timeouts().1 } else { Duration::ZERO };
+        let hurdles = near.iter().filter(|it| it.is_in_force(at, lingering)).map(follow);
+        let mut hurdles: Vec<Hurdle> = hurdles.map(|clue| Hurdle { clue, source: Cell::new(0) }).collect();
+        let mut links = Vec::new();
+        if hurdles.len() > MANY {
+            let is_on_link = |it: &mut Hurdle| {
+                matches!(it.clue.stretch.channel, Channel::Link(..)) && !is_wait(it.clue.stretch)
+            };
+            links.extend(hurdles.extract_if(.., is_on_link));
+            links.sort_unstable_by_key(|it| it.clue.stretch.channel);
+        }
         Moment {
             inquiry: self,
             at,
             hurdles,
+            links,
             near,
             latent: OnceCell::new(),
             patience: Cell::default(),
@@ -129,13 +166,13 @@ impl<'a> Inquiry<'a> {
         }
     }
 
-    /// The evidence of all stretches that touch this period.
-    pub(super) fn near(&self, period: Period) -> Vec<Evidence> {
-        self.history.during(period).map(|it| Evidence { stretch: *it, root: *it }).collect()
+    /// The clues of all stretches that touch this period.
+    pub(super) fn near(&self, period: Period) -> Vec<Clue<'a>> {
+        self.history.during(period).map(Clue::own).collect()
     }
 
-    /// The fewest sources that stand in each of the ways, those that do so longest first. A way has to be there in a quarter of
-    /// the `samples`, or in one of the `triggers`.
+    /// The fewest sources that stand in each of the ways, those that do so longest first. A way has to be
+    /// there in a quarter of the `samples`, or in one of the `triggers`.
     pub(super) fn choose(&self, triggers: &[Ways], samples: &[&Ways]) -> Sources {
         let sources = self.sources.borrow();
         let mut chosen = 0;
@@ -149,7 +186,8 @@ impl<'a> Inquiry<'a> {
             let rank = |place: &usize| {
                 let (key, evidence) = &sources[*place];
                 let grip = evidence.iter().map(|it| it.stretch.grip.min(it.root.grip.max(Grip::Drops))).max();
-                // Of two that stand in the same way, blame a fault rather than a setting, the stronger one, and the first.
+                // Of two that stand in the same way, blame a fault rather than a setting, the stronger one,
+                // and the first.
                 let weight = match (key, grip) {
                     (Key::Setting(_), _) => 2,
                     (_, Some(Grip::Blocks)) => 4,
@@ -189,8 +227,8 @@ impl<'a> Inquiry<'a> {
             .collect()
     }
 
-    /// The shares of these sources in a period of this length, the greatest first. Of equal ones the latest is first: it tipped
-    /// the balance.
+    /// The shares of these sources in a period of this length, the greatest first. Of equal ones the latest
+    /// is first: it tipped the balance.
     pub(super) fn shares(
         &self,
         chosen: Sources,
@@ -224,10 +262,9 @@ impl<'a> Inquiry<'a> {
     }
 }
 
-impl Evidence {
-    pub(super) fn is_in_force(&self, at: Time) -> bool {
-        self.stretch.from <= at && at < self.stretch.to
-    }
+/// Whether a stretch is the wait of a client, which hinders no message.
+fn is_wait(stretch: &Stretch) -> bool {
+    stretch.by == Origin::Setting(Setting::ClientWait)
 }
 
 /// The places of these sources.
@@ -239,30 +276,52 @@ fn bits(mut sources: Sources) -> impl Iterator<Item = usize> {
     })
 }
 
-impl Moment<'_> {
-    /// The sources of the stretches that meet a condition, and that hinder enough.
+impl<'a> Moment<'a> {
+    /// The sources of the stretches at nodes that meet a condition, and that hinder enough.
     pub(super) fn sources(&self, concerns: impl Fn(&Stretch) -> bool) -> Sources {
+        self.sources_of(&self.hurdles, &concerns)
+    }
+
+    /// The same with the stretches on the links between these two.
+    pub(super) fn sources_between(
+        &self,
+        one: Address,
+        other: Address,
+        concerns: impl Fn(&Stretch) -> bool,
+    ) -> Sources {
+        self.between(one, other).into_iter().fold(0, |all, hurdles| all | self.sources_of(hurdles, &concerns))
+    }
+
+    /// Lists that have the hurdles at nodes, and those on the links between these two.
+    fn between(&self, one: Address, other: Address) -> [&[Hurdle<'a>]; 3] {
+        let on = |link: Channel| {
+            let rest = &self.links[self.links.partition_point(|it| it.clue.stretch.channel < link)..];
+            &rest[..rest.iter().take_while(|it| it.clue.stretch.channel == link).count()]
+        };
+        match self.links.is_empty() {
+            true => [&self.hurdles, &[], &[]],
+            false => [&self.hurdles, on(Channel::Link(one, other)), on(Channel::Link(other, one))],
+        }
+    }
+
+    fn sources_of(&self, hurdles: &[Hurdle], concerns: &impl Fn(&Stretch) -> bool) -> Sources {
         let counts = |stretch: &Stretch| match stretch.grip {
             Grip::Changes => self.is_lenient && !matches!(stretch.channel, Channel::Inbox(_)),
             Grip::Delays => self.is_lenient || stretch.longest >= self.patience.get(),
             Grip::Drops | Grip::Blocks => true,
         };
-        let standing =
-            self.hurdles.iter().filter(|it| concerns(&it.evidence.stretch) && counts(&it.evidence.stretch));
+        let standing = hurdles.iter().filter(|it| concerns(it.clue.stretch) && counts(it.clue.stretch));
         standing.fold(0, |all, it| all | self.source(it))
     }
 
-    /// Whether a stretch meets a condition. This makes it no evidence.
-    pub(super) fn find<T>(&self, found: impl Fn(&Stretch) -> Option<T>) -> Option<T> {
-        self.hurdles.iter().find_map(|it| found(&it.evidence.stretch))
+    /// Whether a stretch at a node or between these two meets a condition. This makes it no evidence.
+    pub(super) fn any_between(&self, one: Address, other: Address, meets: impl Fn(&Stretch) -> bool) -> bool {
+        self.between(one, other).into_iter().flatten().any(|it| meets(it.clue.stretch))
     }
 
     /// The waits of clients for answers that don't come.
     pub(super) fn waits(&self) -> impl Iterator<Item = &Stretch> {
-        self.hurdles
-            .iter()
-            .map(|it| &it.evidence.stretch)
-            .filter(|it| it.by == Origin::Setting(Setting::ClientWait))
+        self.hurdles.iter().map(|it| it.clue.stretch).filter(|it| is_wait(it))
     }
 
     /// Whether a stretch keeps a message with one of these functions from being handled by its receiver.
@@ -277,7 +336,7 @@ impl Moment<'_> {
             REPLICATION.into_iter().find(|all| self.is_lenient && all & functions != 0).unwrap_or(functions);
         let concerns = stretch.functions & related != 0;
         match stretch.channel {
-            Channel::Link(..) if stretch.by == Origin::Setting(Setting::ClientWait) => false,
+            Channel::Link(..) if is_wait(stretch) => false,
             Channel::Link(one, other) => (one, other) == (from, to) && concerns,
             Channel::Inbox(node) => to == node.into() && concerns,
             _ => to.as_node().is_some_and(|node| self.inquiry.history.stops(stretch, node)),
@@ -291,10 +350,13 @@ impl Moment<'_> {
         to: Address,
         (call, answer): (Functions, Functions),
     ) -> Sources {
-        self.sources(|it| self.is_on_way(it, from, to, call) || self.is_on_way(it, to, from, answer))
+        self.sources_between(from, to, |it| {
+            self.is_on_way(it, from, to, call) || self.is_on_way(it, to, from, answer)
+        })
     }
 
-    /// These sources between two nodes, and unless there are none, those that would hinder a message which got past them.
+    /// These sources between two nodes, and unless there are none, those that would hinder a message which
+    /// got past them.
     pub(super) fn and_latent(&self, sources: Sources, ends: (NodeId, NodeId)) -> Sources {
         if sources == 0 {
             return 0;
@@ -302,24 +364,24 @@ impl Moment<'_> {
         let history = self.inquiry.history;
         let latent = self.latent.get_or_init(|| {
             let mut all: Vec<Hurdle> = Vec::new();
-            for evidence in
-                self.near.iter().filter(|it| matches!(it.stretch.grip, Grip::Drops | Grip::Delays))
-            {
-                if all.iter().all(|it| it.evidence.stretch.by != evidence.stretch.by)
-                    && history.is_severe(&evidence.stretch, self.at)
+            for clue in self.near.iter().filter(|it| matches!(it.stretch.grip, Grip::Drops | Grip::Delays)) {
+                if all.iter().all(|it| it.clue.stretch.by != clue.stretch.by)
+                    && history.is_severe(clue.stretch, self.at)
                 {
-                    all.push(Hurdle { evidence: *evidence, source: Cell::new(0) });
+                    all.push(Hurdle { clue: *clue, source: Cell::new(0) });
                 }
             }
             all
         });
-        let between = latent.iter().filter(|it| history.lies_between(&it.evidence.stretch, ends));
+        let between = latent.iter().filter(|it| history.lies_between(it.clue.stretch, ends));
         between.fold(sources, |all, it| all | self.source(it))
     }
 
     fn source(&self, hurdle: &Hurdle) -> Sources {
         if hurdle.source.get() == 0 {
-            hurdle.source.set(self.inquiry.admit(hurdle.evidence));
+            hurdle
+                .source
+                .set(self.inquiry.admit(Evidence { stretch: *hurdle.clue.stretch, root: *hurdle.clue.root }));
         }
         hurdle.source.get()
     }
@@ -327,6 +389,13 @@ impl Moment<'_> {
     /// What keeps the process of a node from working.
     pub(super) fn process(&self, node: NodeId) -> Sources {
         self.sources(|it| self.inquiry.history.stops(it, node))
+    }
+
+    /// Those of the sources found so far that let nothing pass.
+    pub(super) fn certain(&self) -> Sources {
+        let blocking =
+            self.hurdles.iter().chain(&self.links).filter(|it| it.clue.stretch.grip == Grip::Blocks);
+        blocking.fold(0, |all, it| all | it.source.get())
     }
 
     /// What hinders one channel.

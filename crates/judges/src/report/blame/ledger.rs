@@ -106,13 +106,15 @@ pub(in crate::report) struct Ledger {
     pub(super) refusals: Vec<(Time, NodeId, NodeId)>,
     /// When a leader began to hand over to which node.
     pub(super) successors: Vec<(Time, NodeId)>,
-    /// The faults that did harm only because another restarted the node, each with the stretch of that other one.
+    /// The faults that did harm only because another restarted the node, each with the stretch of that other
+    /// one.
     pub(super) restarts: Vec<(Origin, Stretch)>,
     /// The place of the last stretch of each kind.
     latest: IdMap<(u64, u64), usize>,
     /// The places of the stretches that have no end yet.
     open: Vec<usize>,
-    /// The stretches that end with the next message on their link, by a hash of the link. Empty until one is dropped.
+    /// The stretches that end with the next message on their link, by a hash of the link. Empty until one is
+    /// dropped.
     dropping: Vec<Option<u32>>,
     /// The faults by their numbers.
     faults: Vec<Begun>,
@@ -169,8 +171,8 @@ impl Ledger {
         self.stretches.len() >= self.room
     }
 
-    /// Forgets single drops and delays that are long over and far from these troubled periods, so that a long run on a lossy
-    /// network needs no more memory than a short one.
+    /// Forgets single drops and delays that are long over and far from these troubled periods, so that a long
+    /// run on a lossy network needs no more memory than a short one.
     #[cold]
     pub(in crate::report) fn forget(&mut self, now: Time, mut troubles: Vec<(Time, Time)>) {
         troubles.push((now, OPEN));
@@ -438,8 +440,8 @@ impl Ledger {
     }
 }
 
-/// Whether a channel stays closed when this kind of fault ends: a damaged process until it starts again, and a leader's role for
-/// as long as it hands over.
+/// Whether a channel stays closed when this kind of fault ends: a damaged process until it starts again, and
+/// a leader's role for as long as it hands over.
 const fn outlasts(channel: Channel, action: Option<ActionKind>) -> bool {
     match channel {
         Channel::Process(_) => {

@@ -1,12 +1,14 @@
 //! Blame: for each outage, lag and slow period, what was awaited and which faults or settings hindered it.
 //!
-//! The simulator reports each hindrance, and the `ledger` keeps them. A period is then looked at in some moments. In each, something
-//! is awaited that could come in several `ways`: a commit needs the answers of any quorum, an election the votes of one. The
-//! `inquiry` blames the fewest faults that stand in all of the ways. So a fault is named only if it touched what was awaited, and
-//! not if a quorum could do without what it hit. The result is data; only `words` makes sentences of it.
+//! The simulator reports each hindrance, and the `ledger` keeps them. A period is then looked at in some
+//! moments. In each, something is awaited that could come in several `ways`: a commit needs the answers of
+//! any quorum, an election the votes of one. The `inquiry` blames the fewest faults that stand in all of the
+//! ways. So a fault is named only if it touched what was awaited, and not if a quorum could do without what
+//! it hit. The result is data; only `words` makes sentences of it.
 //!
-//! Nothing here knows an implementation or a planted bug. Waits inside the software stay invisible: if nothing was in the way, the
-//! software itself waited. Only a second run without a fault proves that it was needed (`runner/proof`).
+//! Nothing here knows an implementation or a planted bug. Waits inside the software stay invisible: if
+//! nothing was in the way, the software itself waited. Only a second run without a fault proves that it was
+//! needed (`runner/proof`).
 
 mod backlogs;
 mod history;
@@ -65,7 +67,8 @@ pub enum Awaited {
 pub struct Share {
     /// The fault or setting.
     pub source: Source,
-    /// For how long it was in the way, or was the last thing that had been. The times of several sources may overlap.
+    /// For how long it was in the way, or was the last thing that had been. The times of several sources may
+    /// overlap.
     pub time: Duration,
     /// Whether it began the period: it cost the leader its office, or made the member fall behind.
     pub is_trigger: bool,
@@ -219,7 +222,8 @@ impl<'a> Run<'a> {
         self.metrics.failures.outside(&periods).into_iter().filter_map(explain).collect()
     }
 
-    /// Whether a node only seems to lag: it leads members that were forced on it, and others have a longer log.
+    /// Whether a node only seems to lag: it leads members that were forced on it, and others have a longer
+    /// log.
     fn leads_own_cluster(&self, lag: &Lag) -> bool {
         use squall_core::trace::ActionKind::{ApplyStall, ForceVoters, SlowStateMachine};
         let hits = |action| self.faults.iter().any(|it| it.action == action && it.nodes.contains(lag.node));

@@ -1,4 +1,5 @@
-//! What a commit, an election, a client and a follower wait for, and so what can stand in their ways at one moment.
+//! What a commit, an election, a client and a follower wait for, and so what can stand in their ways at one
+//! moment.
 
 use super::history::{History, Period, before, part};
 use super::inquiry::Moment;
@@ -33,18 +34,25 @@ impl Moment<'_> {
         self.inquiry.history
     }
 
-    /// The ways to a quorum of the members, and to one of earlier members if their change had not been asked for.
+    /// The ways to a quorum of the members, to one of earlier members if their change had not been asked for,
+    /// and to one of later members if a learner had caught up.
     fn quorums(&self, ways: impl Fn(&Members) -> Ways) -> Ways {
         let mut all = ways(self.history().members(self.at));
         if !all.has_clear() {
             for (change, members) in self.history().changes(self.at) {
                 all.or(&ways(members), self.inquiry.admit_own(change));
             }
+            if let Some((learner, members)) = self.history().pending_change(self.at)
+                && let lag @ 1.. = self.on(Channel::Log(learner))
+            {
+                all.or(&ways(&members), lag);
+            }
         }
         all
     }
 
-    /// What keeps a voter from acknowledging an entry. If nothing else does, whatever has made it fall behind.
+    /// What keeps a voter from acknowledging an entry. If nothing else does, whatever has made it fall
+    /// behind.
     fn acknowledgement(&self, leader: NodeId, voter: NodeId) -> Sources {
         match self.round_trip(leader.into(), voter.into(), ENTRIES) | self.on(Channel::Disk(voter)) {
             0 => self.on(Channel::Log(voter)),
@@ -83,14 +91,18 @@ impl Moment<'_> {
 
     /// What keeps a node from hearing this leader.
     pub(super) fn silence(&self, leader: NodeId, node: NodeId) -> Sources {
-        self.sources(|it| self.silences(it, leader, node, SIGNS_OF_LIFE.0))
+        self.sources_between(leader.into(), node.into(), |it| {
+            self.silences(it, leader, node, SIGNS_OF_LIFE.0)
+        })
     }
 
-    /// The ways for a node to hear this leader: by its heartbeats, or by its entries. Those that nothing hinders were not sent.
+    /// The ways for a node to hear this leader: by its heartbeats, or by its entries. Those that nothing
+    /// hinders were not sent.
     pub(super) fn hearing(&self, leader: NodeId, node: NodeId) -> Ways {
         let mut ways = Ways::NONE;
-        let each = [HEARTBEATS.0, ENTRIES.0]
-            .map(|functions| self.sources(|it| self.silences(it, leader, node, functions)));
+        let each = [HEARTBEATS.0, ENTRIES.0].map(|functions| {
+            self.sources_between(leader.into(), node.into(), |it| self.silences(it, leader, node, functions))
+        });
         each.into_iter().filter(|way| *way != 0).for_each(|way| ways.add(way));
         ways
     }
@@ -98,17 +110,18 @@ impl Moment<'_> {
     /// Whether a node is certain to hear nothing of this leader.
     pub(super) fn is_silent(&self, leader: NodeId, node: NodeId) -> bool {
         let blocks = |functions| {
-            self.find(|it| {
-                (it.grip == Grip::Blocks && self.silences(it, leader, node, functions)).then_some(())
+            self.any_between(leader.into(), node.into(), |it| {
+                it.grip == Grip::Blocks && self.silences(it, leader, node, functions)
             })
-            .is_some()
         };
         blocks(HEARTBEATS.0) && (self.history().plan.clients.is_none() || blocks(ENTRIES.0))
     }
 
     /// The sources that are certain to keep this leader's heartbeats from a node.
     pub(super) fn barrier(&self, leader: NodeId, node: NodeId) -> Sources {
-        self.sources(|it| it.grip == Grip::Blocks && self.silences(it, leader, node, HEARTBEATS.0))
+        self.sources_between(leader.into(), node.into(), |it| {
+            it.grip == Grip::Blocks && self.silences(it, leader, node, HEARTBEATS.0)
+        })
     }
 
     fn silences(&self, stretch: &Stretch, leader: NodeId, node: NodeId, functions: Functions) -> bool {
@@ -132,7 +145,8 @@ impl Moment<'_> {
         ways
     }
 
-    /// The ways for this node to be elected in an outage of this period. `is_loyal` says whether a voter stays with its leader.
+    /// The ways for this node to be elected in an outage of this period. `is_loyal` says whether a voter
+    /// stays with its leader.
     pub(super) fn election(
         &self,
         candidate: NodeId,
@@ -145,7 +159,8 @@ impl Moment<'_> {
             if voter == candidate {
                 return Some(own);
             }
-            // One of two logs is at least as good as the other. Voters that refuse each other are the software's own doing.
+            // One of two logs is at least as good as the other. Voters that refuse each other are the
+            // software's own doing.
             let refuses = |one, other| self.history().refuses(one, other, outage);
             let behind = match refuses(voter, candidate) && !refuses(candidate, voter) {
                 true => Some(self.on(Channel::Log(candidate))).filter(|lag| *lag != 0)?,
@@ -166,8 +181,8 @@ impl Moment<'_> {
 
     /// The ways for one of these clients to get an operation done by this leader.
     ///
-    /// Clients that nothing hinders are no way out: they would have ended the outage, had they asked for anything. But they show
-    /// that the leader's work is what matters, if that is hindered.
+    /// Clients that nothing hinders are no way out: they would have ended the outage, had they asked for
+    /// anything. But they show that the leader's work is what matters, if that is hindered.
     pub(super) fn service(&self, leader: NodeId, clients: &[ClientId]) -> Ways {
         let (work, mut asking) = (self.work(leader), Ways::NONE);
         for client in clients {
@@ -184,10 +199,9 @@ impl Moment<'_> {
         for wait in self.waits() {
             let Channel::Link(from, _) = wait.channel else { continue };
             // An answer of another node would not have helped a client that can't reach the leader.
-            if from
-                .as_client()
-                .is_some_and(|it| clients.contains(&it) && !self.asking(it, leader).are_blocked())
-            {
+            if from.as_client().is_some_and(|it| {
+                clients.binary_search(&it).is_ok() && !self.asking(it, leader).are_blocked()
+            }) {
                 asking.or(&self.unanswered(wait), 0);
             }
         }
@@ -217,7 +231,11 @@ impl Moment<'_> {
         // A request that was lost stays lost when the fault is over.
         let sent = wait.from.max(before(self.at, wait.longest));
         let earlier = |at: Time| {
-            let near = self.inquiry.near((at, at));
+            // Only what concerns the node that was asked matters, unless that leads or forwards.
+            let mut near = self.inquiry.near((at, at));
+            if !self.history().plan.extras.forwards && !self.history().leads(node, at) {
+                near.retain(|it| it.stretch.channel.nodes().eq([node]));
+            }
             let moment = self.inquiry.moment(at, &near, self.is_lenient);
             moment.patience.set(self.patience.get());
             answer(&moment)
@@ -253,7 +271,8 @@ impl Moment<'_> {
         self.commit(leader).and(&Ways::one(own)).and(&self.handover(leader))
     }
 
-    /// The ways for a leader not to be held up by a handover: nobody asks for one, or its successor takes over.
+    /// The ways for a leader not to be held up by a handover: nobody asks for one, or its successor takes
+    /// over.
     fn handover(&self, leader: NodeId) -> Ways {
         let mut ways = Ways::one(self.on(Channel::Role(leader)));
         if let Some(successor) = self.history().successor(self.at).filter(|_| ways.are_blocked()) {
@@ -275,9 +294,8 @@ impl Moment<'_> {
     /// The ways for a client's request to reach the leader, and for the answer to come back.
     fn asking(&self, client: ClientId, leader: NodeId) -> Ways {
         let (address, extras) = (Address::from(client), &self.history().plan.extras);
-        let group = extras.grouped_clients().find(|it| it.0 == client).and_then(|it| it.1.nodes);
         let mut ways = Ways::NONE;
-        match group.filter(|nodes| !nodes.contains(leader)) {
+        match self.history().endpoints(client).filter(|nodes| !nodes.contains(leader)) {
             None => ways.add(self.request(address, leader)),
             Some(nodes) if extras.forwards => {
                 nodes.iter().for_each(|node| ways.add(self.forwarded(address, node, leader)))
@@ -301,7 +319,8 @@ impl Moment<'_> {
         })
     }
 
-    /// What keeps a member from getting or applying the next entry, and if it `is_behind` already, a snapshot.
+    /// What keeps a member from getting or applying the next entry, and if it `is_behind` already, a
+    /// snapshot.
     pub(super) fn catching_up(&self, node: NodeId, leader: Option<NodeId>, is_behind: bool) -> Sources {
         let (call, answer) = if is_behind { DATA } else { ENTRIES };
         let own = self.process(node)
@@ -315,7 +334,7 @@ impl Moment<'_> {
                     || self.is_on_way(it, node.into(), leader.into(), answer)
             };
             // While the leader stands still, nobody falls behind.
-            self.sources(|it| on_way(it) && !history.stops(it, leader))
+            self.sources_between(leader.into(), node.into(), |it| on_way(it) && !history.stops(it, leader))
         })
     }
 }

@@ -1,7 +1,7 @@
 //! Asks of each outage, lag and slow period what was awaited, and what hindered it.
 
 use super::history::{History, Period, before, part};
-use super::inquiry::{Evidence, Inquiry, Moment};
+use super::inquiry::{Clue, Evidence, Inquiry, Moment};
 use super::ledger::{ALL, Grip, OPEN, Stretch};
 use super::triggers::moments;
 use super::ways::Ways;
@@ -13,6 +13,9 @@ use squall_core::trace::Channel;
 
 /// Number of moments at which a period is looked at.
 const SAMPLES: u64 = 24;
+
+/// Maximum number of nodes that are tried as candidates. In a larger cluster they are spread evenly.
+const CANDIDATES: usize = 16;
 
 /// One period, and what is known about it before its moments are looked at.
 struct Question {
@@ -40,7 +43,8 @@ pub(super) struct Past<'a> {
 }
 
 impl Past<'_> {
-    /// A way for each source that is blamed for the last outage, if that ended at most this long before `from`.
+    /// A way for each source that is blamed for the last outage, if that ended at most this long before
+    /// `from`.
     fn last_outage(self, inquiry: &Inquiry<'_>, from: Time, gap: Duration) -> Ways {
         let last = self.outages.last().filter(|(it, _)| from.since(it.from + it.length) <= gap);
         let mut ways = Ways::NONE;
@@ -129,7 +133,8 @@ impl History<'_> {
         answer(&inquiry, question, past, |moment| {
             let (leader, mut ways) = service(moment);
             if ways.are_blocked() {
-                // Another leader would have ended it. That nothing stands in its way does not excuse this one.
+                // Another leader would have ended it. That nothing stands in its way does not excuse this
+                // one.
                 let mut elections = self.elections(moment, (period, true), Some(leader), &mut missed);
                 elections.retain(|way| way != 0);
                 ways.or(&elections, 0);
@@ -170,10 +175,11 @@ impl History<'_> {
         )
     }
 
-    /// The ways to elect a leader in this outage, while `sitting` is in the role of leader; with `must_serve` one that could serve.
+    /// The ways to elect a leader in this outage, while `sitting` is in the role of leader; with `must_serve`
+    /// one that could serve.
     ///
-    /// Only a node that does not hear that leader campaigns. If it has failed and follows again, the chance is gone: `missed` keeps
-    /// what stood in its way.
+    /// Only a node that does not hear that leader campaigns. If it has failed and follows again, the chance
+    /// is gone: `missed` keeps what stood in its way.
     fn elections(
         &self,
         moment: &Moment<'_>,
@@ -184,7 +190,7 @@ impl History<'_> {
         let raft = &self.plan.cluster.raft;
         let patience = moment.patience.replace(part(self.timeouts().0, 4));
         let mut all = Ways::NONE;
-        for node in self.nodes() {
+        for node in self.nodes().step_by(missed.len().div_ceil(CANDIDATES)) {
             let Some(leader) = sitting else {
                 all.or(&moment.election(node, outage, |_| false), 0);
                 if all.has_clear() {
@@ -214,19 +220,35 @@ impl History<'_> {
                 all.or(&missed[node.slot()], 0);
             }
         }
+        if sitting.is_none() && all.has_clear() && outage.1.since(outage.0) > self.timeouts().1 {
+            all = self.candidacies(moment, outage);
+        }
         moment.patience.set(patience);
         all
+    }
+
+    /// The ways of the nodes that do campaign, as far as losses and delays stand in them. In an outage that
+    /// is longer than a plain election these matter although another node could win: each failed candidacy
+    /// restarts the timers of the others.
+    fn candidacies(&self, moment: &Moment<'_>, outage: Period) -> Ways {
+        let mut all = Ways::NONE;
+        let campaigning =
+            self.nodes().filter(|node| self.first_candidacy(*node, (moment.at, moment.at)).is_some());
+        campaigning.take(CANDIDATES).for_each(|node| all.or(&moment.election(node, outage, |_| false), 0));
+        let certain = moment.certain();
+        all.retain(|way| way & certain == 0);
+        if all.are_blocked() { all } else { Ways::one(0) }
     }
 }
 
 /// Looks at the moments of a period, and blames what stood in the `ways` for long enough.
 ///
-/// While nothing is in the way, timers run and clients back off. That time goes to whatever was in the way last. If it is
-/// unusually long, everything that may hinder counts.
+/// While nothing is in the way, timers run and clients back off. That time goes to whatever was in the way
+/// last. If it is unusually long, everything that may hinder counts.
 fn answer<'a>(
     inquiry: &'a Inquiry<'a>,
     question: Question,
-    past: Past<'_>,
+    past: Past<'a>,
     mut ways: impl FnMut(&Moment<'_>) -> Ways,
 ) -> Blame {
     let Question {
@@ -239,12 +261,15 @@ fn answer<'a>(
         depends_on_leader,
     } = question;
     let mut near = inquiry.near(period);
-    near.extend(past.lags.iter().filter(|it| it.stretch.from <= to && it.stretch.to >= from));
-    let mut look = |at: Time, near: &[Evidence], is_lenient| match near.iter().any(|it| it.is_in_force(at))
-        || !inquiry.history.plan.extras.groups.is_empty()
-    {
-        true => ways(&inquiry.moment(at, near, is_lenient)),
-        false => Ways::NONE,
+    let lags = past.lags.iter().filter(|it| it.stretch.from <= to && it.stretch.to >= from);
+    near.extend(lags.map(|it| Clue { stretch: &it.stretch, root: &it.root }));
+    // Clients that are tied to a follower need no hindrance.
+    let has_groups = !inquiry.history.plan.extras.groups.is_empty();
+    let mut look = |at: Time, near: &[Clue<'_>], is_lenient| {
+        let may_be_blocked = is_lenient && !near.is_empty()
+            || has_groups
+            || near.iter().any(|it| it.is_in_force(at, Duration::ZERO));
+        if may_be_blocked { ways(&inquiry.moment(at, near, is_lenient)) } else { Ways::NONE }
     };
     let mut samples: Vec<(Time, Ways)> = Vec::with_capacity(SAMPLES as usize);
     let mut next_change = from;
@@ -268,12 +293,7 @@ fn answer<'a>(
     if clear(&samples) > part(length, 2) && (clear(&samples) > usual_wait || has_no_lead) {
         let damage =
             inquiry.history.marks((Time::ZERO, to)).filter(|it| matches!(it.channel, Channel::Log(_)));
-        near.extend(damage.take(SAMPLES as usize).map(|it| Evidence { stretch: *it, root: *it }));
-        // After a message is dropped, software may wait for long before it tries again.
-        for drop in near.iter_mut().filter(|it| it.stretch.grip == Grip::Drops && it.stretch == it.root) {
-            drop.stretch.to = drop.stretch.to + inquiry.history.timeouts().1;
-            drop.root = drop.stretch;
-        }
+        near.extend(damage.take(SAMPLES as usize).map(Clue::own));
         for (at, ways) in samples.iter_mut().filter(|it| !it.1.are_blocked()) {
             *ways = look(*at, &near, true);
         }
@@ -290,8 +310,8 @@ fn answer<'a>(
 
 /// The ways that answer for each sample: its own if they are blocked, or else the last that were.
 ///
-/// An election goes on by timers, whatever was in its way for a moment. So with `is_election` a hindrance answers for at most as
-/// long again as it lasted, and the rest goes to what was there `earlier`.
+/// An election goes on by timers, whatever was in its way for a moment. So with `is_election` a hindrance
+/// answers for at most as long again as it lasted, and the rest goes to what was there `earlier`.
 fn carried<'w>(samples: &'w [(Time, Ways)], earlier: &'w Ways, is_election: bool) -> Vec<&'w Ways> {
     let (mut last, mut credit) = (earlier, 0_u32);
     let answering = |(_, ways): &'w (Time, Ways)| {

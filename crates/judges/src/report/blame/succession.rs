@@ -1,8 +1,8 @@
-//! A fault that hits one node causes an outage only if that node leads, and clients ask a dead follower only if they have lost
-//! their leader. So what took the office from an earlier leader may be blamed too.
+//! A fault that hits one node causes an outage only if that node leads, and clients ask a dead follower only
+//! if they have lost their leader. So what took the office from an earlier leader may be blamed too.
 
 use super::history::{Period, before};
-use super::inquiry::{Evidence, Inquiry};
+use super::inquiry::{Clue, Evidence, Inquiry};
 use super::ledger::Grip;
 use super::triggers::moments;
 use super::ways::Sources;
@@ -16,14 +16,14 @@ use squall_core::trace::{ActionKind, Channel};
 const CHANGES: usize = 3;
 
 impl<'a> Inquiry<'a> {
-    /// The faults that took the office from an earlier leader, if the `chosen` sources would have left that leader alone.
-    /// `outages` are those before the period.
+    /// The faults that took the office from an earlier leader, if the `chosen` sources would have left that
+    /// leader alone. `outages` are those before the period.
     pub(super) fn succession(
         &'a self,
         chosen: Sources,
         (awaited, period @ (from, _)): (Awaited, Period),
         outages: &[(Outage, Blame)],
-        near: &[Evidence],
+        near: &[Clue<'_>],
     ) -> Sources {
         let history = self.history;
         let led = history.leaderships(from);

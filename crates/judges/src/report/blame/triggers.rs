@@ -1,4 +1,5 @@
-//! What cost a leader its office: it awaited the answers of a quorum, and each follower awaited its heartbeats.
+//! What cost a leader its office: it awaited the answers of a quorum, and each follower awaited its
+//! heartbeats.
 
 use super::history::{Period, before, part};
 use super::inquiry::{Inquiry, Moment};
@@ -96,7 +97,8 @@ impl<'a> Inquiry<'a> {
         self.over(period, Duration::ZERO, |it| it.election(successor, span.period(), |_| false))
     }
 
-    /// The sources that blocked these ways for a good part of a period, in which delays count from `patience` on.
+    /// The sources that blocked these ways for a good part of a period, in which delays count from `patience`
+    /// on.
     fn over(&'a self, period: Period, patience: Duration, ways: impl Fn(&Moment<'_>) -> Ways) -> Sources {
         let near = self.near(period);
         let sample = |at| {
@@ -111,8 +113,9 @@ impl<'a> Inquiry<'a> {
     /// The ways at the last moment of a period at which they were blocked.
     pub(super) fn last_blocked(&'a self, period: Period, ways: impl Fn(&Moment<'_>) -> Ways) -> Ways {
         let near = self.near(period);
-        let mut all =
-            moments(period, 2 * SAMPLES).rev().filter(|at| near.iter().any(|it| it.is_in_force(*at)));
+        let mut all = moments(period, 2 * SAMPLES)
+            .rev()
+            .filter(|at| near.iter().any(|it| it.is_in_force(*at, Duration::ZERO)));
         all.find_map(|at| Some(ways(&self.moment(at, &near, false))).filter(Ways::are_blocked))
             .unwrap_or_default()
     }

@@ -9,7 +9,8 @@ pub(super) type Sources = u64;
 /// Maximum number of ways that are kept: those with the fewest sources.
 const KEPT: usize = 24;
 
-/// Alternatives of which one suffices. No way contains another, since that could only be clear if the other is.
+/// Alternatives of which one suffices. No way contains another, since that could only be clear if the other
+/// is.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Ways(Vec<Sources>);
 
@@ -69,7 +70,8 @@ impl Ways {
         both
     }
 
-    /// The ways to hear from a quorum. `path` has the sources that stand before a voter; none if it can't be had at all.
+    /// The ways to hear from a quorum. `path` has the sources that stand before a voter; none if it can't be
+    /// had at all.
     pub(super) fn to_quorum(members: &Members, path: impl Fn(NodeId) -> Option<Sources>) -> Self {
         let ways = Self::to_majority(members.voters, &path);
         if members.is_joint() { ways.and(&Self::to_majority(members.outgoing, &path)) } else { ways }

@@ -4,7 +4,7 @@ use super::history::{History, before};
 use super::inquiry::Evidence;
 use super::ledger::Grip;
 use super::{Blame, Share, Source};
-use crate::report::format::{count, short};
+use crate::report::format::{count, moment, short};
 use crate::report::links::subject;
 use crate::report::parameters::share as rate;
 use crate::report::strengths::traffic;
@@ -87,6 +87,12 @@ impl History<'_> {
             }
             (None, _) => String::new(),
         };
+        let is_unchallenged =
+            span.candidates.is_empty() && span.vacant > self.timeouts().1 && self.leads(leader, span.from);
+        let is_heard = is_unchallenged && !is_down && span.why.lost == Cause::LeaderCutOff;
+        let unchallenged =
+            is_heard.then(|| format!("the heartbeats of {leader} still arrived, so nobody campaigned"));
+        let delay = joined(&delay, "; ", unchallenged);
         joined(&joined(&(began + &delay), "; then ", waited), BEFORE, self.list(&earlier, Time::ZERO))
     }
 
@@ -191,7 +197,8 @@ impl History<'_> {
         nodes.filter(|nodes| are_all && !nodes.contains(leader))
     }
 
-    /// The nodes for which clients waited in vain; none if the leader is one of them, or if clients may not ask it.
+    /// The nodes for which clients waited in vain; none if the leader is one of them, or if clients may not
+    /// ask it.
     fn awaited_elsewhere(&self, leader: NodeId, stall: &Standstill) -> NodeSet {
         let waits = self.during(stall.period()).filter(|it| it.by == Origin::Setting(Setting::ClientWait));
         let nodes = nodes_of(waits.map(|it| it.channel));
@@ -213,7 +220,8 @@ impl History<'_> {
         Some(format!("the leader's window was full at {name}: {limit}"))
     }
 
-    /// What these sources did in a period that began at `from`, in the order in which they began; none if there are none.
+    /// What these sources did in a period that began at `from`, in the order in which they began; none if
+    /// there are none.
     fn list(&self, shares: &[&Share], from: Time) -> Option<String> {
         let mut shares = shares.to_vec();
         shares.sort_shared_by_key(|share| share.fault().map(|fault| fault.from));
@@ -257,7 +265,12 @@ impl History<'_> {
             outlasts(it) || is_indirect || it.stretch.by == Origin::Setting(Setting::SerialCalls)
         };
         match share.evidence.iter().find(is_backlog).map(|it| (it.stretch.by, it)) {
-            Some((Origin::Setting(Setting::Inbox), it)) if it.root.grip == Grip::Changes => what,
+            Some((Origin::Setting(Setting::Inbox), it)) if it.root.grip == Grip::Changes => {
+                match outlasts(&it) {
+                    true => format!("{what} until {}, and the overload outlasted that", moment(it.root.to)),
+                    false => what,
+                }
+            }
             Some((Origin::Setting(Setting::Inbox), _)) => format!("{what}, and messages piled up"),
             Some((Origin::Setting(_), it)) => format!("{what}, so {}", self.setting(&[*it])),
             Some((_, it)) if is_indirect && it.stretch.from <= from && it.root.to <= from => {

@@ -425,8 +425,8 @@ impl Causes {
         }
     }
 
-    /// The node whose later term this leader has adopted, and since when it is in that term. A node that is cut off may be further
-    /// on still.
+    /// The node whose later term this leader has adopted, and since when it is in that term. A node that is
+    /// cut off may be further on still.
     fn deposer(&self, (leader, led): (NodeId, Term), places: &Places) -> Option<(NodeId, Time)> {
         let term = Some(places.term(leader)).filter(|term| *term > led && !places.leads(leader))?;
         let candidates = self.campaigned.iter().filter(|(node, (own, _))| *node != leader && *own == term);
