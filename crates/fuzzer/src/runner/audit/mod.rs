@@ -107,6 +107,7 @@ struct Request {
 struct Arrival {
     delivered: RecordId,
     from: Address,
+    kind: u8,
     message: Message,
 }
 
@@ -306,10 +307,10 @@ impl Audit {
     /// Notes what a record does to a message, whoever sent it.
     fn follow_message(&mut self, record: &Record) {
         match record.body {
-            Body::Delivered { from, .. } => {
+            Body::Delivered { from, kind, .. } => {
                 let message = record.cause.and_then(|sent| self.messages.get(&sent));
                 self.arrival =
-                    message.map(|message| Arrival { delivered: record.id, from, message: *message });
+                    message.map(|message| Arrival { delivered: record.id, from, kind, message: *message });
             }
             Body::Believed { kind, .. } => {
                 let mistake = self.trigger(record).and_then(|arrival| arrival.believed(record.node, kind));
@@ -431,7 +432,7 @@ impl Audit {
             return Some(Mistake::new(suffix.installed, Harm::Violation, what));
         }
         let arrival = self.arrival.filter(|it| it.delivered == record.id).or_else(|| self.trigger(record))?;
-        let what = format!("{} panics over this message from {}", node.id, arrival.from);
+        let what = format!("{} panics over this {} from {}", node.id, kind_name(arrival.kind), arrival.from);
         Some(Mistake::new(arrival.delivered, Harm::Violation, what))
     }
 }
