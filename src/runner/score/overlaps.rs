@@ -35,7 +35,7 @@ const ACTIONS: &[&str] = &[
     "Mute($T)",
     "Starve(kind: $K, to: $T)",
     "Starve(kind: $K, to: $T)",
-    "SizeLimit(to: $T, bytes: 100)",
+    "SizeLimit(to: $T, bytes: 128)",
     "NewAddress($T)",
     "StaleAddress(of: Node($N), callers: [$M])",
     "NewClusterId($T)",
