@@ -171,10 +171,10 @@ fn an_early_outage_keeps_its_blame_through_a_long_run_with_losses() {
             r#"(format: 1, name: "test", duration: "{duration}", cluster: (voters: 3, first_leader: 1, raft: (pre_vote: true)),
                 clients: (count: 2, arrival: OpenLoop(rate: 300)),
                 faults: [(id: "slow", at: "1s", for: "2s", do: Delay(links: Node(1), by: Constant("700ms"))),
-                         (id: "loss", at: "7990ms", do: Lose(cut: ["1-3"], rate: 0.3))])"#
+                         (id: "loss", at: "7990ms", do: Lose(links: Follower(1), rate: 0.3))])"#
         )))
     };
-    let (short, long) = (run("8s"), run("120s"));
+    let (short, long) = (run("8s"), run("240s"));
     assert!(long.counters.frames_lost.random > 10_000, "enough for the ledger to forget some");
     assert_eq!(short.outage_faults(1), ["slow"]);
     assert_eq!(long.outages[..short.outages.len()], short.outages);

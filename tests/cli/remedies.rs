@@ -45,7 +45,7 @@ fn a_handover_is_not_rejected_for_its_election_and_every_measure_has_a_price() {
     assert_eq!(best["with"], "a handover from n2 to n1 at 1.3s", "{help:#}");
     assert_eq!(best["price"]["text"], "one election");
     assert!(helps(&help).iter().all(|it| it["price"]["text"] != ""), "{help:#}");
-    let tolerated = &helping(&help, "n2 taken out")["price"]["failures_tolerated"];
+    let tolerated = &helping(&help, "n2 stopped and taken out")["price"]["failures_tolerated"];
     assert_eq!(tolerated, &json!({ "before": 1, "after": 0 }));
     assert!(!tried(&help).iter().any(|name| name.starts_with("n1") || name.starts_with("n3")), "{help:#}");
 }
@@ -69,7 +69,7 @@ fn the_price_counts_the_voters_of_that_time() {
         r#"cluster: (voters: 5, first_leader: 2, raft: (pre_vote: true)), {CLIENTS},
         faults: [(at: "300ms", do: Remove(Node(5))), (at: "2s", do: WriteErrors(Node(2)))]"#
     ));
-    let price = &helping(&help, "n2 taken out")["price"];
+    let price = &helping(&help, "n2 stopped and taken out")["price"];
     assert!(price["failures_tolerated"].is_null(), "four voters and three tolerate one: {help:#}");
 }
 
@@ -134,7 +134,11 @@ fn a_member_that_lags_for_good_is_replaced() {
         faults: [(at: "1s", do: ApplyStall(Node(3)))]"#
     ));
     assert_eq!(help["ranked_by"], "lag", "{help:#}");
-    assert_eq!(tried(&help)[..helps(&help).len()], ["n3 replaced by a new node, n4, at 2s"], "{help:#}");
+    assert_eq!(
+        tried(&help)[..helps(&help).len()],
+        ["n3 stopped and replaced by a new node, n4, at 2s"],
+        "{help:#}"
+    );
 }
 
 #[test]
