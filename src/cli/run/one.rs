@@ -22,11 +22,7 @@ pub(super) fn run(
 ) -> Result<Status, Failure> {
     let closer = &arguments.closer;
     let focus = focus::parse(&closer.focus, plan)?;
-    let prints = closer.trace.is_none() && !closer.focus.is_empty();
-    if prints && arguments.json {
-        let text = "--focus prints records, which can't be part of a JSON document\nhelp: add --trace FILE";
-        return Err(Failure::bad_input(text));
-    }
+    let prints = prints_records(arguments)?;
     let trace = closer.trace.as_deref().map(|path| trace::Target::begin(path, closer.trace_format, plan));
     let mut trace = trace.transpose()?.map(|target| Focused::new(focus.clone(), target));
     let mut history = closer.history.as_deref().map(trace::Target::history).transpose()?;
@@ -94,6 +90,16 @@ pub(super) fn run(
     }
     troubles.extend(tell_ci(&scenario.name(), &report, wall_ns, arguments, output));
     Ok(output.settle(report.verdict.into(), &troubles))
+}
+
+/// Whether the records in focus go to the terminal.
+fn prints_records(arguments: &Arguments) -> Result<bool, Failure> {
+    let prints = arguments.closer.trace.is_none() && !arguments.closer.focus.is_empty();
+    if prints && arguments.json {
+        let text = "--focus prints records, which can't be part of a JSON document\nhelp: add --trace FILE";
+        return Err(Failure::bad_input(text));
+    }
+    Ok(prints)
 }
 
 /// Reports the run to CI. Returns errors.
