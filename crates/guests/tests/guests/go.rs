@@ -162,7 +162,7 @@ fn etcd_3_5_has_the_faults_that_3_7_has_not() {
     for (name, words) in [
         ("commit-before-write", "Violation of durable commit"),
         ("removed-leader-reads", "Violation of linearizability"),
-        ("removed-leader-stays", "n1 was removed (fault: retire)"),
+        ("removed-leader-stays", "n1 was removed, but n1 went on leading and took no commands"),
         ("repeated-read-index", "Violation of linearizability"),
     ] {
         let scenario = format!("go/etcd35/{name}.ron");

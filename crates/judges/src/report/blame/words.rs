@@ -109,6 +109,8 @@ impl History<'_> {
         let elsewhere = self.awaited_elsewhere(leader, stall);
         let is_over = blame.unhindered.saturating_mul(2) > stall.length();
         let in_vain = format!("{leader} committed, but no client got an answer in time");
+        let halfway = before(stall.to, Duration::from_nanos(stall.length().nanos() / 2));
+        let outstays = !stall.is_stuck && !self.members(halfway).voters.contains(leader);
         let why = match what {
             None if commits => format!("{in_vain}: clients give up after {}", self.client_timeout()),
             None if stall.is_stuck => format!("nothing was committed: {}", waited(blame)),
@@ -118,6 +120,7 @@ impl History<'_> {
                 format!("{what}; {in_vain}: clients give up after {}", self.client_timeout())
             }
             Some(what) if commits => format!("{what}; {in_vain}"),
+            Some(what) if outstays => format!("{what}, but {leader} went on leading and took no commands"),
             Some(what) if blame.has_waited && stall.was_busy => {
                 format!("{what}; then {leader} kept refusing requests as busy")
             }
