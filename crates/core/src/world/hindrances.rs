@@ -97,10 +97,11 @@ impl<O: Observer> World<'_, O> {
                 FrameFault::Delay(_) => Impact::Delayed(self.now, self.now + delay),
                 _ => Impact::Dropped,
             };
-            let is_it = |it: &Active<'_>| {
-                it.action.on_frames().is_some_and(|it| it.1 == hit) && it.hits_link(from, to)
-            };
-            if let Some(&(fault, _)) = self.faults.active.iter().find(|(_, it)| is_it(it)) {
+            let alike = self.faults.active.iter();
+            let mut alike = alike.filter(|(_, it)| it.action.on_frames().is_some_and(|it| it.1 == hit));
+            // A fault may have thousands of links, so they are searched only to tell faults apart.
+            let is_alone = alike.clone().nth(1).is_none();
+            if let Some(&(fault, _)) = alike.find(|(_, it)| is_alone || it.hits_link(from, to)) {
                 self.report_message(slot, impact, Origin::Fault(fault));
             }
         }

@@ -56,7 +56,7 @@ pub(super) fn subject(links: &Links, nodes: u32) -> (String, bool) {
     let is_one = links
         .first()
         .is_some_and(|&(from, to)| links.iter().all(|it| *it == (from, to) || *it == (to, from)));
-    let groups = kept_apart(links, nodes).filter(|_| nodes <= GROUPED);
+    let groups = if nodes > GROUPED { None } else { kept_apart(links, nodes) };
     let subject = match (groups, each(links)) {
         (_, Some(link)) if is_one => format!("the link {link}"),
         _ if links.len() as u64 == u64::from(nodes) * u64::from(nodes - 1) => "all links".into(),

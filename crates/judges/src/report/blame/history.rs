@@ -66,14 +66,20 @@ impl<'a> History<'a> {
     }
 
     /// The stretches that touch this period.
-    pub(super) fn during(&self, (from, to): Period) -> std::vec::IntoIter<&'a Stretch> {
+    pub(super) fn during(&self, period: Period) -> std::vec::IntoIter<&'a Stretch> {
         let mut all = Vec::new();
+        self.each_during(period, |stretch| all.push(stretch));
+        all.into_iter()
+    }
+
+    /// Visits the stretches that touch this period.
+    #[inline]
+    pub(super) fn each_during(&self, (from, to): Period, mut visit: impl FnMut(&'a Stretch)) {
         for (chunk, _) in
             self.ledger.stretches.chunks(CHUNK).zip(&self.chunks).filter(|(_, it)| it.0 <= to && it.1 >= from)
         {
-            all.extend(chunk.iter().filter(|it| it.from <= to && it.to >= from));
+            chunk.iter().filter(|it| it.from <= to && it.to >= from).for_each(&mut visit);
         }
-        all.into_iter()
     }
 
     /// The marks that were made in this period, the latest first.
@@ -88,12 +94,15 @@ impl<'a> History<'a> {
         self.faults.get(number as usize).copied()
     }
 
-    /// Whether the fault of a stretch is active at this time, and delays for half an election timeout or
-    /// drops most messages.
-    pub(super) fn is_severe(&self, stretch: &Stretch, at: Time) -> bool {
-        let is_active =
-            |it: &&FaultSpan| it.from_ns <= Some(at.nanos()) && it.to_ns.is_none_or(|to| to > at.nanos());
-        let Some(fault) = self.fault(stretch.by).filter(is_active) else { return false };
+    /// Whether this is a fault that is active at this time.
+    pub(super) fn is_active(&self, by: Origin, at: Time) -> bool {
+        let at = at.nanos();
+        self.fault(by).is_some_and(|it| it.from_ns <= Some(at) && it.to_ns.is_none_or(|to| to > at))
+    }
+
+    /// Whether the fault of a stretch delays for half an election timeout, or drops most messages.
+    pub(super) fn is_severe(&self, stretch: &Stretch) -> bool {
+        let Some(fault) = self.fault(stretch.by) else { return false };
         match sources::action(self.plan, fault.source).and_then(Action::on_frames) {
             Some((
                 _,

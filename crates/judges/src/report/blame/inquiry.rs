@@ -1,7 +1,8 @@
 //! The inquiry into one outage, lag or slow period: which sources stood in the way at some moments, and which
 //! of them are blamed.
 
-use super::history::{History, Period, before};
+use super::clues::{Clue, Clues};
+use super::history::{History, Period};
 use super::ledger::{Functions, Grip, Stretch, functions};
 use super::ways::{Sources, Ways};
 use super::{Share, Source};
@@ -34,9 +35,6 @@ const REPLICATION: [Functions; 2] = [
     ]),
 ];
 
-/// Number of hurdles from which those on links are looked up, instead of gone through.
-const MANY: usize = 64;
-
 /// Maximum number of stretches that are kept as evidence against one source.
 const EVIDENCE: usize = 256;
 
@@ -53,26 +51,6 @@ pub(super) struct Evidence {
     pub(super) stretch: Stretch,
     /// The stretch itself, or that of the fault which built this backlog up.
     pub(super) root: Stretch,
-}
-
-/// The same before it has stood in any way.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Clue<'a> {
-    pub(super) stretch: &'a Stretch,
-    pub(super) root: &'a Stretch,
-}
-
-impl<'a> Clue<'a> {
-    /// A stretch that answers for itself.
-    pub(super) const fn own(stretch: &'a Stretch) -> Self {
-        Self { stretch, root: stretch }
-    }
-
-    /// Whether it is in force at this time. A drop is for `lingering` longer.
-    pub(super) fn is_in_force(&self, at: Time, lingering: Duration) -> bool {
-        let since = if self.stretch.grip == Grip::Drops { before(at, lingering) } else { at };
-        self.stretch.from <= at && since < self.stretch.to
-    }
 }
 
 /// Numbers the sources of one inquiry, and keeps the evidence against each.
@@ -93,11 +71,12 @@ pub(super) struct Moment<'a> {
     pub(super) inquiry: &'a Inquiry<'a>,
     pub(super) at: Time,
     hurdles: Vec<Hurdle<'a>>,
-    /// The hurdles on links if they are many, in the order of their links. They are not among the others
-    /// then.
-    links: Vec<Hurdle<'a>>,
-    /// The clues of the whole period.
-    near: &'a [Clue<'a>],
+    /// The clues of the whole period. Those that it lists and that are in force are the `hurdles`.
+    near: &'a Clues<'a>,
+    /// For how long a drop stays in force after its stretch.
+    lingering: Duration,
+    /// The sources found so far that block a channel completely.
+    certain: Cell<Sources>,
     /// One hurdle for each active fault that delays or drops much, whether or not it does so now.
     latent: OnceCell<Vec<Hurdle<'a>>>,
     /// Delays shorter than this don't count.
@@ -127,8 +106,10 @@ impl<'a> Inquiry<'a> {
         } else if place == sources.len() {
             sources.push((key, Vec::new()));
         }
-        if sources[place].1.len() < EVIDENCE && !sources[place].1.contains(&evidence) {
-            sources[place].1.push(evidence);
+        let known = &mut sources[place].1;
+        let is_it = |it: &Evidence| it.stretch.from == evidence.stretch.from && *it == evidence;
+        if known.len() < EVIDENCE && !known.iter().any(is_it) {
+            known.push(evidence);
         }
         1 << place
     }
@@ -139,36 +120,32 @@ impl<'a> Inquiry<'a> {
     }
 
     /// The state at this time. `near` has at least all clues in force then.
-    pub(super) fn moment(&'a self, at: Time, near: &'a [Clue<'a>], is_lenient: bool) -> Moment<'a> {
-        let follow =
-            |it: &Clue<'a>| Clue { root: self.history.behind(it.root, at).unwrap_or(it.root), ..*it };
+    pub(super) fn moment(&'a self, at: Time, near: &'a Clues<'a>, is_lenient: bool) -> Moment<'a> {
         // After a message is dropped, software may wait for long before it tries again.
         let lingering = if is_lenient { self.history.timeouts().1 } else { Duration::ZERO };
-        let hurdles = near.iter().filter(|it| it.is_in_force(at, lingering)).map(follow);
-        let mut hurdles: Vec<Hurdle> = hurdles.map(|clue| Hurdle { clue, source: Cell::new(0) }).collect();
-        let mut links = Vec::new();
-        if hurdles.len() > MANY {
-            let is_on_link = |it: &mut Hurdle| {
-                matches!(it.clue.stretch.channel, Channel::Link(..)) && !is_wait(it.clue.stretch)
-            };
-            links.extend(hurdles.extract_if(.., is_on_link));
-            links.sort_unstable_by_key(|it| it.clue.stretch.channel);
-        }
+        let listed = near.listed.iter().filter(|it| it.is_in_force(at, lingering));
         Moment {
             inquiry: self,
             at,
-            hurdles,
-            links,
+            hurdles: listed.map(|clue| self.hurdle(*clue, at)).collect(),
             near,
+            lingering,
+            certain: Cell::new(0),
             latent: OnceCell::new(),
             patience: Cell::default(),
             is_lenient,
         }
     }
 
-    /// The clues of all stretches that touch this period.
-    pub(super) fn near(&self, period: Period) -> Vec<Clue<'a>> {
-        self.history.during(period).map(Clue::own).collect()
+    /// The hurdle of a clue at this time. A backlog is followed to its root.
+    fn hurdle(&self, clue: Clue<'a>, at: Time) -> Hurdle<'a> {
+        let root = self.history.behind(clue.root, at).unwrap_or(clue.root);
+        Hurdle { clue: Clue { root, ..clue }, source: Cell::new(0) }
+    }
+
+    /// The clues of all stretches that touch this period, except the waits of clients.
+    pub(super) fn near(&self, period: Period) -> Clues<'a> {
+        Clues::new(self.history, period, |it| !it.is_wait())
     }
 
     /// The fewest sources that stand in each of the ways, those that do so longest first. A way has to be
@@ -262,11 +239,6 @@ impl<'a> Inquiry<'a> {
     }
 }
 
-/// Whether a stretch is the wait of a client, which hinders no message.
-fn is_wait(stretch: &Stretch) -> bool {
-    stretch.by == Origin::Setting(Setting::ClientWait)
-}
-
 /// The places of these sources.
 fn bits(mut sources: Sources) -> impl Iterator<Item = usize> {
     std::iter::from_fn(move || {
@@ -279,7 +251,9 @@ fn bits(mut sources: Sources) -> impl Iterator<Item = usize> {
 impl<'a> Moment<'a> {
     /// The sources of the stretches at nodes that meet a condition, and that hinder enough.
     pub(super) fn sources(&self, concerns: impl Fn(&Stretch) -> bool) -> Sources {
-        self.sources_of(&self.hurdles, &concerns)
+        let standing =
+            self.hurdles.iter().filter(|it| concerns(it.clue.stretch) && self.counts(it.clue.stretch));
+        standing.fold(0, |all, it| all | self.source(it))
     }
 
     /// The same with the stretches on the links between these two.
@@ -289,39 +263,35 @@ impl<'a> Moment<'a> {
         other: Address,
         concerns: impl Fn(&Stretch) -> bool,
     ) -> Sources {
-        self.between(one, other).into_iter().fold(0, |all, hurdles| all | self.sources_of(hurdles, &concerns))
+        let standing = self.between(one, other).filter(|it| concerns(it.stretch) && self.counts(it.stretch));
+        standing.fold(self.sources(&concerns), |all, it| all | self.source(&self.inquiry.hurdle(it, self.at)))
     }
 
-    /// Lists that have the hurdles at nodes, and those on the links between these two.
-    fn between(&self, one: Address, other: Address) -> [&[Hurdle<'a>]; 3] {
-        let on = |link: Channel| {
-            let rest = &self.links[self.links.partition_point(|it| it.clue.stretch.channel < link)..];
-            &rest[..rest.iter().take_while(|it| it.clue.stretch.channel == link).count()]
-        };
-        match self.links.is_empty() {
-            true => [&self.hurdles, &[], &[]],
-            false => [&self.hurdles, on(Channel::Link(one, other)), on(Channel::Link(other, one))],
-        }
+    /// The clues in force on the links between these two, unless they are among the hurdles.
+    fn between(&self, one: Address, other: Address) -> impl Iterator<Item = Clue<'a>> {
+        let both =
+            self.near.on_link(Channel::Link(one, other)).chain(self.near.on_link(Channel::Link(other, one)));
+        both.filter(|it| it.is_in_force(self.at, self.lingering))
     }
 
-    fn sources_of(&self, hurdles: &[Hurdle], concerns: &impl Fn(&Stretch) -> bool) -> Sources {
-        let counts = |stretch: &Stretch| match stretch.grip {
+    /// Whether a stretch hinders enough.
+    fn counts(&self, stretch: &Stretch) -> bool {
+        match stretch.grip {
             Grip::Changes => self.is_lenient && !matches!(stretch.channel, Channel::Inbox(_)),
             Grip::Delays => self.is_lenient || stretch.longest >= self.patience.get(),
             Grip::Drops | Grip::Blocks => true,
-        };
-        let standing = hurdles.iter().filter(|it| concerns(it.clue.stretch) && counts(it.clue.stretch));
-        standing.fold(0, |all, it| all | self.source(it))
+        }
     }
 
     /// Whether a stretch at a node or between these two meets a condition. This makes it no evidence.
     pub(super) fn any_between(&self, one: Address, other: Address, meets: impl Fn(&Stretch) -> bool) -> bool {
-        self.between(one, other).into_iter().flatten().any(|it| meets(it.clue.stretch))
+        self.hurdles.iter().map(|it| it.clue).chain(self.between(one, other)).any(|it| meets(it.stretch))
     }
 
     /// The waits of clients for answers that don't come.
     pub(super) fn waits(&self) -> impl Iterator<Item = &Stretch> {
-        self.hurdles.iter().map(|it| it.clue.stretch).filter(|it| is_wait(it))
+        let unlisted = self.near.unlisted().filter(|it| it.is_in_force(self.at, self.lingering));
+        self.hurdles.iter().map(|it| it.clue).chain(unlisted).map(|it| it.stretch).filter(|it| it.is_wait())
     }
 
     /// Whether a stretch keeps a message with one of these functions from being handled by its receiver.
@@ -336,7 +306,7 @@ impl<'a> Moment<'a> {
             REPLICATION.into_iter().find(|all| self.is_lenient && all & functions != 0).unwrap_or(functions);
         let concerns = stretch.functions & related != 0;
         match stretch.channel {
-            Channel::Link(..) if is_wait(stretch) => false,
+            Channel::Link(..) if stretch.is_wait() => false,
             Channel::Link(one, other) => (one, other) == (from, to) && concerns,
             Channel::Inbox(node) => to == node.into() && concerns,
             _ => to.as_node().is_some_and(|node| self.inquiry.history.stops(stretch, node)),
@@ -363,15 +333,8 @@ impl<'a> Moment<'a> {
         }
         let history = self.inquiry.history;
         let latent = self.latent.get_or_init(|| {
-            let mut all: Vec<Hurdle> = Vec::new();
-            for clue in self.near.iter().filter(|it| matches!(it.stretch.grip, Grip::Drops | Grip::Delays)) {
-                if all.iter().all(|it| it.clue.stretch.by != clue.stretch.by)
-                    && history.is_severe(clue.stretch, self.at)
-                {
-                    all.push(Hurdle { clue: *clue, source: Cell::new(0) });
-                }
-            }
-            all
+            let active = self.near.severe(history).iter().filter(|it| history.is_active(it.by, self.at));
+            active.map(|it| Hurdle { clue: Clue::own(it), source: Cell::new(0) }).collect()
         });
         let between = latent.iter().filter(|it| history.lies_between(it.clue.stretch, ends));
         between.fold(sources, |all, it| all | self.source(it))
@@ -383,6 +346,9 @@ impl<'a> Moment<'a> {
                 .source
                 .set(self.inquiry.admit(Evidence { stretch: *hurdle.clue.stretch, root: *hurdle.clue.root }));
         }
+        if hurdle.clue.stretch.grip == Grip::Blocks {
+            self.certain.set(self.certain.get() | hurdle.source.get());
+        }
         hurdle.source.get()
     }
 
@@ -391,11 +357,9 @@ impl<'a> Moment<'a> {
         self.sources(|it| self.inquiry.history.stops(it, node))
     }
 
-    /// Those of the sources found so far that let nothing pass.
+    /// The sources found so far that block a channel completely.
     pub(super) fn certain(&self) -> Sources {
-        let blocking =
-            self.hurdles.iter().chain(&self.links).filter(|it| it.clue.stretch.grip == Grip::Blocks);
-        blocking.fold(0, |all, it| all | it.source.get())
+        self.certain.get()
     }
 
     /// What hinders one channel.

@@ -55,6 +55,11 @@ pub(super) struct Stretch {
 }
 
 impl Stretch {
+    /// Whether it is the wait of a client, which hinders no message.
+    pub(super) fn is_wait(&self) -> bool {
+        self.by == Origin::Setting(Setting::ClientWait)
+    }
+
     /// Its channel, origin and grip as two numbers, which are quick to hash.
     fn kind(&self) -> (u64, u64) {
         let (channel, ends) = match self.channel {
@@ -73,7 +78,11 @@ impl Stretch {
             Origin::Fault(fault) => fault.into(),
             _ => 2 << 32,
         };
-        (ends, by << 8 | channel << 2 | self.grip as u64)
+        // The low bits choose the bucket, so they have to depend on the sender too.
+        (
+            ends ^ u64::from(((ends >> 32) as u32).wrapping_mul(0x9e37_79b1)),
+            by << 8 | channel << 2 | self.grip as u64,
+        )
     }
 }
 

@@ -11,6 +11,7 @@
 //! needed (`runner/proof`).
 
 mod backlogs;
+mod clues;
 mod history;
 mod inquiry;
 mod ledger;

@@ -1,6 +1,7 @@
 //! What a commit, an election, a client and a follower wait for, and so what can stand in their ways at one
 //! moment.
 
+use super::clues::Clues;
 use super::history::{History, Period, before, part};
 use super::inquiry::Moment;
 use super::ledger::{ALL, Functions, Grip, OPEN, Stretch, functions};
@@ -232,10 +233,13 @@ impl Moment<'_> {
         let sent = wait.from.max(before(self.at, wait.longest));
         let earlier = |at: Time| {
             // Only what concerns the node that was asked matters, unless that leads or forwards.
-            let mut near = self.inquiry.near((at, at));
-            if !self.history().plan.extras.forwards && !self.history().leads(node, at) {
-                near.retain(|it| it.stretch.channel.nodes().eq([node]));
-            }
+            let needs_peers = self.history().plan.extras.forwards || self.history().leads(node, at);
+            let matters = |it: &Stretch| match it.channel {
+                Channel::Link(from, to) if from == client || to == client => !it.is_wait(),
+                Channel::Link(from, to) => needs_peers && from.as_node().and(to.as_node()).is_some(),
+                channel => needs_peers || channel.node() == Some(node),
+            };
+            let near = Clues::new(self.history(), (at, at), matters);
             let moment = self.inquiry.moment(at, &near, self.is_lenient);
             moment.patience.set(self.patience.get());
             answer(&moment)

@@ -1,7 +1,8 @@
 //! Asks of each outage, lag and slow period what was awaited, and what hindered it.
 
+use super::clues::{Clue, Clues};
 use super::history::{History, Period, before, part};
-use super::inquiry::{Clue, Evidence, Inquiry, Moment};
+use super::inquiry::{Evidence, Inquiry, Moment};
 use super::ledger::{ALL, Grip, OPEN, Stretch};
 use super::triggers::moments;
 use super::ways::Ways;
@@ -18,9 +19,11 @@ const SAMPLES: u64 = 24;
 const CANDIDATES: usize = 16;
 
 /// One period, and what is known about it before its moments are looked at.
-struct Question {
+struct Question<'a> {
     awaited: Awaited,
     period: Period,
+    /// The clues that may matter.
+    near: Clues<'a>,
     /// The ways in which it could have been avoided at its beginning.
     triggers: Vec<Ways>,
     /// What was last in the way before it began.
@@ -76,6 +79,7 @@ impl History<'_> {
         let question = Question {
             awaited: Awaited::Votes,
             period,
+            near: inquiry.near(period),
             triggers,
             earlier,
             usual_wait: most.saturating_mul(3),
@@ -109,6 +113,12 @@ impl History<'_> {
     ) -> Blame {
         let inquiry = Inquiry::new(self);
         let patience = part(to.since(from).min(self.client_timeout()), 4);
+        let near = |period| {
+            Clues::new(self, period, |it| match it.channel {
+                Channel::Link(from, to) => !clients.is_empty() || from.as_node().and(to.as_node()).is_some(),
+                _ => true,
+            })
+        };
         let service = |moment: &Moment<'_>| {
             moment.patience.set(patience);
             let leader = self.leaderships(moment.at.max(from)).last().map_or(leader, |it| it.leader);
@@ -117,12 +127,14 @@ impl History<'_> {
         // Clients that were refused in the last outage still back off.
         let mut before_it = past.last_outage(&inquiry, from, self.longest_backoff());
         if !before_it.are_blocked() {
-            before_it = inquiry.last_blocked((before(from, self.client_delay()), from), |it| service(it).1);
+            let lately = (before(from, self.client_delay()), from);
+            before_it = inquiry.last_blocked(lately, &near(lately), |it| service(it).1);
         }
         let usual_wait = self.client_delay().saturating_add(self.timeouts().1);
         let question = Question {
             awaited: Awaited::Operation(leader),
             period,
+            near: near(period),
             triggers: Vec::new(),
             earlier: before_it,
             turn: from,
@@ -155,8 +167,14 @@ impl History<'_> {
                 is_behind,
             ))
         };
-        let first =
-            inquiry.last_blocked((before(lag.from, most), lag.from + part(least, 2)), |it| ways(it, false));
+        let matters = |it: &Stretch| match it.channel {
+            Channel::Link(from, to) => {
+                matches!((from.as_node(), to.as_node()), (Some(from), Some(to)) if from == lag.node || to == lag.node)
+            }
+            _ => true,
+        };
+        let onset = (before(lag.from, most), lag.from + part(least, 2));
+        let first = inquiry.last_blocked(onset, &Clues::new(self, onset, matters), |it| ways(it, false));
         let triggers = if first.are_blocked() { vec![first.clone()] } else { Vec::new() };
         let usual_wait = most.saturating_mul(4);
         answer(
@@ -164,6 +182,7 @@ impl History<'_> {
             Question {
                 awaited: Awaited::Entries(lag.node),
                 period,
+                near: Clues::new(self, period, matters),
                 triggers,
                 earlier: first,
                 turn: lag.from,
@@ -247,28 +266,28 @@ impl History<'_> {
 /// last. If it is unusually long, everything that may hinder counts.
 fn answer<'a>(
     inquiry: &'a Inquiry<'a>,
-    question: Question,
+    question: Question<'a>,
     past: Past<'a>,
     mut ways: impl FnMut(&Moment<'_>) -> Ways,
 ) -> Blame {
     let Question {
         awaited,
         period: period @ (from, to),
+        mut near,
         triggers,
         earlier,
         usual_wait,
         turn,
         depends_on_leader,
     } = question;
-    let mut near = inquiry.near(period);
     let lags = past.lags.iter().filter(|it| it.stretch.from <= to && it.stretch.to >= from);
-    near.extend(lags.map(|it| Clue { stretch: &it.stretch, root: &it.root }));
+    near.listed.extend(lags.map(|it| Clue { stretch: &it.stretch, root: &it.root }));
     // Clients that are tied to a follower need no hindrance.
     let has_groups = !inquiry.history.plan.extras.groups.is_empty();
-    let mut look = |at: Time, near: &[Clue<'_>], is_lenient| {
-        let may_be_blocked = is_lenient && !near.is_empty()
+    let mut look = |at: Time, near: &Clues<'_>, is_lenient| {
+        let may_be_blocked = is_lenient && near.all().next().is_some()
             || has_groups
-            || near.iter().any(|it| it.is_in_force(at, Duration::ZERO));
+            || near.all().any(|it| it.is_in_force(at, Duration::ZERO));
         if may_be_blocked { ways(&inquiry.moment(at, near, is_lenient)) } else { Ways::NONE }
     };
     let mut samples: Vec<(Time, Ways)> = Vec::with_capacity(SAMPLES as usize);
@@ -277,9 +296,10 @@ fn answer<'a>(
         let ways = match samples.last() {
             Some((_, same)) if at < next_change => same.clone(),
             _ => {
-                let edges = near.iter().flat_map(|it| [it.stretch.from, it.stretch.to]).chain([turn]);
+                let sooner = |next: Time, edge: Time| if edge > at { next.min(edge) } else { next };
+                let next = sooner(inquiry.history.next_change(at), turn);
                 next_change =
-                    edges.filter(|edge| *edge > at).fold(inquiry.history.next_change(at), Time::min);
+                    near.all().fold(next, |next, it| sooner(sooner(next, it.stretch.from), it.stretch.to));
                 look(at, &near, false)
             }
         };
@@ -293,7 +313,7 @@ fn answer<'a>(
     if clear(&samples) > part(length, 2) && (clear(&samples) > usual_wait || has_no_lead) {
         let damage =
             inquiry.history.marks((Time::ZERO, to)).filter(|it| matches!(it.channel, Channel::Log(_)));
-        near.extend(damage.take(SAMPLES as usize).map(Clue::own));
+        near.listed.extend(damage.take(SAMPLES as usize).map(Clue::own));
         for (at, ways) in samples.iter_mut().filter(|it| !it.1.are_blocked()) {
             *ways = look(*at, &near, true);
         }

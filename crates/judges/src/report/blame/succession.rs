@@ -1,8 +1,9 @@
 //! A fault that hits one node causes an outage only if that node leads, and clients ask a dead follower only
 //! if they have lost their leader. So what took the office from an earlier leader may be blamed too.
 
+use super::clues::Clues;
 use super::history::{Period, before};
-use super::inquiry::{Clue, Evidence, Inquiry};
+use super::inquiry::{Evidence, Inquiry};
 use super::ledger::Grip;
 use super::triggers::moments;
 use super::ways::Sources;
@@ -23,7 +24,7 @@ impl<'a> Inquiry<'a> {
         chosen: Sources,
         (awaited, period @ (from, _)): (Awaited, Period),
         outages: &[(Outage, Blame)],
-        near: &[Clue<'_>],
+        near: &Clues<'_>,
     ) -> Sources {
         let history = self.history;
         let led = history.leaderships(from);

@@ -1,6 +1,7 @@
 //! What cost a leader its office: it awaited the answers of a quorum, and each follower awaited its
 //! heartbeats.
 
+use super::clues::Clues;
 use super::history::{Period, before, part};
 use super::inquiry::{Inquiry, Moment};
 use super::ledger::{ALL, Grip, OPEN, Stretch};
@@ -111,12 +112,16 @@ impl<'a> Inquiry<'a> {
     }
 
     /// The ways at the last moment of a period at which they were blocked.
-    pub(super) fn last_blocked(&'a self, period: Period, ways: impl Fn(&Moment<'_>) -> Ways) -> Ways {
-        let near = self.near(period);
+    pub(super) fn last_blocked(
+        &'a self,
+        period: Period,
+        near: &Clues<'_>,
+        ways: impl Fn(&Moment<'_>) -> Ways,
+    ) -> Ways {
         let mut all = moments(period, 2 * SAMPLES)
             .rev()
-            .filter(|at| near.iter().any(|it| it.is_in_force(*at, Duration::ZERO)));
-        all.find_map(|at| Some(ways(&self.moment(at, &near, false))).filter(Ways::are_blocked))
+            .filter(|at| near.all().any(|it| it.is_in_force(*at, Duration::ZERO)));
+        all.find_map(|at| Some(ways(&self.moment(at, near, false))).filter(Ways::are_blocked))
             .unwrap_or_default()
     }
 
@@ -186,8 +191,9 @@ impl<'a> Inquiry<'a> {
         let addition = changes.iter().find(|(_, old)| !old.votes(by) && history.members(since).votes(by));
         // Whatever kept the two apart until shortly before has decided when its term reached the leader.
         let lately = (before(at, most.saturating_mul(2)), at);
-        let apart =
-            self.last_blocked(lately, |it| Ways::one(it.barrier(leader, by) | it.barrier(by, leader)));
+        let apart = self.last_blocked(lately, &self.near(lately), |it| {
+            Ways::one(it.barrier(leader, by) | it.barrier(by, leader))
+        });
         let apart = if apart.without(sources) == 0 { 0 } else { self.choose(&[apart], &[]) };
         sources | apart | addition.map_or(0, |(change, _)| self.admit_own(change))
     }
