@@ -173,8 +173,10 @@ impl<'a> Run<'a> {
                 standstills.next_if(|it| next.is_none_or(|next| it.0.from < next))
             {
                 let leader = history.leaderships(stall.from).last().map_or(elected, |it| it.leader);
+                // More requests would not help a leader that can't commit those it has.
+                let askers = if stall.is_stuck { &[][..] } else { &clients };
                 let blame = history.without_service(
-                    (leader, &clients),
+                    (leader, askers),
                     stall.period(),
                     Past { outages: &all, lags: behind },
                 );

@@ -186,6 +186,9 @@ impl Moment<'_> {
     /// anything. But they show that the leader's work is what matters, if that is hindered.
     pub(super) fn service(&self, leader: NodeId, clients: &[ClientId]) -> Ways {
         let (work, mut asking) = (self.work(leader), Ways::NONE);
+        if clients.is_empty() {
+            return work;
+        }
         for client in clients {
             let ways = self.asking(*client, leader);
             if ways.are_blocked() {

@@ -104,7 +104,7 @@ impl History<'_> {
         })
     }
 
-    /// Why these clients were not served under this leader.
+    /// Why these clients were not served under this leader. Without clients only its own work is awaited.
     pub(super) fn without_service(
         &self,
         (leader, clients): (NodeId, &[ClientId]),

@@ -2,7 +2,7 @@
 
 use super::history::{History, before};
 use super::inquiry::Evidence;
-use super::ledger::Grip;
+use super::ledger::{ALL, Grip};
 use super::{Blame, Share, Source};
 use crate::report::format::{count, moment, short};
 use crate::report::links::subject;
@@ -105,7 +105,10 @@ impl History<'_> {
     ) -> String {
         let [_, during, earlier] = parts(blame);
         // Clients may still feel a fault that began a little earlier.
-        let what = self.list(&during, before(stall.from, self.client_delay()));
+        let what = list_with(&during, |share| match handed_over_by(share).filter(|old| *old != leader) {
+            Some(old) => format!("{old} handed over"),
+            None => self.deed(share, before(stall.from, self.client_delay())),
+        });
         let elsewhere = self.awaited_elsewhere(leader, stall);
         let is_over = blame.unhindered.saturating_mul(2) > stall.length();
         let in_vain = format!("{leader} committed, but no client got an answer in time");
@@ -226,16 +229,7 @@ impl History<'_> {
     /// What these sources did in a period that began at `from`, in the order in which they began; none if
     /// there are none.
     fn list(&self, shares: &[&Share], from: Time) -> Option<String> {
-        let mut shares = shares.to_vec();
-        shares.sort_shared_by_key(|share| share.fault().map(|fault| fault.from));
-        let mut all: Vec<String> = Vec::new();
-        for deed in shares.iter().map(|share| self.deed(share, from)) {
-            if !all.contains(&deed) {
-                all.push(deed);
-            }
-        }
-        let last = all.pop()?;
-        Some(if all.is_empty() { last } else { format!("{}, and {last}", all.join(", ")) })
+        list_with(shares, |share| self.deed(share, from))
     }
 
     /// What one source did.
@@ -462,6 +456,29 @@ fn on_links(fault: &FaultSpan, evidence: &[Evidence], nodes: u32) -> String {
             format!("{subject} {}", if is_one { one } else { more })
         }
     }
+}
+
+/// The deeds of these sources in the order in which they began; none if there are none.
+fn list_with(shares: &[&Share], deed: impl Fn(&Share) -> String) -> Option<String> {
+    let mut shares = shares.to_vec();
+    shares.sort_shared_by_key(|share| share.fault().map(|fault| fault.from));
+    let mut all: Vec<String> = Vec::new();
+    for deed in shares.into_iter().map(deed) {
+        if !all.contains(&deed) {
+            all.push(deed);
+        }
+    }
+    let last = all.pop()?;
+    Some(if all.is_empty() { last } else { format!("{}, and {last}", all.join(", ")) })
+}
+
+/// The leader whose handover is all the evidence against a source, if there is one.
+fn handed_over_by(share: &Share) -> Option<NodeId> {
+    let Channel::Role(leader) = share.evidence.first()?.stretch.channel else { return None };
+    // A handover hinders only commands. The marks of other orders hinder all functions.
+    let is_handover =
+        |it: &Evidence| it.stretch.channel == Channel::Role(leader) && it.stretch.functions != ALL;
+    share.evidence.iter().all(is_handover).then_some(leader)
 }
 
 /// The shares that began a period, those that prolonged it, and those that only set the stage for it.
