@@ -67,6 +67,23 @@ fn a_follower_is_not_blamed_while_the_others_stay_with_a_deaf_leader() {
 }
 
 #[test]
+fn what_kept_a_handover_from_ending_an_outage_is_blamed() {
+    let alarm = r#"(id: "alarm", at: "2s", for: "5s", do: QuotaAlarm(Node(1)))"#;
+    let handover = r#"(id: "handover", at: "2500ms", do: Transfer(Node(2)))"#;
+    let pause = r#"(id: "pause", at: "2400ms", for: "1s", do: Pause(Node(2)))"#;
+    for (faults, wanted) in [
+        (format!("{alarm}, {pause}, {handover}"), &["alarm", "pause"][..]),
+        (format!("{alarm}, {pause}"), &["alarm"]),
+    ] {
+        for seed in 0..10 {
+            let plan = scenario("raft: (pre_vote: true, check_quorum: true)", &faults, seed);
+            let report = runner::extended_report(&plan);
+            assert_eq!(report.outage_faults(longest(&report)), wanted, "seed {seed}: {:?}", report.outages);
+        }
+    }
+}
+
+#[test]
 fn a_backlog_is_followed_to_what_built_it_up() {
     let faults = r#"(id: "flood", at: "2s", for: "300ms", do: Flood(target: Leader, rate: 5000, bytes: 10))"#;
     let plan = scenario(

@@ -185,6 +185,13 @@ impl<'a> History<'a> {
         all[..all.partition_point(|it| it.0 <= at)].last().map(|it| it.1)
     }
 
+    /// The handovers that began in this period, each with its successor.
+    pub(super) fn handovers(&self, (from, to): Period) -> &'a [(Time, NodeId)] {
+        let all = &self.ledger.successors;
+        let begun = &all[..all.partition_point(|it| it.0 <= to)];
+        &begun[begun.partition_point(|it| it.0 < from)..]
+    }
+
     /// Whether a voter refused a candidate for its log or its priority in this period.
     pub(super) fn refuses(&self, voter: NodeId, candidate: NodeId, (from, to): Period) -> bool {
         let all = &self.ledger.refusals;

@@ -283,12 +283,18 @@ impl Moment<'_> {
     fn handover(&self, leader: NodeId) -> Ways {
         let mut ways = Ways::one(self.on(Channel::Role(leader)));
         if let Some(successor) = self.history().successor(self.at).filter(|_| ways.are_blocked()) {
-            let call = (ENTRIES.0 | functions(&[Function::TimeoutNow]), ANSWERS);
-            let sources =
-                self.round_trip(leader.into(), successor.into(), call) | self.on(Channel::Disk(successor));
-            Some(sources).filter(|it| *it != 0).into_iter().for_each(|way| ways.add(way));
+            Some(self.takeover(leader, successor))
+                .filter(|it| *it != 0)
+                .into_iter()
+                .for_each(|way| ways.add(way));
         }
         ways
+    }
+
+    /// What keeps a successor from taking over from this leader.
+    pub(super) fn takeover(&self, leader: NodeId, successor: NodeId) -> Sources {
+        let call = (ENTRIES.0 | functions(&[Function::TimeoutNow]), ANSWERS);
+        self.round_trip(leader.into(), successor.into(), call) | self.on(Channel::Disk(successor))
     }
 
     /// The ways for a node to serve clients if it led.

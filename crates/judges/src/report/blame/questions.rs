@@ -130,6 +130,7 @@ impl History<'_> {
             let lately = (before(from, self.client_delay()), from);
             before_it = inquiry.last_blocked(lately, &near(lately), |it| service(it).1);
         }
+        let handover = inquiry.failed_handover(leader, (before(from, self.timeouts().1), to));
         let usual_wait = self.client_delay().saturating_add(self.timeouts().1);
         let question = Question {
             awaited: Awaited::Operation(leader),
@@ -137,7 +138,7 @@ impl History<'_> {
             near: near(period),
             triggers: Vec::new(),
             earlier: before_it,
-            turn: from,
+            turn: handover.map_or(from, |(at, ..)| at),
             depends_on_leader: true,
             usual_wait,
         };
@@ -150,6 +151,10 @@ impl History<'_> {
                 let mut elections = self.elections(moment, (period, true), Some(leader), &mut missed);
                 elections.retain(|way| way != 0);
                 ways.or(&elections, 0);
+                // So would the successor in a handover, long after that was given up.
+                if let Some((_, successor, sources)) = handover.filter(|it| it.0 <= moment.at) {
+                    ways.or(&moment.prospects(successor), sources);
+                }
             }
             ways
         })

@@ -98,6 +98,23 @@ impl<'a> Inquiry<'a> {
         self.over(period, Duration::ZERO, |it| it.election(successor, span.period(), |_| false))
     }
 
+    /// The first handover of this leader in a period that something kept from its successor: when it began,
+    /// the successor, and the sources in its way.
+    pub(super) fn failed_handover(
+        &'a self,
+        leader: NodeId,
+        period: Period,
+    ) -> Option<(Time, NodeId, Sources)> {
+        let (least, _) = self.history.timeouts();
+        self.history.handovers(period).iter().find_map(|&(at, successor)| {
+            let attempt = (at, at + least);
+            let stays = self.history.leads(leader, at) && self.history.leads(leader, attempt.1);
+            let hindered =
+                || self.over(attempt, part(least, 2), |it| Ways::one(it.takeover(leader, successor)));
+            stays.then(hindered).filter(|sources| *sources != 0).map(|sources| (at, successor, sources))
+        })
+    }
+
     /// The sources that blocked these ways for a good part of a period, in which delays count from `patience`
     /// on.
     fn over(&'a self, period: Period, patience: Duration, ways: impl Fn(&Moment<'_>) -> Ways) -> Sources {
