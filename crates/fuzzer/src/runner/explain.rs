@@ -4,7 +4,7 @@ use super::panics::contain;
 use squall_core::plan::Plan;
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{ActionKind, Observer, Record};
+use squall_core::trace::{ActionKind, Hindrance, Observer, Record};
 use squall_core::world::{Remedy, World};
 use squall_judges::report::{Cause, Election, Judges};
 use squall_language::adapters;
@@ -155,5 +155,9 @@ impl Observer for Shared<'_> {
 
     fn observe(&mut self, record: &Record) {
         self.0.borrow_mut().observe(record);
+    }
+
+    fn hindered(&mut self, hindrance: &Hindrance) {
+        self.0.borrow_mut().hindered(hindrance);
     }
 }

@@ -276,7 +276,7 @@ impl Metrics {
         match (record.node.as_node(), to.as_node()) {
             (Some(_), Some(_)) => {
                 self.counters.frames_sent += 1;
-                if self.elections.causes.watches_sent() {
+                if self.elections.causes.watches() {
                     self.elections.causes.frame(&record.apart(), &self.places);
                 }
             }
@@ -341,7 +341,6 @@ impl Metrics {
         }
         if why == Loss::InboxFull {
             self.inboxes.take(record);
-            self.elections.causes.rare(record, &self.places);
         }
         if self.elections.causes.watches() {
             self.elections.causes.frame(record, &self.places);
@@ -524,6 +523,7 @@ impl Observer for Metrics {
             self.ledger.forget(hindrance.time, self.troubles(hindrance.time));
         }
         self.ledger.hindered(hindrance);
+        self.elections.causes.hindered(hindrance);
     }
 
     #[inline(always)]

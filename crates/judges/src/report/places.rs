@@ -192,11 +192,6 @@ impl Places {
         whole(one, other) && whole(other, one)
     }
 
-    /// Whether this directed link is cut.
-    pub(super) fn is_cut(&self, from: NodeId, to: NodeId) -> bool {
-        self.links.get(from.slot() * self.nodes.len() + to.slot()).is_some_and(|link| link.cut)
-    }
-
     /// Whether the nodes that can act form a quorum.
     pub(super) fn quorum_is_up(&self, members: &Members) -> bool {
         members.is_quorum(self.able().collect())

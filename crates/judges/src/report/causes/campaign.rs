@@ -1,8 +1,6 @@
 //! A candidacy: the state of the candidate's request to each voter.
 
-use super::blocked::Blocked;
-use super::slow_links::SlowLinks;
-use super::{Cause, Overloads};
+use super::{Cause, Delays};
 use crate::report::places::Places;
 use serde::Serialize;
 use squall_core::collections::SortedMap;
@@ -298,7 +296,7 @@ impl Campaign {
         ending: Ending,
         now: Time,
         places: &Places,
-        (overloads, slow_links, blocked): (&Overloads, &SlowLinks, &Blocked),
+        delays: &Delays,
     ) -> Option<Cause> {
         if self.waited_for_own_vote(places) {
             return Some(Cause::DiskStalled);
@@ -306,14 +304,16 @@ impl Campaign {
         if ending == Ending::Won {
             return self.delay(now);
         }
-        let is_overloaded = |node| overloads.is_overloaded(node, now);
+        let is_overloaded = |node| delays.is_overloaded(node, now);
         let mut missing: SortedMap<Cause, u32> = SortedMap::new();
         for (voter, request) in self.requests.iter() {
             let why = match request.answer {
                 Answer::Granted => None,
                 _ if !places.can_act(*voter) || !places.is_linked(self.node, *voter) => None,
                 // The entries that it lacks, or the news of a leader, were kept from it.
-                Answer::Refused(Some(VoteRefusal::LogBehind)) if slow_links.keep_from(self.node, now) => {
+                Answer::Refused(Some(VoteRefusal::LogBehind))
+                    if delays.is_behind_slow_link(self.node, now) =>
+                {
                     Some(Cause::SlowLink)
                 }
                 Answer::Refused(why) => Some(refusal(why)),
@@ -323,13 +323,13 @@ impl Campaign {
                 Answer::Lost(Loss::CutAtSending | Loss::CutAtArrival) => None,
                 Answer::Lost(_) | Answer::Rejected => Some(Cause::FramesLost),
                 Answer::Unsent | Answer::Held => Some(Cause::DiskStalled),
-                Answer::Awaited if blocked.contains(*voter) => Some(Cause::DiskStalled),
-                Answer::Underway if blocked.contains(self.node) => Some(Cause::DiskStalled),
+                Answer::Awaited if delays.is_frozen(*voter, now) => Some(Cause::DiskStalled),
+                Answer::Underway if delays.is_frozen(self.node, now) => Some(Cause::DiskStalled),
                 Answer::Awaited | Answer::Underway if is_overloaded(*voter) || is_overloaded(self.node) => {
                     Some(Cause::Overload)
                 }
-                Answer::Awaited if slow_links.keep_from(*voter, now) => Some(Cause::SlowLink),
-                Answer::Underway if slow_links.keep_from(self.node, now) => Some(Cause::SlowLink),
+                Answer::Awaited if delays.is_behind_slow_link(*voter, now) => Some(Cause::SlowLink),
+                Answer::Underway if delays.is_behind_slow_link(self.node, now) => Some(Cause::SlowLink),
                 Answer::Awaited | Answer::Underway => {
                     (ending == Ending::TimedOut).then_some(Cause::RoundTrip)
                 }

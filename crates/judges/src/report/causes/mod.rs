@@ -1,33 +1,28 @@
-//! Why nobody led: the cause of each span without an effective leader, judged on records alone.
+//! Why nobody led: the cause of each span without an effective leader.
 //!
 //! At each moment of a span there is one obstacle: too few voters are up, they can't reach one another, a candidacy is under way,
 //! or all wait for a timer. The time of a failed candidacy is attributed to whatever kept the votes away. Waiting and successful
 //! candidacies are attributed to whatever removed the last leader. The cause with the most time is the span's cause.
 //!
-//! **No record shows the queue of a narrow link.** It is computed from the messages sent and the plan's bandwidths, if it has
-//! any.
+//! No record shows a wait on a link or behind a disk. These and the waits in inboxes come from the simulator's hindrances.
 
-mod blocked;
 mod campaign;
 mod cause;
-mod overloads;
-mod slow_links;
+mod delays;
 
 pub use campaign::{Answer, Reply};
 pub use cause::Cause;
 
 use super::places::Places;
-use blocked::Blocked;
 use campaign::{Campaign, Ending};
-use overloads::Overloads;
+use delays::Delays;
 use serde::Serialize;
-use slow_links::SlowLinks;
 use squall_core::collections::{SharedSort, SortedMap};
 use squall_core::ids::{Address, NodeId, NodeSet, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::{Role, TransferStep, VoteRefusal};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{ActionKind, Body, Loss, Record};
+use squall_core::trace::{ActionKind, Body, Hindrance, Record};
 
 /// How many candidacies of a span are kept as evidence.
 const KEPT: usize = 4;
@@ -88,9 +83,7 @@ pub(super) struct Causes {
     woke: Option<RecordId>,
     /// The candidate and the voter whose message was delivered last.
     delivered: Option<(NodeId, NodeId)>,
-    overloads: Overloads,
-    slow_links: SlowLinks,
-    blocked: Blocked,
+    delays: Delays,
     /// The leader that kept messages back last, and when.
     shed: Option<(NodeId, Time)>,
     /// Why leaders keep messages back: for a breaker, or else for a full send queue.
@@ -176,16 +169,13 @@ impl Span {
 
 impl Causes {
     pub(super) fn new(plan: &Plan) -> Self {
-        let overloads = Overloads::new(plan);
         Self {
             follows_candidacies: true,
             campaigns: SortedMap::new(),
             latest: None,
             woke: None,
             delivered: None,
-            blocked: Blocked::new(plan, overloads.patience),
-            overloads,
-            slow_links: SlowLinks::new(plan),
+            delays: Delays::new(plan),
             shed: None,
             sheds_for: if plan.cluster.breaker.is_some() { Cause::BreakerOpen } else { Cause::Overload },
             stalls: Vec::new(),
@@ -205,18 +195,14 @@ impl Causes {
         !self.campaigns.is_empty()
     }
 
-    /// Whether messages that are sent are of interest.
-    #[inline]
-    pub(super) fn watches_sent(&self) -> bool {
-        self.watches() || self.slow_links.watches()
+    /// Takes a hindrance from the simulator.
+    pub(super) fn hindered(&mut self, hindrance: &Hindrance) {
+        self.delays.take(hindrance);
     }
 
     /// Handles a record of a message between nodes, or of what its receiver does with it.
     #[cold]
     pub(super) fn frame(&mut self, record: &Record, places: &Places) {
-        if self.slow_links.watches() {
-            self.slow_links.take(record, places);
-        }
         if !self.watches() {
             return;
         }
@@ -247,17 +233,11 @@ impl Causes {
     pub(super) fn rare(&mut self, record: &Record, places: &Places) {
         match record.body {
             Body::Waited { waited, .. } => {
-                if waited >= self.overloads.patience {
-                    self.overloads.note(record.node.as_node(), record.time);
-                }
                 if let Some((candidate, voter)) = self.delivered
                     && let Some(campaign) = self.campaigns.get_mut(&candidate)
                 {
                     campaign.waited(voter, waited);
                 }
-            }
-            Body::Lost { to, why: Loss::InboxFull, .. } => {
-                self.overloads.note(to.as_node(), record.time);
             }
             Body::VoteRefused { candidate, why, .. } => self.refused(candidate, why, record),
             Body::Rejected { .. } if self.watches() => self.frame(record, places),
@@ -269,9 +249,6 @@ impl Causes {
                     self.stalls.swap_remove(place);
                 }
             }
-            Body::FaultStarted { action: ActionKind::SlowDisk, .. }
-            | Body::FaultEnded { action: ActionKind::SlowDisk, .. } => self.blocked.take(&record.body),
-            Body::Delayed { .. } => self.slow_links.take(record, places),
             Body::Believed { .. } => self.believed = Some((record.node, record.cause)),
             Body::Transfer { step, .. } => self.is_handing_over = step == TransferStep::Asked,
             _ => {}
@@ -372,8 +349,7 @@ impl Causes {
     /// A candidacy is over.
     fn close(&mut self, campaign: &Campaign, ending: Ending, now: Time, places: &Places) {
         let Some(span) = &mut self.span else { return };
-        let hindrance =
-            campaign.hindrance(ending, now, places, (&self.overloads, &self.slow_links, &self.blocked));
+        let hindrance = campaign.hindrance(ending, now, places, &self.delays);
         // Messages lost before the span began prevent no election in it.
         let hindrance = hindrance.filter(|why| *why != Cause::FramesLost || campaign.from >= span.from);
         let waited = match hindrance {
@@ -459,15 +435,15 @@ impl Causes {
         if self.is_handing_over {
             return Cause::HandedOver;
         }
-        let shed = self.shed.is_some_and(|(by, at)| by == leader && now.since(at) <= self.overloads.memory);
+        let shed = self.shed.is_some_and(|(by, at)| by == leader && now.since(at) <= self.delays.memory);
         if self.made_up > term {
             Cause::FrameBelieved
         } else if shed {
             self.sheds_for
         } else if places.term(leader) > term {
             // A follower that doesn't hear from the leader in time campaigns.
-            let is_late = |(node, _)| self.slow_links.keep_from(node, now);
-            if self.overloads.is_overloaded(leader, now) {
+            let is_late = |(node, _)| self.delays.is_behind_slow_link(node, now);
+            if self.delays.is_overloaded(leader, now) {
                 Cause::Overload
             } else if self.first_there.is_some_and(is_late) {
                 Cause::SlowLink
