@@ -127,10 +127,8 @@ impl Cases {
     }
 
     /// Adds an input that can't be run.
-    pub(super) fn add_invalid(&mut self, Invalid { file, error }: &Invalid) {
-        let first = error.lines().next().unwrap_or_default();
-        let message = first.strip_prefix("error: ").unwrap_or(first).to_owned();
-        let broken = Broken { details: Some(error.clone()), ..Broken::new("invalid", message) };
+    pub(super) fn add_invalid(&mut self, Invalid { file, error, headline }: &Invalid) {
+        let broken = Broken { details: Some(error.clone()), ..Broken::new("invalid", headline.clone()) };
         self.push(file.clone(), file, 0, Duration::ZERO, Some(broken));
     }
 

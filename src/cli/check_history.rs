@@ -109,7 +109,7 @@ pub(super) fn check_history(arguments: &Arguments, output: &Output) -> Result<St
             output.print(document(&name, "no history", &refused))?;
             return Ok(Status::BadInput);
         }
-        Err(refused) => return Err(Failure::BadInput(refused.text)),
+        Err(refused) => return Err(refused.failure),
     };
     let rules = arguments.rules(&transcript);
     let keys = judged(&rules, &transcript, &text);
@@ -170,7 +170,7 @@ fn document(file: &str, verdict: &str, rest: &impl Serialize) -> String {
 #[derive(Serialize)]
 struct Refused {
     #[serde(skip)]
-    text: String,
+    failure: Failure,
     errors: Vec<problems::Told>,
     /// Number of errors that are not listed.
     more: usize,
@@ -180,9 +180,9 @@ struct Refused {
 fn understood(path: &Path, name: &str, output: &Output) -> Result<(Arc<str>, Transcript), Refused> {
     let bad = |line: Option<usize>, message: String| {
         let place = line.map_or(String::new(), |line| format!("{name}: line {line}: "));
-        let text = format!("error: {place}{message}");
+        let failure = Failure::bad_input(format!("{place}{message}"));
         output.annotations.bad_file(name, &message);
-        Refused { text, errors: vec![problems::Told::of_file(message, line)], more: 0 }
+        Refused { failure, errors: vec![problems::Told::of_file(message, line)], more: 0 }
     };
     let text = output.files.text(path, MAX_BYTES, "history").map_err(|error| match error.line {
         None => bad(None, error.to_string()),
@@ -195,7 +195,7 @@ fn understood(path: &Path, name: &str, output: &Output) -> Result<(Arc<str>, Tra
     let problems = mistakes.first.into_iter().map(problem).collect();
     let errors = Errors::of_text(problems, mistakes.more).ok_or_else(|| bad(None, "no history".into()))?;
     let (told, more) = problems::Told::errors(&text, &errors);
-    Err(Refused { text: output.reject(name, &text, &errors), errors: told, more })
+    Err(Refused { failure: output.reject(name, &text, &errors), errors: told, more })
 }
 
 fn problem(mistake: Mistake) -> Problem {

@@ -73,8 +73,7 @@ impl Whose {
         if lacking.is_empty() {
             return Ok(());
         }
-        let lines: String = lacking.iter().map(|message| format!("error: {message}\n")).collect();
-        Err(Failure::BadInput(format!("{lines}help: {help}")))
+        Err(Failure::bad_input(format!("{}\nhelp: {help}", lacking.join("\nerror: "))))
     }
 }
 

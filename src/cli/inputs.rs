@@ -33,12 +33,16 @@ pub(super) struct Invalid {
     pub(super) file: String,
     /// The error as it is printed, without colour.
     pub(super) error: String,
+    /// The error in one line.
+    #[serde(skip)]
+    pub(super) headline: String,
 }
 
 impl Invalid {
     pub(super) fn new(file: &Path, failure: &Failure) -> Self {
-        let error = anstream::adapter::strip_str(&failure.to_string()).to_string();
-        Self { file: file.display().to_string(), error: error.trim_end().to_owned() }
+        let plain = |text: &str| anstream::adapter::strip_str(text).to_string().trim_end().to_owned();
+        let (error, headline) = (plain(&failure.to_string()), plain(&failure.headline()));
+        Self { file: file.display().to_string(), error, headline }
     }
 }
 
@@ -243,8 +247,7 @@ pub(super) fn understand<T>(
         Failure::bad_input(text)
     };
     let text = text_of(path, wanted, output).map_err(|error| bad(error.to_string()))?;
-    let (meant, warnings) =
-        read(&text).map_err(|errors| Failure::BadInput(output.reject(&name, &text, &errors)))?;
+    let (meant, warnings) = read(&text).map_err(|errors| output.reject(&name, &text, &errors))?;
     warnings.iter().for_each(|warning| output.warn(&name, &text, warning));
     Ok((meant, text))
 }

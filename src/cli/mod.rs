@@ -178,9 +178,9 @@ impl From<RunVerdict> for Status {
 /// Why a command failed.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Failure {
-    /// Invalid input or arguments, with the text to print.
-    #[error("{0}")]
-    BadInput(String),
+    /// Invalid input or arguments: the first error alone, and the text to print.
+    #[error("{text}")]
+    BadInput { message: String, text: String },
     /// An interrupt left nothing to report, with the text to print.
     #[error("interrupted: {0}")]
     Interrupted(&'static str),
@@ -195,12 +195,23 @@ pub(crate) enum Failure {
 impl Failure {
     /// An error in the input or the arguments. Further lines of the message may give help.
     fn bad_input(message: impl std::fmt::Display) -> Self {
-        Self::BadInput(format!("error: {message}"))
+        Self::BadInput { message: message.to_string(), text: format!("error: {message}") }
+    }
+
+    /// The first line of the first error, without its label.
+    fn headline(&self) -> String {
+        let message = match self {
+            Self::BadInput { message, .. } => message.clone(),
+            Self::Interrupted(_) => self.to_string(),
+            Self::File(error) => error.to_string(),
+            Self::Other(error) => format!("{error:#}"),
+        };
+        message.lines().next().unwrap_or_default().to_owned()
     }
 
     const fn status(&self) -> Status {
         match self {
-            Self::BadInput(_) => Status::BadInput,
+            Self::BadInput { .. } => Status::BadInput,
             Self::Interrupted(_) | Self::Other(_) | Self::File(_) => Status::Failed,
         }
     }

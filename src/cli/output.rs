@@ -2,7 +2,7 @@
 
 use super::annotations::Annotations;
 use super::files::{Files, write_file};
-use super::{Color, Status};
+use super::{Color, Failure, Status};
 use crate::report::json::versioned;
 use crate::report::page::{Form, Page};
 use crate::runner;
@@ -80,9 +80,11 @@ impl Output {
     }
 
     /// Annotates the errors in the text of a file, and returns them as a diagnostic.
-    pub(super) fn reject(&self, file: &str, text: &str, errors: &Errors) -> String {
+    pub(super) fn reject(&self, file: &str, text: &str, errors: &Errors) -> Failure {
         self.annotations.errors(file, text, errors);
-        errors.render_to(self.width_of_diagnostics(), file, text, self.has_colour())
+        let message = errors.problems().first().map_or("", |first| first.message()).to_owned();
+        let text = errors.render_to(self.width_of_diagnostics(), file, text, self.has_colour());
+        Failure::BadInput { message, text }
     }
 
     /// Prints errors that happened beside the runs. They don't hide the verdict.

@@ -281,7 +281,7 @@ class Diagram {
     const { run } = this.film;
     const { K } = run;
     const [first, last] = [countUpTo(run, from - 1), countUpTo(run, to)];
-    const notable = new Set([K.became, K.crashed, K.stopped, K.booted, K.paused, K.resumed, K.truncated, K.notable]);
+    const notable = new Set([K.became, K.crashed, K.stopped, K.booted, K.paused, K.resumed, K.truncated, K.notable, K.newLearner, K.promotion, K.handover]);
     const plumbing = new Set([K.sent, K.delivered, K.held, K.flushed, K.lost, K.voted]);
     const named = [];
     for (let at = first; at < last; at++) {

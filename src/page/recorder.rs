@@ -5,8 +5,8 @@
 
 use super::packed::Streams;
 use squall_core::ids::{Address, NodeId, RecordId};
-use squall_core::replica::{ReadRight, Role};
-use squall_core::trace::{Body, MembersPart, Observer, Operation, Outcome, Record, Trail};
+use squall_core::replica::{Change, ReadRight, Role, TransferStep};
+use squall_core::trace::{Body, Loss, MembersPart, Observer, Operation, Outcome, Record, Trail};
 use std::collections::BTreeMap;
 use std::num::NonZeroU64;
 
@@ -59,6 +59,9 @@ kinds! {
     ReadRound "readRound"
     Served "served"
     VoteRefused "voteRefused"
+    NewLearner "newLearner"
+    Promotion "promotion"
+    Handover "handover"
 }
 
 /// The time of one record in this many is noted, to choose an excerpt by.
@@ -167,8 +170,7 @@ impl Recorder {
             }
             Body::Held { to, kind, .. } => (Kind::Held, [wire(to), kind.into(), 0, 0]),
             Body::Lost { to, kind, why } => {
-                let why = self.text(why.to_string());
-                (Kind::Lost, [wire(to), kind.into(), why, 0])
+                (Kind::Lost, [wire(to), kind.into(), self.text(why.to_string()), obstacle(why)])
             }
             Body::Duplicated { to, kind } | Body::Replayed { to, kind } => {
                 (Kind::Again, [wire(to), kind.into(), 0, 0])
@@ -217,12 +219,7 @@ impl Recorder {
                 let why = self.text(reason.to_string());
                 (Kind::Stopped, [why, 0, 0, 0])
             }
-            Body::Transfer { .. }
-            | Body::Change { .. }
-            | Body::Panicked { .. }
-            | Body::Wiped
-            | Body::DiskReplaced { .. } => self.as_text(record, Kind::Notable),
-            _ => Self::state_numbers(record).unwrap_or_else(|| self.as_text(record, Kind::Other)),
+            _ => Self::state_numbers(record).unwrap_or_else(|| self.as_text(record, text_kind(&record.body))),
         }
     }
 
@@ -286,6 +283,30 @@ impl Observer for Recorder {
             self.streams.push_difference(stream, number, *last);
             *last = number;
         }
+    }
+}
+
+/// The kind of a record that is stored as a text.
+const fn text_kind(body: &Body) -> Kind {
+    match body {
+        Body::Change { change: Change::AddLearner(_), .. } => Kind::NewLearner,
+        Body::Change { change: Change::Promote(_), .. } => Kind::Promotion,
+        Body::Transfer { step: TransferStep::Begun, .. } => Kind::Handover,
+        Body::Transfer { .. }
+        | Body::Change { .. }
+        | Body::Panicked { .. }
+        | Body::Wiped
+        | Body::DiskReplaced { .. } => Kind::Notable,
+        _ => Kind::Other,
+    }
+}
+
+/// What a lost message ran into: 1 is a cut link, 2 a receiver that is down, and 0 anything else.
+const fn obstacle(loss: Loss) -> u64 {
+    match loss {
+        Loss::CutAtSending | Loss::CutAtArrival => 1,
+        Loss::ReceiverDown => 2,
+        _ => 0,
     }
 }
 

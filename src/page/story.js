@@ -58,7 +58,10 @@ class Storyteller {
         return;
       case K.readRound: return this.readRound(at, server, state);
       case K.served: return this.served(at, server);
-      case K.notable: return this.notable(at);
+      case K.newLearner: return this.notable(at, 'A learner gets the log, but has no vote yet.');
+      case K.promotion: return this.notable(at, 'A learner that has caught up gets a vote. From then on more votes make a majority.');
+      case K.handover: return this.notable(at, 'The leader lets another server lead, without waiting for a timer.');
+      case K.notable: return this.notable(at, '');
     }
   }
 
@@ -268,17 +271,12 @@ class Storyteller {
     this.add(at, 'fault', title, text);
   }
 
-  /** @param {number} at */
-  notable(at) {
-    const text = fill(this.run, at);
-    /** @type {[RegExp, string][]} */
-    const reasons = [
-      [/add learner/, 'A learner gets the log, but has no vote yet.'],
-      [/promote/, 'A learner that has caught up gets a vote. From then on more votes make a majority.'],
-      [/hand over/, 'The leader lets another server lead, without waiting for a timer.'],
-    ];
-    const reason = reasons.find(([pattern]) => pattern.test(text));
-    this.add(at, 'change', `${nameOf(this.run.node[at])} ${text}`, reason ? reason[1] : '');
+  /**
+   * @param {number} at
+   * @param {string} reason
+   */
+  notable(at, reason) {
+    this.add(at, 'change', `${nameOf(this.run.node[at])} ${fill(this.run, at)}`, reason);
   }
 
   /** The captions in order. */

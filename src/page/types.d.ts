@@ -189,4 +189,5 @@ type RecordKind =
   | 'other' | 'notable' | 'woke' | 'delivered' | 'flushed' | 'sent' | 'held' | 'lost' | 'again' | 'altered'
   | 'appended' | 'truncated' | 'committed' | 'applied' | 'compacted' | 'restored' | 'preloaded' | 'voted' | 'became'
   | 'booted' | 'crashed' | 'stopped' | 'paused' | 'resumed' | 'cut' | 'cutAgain' | 'healed' | 'faultStarted' | 'faultEnded'
-  | 'invoked' | 'returned' | 'accepted' | 'acknowledged' | 'voters' | 'readRound' | 'served' | 'voteRefused';
+  | 'invoked' | 'returned' | 'accepted' | 'acknowledged' | 'voters' | 'readRound' | 'served' | 'voteRefused'
+  | 'newLearner' | 'promotion' | 'handover';

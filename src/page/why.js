@@ -74,9 +74,9 @@ function causesOf(film, record) {
     case K.altered: case K.again: case K.booted: return [upon || cause];
     case K.delivered: return [cause, run.kind[upon - 1] === K.booted ? 0 : upon];
     case K.lost: {
-      const why = run.head.texts[run.c[at]];
+      const [isCut, isDown] = [run.d[at] === 1, run.d[at] === 2];
       const down = () => Math.max(lastOf(run, record, K.crashed, run.a[at]), lastOf(run, record, K.stopped, run.a[at]));
-      return [(/cut/.test(why) ? blockedBy(history.after(at), node, run.a[at]) : /down/.test(why) ? down() : 0) || cause];
+      return [(isCut ? blockedBy(history.after(at), node, run.a[at]) : isDown ? down() : 0) || cause];
     }
     default: return [cause];
   }

@@ -80,8 +80,8 @@ impl Target {
             Format::Shiviz => Content::Excerpt,
             Format::Printed => {
                 let printed = adapters::of(plan.cluster.implementation).capture_output();
-                let text = "error: --trace-format printed needs a WebAssembly module\nhelp: name one with --implementation (see docs/guests.md)";
-                Content::Printing(printed.ok_or_else(|| Failure::BadInput(text.into()))?)
+                let text = "--trace-format printed needs a WebAssembly module\nhelp: name one with --implementation (see docs/guests.md)";
+                Content::Printing(printed.ok_or_else(|| Failure::bad_input(text))?)
             }
             _ => Content::Records,
         };
