@@ -94,7 +94,7 @@ impl<'a> Page<'a> {
 
     /// The first line on a terminal. The other forms have titles of their own.
     pub(crate) fn title(&mut self, title: &str, more: &str) {
-        self.text += &format!("{}  {more}\n", self.styled(TITLE, title));
+        self.text += &self.form.title(title, more);
     }
 
     /// An empty line on a terminal.

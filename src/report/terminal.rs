@@ -36,6 +36,29 @@ impl Form<'_> {
         if self.colour && style != Style::new() { format!("{style}{text}{style:#}") } else { text.into() }
     }
 
+    /// A title and the rest of its line, which may have colours. Two blanks separate the parts of the rest. A
+    /// part that does not fit goes to the next line, and is broken only if it is too long for that too.
+    pub(super) fn title(&self, title: &str, more: &str) -> String {
+        let length =
+            |text: &str| anstream::adapter::strip_str(text).map(|it| it.chars().count()).sum::<usize>();
+        let (mut text, mut used) = (self.styled(TITLE, title), length(title));
+        for part in more.split("  ") {
+            let pieces = if length(part) > self.room() { part.split(' ').collect() } else { vec![part] };
+            for (place, piece) in pieces.into_iter().enumerate() {
+                let gap = if place == 0 { "  " } else { " " };
+                used += gap.len() + length(piece);
+                if used > self.width.max(80) {
+                    text += "\n  ";
+                    used = 2 + length(piece);
+                } else {
+                    text += gap;
+                }
+                text += piece;
+            }
+        }
+        text + "\n"
+    }
+
     fn heading(&self, title: &str, more: &str) -> String {
         let length = title.chars().count() + GAP + more.chars().count();
         let more = if more.is_empty() || length > self.width.max(80) {
@@ -132,6 +155,24 @@ mod tests {
     use crate::report::page::Page;
 
     const FORM: Form<'_> = Form { width: 80, colour: false, kind: &|_| String::new() };
+
+    #[test]
+    fn a_title_fits_the_terminal_with_and_without_colour() {
+        let reason = "Members(voters: [1, 2, 4], learners: [3])";
+        for form in [FORM, Form { colour: true, ..FORM }] {
+            let title = |reason: &str| {
+                let more = format!("{}: {reason}  (seed 0, 60.0s)", form.styled(TITLE, "expectation failed"));
+                anstream::adapter::strip_str(&form.title("replace-dead", &more)).to_string()
+            };
+            assert_eq!(title("short"), "replace-dead  expectation failed: short  (seed 0, 60.0s)\n");
+            assert_eq!(
+                title(reason),
+                format!("replace-dead  expectation failed: {reason}\n  (seed 0, 60.0s)\n")
+            );
+            let long = title(&[reason; 4].join(" "));
+            assert!(long.lines().all(|line| line.len() <= 80) && long.lines().count() == 3, "{long}");
+        }
+    }
 
     #[test]
     fn long_words_are_broken_at_hyphens() {
