@@ -1,4 +1,4 @@
-//! Commits that what a node has heard does not justify (sections 5.3 and 5.4.2 of the Raft paper).
+//! Commits that a node's messages don't justify (sections 5.3 and 5.4.2 of the Raft paper).
 
 use super::node::Node;
 use super::replication::early_acknowledgement;
@@ -120,7 +120,7 @@ impl Audit {
     }
 }
 
-/// The nodes of which a leader knows that they have an entry on disk.
+/// The nodes that have an entry on disk, as far as the leader knows.
 fn holders(leader: &Node, index: Index) -> NodeSet {
     let followers = leader.matched.iter().filter(|(_, matched)| **matched >= index);
     let itself = (leader.durable().0 >= index).then_some(leader.id);

@@ -1,4 +1,4 @@
-//! The members by which a node goes, and mistakes in changing them (chapter 4 of the Raft thesis).
+//! The membership that a node uses, and mistakes in changing it (chapter 4 of the Raft thesis).
 
 use super::{Audit, Harm, Mistake};
 use squall_core::ids::{Index, NodeSet, RecordId};
@@ -19,7 +19,7 @@ pub(super) struct Named {
     written: BTreeMap<Index, (Members, RecordId)>,
     /// The parts that precede the voters, with the record of the outgoing ones.
     parts: (Members, Option<RecordId>),
-    /// The last record that called for other members than it has reported since, and what it did.
+    /// The last record that implies a membership which the node has not reported, and what it did.
     unheeded: Option<(RecordId, &'static str)>,
 }
 

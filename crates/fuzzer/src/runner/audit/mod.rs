@@ -6,8 +6,8 @@
 //!
 //! - It reads records and the contents of messages, and nothing else: it serves every implementation.
 //! - A correct implementation makes no mistakes, unless its disk or its messages are damaged.
-//! - A step that is right by what the node was told is no mistake: a leader may trust a false
-//!   acknowledgement.
+//! - A node is judged by the messages that it received. A leader that trusts a false acknowledgement makes
+//!   no mistake.
 
 mod commits;
 mod elections;
@@ -150,7 +150,7 @@ struct Commit {
     hash: u64,
     /// The term of the node that committed it.
     by_term: Term,
-    /// The records of the members by which that node went.
+    /// The records of the membership that this node used.
     members: [Option<RecordId>; 2],
 }
 
@@ -177,7 +177,7 @@ pub(super) struct Audit {
     nodes: Vec<Node>,
     /// What messages say, by kind and hash.
     contents: IdMap<(u8, u64), Content>,
-    /// By their `Sent` or `Forged`.
+    /// The messages, by their `Sent` or `Forged` record.
     messages: IdMap<RecordId, Message>,
     /// The request that each held message answers.
     held: IdMap<RecordId, Request>,
@@ -232,8 +232,8 @@ impl Audit {
         evidence.chain(&self.subject.background).copied().filter(|it| *it <= self.target).collect()
     }
 
-    /// The mistake that has most to do with the violation, and whether it has anything to do with it. Of
-    /// equal ones it is the first in the chain, since the others follow from it, or else the latest.
+    /// The mistake closest to the violation, and whether the two are related at all. A tie goes to the first
+    /// in the chain, since the others follow from it, or else to the latest.
     fn nearest_mistake(&self, chain: &[RecordId]) -> Option<(&Mistake, bool)> {
         let closeness = |mistake: &Mistake| {
             let concerns = match mistake.harms {
@@ -409,7 +409,7 @@ impl Audit {
         Subject { entry, terms, only: is_own.then_some(node.id), background }
     }
 
-    /// Looks back from violations that no single step shows to be a mistake.
+    /// Searches earlier records for the mistake, if no single step was wrong when it was made.
     fn look_back(&mut self, record: &Record) {
         let mistake = match record.body {
             Body::Returned { .. } => self.wrong_answer(record),

@@ -16,7 +16,7 @@ pub(super) struct Reads {
     served: Option<Record>,
     /// The mistakes behind stale answers, by their `Sent`.
     stale: IdMap<RecordId, Mistake>,
-    /// Each node's last request that a successor campaign.
+    /// The last time that each node asked a successor to campaign.
     transfers: IdMap<Address, RecordId>,
     /// The last change of each node's clock.
     clocks: IdMap<Address, RecordId>,

@@ -19,7 +19,7 @@ pub(super) const fn before(time: Time, by: Duration) -> Time {
     Time::from_nanos(time.nanos().saturating_sub(by.nanos()))
 }
 
-/// One part in so many of a duration.
+/// A duration divided by `parts`.
 pub(super) const fn part(time: Duration, parts: u64) -> Duration {
     Duration::from_nanos(time.nanos() / parts)
 }

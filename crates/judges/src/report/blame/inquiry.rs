@@ -15,7 +15,7 @@ use squall_core::trace::{Channel, FaultSource, Origin, Setting};
 use std::cell::{Cell, OnceCell, RefCell};
 use std::cmp::Reverse;
 
-/// A source is blamed if it stood in the way for at least one part in this many of the time.
+/// A source is blamed if it stood in the way for at least the time divided by this number.
 const LEAST_PART: usize = 4;
 
 /// The calls of a leader to its followers, and their answers.
@@ -163,8 +163,8 @@ impl<'a> Inquiry<'a> {
             let rank = |place: &usize| {
                 let (key, evidence) = &sources[*place];
                 let grip = evidence.iter().map(|it| it.stretch.grip.min(it.root.grip.max(Grip::Drops))).max();
-                // Of two that stand in the same way, blame a fault rather than a setting, the stronger one,
-                // and the first.
+                // Among sources in the same way, prefer a fault to a setting, then the stronger one, then the
+                // earlier one.
                 let weight = match (key, grip) {
                     (Key::Setting(_), _) => 2,
                     (_, Some(Grip::Blocks)) => 4,
@@ -256,7 +256,7 @@ impl<'a> Moment<'a> {
         standing.fold(0, |all, it| all | self.source(it))
     }
 
-    /// The same with the stretches on the links between these two.
+    /// Like [`Self::sources`], but includes the links between these two.
     pub(super) fn sources_between(
         &self,
         one: Address,
@@ -325,8 +325,8 @@ impl<'a> Moment<'a> {
         })
     }
 
-    /// These sources between two nodes, and unless there are none, those that would hinder a message which
-    /// got past them.
+    /// Adds to `sources` the faults between two nodes that would hinder a message which got past them. An
+    /// empty set stays empty.
     pub(super) fn and_latent(&self, sources: Sources, ends: (NodeId, NodeId)) -> Sources {
         if sources == 0 {
             return 0;

@@ -25,7 +25,7 @@ pub(super) const fn functions(all: &[Function]) -> Functions {
 /// Number of places in the table of links whose last message was dropped.
 const DROPPING: usize = 256;
 
-/// Number of stretches from which those that explain nothing are dropped.
+/// Number of stretches at which the ledger first forgets irrelevant ones.
 const ROOM: usize = 8_192;
 
 /// How a stretch hinders, from the weakest on.
@@ -130,14 +130,14 @@ pub(in crate::report) struct Ledger {
     /// The fault that forged the last message.
     forger: Option<Origin>,
     /// Whether the simulator's hindrances arrive. If not, those that the records show are used.
-    is_told: bool,
-    /// Number of stretches at which the next ones are dropped.
+    gets_hindrances: bool,
+    /// Number of stretches at which it forgets irrelevant ones again.
     room: usize,
     /// How long before an outage a stretch may still explain it.
     reach: Duration,
     /// For how long a drop counts if no further message is sent on its link.
     memory: Duration,
-    /// For how long a drop counts that other messages may pass.
+    /// For how long a drop counts if other kinds of message may pass.
     moment: Duration,
 }
 
@@ -156,7 +156,7 @@ impl Ledger {
             dropping: Vec::new(),
             faults: Vec::new(),
             forger: None,
-            is_told: false,
+            gets_hindrances: false,
             room: ROOM,
             reach: plan.clients.iter().fold(raft.election_timeout.1.saturating_mul(4), |sum, it| {
                 sum.saturating_add(it.timeout).saturating_add(it.backoff.cap)
@@ -171,7 +171,7 @@ impl Ledger {
 
     /// Takes a hindrance from the simulator.
     pub(in crate::report) fn hindered(&mut self, hindrance: &Hindrance) {
-        self.is_told = true;
+        self.gets_hindrances = true;
         self.add(hindrance);
     }
 
@@ -308,12 +308,14 @@ impl Ledger {
         match (record.body, record.node.as_node()) {
             (Body::FaultStarted { fault, action, nodes, .. }, _) => {
                 self.faults.push(Begun { at: now, action, record: record.id });
-                if !self.is_told {
+                if !self.gets_hindrances {
                     let shown = nodes.iter().flat_map(|node| Hindrance::of_node(now, fault, action, node));
                     shown.flatten().for_each(|hindrance| self.add(&hindrance));
                 }
             }
-            (Body::Cut { to } | Body::Clogged { to } | Body::HitAlready { to }, _) if !self.is_told => {
+            (Body::Cut { to } | Body::Clogged { to } | Body::HitAlready { to }, _)
+                if !self.gets_hindrances =>
+            {
                 let by = self.fault_behind(record);
                 by.into_iter().for_each(|by| self.block(Channel::Link(record.node, to), by, None, record));
             }
@@ -392,7 +394,7 @@ impl Ledger {
         self.turns[node.slot()].push(turn);
     }
 
-    /// The fault that has left something behind over which this node stops.
+    /// The fault whose lasting damage makes this node stop.
     fn reason_to_stop(&self, node: NodeId, reason: StopReason) -> Option<Origin> {
         let last = |channel, action: Option<ActionKind>| {
             let fits =

@@ -1,5 +1,4 @@
-//! What a commit, an election, a client and a follower wait for, and so what can stand in their ways at one
-//! moment.
+//! Finds the sources that hinder a commit, an election, a client or a follower at one moment.
 
 use super::clues::Clues;
 use super::history::{History, Period, before, part};
@@ -27,7 +26,7 @@ const VOTES: Call = (
     functions(&[Function::RequestVote, Function::PreVote]),
     functions(&[Function::RequestVoteReply, Function::PreVoteReply]),
 );
-/// Only what hinders all messages hinders the answer to a client.
+/// The answer to a client has no function, so only a hindrance of all messages affects it.
 const REQUESTS: Call = (functions(&[Function::Propose]), 1 << (Functions::BITS - 1));
 
 impl Moment<'_> {
@@ -235,7 +234,7 @@ impl Moment<'_> {
         // A request that was lost stays lost when the fault is over.
         let sent = wait.from.max(before(self.at, wait.longest));
         let earlier = |at: Time| {
-            // Only what concerns the node that was asked matters, unless that leads or forwards.
+            // Other nodes matter only if the node that was asked leads or forwards.
             let needs_peers = self.history().plan.extras.forwards || self.history().leads(node, at);
             let matters = |it: &Stretch| match it.channel {
                 Channel::Link(from, to) if from == client || to == client => !it.is_wait(),

@@ -26,7 +26,7 @@ struct Question<'a> {
     near: Clues<'a>,
     /// The ways in which it could have been avoided at its beginning.
     triggers: Vec<Ways>,
-    /// What was last in the way before it began.
+    /// The last hindered ways before it began.
     earlier: Ways,
     /// For how long working software may wait while nothing is in its way.
     usual_wait: Duration,
@@ -146,12 +146,12 @@ impl History<'_> {
         answer(&inquiry, question, past, |moment| {
             let (leader, mut ways) = service(moment);
             if ways.are_blocked() {
-                // Another leader would have ended it. That nothing stands in its way does not excuse this
-                // one.
+                // Another leader would have ended the outage. But a clear way to an election does not
+                // excuse this leader.
                 let mut elections = self.elections(moment, (period, true), Some(leader), &mut missed);
                 elections.retain(|way| way != 0);
                 ways.or(&elections, 0);
-                // So would the successor in a handover, long after that was given up.
+                // A handover would have ended it too, so its failure counts from then on.
                 if let Some((_, successor, sources)) = handover.filter(|it| it.0 <= moment.at) {
                     ways.or(&moment.prospects(successor), sources);
                 }

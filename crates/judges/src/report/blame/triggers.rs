@@ -1,5 +1,5 @@
-//! What cost a leader its office: it awaited the answers of a quorum, and each follower awaited its
-//! heartbeats.
+//! Finds the faults that cost a leader its office. The leader awaited the answers of a quorum, and each
+//! follower awaited its heartbeats.
 
 use super::clues::Clues;
 use super::history::{Period, before, part};
@@ -14,7 +14,7 @@ use squall_core::trace::{ActionKind, Channel, Origin};
 /// Number of moments at which a silence is looked at.
 const SAMPLES: u64 = 8;
 
-/// The middles of so many equal parts of a period.
+/// Splits a period into `count` equal parts, and returns their middles.
 pub(super) fn moments((from, to): Period, count: u64) -> impl DoubleEndedIterator<Item = Time> {
     let length = u128::from(to.since(from).nanos());
     let middle = move |place: u64| (length * u128::from(2 * place + 1) / u128::from(2 * count)) as u64;
@@ -171,7 +171,7 @@ impl<'a> Inquiry<'a> {
     fn deposal(&'a self, leader: NodeId, by: NodeId, (since, at): Period, deception: Sources) -> Sources {
         let history = self.history;
         let (least, most) = history.timeouts();
-        let told = deception
+        let imposed = deception
             | self.deception(since, [by, leader])
             | self.deception(at, [leader; 2])
             | self.mark((since, at), |it| it.channel == Channel::Membership(by) && is_forced(self, it));
@@ -182,7 +182,7 @@ impl<'a> Inquiry<'a> {
             .rposition(|it| it.is_led)
             .and_then(|led| turns.get(led + 1))
             .map_or(since, |it| it.from);
-        let told = told | self.order((lost, since), by, ActionKind::Campaign);
+        let imposed = imposed | self.order((lost, since), by, ActionKind::Campaign);
         let patience = part(
             Duration::from_nanos(least.nanos().saturating_sub(history.plan.cluster.raft.heartbeat.nanos())),
             2,
@@ -191,7 +191,7 @@ impl<'a> Inquiry<'a> {
         let changes = history.changes(since);
         let is_outsider = !history.members(since).contains(by);
         let removal = changes.iter().find(|(_, old)| is_outsider && old.contains(by));
-        let mut sources = told | removal.map_or(0, |(change, _)| self.admit_own(change));
+        let mut sources = imposed | removal.map_or(0, |(change, _)| self.admit_own(change));
         if sources == 0 {
             sources = self.unheard(leader, by, (lost, since), patience);
         }
@@ -240,15 +240,15 @@ impl<'a> Inquiry<'a> {
         sources
     }
 
-    /// Why a leader stepped down by itself: it was told to, had lost its vote, or had heard from no quorum.
+    /// Why a leader stepped down by itself: it had an order to, had lost its vote, or had heard from no quorum.
     fn resignation(&'a self, leader: NodeId, at: Time) -> Sources {
         let history = self.history;
         let (least, most) = history.timeouts();
-        let told = self.order((at, at), leader, ActionKind::StepDown)
+        let imposed = self.order((at, at), leader, ActionKind::StepDown)
             | self.deception(at, [leader; 2])
             | self.mark((at, at), |it| it.channel == Channel::Membership(leader) && is_forced(self, it));
-        if told != 0 {
-            return told;
+        if imposed != 0 {
+            return imposed;
         }
         if !history.members(at).voters.contains(leader) {
             return history.changes(at).first().map_or(0, |(change, _)| self.admit_own(change));

@@ -9,8 +9,9 @@ pub(super) type Sources = u64;
 /// Maximum number of ways that are kept: those with the fewest sources.
 const KEPT: usize = 24;
 
-/// Alternatives of which one suffices. No way contains another, since that could only be clear if the other
-/// is.
+/// The alternative ways to a goal. The goal is reached if any one of them is clear.
+///
+/// A way with all the sources of another one is dropped: it can only be clear if the other is.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct Ways(Vec<Sources>);
 
@@ -18,17 +19,17 @@ impl Ways {
     /// No way at all.
     pub(super) const NONE: Self = Self(Vec::new());
 
-    /// One way, in which all of these stand.
+    /// A single way that all these sources hinder.
     pub(super) fn one(sources: Sources) -> Self {
         Self(vec![sources])
     }
 
-    /// Whether some source stands in each way, and there is one.
+    /// Whether there is a way, and each way is hindered.
     pub(super) fn are_blocked(&self) -> bool {
         self.0.first().is_some_and(|way| *way != 0)
     }
 
-    /// Whether nothing stands in one of the ways.
+    /// Whether some way is clear.
     pub(super) fn has_clear(&self) -> bool {
         self.0.first() == Some(&0)
     }
@@ -38,7 +39,7 @@ impl Ways {
         self.0.iter().any(|way| way & !gone == 0)
     }
 
-    /// The sources in those ways in which none of `known` stands.
+    /// The sources in the ways that no `known` source hinders.
     pub(super) fn without(&self, known: Sources) -> Sources {
         self.0.iter().filter(|way| *way & known == 0).fold(0, |all, way| all | way)
     }
@@ -70,8 +71,8 @@ impl Ways {
         both
     }
 
-    /// The ways to hear from a quorum. `path` has the sources that stand before a voter; none if it can't be
-    /// had at all.
+    /// The ways to hear from a quorum. `path` returns the sources that hinder a voter, or `None` if that voter
+    /// can't count at all.
     pub(super) fn to_quorum(members: &Members, path: impl Fn(NodeId) -> Option<Sources>) -> Self {
         let ways = Self::to_majority(members.voters, &path);
         if members.is_joint() { ways.and(&Self::to_majority(members.outgoing, &path)) } else { ways }
@@ -79,7 +80,7 @@ impl Ways {
 
     fn to_majority(voters: NodeSet, path: &impl Fn(NodeId) -> Option<Sources>) -> Self {
         let mut lacking = voters.len() as usize / 2 + 1;
-        // Each set of sources, and the number of voters before which it stands.
+        // Each set of sources, and the number of voters that it hinders.
         let mut hindered: Vec<(Sources, usize)> = Vec::new();
         for sources in voters.iter().filter_map(path) {
             match hindered.iter_mut().find(|it| it.0 == sources) {
@@ -89,7 +90,7 @@ impl Ways {
                 None => hindered.push((sources, 1)),
             }
         }
-        // The ways to get at least so many more voters, from 0 on.
+        // At index N, the ways to get at least N more voters.
         let mut more = vec![Self::NONE; lacking + 1];
         more[0] = Self::one(0);
         for (sources, count) in hindered {
