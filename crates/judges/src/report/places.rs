@@ -69,6 +69,11 @@ impl Link {
     const fn passes(&self) -> bool {
         !self.cut && !self.clogged && self.takings == 0
     }
+
+    /// Whether calls pass on this link, and their answers on the link `back`.
+    const fn carries_calls(&self, back: &Self) -> bool {
+        self.passes() && self.stale_addresses == 0 && back.passes()
+    }
 }
 
 /// The effect of a record. Each variant may mean a new effective leader.
@@ -175,7 +180,7 @@ impl Places {
 
     /// Whether this node's process runs and has not lost its disk.
     pub(super) fn can_act(&self, node: NodeId) -> bool {
-        self.nodes.get(node.slot()).is_some_and(|place| place.runs() && !place.blank)
+        self.nodes.get(node.slot()).is_some_and(Place::can_act)
     }
 
     /// Whether this node's process waits for a disk that is stalled.
@@ -204,13 +209,22 @@ impl Places {
 
     /// Whether this node and the nodes linked to it form a quorum, counting only those that can act.
     pub(super) fn reaches_quorum(&self, node: NodeId, members: &Members) -> bool {
-        members.is_quorum(self.able().filter(|other| *other == node || self.can_call(node, *other)).collect())
+        let (count, own) = (self.nodes.len(), node.slot());
+        let Some(outgoing) = self.links.get(own * count..(own + 1) * count) else { return false };
+        let incoming = self.links[own..].iter().step_by(count);
+        let mut reached = NodeSet::EMPTY;
+        for (slot, ((place, out), back)) in self.nodes.iter().zip(outgoing).zip(incoming).enumerate() {
+            if place.can_act() && (slot == own || out.carries_calls(back)) {
+                reached.insert(NodeId(slot as u32 + 1));
+            }
+        }
+        members.is_quorum(reached)
     }
 
     /// Whether the calls of one node reach another, and its answers come back.
     fn can_call(&self, from: NodeId, to: NodeId) -> bool {
-        self.is_linked(from, to)
-            && self.links[from.slot() * self.nodes.len() + to.slot()].stale_addresses == 0
+        let link = |from: NodeId, to: NodeId| self.links.get(from.slot() * self.nodes.len() + to.slot());
+        link(from, to).zip(link(to, from)).is_some_and(|(out, back)| out.carries_calls(back))
     }
 
     fn ids(&self) -> impl Iterator<Item = NodeId> + use<> {
@@ -341,6 +355,10 @@ impl Place {
     /// Whether its process is up, not paused, and does not wait for a stalled disk.
     const fn runs(&self) -> bool {
         self.up && !self.paused && self.stalls == 0
+    }
+
+    const fn can_act(&self) -> bool {
+        self.runs() && !self.blank
     }
 
     fn turn(&mut self, node: NodeId, role: Role, term: Term, record: &Record) -> Change {

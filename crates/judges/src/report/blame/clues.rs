@@ -33,7 +33,9 @@ impl<'a> Clue<'a> {
 pub(super) struct Clues<'a> {
     /// The clues that each moment goes through.
     pub(super) listed: Vec<Clue<'a>>,
-    /// If there are many links, the stretches on them, sorted by their [`link`]. These are not `listed`.
+    /// Whether the run has many nodes and clients.
+    pub(super) are_many: bool,
+    /// If it has, the stretches on links, sorted by their [`link`]. These are not `listed`.
     links: Vec<(u64, &'a Stretch)>,
     severe: OnceCell<Vec<Stretch>>,
 }
@@ -50,7 +52,7 @@ impl<'a> Clues<'a> {
             _ => listed.push(Clue::own(stretch)),
         });
         links.sort_by_key(|it| it.0);
-        Self { listed, links, severe: OnceCell::new() }
+        Self { listed, are_many, links, severe: OnceCell::new() }
     }
 
     pub(super) fn all(&self) -> impl Iterator<Item = Clue<'a>> {

@@ -192,11 +192,20 @@ impl<'a> History<'a> {
         &begun[begun.partition_point(|it| it.0 < from)..]
     }
 
-    /// Whether a voter refused a candidate for its log or its priority in this period.
-    pub(super) fn refuses(&self, voter: NodeId, candidate: NodeId, (from, to): Period) -> bool {
+    /// The voters that refused this node for its log or its priority in this period, and the candidates that
+    /// it refused.
+    pub(super) fn refusals(&self, node: NodeId, (from, to): Period) -> (NodeSet, NodeSet) {
         let all = &self.ledger.refusals;
         let within = all[all.partition_point(|it| it.0 < from)..].iter().take_while(|it| it.0 <= to);
-        within.take(CHUNK * CHUNK).any(|it| (it.1, it.2) == (voter, candidate))
+        let (mut voters, mut candidates) = (NodeSet::EMPTY, NodeSet::EMPTY);
+        for &(_, voter, candidate) in within.take(CHUNK * CHUNK) {
+            if candidate == node {
+                voters.insert(voter);
+            } else if voter == node {
+                candidates.insert(candidate);
+            }
+        }
+        (voters, candidates)
     }
 
     pub(super) fn nodes(&self) -> impl Iterator<Item = NodeId> + use<> {

@@ -35,6 +35,9 @@ const REPLICATION: [Functions; 2] = [
     ]),
 ];
 
+/// Maximum number of hurdles that are gone through, instead of looked up by their nodes.
+const FEW: usize = 8;
+
 /// Maximum number of stretches that are kept as evidence against one source.
 const EVIDENCE: usize = 256;
 
@@ -71,6 +74,9 @@ pub(super) struct Moment<'a> {
     pub(super) inquiry: &'a Inquiry<'a>,
     pub(super) at: Time,
     hurdles: Vec<Hurdle<'a>>,
+    /// Where the hurdles of each node begin, and where the last ones end. Empty unless they are sorted by
+    /// their nodes.
+    starts: Vec<usize>,
     /// The clues of the whole period. Those that it lists and that are in force are the `hurdles`.
     near: &'a Clues<'a>,
     /// For how long a drop stays in force after its stretch.
@@ -124,10 +130,19 @@ impl<'a> Inquiry<'a> {
         // After a message is dropped, software may wait for long before it tries again.
         let lingering = if is_lenient { self.history.timeouts().1 } else { Duration::ZERO };
         let listed = near.listed.iter().filter(|it| it.is_in_force(at, lingering));
+        let mut hurdles: Vec<Hurdle> = listed.map(|clue| self.hurdle(*clue, at)).collect();
+        let mut starts = Vec::new();
+        if near.are_many && hurdles.len() > FEW {
+            let slot = |it: &Hurdle| it.clue.stretch.channel.node().map(NodeId::slot);
+            hurdles.sort_by_key(slot);
+            let slots = 0..=self.history.plan.cluster.nodes() as usize;
+            starts.extend(slots.map(|first| hurdles.partition_point(|it| slot(it) < Some(first))));
+        }
         Moment {
             inquiry: self,
             at,
-            hurdles: listed.map(|clue| self.hurdle(*clue, at)).collect(),
+            hurdles,
+            starts,
             near,
             lingering,
             certain: Cell::new(0),
@@ -249,22 +264,38 @@ fn bits(mut sources: Sources) -> impl Iterator<Item = usize> {
 }
 
 impl<'a> Moment<'a> {
-    /// The sources of the stretches at nodes that meet a condition, and that hinder enough.
-    pub(super) fn sources(&self, concerns: impl Fn(&Stretch) -> bool) -> Sources {
-        let standing =
-            self.hurdles.iter().filter(|it| concerns(it.clue.stretch) && self.counts(it.clue.stretch));
-        standing.fold(0, |all, it| all | self.source(it))
+    /// The sources of the stretches at a node that meet a condition, and that hinder enough.
+    pub(super) fn sources(&self, node: NodeId, concerns: impl Fn(&Stretch) -> bool) -> Sources {
+        self.sources_among(self.hurdles_of(node.into()), concerns)
     }
 
-    /// Like [`Self::sources`], but includes the links between these two.
+    /// Like [`Self::sources`], but for two ends and the links between them.
     pub(super) fn sources_between(
         &self,
         one: Address,
         other: Address,
         concerns: impl Fn(&Stretch) -> bool,
     ) -> Sources {
+        let mut sources = self.sources_among(self.hurdles_of(one), &concerns);
+        if !self.starts.is_empty() {
+            sources |= self.sources_among(self.hurdles_of(other), &concerns);
+        }
         let standing = self.between(one, other).filter(|it| concerns(it.stretch) && self.counts(it.stretch));
-        standing.fold(self.sources(&concerns), |all, it| all | self.source(&self.inquiry.hurdle(it, self.at)))
+        standing.fold(sources, |all, it| all | self.source(&self.inquiry.hurdle(it, self.at)))
+    }
+
+    fn sources_among(&self, hurdles: &[Hurdle], concerns: impl Fn(&Stretch) -> bool) -> Sources {
+        let standing = hurdles.iter().filter(|it| concerns(it.clue.stretch) && self.counts(it.clue.stretch));
+        standing.fold(0, |all, it| all | self.source(it))
+    }
+
+    /// The hurdles at this address; all hurdles unless they are sorted by their nodes.
+    fn hurdles_of(&self, address: Address) -> &[Hurdle<'a>] {
+        match address.as_node().and_then(|node| self.starts.get(node.slot()..node.slot() + 2)) {
+            _ if self.starts.is_empty() => &self.hurdles,
+            Some(&[first, end]) => &self.hurdles[first..end],
+            _ => &[],
+        }
     }
 
     /// The clues in force on the links between these two, unless they are among the hurdles.
@@ -354,7 +385,7 @@ impl<'a> Moment<'a> {
 
     /// What keeps the process of a node from working.
     pub(super) fn process(&self, node: NodeId) -> Sources {
-        self.sources(|it| self.inquiry.history.stops(it, node))
+        self.sources(node, |it| self.inquiry.history.stops(it, node))
     }
 
     /// The sources found so far that block a channel completely.
@@ -362,8 +393,8 @@ impl<'a> Moment<'a> {
         self.certain.get()
     }
 
-    /// What hinders one channel.
+    /// What hinders one channel of a node.
     pub(super) fn on(&self, channel: Channel) -> Sources {
-        self.sources(|it| it.channel == channel)
+        channel.node().map_or(0, |node| self.sources(node, |it| it.channel == channel))
     }
 }

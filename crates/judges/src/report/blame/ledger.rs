@@ -201,7 +201,10 @@ impl Ledger {
         self.open.clear();
         self.dropping.fill(None);
         for (place, it) in self.stretches.iter().enumerate() {
-            self.latest.insert(it.kind(), place);
+            // An older one will not be extended.
+            if now.since(it.to) <= self.reach {
+                self.latest.insert(it.kind(), place);
+            }
             self.open.extend((it.to == OPEN).then_some(place));
             if let (Grip::Drops, Channel::Link(from, to), ALL, true) =
                 (it.grip, it.channel, it.functions, it.to > now)

@@ -9,6 +9,7 @@ use squall_core::ids::{Address, ClientId, NodeId};
 use squall_core::replica::{Function, Members};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Channel, Origin, Setting};
+use std::cell::OnceCell;
 
 /// The functions of a call, and those of its answer.
 type Call = (Functions, Functions);
@@ -155,15 +156,17 @@ impl Moment<'_> {
     ) -> Ways {
         let own =
             self.process(candidate) | self.on(Channel::Timer(candidate)) | self.on(Channel::Disk(candidate));
+        let ((refusing, refused), lag) = (self.history().refusals(candidate, outage), OnceCell::new());
         let path = |voter: NodeId| {
             if voter == candidate {
                 return Some(own);
             }
             // One of two logs is at least as good as the other. Voters that refuse each other are the
             // software's own doing.
-            let refuses = |one, other| self.history().refuses(one, other, outage);
-            let behind = match refuses(voter, candidate) && !refuses(candidate, voter) {
-                true => Some(self.on(Channel::Log(candidate))).filter(|lag| *lag != 0)?,
+            let behind = match refusing.contains(voter) && !refused.contains(voter) {
+                true => {
+                    Some(*lag.get_or_init(|| self.on(Channel::Log(candidate)))).filter(|lag| *lag != 0)?
+                }
                 false => 0,
             };
             let trip = self.round_trip(candidate.into(), voter.into(), VOTES);
@@ -299,7 +302,7 @@ impl Moment<'_> {
     /// The ways for a node to serve clients if it led.
     pub(super) fn prospects(&self, node: NodeId) -> Ways {
         let refusals =
-            self.sources(|it| it.channel == Channel::Inbox(node) && it.functions & REQUESTS.0 != 0);
+            self.sources(node, |it| it.channel == Channel::Inbox(node) && it.functions & REQUESTS.0 != 0);
         self.work(node).and(&Ways::one(refusals))
     }
 
@@ -336,7 +339,7 @@ impl Moment<'_> {
     pub(super) fn catching_up(&self, node: NodeId, leader: Option<NodeId>, is_behind: bool) -> Sources {
         let (call, answer) = if is_behind { DATA } else { ENTRIES };
         let own = self.process(node)
-            | self.sources(|it| {
+            | self.sources(node, |it| {
                 [Channel::Disk(node), Channel::Log(node), Channel::StateMachine(node)].contains(&it.channel)
             });
         own | leader.filter(|leader| *leader != node).map_or(0, |leader| {

@@ -28,12 +28,12 @@ impl History<'_> {
         let [first, mut then, earlier] = parts(blame);
         then.retain(|it| first.iter().all(|known| self.deed(known, span.from) != self.deed(it, span.from)));
         let obstacle = obstacle(span.why.cause);
-        let refuse = |(one, other): &(NodeId, NodeId)| {
-            self.refuses(*one, *other, span.period()) && self.refuses(*other, *one, span.period())
+        let rival = |one: NodeId| {
+            let (refusing, refused) = self.refusals(one, span.period());
+            let mut rivals = span.candidates.iter().copied().filter(|it| one < *it);
+            rivals.find(|it| refusing.contains(*it) && refused.contains(*it)).map(|other| (one, other))
         };
-        let mut pairs =
-            span.candidates.iter().flat_map(|one| span.candidates.iter().map(|other| (*one, *other)));
-        let standoff = || pairs.find(|it| it.0 < it.1 && refuse(it));
+        let standoff = || span.candidates.iter().copied().find_map(rival);
         let waited = match (obstacle, blame.has_waited.then(standoff).flatten()) {
             _ if !blame.has_waited => None,
             (_, Some((one, other))) => {
