@@ -15,6 +15,7 @@ use squall_core::plan::Plan;
 use squall_core::replica::{Members, Role};
 use squall_core::rng::Rate;
 use squall_core::trace::{ActionKind, Body, FaultSource, MembersPart, Record};
+use std::sync::OnceLock;
 
 /// The nodes and links of a cluster at one moment, as the records show them.
 #[derive(Clone, Debug)]
@@ -22,6 +23,9 @@ pub(super) struct Places {
     nodes: Vec<Place>,
     /// By sender and receiver: how the link is hindered.
     links: Vec<Link>,
+    /// Whether a quorum of these members is connected, once that was asked. It takes a look at all links, and
+    /// stays valid while only roles change.
+    connected: OnceLock<(Members, bool)>,
     /// The initial members.
     initial: Members,
     /// The initial members of the nodes that may have their own.
@@ -107,6 +111,7 @@ impl Places {
         let mut places = Self {
             nodes: vec![down; nodes],
             links: vec![link(plan.network.default.loss); nodes * nodes],
+            connected: OnceLock::new(),
             initial: plan.cluster.members(),
             own_initial: plan.extras.nodes.keys().map(|node| (*node, plan.initial_members(*node))).collect(),
             told: SortedMap::default(),
@@ -204,7 +209,9 @@ impl Places {
 
     /// Whether some node that can act reaches a quorum.
     pub(super) fn quorum_is_connected(&self, members: &Members) -> bool {
-        self.able().any(|node| self.reaches_quorum(node, members))
+        let search = || self.able().any(|node| self.reaches_quorum(node, members));
+        let (known, is_connected) = self.connected.get_or_init(|| (*members, search()));
+        if known == members { *is_connected } else { search() }
     }
 
     /// Whether this node and the nodes linked to it form a quorum, counting only those that can act.
@@ -286,12 +293,14 @@ impl Places {
             }
             _ => return None,
         }
+        self.connected.take();
         Some(Change::Something)
     }
 
     /// Handles the start or end of a fault, or the settling of all or some nodes.
     #[cold]
     fn take_fault(&mut self, record: &Record) -> Option<Change> {
+        self.connected.take();
         let (source, action, hit, begins) = match record.body {
             Body::FaultStarted { source, action, nodes, .. } => (source, action, nodes, true),
             Body::FaultEnded { source, action, nodes, .. } => (source, action, nodes, false),
