@@ -5,8 +5,8 @@
 
 use super::packed::Streams;
 use squall_core::ids::{Address, NodeId, RecordId};
-use squall_core::replica::{Change, ReadRight, Role, TransferStep};
-use squall_core::trace::{Body, Loss, MembersPart, Observer, Operation, Outcome, Record, Trail};
+use squall_core::replica::{Change, ReadRight, Role, Software, TransferStep};
+use squall_core::trace::{Body, Loss, MembersPart, Observer, Operation, Outcome, Record, Trail, digest};
 use std::collections::BTreeMap;
 use std::num::NonZeroU64;
 
@@ -88,6 +88,10 @@ pub(crate) struct Recorder {
     last: BTreeMap<(usize, u32), u64>,
     time: u64,
     texts: BTreeMap<String, u64>,
+    /// What messages say, by the hash of their payload, if their software describes them.
+    descriptions: BTreeMap<u64, String>,
+    /// The same by the number of the record that sent them.
+    contents: BTreeMap<u64, String>,
     trail: Trail,
     most: u64,
     count: u64,
@@ -103,6 +107,8 @@ impl Recorder {
             last: BTreeMap::new(),
             time: 0,
             texts: BTreeMap::new(),
+            descriptions: BTreeMap::new(),
+            contents: BTreeMap::new(),
             trail: Trail::of(RecordId(NonZeroU64::MAX)),
             most,
             count: 0,
@@ -130,6 +136,11 @@ impl Recorder {
         let mut texts: Vec<(&String, &u64)> = self.texts.iter().collect();
         texts.sort_by_key(|(_, place)| **place);
         texts.into_iter().map(|(text, _)| text.as_str()).collect()
+    }
+
+    /// What messages say, by the number of the record that sent them.
+    pub(super) fn contents(&self) -> &BTreeMap<u64, String> {
+        &self.contents
     }
 
     /// All records behind this text.
@@ -261,6 +272,12 @@ impl Recorder {
 }
 
 impl Observer for Recorder {
+    fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
+        if let Some(text) = software.describe(kind, payload).filter(|_| !self.has_overflowed()) {
+            self.descriptions.insert(digest::content(payload), text);
+        }
+    }
+
     fn observe(&mut self, record: &Record) {
         if self.count.is_multiple_of(BLOCK) {
             self.block_times.push(record.time.nanos());
@@ -270,6 +287,11 @@ impl Observer for Recorder {
             return;
         }
         self.trail.observe(record);
+        if let Body::Sent { hash, .. } = record.body
+            && let Some(text) = self.descriptions.get(&hash)
+        {
+            self.contents.insert(record.id.0.get(), text.clone());
+        }
         let (kind, numbers) = self.numbers(record);
         let (node, time) = (record.node.to_wire(), record.time.nanos());
         self.streams.push(KIND, kind as u64);

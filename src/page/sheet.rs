@@ -8,6 +8,7 @@ use squall_core::check::{Check, Verdict};
 use squall_core::ids::RecordId;
 use squall_core::plan::Plan;
 use squall_core::trace::Observer;
+use std::collections::BTreeMap;
 
 /// A run as the page takes it.
 #[derive(Clone, Debug)]
@@ -62,6 +63,9 @@ struct Head<'a> {
     record_kinds: &'static [&'static str],
     message_kinds: Vec<&'static str>,
     texts: Vec<&'a str>,
+    /// What messages say, by the number of the record that sent them.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    contents: &'a BTreeMap<u64, String>,
     reigns: Vec<Reign>,
     lags: &'a [Lag],
     outages: Vec<Span<'a>>,
@@ -170,6 +174,7 @@ impl Sheet {
             record_kinds: KINDS,
             message_kinds: (0..=u8::MAX).map(name).collect(),
             texts: recorder.texts(),
+            contents: recorder.contents(),
             reigns: reigns(report),
             lags: &report.lags,
             outages: outages(report),

@@ -22,6 +22,8 @@ interface Head {
   record_kinds: string[];
   message_kinds: string[];
   texts: string[];
+  /** What messages say, by the number of the record that sent them. */
+  contents?: Record<number, string>;
   /** The periods of which the page has all records, and the answers to clients outside them. */
   periods: [number, number][];
   tallies: Tally[];

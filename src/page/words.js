@@ -101,6 +101,8 @@ function sayMessage(run, sent) {
   const grants = run.b[at] % 2 === 1;
   const to = nameOf(run.a[at]);
   const from = nameOf(run.node[at]);
+  const content = run.head.contents?.[sent];
+  if (content) return `${from} sends ${to} ${content}`;
   if (kind.family === 'vote') {
     if (kind.isReply) {
       if (kind.isPreVote) return `${from} answers whether ${to} could win`;

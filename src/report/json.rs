@@ -179,6 +179,9 @@ struct Checked<'a> {
     /// Why the rule is waived.
     #[serde(skip_serializing_if = "Option::is_none")]
     waived: Option<&'static str>,
+    /// False if the rule needs state that the software does not report; otherwise absent.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    observable: Option<bool>,
 }
 
 #[derive(Serialize)]
@@ -387,7 +390,7 @@ fn longer(report: &Report) -> Vec<Longer> {
         .collect()
 }
 
-fn checked<'a>(check: &'a Check, report: &Report) -> Checked<'a> {
+fn checked<'a>(check: &'a Check, report: &ExtendedReport) -> Checked<'a> {
     let (verdict, violation) = match &check.verdict {
         Verdict::Held(_) => ("held", None),
         Verdict::Vacuous => ("vacuous", None),
@@ -409,7 +412,8 @@ fn checked<'a>(check: &'a Check, report: &Report) -> Checked<'a> {
         _ => verdict,
     };
     let waived = waiver.map(|waiver| waiver.why);
-    Checked { name: check.name, verdict, examined: check.examined(), violation, excuse, waived }
+    let observable = (!report.is_observable(check)).then_some(false);
+    Checked { name: check.name, verdict, examined: check.examined(), violation, excuse, waived, observable }
 }
 
 fn expected(expected: &Expected) -> Wanted<'_> {

@@ -216,8 +216,11 @@ impl Page<'_> {
             grid.push_styled(row, [(1, style), (3, FAINT)]);
         }
         self.grid(grid);
-        if report.checks.iter().any(|check| check.verdict == Verdict::Vacuous) {
+        if report.checks.iter().any(|it| it.verdict == Verdict::Vacuous && report.is_observable(it)) {
             self.paragraph("vacuous: nothing in this run tested the rule.", FAINT);
+        }
+        if !report.checks.iter().all(|check| report.is_observable(check)) {
+            self.paragraph("not observable: the rule needs state that the software does not report.", FAINT);
         }
         if report.checks.iter().any(|check| matches!(check.verdict, Verdict::Undecided(_))) {
             let text = "undecided: the search for a valid order took too long, or needs data that is no longer kept.";
@@ -415,12 +418,13 @@ pub(super) fn verdict_style(verdict: RunVerdict) -> Style {
     }
 }
 
-fn word(check: &Check, report: &Report) -> (&'static str, Style) {
+fn word(check: &Check, report: &ExtendedReport) -> (&'static str, Style) {
     let excuse = report.excuse(check);
     match check.verdict {
         Verdict::Violated(_) if excuse.is_none() => ("VIOLATED", BAD),
         Verdict::Violated(_) if excuse == Some(Excuse::Waived) => ("waived", ODD),
         Verdict::Violated(_) => ("violated", ODD),
+        Verdict::Vacuous if !report.is_observable(check) => ("not observable", FAINT),
         Verdict::Vacuous => ("vacuous", ODD),
         Verdict::Undecided(_) => ("undecided", ODD),
         Verdict::Held(_) => ("held", GOOD),

@@ -2,6 +2,7 @@
 
 use crate::ids::RecordId;
 pub use crate::property::Property;
+use crate::replica::Hidden;
 use crate::time::Time;
 use crate::trace::Record;
 
@@ -59,18 +60,43 @@ impl Check {
 #[derive(Clone, Debug, Default)]
 pub(super) struct Findings {
     tallies: [Tally; Property::ALL.len()],
+    /// The state that the software does not report. Properties that need it are neither violated nor held.
+    pub(super) hidden: Hidden,
     /// The number of violations of all properties.
     pub(super) violations: u64,
     /// The record that showed the first violation.
     pub(super) first: Option<RecordId>,
 }
 
+/// The results for one rule.
 #[derive(Clone, Debug, Default)]
-struct Tally {
-    examined: u64,
+pub(super) struct Tally {
+    pub(super) examined: u64,
     violations: u64,
     undecided: u64,
     first: Option<(RecordId, Time, String)>,
+}
+
+impl Tally {
+    pub(super) fn accuse(&mut self, record: RecordId, time: Time, message: impl FnOnce() -> String) {
+        self.violations += 1;
+        self.first.get_or_insert_with(|| (record, time, message()));
+    }
+
+    pub(super) fn verdict(&self) -> Verdict {
+        match &self.first {
+            Some((record, time, message)) => Verdict::Violated(Violation {
+                record: *record,
+                time: *time,
+                message: message.clone(),
+                count: self.violations,
+                examined: self.examined,
+            }),
+            None if self.examined == 0 => Verdict::Vacuous,
+            None if self.undecided > 0 => Verdict::Undecided(self.examined),
+            None => Verdict::Held(self.examined),
+        }
+    }
 }
 
 impl Findings {
@@ -86,34 +112,26 @@ impl Findings {
         self.tallies[property as usize].undecided += 1;
     }
 
-    /// Records a violation.
+    /// Records a violation, unless the property is not observable.
     #[cold]
     #[inline(never)]
     pub(super) fn accuse(&mut self, property: Property, record: &Record, message: impl FnOnce() -> String) {
-        self.violations += 1;
-        self.first.get_or_insert(record.id);
-        let tally = &mut self.tallies[property as usize];
-        tally.violations += 1;
-        if tally.first.is_none() {
-            tally.first = Some((record.id, record.time, message()));
+        if !self.hidden.hides(property) {
+            self.count_violation(record.id);
+            self.tallies[property as usize].accuse(record.id, record.time, message);
         }
     }
 
-    /// The verdict on a property.
+    /// Counts a violation of any rule.
+    pub(super) fn count_violation(&mut self, record: RecordId) {
+        self.violations += 1;
+        self.first.get_or_insert(record);
+    }
+
+    /// The verdict on a property. One that is not observable is vacuous.
     pub(super) fn check(&self, property: Property) -> Check {
-        let tally = &self.tallies[property as usize];
-        let verdict = match &tally.first {
-            Some((record, time, message)) => Verdict::Violated(Violation {
-                record: *record,
-                time: *time,
-                message: message.clone(),
-                count: tally.violations,
-                examined: tally.examined,
-            }),
-            None if tally.examined == 0 => Verdict::Vacuous,
-            None if tally.undecided > 0 => Verdict::Undecided(tally.examined),
-            None => Verdict::Held(tally.examined),
-        };
+        let is_hidden = self.hidden.hides(property);
+        let verdict = if is_hidden { Verdict::Vacuous } else { self.tallies[property as usize].verdict() };
         Check { name: property.name(), about: property.about(), verdict }
     }
 }

@@ -23,6 +23,9 @@
 //! | sound implementation | a guest implementation panics |
 //! | members | a snapshot is written; the members of a node, or those in its log, may have changed |
 //!
+//! Software may hide its log, or its term and vote: a rule that needs them is not observable. It may also judge rules of
+//! its own.
+//!
 //! The cost of a record depends neither on the number of nodes nor on the length of the run, except for the first
 //! commit of an index, which looks at every disk. A violation does not end a run: the first of each kind is kept in
 //! full, the others are counted.
@@ -45,6 +48,7 @@ mod members;
 mod model;
 mod one_vote;
 mod operations;
+mod own_rules;
 mod runs;
 #[doc(hidden)]
 pub mod script;
@@ -57,8 +61,8 @@ mod written_members;
 pub use finding::{Check, Property, Verdict, Violation};
 
 use crate::ids::{Epoch, Index, NodeId, NodeSet, RecordId, Term};
-use crate::replica::{HardState, Members, Role, Software};
-use crate::trace::{ActionKind, Body, Observer, Record};
+use crate::replica::{HardState, Hidden, Members, Role, Software};
+use crate::trace::{ActionKind, Body, Note, Observer, Record};
 use access::Access;
 use append_only::LeaderAppendOnly;
 use cluster::{Change, Disk, Node, Recovered};
@@ -71,6 +75,7 @@ use linearizability::Linearizability;
 use log_matching::LogMatching;
 use members::NamedMembers;
 use one_vote::OneVote;
+use own_rules::OwnRules;
 use term_and_vote::TermAndVote;
 use written_members::WrittenMembers;
 
@@ -90,6 +95,7 @@ pub struct Checkers {
     exactly_once: ExactlyOnce,
     linearizability: Linearizability,
     access: Access,
+    own_rules: OwnRules,
     /// For each kind of message, whether it commits its sender to its term.
     binding: [bool; 256],
     findings: Findings,
@@ -117,6 +123,7 @@ impl Checkers {
             exactly_once: ExactlyOnce::default(),
             linearizability: Linearizability::default(),
             access: Access::default(),
+            own_rules: OwnRules::default(),
             binding: [true; 256],
             findings: Findings::default(),
         }
@@ -139,7 +146,7 @@ impl Checkers {
     }
 
     /// The verdicts on the records up to here, in the order of [`Property::ALL`]. The soundness of the implementation
-    /// is included only if it is violated, and members only if they have changed.
+    /// is included only if it is violated, and members only if they have changed. The software's own rules follow.
     pub fn verdicts(&self) -> Vec<Check> {
         let mut findings = self.findings.clone();
         self.access.clone().settle(&mut findings);
@@ -148,7 +155,13 @@ impl Checkers {
         let rare = [Property::SoundImplementation, Property::Members].map(Property::name);
         checks
             .filter(|check| !rare.contains(&check.name) || !matches!(check.verdict, Verdict::Vacuous))
+            .chain(self.own_rules.checks())
             .collect()
+    }
+
+    /// The state that the software does not report. The verdict on a rule that needs it is vacuous.
+    pub fn hidden(&self) -> Hidden {
+        self.findings.hidden
     }
 
     /// The number of violations of all properties.
@@ -282,6 +295,12 @@ impl Checkers {
 impl Observer for Checkers {
     fn begins(&mut self, software: &dyn Software) {
         self.binding = std::array::from_fn(|kind| software.binds(kind as u8));
+        self.findings.hidden = software.hidden();
+        self.own_rules = OwnRules::new(software.rules());
+    }
+
+    fn noted(&mut self, note: &Note<'_>) {
+        self.own_rules.noted(note, &mut self.findings);
     }
 
     #[inline(always)]

@@ -70,6 +70,16 @@ impl Log {
         hash
     }
 
+    /// Takes the entries that a replica with a hidden log applies. Returns the last index.
+    #[cold]
+    pub(super) fn follow_applied(&mut self, first: Index, entries: &[u8]) -> Index {
+        self.truncate_from(first);
+        for entry in Entries::new(entries) {
+            self.append(entry.term, entry.data);
+        }
+        self.last()
+    }
+
     /// Removes this entry and all that follow.
     pub(super) fn truncate_from(&mut self, from: Index) {
         let kept = from.previous().0.saturating_sub(self.base.index.0);

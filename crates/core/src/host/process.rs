@@ -46,6 +46,8 @@ pub(super) struct Process {
     /// Whether the rights of its role decide which messages the replica gets.
     pub(super) checks_roles: bool,
     pub(super) log: Log,
+    /// Whether its software reports only the entries that it applies. `log` has just these then.
+    pub(super) hides_log: bool,
     pub(super) state: State,
     /// Whether the state machine hangs. Its work waits in `deferred` then.
     pub(super) is_stalled: bool,
@@ -89,6 +91,7 @@ pub(super) struct Process {
 /// Whether a boot has effects to carry out, besides the membership, which `Process::boot` reads itself.
 pub(super) fn has_boot_effects(effects: &Effects) -> bool {
     effects.kept_commit().is_some()
+        || !effects.notes().is_empty()
         || effects.list().iter().any(|effect| !matches!(effect, Effect::Membership { .. }))
 }
 
@@ -132,6 +135,7 @@ impl Process {
             status: effects.status,
             checks_roles: setup.software.has_access_by_role(),
             log,
+            hides_log: setup.software.hidden().log,
             state: State::start(recovered.snapshot.as_ref(), setup),
             is_stalled: false,
             deferred: VecDeque::new(),
@@ -193,6 +197,9 @@ impl Process {
         // Most steps for a durable write have no effects.
         if !effects.list().is_empty() || effects.status != self.status {
             self.carry_out(effects, disk, setup, wire);
+        }
+        if !effects.notes().is_empty() {
+            wire.trace.notes(self.id, effects);
         }
         if let Some(commit) = effects.kept_commit().filter(|_| !disk.is_full()) {
             disk.write_commit(commit);
@@ -264,7 +271,11 @@ impl Process {
                     return;
                 }
                 Effect::Apply { first, entries } => {
-                    self.note_commit(effects.status.commit, wire);
+                    let mut commit = effects.status.commit;
+                    if self.hides_log {
+                        commit = self.log.follow_applied(first, effects.get(entries));
+                    }
+                    self.note_commit(commit, wire);
                     self.apply_or_defer(first, effects.get(entries), setup, wire);
                 }
                 Effect::TakeSnapshot { at } => self.take_or_defer_snapshot(at, wire),
@@ -274,12 +285,21 @@ impl Process {
             }
         }
         if has_new_status {
-            self.note_commit_alone(effects.status.commit, wire);
-            self.status = effects.status;
+            self.take_status(effects.status, wire);
         }
         if self.reads.has_waiting() && !self.is_stalled {
             self.serve_reads(setup, wire);
         }
+    }
+
+    #[inline(always)]
+    fn take_status<O: Observer>(&mut self, mut status: Status, wire: &mut Wire<'_, O>) {
+        if self.hides_log {
+            // An entry is known only once it is applied.
+            status.commit = self.status.commit;
+        }
+        self.note_commit_alone(status.commit, wire);
+        self.status = status;
     }
 
     fn note_role<O: Observer>(&mut self, status: Status, wire: &mut Wire<'_, O>) {

@@ -89,6 +89,9 @@ impl Process {
         self.do_deferred(setup, wire);
         self.state.read_from(last, data);
         self.status.commit = last.0;
+        if self.hides_log {
+            self.log.reset(self.state.last);
+        }
         self.record_restored(false, wire);
         self.defer_loading();
         while let Some(pending) = self.requests.take_decided_by(last.0) {

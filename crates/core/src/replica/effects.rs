@@ -1,6 +1,6 @@
 //! What a replica wants done, as data.
 
-use super::{Change, ChangeStep, HardState, Refusal, Status, VoteRefusal};
+use super::{Change, ChangeStep, HardState, Refusal, Status, Topic, VoteRefusal};
 use crate::ids::{Index, NodeId, RequestId, Term, WriteId};
 use crate::time::LocalTime;
 use serde::Serialize;
@@ -222,6 +222,7 @@ pub enum Write {
 #[derive(Debug, Default)]
 pub struct Effects {
     list: Vec<Effect>,
+    notes: Vec<(Topic, Bytes)>,
     bytes: Vec<u8>,
     commit: Option<Index>,
     /// When the replica wants [`Input::Wake`](super::Input::Wake); `None` for never. Kept from step to step.
@@ -272,15 +273,28 @@ impl Effects {
         self.commit
     }
 
+    /// Adds a note for observers. They get it after the effects of the step. It is no part of the digest.
+    pub fn note(&mut self, topic: Topic, text: &[u8]) {
+        let text = self.bytes(text);
+        self.notes.push((topic, text));
+    }
+
+    /// The notes, in order.
+    #[inline]
+    pub fn notes(&self) -> &[(Topic, Bytes)] {
+        &self.notes
+    }
+
     /// The effects, in order.
     pub fn list(&self) -> &[Effect] {
         &self.list
     }
 
-    /// Removes the effects and their bytes. Keeps the deadline, the status and the allocated memory.
+    /// Removes the effects, the notes and their bytes. Keeps the deadline, the status and the allocated memory.
     #[inline]
     pub fn clear(&mut self) {
         self.list.clear();
+        self.notes.clear();
         self.bytes.clear();
         self.commit = None;
     }

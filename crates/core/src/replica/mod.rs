@@ -15,6 +15,7 @@
 //!   host answers the client when that index is applied.
 
 mod content;
+mod declarations;
 mod disk_part;
 mod effects;
 mod entry;
@@ -28,6 +29,7 @@ mod options;
 mod votes;
 
 pub use content::Content;
+pub use declarations::{Hidden, Rule, Topic};
 pub use disk_part::DiskPart;
 pub use effects::{Bytes, Effect, Effects, NoTransfer, ReadRight, TransferStep, Write};
 pub use entry::{Entries, Entry, EntryKind};
@@ -126,6 +128,21 @@ pub trait Software {
     /// What a message says, for the chains of records that explain a broken rule. Must not panic, whatever the bytes.
     fn content(&self, _kind: u8, _payload: &[u8]) -> Option<Content> {
         None
+    }
+
+    /// A message as its software would print it, for the page of a run. Must not panic, whatever the bytes.
+    fn describe(&self, _kind: u8, _payload: &[u8]) -> Option<String> {
+        None
+    }
+
+    /// The state that its replicas don't report. By default they report all of it.
+    fn hidden(&self) -> Hidden {
+        Hidden::default()
+    }
+
+    /// The rules that its replicas judge by themselves, in [notes](Effects::note).
+    fn rules(&self) -> &[Rule] {
+        &[]
     }
 
     /// What scenarios may ask for and this software can't do: the switch, as the table in `docs/implementations.md` writes it, and why

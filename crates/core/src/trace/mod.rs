@@ -9,6 +9,7 @@ pub mod digest;
 mod excerpt;
 mod focus;
 mod hindrance;
+mod note;
 mod parts;
 mod record;
 mod story;
@@ -23,6 +24,7 @@ pub use digest::Digest;
 pub use excerpt::{Excerpt, Stretch};
 pub use focus::{Condition, Focus, Focused};
 pub use hindrance::{Channel, Hindrance, Impact, Origin, Setting};
+pub use note::Note;
 pub use parts::{
     BreakerState, CorruptionKind, Denial, Disowned, FaultSource, Forgery, Forgone, Loss, MembersPart,
     Operation, Outcome, Rejection, StopReason,
@@ -31,8 +33,8 @@ pub use record::{CLIENT_REQUEST, FIRST_CLIENT_KIND, FORWARDED_REPLY, FORWARDED_R
 pub use story::{Causes, Story};
 pub use trail::{Chain, Trail};
 
-use crate::ids::{Address, RecordId};
-use crate::replica::Software;
+use crate::ids::{Address, NodeId, RecordId};
+use crate::replica::{Effects, Software};
 use crate::time::{Duration, Time};
 use std::num::NonZeroU64;
 
@@ -51,6 +53,10 @@ pub trait Observer {
     /// A fault or a setting has dropped or held up something. An observer that forwards records to the judges
     /// has to forward this too, or reports blame only the faults that stop a node or cut a link.
     fn hindered(&mut self, _hindrance: &Hindrance) {}
+
+    /// A replica has made a note. An observer that forwards records to the judges has to forward this too, or
+    /// they miss the software's own rules.
+    fn noted(&mut self, _note: &Note<'_>) {}
 
     /// Whether the run may end now.
     fn is_done(&self) -> bool {
@@ -86,6 +92,10 @@ impl<O: Observer + ?Sized> Observer for &mut O {
 
     fn hindered(&mut self, hindrance: &Hindrance) {
         (**self).hindered(hindrance);
+    }
+
+    fn noted(&mut self, note: &Note<'_>) {
+        (**self).noted(note);
     }
 
     #[inline(always)]
@@ -200,6 +210,15 @@ impl<O: Observer> Trace<O> {
     #[inline(never)]
     pub(crate) fn hinder(&mut self, hindrance: Hindrance) {
         self.observer.hindered(&Hindrance { record: hindrance.record.or(self.current), ..hindrance });
+    }
+
+    /// Shows the observer the notes of a replica's step.
+    #[cold]
+    pub(crate) fn notes(&mut self, node: NodeId, effects: &Effects) {
+        let record = self.current.unwrap_or(RecordId(NonZeroU64::new(self.len()).unwrap_or(self.next)));
+        for &(topic, text) in effects.notes() {
+            self.observer.noted(&Note { node, time: self.now, record, topic, text: effects.get(text) });
+        }
     }
 
     /// Ends the trace and returns the observer.

@@ -16,7 +16,8 @@ use std::fmt;
 pub enum Signature {
     /// This safety property was violated first.
     Safety(Property),
-    /// The run panicked with this message, in which numbers are left out.
+    /// The run panicked with this message, in which numbers are left out. A rule of the software's own is stored
+    /// here too: see [`Signature::of_rule`].
     Panicked(String),
     /// Time no longer passed.
     Livelock,
@@ -25,17 +26,35 @@ pub enum Signature {
     Expectation(String),
 }
 
+/// Marks the name of a rule of the software's own in [`Signature::Panicked`], since that enum can't grow.
+const OWN_RULE: &str = "own rule: ";
+
 impl Signature {
+    /// The signature of a run that broke the rule of this name first: one of Squall's, or of the software's own.
+    pub fn of_rule(name: &str) -> Self {
+        let property = Property::ALL.into_iter().find(|it| it.name() == name);
+        property.map_or_else(|| Self::Panicked(format!("{OWN_RULE}{name}")), Self::Safety)
+    }
+
+    /// The name of the broken rule; `None` for other failures.
+    pub fn rule(&self) -> Option<&str> {
+        match self {
+            Self::Safety(property) => Some(property.name()),
+            Self::Panicked(text) => text.strip_prefix(OWN_RULE),
+            Self::Livelock | Self::Expectation(_) => None,
+        }
+    }
+
     /// The signature of a run; `None` if it did not fail.
     pub fn of(report: &Report) -> Option<Self> {
         match report.verdict {
             RunVerdict::Pass | RunVerdict::Vacuous | RunVerdict::Undecided | RunVerdict::Nondeterminism => {
                 None
             }
-            RunVerdict::Safety => first_violation(report).map(|(_, property)| Self::Safety(property)),
+            RunVerdict::Safety => first_violation(report).map(|(_, signature)| signature),
             // Either the software under test panicked within the run, or the run itself did.
             RunVerdict::Panicked => match &report.panicked {
-                None => first_violation(report).map(|(_, property)| Self::Safety(property)),
+                None => first_violation(report).map(|(_, signature)| signature),
                 Some(message) => Some(Self::Panicked(without_numbers(message))),
             },
             RunVerdict::Livelock => Some(Self::Livelock),
@@ -91,10 +110,7 @@ impl Failure {
     pub fn of(report: &Report) -> Option<Self> {
         let signature = Signature::of(report)?;
         let end = Time::ZERO + report.simulated;
-        let at = match signature {
-            Signature::Safety(_) => first_violation(report).map_or(end, |(violation, _)| violation.time),
-            Signature::Panicked(_) | Signature::Livelock | Signature::Expectation(_) => end,
-        };
+        let at = signature.rule().and_then(|_| first_violation(report)).map_or(end, |(it, _)| it.time);
         let begun = |fault: &&FaultSpan| fault.from_ns.is_some_and(|from| from <= at.nanos());
         Some(Self { signature, at, faults: report.faults.iter().filter(begun).count() as u64 })
     }
@@ -117,14 +133,14 @@ impl Failure {
 }
 
 /// The first violation. If there are several at one record, the first in the order of properties.
-fn first_violation(report: &Report) -> Option<(&Violation, Property)> {
+fn first_violation(report: &Report) -> Option<(&Violation, Signature)> {
     let violated = report.checks.iter().filter_map(|check| match &check.verdict {
         Verdict::Violated(violation) if report.excuse(check).is_none() => {
-            Some((violation, Property::ALL.into_iter().find(|it| it.name() == check.name)?))
+            Some((violation, Signature::of_rule(check.name)))
         }
         _ => None,
     });
-    violated.min_by_key(|(violation, property)| (violation.record, *property))
+    violated.min_by_key(|(violation, _)| violation.record)
 }
 
 /// Replaces each number in a message by `#`, so that the message is the same in all runs.
@@ -156,7 +172,10 @@ impl fmt::Display for Signature {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Safety(property) => f.pad(property.name()),
-            Self::Panicked(message) => f.pad(&format!("panicked: {message}")),
+            Self::Panicked(message) => match self.rule() {
+                Some(name) => f.pad(name),
+                None => f.pad(&format!("panicked: {message}")),
+            },
             Self::Livelock => f.pad("livelock"),
             Self::Expectation(name) => f.pad(name),
         }

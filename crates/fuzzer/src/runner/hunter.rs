@@ -310,6 +310,10 @@ impl Observer for Scout {
         self.judges.hindered(hindrance);
     }
 
+    fn noted(&mut self, note: &trace::Note<'_>) {
+        self.judges.noted(note);
+    }
+
     fn is_done(&self) -> bool {
         self.has_recovered || self.judges.is_done()
     }

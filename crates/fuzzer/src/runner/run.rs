@@ -7,7 +7,7 @@ use crate::study::{Trial, Watch};
 use squall_core::plan::{Cell, Plan};
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Excerpt, Focus, Focused, Hindrance, Observer, Record, Stretch};
+use squall_core::trace::{Excerpt, Focus, Focused, Hindrance, Note, Observer, Record, Stretch};
 use squall_core::world::{End, View, World};
 use squall_judges::report::{
     Evidence, ExtendedReport, FaultSpan, Judges, LastRecords, Livelock, LostWrites, Outcome, Report,
@@ -200,6 +200,19 @@ impl Observer for Both<'_, '_> {
         self.0.hindered(hindrance);
         for observer in &mut *self.1 {
             observer.hindered(hindrance);
+        }
+    }
+
+    fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
+        for observer in &mut *self.1 {
+            observer.payload(software, kind, payload);
+        }
+    }
+
+    fn noted(&mut self, note: &Note<'_>) {
+        self.0.noted(note);
+        for observer in &mut *self.1 {
+            observer.noted(note);
         }
     }
 

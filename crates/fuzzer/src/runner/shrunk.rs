@@ -29,7 +29,10 @@ pub fn named(plan: Plan, signature: &Signature) -> Plan {
         Signature::Safety(property) => {
             format!("Breaks the rule of {}: {}.", property.name(), property.about())
         }
-        Signature::Panicked(_) => "The run panics.".to_owned(),
+        Signature::Panicked(_) => match signature.rule() {
+            Some(name) => format!("Breaks the software's own rule of {name}."),
+            None => "The run panics.".to_owned(),
+        },
         Signature::Livelock => "Time stops: there are endless events at one instant.".to_owned(),
         Signature::Expectation(expected) => format!("Fails the expectation {expected}."),
     };
@@ -80,7 +83,7 @@ pub fn head(from: &str, plan: &Plan, signature: &Signature, report: &Report, kin
     }
     lines.push(format!("digest: {}", report.digest));
     lines.extend(report.implementation.guest_package().map(|package| format!("by: {package}")));
-    if let (Some(evidence), Signature::Safety(_)) = (&report.evidence, signature) {
+    if let (Some(evidence), Some(_)) = (&report.evidence, signature.rule()) {
         lines.push(String::new());
         lines.push("Chain of causes:".to_owned());
         let led = evidence.records.iter().filter(|record| evidence.chain.contains(&record.id));

@@ -4,8 +4,9 @@ use super::expectations::Measured;
 use super::groups::GroupService;
 use super::lost_writes::LostWrites;
 use super::{Blame, Judges, Order, Report, Shortfall, SlowPeriod, blame};
+use squall_core::check::{Check, Property};
 use squall_core::plan::Plan;
-use squall_core::replica::Members;
+use squall_core::replica::{Hidden, Members};
 use squall_core::time::Time;
 use std::cmp::Ordering;
 use std::ops::Deref;
@@ -30,6 +31,8 @@ pub struct ExtendedReport {
     pub memberships: Vec<(Time, Members)>,
     /// The membership changes and handovers that nodes were asked for, in that order.
     pub orders: Vec<Order>,
+    /// The state that the software does not report.
+    pub hidden: Hidden,
     /// The figures behind each of the report's expectations; empty if none has any.
     measured: Vec<Measured>,
 }
@@ -45,7 +48,9 @@ impl ExtendedReport {
         (report.outages, blames) = outages.into_iter().unzip();
         (report.lags, lag_blames) = lags.into_iter().unzip();
         Self {
-            lost_writes,
+            // The audit reads the logs.
+            lost_writes: lost_writes.filter(|_| !judges.hidden().log),
+            hidden: judges.hidden(),
             groups: metrics.groups(end),
             blames,
             lag_blames,
@@ -55,6 +60,11 @@ impl ExtendedReport {
             measured: if report.cut { Vec::new() } else { judges.measured(&report) },
             report,
         }
+    }
+
+    /// Whether the software reports the state that a check needs. If not, its verdict is vacuous in every run.
+    pub fn is_observable(&self, check: &Check) -> bool {
+        !Property::ALL.into_iter().any(|it| it.name() == check.name && self.hidden.hides(it))
     }
 
     /// When the expectation at this place failed, and by how much; none if it did not fail.
@@ -107,6 +117,7 @@ impl From<Report> for ExtendedReport {
         Self {
             report,
             lost_writes: None,
+            hidden: Hidden::default(),
             groups: Vec::new(),
             blames: Vec::new(),
             lag_blames: Vec::new(),

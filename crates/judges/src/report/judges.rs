@@ -6,9 +6,9 @@ use super::{Report, owed};
 use squall_core::check::{Check, Checkers};
 use squall_core::ids::RecordId;
 use squall_core::plan::{Action, Expectation, Plan};
-use squall_core::replica::Software;
+use squall_core::replica::{Hidden, Software};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Hindrance, Observer, Record};
+use squall_core::trace::{Hindrance, Note, Observer, Record};
 
 /// The checkers, metrics and expectations of a run.
 #[derive(Clone, Debug)]
@@ -70,6 +70,11 @@ impl Judges {
     /// The verdicts so far, as if the run ended here.
     pub fn verdicts(&self) -> Vec<Check> {
         self.checkers.verdicts()
+    }
+
+    /// The state that the software does not report.
+    pub fn hidden(&self) -> Hidden {
+        self.checkers.hidden()
     }
 
     /// How many violations of safety there were so far.
@@ -143,6 +148,10 @@ impl Observer for Judges {
 
     fn hindered(&mut self, hindrance: &Hindrance) {
         self.metrics.hindered(hindrance);
+    }
+
+    fn noted(&mut self, note: &Note<'_>) {
+        self.checkers.noted(note);
     }
 
     #[inline(always)]

@@ -1,0 +1,68 @@
+//! What software declares beyond its messages: what it hides, rules of its own, and notes for observers.
+
+use crate::property::Property;
+
+/// The parts of its state that software does not report. A rule that needs one of them is not observable.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Hidden {
+    /// It reports only the entries that it applies, and no writes of its log.
+    pub log: bool,
+    /// It does not report every write of its term and vote.
+    pub term_and_vote: bool,
+}
+
+impl Hidden {
+    /// Whether a rule can't be judged without the hidden state.
+    pub const fn hides(self, property: Property) -> bool {
+        match property {
+            Property::LeaderAppendOnly
+            | Property::LogMatching
+            | Property::LeaderCompleteness
+            | Property::Recovery
+            | Property::DurableCommit
+            | Property::AcknowledgedWrites
+            | Property::Members => self.log,
+            Property::TermAndVote => self.term_and_vote,
+            Property::ElectionSafety
+            | Property::OneVote
+            | Property::CommittedChain
+            | Property::CommitOrder
+            | Property::ExactlyOnce
+            | Property::Linearizability
+            | Property::Access
+            | Property::SoundImplementation => false,
+        }
+    }
+}
+
+/// A safety rule that software judges by itself. Reports list it with Squall's rules.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Rule {
+    /// Its name in reports, different from those of Squall's rules.
+    pub name: &'static str,
+    /// What it demands, in one line.
+    pub about: &'static str,
+}
+
+impl Rule {
+    /// A rule with this name and demand.
+    pub const fn new(name: &'static str, about: &'static str) -> Self {
+        Self { name, about }
+    }
+}
+
+/// The subject of a replica's [note](super::Effects::note).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Topic {
+    /// The rule at this place in [`Software::rules`](super::Software::rules) was examined, and held.
+    Held(u8),
+    /// That rule was broken. The text says how.
+    Broken(u8),
+    /// Text for observers that know this software.
+    Remark,
+    /// What the replica printed.
+    Printed,
+}
