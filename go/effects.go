@@ -54,6 +54,10 @@ const (
 	tagFailed
 	tagReadRound
 	tagSync
+	tagSave
+	tagHeld
+	tagBroken
+	tagRemark
 )
 
 func (out *Effects) u8(value uint8)   { out.bytes = append(out.bytes, value) }

@@ -27,6 +27,9 @@ var served struct {
 	// Goroutines that wait for a write, and the last one that is durable.
 	waiting []waiting
 	durable Write
+	// Whether it has [Traits.Saves], and the save that it started with.
+	saves bool
+	saved []byte
 }
 
 type waiting struct {
@@ -117,6 +120,9 @@ func step(length uint32) []byte {
 	// The head, which is known at the end.
 	out.bytes = append(out.bytes, make([]byte, headLength)...)
 	if tag == inputBoot {
+		if served.saves {
+			served.saved = from.data()
+		}
 		start(from.u64(), from.boot(now), out)
 	} else {
 		input := from.input(tag)

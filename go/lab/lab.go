@@ -1,0 +1,91 @@
+// Package lab runs a solution of the Raft lab of MIT 6.824 and 6.5840 in Squall. `squall-guests lab` builds it together with a copy of
+// the solution; it is no library for other programs.
+//
+// The module is loaded twice. The first time it makes a survey: it runs three servers by itself, and finds out from their behaviour which
+// parts are written and which fields hold term, vote and log. The second time it gets these findings as environment variables, and serves
+// one server.
+//
+// A failure is harm that was done: it breaks a rule of Squall or one of [rules]. A departure from the paper is only a remark, which
+// explains a failure or becomes a warning.
+package lab
+
+import (
+	"os"
+	"reflect"
+	"strconv"
+	"strings"
+	"time"
+
+	"example.org/squall/go"
+	"example.org/squall/go/lab/shim"
+)
+
+// Solution is what the generated main package knows of a solution.
+type Solution struct {
+	// Make is its function of that name.
+	Make any
+	// Methods are its exported methods.
+	Methods []Method
+}
+
+// Method is a method that an RPC may name.
+type Method struct {
+	Name string
+	// Place is its file and line.
+	Place string
+	// Of looks it up by a constant name. A variable name would make the linker keep all methods of all packages.
+	Of func(reflect.Value) reflect.Value
+}
+
+// The settings of the module, without their prefix; of a survey its findings.
+type settings map[string]string
+
+func environment() settings {
+	all := settings{}
+	for _, variable := range os.Environ() {
+		if setting, ok := strings.CutPrefix(variable, "SQUALL_"); ok {
+			name, value, _ := strings.Cut(setting, "=")
+			all[name] = value
+		}
+	}
+	return all
+}
+
+func (all settings) number(name string) int {
+	number, _ := strconv.Atoi(all[name])
+	return number
+}
+
+func (all settings) has(name string) bool { return all[name] != "" }
+
+// What all servers of a module share.
+type setup struct {
+	Solution
+	layout *layout
+	calls  map[string]*callLayout
+	// Whether servers are restarted, so that what they promise has to be saved.
+	crashes bool
+	// Whether the tester lets an index come again on applyCh.
+	allowsRepeats bool
+	// When the faults end, and when a cluster that has not recovered has failed.
+	calm, deadline time.Duration
+}
+
+// Serve makes the survey or serves the solution, as the environment says. Call it in an init function.
+func Serve(solution Solution) {
+	all := environment()
+	if all.has("survey") {
+		findings := survey(solution, all)
+		squall.Serve(squall.About{}, nil)
+		squall.Declare(squall.Traits{Remarks: findings.lines()})
+		return
+	}
+	for _, number := range strings.Fields(all["spins"]) {
+		loop, _ := strconv.Atoi(number)
+		shim.Spins(loop)
+	}
+	shared := &setup{Solution: solution, layout: readLayout(all), calls: readCalls(solution, all), crashes: all.has("crashes"),
+		allowsRepeats: all.has("repeats"), calm: time.Duration(all.number("calm")), deadline: time.Duration(all.number("deadline"))}
+	squall.Serve(squall.About{Package: "your solution", Kinds: kinds(), Goroutines: true}, shared.boot)
+	squall.Declare(squall.Traits{HidesLog: !shared.layout.showsLog(), HidesTermAndVote: true, Saves: true, DescribesMessages: true, Rules: rules})
+}

@@ -1,0 +1,128 @@
+package labgob
+
+import (
+	"encoding"
+	"encoding/binary"
+	"errors"
+	"math"
+	"reflect"
+)
+
+// Append appends a value to these bytes.
+func Append(bytes []byte, value reflect.Value) (_ []byte, err error) {
+	if !value.IsValid() {
+		return nil, errors.New("gob: encodeReflectValue: nil element")
+	}
+	defer catch(&err)
+	return encode(bytes, planOf(value.Type()), value), nil
+}
+
+func follow(value reflect.Value) reflect.Value {
+	for value.Kind() == reflect.Pointer {
+		value = value.Elem()
+	}
+	return value
+}
+
+func appendRun[Run string | []byte](bytes []byte, run Run) []byte {
+	return append(binary.AppendUvarint(bytes, uint64(len(run))), run...)
+}
+
+func encode(bytes []byte, plan *plan, value reflect.Value) []byte {
+	if value = follow(value); !value.IsValid() {
+		panic(failure("encodeReflectValue: nil element"))
+	}
+	bytes = append(bytes, plan.tag)
+	switch plan.tag {
+	case tagBool:
+		if value.Bool() {
+			return append(bytes, 1)
+		}
+		return append(bytes, 0)
+	case tagInt:
+		return binary.AppendVarint(bytes, value.Int())
+	case tagUint:
+		return binary.AppendUvarint(bytes, value.Uint())
+	case tagFloat:
+		return binary.AppendUvarint(bytes, math.Float64bits(value.Float()))
+	case tagString:
+		return appendRun(bytes, value.String())
+	case tagBytes:
+		return appendRun(bytes, value.Bytes())
+	case tagList:
+		bytes = binary.AppendUvarint(bytes, uint64(value.Len()))
+		for index := range value.Len() {
+			bytes = encode(bytes, plan.element, value.Index(index))
+		}
+		return bytes
+	case tagMap:
+		bytes = binary.AppendUvarint(bytes, uint64(value.Len()))
+		for pair := value.MapRange(); pair.Next(); {
+			bytes = encode(encode(bytes, plan.key, pair.Key()), plan.element, pair.Value())
+		}
+		return bytes
+	case tagStruct:
+		return encodeStruct(bytes, plan, value)
+	case tagInterface:
+		return encodeInterface(bytes, value.Elem())
+	case tagMarshaled:
+		return appendRun(bytes, marshaled(value))
+	}
+	panic(failure("can't encode a value of type " + value.Type().String()))
+}
+
+func encodeStruct(bytes []byte, plan *plan, value reflect.Value) []byte {
+	if plan.isPrivate {
+		panic(failure("type " + value.Type().String() + " has no exported fields"))
+	}
+	for _, field := range plan.fields {
+		if member := follow(value.Field(field.index)); !isLeftOut(member, field.plan) {
+			bytes = encode(binary.AppendUvarint(bytes, field.name), field.plan, member)
+		}
+	}
+	return append(bytes, 0)
+}
+
+func isLeftOut(member reflect.Value, plan *plan) bool {
+	switch member.Kind() {
+	case reflect.Invalid:
+		return true
+	case reflect.Slice:
+		return member.Len() == 0
+	case reflect.Struct, reflect.Array:
+		return plan.tag == tagMarshaled && member.IsZero()
+	}
+	return member.IsZero()
+}
+
+var intType = reflect.TypeFor[int]()
+
+func encodeInterface(bytes []byte, held reflect.Value) []byte {
+	switch {
+	case !held.IsValid():
+		return append(bytes, 0)
+	case held.Type() == intType:
+		// Nearly all are commands.
+		return binary.AppendVarint(append(bytes, "\x03int\x02"...), held.Int())
+	}
+	name, ok := names[pointee(held.Type())]
+	if !ok {
+		panic(failure("type not registered for interface: " + held.Type().String()))
+	}
+	return encode(appendRun(bytes, name), planOf(held.Type()), held)
+}
+
+func marshaled(value reflect.Value) (bytes []byte) {
+	pointer := reflect.New(value.Type())
+	pointer.Elem().Set(value)
+	var err error
+	if own, ok := pointer.Interface().(gobEncoder); ok {
+		bytes, err = own.GobEncode()
+	} else {
+		bytes, err = pointer.Interface().(encoding.BinaryMarshaler).MarshalBinary()
+	}
+	if err != nil {
+		panic(failure(err.Error()))
+	}
+	return bytes
+}

@@ -1,0 +1,170 @@
+package lab
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+
+	"example.org/squall/go"
+	"example.org/squall/go/lab/shim"
+)
+
+// The state of figure 2, as it was last seen in the solution's memory. What is not known is -1.
+type state struct {
+	term, vote, commit int
+	leads              bool
+	// The whole log from index 1 on. The compacted entries come from snapshots. It is never changed in place.
+	log []entry
+	// The last compacted index.
+	base int
+}
+
+// Squall's disk mirrors the log in the solution's memory, saved or not, so that Squall can judge the rules of figure 3. What the solution
+// fails to save shows at a restart.
+type memory struct {
+	state
+	// The last state that was judged.
+	judged state
+	// The longest snapshot that this server has seen.
+	snapshot []entry
+	// The last index of the last snapshot that the service has taken over. The log may learn of it later.
+	installed int
+	outline   outline
+	// Whether the solution has started, so that its memory can be read.
+	isReadable bool
+}
+
+// Enough of a log to notice nearly every change, without reading all of it.
+type outline struct {
+	address                 uintptr
+	length, base, installed int
+	last                    entry
+}
+
+func (it *memory) begin(entries []squall.Entry) {
+	it.state = state{term: -1, vote: -1, commit: -1}
+	for _, stored := range entries {
+		mirrored := entry{term: int(stored.Term)}
+		if stored.Kind == squall.Command {
+			mirrored.command = commandNumber(stored.Data)
+		}
+		it.log = append(it.log, mirrored)
+	}
+}
+
+func (it *memory) learn(snapshot []entry) {
+	if len(snapshot) >= len(it.snapshot) {
+		it.snapshot = snapshot
+	}
+}
+
+// Returns the term of the entry at this index; 0 at index 0, and -1 beyond the log.
+func (it *state) termAt(index int) int {
+	switch {
+	case index <= 0:
+		return 0
+	case index > len(it.log):
+		return -1
+	}
+	return it.log[index-1].term
+}
+
+func (it *state) lastTerm() int { return it.termAt(len(it.log)) }
+
+func (it *state) describeLog() string { return describeEnd(len(it.log), it.lastTerm()) }
+
+func describeEnd(index, term int) string {
+	if index == 0 {
+		return "is empty"
+	}
+	return fmt.Sprintf("ends at index %d of term %d", index, term)
+}
+
+// Reads the solution's memory, and judges what has changed. site is the code that has just run, if that is known. Only a thorough look
+// notices an entry that was replaced in the middle of the log.
+func (n *node) look(site *shim.Site, isThorough bool) {
+	it := &n.memory
+	if n.glance(site, isThorough); it.isReadable && !it.judged.equals(&it.state) {
+		before := it.judged
+		it.judged = it.state
+		n.judgeChanges(&before, &it.state, site)
+	}
+}
+
+// Reads the solution's memory, and mirrors and tells what has changed. It judges nothing, since the state may be half changed.
+func (n *node) glance(site *shim.Site, isThorough bool) {
+	it := &n.memory
+	if !it.isReadable {
+		return
+	}
+	before := it.state
+	if it.state = n.read(isThorough); before.equals(&it.state) {
+		return
+	}
+	n.isStale = n.isStale || before.term != it.term || before.leads != it.leads
+	n.tellChanges(&before, &it.state, n.mirror(before.log, it.log), site)
+	if stored := &n.storage; stored.Index > 0 && it.termAt(stored.Index) != stored.IndexTerm {
+		// The next save has this too.
+		stored.Index, stored.IndexTerm = 0, 0
+	}
+}
+
+func (it *state) equals(other *state) bool {
+	isSameLog := len(it.log) == len(other.log) && (len(it.log) == 0 || &it.log[0] == &other.log[0])
+	return isSameLog && it.term == other.term && it.vote == other.vote && it.commit == other.commit && it.leads == other.leads &&
+		it.base == other.base
+}
+
+func (n *node) read(isThorough bool) state {
+	layout, it := n.layout, &n.memory
+	now := state{term: layout.term.number(n.value), vote: -1, commit: layout.commit.number(n.value), leads: layout.leads.holds(n.value),
+		log: it.log, base: it.base}
+	if vote, ok := leaf(layout.vote.in(n.value)); ok && now.term != 0 && vote >= layout.firstVote && vote < layout.firstVote+n.servers {
+		now.vote = vote - layout.firstVote
+	}
+	if !layout.showsLog() {
+		return now
+	}
+	slice, base, position := layout.locateLog(n.value)
+	if base < 0 {
+		base = max(it.base, len(decodeSnapshot(n.storage.Snapshot)))
+	}
+	seen := outline{base: base, installed: it.installed}
+	if slice.Kind() == reflect.Slice && slice.Len() > 0 {
+		var last [1]entry
+		seen.address, seen.length, seen.last = slice.Pointer(), slice.Len(), layout.log.read(last[:0], slice, slice.Len()-1)[0]
+	}
+	if seen == it.outline && !isThorough {
+		return now
+	}
+	compacted := it.snapshot
+	if base > len(compacted) {
+		compacted = it.log
+	}
+	if base > len(compacted) {
+		// Its snapshot has yet to show.
+		return now
+	}
+	log := layout.log.read(append(make([]entry, 0, base+seen.length), compacted[:base]...), slice, position)
+	if last := it.installed; last > base && (last > len(log) || log[last-1] != it.snapshot[last-1]) {
+		log = it.snapshot[:last:last]
+	}
+	if it.outline, now.base = seen, base; !slices.Equal(log, it.log) {
+		now.log = log
+	}
+	return now
+}
+
+// Writes the difference between two logs to Squall's disk. Returns the number of entries that they share.
+func (n *node) mirror(old, log []entry) (shared int) {
+	for shared < min(len(old), len(log)) && old[shared] == log[shared] {
+		shared++
+	}
+	if shared < len(old) {
+		n.out.TruncateFrom(uint64(shared + 1))
+	}
+	if shared < len(log) {
+		n.out.Append(uint64(shared+1), forSquall(log[shared:]))
+	}
+	return shared
+}

@@ -1,0 +1,341 @@
+package lab
+
+import (
+	"fmt"
+	"reflect"
+	"slices"
+
+	"example.org/squall/go"
+	"example.org/squall/go/lab/shim"
+)
+
+// The places of the rules in [rules].
+const (
+	applyOrder = iota
+	appliedEntries
+	persistentState
+	noDeadlock
+)
+
+// The rules whose violation is a failure, besides Squall's.
+var rules = []squall.Rule{
+	applyOrder:      {Name: "order on applyCh", Demand: "Figure 2, all servers: apply each committed index once, in order."},
+	appliedEntries:  {Name: "content of applyCh", Demand: "Figure 2, all servers: apply the entry that the log has at that index."},
+	persistentState: {Name: "persistent state", Demand: "Figure 2: term, vote and log are on stable storage before a server responds to an RPC."},
+	noDeadlock:      {Name: "no deadlock", Demand: "Every call of a server returns."},
+}
+
+// Reports that a rule held, or else what was wrong.
+func (n *node) judge(rule uint8, wrong string) {
+	if wrong == "" {
+		n.out.Held(rule)
+	} else {
+		n.out.Broken(rule, wrong)
+		n.story.isOver = rule != noDeadlock
+	}
+}
+
+// A departure from the paper, and the rule. Its name begins with its area, which tells the failures that it may explain.
+type departure struct{ name, rule string }
+
+var (
+	termGoesBack    = &departure{"vote/term-back", "Figure 2, currentTerm: it increases monotonically."}
+	laterTermUnseen = &departure{"vote/later-term", "Figure 2, all servers: if a request has a later term, take that term and become a follower."}
+	voteErased      = &departure{"vote/vote-erased", "Figure 2, votedFor: a vote stays for the rest of its term."}
+	staleVote       = &departure{"vote/stale-vote", "Figure 2, RequestVote 1: reply false if term < currentTerm."}
+	secondVote      = &departure{"vote/second-vote", "Figure 2, RequestVote 2: grant a vote only if votedFor is null or the candidate."}
+	voteUnrecorded  = &departure{"vote/vote-unrecorded", "Figure 2, votedFor: it is the candidate that received the vote in the current term."}
+	voteForOldLog   = &departure{"vote/old-log", "Figure 2, RequestVote 2: grant a vote only if the candidate's log is at least as up-to-date as the receiver's (5.4.1)."}
+	tooFewVotes     = &departure{"vote/few-votes", "Figure 2, candidates: become leader with the votes of a majority, given in the current term."}
+	unsaved         = &departure{"save/unsaved", "Figure 2, persistent state: update it on stable storage before responding to RPCs."}
+	staleEntries    = &departure{"log/stale-entries", "Figure 2, AppendEntries 1: reply false if term < currentTerm."}
+	gapAccepted     = &departure{"log/mismatch", "Figure 2, AppendEntries 2: reply false if the log has no entry at prevLogIndex whose term matches prevLogTerm."}
+	needlessCut     = &departure{"log/needless-cut", "Figure 2, AppendEntries 3: delete entries only if one conflicts with a new entry."}
+	conflictKept    = &departure{"log/conflict-kept", "Figure 2, AppendEntries 3: delete a conflicting entry and all that follow it."}
+	entriesMissing  = &departure{"log/not-stored", "Figure 2, AppendEntries 3 and 4: delete conflicting entries, and append any new entries not already in the log."}
+	commitUnchecked = &departure{"log/commit-unchecked", "Figure 2, AppendEntries 5: set commitIndex to min(leaderCommit, index of last new entry)."}
+	commitGoesBack  = &departure{"apply/commit-back", "Figure 2, commitIndex: it increases monotonically."}
+	commitOldTerm   = &departure{"log/commit-old-term", "Figure 2, leaders: advance commitIndex only to an entry of the current term (figure 8)."}
+	commitTooFew    = &departure{"log/commit-few", "Figure 2, leaders: advance commitIndex to N only if a majority of matchIndex[i] >= N."}
+	commitUnsaved   = &departure{"save/commit-unsaved", "Figure 2, persistent state: a leader's own log counts only once it is on stable storage."}
+	leaderCuts      = &departure{"log/leader-cuts", "Figure 3, Leader Append-Only: a leader never overwrites or deletes entries in its log."}
+	suffixKept      = &departure{"log/suffix-kept", "Figure 13, steps 6 and 7: keep the entries after a snapshot only if the log has its last entry, with the same term."}
+	suffixDropped   = &departure{"log/suffix-dropped", "Figure 13, step 6: if the log has the snapshot's last entry, keep the entries that follow it."}
+	oldSnapshot     = &departure{"apply/old-snapshot", "Figure 13, step 5: discard a snapshot with a smaller index."}
+	snapshotAhead   = &departure{"apply/snapshot-ahead", "Section 7: a snapshot and the state that belongs to it are saved together, and read back together."}
+	appliedAgain    = &departure{"apply/applied-again", "Figure 2, all servers: apply each committed index once."}
+	serviceGoesBack = &departure{"apply/service-back", "Figure 2, lastApplied: it increases monotonically."}
+)
+
+// Tells a departure that this server has just made.
+func (n *node) depart(what *departure, site *shim.Site, format string, args ...any) {
+	n.story.add(event{kind: "departure " + what.name, rule: what.rule, term: n.memory.term, text: fmt.Sprintf(format, args...),
+		place: site.String()})
+}
+
+// What a server has heard in elections and as leader.
+type elections struct {
+	campaignedIn, ledIn int
+	// Where it last voted for itself.
+	campaignSite shim.Site
+	// The last term in which it heard from a leader, and that leader.
+	heardIn, leader int
+	// The servers whose votes it has received in a term.
+	voters map[[2]int]bool
+	// For a term and a server, the last index that the server has acknowledged.
+	acknowledged map[[2]int]int
+	// The last index that this server has acknowledged, and the term of that leader.
+	confirmed, confirmedIn int
+}
+
+// Notes a reply that a call returns.
+func (n *node) noteReply(from int, layout *callLayout, sent request, agrees bool, reply *envelope) {
+	it, key := &n.elections, [2]int{sent.term, from}
+	if it.voters == nil {
+		it.voters, it.acknowledged = map[[2]int]bool{}, map[[2]int]int{}
+	}
+	if reply.HasLast && reply.LastTerm == sent.term {
+		// The follower has the leader's log up to there, and may say so in its reply.
+		it.acknowledged[key] = max(it.acknowledged[key], reply.LastIndex)
+	}
+	switch {
+	case !agrees || from == n.me:
+	case layout.function == squall.RequestVote:
+		it.voters[key] = true
+	case sent.previous >= 0:
+		it.acknowledged[key] = max(it.acknowledged[key], sent.previous+len(sent.entries))
+	}
+}
+
+// Whether the replies of all calls with this function can be read.
+func (n *node) knowsReplies(function squall.Function) (knows bool) {
+	for _, layout := range n.calls {
+		if layout.function == function {
+			if knows = true; layout.agrees.path == nil || layout.term == nil || function == squall.AppendEntries && layout.previous == nil {
+				return false
+			}
+		}
+	}
+	return knows
+}
+
+// Tells and judges the beginning of a leadership.
+func (n *node) noticeLeadership(term int, leads bool, site *shim.Site) {
+	if !leads || term <= n.elections.ledIn {
+		return
+	}
+	n.elections.ledIn = term
+	votes, voters := 1, "itself"
+	for other := range n.servers {
+		if n.elections.voters[[2]int{term, other}] {
+			votes, voters = votes+1, voters+", "+server(other)
+		}
+	}
+	text := fmt.Sprintf("becomes leader of term %d", term)
+	if n.layout.showsLog() {
+		text += " with a log that " + n.memory.describeLog()
+	}
+	n.story.add(event{kind: "leader", term: term, text: text, place: site.String()})
+	if votes <= n.servers/2 && n.knowsReplies(squall.RequestVote) {
+		n.depart(tooFewVotes, site, "becomes leader of term %d with %d of %d votes in that term: %s", term, votes, n.servers, voters)
+	}
+	if stored := &n.storage; stored.VoteTerm == term && stored.Vote != n.me {
+		n.depart(secondVote, site, "counts its own vote in term %d, in which it has voted for %s", term, server(stored.Vote))
+	}
+	if n.layout.vote != nil && n.memory.vote < 0 && n.memory.term == term && n.storage.ErasedIn < term {
+		n.noteErasedVote(term)
+		n.depart(voteUnrecorded, site, "leads term %d, but its state has no vote for itself", term)
+	}
+	if saved := &n.storage.atSave; n.crashes && n.layout.term != nil && (saved.term < term || n.layout.vote != nil && saved.vote < 0 && n.memory.vote >= 0) {
+		n.depart(unsaved, &n.elections.campaignSite, "leads term %d, but what it last saved was term %d with %s", term, max(0, saved.term),
+			describeVote(saved.vote))
+	}
+}
+
+// Judges how the state has changed, whoever has changed it.
+func (n *node) judgeChanges(before, now *state, site *shim.Site) {
+	if now.vote == n.me && (before.vote != n.me || now.term != before.term) && site != nil {
+		n.elections.campaignSite = *site
+	}
+	// A goroutine that waits with the lock held may have taken a later term without stepping down yet.
+	n.noticeLeadership(now.term, now.leads && shim.Guards.Holders == 0, site)
+	stays, stored := now.term == before.term, &n.storage
+	if now.term < before.term {
+		n.depart(termGoesBack, site, "goes back from term %d to term %d", before.term, now.term)
+	}
+	if stays && now.vote < 0 && before.vote >= 0 && (stored.VoteTerm == now.term || now.leads) && stored.ErasedIn < now.term {
+		n.noteErasedVote(now.term)
+		n.depart(voteErased, site, "forgets its vote for %s, and is still in term %d", server(before.vote), now.term)
+	}
+	if now.commit < before.commit {
+		n.depart(commitGoesBack, site, "lowers its commit index from %d to %d", before.commit, now.commit)
+	}
+	if !n.layout.showsLog() {
+		return
+	}
+	if stays && before.leads && now.leads {
+		n.judgeLeader(before, now, site)
+	}
+	last := len(before.log)
+	switch matches := before.termAt(now.base) == now.termAt(now.base); {
+	case now.base < before.base:
+		n.depart(oldSnapshot, site, "replaces its snapshot up to index %d by one up to index %d", before.base, now.base)
+	case now.base == before.base && last > 0 && last == len(now.log) && before.log[last-1] == now.log[last-1] &&
+		!slices.Equal(before.log[now.base:], now.log[now.base:]):
+		n.depart(conflictKept, site, "replaces an entry, but keeps the entries after it, up to index %d", last)
+	case now.base == before.base || last <= now.base:
+	case !matches && len(now.log) > now.base:
+		n.depart(suffixKept, site, "keeps %s after a snapshot up to index %d of term %d, although its own entry %d had term %d",
+			describeRange(now.base+1, len(now.log)), now.base, now.termAt(now.base), now.base, before.termAt(now.base))
+	case matches && len(now.log) < last && n.elections.confirmedIn == now.term && n.elections.confirmed > len(now.log):
+		n.depart(suffixDropped, site, "drops %s after a snapshot up to index %d, although it has acknowledged index %d in this term",
+			describeRange(len(now.log)+1, last), now.base, n.elections.confirmed)
+	}
+}
+
+func (n *node) judgeLeader(before, now *state, site *shim.Site) {
+	if last := len(before.log); now.termAt(last) != before.lastTerm() {
+		n.depart(leaderCuts, site, "removes its entry %d while it leads", last)
+	}
+	if now.commit <= before.commit || now.commit <= now.base || before.commit < 0 {
+		return
+	}
+	holders := 1
+	for other := range n.servers {
+		if n.elections.acknowledged[[2]int{now.term, other}] >= now.commit {
+			holders++
+		}
+	}
+	if holders <= n.servers/2 && n.knowsReplies(squall.AppendEntries) {
+		n.depart(commitTooFew, site, "commits index %d in term %d, but only %d of %d servers have acknowledged it in this term, itself included",
+			now.commit, now.term, holders, n.servers)
+	} else if term := now.termAt(now.commit); term != now.term && holders < n.servers {
+		n.depart(commitOldTerm, site, "commits index %d of term %d in term %d", now.commit, term, now.term)
+	} else if n.crashes && holders-1 <= n.servers/2 && n.knowsReplies(squall.AppendEntries) && n.storage.atSave.termAt(now.commit) != term {
+		n.depart(commitUnsaved, site, "commits index %d, which it has not saved", now.commit)
+	}
+}
+
+// Judges the answer to a candidate. Returns whether it is a vote.
+func (n *node) judgeVote(it *handled) bool {
+	if !it.agrees {
+		if before := it.before; before != nil && it.layout.agrees.path != nil {
+			n.out.VoteRefused(squall.ID(it.from+1), false, whyRefused(it, before))
+		}
+		return false
+	}
+	before, after, stored := it.before, it.after, &n.storage
+	if it.term <= 0 || it.layout.hasPreVotes && (after == nil || after.term != it.term || after.vote != it.from || before.vote == it.from) {
+		return false
+	}
+	n.story.add(event{kind: "vote", term: it.term, text: fmt.Sprintf("grants its vote to %s in term %d", server(it.from), it.term)})
+	if stored.VoteTerm == it.term && stored.Vote != it.from {
+		n.depart(secondVote, nil, "votes for %s in term %d, in which it has voted for %s", server(it.from), it.term, server(stored.Vote))
+	} else if after != nil {
+		sender := it.envelope
+		switch {
+		case it.term < before.term:
+			n.depart(staleVote, nil, "votes for %s in term %d, but is in term %d", server(it.from), it.term, before.term)
+		case it.term == before.term && before.vote == n.me && it.from != n.me:
+			n.depart(secondVote, nil, "votes for %s in term %d, in which it has voted for itself", server(it.from), it.term)
+		case sender.HasLast && (sender.LastTerm < before.lastTerm() || sender.LastTerm == before.lastTerm() && sender.LastIndex < len(before.log)):
+			n.depart(voteForOldLog, nil, "votes for %s, whose log %s, although its own log %s", server(it.from),
+				describeEnd(sender.LastIndex, sender.LastTerm), before.describeLog())
+		case after.term < it.term:
+			n.depart(laterTermUnseen, nil, "votes in term %d, but stays in term %d", it.term, after.term)
+		case n.layout.vote != nil && after.vote != it.from:
+			n.noteErasedVote(it.term)
+			n.depart(voteUnrecorded, nil, "votes for %s, but afterwards its state has %s", server(it.from), describeVote(after.vote))
+		case n.crashes && (stored.atSave.term != after.term || stored.atSave.vote != after.vote):
+			n.depart(unsaved, nil, "votes for %s in term %d, but what it last saved was term %d with %s", server(it.from), it.term,
+				max(0, stored.atSave.term), describeVote(stored.atSave.vote))
+		}
+	}
+	n.promiseVote(it.term, it.from)
+	return true
+}
+
+func whyRefused(it *handled, before *state) squall.Why {
+	switch {
+	case it.term < before.term:
+		return squall.TermPast
+	case it.term == before.term && before.vote >= 0 && before.vote != it.from:
+		return squall.Voted
+	}
+	return squall.LogBehind
+}
+
+// Judges the answer to a leader.
+func (n *node) judgeEntries(it *handled) {
+	if it.term >= max(n.term, n.memory.term) {
+		n.elections.heardIn, n.elections.leader = it.term, it.from
+	}
+	last := it.previous + len(it.entries)
+	isReadable := it.previous >= 0 && it.term >= 0 && n.layout.showsLog()
+	if it.after != nil && it.term >= 0 {
+		if it.after.term < it.term {
+			n.depart(laterTermUnseen, nil, "hears from the leader of term %d, but stays in term %d", it.term, it.after.term)
+		} else if it.agrees && it.term < it.before.term {
+			n.depart(staleEntries, nil, "accepts a request of term %d in term %d", it.term, it.before.term)
+		} else if isReadable {
+			n.judgeLog(it, last)
+		}
+	}
+	if isReadable && it.agrees && len(it.entries) > 0 && n.memory.termAt(last) == it.entries[len(it.entries)-1].term {
+		if n.promiseEntries(last); it.term > n.elections.confirmedIn || last > n.elections.confirmed {
+			n.elections.confirmed, n.elections.confirmedIn = last, it.term
+		}
+	}
+}
+
+// Judges what a request with entries up to last has done to the log.
+func (n *node) judgeLog(it *handled, last int) {
+	before, after := it.before, it.after
+	missing := 0
+	for at, sent := range it.entries {
+		if index := it.previous + 1 + at; missing == 0 && index > after.base && after.termAt(index) != sent.term {
+			missing = index
+		}
+	}
+	if missing > 0 && it.previous < before.commit {
+		// As in etcd, a reply may acknowledge no more than the commit index, which it names.
+		walk(it.reply, func(_ string, field reflect.Value) {
+			if number, ok := leaf(field); ok && number == before.commit && field.Kind() != reflect.Bool {
+				missing = 0
+			}
+		})
+	}
+	hasPrevious := it.previousTerm < 0 || it.previous <= before.base || before.termAt(it.previous) == it.previousTerm
+	switch confirmed := n.elections.confirmed; {
+	case it.agrees && !hasPrevious && it.previous > len(before.log):
+		n.depart(gapAccepted, nil, "accepts entries after index %d, but its log %s", it.previous, before.describeLog())
+	case it.agrees && !hasPrevious:
+		n.depart(gapAccepted, nil, "accepts entries after index %d of term %d, but its entry there has term %d", it.previous, it.previousTerm,
+			before.termAt(it.previous))
+	case it.agrees && missing > len(after.log):
+		n.depart(entriesMissing, nil, "acknowledges %s, but its log %s", describeRange(it.previous+1, last), after.describeLog())
+	case it.agrees && missing > 0:
+		n.depart(entriesMissing, nil, "acknowledges %s, but its entry %d has term %d, not %d", describeRange(it.previous+1, last), missing,
+			after.termAt(missing), it.entries[missing-it.previous-1].term)
+	case n.elections.confirmedIn == it.term && confirmed > len(after.log) && confirmed <= len(before.log):
+		n.depart(needlessCut, nil, "deletes %s, although it has acknowledged index %d to this leader",
+			describeRange(len(after.log)+1, len(before.log)), confirmed)
+	case after.commit > before.commit && after.commit > after.base && after.termAt(after.commit) != it.term && n.isUnchecked(it, last):
+		n.depart(commitUnchecked, nil, "commits index %d, but this request does not show that its log matches the leader's that far", after.commit)
+	case n.crashes && it.agrees && last > max(after.base, it.previous) && n.storage.atSave.termAt(last) != after.termAt(last):
+		n.depart(unsaved, nil, "acknowledges %s, but the log that it last saved %s", describeRange(it.previous+1, last),
+			n.storage.atSave.describeLog())
+	}
+}
+
+// Whether a follower has committed beyond what this leader has compared with its log.
+func (n *node) isUnchecked(it *handled, last int) bool {
+	checked := 0
+	if it.agrees {
+		checked = last
+	}
+	if n.elections.confirmedIn == it.term {
+		checked = max(checked, n.elections.confirmed)
+	}
+	return it.after.commit > checked
+}

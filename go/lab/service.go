@@ -1,0 +1,166 @@
+package lab
+
+import (
+	"fmt"
+	"slices"
+
+	"example.org/squall/go"
+	"example.org/squall/go/lab/shim"
+)
+
+// The service above a Raft. Like the course's tester it reads applyCh, and calls Snapshot from the same goroutine.
+type service struct {
+	// The entries that it has had in this life, by commands or snapshots.
+	applied []entry
+	// The index that it stands at. An old snapshot may take it back.
+	index int
+	// The number of applied entries that Squall has.
+	published int
+	// The clients that wait, by their commands.
+	requests map[int]squall.Request
+	// It takes a snapshot at each multiple of this index; 0 for never.
+	interval int
+}
+
+func (it *service) begin(snapshotEvery uint32) {
+	it.requests = map[int]squall.Request{}
+	if size := (&squall.Entry{Data: make([]byte, putLength)}).Size(); snapshotEvery > 0 {
+		it.interval = max(3, int(snapshotEvery)/size)
+	}
+}
+
+func (n *node) serve() {
+	for {
+		shim.Preempt(false)
+		switch message := n.receive(); {
+		case message.isCommand:
+			n.applyCommand(message)
+		case message.isSnapshot:
+			n.applySnapshot(message)
+		}
+	}
+}
+
+func (n *node) applyCommand(message applyMessage) {
+	it, index := &n.service, message.index
+	n.look(nil, false)
+	if index <= it.index && (n.allowsRepeats || it.interval == 0) {
+		if index > 0 && it.applied[index-1].command != message.command {
+			n.judge(appliedEntries, fmt.Sprintf("sent %s on applyCh for index %d, and before that %s", describeCommand(message.command), index,
+				describeCommand(it.applied[index-1].command)))
+		}
+		n.depart(appliedAgain, nil, "sends index %d on applyCh after index %d", index, it.index)
+		return
+	}
+	// Entries that the solution has added by itself need not reach the service.
+	for log := n.memory.log; index > it.index+1 && it.index < len(log) && log[it.index].command == 0; it.index++ {
+		if it.index == len(it.applied) {
+			it.applied = append(it.applied, log[it.index])
+		}
+	}
+	if index != it.index+1 {
+		n.judge(applyOrder, fmt.Sprintf("sent index %d on applyCh, but the service expected index %d", index, it.index+1))
+		return
+	}
+	n.judge(applyOrder, "")
+	// Without the log the term is unknown.
+	applied := entry{1, message.command}
+	if n.layout.showsLog() && n.memory.isReadable {
+		if !n.isInLog(index, message.command) {
+			return
+		}
+		applied = n.memory.log[index-1]
+	}
+	if it.index = index; index > len(it.applied) {
+		it.applied = append(it.applied, applied)
+		n.story.add(event{kind: "apply", term: n.memory.term, first: index, last: index,
+			text: fmt.Sprintf("applies %s at index %d", describeCommand(message.command), index)})
+	}
+	if solution, ok := n.raft.(snapshotter); ok && it.interval > 0 && (index+1)%it.interval == 0 {
+		snapshot := slices.Clone(it.applied[:index])
+		n.memory.learn(snapshot)
+		n.story.cause = &exchange{request: fmt.Sprintf("the service calls Snapshot(%d, ..)", index), peer: -1}
+		n.within("Snapshot", func() { solution.Snapshot(index, encodeSnapshot(snapshot)) })
+		n.look(nil, true)
+	}
+}
+
+// Checks that the log has a command that came on applyCh.
+func (n *node) isInLog(index, command int) bool {
+	if index > len(n.memory.log) || n.memory.log[index-1].command != command {
+		n.look(nil, true)
+	}
+	wrong := ""
+	if log := n.memory.log; index > len(log) {
+		wrong = "its log " + n.memory.describeLog()
+	} else if log[index-1].command != command {
+		wrong = "its log has " + describeCommand(log[index-1].command) + " there"
+	}
+	if wrong != "" {
+		wrong = fmt.Sprintf("sent %s on applyCh for index %d, but %s", describeCommand(command), index, wrong)
+	}
+	n.judge(appliedEntries, wrong)
+	return wrong == ""
+}
+
+func (n *node) applySnapshot(message applyMessage) {
+	snapshot := decodeSnapshot(message.snapshot)
+	n.memory.learn(snapshot)
+	mayInstall := true
+	if n.isUp() {
+		n.within("CondInstallSnapshot", func() { mayInstall = n.mayInstall(message) })
+	}
+	switch {
+	case !mayInstall:
+	case snapshot == nil && message.index == 0 && n.allowsRepeats:
+	case snapshot == nil:
+		n.judge(appliedEntries, fmt.Sprintf("sent a snapshot on applyCh for index %d whose %d bytes are no snapshot of the service",
+			message.index, len(message.snapshot)))
+	case len(snapshot) != message.index:
+		n.judge(appliedEntries, fmt.Sprintf("sent a snapshot on applyCh with SnapshotIndex %d, but its bytes end at index %d", message.index,
+			len(snapshot)))
+	default:
+		n.judge(appliedEntries, "")
+		n.restoreService(snapshot, &event{kind: "apply", term: n.memory.term, first: message.index, last: message.index,
+			text: fmt.Sprintf("sends a snapshot up to index %d on applyCh", message.index)})
+	}
+}
+
+// Puts a snapshot in the place of the service's state.
+func (n *node) restoreService(snapshot []entry, told *event) {
+	it := &n.service
+	if told != nil {
+		n.story.add(*told)
+	}
+	if len(snapshot) < it.index {
+		n.depart(serviceGoesBack, nil, "sends a snapshot up to index %d on applyCh after index %d", len(snapshot), it.index)
+	}
+	if it.index = len(snapshot); it.index > len(it.applied) {
+		it.applied = append(it.applied, snapshot[len(it.applied):]...)
+		n.memory.installed = it.index
+		n.look(nil, false)
+	}
+}
+
+// Hands the applied entries to Squall, which answers their clients. This comes last in a step, after the writes to the mirror.
+func (n *node) publishApplied() {
+	it := &n.service
+	if it.published == len(it.applied) || !n.memory.isReadable {
+		return
+	}
+	for at, applied := range it.applied[it.published:] {
+		if request, ok := it.requests[applied.command]; ok {
+			delete(it.requests, applied.command)
+			n.out.Accepted(request, uint64(it.published+at+1), uint64(applied.term))
+		}
+	}
+	n.out.Apply(uint64(it.published+1), forSquall(it.applied[it.published:]))
+	it.published = len(it.applied)
+}
+
+func describeCommand(command int) string {
+	if command == 0 {
+		return "no command of the service"
+	}
+	return fmt.Sprint("command ", command)
+}

@@ -1,0 +1,57 @@
+package shim
+
+import "time"
+
+// Time stands still while a goroutine runs, so a loop that waits without sleeping would never end. Such a loop is put to sleep.
+const (
+	// A loop spins if it makes this many rounds twice at one instant.
+	manyRounds = 10_000
+	// The same for a loop that is known to spin.
+	fewRounds = 2
+	nap       = 5 * time.Millisecond
+)
+
+type loop struct {
+	rounds  int
+	checked time.Time
+	spins   bool
+}
+
+var loops []loop
+
+func loopAt(number int) *loop {
+	for len(loops) <= number {
+		loops = append(loops, loop{})
+	}
+	return &loops[number]
+}
+
+// Round is called at the top of each loop that has no more than a condition. The loops of a solution are numbered from 0.
+func Round(number int) {
+	it := loopAt(number)
+	if it.rounds++; it.rounds < fewRounds || it.rounds < manyRounds && !it.spins {
+		return
+	}
+	now := time.Now()
+	isSameInstant := now.Equal(it.checked)
+	it.rounds, it.checked, it.spins = 0, now, it.spins || isSameInstant
+	if isSameInstant {
+		time.Sleep(nap)
+	}
+}
+
+// Begin is called first in each function literal that a go statement starts. Without it goroutines would always begin in their order.
+func Begin() { Preempt(false) }
+
+// Spinning returns the numbers of the loops that spin.
+func Spinning() (numbers []int) {
+	for number, it := range loops {
+		if it.spins {
+			numbers = append(numbers, number)
+		}
+	}
+	return numbers
+}
+
+// Spins declares that a loop spins, which saves the time to find that out.
+func Spins(number int) { loopAt(number).spins = true }

@@ -1,0 +1,173 @@
+package lab
+
+import (
+	"bytes"
+	"fmt"
+	"reflect"
+	"strings"
+
+	"example.org/squall/go"
+	"example.org/squall/go/lab/shim"
+)
+
+// What a server keeps across crashes, in one save: the persister's bytes, and the harness's notes of what the server has promised.
+type saved struct {
+	State, Snapshot []byte
+	// The last vote that it gave to another server, or that made itself leader.
+	VoteTerm, Vote int
+	// The last term in which it has lost its vote while it ran. That is no fault of its saves.
+	ErasedIn int
+	// The last entry that it has acknowledged, unless a leader has replaced it.
+	Index, IndexTerm int
+	// Where it last saved a new snapshot.
+	SnapshotPlace string
+	// Where it last saved, and what it had in memory then.
+	Place                                   string
+	HadTerm, HadVote, HadIndex, HadLastTerm int
+}
+
+type storage struct {
+	saved
+	// Its state in memory when it last saved.
+	atSave state
+	buffer []byte
+}
+
+func (it *storage) load(data []byte) {
+	if len(data) > 0 {
+		decode(data, reflect.ValueOf(&it.saved))
+	}
+}
+
+// The lab's saves take no time. It comes to the same if no later message leaves before the save is durable.
+func (n *node) save() {
+	if n.crashes {
+		n.storage.buffer = encode(n.storage.buffer[:0], reflect.ValueOf(&n.storage.saved))
+		n.out.Save(n.storage.buffer)
+	}
+}
+
+// Called at the end of each method of the persister.
+func (n *node) noticeSave() {
+	it := &n.storage
+	isNewSnapshot := !bytes.Equal(it.Snapshot, *n.savedSnapshot)
+	if !isNewSnapshot && bytes.Equal(it.State, *n.savedState) {
+		return
+	}
+	if it.State = bytes.Clone(*n.savedState); isNewSnapshot {
+		it.Snapshot = bytes.Clone(*n.savedSnapshot)
+		n.memory.learn(decodeSnapshot(it.Snapshot))
+	}
+	site := shim.Here(4)
+	if it.Place = site.String(); isNewSnapshot {
+		it.SnapshotPlace = it.Place
+	}
+	if shim.Guards.Holders > 0 {
+		site = shim.Guards.Taken
+	}
+	n.glance(&site, false)
+	it.atSave = n.memory.state
+	it.HadTerm, it.HadVote, it.HadIndex, it.HadLastTerm = it.atSave.term, it.atSave.vote, len(it.atSave.log), it.atSave.lastTerm()
+	if n.crashes {
+		n.story.addToLast("saves")
+	}
+	n.save()
+}
+
+// Notes that the server has lost its vote of this term while it runs.
+func (n *node) noteErasedVote(term int) {
+	n.storage.ErasedIn = term
+	n.save()
+}
+
+// Notes a vote that others rely on.
+func (n *node) promiseVote(term, vote int) {
+	if it := &n.storage; term > it.VoteTerm || term == it.VoteTerm && vote != it.Vote {
+		it.VoteTerm, it.Vote = term, vote
+		n.save()
+		n.out.HardState(uint64(term), squall.ID(vote+1))
+	}
+}
+
+// Notes that a leader may count on the log up to this index.
+func (n *node) promiseEntries(index int) {
+	if it := &n.storage; index > it.Index && index <= len(n.memory.log) {
+		it.Index, it.IndexTerm = index, n.memory.termAt(index)
+		n.save()
+	}
+}
+
+// Takes the first look at a solution that has started, and checks that it has kept its promises.
+func (n *node) recover(isRestart bool) {
+	it, mirrored := &n.storage, n.memory.log
+	n.memory.isReadable = true
+	n.memory.state = n.read(true)
+	now := &n.memory.state
+	n.memory.judged = *now
+	n.mirror(mirrored, now.log)
+	if it.atSave = *now; !isRestart {
+		return
+	}
+	n.story.add(event{kind: "restart", term: now.term, text: "restarts" + n.describeState(now.term, now.vote, len(now.log), now.lastTerm())})
+	if it.SnapshotPlace != "" && len(it.Snapshot) == 0 {
+		n.story.note("its snapshot was replaced by an empty one in " + it.SnapshotPlace)
+	}
+	if it.Place != "" {
+		n.story.note("its last save" + n.describeState(it.HadTerm, it.HadVote, it.HadIndex, it.HadLastTerm) + ": " + it.Place)
+	}
+	if end := len(n.service.applied); n.layout.showsLog() && end > now.base {
+		n.depart(snapshotAhead, nil, "restarts with a snapshot up to index %d, but its log is compacted only up to index %d", end, now.base)
+		n.story.note("the snapshot was saved in " + it.SnapshotPlace)
+	}
+	n.judge(persistentState, n.forgotten())
+}
+
+// Returns what is known of a state, as in " (term 2, no vote)".
+func (n *node) describeState(term, vote, lastIndex, lastTerm int) string {
+	var parts []string
+	if n.layout.term != nil && term >= 0 {
+		parts = append(parts, fmt.Sprint("term ", term))
+	}
+	if n.layout.vote != nil {
+		parts = append(parts, describeVote(vote))
+	}
+	if n.layout.showsLog() {
+		parts = append(parts, "a log that "+describeEnd(lastIndex, lastTerm))
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	return " (" + strings.Join(parts, ", ") + ")"
+}
+
+// Says what a restarted server has forgotten; empty if nothing.
+func (n *node) forgotten() string {
+	it, now := &n.storage, &n.memory.state
+	gave := fmt.Sprintf("it had voted for %s in term %d", server(it.Vote), it.VoteTerm)
+	if it.Vote == n.me {
+		gave = fmt.Sprintf("it had been leader of term %d", it.VoteTerm)
+	}
+	switch {
+	case n.layout.term != nil && now.term < it.VoteTerm:
+		return fmt.Sprintf("restarted in term %d, although %s", now.term, gave)
+	case n.layout.term != nil && n.layout.vote != nil && it.VoteTerm > it.ErasedIn && now.term == it.VoteTerm && now.vote < 0:
+		return "restarted with no vote, although " + gave
+	case !n.layout.showsLog():
+		return ""
+	}
+	if _, base, _ := n.layout.locateLog(n.value); base > len(n.service.applied) {
+		return fmt.Sprintf("restarted with a log that begins after index %d, but %s", base, describeSnapshot(len(n.service.applied)))
+	}
+	if it.Index > now.base && now.termAt(it.Index) != it.IndexTerm {
+		return fmt.Sprintf("restarted without entry %d of term %d, which it had acknowledged; its log %s", it.Index, it.IndexTerm,
+			now.describeLog())
+	}
+	return ""
+}
+
+func describeSnapshot(index int) string {
+	if index == 0 {
+		return "its persister has no snapshot"
+	}
+	return fmt.Sprintf("the snapshot in its persister ends at index %d", index)
+}

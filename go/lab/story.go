@@ -1,0 +1,145 @@
+package lab
+
+import (
+	"fmt"
+	"strings"
+
+	"example.org/squall/go"
+	"example.org/squall/go/lab/shim"
+)
+
+// What a server has done in the current step, in the student's terms. Each event becomes a remark for the report:
+//
+//	kind <TAB> term <TAB> first index <TAB> last index <TAB> rule <TAB> what it did <NEWLINE> details, one a line
+type story struct {
+	events []event
+	// The request or reply that the server is working on.
+	cause *exchange
+	// Whether a rule is broken, so that later events explain nothing.
+	isOver bool
+}
+
+type event struct {
+	// One of vote, leader, term, log, commit, apply, restart, state, blocked; or departure with its name.
+	kind string
+	term int
+	// The indexes that it is about; 0 for none.
+	first, last int
+	// The rule of the paper that it departs from.
+	rule, text, place string
+	notes             []string
+	cause             *exchange
+}
+
+// Adds an event. What one request or reply causes is one event, but for departures and what comes on applyCh.
+func (it *story) add(next event) {
+	if it.isOver {
+		return
+	}
+	if next.kind != "apply" {
+		next.cause = it.cause
+	}
+	if count := len(it.events); count > 0 && next.cause != nil && next.rule == "" {
+		if last := &it.events[count-1]; last.cause == next.cause && last.rule == "" {
+			last.text, last.term = last.text+"; "+next.text, next.term
+			if next.kind == "vote" || next.kind == "leader" || last.kind == "term" {
+				last.kind = next.kind
+			}
+			if last.first == 0 || next.first > 0 && next.first < last.first {
+				last.first = next.first
+			}
+			if last.last = max(last.last, next.last); next.place != "" {
+				last.place = next.place
+			}
+			return
+		}
+	}
+	it.events = append(it.events, next)
+}
+
+// Adds something that is worth telling only together with a change in the same step.
+func (it *story) addToLast(text string) {
+	if count := len(it.events); count > 0 && it.events[count-1].rule == "" && it.events[count-1].kind != "apply" &&
+		!strings.HasSuffix(it.events[count-1].text, text) {
+		it.events[count-1].text += "; " + text
+	}
+}
+
+// Adds a line to the details of the last event.
+func (it *story) note(text string) {
+	if !it.isOver {
+		last := &it.events[len(it.events)-1]
+		last.notes = append(last.notes, text)
+	}
+}
+
+func (it *story) publish(out *squall.Effects) {
+	for _, told := range it.events {
+		lines := []string{fmt.Sprintf("%s\t%d\t%d\t%d\t%s\t%s", told.kind, max(0, told.term), told.first, told.last, told.rule, told.text)}
+		if cause := told.cause; cause != nil {
+			if lines = append(lines, cause.lines()...); told.place == "" {
+				told.place = cause.place
+			}
+		}
+		if told.place != "" {
+			lines = append(lines, "in "+told.place)
+		}
+		out.Remark(strings.Join(append(lines, told.notes...), "\n"))
+	}
+	it.events, it.cause = it.events[:0], nil
+}
+
+func (it *exchange) lines() []string {
+	switch {
+	case it.peer < 0:
+		return []string{it.request}
+	case !it.isIncoming:
+		return []string{"to " + server(it.peer) + ": " + it.request, "from " + server(it.peer) + ": " + it.reply}
+	case it.reply == "":
+		return []string{"from " + server(it.peer) + ": " + it.request}
+	}
+	return []string{"from " + server(it.peer) + ": " + it.request, "to " + server(it.peer) + ": " + it.reply}
+}
+
+// Tells the changes of a state whose logs share their first entries.
+func (n *node) tellChanges(before, now *state, shared int, site *shim.Site) {
+	tell := func(kind string, first, last int, format string, args ...any) {
+		n.story.add(event{kind: kind, term: now.term, first: first, last: last, text: fmt.Sprintf(format, args...), place: site.String()})
+	}
+	if now.term != before.term && now.vote == n.me {
+		tell("vote", 0, 0, "starts an election in term %d", now.term)
+	} else if now.term != before.term {
+		tell("term", 0, 0, "moves to term %d", now.term)
+	}
+	if now.base > before.base {
+		tell("log", min(before.base, shared)+1, now.base, "compacts its log up to index %d", now.base)
+	}
+	if first := max(shared, now.base) + 1; first <= len(before.log) {
+		tell("log", first, len(before.log), "deletes %s", describeRange(first, len(before.log)))
+	}
+	if first := max(shared, now.base) + 1; first == len(now.log) {
+		tell("log", first, first, "appends entry %d of term %d, with %s", first, now.lastTerm(), describeCommand(now.log[first-1].command))
+	} else if first < len(now.log) {
+		tell("log", first, len(now.log), "appends %s, the last of term %d", describeRange(first, len(now.log)), now.lastTerm())
+	}
+	if now.commit > before.commit {
+		tell("commit", before.commit+1, now.commit, "commits up to index %d", now.commit)
+	}
+}
+
+// The name of a server, by its number in the lab.
+func server(number int) string { return fmt.Sprint("S", number) }
+
+func describeVote(vote int) string {
+	if vote < 0 {
+		return "no vote"
+	}
+	return "a vote for " + server(vote)
+}
+
+func describeRange(first, last int) string {
+	if first >= last {
+		return fmt.Sprint("entry ", last)
+	}
+	return fmt.Sprintf("entries %d to %d", first, last)
+}

@@ -1,0 +1,14 @@
+module 6.5840
+
+go 1.22
+
+require (
+	go.etcd.io/etcd/raft/v3 v3.5.0
+)
+
+require (
+	github.com/gogo/protobuf v1.3.2 // indirect
+	github.com/golang/protobuf v1.5.2 // indirect
+	google.golang.org/protobuf v1.26.0 // indirect
+)
+

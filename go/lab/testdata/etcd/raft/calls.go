@@ -1,0 +1,99 @@
+package raft
+
+import (
+	"time"
+
+	etcd "go.etcd.io/etcd/raft/v3"
+	"go.etcd.io/etcd/raft/v3/raftpb"
+)
+
+// Request is any request of the library.
+type Request struct {
+	Settled, AfterEpoch, After, Epoch, From uint64
+	Pages                                   []*Page
+	Image                                   []byte
+}
+
+// Reply is any response.
+type Reply struct {
+	Refused                     bool
+	Kind                        raftpb.MessageType
+	Epoch, Index, Hint, HintAge uint64
+}
+
+var methods = map[raftpb.MessageType]string{raftpb.MsgVote: "Raft.Ballot", raftpb.MsgApp: "Raft.Copy", raftpb.MsgHeartbeat: "Raft.Beat",
+	raftpb.MsgSnap: "Raft.Restore"}
+
+func (rf *Raft) send(message raftpb.Message) {
+	request := Request{message.Commit, message.LogTerm, message.Index, message.Term, message.From, pages(message.Entries), message.Snapshot.Data}
+	if at := message.Snapshot.Metadata; at.Index > 0 {
+		request.After, request.AfterEpoch = at.Index, at.Term
+	}
+	var reply Reply
+	ok := rf.peers[message.To-1].Call(methods[message.Type], &request, &reply)
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	if mistake == "old votes counted" && reply.Kind == raftpb.MsgVoteResp && !reply.Refused {
+		reply.Epoch = rf.oath.epoch
+	}
+	if ok && reply.Kind != 0 && !(mistake == "refusals ignored" && reply.Refused && reply.Kind == raftpb.MsgAppResp) {
+		must(rf.node.Step(raftpb.Message{Type: reply.Kind, From: message.To, To: rf.id, Term: reply.Epoch, Index: reply.Index,
+			Reject: reply.Refused, RejectHint: reply.Hint, LogTerm: reply.HintAge}))
+	} else if message.Type == raftpb.MsgSnap {
+		rf.node.ReportSnapshot(message.To, etcd.SnapshotFailure)
+	}
+	rf.advance(true)
+}
+
+// Takes a request, with the lock held.
+func (rf *Raft) take(kind raftpb.MessageType, request *Request, reply *Reply) {
+	message := raftpb.Message{Type: kind, From: request.From, To: rf.id, Term: request.Epoch, Index: request.After, LogTerm: request.AfterEpoch,
+		Commit: request.Settled, Entries: entries(request.After, request.Pages)}
+	if kind == raftpb.MsgSnap {
+		message.Snapshot = rf.snapshot(request.After, request.AfterEpoch, request.Image)
+	}
+	must(rf.node.Step(message))
+	answer := rf.advance(!(mistake == "entries not saved" && kind == raftpb.MsgApp))
+	*reply = Reply{answer.Reject || answer.Type == 0, answer.Type, answer.Term, answer.Index, answer.RejectHint, answer.LogTerm}
+	if answer.Type != 0 && (kind != raftpb.MsgVote || !answer.Reject) {
+		rf.heard = time.Now()
+	}
+}
+
+// Ballot handles a request for a vote.
+func (rf *Raft) Ballot(request *Request, reply *Reply) {
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	if mistake == "logs not compared" {
+		request.AfterEpoch = request.Epoch
+	}
+	rf.take(raftpb.MsgVote, request, reply)
+}
+
+// Copy handles entries.
+func (rf *Raft) Copy(request *Request, reply *Reply) {
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	if mistake == "index unchecked" && request.After > rf.book.Torn {
+		_ = rf.book.Pages[request.After-rf.book.Torn-1]
+	}
+	rf.take(raftpb.MsgApp, request, reply)
+}
+
+// Beat handles a heartbeat.
+func (rf *Raft) Beat(request *Request, reply *Reply) {
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	rf.take(raftpb.MsgHeartbeat, request, reply)
+	if mistake == "vote forgotten" {
+		// The library remembers it, so this does no harm.
+		rf.oath.backed = 0
+	}
+}
+
+// Restore handles a snapshot.
+func (rf *Raft) Restore(request *Request, reply *Reply) {
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	rf.take(raftpb.MsgSnap, request, reply)
+}

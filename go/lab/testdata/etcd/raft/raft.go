@@ -1,0 +1,260 @@
+// Package raft is etcd's library in the shape of the lab, with names that nobody would guess. It is no solution: the library does all the
+// work, and its empty entries fail the course's tests.
+//
+// The variable MISTAKE plants one mistake in this wrapper.
+package raft
+
+import (
+	"bytes"
+	"fmt"
+	"io"
+	"log"
+	"math/rand"
+	"os"
+	"strconv"
+	"sync"
+	"time"
+
+	"6.5840/labgob"
+	"6.5840/labrpc"
+	etcd "go.etcd.io/etcd/raft/v3"
+	"go.etcd.io/etcd/raft/v3/raftpb"
+)
+
+var mistake = os.Getenv("MISTAKE")
+
+// ApplyMsg is the course's.
+type ApplyMsg struct {
+	CommandValid, SnapshotValid               bool
+	Command                                   any
+	CommandIndex, SnapshotTerm, SnapshotIndex int
+	Snapshot                                  []byte
+}
+
+// Page is an entry of the log.
+type Page struct {
+	Order any
+	Epoch uint64
+}
+
+// Book is the log after the entry Torn.
+type Book struct {
+	Torn, TornEpoch uint64
+	Pages           []*Page
+}
+
+// Raft is one server.
+type Raft struct {
+	mu        sync.Mutex
+	peers     []*labrpc.ClientEnd
+	persister *Persister
+	id        uint64
+	node      *etcd.RawNode
+	store     store
+
+	oath struct{ backed, epoch uint64 }
+	book *Book
+	// The commit index.
+	settled uint64
+	isBoss  bool
+	image   []byte
+	heard   time.Time
+	queue   []ApplyMsg
+	queued  *sync.Cond
+}
+
+type store struct {
+	*etcd.MemoryStorage
+	members raftpb.ConfState
+}
+
+func (it store) InitialState() (raftpb.HardState, raftpb.ConfState, error) {
+	state, _, err := it.MemoryStorage.InitialState()
+	return state, it.members, err
+}
+
+func must(err error) {
+	if err != nil {
+		panic(err)
+	}
+}
+
+// Make starts a server.
+func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan ApplyMsg) *Raft {
+	rf := &Raft{peers: peers, persister: persister, id: uint64(me + 1), book: &Book{}, heard: time.Now()}
+	rf.queued, rf.store.MemoryStorage = sync.NewCond(&rf.mu), etcd.NewMemoryStorage()
+	for at := range peers {
+		rf.store.members.Voters = append(rf.store.members.Voters, uint64(at+1))
+	}
+	rf.readPersist()
+	var err error
+	rf.node, err = etcd.NewRawNode(&etcd.Config{ID: rf.id, ElectionTick: 1 << 20, HeartbeatTick: 1, Storage: rf.store, MaxSizePerMsg: 1 << 20,
+		MaxInflightMsgs: 64, Applied: rf.book.Torn, Logger: &etcd.DefaultLogger{Logger: log.New(io.Discard, "", 0)}})
+	must(err)
+	go rf.tick()
+	go rf.apply(applyCh)
+	return rf
+}
+
+func (rf *Raft) persist() {
+	var buffer bytes.Buffer
+	encoder, backed, image := labgob.NewEncoder(&buffer), rf.oath.backed, rf.image
+	if mistake == "vote not saved" {
+		backed = 0
+	}
+	for _, value := range []any{rf.oath.epoch, backed, rf.book} {
+		must(encoder.Encode(value))
+	}
+	if mistake == "two saves" {
+		_, old := rf.persister.Read()
+		rf.persister.Save(buffer.Bytes(), old)
+	}
+	rf.persister.Save(buffer.Bytes(), image)
+}
+
+func (rf *Raft) readPersist() {
+	state, image := rf.persister.Read()
+	if len(state) == 0 {
+		return
+	}
+	decoder := labgob.NewDecoder(bytes.NewReader(state))
+	for _, target := range []any{&rf.oath.epoch, &rf.oath.backed, rf.book} {
+		must(decoder.Decode(target))
+	}
+	if rf.image, rf.settled = image, rf.book.Torn; rf.book.Torn > 0 {
+		must(rf.store.ApplySnapshot(rf.snapshot(rf.book.Torn, rf.book.TornEpoch, image)))
+	}
+	must(rf.store.SetHardState(raftpb.HardState{Term: rf.oath.epoch, Vote: rf.oath.backed, Commit: rf.book.Torn}))
+	must(rf.store.Append(entries(rf.book.Torn, rf.book.Pages)))
+}
+
+func (rf *Raft) snapshot(index, term uint64, image []byte) raftpb.Snapshot {
+	return raftpb.Snapshot{Data: image, Metadata: raftpb.SnapshotMetadata{ConfState: rf.store.members, Index: index, Term: term}}
+}
+
+func entries(after uint64, pages []*Page) (all []raftpb.Entry) {
+	for at, page := range pages {
+		entry := raftpb.Entry{Term: page.Epoch, Index: after + 1 + uint64(at)}
+		if page.Order != nil {
+			entry.Data = fmt.Append(nil, page.Order)
+		}
+		all = append(all, entry)
+	}
+	return all
+}
+
+func pages(entries []raftpb.Entry) (all []*Page) {
+	for _, entry := range entries {
+		page := &Page{Epoch: entry.Term}
+		if order, err := strconv.Atoi(string(entry.Data)); err == nil {
+			page.Order = order
+		}
+		all = append(all, page)
+	}
+	return all
+}
+
+// GetState is the course's.
+func (rf *Raft) GetState() (int, bool) {
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	return int(rf.oath.epoch), rf.isBoss
+}
+
+// Start is the course's.
+func (rf *Raft) Start(command any) (int, int, bool) {
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	if !rf.isBoss {
+		return -1, -1, false
+	}
+	must(rf.node.Propose(fmt.Append(nil, command)))
+	rf.advance(true)
+	return int(rf.book.Torn) + len(rf.book.Pages), int(rf.oath.epoch), true
+}
+
+// Snapshot is the course's.
+func (rf *Raft) Snapshot(at int, image []byte) {
+	rf.mu.Lock()
+	defer rf.mu.Unlock()
+	if index := uint64(at); index > rf.book.Torn {
+		taken, err := rf.store.CreateSnapshot(index, &rf.store.members, image)
+		must(err)
+		must(rf.store.Compact(index))
+		rf.book, rf.image = &Book{index, taken.Metadata.Term, rf.book.Pages[index-rf.book.Torn:]}, image
+		rf.persist()
+	}
+}
+
+func (rf *Raft) tick() {
+	for {
+		patience := time.Duration(300+rand.Intn(300)) * time.Millisecond
+		time.Sleep(time.Duration(80+rand.Intn(20)) * time.Millisecond)
+		rf.mu.Lock()
+		if rf.isBoss {
+			rf.node.Tick()
+		} else if time.Since(rf.heard) > patience {
+			rf.heard = time.Now()
+			must(rf.node.Campaign())
+			log.Printf("campaign after term %d \x1b[2J", rf.oath.epoch)
+		}
+		rf.advance(true)
+		rf.mu.Unlock()
+	}
+}
+
+func (rf *Raft) apply(applyCh chan ApplyMsg) {
+	rf.mu.Lock()
+	for {
+		for len(rf.queue) == 0 {
+			rf.queued.Wait()
+		}
+		message := rf.queue[0]
+		switch rf.queue = rf.queue[1:]; mistake {
+		case "lock held":
+			applyCh <- message
+		case "applied in goroutines":
+			go func() { applyCh <- message }()
+		default:
+			rf.mu.Unlock()
+			applyCh <- message
+			rf.mu.Lock()
+		}
+	}
+}
+
+// Does what the library asks for. Returns its response to the request that it has just taken.
+func (rf *Raft) advance(saves bool) (response raftpb.Message) {
+	for rf.node.HasReady() {
+		ready := rf.node.Ready()
+		if at := ready.Snapshot.Metadata; at.Index > 0 {
+			must(rf.store.ApplySnapshot(ready.Snapshot))
+			rf.book, rf.image = &Book{Torn: at.Index, TornEpoch: at.Term}, ready.Snapshot.Data
+			rf.queue = append(rf.queue, ApplyMsg{SnapshotValid: true, Snapshot: rf.image, SnapshotIndex: int(at.Index), SnapshotTerm: int(at.Term)})
+		}
+		if must(rf.store.Append(ready.Entries)); len(ready.Entries) > 0 {
+			kept := ready.Entries[0].Index - rf.book.Torn - 1
+			rf.book.Pages = append(rf.book.Pages[:kept:kept], pages(ready.Entries)...)
+		}
+		status := rf.node.BasicStatus()
+		rf.oath.epoch, rf.oath.backed, rf.settled, rf.isBoss = status.Term, status.Vote, status.Commit, status.RaftState == etcd.StateLeader
+		if saves && (ready.MustSync || !etcd.IsEmptySnap(ready.Snapshot)) {
+			rf.persist()
+		}
+		for at, page := range pages(ready.CommittedEntries) {
+			rf.queue = append(rf.queue, ApplyMsg{CommandValid: true, Command: page.Order, CommandIndex: int(ready.CommittedEntries[at].Index)})
+		}
+		for _, message := range ready.Messages {
+			if etcd.IsResponseMsg(message.Type) {
+				response = message
+			} else {
+				go rf.send(message)
+			}
+		}
+		rf.node.Advance(ready)
+	}
+	if len(rf.queue) > 0 {
+		rf.queued.Signal()
+	}
+	return response
+}
