@@ -28,6 +28,8 @@ mod history;
 mod incidents;
 #[path = "cli/inputs.rs"]
 mod inputs;
+#[path = "cli/lab.rs"]
+mod lab;
 #[path = "cli/learning.rs"]
 mod learning;
 #[path = "cli/list.rs"]

@@ -22,6 +22,8 @@ mod implementation;
 mod incidents;
 mod inputs;
 mod junit;
+#[doc(hidden)]
+pub mod lab;
 mod learn;
 mod list;
 mod manual;
@@ -84,6 +86,8 @@ enum Command {
     Run(run::Arguments),
     /// Hunt for failures with random runs.
     Fuzz(fuzz::Arguments),
+    /// Test your solution of the Raft lab of MIT 6.824 or 6.5840.
+    Lab(lab::Arguments),
     /// Combine the results of several machines into one report.
     Merge(merge::Arguments),
     /// Validate scenarios, profiles and studies without running them.
@@ -272,6 +276,7 @@ pub fn main() -> ExitCode {
     let result = match &arguments.command {
         Command::Run(arguments) => run::run(arguments, &output),
         Command::Fuzz(arguments) => fuzz::fuzz(arguments, &output),
+        Command::Lab(arguments) => lab::lab(arguments, &output),
         Command::Merge(arguments) => merge::merge(arguments, &output),
         Command::Check(arguments) => check::check(arguments, &output),
         Command::CheckHistory(arguments) => check_history::check_history(arguments, &output),

@@ -7,16 +7,27 @@
 //! files journaled
 //! offers AddVoter, Demote, SetVoters
 //! lacks priorities<TAB>it has no priorities
+//! hides log
+//! hides term and vote
+//! describes messages
+//! rule apply order<TAB>each index is applied once
+//! remark a line for the program that loads the module
 //! ```
+//!
+//! With `files one save` it has no file system, but one string of bytes that each save replaces.
 
 use super::file_system::Naming;
-use squall::replica::{Call, Function};
+use squall::property::Property;
+use squall::replica::{Call, Function, Hidden};
 
 /// The version of what is said between Squall and modules.
 const VERSION: &str = "1";
 
 /// The changes of the members that a module gets only if it offers them.
 pub(super) const MORE_CHANGES: &str = "AddVoter, Demote, SetVoters";
+
+/// Maximum length of a rule's name, in bytes.
+const LONGEST_RULE: usize = 40;
 
 /// What a module is.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -29,6 +40,14 @@ pub(super) struct About {
     pub(super) files: Option<Naming>,
     /// Whether it offers [`MORE_CHANGES`].
     pub(super) has_more_changes: bool,
+    /// Whether it keeps its state in one save, in place of files.
+    pub(super) saves: bool,
+    pub(super) hidden: Hidden,
+    /// Whether each of its messages begins with a line of text.
+    pub(super) describes_messages: bool,
+    /// The rules that it judges by itself, each with its demand.
+    pub(super) rules: Vec<(String, String)>,
+    pub(super) remarks: Vec<String>,
 }
 
 /// A kind of message.
@@ -69,6 +88,12 @@ impl About {
                 "kind" => about.kinds.push(kind(rest).ok_or_else(wrong)?),
                 "files" if rest == "journaled" => about.files = Some(Naming::Journaled),
                 "files" if rest == "posix" => about.files = Some(Naming::Posix),
+                "files" if rest == "one save" => about.saves = true,
+                "hides" if rest == "log" => about.hidden.log = true,
+                "hides" if rest == "term and vote" => about.hidden.term_and_vote = true,
+                "describes" if rest == "messages" => about.describes_messages = true,
+                "remark" => about.remarks.push(rest.into()),
+                "rule" => about.add_rule(rest.split_once('\t').ok_or_else(wrong)?)?,
                 "offers" if rest == MORE_CHANGES => about.has_more_changes = true,
                 "lacks" => {
                     let (switch, why) = rest.split_once('\t').ok_or_else(wrong)?;
@@ -77,6 +102,9 @@ impl About {
                 _ => return Err(wrong()),
             }
         }
+        if about.saves && about.files.is_some() {
+            return Err("it asks for files and for one save; it can have only one of them".into());
+        }
         let answers = |asked: Function| about.kinds.iter().any(|kind| kind.function == asked);
         // Parts of a snapshot that nobody answers are no calls.
         if !answers(Function::InstallSnapshotReply) {
@@ -84,6 +112,24 @@ impl About {
             snapshots.for_each(|kind| kind.call = Call::Notice);
         }
         Ok(about)
+    }
+
+    fn add_rule(&mut self, (name, demand): (&str, &str)) -> Result<(), String> {
+        let own = self.rules.iter().map(|(name, _)| name.as_str());
+        if own.chain(Property::ALL.map(Property::name)).any(|taken| taken == name) {
+            return Err(format!("there is already a rule with the name `{name}`; choose another"));
+        }
+        if name.is_empty()
+            || name.len() > LONGEST_RULE
+            || name.chars().chain(demand.chars()).any(char::is_control)
+        {
+            return Err(format!("the name of a rule has 1 to {LONGEST_RULE} bytes of text, unlike {name:?}"));
+        }
+        if self.rules.len() > usize::from(u8::MAX) {
+            return Err("it has more than the limit of 256 rules".into());
+        }
+        self.rules.push((name.into(), demand.into()));
+        Ok(())
     }
 }
 
@@ -134,7 +180,7 @@ mod tests {
         };
         let lacks = vec![("priorities".into(), "none".into())];
         let (package, kinds, files) = ("a/b v1".into(), vec![kind], Some(Naming::Posix));
-        assert_eq!(About::read(text), Ok(About { package, kinds, lacks, files, has_more_changes: false }));
+        assert_eq!(About::read(text), Ok(About { package, kinds, lacks, files, ..About::default() }));
     }
 
     #[test]
@@ -148,6 +194,10 @@ mod tests {
             ("squall 1\nkind 7 Propose free x\n", "`kind 7 Propose"),
             ("squall 1\nfiles fat\n", "`files fat`"),
             ("squall 1\noffers Configure\n", "`offers Configure`"),
+            ("squall 1\nhides disk\n", "`hides disk`"),
+            ("squall 1\nfiles posix\nfiles one save\n", "only one of them"),
+            ("squall 1\nrule one vote\tmine\n", "already a rule with the name `one vote`"),
+            ("squall 1\nrule \tnameless\n", "1 to 40 bytes"),
             ("squall 1\nhello\n", "`hello`"),
         ] {
             let error = About::read(text).expect_err(text);

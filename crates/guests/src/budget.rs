@@ -121,6 +121,11 @@ impl Budget {
         self.pay(bytes, bytes * fuel::BYTE)
     }
 
+    /// Pays for a note, besides its bytes.
+    pub(super) fn pay_for_note(&mut self) -> Result<(), String> {
+        self.pay(OVERHEAD, fuel::CALL)
+    }
+
     /// Pays for carrying out an effect that is about to join `out`. `shape` is the log after it.
     pub(super) fn pay_for_effect(
         &mut self,

@@ -65,11 +65,20 @@ fn number(which: u8, number: u64, out: &mut Vec<u8>) {
     out.extend(number.to_le_bytes());
 }
 
-/// Lays out what a server starts with.
-pub(super) fn boot(boot: &Boot<'_>, seed: u64, commit: Index, members: &Members, out: &mut Vec<u8>) {
+/// Lays out what a server starts with. Only a module that saves gets its `saved` bytes.
+pub(super) fn boot(
+    boot: &Boot<'_>,
+    seed: u64,
+    (commit, members, saved): (Index, &Members, Option<&[u8]>),
+    out: &mut Vec<u8>,
+) {
     out.clear();
     out.extend(boot.now.nanos().to_le_bytes());
     out.push(BOOT);
+    if let Some(saved) = saved {
+        out.extend((saved.len() as u32).to_le_bytes());
+        out.extend_from_slice(saved);
+    }
     out.extend(seed.to_le_bytes());
     out.extend(boot.id.0.to_le_bytes());
     out.push(boot.is_first.into());

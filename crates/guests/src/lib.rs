@@ -20,11 +20,13 @@
 mod about;
 mod budget;
 mod code;
+mod compiled;
 mod endless;
 mod file_system;
 mod fuel;
 mod image;
 mod input;
+mod lab;
 mod last_words;
 mod limits;
 mod module;
@@ -35,4 +37,6 @@ mod shape;
 mod software;
 mod wasi;
 
+#[doc(hidden)]
+pub use lab::lab;
 pub use software::{Files, Guest};

@@ -6,6 +6,7 @@ use std::process::ExitCode;
 const STACK: usize = 8 << 20;
 
 fn main() -> ExitCode {
+    squall::cli::lab::offer(squall_guests::lab);
     let thread = std::thread::Builder::new().name("main".into()).stack_size(STACK);
     let program = thread.spawn(|| squall::cli::main_with_guests(&squall_guests::Files));
     // A panic that reaches this point is Squall's own bug: worlds keep theirs to themselves.

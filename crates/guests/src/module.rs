@@ -1,25 +1,37 @@
-//! Loading a module: compiling it, and initialising it once for all its instances.
+//! Loading a compiled module: initialising it once for all its instances.
 
 use super::about::About;
 use super::budget::{MOST_FUEL, endless};
 use super::code::STACK_IS_FULL;
+use super::compiled::Compiled;
 use super::endless::EndlessSteps;
 use super::file_system::FileSystem;
-use super::fuel;
 use super::image::Image;
 use super::last_words::{last_words, too_deep};
-use super::limits::{MACHINE_STACK, MOST_STACK};
-use super::prepare::{STACK_EXPORT, START_EXPORT, prepare};
-use super::wasi::{Capture, Host, offer};
+use super::limits::MOST_STACK;
+use super::prepare::{STACK_EXPORT, START_EXPORT};
+use super::wasi::{Capture, Host};
 use squall::rng::Stream;
-use std::sync::{Arc, Mutex, OnceLock};
-use wasmtime::{
-    Cache, CacheConfig, Config, Engine, Error, Global, Instance, InstancePre, Linker, Memory, Module, Result,
-    Store, Trap, Val,
-};
+use std::sync::{Arc, Mutex};
+use wasmtime::{Error, Global, Instance, Memory, Result, Store, Trap, Val};
 
 /// Maximum length of what a module says of itself, in bytes.
 const LONGEST_ABOUT: usize = 1 << 16;
+
+/// How a module is initialised.
+#[derive(Clone)]
+pub(super) struct Start {
+    /// Its environment variables, each as `NAME=value`.
+    pub(super) variables: Arc<[String]>,
+    /// The fuel for each call of its initialisation.
+    pub(super) fuel: u64,
+}
+
+impl Default for Start {
+    fn default() -> Self {
+        Self { variables: Arc::default(), fuel: MOST_FUEL }
+    }
+}
 
 /// A module, ready for instances.
 pub(super) struct Loaded {
@@ -27,10 +39,10 @@ pub(super) struct Loaded {
     /// Where standard output goes, if it is captured.
     pub(super) output: Mutex<Option<Capture>>,
     pub(super) endless: Arc<EndlessSteps>,
-    pre: InstancePre<Host>,
+    compiled: Compiled,
+    start: Start,
     /// `None` if an image can't hold all that the module changes. Then each instance is initialised anew.
     image: Option<Image>,
-    is_go: bool,
 }
 
 /// What is used of an instance.
@@ -43,8 +55,9 @@ pub(super) struct Parts {
 
 impl Parts {
     /// An instance as the module describes it. None of its code has run.
-    fn new(pre: &InstancePre<Host>, is_go: bool) -> Result<Self> {
-        let mut store = Store::new(pre.module().engine(), Host::new(is_go));
+    fn new(compiled: &Compiled, start: &Start) -> Result<Self> {
+        let pre = compiled.code();
+        let mut store = Store::new(pre.module().engine(), Host::new(compiled.is_go, start.variables.clone()));
         store.limiter(|host| &mut host.limits);
         store.set_fuel(MOST_FUEL)?;
         let instance = pre.instantiate(&mut store).map_err(|error| match &store.data().limits.exceeded {
@@ -80,10 +93,10 @@ impl Parts {
     }
 
     /// Calls the start function, `_initialize` and `squall_about`. Returns the place of what the last one says.
-    fn initialise(&mut self) -> Result<u64> {
+    fn initialise(&mut self, fuel: u64) -> Result<u64> {
         for (export, name) in [(START_EXPORT, "its start function"), ("_initialize", "its initialisation")] {
             if let Ok(function) = self.instance.get_typed_func::<(), ()>(&mut self.store, export) {
-                self.begin_call(MOST_FUEL)?;
+                self.begin_call(fuel)?;
                 function.call(&mut self.store, ()).map_err(|error| self.failure(name, &error))?;
             }
         }
@@ -93,7 +106,7 @@ impl Parts {
                     "it does not export `squall_about`: it is a module, but not one that was made for Squall",
                 )
             })?;
-        self.begin_call(MOST_FUEL)?;
+        self.begin_call(fuel)?;
         about.call(&mut self.store, ()).map_err(|error| self.failure("`squall_about`", &error))
     }
 
@@ -104,43 +117,26 @@ impl Parts {
 
 impl Loaded {
     /// # Errors
-    /// If the bytes are no module, or none for Squall.
-    pub(super) fn new(bytes: &[u8]) -> Result<Self> {
-        let (engine, prepared) = (engine()?, prepare(bytes)?);
-        let module = Module::from_binary(engine, &prepared.bytes)?;
-        let mut linker = Linker::new(engine);
-        offer(&mut linker, &module)?;
-        let pre = linker.instantiate_pre(&module)?;
-        if module.get_export("_start").is_some() {
-            return Err(Error::msg(
-                "it is a program, not a library; in Go, build it with -buildmode=c-shared, and in C with -mexec-model=reactor",
-            ));
-        }
-        let mut parts = Parts::new(&pre, prepared.is_go)?;
-        let place = parts.initialise()?;
+    /// If its initialisation fails, or it does not describe itself.
+    pub(super) fn new(compiled: Compiled, start: Start) -> Result<Self> {
+        let mut parts = Parts::new(&compiled, &start)?;
+        let place = parts.initialise(start.fuel)?;
         let about = about(at(parts.memory.data(&parts.store), place))?;
         let mut image = None;
-        if prepared.fits_an_image {
-            let new = Parts::new(&pre, prepared.is_go)?;
+        if compiled.fits_an_image {
+            let new = Parts::new(&compiled, &start)?;
             let before = new.memory.data(&new.store);
             image = Some(Image::of(&mut parts.store, (&parts.instance, &parts.memory), before));
         }
-        Ok(Self {
-            about,
-            output: Mutex::default(),
-            endless: Arc::default(),
-            pre,
-            image,
-            is_go: prepared.is_go,
-        })
+        Ok(Self { about, output: Mutex::default(), endless: Arc::default(), compiled, start, image })
     }
 
     /// An instance that is initialised, for a server that starts at `now` with this chance and these files.
     pub(super) fn start(&self, now: u64, chance: Stream, files: Option<FileSystem>) -> Result<Parts> {
-        let mut parts = Parts::new(&self.pre, self.is_go)?;
+        let mut parts = Parts::new(&self.compiled, &self.start)?;
         match &self.image {
             Some(image) => image.put(&mut parts.store, &parts.instance, &parts.memory)?,
-            None => _ = parts.initialise()?,
+            None => _ = parts.initialise(self.start.fuel)?,
         }
         let host = parts.store.data_mut();
         (host.chance, host.files, host.timer) = (chance, files, None);
@@ -148,22 +144,6 @@ impl Loaded {
         host.advance_to(now);
         Ok(parts)
     }
-}
-
-/// The engine that all modules of the process share.
-fn engine() -> Result<&'static Engine> {
-    static ENGINE: OnceLock<Engine> = OnceLock::new();
-    if let Some(engine) = ENGINE.get() {
-        return Ok(engine);
-    }
-    let mut config = Config::new();
-    config.consume_fuel(true).operator_cost(fuel::instructions()).max_wasm_stack(MACHINE_STACK);
-    config.cranelift_nan_canonicalization(true).relaxed_simd_deterministic(true);
-    config.wasm_backtrace_max_frames(None);
-    // Without a place for the cache a module is compiled each time.
-    config.cache(Cache::new(CacheConfig::new()).ok());
-    let engine = Engine::new(&config)?;
-    Ok(ENGINE.get_or_init(|| engine))
 }
 
 /// What a module says of itself, by the bytes that it has pointed to.

@@ -5,10 +5,10 @@ use super::endless::EndlessSteps;
 use super::file_system::FileSystem;
 use super::input;
 use super::module::{Loaded, Parts, at};
-use super::output::{Wrong, output};
+use super::output::{Storage, Wrong, output};
 use super::shape::Shape;
 use squall::ids::{Index, WriteId};
-use squall::replica::{Boot, Effect, Effects, Input, Members, Replica, Unrecoverable};
+use squall::replica::{Boot, Effect, Effects, Input, Members, Replica, Topic, Unrecoverable};
 use squall::time::LocalTime;
 use std::sync::Arc;
 use wasmtime::{Result, Trap, TypedFunc};
@@ -25,6 +25,7 @@ pub(super) struct Node {
     budget: Budget,
     written: WriteId,
     input: Vec<u8>,
+    saves: bool,
     is_dead: bool,
     endless: Arc<EndlessSteps>,
     /// The hash of its files at the start, and of all its inputs. The first input has a word of its random stream.
@@ -50,7 +51,12 @@ impl Node {
         let files = loaded.about.files.map(decode).transpose()?;
         let mut laid_out = Vec::new();
         let mut chance = boot.stream.clone();
-        input::boot(&boot, chance.word(), commit, members, &mut laid_out);
+        input::boot(
+            &boot,
+            chance.word(),
+            (commit, members, loaded.about.saves.then_some(stored)),
+            &mut laid_out,
+        );
         let (now, shape) = (boot.now.nanos(), Shape::new(boot.recovered));
         let snapshot = boot.recovered.snapshot.as_ref().map_or(0, |snapshot| snapshot.data.len());
         let budget = Budget::new(now, [shape.bytes(), snapshot as u64, stored.len() as u64]);
@@ -80,6 +86,7 @@ impl Node {
             budget,
             written,
             input,
+            saves: loaded.about.saves,
             is_dead: false,
             endless: loaded.endless.clone(),
             history: 0,
@@ -94,16 +101,25 @@ impl Node {
             .map_err(|error| Wrong::Senseless(self.parts.why(&error, || self.budget.out_of_fuel())))?;
         let (memory, host) = self.parts.memory.data_and_store_mut(&mut self.parts.store);
         let outside = || Wrong::Senseless("it pointed outside of its memory".into());
-        let files = host.files.as_mut();
+        let storage = Storage { files: host.files.as_mut(), saves: self.saves };
         output(
             at(memory, place).ok_or_else(outside)?,
             (&mut self.shape, &mut self.written, &mut self.budget),
-            files,
+            storage,
             out,
         )?;
         let timer = host.timer.take().map(LocalTime::from_nanos);
         out.deadline = out.deadline.into_iter().chain(timer).min();
+        self.note_words(out);
         Ok(())
+    }
+
+    /// Passes on what the guest has printed in this step.
+    fn note_words(&self, out: &mut Effects) {
+        let words = &self.parts.store.data().words;
+        if !words.is_empty() {
+            out.note(Topic::Printed, words);
+        }
     }
 
     fn call_unless_endless(&mut self) -> Result<u64> {
@@ -145,6 +161,7 @@ impl Node {
         out.deadline = None;
         let message = out.bytes(message.as_bytes());
         out.push(Effect::Panicked { message });
+        self.note_words(out);
     }
 }
 

@@ -6,7 +6,7 @@ use super::shape::Shape;
 use squall::ids::{Index, NodeId, RequestId, Term, WriteId};
 use squall::replica::{
     Abort, Bytes, Change, ChangeStep, Effect, Effects, HardState, Members, Membership, NoChange, NoTransfer,
-    ReadRight, Refusal, Role, Status, TransferStep, VoteRefusal, Voters, Write,
+    ReadRight, Refusal, Role, Status, Topic, TransferStep, VoteRefusal, Voters, Write,
 };
 use squall::time::LocalTime;
 
@@ -21,6 +21,21 @@ const READ_ROUND: u8 = 18;
 
 /// The next call of `fd_sync` in this step takes its place among the writes.
 const SYNC: u8 = 19;
+
+/// Bytes that replace those of the last save.
+const SAVE: u8 = 20;
+
+/// Notes: one of the guest's own rules held or was broken, and a text for observers.
+const HELD: u8 = 21;
+const BROKEN: u8 = 22;
+const REMARK: u8 = 23;
+
+/// Where a guest keeps bytes of its own.
+pub(super) struct Storage<'a> {
+    pub(super) files: Option<&'a mut FileSystem>,
+    /// Whether it has asked for one save.
+    pub(super) saves: bool,
+}
 
 /// Why what a guest returned can't be done.
 #[derive(Debug, PartialEq, Eq)]
@@ -114,7 +129,7 @@ impl<'a> Reader<'a> {
 pub(super) fn output(
     bytes: &[u8],
     (shape, written, budget): (&mut Shape, &mut WriteId, &mut Budget),
-    mut files: Option<&mut FileSystem>,
+    Storage { mut files, saves }: Storage<'_>,
     out: &mut Effects,
 ) -> Read<()> {
     budget.pay_for_bytes(bytes.len() as u64)?;
@@ -136,7 +151,17 @@ pub(super) fn output(
     while !from.0.is_empty() {
         let effect = match from.u8()? {
             1 => send(&mut from, &mut last_sent, out)?,
-            tag @ (2..=6 | SYNC) => {
+            tag @ HELD..=REMARK => {
+                budget.pay_for_note()?;
+                note(tag, &mut from, out)?;
+                continue;
+            }
+            SAVE if !saves => {
+                return Err("it saves, but has not declared that; in Go, set `Traits.Saves`"
+                    .to_owned()
+                    .into());
+            }
+            tag @ (2..=6 | SYNC | SAVE) => {
                 let write = write(tag, &mut from, shape, files.as_deref_mut(), out)?;
                 *written = written.next();
                 Effect::Persist { id: *written, write }
@@ -158,6 +183,16 @@ pub(super) fn output(
             "it synced a file without reporting the write; in Go, build without `-ldflags=-s`".into(),
         ));
     }
+    Ok(())
+}
+
+fn note(tag: u8, from: &mut Reader<'_>, out: &mut Effects) -> Read<()> {
+    let (topic, text) = match tag {
+        HELD => (Topic::Held(from.u8()?), &[][..]),
+        BROKEN => (Topic::Broken(from.u8()?), from.data()?),
+        _ => (Topic::Remark, from.data()?),
+    };
+    out.note(topic, text);
     Ok(())
 }
 
@@ -201,6 +236,7 @@ fn write(
             shape.snapshot(index, term);
             Write::Snapshot { index, term, membership: out.bytes(membership), data: out.bytes(data) }
         }
+        SAVE => Write::Files(out.bytes(from.data()?)),
         SYNC => {
             let synced = files.and_then(FileSystem::take_write);
             Write::Files(

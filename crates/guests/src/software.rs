@@ -1,13 +1,16 @@
 //! A module as software for Squall.
 
 use super::about::{Kind, MORE_CHANGES};
+use super::compiled::Compiled;
 use super::limits::{MIB, MOST_MODULE_BYTES};
-use super::module::Loaded;
+use super::module::{Loaded, Start};
 use super::node::Node;
 use super::wasi::Capture;
 use squall::adapters::{Guests, Own};
 use squall::ids::{Index, Term};
-use squall::replica::{Boot, Class, Effects, Flaw, Replica, Silent, Software, Status, Unrecoverable};
+use squall::replica::{
+    Boot, Class, Effects, Flaw, Hidden, Replica, Rule, Silent, Software, Status, Unrecoverable,
+};
 use squall::rng::{Expansion, below};
 use std::fs::File;
 use std::io::Read;
@@ -18,6 +21,9 @@ use xxhash_rust::xxh3::xxh3_64;
 /// The bytes of a message that Squall reads: the sender's term, and whether it grants its vote.
 const HEAD: usize = 9;
 
+/// Maximum length of the description of a message, in bytes.
+const LONGEST_DESCRIPTION: usize = 500;
+
 /// A term further ahead than this no cluster can have reached.
 const FURTHEST: u64 = 1 << 40;
 
@@ -27,6 +33,7 @@ pub struct Guest {
     package: String,
     kinds: [Option<&'static Kind>; 256],
     lacks: Vec<(&'static str, &'static str)>,
+    rules: Vec<Rule>,
 }
 
 impl Guest {
@@ -44,7 +51,12 @@ impl Guest {
                 MOST_MODULE_BYTES / MIB
             ));
         }
-        let mut loaded = Loaded::new(bytes).map_err(|error| format!("{error:#}"))?;
+        let loaded = Compiled::new(bytes).and_then(|compiled| Loaded::new(compiled, Start::default()));
+        Self::of(loaded.map_err(|error| format!("{error:#}"))?, xxh3_64(bytes))
+    }
+
+    /// The software in a module with this hash.
+    pub(super) fn of(mut loaded: Loaded, hash: u64) -> Result<Self, String> {
         // Names are shown for as long as the process lasts.
         let all: &'static [Kind] = std::mem::take(&mut loaded.about.kinds).leak();
         let mut kinds = [None; 256];
@@ -56,8 +68,10 @@ impl Guest {
         let lacks = std::mem::take(&mut loaded.about.lacks).into_iter();
         let lacks: Vec<(&'static str, &'static str)> =
             lacks.map(|(switch, why)| (&*switch.leak(), &*why.leak())).collect();
-        let package = format!("{:.60}, module {:016x}", loaded.about.package, xxh3_64(bytes));
-        Ok(Self { loaded, package, kinds, lacks })
+        let rules = std::mem::take(&mut loaded.about.rules).into_iter();
+        let rules = rules.map(|(name, demand)| Rule::new(name.leak(), demand.leak())).collect();
+        let package = format!("{:.60}, module {hash:016x}", loaded.about.package);
+        Ok(Self { loaded, package, kinds, lacks, rules })
     }
 
     /// The software in the file of this name.
@@ -134,6 +148,20 @@ impl Software for Guest {
         self.kind(kind).map_or("unknown", |kind| &kind.name)
     }
 
+    fn describe(&self, _kind: u8, payload: &[u8]) -> Option<String> {
+        let data = payload.get(HEAD..).filter(|_| self.loaded.about.describes_messages)?;
+        let line = data.split(|byte| *byte == b'\n').next()?;
+        Some(String::from_utf8_lossy(&line[..line.len().min(LONGEST_DESCRIPTION)]).into_owned())
+    }
+
+    fn hidden(&self) -> Hidden {
+        self.loaded.about.hidden
+    }
+
+    fn rules(&self) -> &[Rule] {
+        &self.rules
+    }
+
     fn lacks(&self) -> &[(&'static str, &'static str)] {
         &self.lacks
     }
@@ -159,6 +187,9 @@ pub struct Files;
 
 impl Guests for Files {
     fn find(&self, name: &str) -> Result<Own, (String, String)> {
+        if let Some(solution) = crate::lab::loaded(name) {
+            return Ok(solution);
+        }
         match name.to_ascii_lowercase().as_str() {
             #[cfg(feature = "openraft")]
             "openraft" => Ok(&squall_openraft::OpenRaftSoftware::DEFAULT),

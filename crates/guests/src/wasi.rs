@@ -1,6 +1,6 @@
 //! WASI preview 1: a clock that shows the simulated time, chance from the seed, text for people, and simulated files.
 //!
-//! There are no arguments, variables, sockets, signals or symbolic links. Each call costs fuel for the work that it makes. A pointer
+//! There are no arguments, sockets, signals or symbolic links, and variables only for the lab. Each call costs fuel for the work that it makes. A pointer
 //! outside of the module's memory is a trap, as the specification demands.
 
 mod descriptors;
@@ -16,6 +16,7 @@ use super::file_system::{Errno, FileSystem};
 use super::fuel;
 use super::limits::Limits;
 use squall::rng::Stream;
+use std::sync::Arc;
 use wasmtime::{Caller, Error, Extern, ExternType, Linker, Memory, Module, Result, Trap, Val};
 
 /// The module of imports.
@@ -35,6 +36,8 @@ pub(super) struct Host {
     pub(super) words: Vec<u8>,
     /// Where standard output goes, if it is captured.
     pub(super) output: Option<Capture>,
+    /// Its environment variables, each as `NAME=value`.
+    variables: Arc<[String]>,
     pub(super) limits: Limits,
     pub(super) descriptors: Descriptors,
     /// Its files; `None` if it has not asked for any, and while the module is initialised.
@@ -48,13 +51,14 @@ pub(super) struct Host {
 
 impl Host {
     /// What a module is initialised with.
-    pub(super) fn new(is_go: bool) -> Self {
+    pub(super) fn new(is_go: bool, variables: Arc<[String]>) -> Self {
         Self {
             now: 0,
             chance: Stream::new(0, "image", 0, 0),
             timer: None,
             words: Vec::new(),
             output: None,
+            variables,
             limits: Limits::default(),
             descriptors: Descriptors::default(),
             files: None,
@@ -210,9 +214,9 @@ pub(super) fn offer(linker: &mut Linker<Host>, module: &Module) -> Result<()> {
     }
     functions! { linker:
         args_sizes_get(count: u32, bytes: u32) => |call| call.no_texts(count, bytes);
-        environ_sizes_get(count: u32, bytes: u32) => |call| call.no_texts(count, bytes);
+        environ_sizes_get(count: u32, bytes: u32) => |call| call.variable_sizes(count, bytes);
         args_get(_texts: u32, _bytes: u32) => |_| Ok(());
-        environ_get(_texts: u32, _bytes: u32) => |_| Ok(());
+        environ_get(texts: u32, bytes: u32) => |call| call.variables(texts, bytes);
         random_get(at: u32, length: u32) => |call| call.random(at, length);
         sched_yield() => |_| Ok(());
     }
@@ -229,6 +233,24 @@ impl Call<'_> {
     fn no_texts(&mut self, count: u32, bytes: u32) -> Outcome {
         self.memory.put(count, &[0; 4])?;
         self.memory.put(bytes, &[0; 4])
+    }
+
+    fn variable_sizes(&mut self, count: u32, bytes: u32) -> Outcome {
+        let variables = &self.host.variables;
+        let size: usize = variables.iter().map(|it| it.len() + 1).sum();
+        self.memory.put(count, &(variables.len() as u32).to_le_bytes())?;
+        self.memory.put(bytes, &(size as u32).to_le_bytes())
+    }
+
+    fn variables(&mut self, texts: u32, bytes: u32) -> Outcome {
+        let mut at = u64::from(bytes);
+        for (number, variable) in (0..).zip(self.host.variables.iter()) {
+            self.fuel.spend(fuel::BYTE * variable.len() as u64)?;
+            self.memory.put(u64::from(texts) + 4 * number, &(at as u32).to_le_bytes())?;
+            self.memory.put(at, &[variable.as_bytes(), &[0]].concat())?;
+            at += variable.len() as u64 + 1;
+        }
+        Ok(())
     }
 
     fn random(&mut self, at: u32, length: u32) -> Outcome {

@@ -3,6 +3,7 @@
 mod guests {
     mod builder;
     mod go;
+    mod lab;
     mod limits;
     mod modules;
     mod openraft;

@@ -87,6 +87,36 @@ fn garbage_is_collected_and_a_blocked_step_is_named() {
 }
 
 #[test]
+fn hidden_state_is_not_observable_and_own_rules_are_judged() {
+    let Some(hidden) = module("testdata/hidden", "hidden", &[]) else { return };
+    let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/hidden.ron");
+    let write = |duration: &str| {
+        let text = format!(
+            r#"(format: 1, name: "hidden", duration: "{duration}", cluster: (voters: 1),
+                clients: (count: 2, arrival: OpenLoop(rate: 50)), faults: [(at: "1s", for: "100ms", do: Crash(Node(1)))])"#
+        );
+        std::fs::write(file, text).expect("a file");
+    };
+    write("3s");
+    let (code, text) = squall(&["run", file, "--full"], &hidden);
+    let verdict =
+        |rule: &str| text.lines().find(|it| it.trim_start().starts_with(rule)).unwrap_or_default().to_owned();
+    assert_eq!(code, Some(0), "{text}");
+    for rule in ["log matching", "durable commit", "acknowledged writes", "term and vote"] {
+        assert!(verdict(rule).contains("not observable"), "{rule}: {text}");
+    }
+    // The restart would break these two if the save did not come back whole.
+    for rule in ["committed chain", "linearizability", "few commands"] {
+        assert!(verdict(rule).contains("held"), "{rule}: {text}");
+    }
+    assert!(squall(&["run", file, "--json"], &hidden).1.contains(r#""observable": false"#));
+    write("20s");
+    assert_finds(file, &hidden, "n1 has 501 commands");
+    let (code, text) = squall(&["shrink", file, "--runs", "10"], &hidden);
+    assert!(code == Some(0) && text.contains("// It fails by: few commands."), "{code:?}: {text}");
+}
+
+#[test]
 fn a_panic_in_init_shows_its_message() {
     let Some(panics) = module("testdata/panics", "panics", &[]) else { return };
     let (code, text) = squall(&["run", "leader-crash"], &panics);

@@ -1,0 +1,116 @@
+//! Lines of the lab's report. Whatever comes from a solution stays text.
+
+use super::event::Event;
+use anstyle::{AnsiColor, Style};
+use squall::ids::NodeId;
+use squall::report::format::wrap;
+use squall::time::Time;
+use std::fmt::Write;
+
+pub(super) const TITLE: Style = Style::new().bold();
+pub(super) const GOOD: Style = AnsiColor::Green.on_default();
+pub(super) const ODD: Style = AnsiColor::Yellow.on_default();
+pub(super) const BAD: Style = AnsiColor::Red.on_default().bold();
+
+/// The column at which the text of an event begins.
+const EVENT_TEXT: usize = 14;
+
+/// A report for a terminal of some width.
+pub(super) struct Text {
+    pub(super) lines: String,
+    width: usize,
+}
+
+impl Text {
+    pub(super) const fn new(width: usize) -> Self {
+        Self { lines: String::new(), width }
+    }
+
+    /// An empty line and a heading.
+    pub(super) fn heading(&mut self, style: Style, title: &str) {
+        let _ = writeln!(self.lines, "\n{style}{}{style:#}", wrap(&plain(title), self.width));
+    }
+
+    pub(super) fn paragraph(&mut self, indent: usize, text: &str) {
+        self.hanging(&" ".repeat(indent), indent, text);
+    }
+
+    /// A text that begins after a head, and goes on at a column.
+    pub(super) fn hanging(&mut self, head: &str, column: usize, text: &str) {
+        let mut head = head.to_owned();
+        for line in wrap(&plain(text), self.width - column).lines() {
+            let _ = writeln!(self.lines, "{head}{line}");
+            head = " ".repeat(column);
+        }
+    }
+
+    /// A line that is never wrapped, such as a command.
+    pub(super) fn whole(&mut self, line: &str) {
+        let _ = writeln!(self.lines, "{}", plain(line));
+    }
+
+    /// What a server did or printed at a time.
+    pub(super) fn timed(&mut self, time: Time, node: NodeId, text: &str) {
+        self.hanging(&format!("{:>9}  {} ", seconds(time), server(node)), EVENT_TEXT, text);
+    }
+
+    pub(super) fn detail(&mut self, text: &str) {
+        self.hanging(&" ".repeat(EVENT_TEXT + 2), EVENT_TEXT + 4, text);
+    }
+
+    pub(super) fn event(&mut self, event: &Event) {
+        self.timed(event.time, event.node, &event.text);
+        event.details.iter().for_each(|line| self.detail(line));
+    }
+}
+
+/// A text without characters that a terminal would obey.
+pub(super) fn plain(text: &str) -> String {
+    let shown = |it: char| match it {
+        '\t' | '\n' | '\r' => " ".to_owned(),
+        _ if it.is_control() => it.escape_default().to_string(),
+        _ => it.to_string(),
+    };
+    text.chars().map(shown).collect()
+}
+
+pub(super) fn seconds(time: Time) -> String {
+    let milliseconds = time.nanos() / 1_000_000;
+    format!("{}.{:03}s", milliseconds / 1000, milliseconds % 1000)
+}
+
+/// The name of a node in the lab, which counts from 0.
+pub(super) fn server(node: NodeId) -> String {
+    format!("S{}", node.slot())
+}
+
+pub(super) fn servers(nodes: impl IntoIterator<Item = NodeId>) -> String {
+    Vec::from_iter(nodes.into_iter().map(server)).join(", ")
+}
+
+/// A message of Squall's checkers with the lab's names for nodes.
+pub(super) fn in_lab_terms(message: &str) -> String {
+    let renamed = message.split(' ').map(|word| {
+        let name = word.trim_end_matches([',', ';', ':', '.']);
+        match name.strip_prefix('n').and_then(|number| number.parse().ok()) {
+            Some(number @ 1..) => format!("{}{}", server(NodeId(number)), &word[name.len()..]),
+            _ => word.to_owned(),
+        }
+    });
+    Vec::from_iter(renamed).join(" ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn nodes_are_counted_from_zero() {
+        assert_eq!(in_lab_terms("n1 voted for n3, not none; n10."), "S0 voted for S2, not none; S9.");
+    }
+
+    #[test]
+    fn escape_sequences_stay_text() {
+        assert_eq!(plain("a\u{1b}[2Jb\tc\u{7}"), "a\\u{1b}[2Jb c\\u{7}");
+    }
+}

@@ -1,0 +1,170 @@
+//! `squall-guests lab` on etcd's library in the lab's shape, and on a skeleton. Each plants its mistakes by an environment variable.
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::sync::OnceLock;
+
+const OUT: &str = concat!(env!("CARGO_TARGET_TMPDIR"), "/lab");
+
+fn data() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../../go/lab/testdata")
+}
+
+fn has_go() -> bool {
+    let has_go = Command::new("go").arg("version").output().is_ok();
+    if !has_go {
+        eprintln!("Go is missing, so this tests nothing");
+    }
+    has_go
+}
+
+/// The exit code, and all words of the output with one blank between them.
+fn lab(folder: &Path, arguments: &str, variable: (&str, &str)) -> (Option<i32>, String) {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
+    command.current_dir(folder).arg("lab").args(arguments.split(' ')).args(["--out", OUT]).envs([variable]);
+    let output = command.output().expect("it runs");
+    let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+    (output.status.code(), text.split_whitespace().collect::<Vec<_>>().join(" "))
+}
+
+fn assert_says((code, text): &(Option<i32>, String), expected: i32, words: &[&str]) {
+    let missing: Vec<_> = words.iter().filter(|it| !text.contains(**it)).collect();
+    assert!(*code == Some(expected) && missing.is_empty(), "{code:?}, without {missing:?}: {text}");
+}
+
+fn etcd(mistake: &str, arguments: &str) -> (Option<i32>, String) {
+    // Fills the caches, or tests that share the module would each compile it.
+    static BUILT: OnceLock<()> = OnceLock::new();
+    BUILT.get_or_init(|| _ = lab(&data(), "etcd --part a --seed 0", ("MISTAKE", "")));
+    lab(&data(), &format!("etcd {arguments}"), ("MISTAKE", mistake))
+}
+
+/// The place of the first line of a file of the test data that has this text.
+fn place(file: &str, text: &str) -> String {
+    let source = std::fs::read_to_string(data().join(file)).expect("a file");
+    let line = source.lines().position(|line| line.contains(text)).expect(text) + 1;
+    format!("{}:{line}", file.rsplit('/').next().expect("a name"))
+}
+
+#[test]
+fn a_sound_raft_holds_and_its_state_is_found_under_any_name() {
+    if !has_go() {
+        return;
+    }
+    let result = etcd("", "--seeds 0..12");
+    let fields = "term=oath.epoch vote=oath.backed log=book.Pages base=book.Torn commit=settled";
+    assert_says(&result, 0, &["the lab of 2023 or 2024", fields, "snapshots holds in 12 runs"]);
+    assert!(!result.1.contains("Warnings"), "{}", result.1);
+}
+
+#[test]
+fn a_black_box_is_not_accused_and_still_shows_harm() {
+    if !has_go() {
+        return;
+    }
+    let blind = "--field log=none --field vote=none --no-shrink --part";
+    let sound = etcd("", &format!("{blind} snapshots --seeds 0..12"));
+    assert_says(&sound, 0, &["your log is a black box. Not observable: log matching", "holds in 12 runs"]);
+    let faulty = etcd("logs not compared", &format!("{blind} log --seeds 0..100"));
+    assert_says(&faulty, 1, &["Figure 3, State Machine Safety", "--field log=none"]);
+    assert_says(&etcd("", "--field vote=votedFor"), 2, &["no such field", "oath.backed"]);
+}
+
+#[test]
+fn each_mistake_is_told_with_its_rule_and_place() {
+    if !has_go() {
+        return;
+    }
+    let (raft, calls) = ("etcd/raft/raft.go", "etcd/raft/calls.go");
+    for (mistake, part, code, words) in [
+        ("vote not saved", "c", 1, ["restarted with no vote", &place(raft, ") readPersist(")]),
+        ("entries not saved", "c", 1, ["but the log that it last saved", "in Copy (calls.go:"]),
+        ("two saves", "d", 1, ["state lost in a crash", "restarted with a log that begins after"]),
+        (
+            "lock held",
+            "d",
+            1,
+            ["deadlock", &format!("sending on a channel in apply ({})", place(raft, "\t\t\tapplyCh <- "))],
+        ),
+        ("applied in goroutines", "b", 1, ["wrong order on applyCh", &place(raft, "go func() { applyCh")]),
+        ("logs not compared", "b", 1, ["at least as up-to-date", "in Ballot (calls.go:"]),
+        (
+            "index unchecked",
+            "b",
+            1,
+            ["index out of range", &format!("in Copy ({})", place(calls, "_ = rf.book"))],
+        ),
+        (
+            "old votes counted",
+            "b",
+            1,
+            ["votes of a majority, given in the current term", "in send (calls.go:"],
+        ),
+        ("refusals ignored", "b", 3, ["no recovery", "reply{Refused:true"]),
+    ] {
+        assert_says(&etcd(mistake, &format!("--part {part} --seeds 0..200 --no-shrink")), code, &words);
+    }
+}
+
+#[test]
+fn a_departure_without_harm_is_a_warning() {
+    if !has_go() {
+        return;
+    }
+    let words =
+        ["holds in 5 runs", "Warnings", "a vote stays for the rest of its term", "in Beat (calls.go:"];
+    assert_says(&etcd("vote forgotten", "--part elections --seeds 0..5"), 0, &words);
+}
+
+#[test]
+fn a_skeleton_fails_in_its_own_terms_and_its_seed_repeats_that() {
+    if !has_go() {
+        return;
+    }
+    let skeleton =
+        |variant, arguments: &str| lab(&data(), &format!("skeleton {arguments}"), ("SKELETON", variant));
+    let found = skeleton("", "--seeds 0..20");
+    let handler = format!("in Ask ({})", place("skeleton/raft/raft.go", ") Ask("));
+    let words = [
+        "the lab of 2020",
+        "log not written yet",
+        "two votes",
+        "Ask{Round:",
+        &handler,
+        " round ",
+        "no fault",
+    ];
+    assert_says(&found, 1, &words);
+    let (report, repeat) =
+        found.1.rsplit_once("repeat: squall-guests lab skeleton/raft ").expect("a command");
+    let failure = |text: &str| text[text.find("Failure at").expect("a failure")..].to_owned();
+    let again = skeleton("", &format!("{repeat} --jobs 1"));
+    assert!(failure(&again.1).starts_with(&failure(report)), "{}", again.1);
+    let page = report.split("page: ").nth(1).and_then(|it| it.split(" prints:").next()).expect("a page");
+    assert!(std::fs::read_to_string(page).expect("a page").starts_with("<!DOCTYPE html>"));
+
+    assert_says(&skeleton("empty", "--for 1s"), 4, &["elections not written yet", "Nothing was tested"]);
+    assert_says(&skeleton("reads a file", "--seed 0"), 2, &["ends before Make is called", "settings.json"]);
+    assert_says(&skeleton("keeps its lock", "--seeds 0..20 --no-shrink"), 1, &["elections FAILS"]);
+}
+
+#[test]
+fn what_is_no_lab_or_does_not_compile_is_told() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let here = folder.path();
+    assert_says(&lab(here, "missing", ("A", "")), 2, &["missing can't be read", "help:"]);
+    assert_says(&lab(here, ".", ("A", "")), 2, &["holds no solution of the Raft lab"]);
+    assert_says(&lab(here, ". --field role=x", ("A", "")), 2, &["WHAT is one of term, vote"]);
+    let source = std::fs::read_to_string(data().join("skeleton/raft/raft.go")).expect("a file");
+    // As an editor on Windows saves it.
+    let faulty =
+        format!("\u{feff}{}", source.replace("rf.round.Add(1)", "rf.rounds.Add(1)").replace('\n', "\r\n"));
+    std::fs::create_dir_all(here.join("my läb/raft")).expect("a folder");
+    std::fs::write(here.join("my läb/raft/raft.go"), &faulty).expect("a file");
+    assert_says(&lab(here, ".", ("PATH", "")), 2, &["`go` is not installed", "help: install Go"]);
+    if has_go() {
+        let place = format!("my läb/raft/{}:", place("skeleton/raft/raft.go", "rf.round.Add(1)"));
+        assert_says(&lab(here, ".", ("A", "")), 2, &["does not compile", &place, "rf.rounds undefined"]);
+    }
+    assert_eq!(std::fs::read_dir(here.join("my läb/raft")).expect("a folder").count(), 1);
+}

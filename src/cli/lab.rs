@@ -1,0 +1,174 @@
+//! `squall lab`: the arguments and the terminal of a command that `squall-guests` carries out.
+
+use super::files::{create_folder, write_file};
+use super::numbers::{seed, seeds};
+use super::options::Jobs;
+use super::{Failure, Output, Status, run};
+use crate::report::RunVerdict;
+use crate::runner;
+use anyhow::Context;
+use squall_core::plan::Plan;
+use squall_core::time::Duration;
+use std::io::ErrorKind;
+use std::ops::Range;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::sync::OnceLock;
+
+/// Arguments of `squall lab`.
+#[derive(Debug, clap::Args)]
+#[command(after_help = EXAMPLES)]
+#[non_exhaustive]
+pub struct Arguments {
+    /// The folder of raft.go, or of the whole lab.
+    #[arg(value_name = "PATH", default_value = ".")]
+    pub path: PathBuf,
+    /// Test only this part. By default all parts are tested in order, up to the first that fails.
+    #[arg(long, value_enum)]
+    pub part: Option<Part>,
+    /// Hunt for this much real time, shared among the parts; by default 60s.
+    #[arg(long = "for", value_name = "TIME")]
+    pub time: Option<Duration>,
+    /// Run only this seed, to repeat a failure.
+    #[arg(long, value_name = "N", value_parser = seed, conflicts_with = "seeds")]
+    pub seed: Option<u64>,
+    /// Run the seeds from A to B, B excluded, in each part.
+    #[arg(long, value_name = "A..B", value_parser = seeds)]
+    pub seeds: Option<Range<u64>>,
+    /// Name the field of your Raft that holds its term, vote, log, base or commit, such as vote=state.votedTo. With log=none the log is not
+    /// read.
+    #[arg(long, value_name = "WHAT=FIELD")]
+    pub field: Vec<String>,
+    /// Report a failing run as it was found, without making it smaller.
+    #[arg(long)]
+    pub no_shrink: bool,
+    #[command(flatten)]
+    jobs: Jobs,
+    /// Folder for the page of a failing run, and for all that your code printed in it.
+    #[arg(long, value_name = "DIR", default_value = "target/squall/lab")]
+    pub out: PathBuf,
+}
+
+const EXAMPLES: &str = "\
+Examples:
+  squall lab src/raft1
+  squall lab src/raft1 --part snapshots --for 10m
+  squall lab src/raft1 --part log --seed 17
+
+It needs Go 1.24 and the program squall-guests. docs/lab.md has a worked example.";
+
+/// A part of the lab. Each includes those before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, clap::ValueEnum)]
+#[non_exhaustive]
+pub enum Part {
+    /// Leader election: 2A or 3A.
+    #[value(aliases = ["a", "A", "2a", "2A", "3a", "3A"])]
+    Elections,
+    /// Log replication: 2B or 3B.
+    #[value(aliases = ["b", "B", "2b", "2B", "3b", "3B"])]
+    Log,
+    /// Crashes and restarts: 2C or 3C.
+    #[value(aliases = ["c", "C", "2c", "2C", "3c", "3C"])]
+    Persistence,
+    /// Log compaction: 2D or 3D.
+    #[value(aliases = ["d", "D", "2d", "2D", "3d", "3D"])]
+    Snapshots,
+}
+
+impl Arguments {
+    /// The number of runs at a time.
+    pub fn threads(&self) -> usize {
+        self.jobs.threads()
+    }
+}
+
+/// Why the command has no verdict, as a message without `error:`.
+#[derive(Debug)]
+#[non_exhaustive]
+pub enum Trouble {
+    /// The arguments or the solution can't be used: exit code 2.
+    BadInput(String),
+    /// Squall could not do its work: exit code 6.
+    Failed(String),
+}
+
+/// The output of the program.
+#[derive(Debug)]
+pub struct Terminal<'a>(&'a Output);
+
+impl Terminal<'_> {
+    /// The width of a report, in columns.
+    pub fn width(&self) -> usize {
+        self.0.width()
+    }
+
+    /// Prints a result.
+    ///
+    /// # Errors
+    /// If standard output can't be written.
+    pub fn print(&self, text: &str) -> Result<(), Trouble> {
+        self.0.print(text).map_err(failed)
+    }
+
+    /// Writes a file, and the folders that it needs.
+    ///
+    /// # Errors
+    /// If that fails.
+    pub fn write(&self, file: &Path, text: &str) -> Result<(), Trouble> {
+        file.parent().map_or(Ok(()), create_folder).map_err(failed)?;
+        write_file(file, text).map_err(failed)
+    }
+
+    /// The HTML page of a plan's run.
+    pub fn page(&self, plan: &Plan) -> String {
+        run::page::again(plan, &runner::extended_report(plan))
+    }
+}
+
+fn failed(error: impl std::fmt::Display) -> Trouble {
+    Trouble::Failed(format!("{error:#}"))
+}
+
+/// The function that carries the command out.
+pub type Lab = fn(&Arguments, &Terminal<'_>) -> Result<RunVerdict, Trouble>;
+
+static LAB: OnceLock<Lab> = OnceLock::new();
+
+/// Lets this process carry the command out. The first call counts.
+pub fn offer(lab: Lab) {
+    let _ = LAB.set(lab);
+}
+
+pub(super) fn lab(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
+    let Some(lab) = LAB.get() else { return hand_over() };
+    lab(arguments, &Terminal(output)).map(Status::from).map_err(|trouble| match trouble {
+        Trouble::BadInput(message) => Failure::bad_input(message),
+        Trouble::Failed(message) => Failure::Other(anyhow::Error::msg(message)),
+    })
+}
+
+/// Runs `squall-guests` with this process's arguments: the one beside this program, or else that on the `PATH`.
+fn hand_over() -> Result<Status, Failure> {
+    let name = PathBuf::from(format!("squall-guests{}", std::env::consts::EXE_SUFFIX));
+    let own = std::env::current_exe().ok();
+    let beside = own.as_ref().map(|own| own.with_file_name(&name)).filter(|it| it.is_file());
+    let missing = || {
+        Failure::bad_input(
+            "`lab` needs the program squall-guests, which is not installed\nhelp: in a clone of Squall, run `cargo \
+             install --locked --path crates/guests`; then repeat this command",
+        )
+    };
+    // A program of that name that offers no lab would start itself without end.
+    if beside.is_some() && beside == own {
+        return Err(missing());
+    }
+    // An interrupt reaches both processes, and the other one still has a report to print.
+    runner::report_when_interrupted();
+    match Command::new(beside.unwrap_or(name)).args(std::env::args_os().skip(1)).status() {
+        Err(error) if error.kind() == ErrorKind::NotFound => Err(missing()),
+        ended => {
+            let code = ended.context("squall-guests can't be started")?.code();
+            std::process::exit(code.unwrap_or(Status::Failed.code().into()))
+        }
+    }
+}
