@@ -7,6 +7,7 @@ use std::fs;
 /// The folders in the order of the page, and what one learns there.
 const GROUPS: &[(&str, &str)] = &[
     ("", "Start here"),
+    ("recipes", "Recipes for operators"),
     ("elections", "Elections"),
     ("partition", "Partitions"),
     ("partial", "Partial partitions, with and without pre-vote, check-quorum and sticky leaders"),

@@ -20,10 +20,11 @@
 //!   the manual doesn't mention. Without any of them a field is required, unless it is an `Option`; a `bool` is `off = false`.
 //! - `range` limits a number, a time, or the length of a text. `> 0` excludes the 0. `limit` describes a rule that is checked elsewhere.
 //! - `example` is a value for the manual and for errors. Where there is none, it is the default.
+//! - `inherited` lets the system that a cluster is `like` bring another default.
 //! - `flat` puts the fields of another struct beside the others. `skip` leaves out a field of the plan that the language doesn't have.
 //! - `is` names the plan's field where the language calls it otherwise, `form` describes a value for which the type's name says too little.
 //! - `#[describe("breaker", of = plan::Breaker)]` describes a type of the plan itself, with the same fields or variants.
-//!   With `non_exhaustive` such a struct is read by setting the fields of its default.
+//!   With `non_exhaustive` such a struct is read by setting the fields of its default, and such an enum may have further variants.
 //!
 //! Values are written as in a scenario: `example = (from: "40s")`.
 
@@ -173,7 +174,10 @@ impl Field {
         };
         let off = off.or(arguments.text("unset")).unwrap_or_default();
         let left_out = default.or(arguments.text("unset")).unwrap_or_default();
-        let rules = quote!(left_out: #left_out, off: #off, inner: <#ty as Shape>::SECTION, is_variant: false);
+        let is_inherited = arguments.has("inherited");
+        let rules = quote! {
+            left_out: #left_out, off: #off, inner: <#ty as Shape>::SECTION, is_variant: false, is_inherited: #is_inherited
+        };
         let ty = ty.to_token_stream().to_string();
         row((name, &form, &self.about), &shown, &example, range(arguments, &ty), &rules)
     }
@@ -243,7 +247,7 @@ fn describe_fields(fields: &[Field], entries: &TokenStream, is_of_plan: bool) ->
             parts.push(inner);
         } else {
             reading.push(quote!(reader.field::<#ty>(fields, #place).into()));
-            writing.push(quote!((#entries)[#place].write(Shape::write(#value, names), &mut written);));
+            writing.push(quote!((#entries)[#place].write(Shape::write(#value, names), names, &mut written);));
             place = quote!(#place + 1);
             let entry = field.entry();
             parts.push(quote!(&[#entry]));
@@ -268,7 +272,7 @@ fn described(arguments: &Arguments, item: DeriveInput) -> syn::Result<TokenStrea
     let target = arguments.get("of").cloned().unwrap_or(quote!(#ident));
     let implementation = match &item.data {
         Data::Struct(data) => describe_struct(&name, &about, &target, &fields(&data.fields)?, arguments),
-        Data::Enum(data) => describe_enum(&name, &about, &target, data, arguments.has("of"))?,
+        Data::Enum(data) => describe_enum(&name, &about, &target, data, arguments)?,
         Data::Union(_) => return Err(syn::Error::new_spanned(&item, "the language has no unions")),
     };
     // A type of the plan is defined there.
@@ -403,7 +407,7 @@ fn describe_variant(number: usize, variant: &syn::Variant, is_of_plan: bool) -> 
     let form = if count == 0 { word.clone() } else { format!("{word}({})", inside.join(", ")) };
     let form = arguments.get("form").cloned().unwrap_or(quote!(#form));
     let example = arguments.text("example").unwrap_or_else(|| word.clone());
-    let rules = quote!(left_out: "", off: "", inner: #inner, is_variant: true);
+    let rules = quote!(left_out: "", off: "", inner: #inner, is_variant: true, is_inherited: false);
     let range = range(&arguments, &type_names.concat());
     let stand_in = quote!(Self::#ident { #(#members: <#types as Shape>::stand_in().into()),* });
     Ok(Variant {
@@ -420,8 +424,11 @@ fn describe_enum(
     about: &str,
     target: &TokenStream,
     data: &syn::DataEnum,
-    is_of_plan: bool,
+    arguments: &Arguments,
 ) -> syn::Result<TokenStream> {
+    let is_of_plan = arguments.has("of");
+    let others =
+        arguments.has("non_exhaustive").then(|| quote!(_ => unreachable!("{self:?} is not described"),));
     let variants = data.variants.iter().enumerate();
     let variants = variants.map(|(number, variant)| describe_variant(number, variant, is_of_plan));
     let variants = variants.collect::<syn::Result<Vec<Variant>>>()?;
@@ -455,6 +462,7 @@ fn describe_enum(
             fn write(&self, names: &Names<'_>) -> Text {
                 match self {
                     #(#writing,)*
+                    #others
                 }
             }
         }

@@ -20,11 +20,11 @@ use crate::collections::IdMap;
 use crate::ids::{Address, CallId, ClientId, NodeId, NodeSet, OperationId, RecordId, Term};
 use crate::net::{Payload, Slot, Wire};
 use crate::plan::{Arrival, ClientGroup, Clients};
-use crate::replica::Function;
+use crate::replica::{Function, System};
 use crate::rng::{Rate, Stream, below, exponential};
 use crate::rpc::frame::{self, CLIENT_REPLY, CLIENT_REQUEST, Header};
 use crate::rpc::store::{Command, Reply, decode_reply, encode_command};
-use crate::time::Time;
+use crate::time::{Duration, Time};
 use crate::trace::{Body, Channel, Impact, Observer, Operation, Outcome, Rejection, Setting};
 use errand::{OpenOperation, RequestState};
 use retries::RetryPolicy;
@@ -64,6 +64,10 @@ pub struct Client<'p> {
     frames_repeat: bool,
     /// Nodes 1 to this one may answer reads, and a random one of them is asked first. `None` if only the leader may.
     readable: Option<u32>,
+    /// It spreads all operations over nodes 1 to this one, unless it has nodes of its own.
+    spread: Option<u32>,
+    /// The time after which an operation is given up, by this client or by the server.
+    timeout: Duration,
     group: Option<&'p ClientGroup>,
     /// The current members, if it discovers them.
     pub(crate) members: Option<NodeSet>,
@@ -106,6 +110,8 @@ impl<'p> Client<'p> {
             cluster,
             frames_repeat: false,
             readable: None,
+            spread: None,
+            timeout: model.timeout,
             group: None,
             members: None,
             deletes: Rate::ZERO,
@@ -154,6 +160,14 @@ impl<'p> Client<'p> {
         Self { deletes, leaves_busy, ..self }
     }
 
+    /// Makes it a client of this system, which starts with this number of voters and this minimum election timeout.
+    pub(crate) fn like(self, system: Option<System>, voters: u32, election_timeout: Duration) -> Self {
+        let Some(system) = system else { return self };
+        let timeout =
+            system.request_timeout(election_timeout).map_or(self.timeout, |it| it.min(self.timeout));
+        Self { spread: system.spreads_requests().then_some(voters), timeout, ..self }
+    }
+
     /// Says whether messages of this client may be duplicated.
     pub fn whose_frames_repeat(self, frames_repeat: bool) -> Self {
         Self { frames_repeat, ..self }
@@ -196,9 +210,9 @@ impl<'p> Client<'p> {
         wire.trace.event_in_place(wire.now, self.address(), cause, Body::Invoked { operation, request });
         let errand = Errand::Operation(operation);
         self.retries.refill();
-        self.timers.push((wire.now + self.model.timeout, Timer::Deadline(errand)));
+        self.timers.push((wire.now + self.timeout, Timer::Deadline(errand)));
         let is_read = matches!(request, Operation::Get { .. });
-        let readable = self.readable.filter(|_| is_read);
+        let readable = self.readable.filter(|_| is_read).or(self.spread);
         let first = readable.and_then(|nodes| match self.own_nodes() {
             Some(own) => draw_node(own, first),
             None => Some(NodeId(1 + below(first, u64::from(nodes)) as u32)),
@@ -332,6 +346,7 @@ impl<'p> Client<'p> {
             (Errand::Operation(operation), Reply::Unknown) if self.model.sessions.is_none() => {
                 self.end(operation, Outcome::Unknown, wire);
             }
+            (_, Reply::NotLeader { hint: None }) if self.spread.is_some() => self.wait_at(errand, from, wire),
             (_, Reply::NotLeader { hint }) => self.follow_hint(errand, from, hint, wire),
             (_, Reply::Busy) if self.leaves_busy => self.follow_hint(errand, from, None, wire),
             (_, Reply::Busy) => {
@@ -400,6 +415,19 @@ impl<'p> Client<'p> {
         self.end_call(errand);
         self.wait_and_retry(errand, wire);
         self.stream.word();
+    }
+
+    /// Stands in for a server that keeps a request until it has a leader: asks that node again at short intervals. This
+    /// counts as no retry.
+    fn wait_at<O: Observer>(&mut self, errand: Errand, node: NodeId, wire: &mut Wire<'_, O>) {
+        self.end_call(errand);
+        let is_member = self.may_ask(node);
+        let Some(state) = self.state(errand) else { return };
+        (state.first, state.waits_since) = (is_member.then_some(node), wire.trace.current());
+        self.timers.push((wire.now + self.model.backoff.base, Timer::Retry(errand)));
+        if !is_member {
+            self.change_leader(node);
+        }
     }
 
     /// The state of a request; `None` if it has ended.

@@ -2,7 +2,7 @@
 
 use super::{Cpu, Mix, Plan, StormTrigger};
 use crate::ids::{Address, ClientId, NodeId, NodeSet};
-use crate::replica::{Members, Options, Variations};
+use crate::replica::{Members, Options, System, Variations};
 use crate::rng::{Distribution, Rate};
 use crate::time::{Duration, Time};
 use std::collections::BTreeMap;
@@ -45,6 +45,8 @@ pub struct Extras {
     pub refuse_torn_tail: bool,
     /// Whether Squall's own Raft gets every message in every role, as other implementations do.
     pub skip_role_checks: bool,
+    /// The real system that the cluster is like. The settings that it brings are in the rest of the plan.
+    pub system: Option<System>,
 }
 
 impl Extras {

@@ -16,7 +16,7 @@ mod triggers;
 mod tuning;
 
 pub use crate::property::Property;
-pub use crate::replica::{DiskPart, NodeState, StateCosts};
+pub use crate::replica::{DiskPart, NodeState, StateCosts, System};
 pub use action::{Action, Hits};
 pub use cpu::{Cpu, Lanes, WhenFull};
 pub use expectations::{Event, Expectation, Goodput, Moment, Span};

@@ -8,7 +8,7 @@ use super::node::Raft;
 use super::quorum;
 use crate::collections::SortedMap;
 use crate::ids::{NodeId, NodeSet};
-use crate::replica::Role;
+use crate::replica::{Role, Timers};
 use crate::time::{Duration, LocalTime};
 
 /// When a leader last heard from a majority.
@@ -40,7 +40,14 @@ impl QuorumContact {
 impl Raft {
     /// How long a leader goes on leading without hearing from a majority.
     pub(super) fn quorum_timeout(&self) -> Duration {
-        self.variations.quorum_timeout.unwrap_or(self.options.election_timeout.0.saturating_mul(2))
+        let least = self.options.election_timeout.0;
+        self.variations.quorum_timeout.unwrap_or(match self.timers() {
+            Timers::Exact | Timers::Ticks { .. } => least.saturating_mul(2),
+            // hashicorp/raft's `LeaderLeaseTimeout`. A scenario may have slower heartbeats than that library.
+            Timers::Polled => {
+                Duration::from_nanos(least.nanos() / 2).max(self.options.heartbeat.saturating_mul(2))
+            }
+        })
     }
 
     /// Whether this leader has not heard from a majority, itself included, for too long. Another leader may have been
@@ -53,6 +60,12 @@ impl Raft {
         let mut contact = self.heard_from_majority(members.voters);
         if members.is_joint() {
             contact = contact.min(self.heard_from_majority(members.outgoing));
+        }
+        if matches!(self.timers(), Timers::Ticks { .. }) && self.variations.quorum_timeout.is_none() {
+            // These libraries check once in each minimum timeout, so a reply counts from the check before it.
+            let (elected, period) = (self.contact.elected, self.options.election_timeout.0.nanos().max(1));
+            contact =
+                elected + Duration::from_nanos(contact.max(elected).since(elected).nanos() / period * period);
         }
         self.contact.due = contact + self.quorum_timeout();
         self.now >= self.contact.due

@@ -71,11 +71,11 @@ impl Raft {
     /// Follows the leader of the current term.
     #[inline]
     pub(super) fn follow(&mut self, leader: NodeId, out: &mut Effects) {
-        self.role = Role::Follower;
+        let before = std::mem::replace(&mut self.role, Role::Follower);
         self.keep_vote_while_following();
         self.leader = Some(leader);
         self.leader_heard = self.now;
-        self.restart_timer();
+        self.postpone_election(before == Role::Follower);
         self.save_hard_state(out);
     }
 

@@ -195,7 +195,7 @@ impl Raft {
         self.adopt_members_from(index, out);
         // An only voter has no leader to wait for.
         if voters.len() == 1 {
-            self.election_due = self.now;
+            self.expire_timer();
         }
     }
 

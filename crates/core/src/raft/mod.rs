@@ -121,6 +121,7 @@ mod progress;
 mod quorum;
 mod reads;
 mod snapshot;
+mod timer;
 mod transfer;
 mod voting;
 mod window;

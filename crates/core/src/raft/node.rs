@@ -9,6 +9,7 @@ use super::progress::{Peers, Progress};
 use super::quorum::{Tally, Votes};
 use super::reads::Reads;
 use super::snapshot::Snapshots;
+use super::timer::Timer;
 use super::transfer::Transfer;
 use super::window::Limits;
 use super::writes::Writes;
@@ -17,7 +18,7 @@ use crate::replica::{
     Boot, Effect, Effects, HardState, Input, Options, Order, Refusal, Replica, Role, Status, Unrecoverable,
     Variations,
 };
-use crate::rng::{Distribution, Stream};
+use crate::rng::Stream;
 use crate::time::{Duration, LocalTime};
 
 /// A Raft server.
@@ -40,7 +41,7 @@ pub struct Raft {
     pub(super) options: Options,
     pub(super) variations: Variations,
     pub(super) priority: u32,
-    stream: Stream,
+    pub(super) stream: Stream,
 
     pub(super) term: Term,
     pub(super) vote: Option<NodeId>,
@@ -58,6 +59,7 @@ pub struct Raft {
     /// The election timeout last drawn.
     pub(super) timeout: Duration,
     pub(super) election_due: LocalTime,
+    pub(super) timer: Timer,
 
     pub(super) votes: Votes,
     pub(super) progress: Vec<Progress>,
@@ -136,6 +138,7 @@ impl Raft {
             leader_heard: now,
             timeout: Duration::ZERO,
             election_due: now,
+            timer: Timer::default(),
             votes: Votes::default(),
             progress: Vec::new(),
             tally: Tally::default(),
@@ -190,7 +193,7 @@ impl Raft {
             return;
         }
         if let Message::RequestVote(request) = &message
-            && let Some(why) = self.reason_to_ignore_request(request)
+            && let Some(why) = self.reason_to_ignore_request(from, request)
         {
             return out.push(Effect::VoteRefused { candidate: from, pre_vote: false, why });
         }
@@ -215,7 +218,7 @@ impl Raft {
         if self.role == Role::Leader {
             return self.wake_leader(out);
         }
-        if self.now < self.election_due || !self.memberships.campaigns {
+        if self.now < self.election_due || !self.memberships.campaigns || self.polls_again() {
             return;
         }
         // A server that only stands in campaigns once.
@@ -251,10 +254,10 @@ impl Raft {
         self.leader = None;
         self.transfer = None;
         self.draw_timeout();
-        if self.role == Role::Leader {
+        if self.new_term_restarts_timer() {
             self.restart_timer();
-            self.memberships.due = true;
         }
+        self.memberships.due |= self.role == Role::Leader;
         self.role = Role::Follower;
     }
 
@@ -293,27 +296,6 @@ impl Raft {
             self.memberships.due |= self.memberships.unsettled;
             self.apply_from(first, out);
         }
-    }
-
-    /// Draws a new election timeout. Random timeouts make split votes rare (5.2).
-    pub(super) fn draw_timeout(&mut self) {
-        if self.keeps_first_timeout() {
-            return;
-        }
-        self.timeout = self.options.draw_timeout(&mut self.stream);
-    }
-
-    /// Restarts the election timer.
-    #[inline]
-    pub(super) fn restart_timer(&mut self) {
-        self.election_due = self.now + self.timeout.max(Duration::from_nanos(1));
-    }
-
-    /// Starts the timer after which a candidate or pre-candidate tries again.
-    pub(super) fn start_candidate_timer(&mut self) {
-        let Some((least, most)) = self.variations.candidate_timeout else { return self.restart_timer() };
-        let timeout = Distribution::Uniform(least, most).sample(self.stream.word());
-        self.election_due = self.now + timeout.max(Duration::from_nanos(1));
     }
 
     /// Takes a command from a client if this server leads (thesis 6.2), is not transferring leadership (3.10), and has
@@ -399,7 +381,10 @@ impl Replica for Raft {
         self.now = now;
         match (order, self.role == Role::Leader) {
             (Order::StepDown, true) => self.step_down(),
-            (Order::Campaign, false) => (self.leader, self.election_due) = (None, now),
+            (Order::Campaign, false) => {
+                self.leader = None;
+                self.expire_timer();
+            }
             (Order::TakeSnapshot, _) => self.snapshots.is_ordered = true,
             (Order::StepDown, false) | (Order::Campaign, true) => {}
         }
@@ -413,6 +398,9 @@ impl Replica for Raft {
 
     fn vary(&mut self, variations: Variations) {
         self.variations = variations;
+        if variations.system.is_some() && self.timer.phase.is_none() {
+            self.timer.phase = Some(self.stream.word());
+        }
     }
 
     fn reconfigure(&mut self, now: LocalTime, options: &Options, out: &mut Effects) {

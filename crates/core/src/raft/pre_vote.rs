@@ -36,7 +36,7 @@ impl Raft {
         } else {
             let counts =
                 |why: &VoteRefusal| *why != VoteRefusal::LogBehind || !self.variations.pre_vote_ignores_logs;
-            self.log_refusal(&vote).filter(counts).or_else(|| self.reason_to_keep_leader())
+            self.log_refusal(&vote).filter(counts).or_else(|| self.reason_to_keep_leader(from))
         };
         if let Some(why) = refusal {
             self.note_refusal(from, true, why, out);

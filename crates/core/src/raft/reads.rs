@@ -229,6 +229,7 @@ impl Raft {
             Message::ReadIndex(request) if request.term == self.term && self.role == Role::Leader => {
                 self.take_read(Reader::Follower(from, request), out);
             }
+            Message::ReadIndex(request) if self.drops_request_of(request.term) => {}
             Message::ReadIndex(ReadIndex { life, number, .. }) => {
                 self.save_hard_state(out);
                 let reply = ReadIndexReply { term: self.term, life, number, index: None };

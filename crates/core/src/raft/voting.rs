@@ -29,7 +29,7 @@ impl Raft {
             self.note_refusal(from, false, why, out);
         } else {
             self.vote_for(from);
-            self.restart_timer();
+            self.postpone_election(self.role == Role::Follower);
         }
         let reply = RequestVoteReply { term: self.term, granted: refusal.is_none() };
         self.reply(from, Message::RequestVoteReply(reply), WriteId::ZERO, out);
@@ -75,29 +75,34 @@ impl Raft {
     }
 
     /// Why a request for a vote is ignored, with the term in it, if it is.
-    pub(super) fn reason_to_ignore_request(&self, request: &RequestVote) -> Option<VoteRefusal> {
+    pub(super) fn reason_to_ignore_request(
+        &self,
+        from: NodeId,
+        request: &RequestVote,
+    ) -> Option<VoteRefusal> {
+        if self.drops_request_of(request.term) {
+            return Some(VoteRefusal::TermPast);
+        }
         let is_chosen =
             request.is_transfer && (self.role == Role::Leader || !self.variations.sticky_against_transfers);
-        if self.options.sticky && !is_chosen { self.reason_to_keep_leader() } else { None }
+        if self.options.sticky && !is_chosen { self.reason_to_keep_leader(from) } else { None }
     }
 
     /// Why this server wants no election now, if it doesn't.
-    pub(super) fn reason_to_keep_leader(&self) -> Option<VoteRefusal> {
-        if self.has_current_leader() {
+    pub(super) fn reason_to_keep_leader(&self, candidate: NodeId) -> Option<VoteRefusal> {
+        if self.has_current_leader(candidate) {
             Some(VoteRefusal::LeaderCurrent)
         } else {
             self.is_bound_by_lease().then_some(VoteRefusal::Lease)
         }
     }
 
-    /// Whether this server leads, or has heard from its leader within the minimum election timeout.
-    fn has_current_leader(&self) -> bool {
+    /// Whether this server leads, or still relies on its leader.
+    fn has_current_leader(&self, candidate: NodeId) -> bool {
         match self.role {
             Role::Leader => !self.variations.leader_not_sticky,
             Role::PreCandidate | Role::Candidate => false,
-            Role::Follower => {
-                self.leader.is_some() && self.now < self.leader_heard + self.options.election_timeout.0
-            }
+            Role::Follower => self.leader.is_some() && self.relies_on_leader(candidate),
         }
     }
 }

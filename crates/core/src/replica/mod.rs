@@ -26,6 +26,7 @@ mod members;
 mod node_state;
 mod numbers;
 mod options;
+mod system;
 mod votes;
 
 pub use content::Content;
@@ -40,6 +41,8 @@ pub use members::{Abort, Change, ChangeStep, Changes, Members, Membership, NoCha
 pub use node_state::NodeState;
 pub use numbers::numbers;
 pub use options::{Bug, Flow, Options, ReadBy, Reads, StateCosts, Variations};
+pub use system::System;
+pub(crate) use system::Timers;
 pub use votes::VoteRefusal;
 
 use crate::ids::{Index, NodeId, NodeSet, RequestId, Term, WriteId};

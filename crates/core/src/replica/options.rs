@@ -1,6 +1,6 @@
 //! The parameters of the protocol, and the bugs that can be planted in it.
 
-use super::Changes;
+use super::{Changes, System};
 use crate::rng::{Distribution, Stream};
 use crate::time::Duration;
 use std::num::NonZeroU32;
@@ -122,6 +122,8 @@ pub struct Variations {
     pub(crate) is_witness: bool,
     /// Whether a leader reports each snapshot that it begins to send.
     pub(crate) reports_snapshots: bool,
+    /// The system whose timers it imitates.
+    pub(crate) system: Option<System>,
 }
 
 /// The times that a state machine takes. It does one thing at a time.

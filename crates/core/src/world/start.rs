@@ -44,6 +44,7 @@ impl<'p, O: Observer> World<'p, O> {
                 .with_habits(plan.extras.deletes, plan.extras.leave_busy)
                 .whose_frames_repeat(repeats)
                 .who_reads_at(readable)
+                .like(plan.extras.system, plan.cluster.voters, plan.cluster.raft.election_timeout.0)
                 .with_bug(plan.cluster.raft.bug)
         };
         let mut world = Self {
@@ -134,6 +135,7 @@ pub(super) fn settings(plan: &Plan, id: NodeId) -> Settings {
         variations: Variations {
             reports_snapshots: plan.counts_sent_snapshots(),
             is_witness: plan.extras.is_witness(id),
+            system: plan.extras.system,
             ..plan.extras.raft
         },
         send_queue: plan.extras.send_queue,

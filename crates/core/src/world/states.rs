@@ -9,7 +9,7 @@ use crate::collections::SortedMap;
 use crate::host::Host;
 use crate::ids::{Epoch, Index, NodeId, NodeSet};
 use crate::plan::{Expectation, NodeState, Plan, Trigger};
-use crate::replica::{Members, Role};
+use crate::replica::{Members, Role, System};
 use crate::time::{Duration, Time};
 use crate::trace::{Body, Observer};
 
@@ -167,9 +167,13 @@ impl<O: Observer> World<'_, O> {
             facts.members = self.members();
         }
         if self.plan.extras.discover_members {
+            // etcd's learners serve no clients.
+            let only_voters = self.plan.extras.system.is_some_and(System::spreads_requests);
+            let serves = |id: &NodeId| {
+                if only_voters { facts.members.votes(*id) } else { facts.members.contains(*id) }
+            };
             // A forged entry may name nodes that don't exist.
-            let members =
-                Some(self.hosts.iter().map(Host::id).filter(|id| facts.members.contains(*id)).collect());
+            let members = Some(self.hosts.iter().map(Host::id).filter(serves).collect());
             if self.clients.first().is_some_and(|client| client.members != members) {
                 self.clients.iter_mut().for_each(|client| client.members = members);
             }

@@ -259,3 +259,32 @@ fn what_is_no_module_for_squall_is_told() {
     let (code, text) = squall(&["run", "leader-crash"], Path::new("missing.wasm"));
     assert!(code == Some(2) && text.contains("`missing.wasm` can't be read"), "{code:?}: {text}");
 }
+
+/// The median seconds from a crash of the leader until all know the next one, in a cluster like this system.
+fn failover(system: &str, implementation: &Path) -> f64 {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join(format!("like-{system}"));
+    let (study, out) = (folder.with_extension("ron"), folder.to_str().expect("a name"));
+    let text = format!(
+        r#"(format: 1, name: "like", seeds: (0, 100), measure: Election(after: "crash"),
+            grid: [(name: "voters", field: "cluster.voters", values: [3])],
+            scenario: (format: 1, name: "like", duration: "20s", cluster: (like: {system}, voters: 3, first_leader: 1),
+                clients: (count: 1, arrival: OpenLoop(rate: 20)), faults: [(id: "crash", at: "4s", do: Crash(Leader))]))"#
+    );
+    std::fs::write(&study, text).expect("a file");
+    let (code, text) =
+        squall(&["study", study.to_str().expect("a name"), "--fresh", "--out", out], implementation);
+    assert_eq!(code, Some(0), "{text}");
+    let table = std::fs::read_to_string(folder.join("results.csv")).expect("results");
+    let mut rows = table.lines().map(|line| line.split(','));
+    let mut cells = rows.next().expect("a head").zip(rows.next().expect("the total"));
+    cells.find(|(name, _)| *name == "p50").expect("a median").1.parse::<f64>().expect("a number") / 1e9
+}
+
+#[test]
+fn a_system_fails_over_as_fast_as_its_own_library() {
+    let (Some(etcd), Some(hashicorp)) = (etcd(), hashicorp()) else { return };
+    for (system, module) in [("Etcd", etcd), ("Nomad", hashicorp)] {
+        let (own, library) = (failover(system, Path::new("Squall")), failover(system, module));
+        assert!((own / library - 1.0).abs() < 0.1, "{system}: {own} s, but {library} s with its library");
+    }
+}

@@ -16,6 +16,7 @@ pub fn of(plan: &Plan) -> Vec<(&'static str, String)> {
     let raft = &plan.cluster.raft;
     let (least, most) = raft.election_timeout;
     let mut all = vec![("duration", plan.duration.to_string()), ("voters", plan.cluster.voters.to_string())];
+    all.extend(plan.extras.system.map(|system| ("like", system.name().into())));
     all.extend(plan.cluster.implementation.other().map(|name| ("implementation", name.into())));
     all.extend(plan.cluster.implementation.guest_package().map(|package| ("package", package.into())));
     all.extend((plan.cluster.learners > 0).then(|| ("learners", plan.cluster.learners.to_string())));

@@ -106,10 +106,15 @@ pub fn unexpressed(plan: &Plan) -> Vec<Unexpressed> {
 
 /// Takes out of a plan what its implementation can't express. Nothing in the plan may refer to a fault by its place.
 pub fn restrict(plan: &mut Plan) {
+    restrict_at(plan, |_| true);
+}
+
+/// Like [`restrict`], only for switches that are asked for at one of these places.
+pub(crate) fn restrict_at(plan: &mut Plan, is_meant: impl Fn(Place) -> bool) {
     let implementation = plan.cluster.implementation;
     for row in ROWS {
         if let Meaning::Not(_) = row.meaning(implementation)
-            && !(row.asked)(plan).is_empty()
+            && (row.asked)(plan).into_iter().any(&is_meant)
         {
             (row.leave_out)(plan);
         }

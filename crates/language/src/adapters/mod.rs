@@ -11,6 +11,7 @@
 mod expressible;
 mod guests;
 
+pub(crate) use expressible::restrict_at;
 pub use expressible::{
     Place, Unexpressed, check_lacks, lacked, markdown, remove_lacked, restrict, unexpressed,
 };

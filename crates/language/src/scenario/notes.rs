@@ -22,7 +22,7 @@ const ALONE: [&str; 4] = ["name", "about", "seed", "cluster.bug"];
 /// The problems found in a file.
 #[derive(Debug)]
 pub(super) struct Notes<'t> {
-    document: &'t Document<'t>,
+    pub(super) document: &'t Document<'t>,
     errors: Vec<Problem>,
     warnings: Vec<Problem>,
     /// How many errors there are beside those that are kept.

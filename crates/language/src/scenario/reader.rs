@@ -12,6 +12,7 @@ use super::problem::excerpt;
 use super::rewrite::{Allowance, Expected, Number, Rewrite, bare};
 use super::vocabulary::{self, Entry, Language, Rules, Section, in_words};
 use squall_core::collections::SortedMap;
+use squall_core::plan::System;
 use squall_core::time::Duration;
 use std::fmt::Display;
 use std::ops::Range;
@@ -29,6 +30,8 @@ pub(super) struct Reader<'t> {
     pub(super) expected: Expected,
     pub(super) references: Rc<References<'t>>,
     pub(super) allowance: Allowance,
+    /// The system that the cluster is like, which brings defaults of its own.
+    system: Option<System>,
 }
 
 /// The names that a file defines, whether they have been read or not, each with its index; and what examples have to fit.
@@ -56,6 +59,9 @@ impl<'t> References<'t> {
         references.are_in_part = names.is_some_and(|names| !matches!(names.content, Content::Curly(_)));
         for (place, name) in names.map_or(&[][..], Value::items).iter().enumerate() {
             references.names.get_or_insert(name.key.as_deref().unwrap_or_default(), place);
+        }
+        for (place, site) in (names.map_or(0, |it| it.items().len())..).zip(file.sites_as_targets()) {
+            references.names.get_or_insert(site, place);
         }
         for (place, fault) in file.field("faults").map_or(&[][..], Value::items).iter().enumerate() {
             match fault.field("id").map(|id| &id.content) {
@@ -118,7 +124,7 @@ impl Fields<'_> {
 
 impl<'t> Reader<'t> {
     pub(super) fn new(document: &'t Document<'t>, language: Language) -> Self {
-        Self {
+        let mut reader = Self {
             notes: Notes::new(document),
             language,
             document,
@@ -126,7 +132,13 @@ impl<'t> Reader<'t> {
             expected: Expected { read: |_, _| false, entry: &Entry::NONE },
             references: Rc::new(References::new(&document.root)),
             allowance: Allowance::WHOLE,
+            system: None,
+        };
+        // Its mistakes are noted when its turn comes.
+        if let Some(like) = document.root.field("cluster").and_then(|cluster| cluster.field("like")) {
+            reader.system = reader.for_part(document, Allowance::WHOLE).read(like).flatten();
         }
+        reader
     }
 
     /// A reader for a text that stands in for the value that is being read.
@@ -142,6 +154,7 @@ impl<'t> Reader<'t> {
             expected: self.expected,
             references: Rc::clone(&self.references),
             allowance,
+            system: self.system,
         }
     }
 
@@ -223,6 +236,7 @@ impl<'t> Reader<'t> {
         read: &mut dyn FnMut(&Value<'_>, &mut Reader<'_>),
     ) {
         let (entry, around) = (&fields.entries[place], fields.around);
+        let left_out = entry.inherited(self.system).unwrap_or(entry.rules.left_out);
         if let Some(value) = fields.values[place] {
             if matches!(value.word, "Each" | "PerNode")
                 && let Some(help) = self.single_nodes(entry.name)
@@ -247,9 +261,12 @@ impl<'t> Reader<'t> {
             let outer = std::mem::replace(&mut self.entry, entry);
             read(value, self);
             self.entry = outer;
-        } else if !entry.rules.left_out.is_empty() {
-            let default = Document::new(entry.rules.left_out);
-            read(&default.root, &mut Reader { entry, ..Reader::new(&default, Language::Scenario) });
+        } else if !left_out.is_empty() {
+            let default = Document::new(left_out);
+            read(
+                &default.root,
+                &mut Reader { entry, system: self.system, ..Reader::new(&default, Language::Scenario) },
+            );
         } else if entry.default == vocabulary::Default::Required && self.notes.is_complete(&around.place) {
             let message = format!("`{}` is missing in {}", entry.name, self.name_of(around));
             self.mistake(around.head(), message, self.help_with_missing(around, entry));

@@ -112,12 +112,12 @@ const fn closing(open: char) -> char {
 
 impl Entry {
     /// Adds the field with this value, unless it says nothing.
-    pub(super) fn write(&self, value: Text, written: &mut Vec<(&'static str, Text)>) {
+    pub(super) fn write(&self, value: Text, names: &Names<'_>, written: &mut Vec<(&'static str, Text)>) {
         let says_nothing = match &value {
             Text::Plain(text) => text == "None" || text == self.rules.off,
             Text::Brackets { items, .. } => items.is_empty() && !self.rules.off.is_empty(),
         };
-        if !says_nothing {
+        if !says_nothing || self.inherited(names.plan.extras.system).is_some() {
             written.push((self.name, value));
         }
     }

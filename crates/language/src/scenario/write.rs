@@ -67,6 +67,7 @@ fn cluster(cluster: &plan::Cluster, extras: &Extras) -> Cluster {
         learners: cluster.learners,
         spares: cluster.spares,
         joiners: Some(extras.joiners).filter(|nodes| !nodes.is_empty()),
+        like: extras.system,
         implementation: cluster.implementation,
         first_leader: cluster.first_leader,
         priorities: cluster.priorities.clone(),
@@ -112,7 +113,14 @@ fn network(network: &plan::Network) -> Network {
         link: Link { bandwidth: it.bandwidth.or(NonZeroU64::new(Link::ANY_BANDWIDTH)), ..link(it) },
     };
     let links = network.links.iter().map(directed).collect();
-    Network { default: link(&network.default), links, clients: link(&network.clients) }
+    // Sites are in the links, the groups of clients and the names.
+    Network {
+        default: link(&network.default),
+        sites: Vec::new(),
+        between: Vec::new(),
+        links,
+        clients: link(&network.clients),
+    }
 }
 
 fn clients(clients: &plan::Clients, extras: &Extras) -> Clients {

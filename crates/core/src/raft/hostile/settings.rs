@@ -2,7 +2,7 @@
 
 use super::dice::Dice;
 use crate::ids::{NodeId, NodeSet};
-use crate::replica::{Bug, Changes, Flow, Members, Options, ReadBy, Reads, Variations};
+use crate::replica::{Bug, Changes, Flow, Members, Options, ReadBy, Reads, System, Variations};
 use crate::time::Duration;
 use std::num::NonZeroU32;
 
@@ -73,6 +73,7 @@ pub(super) fn variations(dice: &mut Dice) -> Variations {
         refuse_early_promotion: dice.one_in(4),
         is_witness: dice.one_in(30),
         reports_snapshots: dice.one_in(2),
+        system: dice.pick(&[None, None, None, Some(System::Etcd), Some(System::Consul), Some(System::Tikv)]),
     }
 }
 

@@ -148,7 +148,11 @@ pub(super) fn check_raft(path: &Path<'_>, raft: &Options, notes: &mut Notes<'_>)
     }
     if raft.reads.by == ReadBy::Log && raft.reads.at_followers {
         let message = "reads go through the log, so only the leader can answer them";
-        notes.error(&path.field("follower_reads"), message, "write `read: Index`, or remove it");
+        notes.error(
+            &path.field("follower_reads"),
+            message,
+            "write `read: Index`, or `follower_reads: false`",
+        );
     }
 }
 

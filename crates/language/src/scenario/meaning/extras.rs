@@ -18,7 +18,7 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
     let cluster = &scenario.cluster;
     let mut extras = Extras::default();
     extras.nodes = overrides(&CLUSTER.field("nodes"), cluster, notes);
-    extras.raft = cluster.raft.variations;
+    (extras.system, extras.raft) = (cluster.like, cluster.raft.variations);
     extras.serial_calls = cluster.rpc.serial;
     extras.torn_when_full = cluster.disk.torn_when_full;
     extras.refuse_torn_tail = cluster.disk.refuse_torn_tail;

@@ -23,6 +23,7 @@ mod possible;
 mod profile;
 mod setting;
 mod settle;
+mod sites;
 mod storms;
 mod targets;
 mod triggers;
@@ -54,20 +55,22 @@ const MOST_DRIFT: u64 = 500_000;
 
 /// The plan of a scenario; `implementation` overrides the scenario's. Valid only if no error was noted.
 pub(super) fn plan(
-    scenario: Scenario,
+    mut scenario: Scenario,
     implementation: Option<Implementation>,
     notes: &mut Notes<'_>,
 ) -> Plan {
     about(&scenario.about, notes);
+    sites::check(&mut scenario, notes);
     let mut extras = extras::extras(&scenario, notes);
     let single_nodes = scenario.cluster.nodes.clone();
     let mut cluster = cluster::cluster(scenario.cluster, notes);
     cluster.implementation = implementation.unwrap_or(cluster.implementation);
+    let mut names = names::names(&scenario.names, &cluster, notes);
+    names.extend(sites::names(&scenario.network.sites, notes));
     let network = network::network(scenario.network, cluster.nodes(), notes);
     cluster::election_margin(&cluster, &network, notes);
     let clients = scenario.clients.map(|clients| load::clients(clients, notes));
     network::duplicates(&network, clients.as_ref(), notes);
-    let names = names::names(&scenario.names, &cluster, notes);
     let settle = settle::settle(scenario.settle, scenario.duration, cluster.nodes(), notes);
     let setting = Setting {
         run: scenario.duration,
@@ -83,7 +86,7 @@ pub(super) fn plan(
     faults::check(&mut faults, &setting, notes);
     overlaps::check(&faults, &may_overlap, &setting, notes);
     let storms = storms::storms(scenario.storm, &mut extras, &setting, notes);
-    let plan = Plan {
+    let mut plan = Plan {
         name: scenario.name,
         about: scenario.about,
         seed: scenario.seed,
@@ -100,6 +103,7 @@ pub(super) fn plan(
         found: scenario.found,
         extras,
     };
+    adapters::leave_to_library(&mut plan, notes);
     if !notes.are_in_part() {
         changes::check(&plan, &refused, notes);
         waits::changes(&plan, &refused, notes);

@@ -40,7 +40,7 @@ pub(super) fn names(names: &Targets, cluster: &Cluster, notes: &mut Notes<'_>) -
 }
 
 /// Notes a name that can't be one: in a link it would read as something else.
-fn check(path: &Path<'_>, name: &str, notes: &mut Notes<'_>) {
+pub(super) fn check(path: &Path<'_>, name: &str, notes: &mut Notes<'_>) {
     let is_number = |text: &str| text.bytes().all(|byte| byte.is_ascii_digit());
     let follower = name.strip_prefix("follower");
     if name.is_empty() || name.len() > LONGEST_NAME {

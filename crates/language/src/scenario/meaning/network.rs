@@ -1,10 +1,11 @@
 //! The links: one model for all, and exceptions.
 
-use super::node;
+use super::{node, sites};
 use crate::scenario::notes::Notes;
 use crate::scenario::path::NETWORK;
 use crate::scenario::shape;
 use squall_core::collections::SortedMap;
+use squall_core::ids::NodeId;
 use squall_core::plan::{Clients, Link, Network};
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
@@ -19,7 +20,16 @@ pub(super) fn network(network: shape::Network, nodes: u32, notes: &mut Notes<'_>
     };
     let at_once = Link { latency: Distribution::Constant(Duration::ZERO), ..usual.clone() };
     let default = link(&network.default, &usual);
-    let mut links = Vec::with_capacity(network.links.len());
+    let between = sites::links(&network.sites, &network.between, notes).into_iter();
+    let is_usual = |from: NodeId, to: NodeId| {
+        from != to
+            && from.max(to) <= NodeId(nodes)
+            && !network.links.iter().any(|it| (it.from, it.to) == (from, to))
+    };
+    let mut links: Vec<_> = between
+        .filter(|(from, to, _)| is_usual(*from, *to))
+        .map(|(from, to, own)| (from, to, link(own, &default)))
+        .collect();
     let mut seen = SortedMap::new();
     let list = NETWORK.field("links");
     for (i, shape::DirectedLink { from, to, link: own }) in network.links.into_iter().enumerate() {

@@ -138,7 +138,7 @@ impl Reader<'_> {
     /// Where a field of this name belongs, if that is in a few places.
     pub(in crate::scenario) fn home(&self, field: &str) -> Option<String> {
         let homes = homes(self.language, field);
-        (1..=3).contains(&homes.len()).then(|| format!("`{field}` belongs {}", homes.join(", or ")))
+        (1..=4).contains(&homes.len()).then(|| format!("`{field}` belongs {}", homes.join(", or ")))
     }
 
     /// The help for a value that was meant for single nodes, which only scenarios have.

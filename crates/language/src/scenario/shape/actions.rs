@@ -68,6 +68,7 @@ enum Kind {
         #[value(example = Leader)]
         target: Target,
         /// Whether a leader first transfers its leadership. It waits for at most its shortest election timeout.
+        #[value(inherited)]
         hand_over: bool,
     },
     /// Nodes have new addresses, which the others learn at the end of the fault. Until then only answers and clients reach them.

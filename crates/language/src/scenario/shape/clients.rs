@@ -45,6 +45,7 @@ pub(in crate::scenario) struct Clients {
     /// Whether a client that finds the leader busy asks another node next, instead of the same one.
     pub leave_busy: bool,
     /// Whether clients know the current members and ask these, also for `follower_reads`. Groups keep their `nodes`.
+    #[value(inherited)]
     pub discover_members: bool,
     /// Whether clients open sessions and number their operations, so that none takes effect twice.
     pub sessions: bool,

@@ -2,7 +2,7 @@
 
 use super::{Node, Raft};
 use squall_core::ids::{NodeId, NodeSet, Term};
-use squall_core::plan::{self, Breaker, Cpu, Implementation, Logs};
+use squall_core::plan::{self, Breaker, Cpu, Implementation, Logs, System};
 use squall_core::replica::Bug;
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
@@ -24,6 +24,9 @@ pub(in crate::scenario) struct Cluster {
     /// Nodes that are not bootstrapped: they vote, but don't campaign until a leader has sent them entries.
     #[value(example = [3], limit = "nodes of the cluster")]
     pub joiners: Option<NodeSet>,
+    /// The real system that the nodes and their clients behave like. It changes the defaults of other fields.
+    #[value(example = Etcd)]
+    pub like: Option<System>,
     /// Whose Raft the nodes run. It is an error to ask one of the others for what it can't do.
     #[value(off = Squall)]
     pub implementation: Implementation,
@@ -127,6 +130,7 @@ pub(in crate::scenario) struct Disk {
     /// Whether a node fails to start if its log has a torn end. Otherwise it removes that end.
     pub refuse_torn_tail: bool,
     /// Whether a node serves nothing while it flushes, as a server with synchronous writes does.
+    #[value(inherited)]
     pub blocking: bool,
 }
 
@@ -142,11 +146,13 @@ pub(in crate::scenario) struct Rpc {
     /// Whether a leader serves one follower at a time, and waits for its answer or the `timeout` before the next.
     pub serial: bool,
     /// Whether a follower forwards the requests of clients and operators to its leader. Otherwise it tells them who leads.
+    #[value(inherited)]
     pub forward: bool,
     /// How many requests to one peer may wait for their answer or `timeout`. Further ones are dropped, also heartbeats.
     #[value(without = "any number", example = 64, range = 1..=1_000_000)]
     pub send_queue: Option<u32>,
     /// Whether a node that is down refuses connections, so that calls of nodes and clients fail at once. Otherwise they time out.
+    #[value(inherited)]
     pub refuse_when_down: bool,
     /// The first and the longest wait before a node calls a peer again that was down or cut off. It doubles with each failure.
     #[value(without = "no wait", example = ("1s", "120s"), limit = "longer than 0s")]

@@ -36,7 +36,9 @@ mod numbers;
 mod profile;
 mod raft;
 mod references;
+mod sites;
 mod study;
+mod systems;
 mod triggers;
 
 #[cfg(test)]
@@ -50,6 +52,7 @@ pub(super) use nodes::Node;
 pub(super) use profile::{Other, Profile};
 pub(super) use raft::Raft;
 pub(super) use references::Targets;
+pub(super) use sites::{Between, Site};
 pub(super) use study::{Axis, Measure, Part, Study};
 pub(super) use triggers::Storm;
 

@@ -1,5 +1,6 @@
 //! The links between the nodes, and those to clients.
 
+use super::{Between, Site};
 use squall_core::ids::NodeId;
 use squall_core::rng::{self, Rate};
 use squall_core::time::Duration;
@@ -16,7 +17,13 @@ pub(in crate::scenario) struct Network {
     /// Every link between nodes, unless `links` says otherwise.
     #[value(default = (), example = (loss: 0.001))]
     pub default: Link,
-    /// Directed links between nodes that differ.
+    /// The places at which nodes and clients run.
+    #[value(off = [], example = [(name: "east", nodes: [1]), (name: "west", nodes: [2, 3])])]
+    pub sites: Vec<Site>,
+    /// The links between each two sites.
+    #[value(off = [], example = [(sites: ("east", "west"), latency: Constant("35ms"))])]
+    pub between: Vec<Between>,
+    /// Directed links between nodes that differ, also from what `between` says.
     #[value(off = [], example = [(from: 1, to: 3, latency: Constant("40ms"))])]
     pub links: Vec<DirectedLink>,
     /// The links between clients and nodes, in both directions.

@@ -23,6 +23,7 @@ struct Imitations {
     #[value(without = "`election_timeout`", example = ("1s", "2s"), limit = "longer than 0s")]
     candidate_timeout: Option<(Duration, Duration)>,
     /// Whether a leader commits only entries that are on its own disk. Otherwise any majority is enough.
+    #[value(inherited)]
     wait_for_own_disk: bool,
     /// Whether a leader sends entries again that a follower has acknowledged and then lost.
     resend_lost_entries: bool,
@@ -33,6 +34,7 @@ struct Imitations {
     #[value(without = "half of `snapshot_every`", example = 100000, range = 0..=1_073_741_824)]
     trailing_bytes: Option<u32>,
     /// Whether a leader changes the members even if the voters that answer would be no quorum.
+    #[value(inherited)]
     unchecked_changes: bool,
     /// Whether a leader grants votes and pre-votes that its followers refuse for its sake.
     leader_not_sticky: bool,
@@ -41,8 +43,10 @@ struct Imitations {
     /// Whether a node grants a pre-vote to one whose log is behind.
     pre_vote_ignores_logs: bool,
     /// Whether a node stops campaigning as soon as its removal is in its log, committed or not.
+    #[value(inherited)]
     only_voters_campaign: bool,
     /// Whether a node ignores candidates that are no voters as far as it knows.
+    #[value(inherited)]
     ignore_unknown_candidates: bool,
     /// Whether a leader asks its successor to campaign without bringing it up to date.
     unchecked_transfers: bool,
@@ -53,7 +57,7 @@ struct Imitations {
     #[value(example = "10s", range = > "0s"..)]
     snapshot_timeout: Option<Duration>,
     /// A leader refuses a change that needs more learners than this, also for the time of catching up.
-    #[value(example = 1, range = 0..=255)]
+    #[value(example = 1, range = 0..=255, inherited)]
     max_learners: Option<u32>,
     /// Whether a leader compacts no entry that a member still lacks, even one that is down.
     keep_log_for_followers: bool,
@@ -68,6 +72,7 @@ struct Imitations {
     /// Whether the voters that `Replace` and `SetVoters` take out stay as learners.
     demote_old_voters: bool,
     /// Whether a leader refuses at once to promote a learner that has less than nine tenths of its log, instead of waiting for it.
+    #[value(inherited)]
     refuse_early_promotion: bool,
 }
 
@@ -109,10 +114,10 @@ fn tuning(names: Vec<&'static str>, raft: Raft) -> Box<Tuning> {
 #[describe("options", of = Options)]
 struct Common {
     /// How often a leader sends to each follower.
-    #[value(default = "50ms", range = > "0s"..)]
+    #[value(default = "50ms", range = > "0s".., inherited)]
     heartbeat: Duration,
     /// The shortest and the longest election timeout. Each timeout is drawn uniformly from between them.
-    #[value(default = ("150ms", "300ms"), limit = "both above `heartbeat`, at most 30 days")]
+    #[value(default = ("150ms", "300ms"), limit = "both above `heartbeat`, at most 30 days", inherited)]
     election_timeout: (Duration, Duration),
     /// The most bytes of entries in one message. One entry is always allowed.
     #[value(default = 65536, range = 1..=1_073_741_824)]
@@ -126,14 +131,18 @@ struct Common {
     #[value(flat)]
     flow: Flow,
     /// Whether a node asks for pre-votes, and becomes a candidate only if it would win.
+    #[value(inherited)]
     pre_vote: bool,
     /// Whether a leader steps down when it has heard from no majority for `quorum_timeout`.
+    #[value(inherited)]
     check_quorum: bool,
     /// Whether a node that has heard from a leader within the shortest election timeout ignores requests for its vote.
+    #[value(inherited)]
     sticky: bool,
     /// Whether a candidate asks for votes while its own is still being written. Its own vote counts once it is durable.
     eager_votes: bool,
     /// Whether a leader tells its followers at once what it has committed. Otherwise they hear it with the next entries or heartbeat.
+    #[value(inherited)]
     announce_commits: bool,
     #[value(flat)]
     reads: Reads,
@@ -147,7 +156,7 @@ struct Common {
 #[describe("flow", of = Flow)]
 struct Limits {
     /// The most messages with entries to one follower that wait for an answer. At the limit it gets heartbeats only.
-    #[value(example = 64, range = 1..=1_073_741_824)]
+    #[value(example = 64, range = 1..=1_073_741_824, inherited)]
     max_inflight: Option<NonZeroU32>,
     /// The most bytes of entries in these messages. One entry is always allowed.
     #[value(example = 100000, range = 1..=1_073_741_824)]
@@ -164,10 +173,10 @@ struct Limits {
 #[describe("reads", of = Reads)]
 struct Reading {
     /// How reads are answered.
-    #[value(off = Log, example = Index, is = by)]
+    #[value(off = Log, example = Index, is = by, inherited)]
     read: ReadBy,
     /// Whether followers answer reads, too. Clients then ask any initial member, or any node of their group.
-    #[value(is = at_followers)]
+    #[value(is = at_followers, inherited)]
     follower_reads: bool,
     /// By how many parts per million any clock may be fast or slow. Leases are shorter by that.
     #[value(off = 0, example = 50000, range = 0..=500_000, is = max_drift_ppm)]
@@ -191,9 +200,10 @@ enum Read {
 #[describe("membership")]
 pub(super) struct Membership {
     /// Whether new members count once a node knows their entry to be committed, as in etcd's raft. Otherwise they count once it is in the log.
+    #[value(inherited)]
     membership_when_applied: bool,
     /// How voters are changed.
-    #[value(off = Joint, example = Single)]
+    #[value(off = Joint, example = Single, inherited)]
     membership: Way,
 }
 

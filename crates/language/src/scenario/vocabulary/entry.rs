@@ -81,6 +81,8 @@ pub(in crate::scenario) struct Rules {
     pub(in crate::scenario) inner: Option<&'static Section>,
     /// Whether it is a variant.
     pub(in crate::scenario) is_variant: bool,
+    /// Whether the system that a cluster is like may bring another default.
+    pub(in crate::scenario) is_inherited: bool,
 }
 
 impl Section {
@@ -103,7 +105,15 @@ impl Entry {
         about: "",
         range: Range::Any,
         example: "",
-        rules: Rules { least: "", most: "", left_out: "", off: "", inner: None, is_variant: false },
+        rules: Rules {
+            least: "",
+            most: "",
+            left_out: "",
+            off: "",
+            inner: None,
+            is_variant: false,
+            is_inherited: false,
+        },
     };
 
     /// The fields of several lists, in one.

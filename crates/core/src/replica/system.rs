@@ -1,0 +1,67 @@
+//! The real systems that a cluster can be like, and what each does that no setting describes.
+//!
+//! The settings that they bring are in the language, `scenario/shape/systems`. `docs/systems.md` names the sources.
+
+use crate::time::Duration;
+
+/// A real system whose behaviour a cluster imitates.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum System {
+    /// The etcd server.
+    Etcd,
+    /// TiKV's Placement Driver, which embeds etcd.
+    Pd,
+    /// Consul's servers.
+    Consul,
+    /// Nomad's servers.
+    Nomad,
+    /// Vault with integrated storage.
+    Vault,
+    /// One region of TiKV.
+    Tikv,
+}
+
+/// How election timers run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Timers {
+    /// As in the Raft paper.
+    Exact,
+    /// In whole ticks, as in etcd's raft and raft-rs.
+    Ticks { per_heartbeat: u64 },
+    /// As in hashicorp/raft: a follower checks at random intervals how long ago it heard from its leader.
+    Polled,
+}
+
+impl System {
+    /// Its name as its makers spell it.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Etcd => "etcd",
+            Self::Pd => "PD",
+            Self::Consul => "Consul",
+            Self::Nomad => "Nomad",
+            Self::Vault => "Vault",
+            Self::Tikv => "TiKV",
+        }
+    }
+
+    pub(crate) const fn timers(self) -> Timers {
+        match self {
+            Self::Etcd | Self::Pd => Timers::Ticks { per_heartbeat: 1 },
+            Self::Tikv => Timers::Ticks { per_heartbeat: 2 },
+            Self::Consul | Self::Nomad | Self::Vault => Timers::Polled,
+        }
+    }
+
+    /// Whether clients spread their operations over all voters, and a voter without a leader keeps them waiting.
+    pub(crate) const fn spreads_requests(self) -> bool {
+        matches!(self, Self::Etcd)
+    }
+
+    /// The time after which a server gives a request up, by its minimum election timeout; `None` for never.
+    pub(crate) fn request_timeout(self, election_timeout: Duration) -> Option<Duration> {
+        (self == Self::Etcd)
+            .then(|| election_timeout.saturating_mul(2).saturating_add(Duration::from_secs(5)))
+    }
+}

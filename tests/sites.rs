@@ -1,0 +1,58 @@
+//! Sites stand for links, groups of clients and targets.
+
+use crate::common::plan;
+use squall::scenario::{read, write};
+
+const SITES: &str = r#"sites: [(name: "east", nodes: [1, 2], clients: 2), (name: "west", nodes: [3])],
+    between: [(sites: ("west", "east"), latency: Constant("35ms"))]"#;
+
+fn scenario(network: &str, rest: &str) -> String {
+    format!(
+        r#"(format: 1, name: "test", duration: "9s", cluster: (voters: 3), network: (default: (loss: 0.1), {network}), {rest})"#
+    )
+}
+
+#[test]
+fn sites_mean_what_links_groups_and_names_say() {
+    let faults = r#"faults: [(at: "1s", do: Partition(groups: [[Named("east")], [Rest]])), (at: "2s", do: Pause(Named("old")))]"#;
+    let own = r#"(from: 3, to: 2, latency: Constant("1ms"))"#;
+    let short = scenario(
+        &format!("{SITES}, links: [{own}]"),
+        &format!(r#"clients: (count: 3), names: {{"old": Leader}}, {faults}"#),
+    );
+    let links = [(3, 1), (1, 3), (2, 3)]
+        .map(|(from, to)| format!(r#"(from: {from}, to: {to}, latency: Constant("35ms")), "#));
+    let long = scenario(
+        &format!("links: [{}{own}]", links.concat()),
+        &format!(
+            r#"clients: (count: 3, groups: [(name: "east", count: 2, beside: 1)]),
+               names: {{"old": Leader, "east": Nodes([1, 2])}}, {faults}"#
+        ),
+    );
+    let expected = Ok((plan(&long), Vec::new()));
+    assert_eq!(read(&short), expected);
+    assert_eq!(read(&write(&plan(&short))), expected);
+}
+
+#[test]
+fn mistakes_in_sites_are_explained() {
+    for (right, wrong, expected) in [
+        (r#"("west", "east")"#, r#"("wset", "east")"#, r#"did you mean "west"?"#),
+        (r#"("west", "east")"#, r#"("east", "east")"#, "the same site"),
+        ("between: [", r#"between: [(sites: ("east", "west")), "#, "given twice"),
+        ("nodes: [3]", "nodes: [2, 3]", "node 2 is at another site"),
+        ("nodes: [3]", "nodes: [4]", "there is no node 4"),
+        (r#"name: "west""#, r#"name: "east""#, "another site, target or group"),
+        (r#"name: "west""#, r#"name: "us-west""#, "`-` can't be in a name"),
+        ("clients: 2", "clients: 5", "write `count: 5`"),
+        ("clients: (count: 3)", "", "the scenario has no clients"),
+        (r#"(sites: ("west", "east"), latency: Constant("35ms"))"#, "", "`west` is as near to `east`"),
+    ] {
+        let text = scenario(SITES, "clients: (count: 3)").replace(right, wrong);
+        let shown = match read(&text) {
+            Ok((_, warnings)) => warnings.iter().map(|it| it.render("test", &text, false)).collect(),
+            Err(errors) => errors.render("test", &text, false),
+        };
+        assert!(shown.contains(expected), "{expected}: {shown}");
+    }
+}
