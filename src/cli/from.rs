@@ -1,7 +1,10 @@
 //! `squall from`: a scenario with the settings of a real cluster.
 
 use super::{Failure, Output, Status};
-use crate::import::{self, System};
+use crate::import::{self, SYSTEMS};
+use crate::report::format::wrap;
+use clap::builder::{PossibleValuesParser, TypedValueParser};
+use squall_core::plan::System;
 use squall_language::scenario::MAX_BYTES;
 use std::path::PathBuf;
 
@@ -16,18 +19,25 @@ Examples:
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(super) struct Arguments {
-    /// The configuration of one server; - is standard input. Later files override earlier ones.
+    /// The configuration of one or more servers; - is standard input. Later files override earlier ones.
     #[arg(value_name = "FILE", required_unless_present_any = ["command", "system"])]
     files: Vec<PathBuf>,
-    /// A command line of etcd. It is only read.
+    /// The command line of a server. It is only read.
     #[arg(last = true, value_name = "COMMAND")]
     command: Vec<String>,
     /// The system, if the settings don't show it. Without a file you get its defaults.
-    #[arg(long, value_enum, ignore_case = true)]
+    #[arg(long, value_parser = system(), ignore_case = true)]
     system: Option<System>,
     /// Write the scenario to this file instead of printing it.
     #[arg(long, short, value_name = "FILE")]
     out: Option<PathBuf>,
+}
+
+fn system() -> impl TypedValueParser<Value = System> {
+    PossibleValuesParser::new(SYSTEMS.map(|(name, _)| name)).map(|given| {
+        let found = SYSTEMS.into_iter().find(|(name, _)| name.eq_ignore_ascii_case(&given));
+        found.expect("one of the possible values").1
+    })
 }
 
 pub(super) fn from(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
@@ -40,7 +50,10 @@ pub(super) fn from(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         files.push(("the command line".into(), arguments.command.join(" ")));
     }
     arguments.out.iter().try_for_each(|out| output.files.writes("--out", out))?;
-    let scenario = import::scenario(&files, arguments.system).map_err(Failure::bad_input)?;
+    let (scenario, warnings) = import::scenario(&files, arguments.system).map_err(Failure::bad_input)?;
+    for warning in warnings {
+        output.diagnose(&wrap(&format!("warning: {warning}"), output.width_of_diagnostics()));
+    }
     output.print_or_write(&scenario, arguments.out.as_deref())?;
     Ok(Status::Held)
 }

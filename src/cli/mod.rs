@@ -116,7 +116,7 @@ enum Command {
     Learn(learn::Arguments),
     /// List the scenarios, profiles and studies that come with Squall, or print one.
     List(list::Arguments),
-    /// Write a scenario with the settings of your etcd, Consul, Nomad or TiKV.
+    /// Write a scenario with the settings of your etcd, Consul, Nomad, Vault or TiKV.
     From(from::Arguments),
     /// Show which requests a server accepts in which role.
     Access(access::Arguments),

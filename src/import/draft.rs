@@ -1,80 +1,195 @@
 //! Writes an imported cluster as a scenario, with the origin of each value above it.
 
-use super::System;
+use super::members::Member;
 use super::settings::{Settings, Value};
 use crate::report::format::wrap;
+use squall_core::plan::System;
 use squall_core::time::Duration;
 use std::fmt::Display;
 
-/// A cluster as its settings describe it.
-pub(super) struct Draft {
-    pub(super) voters: Value<u64>,
+/// What the settings of one server say.
+pub(super) struct Server {
+    pub(super) voters: Option<Value<u64>>,
+    /// Why there may be more voters than that.
+    pub(super) doubt_about_voters: Option<&'static str>,
     pub(super) heartbeat: Value<Duration>,
     pub(super) election_timeout: Value<(Duration, Duration)>,
-    /// Further fields of `raft` that come from settings.
+    pub(super) pre_vote: Value<bool>,
+    /// Further fields of `raft`, which are the same for all nodes of a scenario.
     pub(super) options: Vec<Field>,
-    /// Fields of `raft` for what the system does without a setting.
-    pub(super) built_in: &'static [&'static str],
+    /// The setting that turns fsync off, if one does.
+    pub(super) without_fsync: Option<String>,
     /// Where the real system differs from the scenario.
-    pub(super) differences: &'static [&'static str],
+    pub(super) differences: Vec<&'static str>,
 }
 
-/// A field of a scenario below a comment with its origin.
-pub(super) struct Field(String);
+/// A field of a scenario.
+#[derive(Clone)]
+pub(super) struct Field {
+    text: String,
+    origin: String,
+}
 
 impl Field {
     pub(super) fn new(name: &str, Value { value, origin }: Value<impl Display>) -> Self {
-        Self(format!("{}{name}: {value},\n", prefixed("// ", &origin)))
+        Self { text: format!("{name}: {value}"), origin }
     }
 }
 
-impl Draft {
-    /// A scenario in which the leader of this cluster crashes. Its times scale with the election timeout.
-    pub(super) fn write(self, system: System, settings: &Settings) -> String {
-        let head = prefixed("// ", &self.head(system, settings));
-        let name = system.name();
+/// Fields, each below a comment with its origin.
+fn lines(fields: impl IntoIterator<Item = Field>) -> String {
+    fields.into_iter().map(|field| format!("{}{},\n", prefixed("// ", &field.origin), field.text)).collect()
+}
+
+fn texts(fields: &[Field]) -> Vec<&str> {
+    fields.iter().map(|field| field.text.as_str()).collect()
+}
+
+impl Server {
+    pub(super) const fn new(
+        heartbeat: Value<Duration>,
+        election_timeout: Value<(Duration, Duration)>,
+        pre_vote: Value<bool>,
+    ) -> Self {
+        Self {
+            voters: None,
+            doubt_about_voters: None,
+            heartbeat,
+            election_timeout,
+            pre_vote,
+            options: Vec::new(),
+            without_fsync: None,
+            differences: Vec::new(),
+        }
+    }
+
+    /// The fields in which a node can differ from the others.
+    fn own_fields(&self) -> [Field; 3] {
         let (shortest, longest) = self.election_timeout.value;
-        let heartbeat =
-            Value { value: format!("\"{}\"", self.heartbeat.value), origin: self.heartbeat.origin };
-        let range =
-            Value { value: format!("(\"{shortest}\", \"{longest}\")"), origin: self.election_timeout.origin };
-        let timers = [Field::new("heartbeat", heartbeat), Field::new("election_timeout", range)];
-        let set: String = timers.into_iter().chain(self.options).map(|field| field.0).collect();
-        let raft = format!("{set}// built into {name}\n{},", self.built_in.join(",\n"));
-        let cluster =
-            format!("{}raft: (\n{}),", Field::new("voters", self.voters).0, prefixed("    ", &raft));
-        let cluster = prefixed("        ", &cluster);
-        let [crash, down, duration] = [3, 4, 10].map(|times| longest.saturating_mul(times));
-        format!(
-            r#"{head}(
+        let field = |text: String, origin: &String| Field { text, origin: origin.clone() };
+        [
+            field(format!("heartbeat: \"{}\"", self.heartbeat.value), &self.heartbeat.origin),
+            field(
+                format!("election_timeout: (\"{shortest}\", \"{longest}\")"),
+                &self.election_timeout.origin,
+            ),
+            Field::new("pre_vote", self.pre_vote.clone()),
+        ]
+    }
+
+    /// Its fields that differ from those of another server.
+    fn fields_unlike(&self, other: &Self) -> Vec<Field> {
+        let pairs = self.own_fields().into_iter().zip(other.own_fields());
+        pairs.filter(|(own, other)| own.text != other.text).map(|(own, _)| own).collect()
+    }
+
+    fn is_like(&self, other: &Self) -> bool {
+        let key = |it: &Self| (it.heartbeat.value, it.election_timeout.value, it.pre_vote.value);
+        key(self) == key(other)
+    }
+}
+
+/// A scenario in which the leader of these servers crashes.
+pub(super) fn write(system: System, servers: &[(Member, Server)], settings: &mut Settings) -> String {
+    let all = || servers.iter().map(|(_, server)| server);
+    let usual =
+        all().rev().max_by_key(|it| all().filter(|other| other.is_like(it)).count()).expect("a server");
+    let voters = voters(servers, settings);
+    let nodes = nodes(servers, usual, voters.value, settings);
+    let mut raft: Vec<Field> = usual.own_fields().into_iter().chain(usual.options.clone()).collect();
+    let has_leases = !matches!(system, System::Etcd | System::Pd);
+    if has_leases && all().any(|it| it.election_timeout.value.0 != usual.election_timeout.value.0) {
+        let origin = "Squall's leases need equal election timeouts".into();
+        raft.push(Field::new("read", Value { value: "Index", origin }));
+    }
+    let mut cluster = format!("like: {system:?},\n{}", lines([Field::new("voters", voters)]));
+    cluster += &format!("raft: (\n{}),\n{nodes}", prefixed("    ", &lines(raft)));
+    let (shortest, longest) = usual.election_timeout.value;
+    let [crash, down, duration] = [3, 4, 10].map(|times| longest.saturating_mul(times));
+    let mut faults = format!(r#"(id: "power cut", at: "{crash}", for: "{down}", do: Crash(Leader))"#);
+    if let Some(origin) = usual.without_fsync.clone() {
+        cluster += &lines([Field::new(
+            "disk",
+            Value { value: r#"(flush: Constant("0s"))"#, origin: origin.clone() },
+        )]);
+        let lost =
+            lines([Field { text: r#"(id: "no fsync", at: "0s", do: LoseFlush(All))"#.into(), origin }]);
+        faults = format!("\n{}    ", prefixed("        ", &format!("{lost}{faults},")));
+    }
+    let (name, head) = (system.name(), prefixed("// ", &head(system, usual, settings)));
+    format!(
+        r#"{head}(
     format: 1,
     name: "{}",
     about: "A cluster with the settings of {name}. Its leader loses power.",
     duration: "{duration}",
     cluster: (
-{cluster}    ),
+{}    ),
     clients: (count: 4, arrival: OpenLoop(rate: 50), timeout: "{shortest}"),
-    faults: [(id: "power cut", at: "{crash}", for: "{down}", do: Crash(Leader))],
+    faults: [{faults}],
 )
 "#,
-            name.to_lowercase()
-        )
-    }
+        name.to_lowercase(),
+        prefixed("        ", &cluster)
+    )
+}
 
-    /// What the scenario leaves out.
-    fn head(&self, system: System, settings: &Settings) -> String {
-        let item = |text: &str| format!("- {}\n", wrap(text, 74).trim_end().replace('\n', "\n  "));
-        let mut head = format!("Made by `squall from` of the settings of {}.\n", system.name());
-        let left = settings.left_over();
-        if !left.is_empty() {
-            head += "\nNot taken, since Squall has no counterpart:\n";
-            head.extend(left.iter().map(|key| item(&key.escape_debug().to_string())));
+/// The most voters that a server knows of; else the number of servers, or three.
+fn voters(servers: &[(Member, Server)], settings: &mut Settings) -> Value<u64> {
+    let known =
+        servers.iter().filter_map(|(_, server)| Some((server.voters.clone()?, server.doubt_about_voters)));
+    let count = servers.iter().filter(|(member, _)| member.is_voter).count() as u64;
+    match known.max_by_key(|(voters, _)| voters.value) {
+        Some((voters, doubt)) => {
+            doubt.into_iter().for_each(|doubt| settings.warn(doubt.into()));
+            voters
         }
-        head += "\nWhere your cluster may differ:\n";
-        head += &item("Network, disks, load and the fault are examples. Put in your own.");
-        head.extend(self.differences.iter().copied().map(item));
-        head
+        None if count > 1 => Value { value: count, origin: "the servers that the settings describe".into() },
+        None => Value { value: 3, origin: "assumed: the settings don't say".into() },
     }
+}
+
+/// The field `nodes`, if some servers differ from the usual one.
+fn nodes(servers: &[(Member, Server)], usual: &Server, voters: u64, settings: &mut Settings) -> String {
+    let mut servers: Vec<&(Member, Server)> = servers.iter().collect();
+    if servers.len() as u64 > voters && servers.iter().any(|(_, server)| !server.is_like(usual)) {
+        settings.warn(format!("{} servers differ in their settings, and the scenario has {voters} of them, the unusual ones first", servers.len()));
+        servers.sort_by_key(|(_, server)| server.is_like(usual));
+    }
+    let mut items = String::new();
+    for (node, (Member { place, .. }, server)) in (1..=voters).zip(servers) {
+        if texts(&server.options) != texts(&usual.options) || server.without_fsync != usual.without_fsync {
+            settings.warn(format!("{place}: only timers and pre-vote can differ between nodes, so this server's other settings are those of the rest"));
+        }
+        if !server.is_like(usual) {
+            let fields = format!(
+                "// the server at {}\nnode: {node},\n{}",
+                place.escape_debug(),
+                lines(server.fields_unlike(usual))
+            );
+            items += &format!("(\n{}),\n", prefixed("    ", &fields));
+        }
+    }
+    if items.is_empty() { items } else { format!("nodes: [\n{}],\n", prefixed("    ", &items)) }
+}
+
+/// What the scenario leaves out.
+fn head(system: System, usual: &Server, settings: &Settings) -> String {
+    let item = |text: &str| format!("- {}\n", wrap(text, 74).trim_end().replace('\n', "\n  "));
+    let mut head = format!("Made by `squall from` of the settings of {}.\n", system.name());
+    if !settings.warnings.is_empty() {
+        head += "\nWarnings:\n";
+        head.extend(settings.warnings.iter().map(|warning| item(warning)));
+    }
+    let left = settings.left_over();
+    if !left.is_empty() {
+        head += "\nNot taken:\n";
+        head.extend(left.iter().map(|key| item(&key.escape_debug().to_string())));
+    }
+    head += "\nWhere your cluster may differ:\n";
+    head += &item("Network, disks, load and the fault are examples. Put in your own.");
+    head.extend(usual.differences.iter().copied().map(item));
+    head
 }
 
 /// The lines of a text, each after a prefix.

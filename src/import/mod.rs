@@ -1,16 +1,30 @@
-//! Turns the settings of etcd, Consul, Nomad or TiKV into a scenario.
+//! Turns the settings of a real cluster into a scenario.
 //!
-//! `syntax` reads each file into a flat list of `settings`. A function of `systems` takes from the list what Squall can simulate, and `draft`
-//! writes the scenario. Only values that were taken are ever printed: configurations hold secrets.
+//! `syntax` reads each file into a flat list of `settings`, from which `detect` tells the system and `members` its servers. For each server
+//! a function of `systems` takes what Squall can simulate, and `draft` writes the scenario. Only values that were taken are ever printed:
+//! configurations hold secrets.
+//!
+//! **Files are read as their system reads them.** What it ignores is ignored with a warning, and what it refuses is refused.
 
+mod detect;
 mod draft;
+mod members;
 mod settings;
 mod syntax;
 mod systems;
 
-pub(crate) use systems::System;
+use settings::{Setting, Settings};
+use squall_core::plan::System;
 
-use settings::Settings;
+/// The systems whose settings can be imported, each with its name in command lines.
+pub(crate) const SYSTEMS: [(&str, System); 6] = [
+    ("etcd", System::Etcd),
+    ("consul", System::Consul),
+    ("nomad", System::Nomad),
+    ("vault", System::Vault),
+    ("tikv", System::Tikv),
+    ("pd", System::Pd),
+];
 
 /// Why settings can't be imported.
 #[derive(Debug, thiserror::Error)]
@@ -22,16 +36,37 @@ pub(crate) struct Mistake {
     help: String,
 }
 
-/// The scenario for files, each given by name and text. Later files override earlier ones.
+/// The scenario for files, each given by name and text, and warnings about them. Later files override earlier ones.
 ///
 /// # Errors
-/// If a file is malformed, a value is invalid, or the system is neither given nor evident.
-pub(crate) fn scenario(files: &[(String, String)], system: Option<System>) -> Result<String, Mistake> {
+/// If a file is malformed, the system would refuse a value, or the system is neither given nor evident.
+pub(crate) fn scenario(
+    files: &[(String, String)],
+    system: Option<System>,
+) -> Result<(String, Vec<String>), Mistake> {
     let mut settings = Settings::read(files)?;
-    let system = system.map_or_else(|| System::detect(&settings), Ok)?;
-    let text = system.draft(&mut settings)?.write(system, &settings);
+    let system = system.map_or_else(|| detect::system(&mut settings), Ok)?;
+    let mut servers = Vec::new();
+    for member in members::members(&mut settings, system)? {
+        settings.choose(&member.parts);
+        servers.push((member, systems::server(system, &mut settings)?));
+    }
+    let names_file = |it: &&Setting| {
+        it.entry.form.is_flag() && ["config", "config-file", "config-dir"].contains(&it.last())
+    };
+    let unread = settings
+        .all()
+        .find(names_file)
+        .filter(|_| files.len() == 1 && system != System::Etcd)
+        .map(Setting::place);
+    if let Some(place) = unread {
+        settings.warn(format!(
+            "{place}: the server has further settings in the file that this flag names. Import that too"
+        ));
+    }
+    let text = draft::write(system, &servers, &mut settings);
     match squall_language::scenario::read(&text) {
-        Ok(_) => Ok(text),
+        Ok(_) => Ok((text, settings.warnings)),
         Err(errors) => Err(settings.mistake(
             format!("Squall can't simulate these settings: {errors}"),
             "check the timers and the number of servers",

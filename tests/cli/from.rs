@@ -4,16 +4,20 @@ use super::{common, exits, path, squall, stderr, stdout, written};
 use std::fs;
 use std::process::Output;
 
-/// Voters, heartbeat, election timeouts and pre-vote of the scenario that a command printed.
+/// Voters, heartbeat, election timeouts and pre-vote of the scenario that a command printed, and of the nodes that differ.
 #[track_caller]
 fn cluster(output: &Output) -> String {
     exits(output, 0);
     let text = stdout(output);
     let (plan, warnings) = squall::scenario::read(&text).expect("a scenario");
     assert_eq!(warnings, []);
-    let (raft, pre_vote) = (&plan.cluster.raft, text.contains("pre_vote: true"));
-    let (shortest, longest) = raft.election_timeout;
-    format!("{} {} {shortest}..{longest} {pre_vote}", plan.cluster.voters, raft.heartbeat)
+    let timers = |raft: &squall::replica::Options| {
+        let (shortest, longest) = raft.election_timeout;
+        format!("{} {shortest}..{longest} {}", raft.heartbeat, raft.pre_vote)
+    };
+    let nodes =
+        plan.extras.nodes.keys().map(|node| format!(", {node} {}", timers(&plan.machine(*node).raft)));
+    format!("{} {}{}", plan.cluster.voters, timers(&plan.cluster.raft), nodes.collect::<String>())
 }
 
 /// Imports a file whose name does not show its format.
@@ -38,9 +42,13 @@ fn each_form_of_settings_gives_its_cluster() {
         let output = squall(["from", &file]);
         assert_eq!(cluster(&output), expected, "{file}");
         let text = stdout(&output);
-        let left = text.split_once("no counterpart:\n").and_then(|(_, rest)| rest.split_once("//\n"));
-        let left = left.expect("a list").0.to_lowercase();
-        assert!(left.lines().count() == 1 && left.contains("snapshot"), "{file}: {left}");
+        let left = text.split_once("Not taken:\n").and_then(|(_, rest)| rest.split_once("//\n"));
+        if file.contains("etcd") {
+            assert!(left.is_none() && text.contains("snapshot_every: 1000000,"), "{file}: {text}");
+        } else {
+            let left = left.expect("a list").0.to_lowercase();
+            assert!(left.lines().count() == 1 && left.contains("snapshot"), "{file}: {left}");
+        }
         assert!(!text.contains("hush"), "{file} gives a secret away");
         let saved = fs::read_to_string(path(&file)).expect("a file").replace('\n', "\r\n");
         assert_eq!(
@@ -57,11 +65,19 @@ fn the_defaults_of_each_system_survive_a_crash() {
         ("etcd", "3 100ms 1s..2s true"),
         ("consul", "3 500ms 5s..10s true"),
         ("nomad", "3 100ms 1s..2s true"),
+        ("vault", "3 500ms 5s..10s true"),
+        ("pd", "3 500ms 3s..6s true"),
         ("TiKV", "3 2s 10s..20s true"),
     ] {
         let output = squall(["from", "--system", system]);
         assert_eq!(cluster(&output), expected);
-        let report = common::report(&common::plan(&stdout(&output)), 1);
+        let plan = common::plan(&stdout(&output));
+        let word = format!(
+            "(format: 1, name: \"a\", duration: \"1s\", cluster: (voters: 3, like: {:?}))",
+            plan.extras.system.expect("a system")
+        );
+        assert_eq!(common::plan(&word).cluster, plan.cluster, "the word alone brings the same defaults");
+        let report = common::report(&plan, 1);
         assert_eq!(
             (report.verdict, report.elections.len()),
             (squall::report::RunVerdict::Pass, 2),
@@ -79,7 +95,7 @@ fn settings_are_found_where_people_put_them() {
         ("ETCD_ELECTION_TIMEOUT= 3000\nETCD_PRE_VOTE =false", "3 100ms 3s..6s false"),
         ("```yaml\nelection-timeout:\u{a0}3000\n```", "3 100ms 3s..6s true"),
         ("slow: &slow 3000\nenvironment:\n  ETCD_ELECTION_TIMEOUT: *slow", "3 100ms 3s..6s true"),
-        ("performance { raft_multiplier = 0 }", "3 500ms 5s..10s true"),
+        ("server { raft_multiplier = 0 }", "3 100ms 1s..2s true"),
         (r#"{"server": [{"raft_multiplier": 4}]}"#, "3 400ms 4s..8s true"),
         ("tikv:\n  raftstore.prevote: no\npd:\n  replication.max-replicas: 5", "5 2s 10s..20s false"),
     ] {
@@ -89,21 +105,160 @@ fn settings_are_found_where_people_put_them() {
 
 #[test]
 fn later_settings_override_earlier_ones() {
+    let (_folder, later) = written("ETCD_ELECTION_TIMEOUT=5000");
+    assert_eq!(
+        cluster(&squall(["from", "tests/fixtures/settings/etcd.env", &later])),
+        "5 250ms 5s..10s false"
+    );
+}
+
+#[test]
+fn settings_are_found_in_charts_operators_and_values() {
+    let tidb = "kind: TidbCluster\nspec:\n  pd:\n    config: |\n      [replication]\n      max-replicas = 5\n  tikv:\n    replicas: 9\n    config: |\n      [raftstore]\n      raft-base-tick-interval = \"2s\"\n";
+    let vault = "server:\n  ha:\n    replicas: 5\n    raft:\n      config: |\n        storage \"raft\" {\n          performance_multiplier = 2\n        }\n";
+    let manifests = "kind: StatefulSet\nspec:\n  replicas: 5\n  containers: [{image: quay.io/coreos/etcd:v3}]\n---\nkind: Deployment\nspec:\n  replicas: 2\n  containers: [{image: web, args: [--election-timeout=9000]}]";
+    for (text, system, expected) in [
+        (
+            "replicaCount: 5\nextraEnvVars:\n- name: ETCD_ELECTION_TIMEOUT\n  value: \"3000\"",
+            "Etcd",
+            "5 100ms 3s..6s true",
+        ),
+        ("replicaCount: 1\netcd:\n  replicaCount: 5\n  electionTimeout: 2000", "Etcd", "5 100ms 2s..4s true"),
+        (manifests, "Etcd", "5 100ms 1s..2s true"),
+        (
+            "ExecStart=/bin/k3s server --etcd-arg=heartbeat-interval=300 --etcd-arg election-timeout=3000",
+            "Etcd",
+            "3 300ms 3s..6s true",
+        ),
+        ("cluster-init: true\netcd-arg:\n- heartbeat-interval=250", "Etcd", "3 250ms 5s..10s true"),
+        ("k3s server --cluster-init", "Etcd", "3 500ms 5s..10s true"),
+        (
+            "server:\n  replicas: 5\n  extraConfig: |\n    {\"performance\": {\"raft_multiplier\": 1}}",
+            "Consul",
+            "5 100ms 1s..2s true",
+        ),
+        (
+            "consul agent -server -bootstrap-expect 5 -hcl 'performance { raft_multiplier = 2 }'",
+            "Consul",
+            "5 200ms 2s..4s true",
+        ),
+        (
+            "services:\n  a:\n    image: consul\n    environment:\n    - 'CONSUL_LOCAL_CONFIG={\"performance\": {\"raft_multiplier\": 2}}'",
+            "Consul",
+            "3 200ms 2s..4s true",
+        ),
+        (
+            "storage \"raft\" { performance_multiplier = 1 }\nservice_registration \"consul\" {}",
+            "Vault",
+            "3 100ms 1s..2s true",
+        ),
+        (vault, "Vault", "5 200ms 2s..4s true"),
+        (tidb, "Tikv", "5 4s 20s..40s true"),
+        ("[storage]\n[raftstore]\n", "Tikv", "3 2s 10s..20s true"),
+        ("election-interval = \"5s\"\n[replication]\nmax-replicas = 5", "Pd", "3 500ms 5s..10s true"),
+        (
+            "services:\n  a:\n    image: pingcap/pd:v8\n    command: --initial-cluster=a=http://a\n  b:\n    image: pingcap/tikv",
+            "Pd",
+            "1 500ms 3s..6s true",
+        ),
+    ] {
+        let output = import(text);
+        assert_eq!(cluster(&output), expected, "{text}");
+        assert!(stdout(&output).contains(&format!("like: {system},")), "{text}");
+    }
+}
+
+#[test]
+fn servers_that_differ_stay_different() {
+    let tiup = "tikv_servers:\n- host: a\n- host: b\n- host: c\n  config:\n    raftstore.raft-min-election-timeout-ticks: 100\n    raftstore.raft-max-election-timeout-ticks: 120";
+    let compose = "x-slow: &slow\n  ETCD_ELECTION_TIMEOUT: 5000\n  ETCD_PRE_VOTE: 'true'\nservices:\n  a: {image: etcd}\n  b:\n    image: etcd\n    environment: {<<: *slow, ETCD_PRE_VOTE: 'false'}\n  c: {image: etcd}\n  web: {image: web}";
+    let commands =
+        ["etcd --name a --data-dir /lib/etcd --election-timeout 2000", "etcd --name b", "etcd --name c"];
+    let procfile: String =
+        ["a", "b", "c"].iter().zip(commands).map(|(name, it)| format!("{name}: {it}\n")).collect();
+    for (text, expected) in [
+        (tiup, "3 2s 10s..20s true, n3 2s 100s..120s true"),
+        (compose, "3 100ms 1s..2s true, n2 100ms 5s..10s false"),
+        (&commands.join(" &\n"), "3 100ms 1s..2s true, n1 100ms 2s..4s true"),
+        (&procfile, "3 100ms 1s..2s true, n1 100ms 2s..4s true"),
+    ] {
+        assert_eq!(cluster(&import(text)), expected, "{text}");
+    }
+    let files = [("a", 1000), ("b", 1000), ("c", 3000)]
+        .map(|(name, millis)| written(format!("name: {name}\nelection-timeout: {millis}")));
+    let output = squall(["from", &files[0].1, &files[1].1, &files[2].1]);
+    assert_eq!(cluster(&output), "3 100ms 1s..2s true, n3 100ms 3s..6s true");
+    let agents = "services:\n  server: {image: consul}\n  client: {image: consul}";
+    assert_eq!(cluster(&import(agents)), "3 500ms 5s..10s true", "either may be a client");
+}
+
+#[test]
+fn what_the_system_ignores_is_ignored_with_a_warning() {
+    let words = |text: String| text.split_whitespace().collect::<Vec<_>>().join(" ");
+    let kubeadm = "metadata: {annotations: {kubeadm.kubernetes.io/a: b}}\ncommand: [etcd, --initial-cluster=a=https://a]";
+    for (text, expected, warning) in [
+        ("name: a\nelection_timeout: 5000", "3 100ms 1s..2s true", ":2: election_timeout is ignored"),
+        (
+            "pre-vote: true\nconf: |\n  election-timeout: 9000",
+            "3 100ms 1s..2s true",
+            "only at the top of its file",
+        ),
+        ("[raftstore]\nunsafe-disable-check-quorum = true", "3 2s 10s..20s true", "TiKV skips it"),
+        (
+            "[raftstore]\nraft_heartbeat_ticks = 3",
+            "3 2s 10s..20s true",
+            "knows only raftstore.raft-heartbeat-ticks",
+        ),
+        (
+            "performance_multiplier = 1\nstorage \"raft\" {}",
+            "3 500ms 5s..10s true",
+            "performance_multiplier is ignored",
+        ),
+        ("tikv-server --config /etc/tikv.toml", "3 2s 10s..20s true", "Import that too"),
+        (kubeadm, "1 100ms 1s..2s true", "the first node lists only itself"),
+    ] {
+        let output = import(text);
+        assert_eq!(cluster(&output), expected, "{text}");
+        assert!(words(stderr(&output)).contains(warning), "{text}: {}", stderr(&output));
+        assert!(stdout(&output).contains("// Warnings:") && !stdout(&output).contains("check_quorum"));
+    }
+    let (_folder, file) = written("listen-peer-urls: http://a");
     let output =
-        squall(["from", "tests/fixtures/settings/etcd.env", "--", "etcd", "--election-timeout=5000"]);
-    assert_eq!(cluster(&output), "5 250ms 5s..10s false");
+        squall(["from", &file, "tests/fixtures/settings/etcd.env", "--", "etcd", "--config-file", "a"]);
+    assert_eq!(cluster(&output), "3 100ms 1s..2s true");
+    assert!(words(stderr(&output)).contains("ETCD_ELECTION_TIMEOUT is ignored: with a configuration file"));
+}
+
+#[test]
+fn further_settings_of_etcd_have_their_counterparts() {
+    let output =
+        import("etcd --max-learners 2 --unsafe-no-fsync --snapshot-count 100 --strict-reconfig-check=false");
+    let plan = common::plan(&stdout(&output));
+    assert_eq!((plan.extras.raft.max_learners, plan.extras.raft.unchecked_changes), (Some(2), true));
+    assert_eq!(plan.cluster.raft.snapshot_every.map(u32::from), Some(10_000));
+    assert!(matches!(plan.faults[0].action, squall::plan::Action::LoseFlush(_)));
 }
 
 #[test]
 fn mistakes_have_a_place_and_a_remedy() {
+    let level = |level: u32| format!("a{level}: &a{level} [{}]\n", format!("*a{}, ", level - 1).repeat(9));
+    let aliases = format!("a0: &a0 x\n{}", (1..12).map(level).collect::<String>());
     for (text, expected) in [
         ("name: a\nelection-timeout: 5s", ":2: election-timeout can't be \"5s\""),
         ("heartbeat-interval: 500", "at least 5 times"),
         ("pre-vote: true\npre-vote: false", ":2: pre-vote has another value in line 1"),
         ("ETCD_CONFIG_FILE=a.yml", "import that file"),
-        ("pre-vote: true\nconf: |\n  election-timeout: 9000", "within the value of \"conf\""),
+        ("preVote: true\nconf: election-timeout 9000", "within the value of \"conf\""),
+        ("ETCD_ELECTION_TIMEOUT=5000\netcd --election-timeout 3000", "both a flag and a variable"),
+        ("etcd --pre-vote false", "--pre-vote=false"),
+        ("etcd --election_timeout 3000", "unknown key election_timeout"),
+        ("server = true\nraft_multiplier = 1", "write performance.raft_multiplier"),
+        ("performance { raft_multiplier = 0 }", "from 1 to 10"),
+        ("storage \"consul\" {}\nlistener \"tcp\" {}", "no Raft of its own"),
+        ("[raftstore]\nraft-base-tick-interval = \"200ms\"", "at most \"1.8s\""),
+        (&aliases, "too many values"),
         ("name: a\n  b: c", ":2: this is not YAML"),
-        ("performance { raft_multiplier = 11 }", "from 0 to 10"),
+        ("performance { raft_multiplier = 11 }", "from 1 to 10"),
         ("\nserver {\n  enabled = true", ":2: this is not HCL or JSON: the closing `}`"),
         (&"a { ".repeat(10_000), "nested too deep"),
         ("[raftstore]\nprevote = ", ":2: this is not TOML"),
@@ -125,4 +280,28 @@ fn the_scenario_goes_to_a_file_but_never_over_the_settings() {
     let out = format!("{file}.out");
     exits(&squall(["from", &file, "--out", &out]), 0);
     exits(&squall(["run", &out]), 0);
+}
+
+/// Damaged files end with a scenario or with a mistake, never with a panic.
+#[test]
+fn damaged_files_are_read_or_refused() {
+    let mut stream = squall::rng::Stream::new(1, "damage", 0, 0);
+    let mut below = |bound: usize| squall::rng::below(stream.word(), bound as u64) as usize;
+    let mut files: Vec<_> = fs::read_dir(path("tests/fixtures/settings"))
+        .expect("a folder")
+        .map(|it| it.expect("a file").path())
+        .collect();
+    files.sort();
+    let pieces =
+        ["\n", " ", "{", "}", "[", ": |\n  ", "=", "--", "\"", "&a ", "*a", "<<: ", "é", ".", "\n---\n", "0"];
+    for file in files.iter().cycle().take(160) {
+        let mut letters: Vec<char> = fs::read_to_string(file).expect("text").chars().collect();
+        for _ in 0..=below(3) {
+            let at = below(letters.len());
+            letters.splice(at..letters.len().min(at + below(9)), pieces[below(pieces.len())].chars());
+        }
+        let text: String = letters.into_iter().collect();
+        let output = import(&text);
+        assert!(matches!(output.status.code(), Some(0 | 2)), "{text}: {}", stderr(&output));
+    }
 }

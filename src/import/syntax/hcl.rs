@@ -1,8 +1,8 @@
-//! HCL 1 and its JSON form, as Consul and Nomad read them.
+//! HCL 1 and its JSON form, as Consul, Nomad and Vault read them.
 //!
 //! The crates for HCL read version 2, which forbids what these files often have: quoted keys in blocks, and commas between settings.
 
-use super::{Entry, Malformed, check_depth, joined};
+use super::{Entry, Form, Malformed, Syntax, check_depth, check_key, joined};
 
 pub(super) fn read(text: &str) -> Result<Vec<Entry>, Malformed> {
     let mut reader = Reader { rest: text, line: 1, entries: Vec::new() };
@@ -40,13 +40,17 @@ impl<'a> Reader<'a> {
     fn value(&mut self, key: &str, depth: usize) -> Result<(), Malformed> {
         let (open, line) = (self.peek()?, self.line);
         check_depth(depth, line)?;
+        check_key(key, line)?;
         let close = match open {
-            Some('{') => '}',
+            Some('{') => {
+                self.entries.push(Entry::new(Syntax::Hcl, Form::Section, key, "", line));
+                '}'
+            }
             Some('[') => ']',
             _ => {
                 let value = self.scalar()?;
                 if value != "null" {
-                    self.entries.push(Entry { key: key.into(), value: value.into(), line });
+                    self.entries.push(Entry::new(Syntax::Hcl, Form::Key, key, value, line));
                 }
                 return Ok(());
             }

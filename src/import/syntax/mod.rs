@@ -1,10 +1,12 @@
 //! The formats of configuration files, each read into a flat list.
 
+mod embedded;
 mod hcl;
 mod shell;
 mod toml;
 mod yaml;
 
+use squall_core::plan::System;
 use std::fmt;
 
 /// A setting as a file has it.
@@ -14,6 +16,57 @@ pub(super) struct Entry {
     pub(super) value: String,
     /// From 1.
     pub(super) line: usize,
+    pub(super) form: Form,
+    /// The format of the text that it stands in, which may be a value in another format.
+    pub(super) syntax: Syntax,
+    /// The length of the beginning of `key` that names such a value.
+    pub(super) outer: usize,
+    /// The document, service, host or command in the file that it belongs to.
+    pub(super) part: usize,
+}
+
+/// What an entry is.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Form {
+    /// A key with its value.
+    Key,
+    /// `--name=value` or `--name`.
+    Flag,
+    /// `--name value`.
+    FlagAndWord,
+    /// `NAME=value`.
+    Variable,
+    /// The beginning of a section, which may be empty.
+    Section,
+    /// The name of a program or an image, as its value.
+    Program,
+    /// The beginning of a part that is one server.
+    Server,
+}
+
+impl Form {
+    pub(super) const fn is_flag(self) -> bool {
+        matches!(self, Self::Flag | Self::FlagAndWord)
+    }
+}
+
+impl Entry {
+    fn new(syntax: Syntax, form: Form, key: &str, value: &str, line: usize) -> Self {
+        Self { key: key.into(), value: value.into(), line, form, syntax, outer: 0, part: 0 }
+    }
+}
+
+/// The system that a program or an image of this name runs.
+pub(super) fn system_of(program: &str) -> Option<System> {
+    Some(match program {
+        "etcd" | "k3s" | "rke2" => System::Etcd,
+        "consul" | "consul-enterprise" => System::Consul,
+        "nomad" => System::Nomad,
+        "vault" | "vault-enterprise" => System::Vault,
+        "tikv" | "tikv-server" => System::Tikv,
+        "pd" | "pd-server" => System::Pd,
+        _ => return None,
+    })
 }
 
 /// A syntax error.
@@ -51,13 +104,14 @@ impl Syntax {
             text.lines().map(str::trim).filter(|line| !line.starts_with('#') && !line.starts_with("//"));
         let mut words = lines.clone().flat_map(str::split_whitespace);
         let first = words.clone().next().unwrap_or_default();
+        // In HCL such a name begins a block.
+        let is_server =
+            first.rsplit('/').next().and_then(system_of).is_some() && words.clone().nth(1) != Some("{");
         if first.starts_with('{') {
             Self::Hcl
         } else if first == "---" || first.ends_with(':') {
             Self::Yaml
-        } else if words.any(|word| word.starts_with("--") || word.contains("ETCD_"))
-            || first.ends_with("etcd")
-        {
+        } else if words.any(|word| word.starts_with("--") || word.contains("ETCD_")) || is_server {
             Self::Shell
         } else if lines.clone().any(|line| line.starts_with('[')) {
             Self::Toml
@@ -66,11 +120,15 @@ impl Syntax {
         }
     }
 
-    /// The settings in a text.
+    /// The settings in a text, also those within its values.
     pub(super) fn read(self, text: &str) -> Result<Vec<Entry>, Malformed> {
+        Ok(self.read_outer(text)?.into_iter().flat_map(embedded::opened).collect())
+    }
+
+    fn read_outer(self, text: &str) -> Result<Vec<Entry>, Malformed> {
         match self {
             Self::Hcl => hcl::read(text),
-            Self::Shell => Ok(shell::entries(&shell::words(text, 1))),
+            Self::Shell => Ok(shell::script(text)),
             Self::Toml => toml::read(text),
             Self::Yaml => yaml::read(text),
         }
@@ -86,6 +144,11 @@ impl fmt::Display for Syntax {
             Self::Yaml => "YAML",
         })
     }
+}
+
+/// Refuses a key so long that copying it for each setting below it could fill the memory.
+fn check_key(key: &str, line: usize) -> Result<(), Malformed> {
+    if key.len() > 1_000 { Err(Malformed { line, message: "this key is too long".into() }) } else { Ok(()) }
 }
 
 /// A text without what copying leaves in it: Markdown fences, non-breaking spaces, and the zero bytes of `/proc/PID/cmdline`.

@@ -1,6 +1,6 @@
 //! TOML.
 
-use super::{Entry, Malformed, joined};
+use super::{Entry, Form, Malformed, Syntax, check_key, joined};
 use toml::de::{DeTable, DeValue};
 
 pub(super) fn read(text: &str) -> Result<Vec<Entry>, Malformed> {
@@ -15,11 +15,16 @@ pub(super) fn read(text: &str) -> Result<Vec<Entry>, Malformed> {
     while let Some((section, table)) = tables.pop() {
         for (key, value) in table {
             let (key, line) = (joined(&section, key.get_ref()), line(value.span().start));
-            match value.get_ref() {
-                DeValue::Table(inner) => tables.push((key, inner)),
-                DeValue::String(value) => entries.push(Entry { key, value: value.to_string(), line }),
-                _ => entries.push(Entry { key, value: text[value.span()].into(), line }),
-            }
+            check_key(&key, line)?;
+            let (form, written) = match value.get_ref() {
+                DeValue::Table(inner) => {
+                    tables.push((key.clone(), inner));
+                    (Form::Section, "")
+                }
+                DeValue::String(value) => (Form::Key, value.as_ref()),
+                _ => (Form::Key, &text[value.span()]),
+            };
+            entries.push(Entry::new(Syntax::Toml, form, &key, written, line));
         }
     }
     Ok(entries)

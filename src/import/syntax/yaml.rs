@@ -1,87 +1,112 @@
-//! YAML: a configuration file, or a manifest of Kubernetes or Compose with flags and environment variables.
+//! YAML: a configuration file, Helm values, a topology of TiUP, or a manifest of Kubernetes or Compose with flags and variables.
 
-use super::shell::{self, Word};
-use super::{Entry, Malformed, check_depth, joined};
+use super::shell::{self, ETCD_ARGUMENT};
+use super::{Entry, Form, Malformed, Syntax, check_depth, check_key, joined};
 use std::collections::BTreeMap;
+use std::rc::Rc;
 use std::str::Chars;
 use yaml_rust2::parser::{Event, Parser};
 
 /// Keys whose values are flags or variables.
-const COMMANDS: [&str; 5] = ["command", "args", "entrypoint", "environment", "etcd-arg"];
+const COMMANDS: [&str; 6] = ["command", "args", "entrypoint", "environment", "extraArgs", "extraFlags"];
+
+/// The most bytes of keys and values that a file may have once its aliases are expanded.
+const MOST_BYTES: usize = 32 << 20;
 
 pub(super) fn read(text: &str) -> Result<Vec<Entry>, Malformed> {
-    let parser = Parser::new_from_str(text);
-    let mut reader = Reader { parser, anchors: BTreeMap::new(), entries: Vec::new(), words: Vec::new() };
+    let mut loader = Loader { parser: Parser::new_from_str(text), anchors: BTreeMap::new() };
+    let mut list = List::default();
     loop {
-        match reader.next()? {
-            (Event::StreamEnd, _) => break,
-            event => reader.value(event, "", 0)?,
+        match loader.next()? {
+            (Event::StreamEnd, _) => return Ok(list.entries),
+            (Event::StreamStart | Event::DocumentStart | Event::DocumentEnd, _) => {}
+            event => {
+                let part = list.new_part();
+                list.add(&*loader.node(event, 0)?, "", part)?;
+            }
         }
     }
-    reader.entries.extend(shell::entries(&reader.words));
-    Ok(reader.entries)
 }
 
-struct Reader<'a> {
+/// A value with its line.
+struct Node {
+    content: Content,
+    line: usize,
+    /// The number of levels below it, with those behind aliases.
+    height: usize,
+}
+
+enum Content {
+    Scalar(String),
+    Items(Vec<Rc<Node>>),
+    Fields(Vec<(String, Rc<Node>)>),
+}
+
+impl Node {
+    fn scalar(&self) -> Option<&str> {
+        let Content::Scalar(text) = &self.content else { return None };
+        Some(text)
+    }
+
+    fn items(&self) -> &[Rc<Self>] {
+        if let Content::Items(items) = &self.content { items } else { &[] }
+    }
+
+    fn fields(&self) -> &[(String, Rc<Self>)] {
+        if let Content::Fields(fields) = &self.content { fields } else { &[] }
+    }
+
+    /// A name and a value, as Kubernetes writes variables and kubeadm arguments.
+    fn pair(&self) -> Option<(&str, &Self)> {
+        let field = |name: &str| self.fields().iter().find(|(key, _)| key == name).map(|(_, value)| &**value);
+        Some((field("name")?.scalar()?, field("value")?))
+    }
+}
+
+/// Builds the tree of a document.
+struct Loader<'a> {
     parser: Parser<Chars<'a>>,
-    /// Scalars by their anchors. A section with an anchor is read once, where it stands.
-    anchors: BTreeMap<usize, String>,
-    entries: Vec<Entry>,
-    words: Vec<Word>,
+    anchors: BTreeMap<usize, Rc<Node>>,
 }
 
-impl Reader<'_> {
+impl Loader<'_> {
     /// Reads the value that begins with this event.
-    fn value(&mut self, (event, line): (Event, usize), key: &str, depth: usize) -> Result<(), Malformed> {
+    fn node(&mut self, (event, line): (Event, usize), depth: usize) -> Result<Rc<Node>, Malformed> {
         check_depth(depth, line)?;
-        match event {
-            Event::Scalar(value, _, anchor, _) => {
-                self.anchors.insert(anchor, value.clone());
-                self.scalar(key, value, line);
-            }
+        let (content, anchor) = match event {
             Event::Alias(anchor) => {
-                self.scalar(key, self.anchors.get(&anchor).cloned().unwrap_or_default(), line)
+                let message = "this alias stands within its own anchor".into();
+                return self.anchors.get(&anchor).cloned().ok_or(Malformed { line, message });
             }
-            Event::MappingStart(..) => self.mapping(key, depth)?,
-            Event::SequenceStart(..) => loop {
-                match self.next()? {
-                    (Event::SequenceEnd, _) => break,
-                    item => self.value(item, key, depth + 1)?,
-                }
-            },
-            _ => {}
-        }
-        Ok(())
+            Event::Scalar(text, _, anchor, _) => (Content::Scalar(text), anchor),
+            Event::SequenceStart(anchor, _) => (Content::Items(self.items(depth)?), anchor),
+            Event::MappingStart(anchor, _) => {
+                let items = self.items(depth)?;
+                let field = |pair: &[Rc<Node>]| match pair[0].scalar() {
+                    Some(key) => Ok((key.to_owned(), Rc::clone(&pair[1]))),
+                    None => Err(Malformed { line: pair[0].line, message: "a key has to be a word".into() }),
+                };
+                (Content::Fields(items.chunks_exact(2).map(field).collect::<Result<_, _>>()?), anchor)
+            }
+            _ => return Err(Malformed { line, message: "a value is missing".into() }),
+        };
+        let mut node = Node { content, line, height: 0 };
+        let below = node.items().iter().chain(node.fields().iter().map(|(_, value)| value));
+        node.height = below.map(|it| it.height + 1).max().unwrap_or(0);
+        check_depth(node.height, line)?;
+        let node = Rc::new(node);
+        self.anchors.insert(anchor, Rc::clone(&node));
+        Ok(node)
     }
 
-    fn mapping(&mut self, section: &str, depth: usize) -> Result<(), Malformed> {
-        let first = self.entries.len();
+    /// The values up to the end of a sequence or a mapping.
+    fn items(&mut self, depth: usize) -> Result<Vec<Rc<Node>>, Malformed> {
+        let mut items = Vec::new();
         loop {
-            let key = match self.next()? {
-                (Event::MappingEnd, _) => break,
-                (Event::Scalar(key, ..), _) => joined(section, &key),
-                (_, line) => return Err(Malformed { line, message: "a key has to be a word".into() }),
-            };
-            let event = self.next()?;
-            self.value(event, &key, depth + 1)?;
-        }
-        // Kubernetes writes a variable as `{name: .., value: ..}`.
-        let own = &mut self.entries[first..];
-        own.sort_by_key(|entry| entry.key == joined(section, "value"));
-        if let [name, value] = own
-            && name.key == joined(section, "name")
-            && value.key == joined(section, "value")
-        {
-            value.key = std::mem::take(&mut name.value);
-        }
-        Ok(())
-    }
-
-    fn scalar(&mut self, key: &str, value: String, line: usize) {
-        if key.rsplit('.').next().is_some_and(|last| COMMANDS.contains(&last)) {
-            self.words.extend(shell::words(&value, line));
-        } else if !["~", "null"].contains(&value.as_str()) {
-            self.entries.push(Entry { key: key.into(), value, line });
+            match self.next()? {
+                (Event::SequenceEnd | Event::MappingEnd, _) => return Ok(items),
+                event => items.push(self.node(event, depth + 1)?),
+            }
         }
     }
 
@@ -92,4 +117,128 @@ impl Reader<'_> {
             Err(error) => Err(Malformed { line: error.marker().line(), message: error.info().into() }),
         }
     }
+}
+
+/// The entries of all documents.
+#[derive(Default)]
+struct List {
+    entries: Vec<Entry>,
+    parts: usize,
+    bytes: usize,
+}
+
+impl List {
+    fn new_part(&mut self) -> usize {
+        self.parts += 1;
+        self.parts
+    }
+
+    fn push(&mut self, form: Form, (key, value): (&str, &str), line: usize, part: usize) {
+        self.entries.push(Entry { part, ..Entry::new(Syntax::Yaml, form, key, value, line) });
+    }
+
+    /// Counts work, since a few aliases can stand for billions of values.
+    fn spend(&mut self, bytes: usize, line: usize) -> Result<(), Malformed> {
+        self.bytes += bytes + size_of::<Entry>();
+        if self.bytes > MOST_BYTES {
+            Err(Malformed { line, message: "its aliases stand for too many values".into() })
+        } else {
+            Ok(())
+        }
+    }
+
+    fn add(&mut self, node: &Node, key: &str, part: usize) -> Result<(), Malformed> {
+        check_key(key, node.line)?;
+        self.spend(key.len() + node.scalar().map_or(0, str::len), node.line)?;
+        let last = key.rsplit('.').next().unwrap_or(key);
+        let scalars = || {
+            node.items().iter().map(|it| &**it).chain([node]).filter_map(|it| Some((it.scalar()?, it.line)))
+        };
+        if COMMANDS.contains(&last) || last == ETCD_ARGUMENT {
+            let mut words = Vec::new();
+            for (text, line) in scalars() {
+                self.spend(text.len() * size_of::<Entry>(), line)?;
+                words.extend(shell::words(text, line));
+            }
+            let entries = match last {
+                ETCD_ARGUMENT => words.iter().map(|(word, line)| shell::etcd_argument(word, *line)).collect(),
+                _ => shell::entries(&words),
+            };
+            self.entries.extend(entries.into_iter().map(|entry| Entry { part, ..entry }));
+            // `CONSUL_LOCAL_CONFIG={ .. }` holds a whole file.
+            for (text, line) in scalars() {
+                if let Some(pair) = text.split_once('=').filter(|(_, value)| value.starts_with('{')) {
+                    self.entries.retain(|it| it.part != part || it.key != pair.0);
+                    self.push(Form::Key, pair, line, part);
+                }
+            }
+            let mut others = node.items().iter().filter(|item| item.scalar().is_none());
+            others.try_for_each(|item| self.add(item, key, part))?;
+        } else if let Some(text) = node.scalar().filter(|text| !["~", "null"].contains(text)) {
+            self.push(Form::Key, (key, text), node.line, part);
+            if last == "image" || key.ends_with("image.repository") {
+                let name = text.rsplit('/').next().and_then(|it| it.split([':', '@']).next());
+                self.push(Form::Program, ("", name.unwrap_or(text)), node.line, part);
+            }
+        } else {
+            for item in node.items() {
+                let part = key
+                    .strip_suffix("_servers")
+                    .map_or(part, |program| self.begin_server(item, Some(program)));
+                self.add(item, key, part)?;
+            }
+        }
+        self.add_fields(node, key, part)
+    }
+
+    fn add_fields(&mut self, node: &Node, section: &str, part: usize) -> Result<(), Malformed> {
+        if let Some((name, value)) = node.pair() {
+            return self.add(value, &joined(section, name), part);
+        }
+        if !node.fields().is_empty() {
+            self.push(Form::Section, (section, ""), node.line, part);
+        }
+        let mut fields = Vec::new();
+        self.merge(node, &mut fields)?;
+        // Compose ignores `x-` sections, which only hold anchors.
+        for (name, value) in
+            fields.into_iter().filter(|(name, _)| !(section.is_empty() && name.starts_with("x-")))
+        {
+            let part = if section == "services" && is_service(value) {
+                self.begin_server(value, None)
+            } else {
+                part
+            };
+            self.add(value, &joined(section, name), part)?;
+        }
+        Ok(())
+    }
+
+    /// Adds a mapping's fields, and those that it merges in with `<<`, unless they are there already.
+    fn merge<'a>(&mut self, node: &'a Node, fields: &mut Vec<(&'a str, &'a Node)>) -> Result<(), Malformed> {
+        let known = fields.len();
+        for (name, value) in node.fields().iter().filter(|(name, _)| name != "<<") {
+            self.spend(known, value.line)?;
+            if fields[..known].iter().all(|(other, _)| other != name) {
+                fields.push((name, value));
+            }
+        }
+        for (_, merged) in node.fields().iter().filter(|(name, _)| name == "<<") {
+            self.spend(0, merged.line)?;
+            merged.items().iter().chain([merged]).try_for_each(|it| self.merge(it, fields))?;
+        }
+        Ok(())
+    }
+
+    fn begin_server(&mut self, node: &Node, program: Option<&str>) -> usize {
+        let part = self.new_part();
+        self.push(Form::Server, ("", ""), node.line, part);
+        program.into_iter().for_each(|program| self.push(Form::Program, ("", program), node.line, part));
+        part
+    }
+}
+
+/// Whether this is a service of Compose.
+fn is_service(node: &Node) -> bool {
+    node.fields().iter().any(|(key, _)| ["image", "build", "extends", "<<"].contains(&key.as_str()))
 }

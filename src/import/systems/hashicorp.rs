@@ -1,0 +1,71 @@
+//! Consul, Nomad and Vault. Each multiplies the timeouts of hashicorp/raft by a number.
+
+use super::super::Mistake;
+use super::super::draft::Server;
+use super::super::settings::{Misspelt, Settings, Value};
+use super::super::syntax::Syntax;
+use super::count;
+use squall_core::time::Duration;
+
+/// By Consul's `agent/config/builder.go`.
+pub(super) fn consul(settings: &mut Settings) -> Result<Server, Mistake> {
+    if_misspelt(settings, Misspelt::Refused);
+    let multiplier = settings.number("performance.raft_multiplier", 5, 1..=10)?;
+    let disabled = settings.switch("raft_prevote_disabled", false)?;
+    let voters = settings.replicas(&["server.replicas"]).or(count(settings, "bootstrap_expect")?);
+    if settings.own().filter(|it| it.local == "server").last().is_some_and(|it| it.entry.value == "false") {
+        settings.warn(
+            "these are the settings of a client, which takes no part in Raft. Import those of a server"
+                .into(),
+        );
+    }
+    Ok(Server { voters, ..scaled(multiplier, Value { value: !disabled.value, ..disabled }) })
+}
+
+/// By Nomad's `command/agent/agent.go`.
+pub(super) fn nomad(settings: &mut Settings) -> Result<Server, Mistake> {
+    if_misspelt(settings, Misspelt::Refused);
+    let mut multiplier = settings.number("server.raft_multiplier", 1, 0..=10)?;
+    if multiplier.value == 0 {
+        multiplier = Value { value: 1, origin: multiplier.origin + ", which means 1" };
+    }
+    Ok(Server {
+        voters: count(settings, "server.bootstrap_expect")?,
+        ..scaled(multiplier, assumed_pre_vote())
+    })
+}
+
+/// By Vault's `physical/raft/raft.go`.
+pub(super) fn vault(settings: &mut Settings) -> Result<Server, Mistake> {
+    if_misspelt(settings, Misspelt::Ignored);
+    let has_raft = settings.all().any(|it| it.local.contains("storage.raft") || it.name == "server.ha.raft");
+    let other =
+        settings.all().find(|it| it.local.starts_with("storage.") || it.local.starts_with("backend."));
+    if let Some(other) = other.filter(|_| !has_raft) {
+        let help =
+            "only `storage \"raft\"` has one; if Consul or etcd stores the data, import their settings";
+        return Err(other.mistake("this Vault has no Raft of its own".into(), help));
+    }
+    let multiplier = settings.number("raft.performance_multiplier", 5, 1..=100)?;
+    Ok(Server {
+        voters: settings.replicas(&["server.ha.replicas", "spec.replicas"]),
+        ..scaled(multiplier, assumed_pre_vote())
+    })
+}
+
+fn if_misspelt(settings: &mut Settings, fate: Misspelt) {
+    settings.all_mut().filter(|it| it.entry.syntax == Syntax::Hcl).for_each(|it| it.if_misspelt = fate);
+}
+
+fn assumed_pre_vote() -> Value<bool> {
+    Value { value: true, origin: "assumed: the default of hashicorp/raft".into() }
+}
+
+/// By `DefaultConfig` of hashicorp/raft: timeouts of a second, and ten heartbeats in that time.
+fn scaled(multiplier: Value<u64>, pre_vote: Value<bool>) -> Server {
+    let scaled = |millis: u64| Duration::from_millis(millis * multiplier.value);
+    let heartbeat = Value { value: scaled(100), origin: multiplier.origin.clone() };
+    let timeout = Value { value: (scaled(1000), scaled(2000)), origin: multiplier.origin.clone() };
+    let differences = vec!["Releases before 2024 have no pre-vote. Write `pre_vote: false` for them."];
+    Server { differences, ..Server::new(heartbeat, timeout, pre_vote) }
+}
