@@ -5,9 +5,9 @@
 
 use super::price::{Burden, Price};
 use super::suspects::{Culprit, Suspects};
-use super::{Setting, by_hand, settings};
+use super::{Setting, by_hand, deployable, settings, stalls};
 use crate::report::{ExtendedReport, Report};
-use squall_core::plan::Plan;
+use squall_core::plan::{Plan, System};
 use squall_core::replica::Options;
 use squall_core::time::Duration;
 use squall_core::trace::FaultSource;
@@ -113,11 +113,28 @@ fn valid(original: &Plan, propose: impl FnOnce(Add<'_>)) -> Vec<Remedy> {
         let mut plan = original.clone();
         change(&mut plan);
         let is_new = plan != *original && all.iter().all(|it| it.measure.plan != plan);
-        if is_new && scenario::read(&scenario::write(&plan)).is_ok() {
+        let is_sound = || {
+            deployable::keeps_design(original, &plan)
+                && scenario::read(&scenario::write(&plan)).is_ok()
+                && (kind != Kind::Timers || new_warning(original, &plan).is_none())
+        };
+        if is_new && is_sound() {
             all.push(Remedy { measure: Measure { name, plan }, price, kind });
         }
     });
     all
+}
+
+/// What `squall check` warns of in a changed plan, if it has more warnings than the original.
+pub(crate) fn new_warning(original: &Plan, changed: &Plan) -> Option<String> {
+    let warnings = |plan: &Plan| -> Vec<String> {
+        let found = scenario::read(&scenario::write(plan)).map(|(_, warnings)| warnings).unwrap_or_default();
+        found.iter().map(|warning| warning.problem().message().to_owned()).collect()
+    };
+    let after = Some(warnings(changed)).filter(|it| !it.is_empty())?;
+    let before = warnings(original);
+    let is_worse = after.len() > before.len();
+    after.into_iter().find(|warning| is_worse && !before.contains(warning))
 }
 
 /// Options of the protocol. Some partial partitions need several at once.
@@ -142,6 +159,9 @@ fn protocol(plan: &Plan, add: Add<'_>) {
 
 /// Other timers.
 fn timers(plan: &Plan, add: Add<'_>) {
+    if let Some(system) = plan.extras.system {
+        return timers_of_system(plan, system, add);
+    }
     let raft = &plan.cluster.raft;
     let (least, most) = raft.election_timeout;
     let half = |time: Duration| Duration::from_nanos((time.nanos() / 2).max(1));
@@ -162,4 +182,27 @@ fn timers(plan: &Plan, add: Add<'_>) {
     add(Kind::Timers, format!("a heartbeat every {heartbeat}"), price, &|plan| {
         plan.cluster.raft.heartbeat = heartbeat;
     });
+}
+
+/// Timers that the system accepts: about half, twice and five times as long. Shorter ones have to stand the usual stalls.
+fn timers_of_system(plan: &Plan, system: System, add: Add<'_>) {
+    let least = plan.cluster.raft.election_timeout.0;
+    let needless = |setting| stalls::estimate(system, setting, stalls::USUAL_STALLS);
+    let choices = || deployable::choices(system);
+    let shorter = choices()
+        .filter(|it| it.least.saturating_mul(2) <= least && needless(*it) <= stalls::TOLERATED)
+        .last();
+    let longer = [2, 5].map(|times| choices().find(|it| it.least >= least.saturating_mul(times)));
+    for setting in [shorter].into_iter().chain(longer).flatten() {
+        let Some(lines) = deployable::spelt(system, setting) else { continue };
+        let mut price = Price::of_timeouts(plan, (setting.least, setting.most));
+        if setting.least < least {
+            let cost = format!(
+                "up to {:.1} needless elections a day, if leaders stall for a second once a day",
+                needless(setting).max(0.1)
+            );
+            price = price.and(Burden::Slight, cost);
+        }
+        add(Kind::Timers, lines.join(" "), price, &|plan| *plan = deployable::with_timers(plan, setting));
+    }
 }

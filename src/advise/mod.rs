@@ -12,12 +12,18 @@
 //! is checked as a scenario before it is tried, so the recommendation is always valid. It also has to hold in the whole scenario: short timers
 //! may suit a crash, but not a process that often pauses.
 //!
+//! A cluster that is like a real system gets a `deployment` instead: timers that are `deployable` there, and that stand the `stalls` of real
+//! machines.
+//!
 //! `explain` shares the `measures`. It aims more of them at the `suspects` of a run, gives each a `price`,
 //! and makes a `ranking`.
 
 mod advice;
 mod by_hand;
 mod choice;
+mod deployable;
+mod deployment;
+mod deployment_text;
 mod grid;
 mod measures;
 mod picture;
@@ -27,6 +33,7 @@ mod recommendation;
 mod rehearsal;
 mod runs;
 mod settings;
+mod stalls;
 mod suspects;
 mod text;
 mod trial;
@@ -34,13 +41,15 @@ mod tried;
 
 pub use advice::{Advice, AsItStands, OfSetting, Versus, better};
 pub use choice::{FIRST, promising};
+pub(crate) use deployment::{Deployment, Laboratory};
 pub use grid::{Setting, crash, grid, horizon, one_way, quiet, thesis_rule};
 pub use measures::{Measure, measures, other_options, other_timers};
-pub(crate) use measures::{Remedy, aimed_remedies, remedies};
+pub(crate) use measures::{Remedy, aimed_remedies, new_warning, remedies};
 pub(crate) use ranking::{Goal, Ranking, Trials};
 pub use recommendation::{Change, Recommendation, SEARCH_SEEDS};
 pub use rehearsal::{Rehearsal, RuledOut};
 pub use runs::{Means, Runs};
+pub(crate) use stalls::USUAL_STALLS;
 pub(crate) use suspects::usual_faults;
 pub(crate) use trial::{Operations, Trial};
 pub use tried::Tried;

@@ -141,7 +141,7 @@ impl Page<'_> {
                 &format!("Outages are {low} to {high} a run shorter (95 % confidence)."),
                 Style::new(),
             );
-            self.paragraph("This holds for the faults and delays in the scenario. If your servers also pause, or their disks stall, add that first.", FAINT);
+            self.paragraph("This holds for the faults and delays in the scenario. If your servers also pause, or their disks stall, add that first. For a real etcd, Consul or TiKV write `like` in `cluster`.", FAINT);
         }
         if let Some((name, why)) = it.against_expectations.first() {
             self.paragraph(&format!("Outages are shorter with {name}, but then more runs fail: {why}."), ODD);

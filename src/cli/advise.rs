@@ -1,5 +1,7 @@
 //! `squall advise`: finds protocol options and timers that suit a scenario.
 
+mod system;
+
 use super::files::{create_folder, refuse_unwritable};
 use super::inputs::Scenario;
 use super::numbers::seeds;
@@ -8,7 +10,7 @@ use super::stopwatch::{Stopwatch, timed};
 use super::{Failure, Output, Status};
 use crate::advise::{
     Advice, FIRST, Recommendation, Rehearsal, RuledOut, SEARCH_SEEDS, Setting, Tried, better, crash, grid,
-    horizon, other_options, other_timers, promising, quiet, thesis_rule,
+    horizon, new_warning, other_options, other_timers, promising, quiet, thesis_rule,
 };
 use crate::report::format::{count, counted};
 use crate::report::json::versioned;
@@ -36,6 +38,9 @@ pub(super) struct Arguments {
     /// Compare timers only, by one crash of the leader and a run without faults.
     #[arg(long)]
     calm: bool,
+    /// For a cluster `like` a real system: how often a day its leader pauses or waits for a sync for over a second. Default: 1.
+    #[arg(long, value_name = "N", value_parser = stalls)]
+    stalls: Option<f64>,
     /// Show the table of all timers that were tried.
     #[arg(long)]
     all: bool,
@@ -52,11 +57,17 @@ pub(super) struct Arguments {
 const EXAMPLES: &str = "\
 Examples:
   squall advise scenarios/leader-crash.ron
+  squall from etcd.conf.yml | squall advise - --stalls 5
   squall advise mine.ron --calm --seeds 0..1000
   squall advise mine.ron --form html > timers.html
 
 It tries pre-vote, check-quorum, leader stickiness and other timers in the scenario with all its faults. \
-The best change is then run again with other seeds, and recommended only if outages get shorter and nothing gets worse.";
+The best change is then run again with other seeds, and recommended only if outages get shorter and nothing gets worse. \
+For a cluster `like` a real system it tries only settings which that system accepts, and reckons with the stalls of real machines.";
+
+fn stalls(text: &str) -> Result<f64, &'static str> {
+    text.parse().ok().filter(|it| (0.001..=86_400.0).contains(it)).ok_or("write a number from 0.001 to 86400")
+}
 
 /// Seeds of one setting in a piece of work.
 const AT_A_TIME: u64 = 8;
@@ -85,6 +96,9 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
         let names = Form::FILES.map(|(extension, _)| format!("advice.{extension}"));
         output.files.writes_into("--out", out, names)?;
         refuse_unwritable("--out", out)?;
+    }
+    if let Some(system) = plan.extras.system {
+        return system::advise(&scenario, system, arguments, output);
     }
     let mut left_out = Vec::new();
     let (candidates, horizon) = candidates(plan, &mut left_out);
@@ -133,6 +147,12 @@ fn refuse(scenario: &Scenario, arguments: &Arguments) -> Result<(), Failure> {
     if voters < 3 {
         return Err(Failure::bad_input(format!(
             "{}: a cluster with `voters: {voters}` can't elect a leader after a crash\nhelp: write 3 or more",
+            scenario.name()
+        )));
+    }
+    if arguments.stalls.is_some() && scenario.plan.extras.system.is_none() {
+        return Err(Failure::bad_input(format!(
+            "{}: --stalls is for a cluster that is like a real system\nhelp: add, for example, `like: Etcd` to `cluster`",
             scenario.name()
         )));
     }
@@ -282,7 +302,7 @@ impl Work<'_> {
     ) -> Result<(Rehearsal, Option<String>), Failure> {
         let plan = setting.put(self.plan.clone());
         let mut rehearsal = Rehearsal::new(setting);
-        if let Some(why) = mistake(&plan) {
+        if let Some(why) = mistake(&plan).or_else(|| new_warning(self.plan, &plan)) {
             return Ok((rehearsal, Some(why)));
         }
         let Range { start, end } = self.arguments.seeds;

@@ -296,3 +296,92 @@ fn a_change_that_keeps_a_fault_from_happening_does_not_help() {
         "{text}"
     );
 }
+
+/// The advice for the scenario that `squall from` makes of these settings, with this fault in place of its own.
+fn deployment(settings: &str, fault: Option<&str>, more: &[&str]) -> Value {
+    let (_folder, file) = written(settings);
+    let scenario = stdout(&squall(["from", &file]));
+    let own = scenario.lines().find(|line| line.contains("faults: ")).expect("a fault");
+    let (_folder, file) = written(scenario.replace(own, fault.unwrap_or(own)));
+    let output = squall([&["advise", &file, "--seeds", "0..10", "--json", "--quiet"], more].concat());
+    exits(&output, 0);
+    serde_json::from_str::<Value>(&stdout(&output)).expect("JSON")["deployment"].take()
+}
+
+fn lines(deployment: &Value) -> String {
+    let lines = deployment["settings"].as_array().expect("lines").iter();
+    lines.map(|line| line.as_str().expect("text")).collect::<Vec<_>>().join("\n")
+}
+
+fn choice<'a>(deployment: &'a Value, mark: &str) -> &'a Value {
+    deployment["choices"].as_array().expect("choices").iter().find(|it| it[mark] == true).expect("a choice")
+}
+
+#[test]
+fn a_stock_etcd_keeps_its_timers_unless_its_machines_stall_more() {
+    let usual = deployment("etcd", None, &[]);
+    assert_eq!(lines(&usual), "--heartbeat-interval=100 --election-timeout=1000");
+    // Stalls depose a leader from 0.9 s on, and always from 2 s on.
+    assert!((0.25..1.24).contains(&number(&choice(&usual, "is_present")["needless_per_day"])), "{usual}");
+    let troubled = deployment("etcd", None, &["--stalls", "10", "--calm"]);
+    let advised = choice(&troubled, "is_advised");
+    assert!(number(&advised["least_ns"]) >= 2e9 && number(&advised["needless_per_day"]) <= 1.0, "{troubled}");
+}
+
+#[test]
+fn the_faults_of_the_scenario_can_call_for_pre_vote_or_rule_timers_out() {
+    let cut = r#"faults: [(at: "6s", for: "4s", do: Partition(isolate: Follower(1)))],"#;
+    assert!(lines(&deployment("etcd --pre-vote=false", Some(cut), &[])).ends_with("\n--pre-vote=true"));
+    let pauses = r#"storm: [(every: Exponential(mean: "15s"), for: Constant("3s"), do: Pause(Leader))],"#;
+    let paused = deployment("etcd --heartbeat-interval 500 --election-timeout 5000", Some(pauses), &[]);
+    assert!(number(&choice(&paused, "is_advised")["least_ns"]) >= 3e9, "{paused}");
+}
+
+#[test]
+fn each_system_reads_its_advice_back() {
+    for (settings, system, before) in [
+        ("etcd --heartbeat-interval 20 --election-timeout 200", "etcd", "etcd "),
+        ("server = true", "consul", ""),
+        ("server { enabled = true }", "nomad", ""),
+        ("storage \"raft\" {}", "vault", ""),
+        ("[raftstore]", "tikv", ""),
+        ("election-interval = \"10s\"", "pd", ""),
+    ] {
+        let advice = deployment(settings, None, &["--calm"]);
+        let advised = choice(&advice, "is_advised");
+        assert_eq!(advised["is_present"], false, "{system}");
+        let (_folder, file) = written(format!("{before}{}", lines(&advice)));
+        let output = squall(["from", &file, "--system", system]);
+        assert_eq!(stderr(&output), "", "{system}");
+        let raft = crate::common::plan(&stdout(&output)).cluster.raft;
+        let times =
+            [raft.heartbeat, raft.election_timeout.0, raft.election_timeout.1].map(|it| it.nanos() as f64);
+        assert_eq!(
+            times,
+            ["heartbeat_ns", "least_ns", "most_ns"].map(|key| number(&advised[key])),
+            "{system}"
+        );
+    }
+}
+
+#[test]
+#[allow(deprecated, reason = "the measures are not printed one by one")]
+fn remedies_are_accepted_by_the_system_and_by_check() {
+    let names = |cluster: &str| {
+        let plan = crate::common::plan(&format!(
+            r#"(format: 1, name: "a", duration: "9s", cluster: (voters: 3, {cluster}))"#
+        ));
+        squall::advise::other_timers(&plan, None).into_iter().map(|it| it.name).collect::<Vec<_>>()
+    };
+    let flags = [
+        "--heartbeat-interval=200 --election-timeout=2000",
+        "--heartbeat-interval=500 --election-timeout=5000",
+    ];
+    assert_eq!(names("like: Etcd"), flags);
+    let halved = "election timeouts from 75ms to 150ms".to_owned();
+    assert!(names("").contains(&halved));
+    assert!(
+        !names(r#"disk: (flush: Constant("70ms"))"#).contains(&halved),
+        "a round trip and a flush take longer"
+    );
+}
