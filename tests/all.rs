@@ -36,6 +36,7 @@ mod partial;
 mod priorities;
 mod raft;
 mod reads;
+mod real;
 mod recovery;
 mod regressions;
 mod scenarios;

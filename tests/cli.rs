@@ -339,6 +339,7 @@ fn the_committed_sample_reports_are_what_the_program_prints() {
         names.retain(|name| {
             name != "make.sh"
                 && name != "rafts"
+                && name != "real"
                 && name != "README.md"
                 && (has_all || !name.to_string_lossy().starts_with("implementations."))
         });

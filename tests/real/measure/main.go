@@ -1,0 +1,81 @@
+// Command measure makes faults in real clusters of etcd and Consul on 127.0.0.1, and writes down what they cost.
+//
+//	go run . [flags] TRIAL..
+//
+// Each figure goes to a file of its own in -out, one sample a line. tests/real.rs holds Squall against these files.
+package main
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+)
+
+var (
+	etcdProgram   = flag.String("etcd", "etcd", "the etcd `program`")
+	consulProgram = flag.String("consul", "consul", "the Consul `program`")
+	etcdFlags     = flag.String("etcd-flags", "", "further `flags` for each etcd, such as the advised timers")
+	repeats       = flag.Int("repeats", 40, "how often each fault is made")
+	firstPort     = flag.Int("port", 23000, "the first of 30 free ports")
+	outFolder     = flag.String("out", "..", "the `folder` for the samples")
+)
+
+// Samples by the name of their figure.
+type figures map[string]float64
+
+func main() {
+	flag.Parse()
+	names := flag.Args()
+	if len(names) == 0 || slices.ContainsFunc(names, func(name string) bool { return trials[name].run == nil }) {
+		fmt.Fprintln(os.Stderr, "name some of these trials:", strings.Join(slices.Sorted(maps.Keys(trials)), " "))
+		os.Exit(2)
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	defer stop()
+	for _, name := range names {
+		if err := measure(ctx, name); err != nil {
+			fmt.Fprintf(os.Stderr, "%s: %v\n", name, err)
+			os.Exit(1)
+		}
+	}
+}
+
+// Repeats a trial in one cluster, and saves its samples.
+func measure(ctx context.Context, name string) error {
+	trial := trials[name]
+	cluster, err := startCluster(ctx, trial.system)
+	if err != nil {
+		return err
+	}
+	defer cluster.close()
+	samples := map[string][]float64{}
+	for range *repeats {
+		found, err := trial.once(cluster)
+		if err != nil {
+			return err
+		}
+		fmt.Println(time.Now().Format(time.TimeOnly), name, found)
+		for figure, value := range found {
+			samples[figure] = append(samples[figure], value)
+		}
+	}
+	for figure, values := range samples {
+		slices.Sort(values)
+		text := fmt.Sprintf("# %s\n", cluster.version)
+		for _, value := range values {
+			text += fmt.Sprintf("%.3f\n", value)
+		}
+		if err := os.WriteFile(filepath.Join(*outFolder, name+"-"+figure+".txt"), []byte(text), 0o644); err != nil {
+			return err
+		}
+	}
+	return nil
+}

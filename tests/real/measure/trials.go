@@ -1,0 +1,134 @@
+package main
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"strconv"
+	"strings"
+	"syscall"
+	"time"
+)
+
+// A fault in a system. `run` makes it, repairs it, and returns the figures.
+type trial struct {
+	system system
+	run    func(cluster *cluster, leader int, writers *writers) (figures, error)
+}
+
+var trials = map[string]trial{
+	"etcd-kill":            {etcd{preVote: true}, kill},
+	"etcd-pause":           {etcd{preVote: true}, pause},
+	"etcd-stop":            {etcd{preVote: true}, stop},
+	"etcd-disk":            {etcd{preVote: true}, hangDisk},
+	"etcd-cut":             {etcd{preVote: true, hasProxy: true}, cutWithPreVote},
+	"etcd-cut-no-pre-vote": {etcd{hasProxy: true}, cutWithoutPreVote},
+	"consul-kill":          {consul{}, kill},
+}
+
+const cutLength = 8 * time.Second
+
+// Makes the fault once, at a random time after the cluster has settled.
+func (trial trial) once(cluster *cluster) (figures, error) {
+	if _, err := cluster.settle(); err != nil {
+		return nil, err
+	}
+	var writers *writers
+	// Consul's followers need two of their timeouts to forget when they started.
+	calm := 10 * time.Second
+	if _, isEtcd := trial.system.(etcd); isEtcd {
+		var err error
+		if writers, err = startWriters(cluster.ctx); err != nil {
+			return nil, err
+		}
+		defer writers.stop()
+		calm = 2 * time.Second
+	}
+	cluster.sleep(calm + rand.N(calm))
+	leader, err := cluster.settle()
+	if err != nil {
+		return nil, err
+	}
+	cluster.sleep(rand.N(time.Second))
+	found, err := trial.run(cluster, leader, writers)
+	return found, errors.Join(err, cluster.ctx.Err())
+}
+
+func kill(cluster *cluster, leader int, writers *writers) (figures, error) {
+	began := time.Now()
+	cluster.kill(leader)
+	elected, err := cluster.newLeader(began)
+	found := figures{"leader": elected}
+	if writers != nil {
+		const span = 9 * time.Second
+		cluster.sleep(span - time.Since(began))
+		found["gap"], found["patient"] = writers.open.gap(began, span), writers.patient.gap(began, span)
+	}
+	return found, errors.Join(err, cluster.start(leader))
+}
+
+func pause(cluster *cluster, leader int, _ *writers) (figures, error) {
+	began := time.Now()
+	cluster.signal(leader, syscall.SIGSTOP)
+	cluster.sleep(3 * time.Second)
+	cluster.signal(leader, syscall.SIGCONT)
+	elected, err := cluster.newLeader(began)
+	return figures{"leader": elected}, err
+}
+
+func stop(cluster *cluster, leader int, writers *writers) (figures, error) {
+	const span = 2 * time.Second
+	began := time.Now()
+	cluster.signal(leader, syscall.SIGTERM)
+	cluster.sleep(span)
+	cluster.kill(leader)
+	return figures{"gap": writers.open.gap(began, span)}, cluster.start(leader)
+}
+
+// Lets strace hold each fdatasync of the leader. The time counts from when it has attached itself.
+func hangDisk(cluster *cluster, leader int, _ *writers) (figures, error) {
+	strace := exec.Command("strace", "-f", "-o", os.DevNull, "-e", "trace=fdatasync",
+		"-e", "inject=fdatasync:delay_enter=60000000", "-p", strconv.Itoa(cluster.processes[leader].Process.Pid))
+	log, err := strace.StderrPipe()
+	if err != nil {
+		return nil, err
+	}
+	if err := strace.Start(); err != nil {
+		return nil, err
+	}
+	line, _ := bufio.NewReader(log).ReadString('\n')
+	began := time.Now()
+	cluster.sleep(3 * time.Second)
+	_ = strace.Process.Signal(syscall.SIGTERM)
+	_ = strace.Wait()
+	if !strings.Contains(line, "attached") {
+		return nil, fmt.Errorf("strace could not attach itself: %s", line)
+	}
+	elected, err := cluster.newLeader(began)
+	return figures{"leader": elected}, err
+}
+
+// Cuts the link between the leader and a follower, and returns when that began and ended.
+func cut(cluster *cluster, leader int) (began, ended time.Time) {
+	follower := (leader + 1 + rand.N(members-1)) % members
+	began = time.Now()
+	cluster.proxy.cut.Store(1<<leader | 1<<follower)
+	cluster.sleep(cutLength)
+	cluster.proxy.cut.Store(0)
+	return began, time.Now()
+}
+
+func cutWithPreVote(cluster *cluster, leader int, writers *writers) (figures, error) {
+	began, _ := cut(cluster, leader)
+	cluster.sleep(1500 * time.Millisecond)
+	return figures{"failed": writers.open.failures(began, cutLength)}, nil
+}
+
+func cutWithoutPreVote(cluster *cluster, leader int, _ *writers) (figures, error) {
+	_, ended := cut(cluster, leader)
+	elected, err := cluster.newLeader(ended)
+	return figures{"leader": elected}, err
+}
