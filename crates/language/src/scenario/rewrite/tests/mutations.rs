@@ -156,7 +156,10 @@ impl Mutations<'_> {
             }
             (Content::Round(_), [least, most]) if least.key.is_none() => {
                 self.add("list for tuple", Owed::Replacement, place, format!("[{inside}]"));
-                if least.items().is_empty() && most.word.is_empty() == least.word.is_empty() {
+                // Two names are no range.
+                let is_range =
+                    value.key.as_deref() != Some("sites") && most.word.is_empty() == least.word.is_empty();
+                if is_range && least.items().is_empty() {
                     let [least, most] =
                         [least, most].map(|end| self.file[end.place.clone()].trim_matches('"'));
                     self.add("range", Owed::Replacement, place, format!("\"{least}..{most}\""));
