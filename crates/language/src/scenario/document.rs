@@ -89,7 +89,7 @@ impl<'t> Value<'t> {
         let mut used = SortedSet::new();
         let mut open = if sites.is_empty() { Vec::new() } else { vec![self] };
         while let Some(value) = open.pop() {
-            if let Some(name) = value.wrapped().filter(|_| value.word == "Named").and_then(Self::text) {
+            if let Some(name) = value.items().first().filter(|_| value.word == "Named").and_then(Self::text) {
                 used.insert(name);
             }
             open.extend(value.items());
