@@ -1,0 +1,233 @@
+//! The result. All text in it is [printable](crate::printable).
+
+use crate::cause::{Cause, Certainty};
+use crate::time::{Span, Time};
+use serde::Serialize;
+use std::fmt;
+
+/// What the logs say.
+#[derive(Debug, Serialize)]
+#[non_exhaustive]
+pub struct Diagnosis {
+    /// The clusters that were found; none if no line was about Raft.
+    pub clusters: Vec<Cluster>,
+    /// The files in the order of reading.
+    pub files: Vec<File>,
+}
+
+/// What was read from a file.
+#[derive(Debug, Default, Serialize)]
+#[non_exhaustive]
+pub struct File {
+    /// Its name.
+    pub name: String,
+    /// Number of lines.
+    pub lines: u64,
+    /// Lines about leaders, elections, starts, stops, disks or peers.
+    pub raft: u64,
+    /// Lines of other programs, and broken ones.
+    pub skipped: u64,
+    /// Skipped lines that are about Raft but have no time.
+    pub untimed: u64,
+    /// Why it was not read to its end.
+    pub problem: Option<String>,
+}
+
+/// The program that wrote a log.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "lowercase")]
+#[non_exhaustive]
+pub enum System {
+    /// etcd, alone or in k3s.
+    Etcd,
+    /// Consul.
+    Consul,
+    /// Nomad.
+    Nomad,
+    /// Vault.
+    Vault,
+    /// Some program with HashiCorp's Raft.
+    HashiCorp,
+}
+
+impl System {
+    /// The system of lines of both, if they can be of one program.
+    pub(crate) fn together(self, other: Self) -> Option<Self> {
+        let (exact, vague) = (self.min(other), self.max(other));
+        (exact == vague || vague == Self::HashiCorp && exact != Self::Etcd).then_some(exact)
+    }
+}
+
+impl fmt::Display for System {
+    fn fmt(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
+        to.write_str(match self {
+            Self::Etcd => "etcd",
+            Self::Consul => "Consul",
+            Self::Nomad => "Nomad",
+            Self::Vault => "Vault",
+            Self::HashiCorp => "HashiCorp's Raft",
+        })
+    }
+}
+
+/// What happened in one cluster.
+#[derive(Debug, Serialize)]
+#[non_exhaustive]
+pub struct Cluster {
+    /// Its program.
+    pub system: System,
+    /// The program's version, if it was logged.
+    pub version: Option<String>,
+    /// The election timeout, if it was logged.
+    pub election_timeout: Option<Span>,
+    /// Whether pre-vote is on, if that was logged.
+    pub pre_vote: Option<bool>,
+    /// The start of its logs.
+    pub from: Time,
+    /// Their end.
+    pub until: Time,
+    /// The members that wrote a log or are named in one.
+    pub members: Vec<Member>,
+    /// Who led when.
+    pub leaders: Vec<Reign>,
+    /// The periods without a leader.
+    pub outages: Vec<Outage>,
+    /// Campaigns while the others had a leader.
+    pub campaigns_in_vain: Vec<Campaigns>,
+    /// One for each cause, the most harmful first.
+    pub findings: Vec<Finding>,
+    /// What limits the diagnosis, such as clocks that disagree.
+    pub notes: Vec<String>,
+}
+
+/// A member of a cluster.
+#[derive(Debug, Serialize)]
+#[non_exhaustive]
+pub struct Member {
+    /// Its name, or else the source of its log, its address or its id.
+    pub name: String,
+    /// Its id in the lines of etcd.
+    pub id: Option<String>,
+    /// The files with its log.
+    pub files: Vec<String>,
+    /// How far its clock is ahead. Its times in the report are corrected by this.
+    pub clock_ahead: Span,
+    /// When its process started.
+    pub starts: Vec<Time>,
+    /// Number of syncs that it logged as slow.
+    pub slow_syncs: usize,
+    /// The longest of them.
+    pub slowest_sync: Option<Span>,
+}
+
+/// The time of one leader in one term.
+#[derive(Debug, Serialize)]
+#[non_exhaustive]
+pub struct Reign {
+    /// The leader's name.
+    pub leader: String,
+    /// Its term, if the logs have it.
+    pub term: Option<u64>,
+    /// When it was elected, or else when it was first seen to lead.
+    pub from: Time,
+    /// Whether the logs have its election.
+    pub election_seen: bool,
+    /// When it was lost, or the logs end.
+    pub until: Time,
+}
+
+/// A period without a leader.
+#[derive(Debug, Serialize)]
+#[non_exhaustive]
+pub struct Outage {
+    /// Its start.
+    pub from: Time,
+    /// Its length; if no leader follows, up to the last line that shows it.
+    pub length: Span,
+    /// Whether lines mark both ends. Otherwise it may be off by an election timeout or more.
+    pub exact: bool,
+    /// The leader before it.
+    pub old_leader: Option<String>,
+    /// The leader after it.
+    pub new_leader: Option<String>,
+    /// Number of campaigns in it.
+    pub campaigns: usize,
+    /// Whether the old leader's process went on, and could reach a quorum.
+    pub needless: bool,
+    /// Why it began.
+    #[serde(flatten)]
+    pub why: Explanation,
+}
+
+/// Campaigns of one member in a row, which elected nobody.
+#[derive(Debug, Serialize)]
+#[non_exhaustive]
+pub struct Campaigns {
+    /// The first.
+    pub from: Time,
+    /// The time up to the last.
+    pub length: Span,
+    /// Their number.
+    pub count: usize,
+    /// Who campaigned, and why.
+    #[serde(flatten)]
+    pub why: Explanation,
+}
+
+/// A cause with its evidence.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Explanation {
+    /// The kind of cause.
+    pub cause: Cause,
+    /// How sure that is.
+    pub certainty: Certainty,
+    /// The member that it happened to.
+    pub member: Option<String>,
+    /// What happened, in a sentence.
+    pub summary: String,
+    /// The log or metric that would decide, unless the cause is shown.
+    pub to_decide: Option<String>,
+    /// The lines that show it, in the order of time.
+    pub evidence: Vec<Evidence>,
+}
+
+/// A line of a log.
+#[derive(Clone, Debug, Serialize)]
+#[non_exhaustive]
+pub struct Evidence {
+    /// Its file.
+    pub file: String,
+    /// Its number, from 1.
+    pub line: u64,
+    /// Its time.
+    pub time: Time,
+    /// The member that wrote it.
+    pub member: Option<String>,
+    /// Its message, perhaps shortened.
+    pub text: String,
+}
+
+/// All outages and campaigns that have one cause.
+#[derive(Debug, Serialize)]
+#[non_exhaustive]
+pub struct Finding {
+    /// The cause in a few words.
+    pub title: String,
+    /// The members that it happened to.
+    pub members: Vec<String>,
+    /// Number of outages.
+    pub outages: usize,
+    /// Their total length.
+    pub without_leader: Span,
+    /// Number of campaigns in vain.
+    pub campaigns_in_vain: usize,
+    /// Number of outages and rows of campaigns.
+    pub cases: usize,
+    /// Number of those that are as certain as the example.
+    pub cases_as_certain: usize,
+    /// The clearest case.
+    pub example: Explanation,
+    /// What to change.
+    pub advice: Option<String>,
+}

@@ -1,0 +1,197 @@
+//! The lines of etcd. Those of Raft are from `raft.go` and `node.go` of its library. The others have two wordings: that
+//! of zap, with fields, and that of capnslog, the default up to 3.4.
+
+use super::entry::{Entry, Style};
+use super::meaning::Meaning;
+use crate::diagnosis::System;
+use crate::event::Fact;
+use crate::text::scan;
+use crate::time::Span;
+
+/// Packages that log in an etcd server. Other programs use the same loggers.
+const PACKAGES: [&str; 28] = [
+    "api",
+    "auth",
+    "backend",
+    "bbolt",
+    "compactor",
+    "embed",
+    "etcdhttp",
+    "etcdmain",
+    "etcdserver",
+    "fileutil",
+    "lease",
+    "membership",
+    "mvcc",
+    "netutil",
+    "osutil",
+    "pkg",
+    "raft",
+    "rafthttp",
+    "schema",
+    "snap",
+    "storage",
+    "traceutil",
+    "txn",
+    "v3",
+    "v3compactor",
+    "v3rpc",
+    "version",
+    "wal",
+];
+
+/// What an entry says, if it is etcd's.
+pub(super) fn meaning<'a>(entry: &'a Entry<'_>) -> Option<Meaning<'a>> {
+    let mut meaning = Meaning::new(System::Etcd);
+    meaning.own = entry.fields.get("local-member-id").filter(|id| is_id(id));
+    let message = &*entry.message;
+    let first_word = message.strip_prefix("raft.node: ").unwrap_or(message).split_once(' ');
+    if let Some((own, rest)) = first_word.filter(|(own, _)| is_id(own)) {
+        meaning.own = Some(own);
+        leaders(rest, &mut meaning).or_else(|| votes(rest, &mut meaning));
+    } else if entry.fields.is_empty() {
+        capnslog(message, &mut meaning);
+    } else {
+        zap(entry, &mut meaning);
+    }
+    let package = entry.module.split(['/', '@']).next().unwrap_or_default();
+    let is_etcd = PACKAGES.contains(&package) && entry.style != Style::Bare;
+    if entry.fatal && is_etcd {
+        meaning.add(Fact::Fatal, None);
+    }
+    (is_etcd || !meaning.is_empty()).then_some(meaning)
+}
+
+/// Whether a word is a member's id: 64 bits in hexadecimal, without leading zeros.
+fn is_id(word: &str) -> bool {
+    (10..=16).contains(&word.len()) && word.bytes().all(|byte| matches!(byte, b'0'..=b'9' | b'a'..=b'f'))
+}
+
+/// Lines about roles and leaders, after the member's id.
+fn leaders<'a>(text: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {
+    if let Some([term]) = scan(text, "became leader at term *") {
+        meaning.add(Fact::Won(Some(term.parse().ok()?)), None)
+    } else if let Some([term]) = scan(text, "became follower at term *") {
+        meaning.add(Fact::Follower(Some(term.parse().ok()?)), None)
+    } else if let Some([term]) = scan(text, "is starting a new election at term *") {
+        meaning.add(Fact::Campaigned(term.parse::<u64>().ok()?.checked_add(1)?), None)
+    } else if let Some([leader, term]) = scan(text, "elected leader * at term *") {
+        meaning.add(Fact::Follows(term.parse().ok()?), Some(leader))
+    } else if let Some([old, new, term]) = scan(text, "changed leader from * to * at term *") {
+        meaning.add(Fact::Lost, Some(old));
+        meaning.add(Fact::Follows(term.parse().ok()?), Some(new))
+    } else if let Some([leader]) = scan(text, "lost leader * at term") {
+        meaning.add(Fact::Lost, Some(leader))
+    } else if text.starts_with("stepped down to follower since quorum is not active") {
+        meaning.add(Fact::NoQuorum, None)
+    } else if let Some([_, heir]) = scan(text, "[term *] starts to transfer leadership to *") {
+        meaning.add(Fact::Transfers, Some(heir))
+    } else {
+        let [_, leader] = scan(text, "[term *] received MsgTimeoutNow from *")?;
+        meaning.add(Fact::TakesOver, Some(leader))
+    }
+}
+
+/// Lines about votes and terms, after the member's id.
+fn votes<'a>(text: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {
+    if let Some([voter, term]) = scan(text, "received MsgVoteResp from * at term *") {
+        return meaning.add(Fact::Counted(term.parse().ok()?), Some(voter));
+    }
+    let (state, text) = text.split_once("] ")?;
+    if let Some([candidate, _, term]) = scan(text, "cast MsgVote for * [*] at term *") {
+        meaning.add(Fact::Voted(term.parse().ok()?), Some(candidate))
+    } else if let Some([_, voter]) = scan(text, "sent * request to *") {
+        meaning.add(Fact::Alive, Some(voter))
+    } else if let Some([_, candidate, _]) = scan(text, "ignored * from * [*: lease is not expired") {
+        meaning.add(Fact::Refused, Some(candidate))
+    } else {
+        let [kind, sender] = scan(text, "received a * message with higher term from *")?;
+        let is_from_leader = matches!(kind, "MsgApp" | "MsgHeartbeat" | "MsgSnap");
+        let term = state.strip_prefix("[term: ").and_then(|term| term.parse().ok());
+        if is_from_leader { None } else { meaning.add(Fact::Overtaken(term), Some(sender)) }
+    }
+}
+
+fn zap<'a>(entry: &'a Entry<'_>, meaning: &mut Meaning<'a>) -> Option<()> {
+    let field = |key| entry.fields.get(key);
+    let span = |key| Span::parse(field(key)?, 1.0);
+    let message = &*entry.message;
+    match message {
+        "starting an etcd server" => {
+            meaning.settings.version = field("etcd-version").map(str::to_owned);
+            meaning.settings.election_timeout = span("election-timeout");
+            meaning.settings.pre_vote = field("pre-vote").map(|it| it == "true");
+            initial_cluster(field("initial-cluster").unwrap_or_default(), meaning);
+            meaning.add(Fact::Started, None);
+            meaning.add(Fact::Named, Some(field("name")?))
+        }
+        "published local member to cluster through raft" => {
+            let [name] = scan(field("local-member-attributes")?, "{Name:*")?;
+            meaning.add(Fact::Named, Some(name))
+        }
+        "added member" => meaning.alias(field("added-peer-id")?, field("added-peer-peer-urls")?),
+        "recovered/added member from store" => {
+            meaning.alias(field("recovered-remote-peer-id")?, field("recovered-remote-peer-urls")?)
+        }
+        "restarting local member" | "starting local member" => meaning.add(Fact::Started, None),
+        "received signal; shutting down" | "closing etcd server" => meaning.add(Fact::Stopping, None),
+        "data-dir used by this member must be removed" => meaning.add(Fact::Removed, None),
+        "leadership transfer starting" => meaning.add(Fact::Transfers, field("transferee-member-id")),
+        "slow fdatasync" => meaning.add(Fact::SlowSync(span("took")?), None),
+        "prober found high clock drift" => {
+            meaning.add(Fact::Drift(span("clock-drift")?), Some(field("remote-peer-id")?))
+        }
+        "lost TCP streaming connection with remote peer" | "prober detected unhealthy status" => {
+            meaning.add(Fact::of_connection(field("error")?)?, Some(field("remote-peer-id")?))
+        }
+        _ if message.starts_with("peer became inactive") => {
+            meaning.add(Fact::of_connection(field("error")?)?, Some(field("peer-id")?))
+        }
+        _ if message.starts_with("leader failed to send out heartbeat on time") => {
+            meaning.add(Fact::LateHeartbeat(span("exceeded-duration")?), None)
+        }
+        _ => None,
+    }
+}
+
+fn capnslog<'a>(text: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {
+    let span = |text| Span::parse(text, 1.0);
+    if let Some([took]) = scan(text, "sync duration of *, expected") {
+        meaning.add(Fact::SlowSync(span(took)?), None)
+    } else if let Some([_, late]) = scan(text, "failed to send out heartbeat on time (exceeded the * for *") {
+        meaning.add(Fact::LateHeartbeat(span(late.trim_end_matches(')'))?), None)
+    } else if let Some([peer]) = scan(text, "health check for peer * could not connect") {
+        meaning.add(Fact::of_connection(text)?, Some(peer))
+    } else if let Some([_, peer]) = scan(text, "failed to * * on ").filter(|[_, peer]| is_id(peer)) {
+        meaning.add(Fact::of_connection(text)?, Some(peer))
+    } else if let Some([peer, drift]) = scan(text, "the clock difference against peer * is too high [*") {
+        meaning.add(Fact::Drift(span(drift)?), Some(peer))
+    } else if let Some([_]) = scan(text, "received * signal, shutting down") {
+        meaning.add(Fact::Stopping, None)
+    } else if let Some([version]) = scan(text, "etcd Version: *") {
+        meaning.settings.version = Some(version.to_owned());
+        meaning.add(Fact::Started, None)
+    } else if let Some([own]) = scan(text, "restarting member * in").or(scan(text, "starting member * in")) {
+        meaning.own = Some(own);
+        meaning.add(Fact::Started, None)
+    } else if let Some([name]) = scan(text, "published {Name:*") {
+        meaning.add(Fact::Named, Some(name))
+    } else if let Some([id, url]) = scan(text, "added member * [*]") {
+        meaning.alias(id, url)
+    } else if let Some([timeout]) = scan(text, "election = *") {
+        meaning.settings.election_timeout = span(timeout);
+        Some(())
+    } else if let Some(members) = text.strip_prefix("initial cluster = ") {
+        initial_cluster(members, meaning);
+        Some(())
+    } else {
+        text.starts_with("the data-dir used by this member must be removed").then_some(())?;
+        meaning.add(Fact::Removed, None)
+    }
+}
+
+fn initial_cluster<'a>(members: &'a str, meaning: &mut Meaning<'a>) {
+    for (name, url) in members.split(',').filter_map(|member| member.split_once('=')) {
+        meaning.alias(url, name);
+    }
+}

@@ -1,0 +1,57 @@
+//! Keeps the events of logs of any size in bounded memory.
+//!
+//! When the list is full, copies go first, then background that is far from every other event. Mere signs of life
+//! may have to be ever nearer to stay. If that is not enough, the oldest events go, and the report says so.
+
+use crate::event::{Event, Fact};
+use crate::time::{MINUTE, SECOND, Time};
+
+/// Maximum number of events. Each takes at most some 350 bytes.
+const MOST: usize = if cfg!(test) { 20_000 } else { 250_000 };
+/// The events that were read last are kept, since the election that they lead to may be still to come.
+const RECENT: usize = MOST / 50;
+
+#[derive(Debug, Default)]
+pub(crate) struct Events {
+    pub(crate) list: Vec<Event>,
+    /// Events before this time were dropped.
+    pub(crate) horizon: Option<Time>,
+}
+
+impl Events {
+    pub(super) fn push(&mut self, event: Event) {
+        if self.horizon.is_none_or(|horizon| event.time >= horizon) || event.fact == Fact::Named {
+            self.list.push(event);
+        }
+        if self.list.len() >= MOST {
+            self.make_room();
+        }
+    }
+
+    fn make_room(&mut self) {
+        let recent = self.list.split_off(MOST - RECENT);
+        let key = |event: &Event| (event.time, event.stream, event.fact, event.own, event.peer);
+        self.list.sort_unstable_by_key(|event| (key(event), event.line));
+        self.list.dedup_by_key(|event| key(event));
+        let anchors: Vec<Time> =
+            self.list.iter().filter(|event| !event.fact.is_background()).map(|event| event.time).collect();
+        for reach in [MINUTE, SECOND * 10, SECOND * 3] {
+            self.list.retain(|event| {
+                let reach = if event.fact == Fact::Alive { reach } else { MINUTE };
+                let next = anchors.get(anchors.partition_point(|time| *time < event.time - reach));
+                next.is_some_and(|time| *time <= event.time + reach)
+            });
+            if self.list.len() <= MOST / 2 {
+                break;
+            }
+        }
+        if self.list.len() > MOST * 3 / 4 {
+            let old = self.list.len() - MOST / 2;
+            self.horizon = self.horizon.max(Some(self.list[old].time));
+            let names = self.list.drain(..old).filter(|event| event.fact == Fact::Named);
+            let names: Vec<Event> = names.take(RECENT).collect();
+            self.list.extend(names);
+        }
+        self.list.extend(recent);
+    }
+}

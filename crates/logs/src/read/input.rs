@@ -1,0 +1,118 @@
+//! From bytes to lines: gzip, UTF-16, and limits.
+
+use super::Unreadable;
+use flate2::read::MultiGzDecoder;
+use std::cell::Cell;
+use std::io::{self, BufRead, BufReader, Read};
+
+/// Only this much of a line is read.
+const LINE: u64 = 64 << 10;
+/// A file with a longer line is no log.
+const LONGEST_LINE: u64 = 64 << 20;
+/// Gzip may unpack to this many times its size, plus [`UNPACKED`]. Logs reach 10 to 50.
+const RATIO: u64 = 200;
+const UNPACKED: u64 = 16 << 20;
+
+/// First bytes of files that need another program, with the command that reads them.
+const FOREIGN: [(&[u8], &str, &str); 5] = [
+    (b"\x28\xb5\x2f\xfd", "packed with zstd", "zstdcat FILE"),
+    (b"\xfd7zXZ", "packed with xz", "xzcat FILE"),
+    (b"BZh9", "packed with bzip2", "bzcat FILE"),
+    (b"PK\x03\x04", "a zip archive", "unzip -p FILE"),
+    (b"LPKSHHRH", "a binary journal", "journalctl -o short-iso-precise --file FILE"),
+];
+
+/// Calls `each` with every line, and whether a line break ends it. Returns the error that cut the input short, if
+/// there were lines before it.
+pub(super) fn lines(
+    input: impl Read,
+    mut each: impl FnMut(&str, bool) -> Result<(), Unreadable>,
+) -> Result<Option<io::Error>, Unreadable> {
+    let packed = Cell::new(0);
+    let mut reader = BufReader::with_capacity(1 << 18, decoded(Box::new(Counted(input, &packed)))?);
+    let (mut line, mut rest, mut total) = (Vec::new(), Vec::new(), 0);
+    loop {
+        let mut part = |into: &mut Vec<u8>| {
+            into.clear();
+            reader.by_ref().take(LINE).read_until(b'\n', into).map(|bytes| bytes as u64)
+        };
+        let mut length = match part(&mut line) {
+            Ok(0) => return Ok(None),
+            Ok(length) => length,
+            Err(error) if total > 0 => return Ok(Some(error)),
+            Err(error) => return Err(error.into()),
+        };
+        let mut ended = line.ends_with(b"\n");
+        while !ended && let Ok(more @ 1..) = part(&mut rest) {
+            (length, ended) = (length + more, rest.ends_with(b"\n"));
+            if length > LONGEST_LINE {
+                let problem =
+                    format!("it has a line of more than {} MiB, so it is no log", LONGEST_LINE >> 20);
+                return Err(Unreadable::new(problem, "name a log with one entry a line"));
+            }
+        }
+        total += length;
+        if total > UNPACKED + packed.get() * RATIO {
+            let problem = format!("it unpacks to more than {RATIO} times its size, which no log does");
+            return Err(Unreadable::new(problem, "if it is one, run `zcat FILE | squall diagnose -`"));
+        }
+        match str::from_utf8(&line) {
+            Ok(text) => each(text, ended)?,
+            Err(_) => each(&String::from_utf8_lossy(&line), ended)?,
+        }
+    }
+}
+
+type Bytes<'a> = Box<dyn Read + 'a>;
+
+/// The input, unpacked and in UTF-8.
+fn decoded(input: Bytes<'_>) -> Result<Bytes<'_>, Unreadable> {
+    let (mut head, mut input) = peeked(input)?;
+    if head.starts_with(b"\x1f\x8b") {
+        (head, input) = peeked(Box::new(MultiGzDecoder::new(input)))?;
+    }
+    if let Some((_, what, command)) = FOREIGN.iter().find(|(magic, ..)| head.starts_with(magic)) {
+        return Err(Unreadable::new(format!("it is {what}"), format!("run `{command} | squall diagnose -`")));
+    }
+    let unit = match head[..] {
+        [0xff, 0xfe, ..] | [1..=127, 0, 1..=127, 0, ..] => u16::from_le_bytes,
+        [0xfe, 0xff, ..] | [0, 1..=127, 0, 1..=127, ..] => u16::from_be_bytes,
+        _ => return Ok(input),
+    };
+    Ok(Box::new(Utf16 { input, unit, ready: io::Cursor::default() }))
+}
+
+/// The first bytes, and the whole input.
+fn peeked(mut input: Bytes<'_>) -> io::Result<(Vec<u8>, Bytes<'_>)> {
+    let mut head = Vec::new();
+    input.by_ref().take(8).read_to_end(&mut head)?;
+    Ok((head.clone(), Box::new(io::Cursor::new(head).chain(input))))
+}
+
+/// Counts the bytes that are read.
+struct Counted<'a, R>(R, &'a Cell<u64>);
+
+impl<R: Read> Read for Counted<'_, R> {
+    fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
+        self.0.read(into).inspect(|bytes| self.1.set(self.1.get() + *bytes as u64))
+    }
+}
+
+/// UTF-16, as PowerShell writes it, read as UTF-8.
+struct Utf16<'a> {
+    input: Bytes<'a>,
+    unit: fn([u8; 2]) -> u16,
+    ready: io::Cursor<Vec<u8>>,
+}
+
+impl Read for Utf16<'_> {
+    fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
+        if self.ready.fill_buf()?.is_empty() {
+            let mut bytes = Vec::new();
+            self.input.by_ref().take(1 << 16).read_to_end(&mut bytes)?;
+            let units: Vec<u16> = bytes.as_chunks().0.iter().copied().map(self.unit).collect();
+            self.ready = io::Cursor::new(String::from_utf16_lossy(&units).into_bytes());
+        }
+        self.ready.read(into)
+    }
+}

@@ -1,0 +1,281 @@
+//! Times and durations, as logs write them and as reports show them.
+
+use serde::{Serialize, Serializer};
+use std::fmt;
+use std::ops::{Add, Div, Mul, Sub};
+
+/// A moment, in microseconds since 1970 in UTC.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Time(pub(crate) i64);
+
+/// A length of time, in microseconds.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Span(pub(crate) i64);
+
+pub(crate) const MILLISECOND: Span = Span(1_000);
+pub(crate) const SECOND: Span = Span(1_000_000);
+pub(crate) const MINUTE: Span = Span(60 * SECOND.0);
+pub(crate) const DAY: Span = Span(1_440 * MINUTE.0);
+
+/// The year of times that have none. It is a leap year, and older than Raft.
+const NO_YEAR: i64 = 2000;
+
+const MONTHS: [&str; 12] =
+    ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
+
+impl Time {
+    /// Before and after every time in a log, with room for arithmetic.
+    pub(crate) const FIRST: Self = Self(i64::MIN / 8);
+    pub(crate) const LAST: Self = Self(i64::MAX / 8);
+
+    /// The day, such as `2026-01-05`, or `Jan 5` if the logs name no year.
+    pub fn day(self) -> String {
+        let (year, month, day) = self.civil();
+        if self.has_year() {
+            format!("{year}-{month:02}-{day:02}")
+        } else {
+            format!("{} {day}", MONTHS[month as usize - 1])
+        }
+    }
+
+    /// The time of day, such as `07:57:52.177`.
+    pub fn clock(self) -> String {
+        let millis = self.0.rem_euclid(DAY.0) / 1_000;
+        let seconds = millis / 1_000;
+        format!("{:02}:{:02}:{:02}.{:03}", seconds / 3_600, seconds / 60 % 60, seconds % 60, millis % 1_000)
+    }
+
+    /// The time this many microseconds later.
+    #[must_use]
+    pub const fn after(self, micros: u64) -> Self {
+        Self(self.0.saturating_add_unsigned(micros))
+    }
+
+    pub(crate) fn has_year(self) -> bool {
+        !(days(NO_YEAR - 1, 1, 1)..days(NO_YEAR + 10, 1, 1)).contains(&self.0.div_euclid(DAY.0))
+    }
+
+    /// The same day and time in the year that brings it nearest to `other`.
+    pub(crate) fn in_year_near(self, other: Self) -> Self {
+        let ((_, month, day), (year, ..)) = (self.civil(), other.civil());
+        let moved = |year| Self(days(year, month, day) * DAY.0 + self.0.rem_euclid(DAY.0));
+        (year - 1..=year + 1).map(moved).min_by_key(|time| (*time - other).abs()).unwrap_or(self)
+    }
+
+    /// Year, month and day, by Howard Hinnant's `civil_from_days`.
+    fn civil(self) -> (i64, i64, i64) {
+        let days = self.0.div_euclid(DAY.0) + 719_468;
+        let (era, of_era) = (days.div_euclid(146_097), days.rem_euclid(146_097));
+        let year = (of_era - of_era / 1_460 + of_era / 36_524 - of_era / 146_096) / 365;
+        let of_year = of_era - (365 * year + year / 4 - year / 100);
+        let from_march = (5 * of_year + 2) / 153;
+        let month = (from_march + 2) % 12 + 1;
+        (year + era * 400 + i64::from(month <= 2), month, of_year - (153 * from_march + 2) / 5 + 1)
+    }
+}
+
+/// Days since 1970, by Howard Hinnant's `days_from_civil`.
+const fn days(year: i64, month: i64, day: i64) -> i64 {
+    let year = if month <= 2 { year - 1 } else { year };
+    let of_era = year.rem_euclid(400);
+    let of_year = (153 * ((month + 9) % 12) + 2) / 5 + day - 1;
+    year.div_euclid(400) * 146_097 + of_era * 365 + of_era / 4 - of_era / 100 + of_year - 719_468
+}
+
+impl Span {
+    /// Its microseconds; 0 if it is negative.
+    pub fn micros(self) -> u64 {
+        self.0.try_into().unwrap_or(0)
+    }
+
+    pub(crate) const fn abs(self) -> Self {
+        Self(self.0.abs())
+    }
+
+    /// The nearest difference that two time zones can have.
+    pub(crate) const fn nearest_zone(self) -> Self {
+        let quarter = 15 * MINUTE.0;
+        Self((self.0 + quarter / 2).div_euclid(quarter) * quarter)
+    }
+
+    /// Reads a duration of Go, such as `1m2.5s`. A number alone counts in the unit `bare`. At most a year.
+    pub(crate) fn parse(text: &str, bare: f64) -> Option<Self> {
+        let is_number = |letter: char| letter.is_ascii_digit() || letter == '.';
+        let (mut rest, mut micros) = (text, 0.0);
+        while !rest.is_empty() {
+            let (number, more) = rest.split_at(rest.find(|it| !is_number(it)).unwrap_or(rest.len()));
+            let (unit, more) = more.split_at(more.find(is_number).unwrap_or(more.len()));
+            let unit = match unit {
+                "" => bare * 1e6,
+                "ns" => 1e-3,
+                "µs" | "us" => 1.0,
+                "ms" => 1e3,
+                "s" => 1e6,
+                "m" => 60e6,
+                "h" => 3_600e6,
+                _ => return None,
+            };
+            micros += number.parse::<f64>().ok()? * unit;
+            rest = more;
+        }
+        (!text.is_empty()).then_some(Self((micros.round() as i64).min(365 * DAY.0)))
+    }
+}
+
+/// A time as a line gives it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Stamp {
+    /// Taken as UTC if there is no zone.
+    pub(crate) time: Time,
+    pub(crate) has_zone: bool,
+    /// Whether it has only whole seconds.
+    pub(crate) coarse: bool,
+}
+
+impl Stamp {
+    /// Reads a time at the start of a text, in the forms of ISO 8601, of Go's `log` or of syslog, or as seconds since
+    /// 1970 with a fraction. Returns the rest too.
+    pub(crate) fn parse(text: &str) -> Option<(Self, &str)> {
+        let mut cursor = Cursor(text);
+        let Some(date) = cursor.date() else { return Self::parse_seconds(text) };
+        cursor.one_of(b"T ")?;
+        let hour = cursor.number(2, 23)?;
+        cursor.one_of(b":")?;
+        let minute = cursor.number(2, 59)?;
+        cursor.one_of(b":")?;
+        let seconds = (hour * 60 + minute) * 60 + cursor.number(2, 60)?;
+        let (fraction, zone) = (cursor.fraction(), cursor.zone());
+        let time = Time(date * DAY.0 + seconds * SECOND.0 + fraction.unwrap_or(0)) - zone.unwrap_or_default();
+        Some((Self { time, has_zone: zone.is_some(), coarse: fraction.is_none() }, cursor.0))
+    }
+
+    fn parse_seconds(text: &str) -> Option<(Self, &str)> {
+        let mut cursor = Cursor(text);
+        let time = Time(cursor.number(10, i64::MAX)? * SECOND.0 + cursor.fraction()?);
+        Some((Self { time, has_zone: true, coarse: false }, cursor.0))
+    }
+
+    /// Reads microseconds since 1970.
+    pub(crate) fn parse_micros(text: &str) -> Option<Self> {
+        Some(Self { time: Time(Cursor(text).number(16, i64::MAX)?), has_zone: true, coarse: false })
+    }
+
+    /// The best time for a line that a program stamped with `self`, and a collector of logs with `outer`.
+    pub(crate) fn within(self, outer: Self) -> Self {
+        if self.has_zone || !outer.has_zone {
+            self
+        } else if self.coarse && !outer.coarse {
+            outer
+        } else {
+            Self { time: self.time - (self.time - outer.time).nearest_zone(), has_zone: true, ..self }
+        }
+    }
+}
+
+/// The text that is left to read.
+#[derive(Clone, Copy)]
+struct Cursor<'a>(&'a str);
+
+impl Cursor<'_> {
+    fn one_of(&mut self, letters: &[u8]) -> Option<u8> {
+        let first = *self.0.as_bytes().first().filter(|first| letters.contains(first))?;
+        self.0 = &self.0[1..];
+        Some(first)
+    }
+
+    fn number(&mut self, digits: usize, most: i64) -> Option<i64> {
+        let add = |sum: i64, digit: &u8| digit.is_ascii_digit().then(|| sum * 10 + i64::from(digit - b'0'));
+        let number = self.0.as_bytes().get(..digits)?.iter().try_fold(0, add).filter(|it| *it <= most)?;
+        self.0 = &self.0[digits..];
+        Some(number)
+    }
+
+    /// Days since 1970.
+    fn date(&mut self) -> Option<i64> {
+        if let Some(year) = self.number(4, 2_200) {
+            self.one_of(b"-/")?;
+            let month = self.number(2, 12).filter(|month| *month > 0)?;
+            self.one_of(b"-/")?;
+            return Some(days(year, month, self.number(2, 31)?));
+        }
+        let month = MONTHS.iter().position(|month| self.0.starts_with(month))?;
+        self.0 = self.0[3..].trim_start_matches(' ');
+        let day = self.number(2, 31).or_else(|| self.number(1, 9))?;
+        Some(days(NO_YEAR, month as i64 + 1, day))
+    }
+
+    /// Microseconds.
+    fn fraction(&mut self) -> Option<i64> {
+        let mut ahead = *self;
+        ahead.one_of(b".,")?;
+        let digits = ahead.0.bytes().take_while(u8::is_ascii_digit).count();
+        let (rest, used) = (&ahead.0[digits..], digits.min(6));
+        let micros = ahead.number(used, i64::MAX).filter(|_| digits > 0)? * 10_i64.pow(6 - used as u32);
+        self.0 = rest;
+        Some(micros)
+    }
+
+    fn zone(&mut self) -> Option<Span> {
+        if let Some(rest) = self.0.strip_prefix('Z').or_else(|| self.0.strip_prefix(" UTC")) {
+            self.0 = rest;
+            return Some(Span(0));
+        }
+        let mut ahead = *self;
+        ahead.one_of(b" ");
+        let sign = if ahead.one_of(b"+-")? == b'+' { 1 } else { -1 };
+        let hours = ahead.number(2, 14)?;
+        ahead.one_of(b":");
+        let minutes = ahead.number(2, 59)?;
+        *self = ahead;
+        Some(MINUTE * (sign * (hours * 60 + minutes)))
+    }
+}
+
+impl fmt::Display for Span {
+    fn fmt(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let (seconds, exact) = ((self.0 + 500_000) / 1_000_000, self.0 as f64 / 1e6);
+        match self.0 {
+            ..999_500 => write!(to, "{}ms", (self.0 + 500) / 1_000),
+            999_500..9_995_000 => write!(to, "{exact:.2}s"),
+            9_995_000..99_950_000 => write!(to, "{exact:.1}s"),
+            _ if seconds < 3_600 => write!(to, "{}m{:02}s", seconds / 60, seconds % 60),
+            _ if seconds < 172_800 => write!(to, "{}h{:02}m", seconds / 3_600, seconds / 60 % 60),
+            _ => write!(to, "{}d{:02}h", seconds / 86_400, seconds / 3_600 % 24),
+        }
+    }
+}
+
+/// As in RFC 3339; without a year as `--01-05T10:00:00.000Z`.
+impl Serialize for Time {
+    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        let (year, month, day) = self.civil();
+        let year = if self.has_year() { year.to_string() } else { "-".into() };
+        to.collect_str(&format_args!("{year}-{month:02}-{day:02}T{}Z", self.clock()))
+    }
+}
+
+/// In seconds.
+impl Serialize for Span {
+    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        to.serialize_f64(self.0 as f64 / 1e6)
+    }
+}
+
+macro_rules! operator {
+    ($trait:ident $method:ident: $left:ident, $right:ty => $result:ident, $number:expr) => {
+        impl $trait<$right> for $left {
+            type Output = $result;
+            fn $method(self, right: $right) -> $result {
+                $result($number(self.0, right))
+            }
+        }
+    };
+}
+
+operator!(Add add: Time, Span => Time, |left: i64, right: Span| left.saturating_add(right.0));
+operator!(Sub sub: Time, Span => Time, |left: i64, right: Span| left.saturating_sub(right.0));
+operator!(Sub sub: Time, Time => Span, |left: i64, right: Time| left.saturating_sub(right.0));
+operator!(Add add: Span, Span => Span, |left: i64, right: Span| left.saturating_add(right.0));
+operator!(Sub sub: Span, Span => Span, |left: i64, right: Span| left.saturating_sub(right.0));
+operator!(Mul mul: Span, i64 => Span, i64::saturating_mul);
+operator!(Div div: Span, i64 => Span, i64::saturating_div);
