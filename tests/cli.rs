@@ -8,6 +8,8 @@ mod ci;
 mod closer;
 #[path = "cli/compare.rs"]
 mod compare;
+#[path = "cli/diagnose.rs"]
+mod diagnose;
 #[path = "cli/diff.rs"]
 mod diff;
 #[path = "cli/explain.rs"]

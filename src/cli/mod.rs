@@ -11,6 +11,7 @@ mod cases;
 mod check;
 mod check_history;
 mod compare;
+mod diagnose;
 mod diff;
 mod explain;
 mod files;
@@ -118,6 +119,8 @@ enum Command {
     List(list::Arguments),
     /// Write a scenario with the settings of your etcd, Consul, Nomad, Vault or TiKV.
     From(from::Arguments),
+    /// Find leaders, outages and their causes in the logs of your etcd, Consul, Nomad or Vault.
+    Diagnose(diagnose::Arguments),
     /// Show which requests a server accepts in which role.
     Access(access::Arguments),
     /// Print shell completions.
@@ -289,6 +292,7 @@ pub fn main() -> ExitCode {
         Command::Learn(arguments) => learn::learn(arguments, &output),
         Command::List(arguments) => list::list(arguments, &output),
         Command::From(arguments) => from::from(arguments, &output),
+        Command::Diagnose(arguments) => diagnose::diagnose(arguments, &output),
         Command::Score(arguments) => score::command(arguments, &output),
         Command::Gallery(arguments) => gallery::gallery(arguments, &output),
         Command::Explain(arguments) => explain::explain(arguments, &output),

@@ -2,6 +2,7 @@
 
 pub mod batch;
 pub(crate) mod blame_json;
+pub(crate) mod diagnosis;
 pub(crate) mod figures;
 pub mod html;
 pub mod json;

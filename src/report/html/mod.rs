@@ -3,6 +3,7 @@
 mod batch;
 mod charts;
 mod curves;
+pub(crate) mod diagnosis;
 mod frame;
 mod growth;
 mod scatter;

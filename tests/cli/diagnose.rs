@@ -1,0 +1,90 @@
+//! `squall diagnose`. The logs are lines of a real etcd whose leader's disk hung. The rules are tested in `crates/logs`.
+
+use super::{exits, path, squall, stderr, stdout, written};
+use std::fs::{self, File};
+use std::process::Command;
+
+const LOGS: &str = "tests/fixtures/logs";
+
+fn log(member: &str) -> String {
+    fs::read_to_string(path(&format!("{LOGS}/{member}.log"))).expect("a log")
+}
+
+#[test]
+fn the_report_is_the_one_in_the_guide() {
+    let output = squall(["diagnose", LOGS]);
+    exits(&output, 0);
+    let (guide, report) = (
+        fs::read_to_string(path("docs/diagnose.md")).expect("the guide"),
+        stdout(&output).replace("tests/fixtures/", ""),
+    );
+    assert!(guide.contains(&format!("```text\n{report}```")), "docs/diagnose.md should have:\n{report}");
+}
+
+#[test]
+fn standard_input_gives_json_with_lines_that_can_be_looked_up() {
+    let text = ["m1", "m2", "m3"].map(log).concat();
+    let (_folder, file) = written(&text);
+    let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
+    command.args(["diagnose", "-", "--json"]).stdin(File::open(file).expect("written"));
+    let output = command.output().expect("the program runs");
+    exits(&output, 0);
+    let json: serde_json::Value = serde_json::from_str(&stdout(&output)).expect("JSON");
+    let outage = &json["clusters"][0]["outages"][0];
+    let values = ["cause", "certainty", "old_leader", "new_leader", "from"].map(|key| outage[key].as_str());
+    assert_eq!(values, ["disk", "shown", "m1", "m2", "2026-12-26T15:46:19.604Z"].map(Some));
+    let line = outage["evidence"][2]["line"].as_u64().expect("a number") as usize;
+    assert!(text.lines().nth(line - 1).expect("a line").contains("slow fdatasync"));
+}
+
+#[test]
+fn what_a_log_says_stays_text() {
+    let (folder, file) = written(log("m1").replace(r#""name":"m1""#, r#""name":"<script>\u001b[2J""#));
+    let page = folder.path().join("page.html");
+    let output = squall(["diagnose", &file, "--color", "always", "--page", page.to_str().expect("plain")]);
+    exits(&output, 0);
+    let (text, page) = (stdout(&output), fs::read_to_string(page).expect("a page"));
+    assert!(text.contains(r"<script>\u{1b}[2J leads") && !text.contains("\x1b[2J"), "{text}");
+    assert!(page.contains(r"&lt;script&gt;\u{1b}[2J leads") && !page.contains("<script"));
+}
+
+#[test]
+fn a_page_replaces_no_log_and_is_not_read_as_one() {
+    let (folder, file) = written(log("m1"));
+    let (top, page) = (folder.path().to_str().expect("plain"), format!("{file}.html"));
+    for input in [&file, top] {
+        exits(&squall(["diagnose", input, "--page", &file]), 2);
+    }
+    assert_eq!(fs::read_to_string(&file).expect("the log"), log("m1"));
+    for _ in 0..2 {
+        let output = squall(["diagnose", top, "--page", &page]);
+        exits(&output, 0);
+        assert!(stdout(&output).contains("in 1 file"));
+    }
+}
+
+#[test]
+fn what_is_no_log_is_refused_with_a_remedy() {
+    for (text, says) in [
+        (&b"GET /index.html 200\n"[..], "looked for lines of etcd, such as `became leader at term`"),
+        (b"", "nothing of Raft in"),
+        (b"8e9e05c52164694d became leader at term 2\n", "have no times"),
+        (b"\x28\xb5\x2f\xfd....", "zstdcat FILE | squall diagnose -"),
+        (b"\x1f\x8b broken", "can't be read"),
+    ] {
+        let (_folder, file) = written(text);
+        let output = squall(["diagnose", &file]);
+        exits(&output, 2);
+        assert!(stderr(&output).contains(says), "{}", stderr(&output));
+    }
+    exits(&squall(["diagnose", "no-such.log"]), 2);
+}
+
+#[test]
+fn a_file_in_a_folder_that_is_no_log_does_not_stop_the_others() {
+    let (folder, _) = written(log("m1"));
+    fs::write(folder.path().join("old.xz"), b"\xfd7zXZ....").expect("written");
+    let output = squall(["diagnose", folder.path().to_str().expect("plain")]);
+    exits(&output, 0);
+    assert!(stderr(&output).contains("old.xz can't be read: it is packed with xz"));
+}
