@@ -49,6 +49,32 @@ func (n *node) checkForDeadlock() {
 	n.tellGoroutines()
 }
 
+// The last two calls to a server, and the last from another place: heartbeats would hide the call that fails.
+type recentCalls struct {
+	last, previous, other *exchange
+	otherAt               time.Duration
+}
+
+func (it *recentCalls) add(told *exchange, now time.Duration) {
+	if it.last != nil && it.last.place != told.place {
+		it.other, it.otherAt = it.last, now
+	}
+	it.previous, it.last = it.last, told
+}
+
+// Returns the last call, after the one from another place if that is recent, or else after the previous one if it differs.
+func (it *recentCalls) worthTelling(now time.Duration) []*exchange {
+	switch {
+	case it.last == nil:
+		return nil
+	case it.other != nil && now-it.otherAt < deadlockAfter:
+		return []*exchange{it.other, it.last}
+	case it.previous != nil && *it.previous != *it.last:
+		return []*exchange{it.previous, it.last}
+	}
+	return []*exchange{it.last}
+}
+
 // Describes the server shortly before a run ends in which the cluster has not recovered.
 func (n *node) reportIfLate() {
 	if n.blocked.isLateTold || n.now+pollEvery < n.deadline {
@@ -71,11 +97,9 @@ func (n *node) reportIfLate() {
 	n.story.cause = nil
 	n.story.add(event{kind: "state", text: text})
 	for peer, recent := range n.network.recent {
-		for at, told := range recent {
-			if told != nil && (at == 1 || *told != *recent[1]) {
-				// The first index holds the number of the peer's node.
-				n.story.add(event{kind: "call", first: peer + 1, text: "calls " + server(peer), notes: append(told.lines(), "sent in "+told.place, "handled in "+told.handler)})
-			}
+		for _, told := range recent.worthTelling(n.now) {
+			// The first index holds the number of the peer's node.
+			n.story.add(event{kind: "call", first: peer + 1, text: "calls " + server(peer), notes: append(told.lines(), "sent in "+told.place, "handled in "+told.handler)})
 		}
 	}
 	n.tellGoroutines()

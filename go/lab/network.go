@@ -20,8 +20,8 @@ type network struct {
 	// The number of calls that have not returned.
 	open           int
 	hasLateReplies bool
-	// The last two calls to each server that have returned.
-	recent [][2]*exchange
+	// The last calls to each server that have returned.
+	recent []recentCalls
 	// The number of steps. A handler that begins and ends in one step has run alone.
 	steps int
 }
@@ -58,7 +58,7 @@ type exchange struct {
 func (it *network) begin(chance *rand.Rand, servers int) {
 	// A reply may arrive after a restart.
 	*it = network{lastCall: chance.Uint64() >> 16, waiting: map[uint64]chan *letter{}, hasLateReplies: chance.IntN(3) == 0,
-		recent: make([][2]*exchange, servers)}
+		recent: make([]recentCalls, servers)}
 }
 
 func (n *node) layoutOf(method string) *callLayout {
@@ -117,7 +117,7 @@ func (n *node) call(to int, method string, args, reply any) bool {
 	answer := n.await(request.Call)
 	it.open--
 	told := &exchange{request: request.description, reply: "no reply", peer: to, place: site.String(), handler: layout.handler}
-	it.recent[to] = [2]*exchange{it.recent[to][1], told}
+	it.recent[to].add(told, n.now)
 	if n.hasTalked = true; answer == nil {
 		return false
 	}

@@ -61,6 +61,7 @@ func (shared *setup) boot(boot squall.Boot, out *squall.Effects) (squall.Node, e
 	n.memory.begin(boot.Entries)
 	n.network.begin(n.chance, n.servers)
 	n.service.begin(boot.Options.SnapshotEvery)
+	n.service.isRestarted = boot.Now > 0
 	out.Status.Term, out.Deadline = boot.Term, boot.Now+pollEvery
 	n.term = int(boot.Term)
 	shuffleRuntime(n.chance)

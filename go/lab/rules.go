@@ -25,11 +25,11 @@ var rules = []squall.Rule{
 	noDeadlock:      {Name: "no deadlock", Demand: "Every call of a server returns."},
 }
 
-// Reports that a rule held, or else what was wrong.
+// Reports that a rule held, or else what was wrong. Only the first broken rule counts: later ones may follow from it.
 func (n *node) judge(rule uint8, wrong string) {
 	if wrong == "" {
 		n.out.Held(rule)
-	} else {
+	} else if !n.story.isOver {
 		n.out.Broken(rule, wrong)
 		n.story.isOver = rule != noDeadlock
 	}

@@ -20,6 +20,8 @@ type service struct {
 	requests map[int]squall.Request
 	// It takes a snapshot at each multiple of this index; 0 for never.
 	interval int
+	// Whether this life began after a crash, and whether a command has come in it.
+	isRestarted, hasCommands bool
 }
 
 func (it *service) begin(snapshotEvery uint32) {
@@ -59,10 +61,15 @@ func (n *node) applyCommand(message applyMessage) {
 		}
 	}
 	if index != it.index+1 {
-		n.judge(applyOrder, fmt.Sprintf("sent index %d on applyCh, but the service expected index %d", index, it.index+1))
+		wrong := fmt.Sprintf("sent index %d on applyCh, but the service expected index %d", index, it.index+1)
+		if it.isRestarted && !it.hasCommands {
+			wrong += ": it has lost its state in the crash, and lastApplied is volatile"
+		}
+		n.judge(applyOrder, wrong)
 		return
 	}
 	n.judge(applyOrder, "")
+	it.hasCommands = true
 	// Without the log the term is unknown.
 	applied := entry{1, message.command}
 	if n.layout.showsLog() && n.memory.isReadable {

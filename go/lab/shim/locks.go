@@ -103,7 +103,7 @@ func (site *Site) String() string {
 		for length > 0 && site[length-1] == 0 {
 			length--
 		}
-		for frames, more := runtime.CallersFrames(site[:length]), length > 0; more && len(calls) < 2; {
+		for frames, more := runtime.CallersFrames(site[:length]), length > 0; more && len(calls) < len(site); {
 			var frame runtime.Frame
 			frame, more = frames.Next()
 			if call := Call(frame.Function, frame.File, frame.Line); call != "" {
