@@ -89,6 +89,8 @@ pub struct Advice {
     pub as_it_stands: Option<AsItStands>,
     /// The best options and timers for the scenario with its faults; none if only the calm measurement was made.
     pub recommendation: Option<Recommendation>,
+    /// The assumed number of stalls a day that are longer than a second.
+    pub(crate) stalls_per_day: f64,
 }
 
 /// Runs of the whole scenario.
@@ -142,6 +144,7 @@ impl Advice {
             ruled_out: Vec::new(),
             as_it_stands: None,
             recommendation: None,
+            stalls_per_day: 0.0,
         }
     }
 

@@ -1,6 +1,7 @@
 //! The advice for a real system as text, Markdown and HTML.
 
 use super::deployment::{Choice, Deployment};
+use super::stalls;
 use super::text::{rate, timeout};
 use crate::report::format::counted;
 use crate::report::page::{Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks};
@@ -75,11 +76,8 @@ impl Deployment {
         for (it, why) in self.choices.iter().filter_map(|it| Some((it, it.ruled_out.as_ref()?))) {
             page.paragraph(&format!("{} is ruled out: {why}.", timeout(it.setting)), Style::new());
         }
-        let assumed = format!(
-            "Assumed, not measured: the leader stalls for over a second {} a day, and four times as often for over half a second. Half of \
-             these stalls pause the process, and half hold up a sync. Give your own number with --stalls.",
-            if self.stalls_per_day == 1.0 { "once".into() } else { format!("{} times", self.stalls_per_day) }
-        );
+        let assumed = stalls::assumed(self.stalls_per_day)
+            + " Half of these stalls pause the process, and half hold up a sync. Give your own number with --stalls.";
         page.paragraph(&assumed, Style::new());
         page.paragraph(
             "failover: the median time from a leader's crash to the next leader. needless a day: elections that these stalls cause. \

@@ -195,14 +195,7 @@ fn timers_of_system(plan: &Plan, system: System, add: Add<'_>) {
     let longer = [2, 5].map(|times| choices().find(|it| it.least >= least.saturating_mul(times)));
     for setting in [shorter].into_iter().chain(longer).flatten() {
         let Some(lines) = deployable::spelt(system, setting) else { continue };
-        let mut price = Price::of_timeouts(plan, (setting.least, setting.most));
-        if setting.least < least {
-            let cost = format!(
-                "up to {:.1} needless elections a day, if leaders stall for a second once a day",
-                needless(setting).max(0.1)
-            );
-            price = price.and(Burden::Slight, cost);
-        }
+        let price = Price::of_timeouts(plan, (setting.least, setting.most));
         add(Kind::Timers, lines.join(" "), price, &|plan| *plan = deployable::with_timers(plan, setting));
     }
 }

@@ -23,6 +23,7 @@ mod by_hand;
 mod choice;
 mod deployable;
 mod deployment;
+mod deployment_advice;
 mod deployment_text;
 mod grid;
 mod measures;

@@ -1,5 +1,7 @@
 //! What a measure costs.
 
+use super::stalls::{USUAL_STALLS, estimate_for};
+use super::text::rate;
 use crate::report::format::{counted, short};
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
@@ -84,7 +86,12 @@ impl Price {
         let cost = if after > before {
             format!("slower failover, about {} instead of {}", short(after), short(before))
         } else {
-            format!("a pause of {} can depose a leader, instead of {}", new.0, old.0)
+            let [is, was] = [new.0, old.0].map(|least| rate(estimate_for(plan, least, USUAL_STALLS)));
+            format!(
+                "a pause of {} can depose a leader, instead of {}: up to {is} needless elections a day instead of {was}, if leaders \
+                 stall for a second once a day",
+                new.0, old.0
+            )
         };
         Self { failover: Some((before, after)), ..Self::new(Burden::Risk, cost) }
     }

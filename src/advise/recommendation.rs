@@ -3,6 +3,7 @@
 //! The search picks options first and timers second. **Its choice has to prove itself with other seeds**, because the best of many
 //! candidates looks better than it is on the seeds that chose it.
 
+use super::stalls::{TOLERATED, estimate_for};
 use super::{Means, Measure, Runs, Setting, other_options, other_timers};
 use crate::report::format::{counted, percent};
 use crate::report::page::{FAINT, GOOD, Grid, ODD, Page};
@@ -54,11 +55,26 @@ impl Recommendation {
         seeds: &Range<u64>,
         run: impl Fn(&[&Plan], u64, u64) -> Option<Vec<Runs>>,
     ) -> Option<Self> {
+        Self::with_stalls(plan, (calm, 0.0), seeds, run)
+    }
+
+    /// The same on machines with this number of `stalls` a day. Shorter timeouts are tried only if they stand those.
+    pub(crate) fn with_stalls(
+        plan: &Plan,
+        (calm, stalls): (Option<Setting>, f64),
+        seeds: &Range<u64>,
+        run: impl Fn(&[&Plan], u64, u64) -> Option<Vec<Runs>>,
+    ) -> Option<Self> {
+        let stands = |measure: &Measure| {
+            let least = Setting::of(&measure.plan).least;
+            least >= Setting::of(plan).least || estimate_for(plan, least, stalls) <= TOLERATED
+        };
         let (mut best, mut best_runs) = (plan.clone(), run(&[plan], seeds.end, SEARCH_SEEDS)?.pop()?);
         let (mut steps, mut tried, mut against_expectations) =
             (Vec::<Measure>::new(), Vec::new(), Vec::new());
         for is_first in [true, false] {
-            let candidates = if is_first { other_options(&best) } else { other_timers(&best, calm) };
+            let mut candidates = if is_first { other_options(&best) } else { other_timers(&best, calm) };
+            candidates.retain(stands);
             let plans: Vec<&Plan> = candidates.iter().map(|measure| &measure.plan).collect();
             let mut chosen = None;
             for (measure, runs) in candidates.iter().zip(run(&plans, seeds.end, SEARCH_SEEDS)?) {
@@ -93,7 +109,7 @@ impl Recommendation {
     }
 }
 
-fn changed_fields(before: &Options, after: &Options) -> Vec<String> {
+pub(super) fn changed_fields(before: &Options, after: &Options) -> Vec<String> {
     let fields = |raft: &Options| {
         let (least, most) = raft.election_timeout;
         [
@@ -141,7 +157,6 @@ impl Page<'_> {
                 &format!("Outages are {low} to {high} a run shorter (95 % confidence)."),
                 Style::new(),
             );
-            self.paragraph("This holds for the faults and delays in the scenario. If your servers also pause, or their disks stall, add that first. For a real etcd, Consul or TiKV write `like` in `cluster`.", FAINT);
         }
         if let Some((name, why)) = it.against_expectations.first() {
             self.paragraph(&format!("Outages are shorter with {name}, but then more runs fail: {why}."), ODD);

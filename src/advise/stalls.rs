@@ -31,6 +31,22 @@ pub(super) fn estimate(system: System, setting: Setting, stalls: f64) -> f64 {
     }
 }
 
+/// The same for a plan with this minimum election timeout. Without a system every such stall counts.
+pub(super) fn estimate_for(plan: &Plan, least: Duration, stalls: f64) -> f64 {
+    match plan.extras.system {
+        Some(system) => estimate(system, Setting { least, ..Setting::of(plan) }, stalls),
+        None => stalls * longer_than(least.as_secs_f64()),
+    }
+}
+
+/// The assumption in words.
+pub(super) fn assumed(stalls: f64) -> String {
+    format!(
+        "Assumed, not measured: the leader stalls for over a second {} a day, and four times as often for over half a second.",
+        if stalls == 1.0 { "once".into() } else { format!("{stalls} times") }
+    )
+}
+
 /// One of `count` trials in which the leader stalls, and for how many stalls a day it stands if one a day is longer than a second.
 ///
 /// Long stalls are rare, so drawing lengths at random would hardly show any. Each trial has its own length instead.

@@ -3,6 +3,7 @@
 use super::advice::{Advice, AsItStands, OfSetting, Versus};
 use super::grid::Setting;
 use super::picture::picture;
+use super::stalls;
 use crate::report::format::{count, counted, short};
 use crate::report::page::{Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, WIDE, blocks};
 use crate::report::times::{short_mean, short_ns};
@@ -51,6 +52,7 @@ impl Page<'_> {
     fn advice(&mut self, advice: &Advice, all: bool) {
         if let Some(recommendation) = &advice.recommendation {
             self.recommendation(recommendation);
+            self.paragraph(&stalls_text(advice), Style::new());
             if !all {
                 return;
             }
@@ -106,6 +108,9 @@ impl Page<'_> {
         if let Some(present) = advice.present().filter(|_| advice.recommendation.is_none()) {
             let style = if advice.advised().is_some() { ODD } else { GOOD };
             self.paragraph(&advised_text(advice, present), style);
+            if advice.advised().is_some_and(|it| it.setting.least < present.setting.least) {
+                self.paragraph(NO_STALLS, Style::new());
+            }
             if let Some(text) = ruled_out_text(advice) {
                 self.paragraph(&text, Style::new());
             }
@@ -172,6 +177,18 @@ fn marks(it: &OfSetting, advice: &Advice) -> Vec<String> {
     let mut marks: Vec<String> = flags.iter().filter(|(is, _)| *is).map(|(_, mark)| (*mark).into()).collect();
     marks.extend((it.unfinished > 0).then(|| format!("{} never", count(it.unfinished))));
     marks
+}
+
+const NO_STALLS: &str = "This is for machines that never pause and never wait long for a disk. Real ones do: deploy only what `squall advise` says by default.";
+
+/// What was assumed of the machines, and what follows from it.
+fn stalls_text(advice: &Advice) -> String {
+    if advice.stalls_per_day == 0.0 {
+        return NO_STALLS.into();
+    }
+    stalls::assumed(advice.stalls_per_day)
+        + " Shorter timeouts fail over faster, but are tried only if these stalls then cause at most one needless election a day. Give \
+           your own number with --stalls. For a real etcd, Consul or TiKV write `like` in `cluster`."
 }
 
 /// The recommendation.

@@ -9,8 +9,8 @@ use super::options::{Form, Jobs, Printed};
 use super::stopwatch::{Stopwatch, timed};
 use super::{Failure, Output, Status};
 use crate::advise::{
-    Advice, FIRST, Recommendation, Rehearsal, RuledOut, SEARCH_SEEDS, Setting, Tried, better, crash, grid,
-    horizon, new_warning, other_options, other_timers, promising, quiet, thesis_rule,
+    Advice, FIRST, Recommendation, Rehearsal, RuledOut, SEARCH_SEEDS, Setting, Tried, USUAL_STALLS, better,
+    crash, grid, horizon, new_warning, other_options, other_timers, promising, quiet, thesis_rule,
 };
 use crate::report::format::{count, counted};
 use crate::report::json::versioned;
@@ -38,7 +38,7 @@ pub(super) struct Arguments {
     /// Compare timers only, by one crash of the leader and a run without faults.
     #[arg(long)]
     calm: bool,
-    /// For a cluster `like` a real system: how often a day its leader pauses or waits for a sync for over a second. Default: 1.
+    /// How often a day the leader pauses or waits for a sync for over a second. Default: 1.
     #[arg(long, value_name = "N", value_parser = stalls)]
     stalls: Option<f64>,
     /// Show the table of all timers that were tried.
@@ -63,10 +63,10 @@ Examples:
 
 It tries pre-vote, check-quorum, leader stickiness and other timers in the scenario with all its faults. \
 The best change is then run again with other seeds, and recommended only if outages get shorter and nothing gets worse. \
-For a cluster `like` a real system it tries only settings which that system accepts, and reckons with the stalls of real machines.";
+Shorter timeouts also have to stand the stalls of real machines. For a cluster `like` a real system it tries only settings which that system accepts.";
 
 fn stalls(text: &str) -> Result<f64, &'static str> {
-    text.parse().ok().filter(|it| (0.001..=86_400.0).contains(it)).ok_or("write a number from 0.001 to 86400")
+    text.parse().ok().filter(|it| (0.0..=86_400.0).contains(it)).ok_or("write a number from 0 to 86400")
 }
 
 /// Seeds of one setting in a piece of work.
@@ -120,7 +120,9 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
             runner::paired_runs(plan, variants, (first, seeds), arguments.jobs.threads(), !arguments.quiet)
         };
         let calm = advice.advised().map(|it| it.setting);
-        let recommendation = Recommendation::search(plan, calm, &arguments.seeds, run);
+        advice.stalls_per_day = arguments.stalls.unwrap_or(USUAL_STALLS);
+        let recommendation =
+            Recommendation::with_stalls(plan, (calm, advice.stalls_per_day), &arguments.seeds, run);
         advice.recommendation = Some(recommendation.ok_or(INTERRUPTED)?);
     }
     let wall_ns = watch.nanos();
@@ -147,12 +149,6 @@ fn refuse(scenario: &Scenario, arguments: &Arguments) -> Result<(), Failure> {
     if voters < 3 {
         return Err(Failure::bad_input(format!(
             "{}: a cluster with `voters: {voters}` can't elect a leader after a crash\nhelp: write 3 or more",
-            scenario.name()
-        )));
-    }
-    if arguments.stalls.is_some() && scenario.plan.extras.system.is_none() {
-        return Err(Failure::bad_input(format!(
-            "{}: --stalls is for a cluster that is like a real system\nhelp: add, for example, `like: Etcd` to `cluster`",
             scenario.name()
         )));
     }

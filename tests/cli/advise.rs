@@ -271,6 +271,27 @@ fn no_advice_breaks_an_expectation() {
     assert!(!advice["change"].to_string().contains("pre_vote"), "{advice}");
 }
 
+#[test]
+fn shorter_timeouts_have_to_stand_the_stalls_of_real_machines() {
+    let (_folder, file) = written(
+        r#"(format: 1, name: "crash", duration: "2s", cluster: (voters: 3, first_leader: 1), faults: [(at: "1s", do: Crash(Leader))])"#,
+    );
+    let advise = |more: &[&str]| {
+        let text = stdout(&squall([&["advise", &file, "--seeds", "0..10", "--quiet"], more].concat()));
+        text.split_whitespace().collect::<Vec<_>>().join(" ")
+    };
+    let usual = advise(&[]);
+    assert!(
+        usual.contains("Keep the present settings") && usual.contains("Assumed, not measured"),
+        "{usual}"
+    );
+    let ideal = advise(&["--stalls", "0"]);
+    assert!(
+        ideal.contains("Recommended: election timeouts") && ideal.contains("machines that never pause"),
+        "{ideal}"
+    );
+}
+
 /// With timeouts of 750ms a report would not list a stall of 500ms. Clients would wait all the same.
 #[test]
 fn longer_timeouts_are_no_cure_for_stalled_disks() {
@@ -305,7 +326,17 @@ fn deployment(settings: &str, fault: Option<&str>, more: &[&str]) -> Value {
     let (_folder, file) = written(scenario.replace(own, fault.unwrap_or(own)));
     let output = squall([&["advise", &file, "--seeds", "0..10", "--json", "--quiet"], more].concat());
     exits(&output, 0);
-    serde_json::from_str::<Value>(&stdout(&output)).expect("JSON")["deployment"].take()
+    let mut json: Value = serde_json::from_str(&stdout(&output)).expect("JSON");
+    // Scripts that read the keys of any scenario's advice get the same timers.
+    let settings = json["advice"]["settings"].as_array().expect("settings");
+    let marked = |mark: &str| settings.iter().find(|it| it[mark] == true);
+    let advised = marked("is_advised").or(marked("is_present")).expect("a setting");
+    assert_eq!(advised["least_ns"], choice(&json["deployment"], "is_advised")["least_ns"], "{json}");
+    let recommendation = &json["advice"]["recommendation"];
+    assert_eq!(recommendation.is_null(), more.contains(&"--calm"));
+    let adds_pre_vote = recommendation["change"]["fields"].to_string().contains("pre_vote: true");
+    assert_eq!(json["deployment"]["adds_pre_vote"], adds_pre_vote, "{json}");
+    json["deployment"].take()
 }
 
 fn lines(deployment: &Value) -> String {

@@ -6,7 +6,7 @@ use super::super::options::Form;
 use super::super::stopwatch::Stopwatch;
 use super::super::{Failure, Output, Status};
 use super::{Arguments, INTERRUPTED};
-use crate::advise::{Deployment, Laboratory, Runs, USUAL_STALLS};
+use crate::advise::{Advice, Deployment, Laboratory, Runs, USUAL_STALLS};
 use crate::report::json::versioned;
 use crate::report::{Host, text, with_other};
 use crate::runner::{self, Progress};
@@ -20,6 +20,7 @@ use std::ops::Range;
 struct Document<'a> {
     file: &'a str,
     deployment: &'a Deployment,
+    advice: Option<&'a Advice>,
     host: &'a Host,
 }
 
@@ -34,7 +35,13 @@ pub(super) fn advise(
     let watch = Stopwatch::start();
     let threads = Threads { plan, arguments, panic: OnceCell::new() };
     let assumed = (arguments.stalls.unwrap_or(USUAL_STALLS), arguments.calm);
-    let Some(deployment) = Deployment::search((plan, system), assumed, &arguments.seeds, &threads) else {
+    let has_json = matches!(arguments.printed.form(), Form::Json) || arguments.out.is_some();
+    let found = Deployment::search((plan, system), assumed, &arguments.seeds, &threads).and_then(|it| {
+        let advice =
+            if has_json { Some(it.advice(plan, arguments.calm, &arguments.seeds, &threads)?) } else { None };
+        Some((it, advice))
+    });
+    let Some((deployment, advice)) = found else {
         return Err(threads.panic.into_inner().map_or(INTERRUPTED, Failure::from));
     };
     let (file, host) = (scenario.name(), Host { wall_ns: watch.nanos() });
@@ -43,7 +50,14 @@ pub(super) fn advise(
         Form::Text => deployment.render(&whose, layout),
         Form::Markdown => deployment.markdown(&whose),
         Form::Html => deployment.html(&whose),
-        Form::Json => versioned(&Document { file: &file, deployment: &deployment, host: &host }) + "\n",
+        Form::Json => {
+            versioned(&Document {
+                file: &file,
+                deployment: &deployment,
+                advice: advice.as_ref(),
+                host: &host,
+            }) + "\n"
+        }
     };
     output.print(render(arguments.printed.form(), &output.form()))?;
     if let Some(out) = &arguments.out {
