@@ -20,6 +20,7 @@ mod faults;
 mod figures;
 mod flow;
 mod fuzz;
+mod fuzzing_guide;
 mod gallery;
 mod guide;
 mod handovers;
