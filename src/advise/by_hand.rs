@@ -9,7 +9,7 @@ use super::price::{Burden, Price};
 use super::suspects::{Culprit, Suspect, Suspects};
 use crate::report::{ExtendedReport, FaultSpan};
 use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::{Action, End, Fault, Hits, Plan, Start, Target};
+use squall_core::plan::{Action, End, Fault, Hits, Plan, Start, System, Target};
 use squall_core::replica::Members;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, FaultSource, Setting};
@@ -96,6 +96,12 @@ struct Case<'a> {
 
 impl Case<'_> {
     fn hand_over(&self, add: Take<'_>) {
+        // In hashicorp/raft the loop that would hand over is the one that waits for the disk (`leaderLoop`).
+        let is_hashicorp =
+            matches!(self.plan.extras.system, Some(System::Consul | System::Nomad | System::Vault));
+        if is_hashicorp && self.suspect.fault.is_some_and(|it| it.action == ActionKind::DiskStall) {
+            return;
+        }
         let node = self.suspect.node;
         let reaction = self.plan.cluster.raft.election_timeout.1.min(REACTION);
         let led = self.report.leaderships.iter().filter(|it| it.leader == node);

@@ -51,19 +51,7 @@ pub(crate) fn scenario(
         settings.choose(&member.parts);
         servers.push((member, systems::server(system, &mut settings)?));
     }
-    let names_file = |it: &&Setting| {
-        it.entry.form.is_flag() && ["config", "config-file", "config-dir"].contains(&it.last())
-    };
-    let unread = settings
-        .all()
-        .find(names_file)
-        .filter(|_| files.len() == 1 && system != System::Etcd)
-        .map(Setting::place);
-    if let Some(place) = unread {
-        settings.warn(format!(
-            "{place}: the server has further settings in the file that this flag names. Import that too"
-        ));
-    }
+    warn_of_other_files(&mut settings, files, system);
     let text = draft::write(system, &servers, &mut settings);
     match squall_language::scenario::read(&text) {
         Ok(_) => Ok((text, settings.warnings)),
@@ -71,5 +59,24 @@ pub(crate) fn scenario(
             format!("Squall can't simulate these settings: {errors}"),
             "check the timers and the number of servers",
         )),
+    }
+}
+
+/// Warns if the server gets further settings from a file that is not among these.
+fn warn_of_other_files(settings: &mut Settings, files: &[(String, String)], system: System) {
+    let name = |path: &str| path.rsplit(['/', '\\']).next().unwrap_or(path).to_owned();
+    let is_unread = |it: &&Setting| match it.last() {
+        // For etcd this is an error.
+        "config" | "config-file" | "config-dir" => {
+            it.entry.form.is_flag() && files.len() == 1 && system != System::Etcd
+        }
+        "environment-file" | "env-file" => files.iter().all(|(file, _)| name(file) != name(&it.entry.value)),
+        _ => it.name.contains(".env-from.") && files.len() == 1,
+    };
+    let place = settings.all().filter(|it| !it.entry.value.is_empty()).find(is_unread).map(Setting::place);
+    if let Some(place) = place {
+        settings.warn(format!(
+            "{place}: the server may get further settings from the file that is named here. Import that too"
+        ));
     }
 }

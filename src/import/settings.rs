@@ -104,6 +104,12 @@ impl Setting {
         section.is_some_and(|section| section.is_empty() || section.ends_with('.'))
     }
 
+    /// Whether its key is one slip away from this normalised name. Short names have neighbours that are no slips.
+    fn is_mistyped(&self, name: &str) -> bool {
+        let (own, name) = (self.last().trim_start_matches("etcd-"), last(name));
+        name.len() >= 12 && own.len().abs_diff(name.len()) <= 1 && strsim::osa_distance(own, name) == 1
+    }
+
     /// Whether the system reads it as this key.
     fn is_read_as(&self, key: &str, name: &str) -> bool {
         let own = self.entry.key.to_lowercase();
@@ -134,16 +140,24 @@ impl Settings {
                     "mend the line, or give the file the ending of its format: .yml, .json, .hcl, .toml, .env"
                         .into(),
             })?;
-            all.extend(entries.into_iter().map(|entry| Setting {
-                name: normalised(&entry.key),
-                local: normalised(&entry.key[entry.outer..]),
-                part: (number, entry.part),
-                entry,
-                file: file.clone(),
-                is_taken: false,
-                if_misspelt: Misspelt::Taken,
-                ignored: None,
-            }));
+            for entry in entries {
+                // In systemd an empty `ExecStart=` discards the earlier commands, as drop-ins need.
+                if entry.key == "ExecStart" && entry.value.is_empty() {
+                    let is_command =
+                        |it: &Entry| it.syntax == Syntax::Shell && it.part > 0 && it.form != Form::Variable;
+                    all.retain(|it: &Setting| !is_command(&it.entry));
+                }
+                all.push(Setting {
+                    name: normalised(&entry.key),
+                    local: normalised(&entry.key[entry.outer..]),
+                    part: (number, entry.part),
+                    entry,
+                    file: file.clone(),
+                    is_taken: false,
+                    if_misspelt: Misspelt::Taken,
+                    ignored: None,
+                });
+            }
         }
         let files = files.iter().map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", ");
         Ok(Self { all, files, reserved: BTreeSet::new(), chosen: Vec::new(), warnings: Vec::new() })
@@ -328,7 +342,7 @@ impl Settings {
         let name = normalised(key);
         let is_like = |it: &Setting| {
             let is_misplaced = it.entry.syntax != Syntax::Yaml && it.last() == last(&name);
-            it.is_named(&name) || it.if_misspelt != Misspelt::Taken && is_misplaced
+            it.is_named(&name) || it.if_misspelt != Misspelt::Taken && is_misplaced || it.is_mistyped(&name)
         };
         let alike: Vec<usize> = self.visible().filter(|(_, it)| is_like(it)).map(|(at, _)| at).collect();
         let mut found = Vec::new();

@@ -305,3 +305,47 @@ fn damaged_files_are_read_or_refused() {
         assert!(matches!(output.status.code(), Some(0 | 2)), "{text}: {}", stderr(&output));
     }
 }
+
+#[test]
+fn nothing_that_changes_a_timer_is_passed_over_in_silence() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let from = |files: &[(&str, &str)]| {
+        let paths = files.iter().map(|(name, text)| {
+            fs::write(folder.path().join(name), text).expect("written");
+            folder.path().join(name).display().to_string()
+        });
+        squall(["from".to_owned()].into_iter().chain(paths))
+    };
+    let unit = "[Service]\nEnvironmentFile=-/etc/default/etcd.env\nExecStart=/usr/bin/etcd --heartbeat-interval=200 $ARGS\n";
+    let alone = from(&[("etcd.service", unit)]);
+    assert!(
+        stderr(&alone).contains("etcd.service:2: the server may get further settings"),
+        "{}",
+        stderr(&alone)
+    );
+    let both = from(&[("etcd.service", unit), ("etcd.env", "ARGS=\"--election-timeout=4000\"")]);
+    assert_eq!((cluster(&both), stderr(&both)), ("3 200ms 4s..8s true".into(), String::new()));
+    let drop_in = "[Service]\nExecStart=\nExecStart=/usr/bin/etcd --election-timeout=3000\n";
+    assert_eq!(cluster(&from(&[("etcd.service", unit), ("override.conf", drop_in)])), "3 100ms 3s..6s true");
+
+    for (tag, pre_vote) in
+        [("v3.4.27", false), ("3.3.15-0", false), ("v3.5.0", true), ("3.10.1", true), ("latest", true)]
+    {
+        let compose = format!("services:\n  a:\n    image: example.org/etcd:{tag}\n");
+        assert_eq!(
+            cluster(&from(&[("compose.yml", &compose)])),
+            format!("3 100ms 1s..2s {pre_vote}"),
+            "{tag}"
+        );
+    }
+
+    let flag = squall(["from", "--", "etcd", "--election-timout", "3000"]);
+    exits(&flag, 2);
+    assert!(stderr(&flag).contains("help: write election-timeout"), "{}", stderr(&flag));
+    let variable = from(&[("etcd.env", "ETCD_ELECTION_TIMEUOT=3000")]);
+    assert!(
+        stderr(&variable).contains("is ignored: the server knows only election-timeout"),
+        "{}",
+        stderr(&variable)
+    );
+}

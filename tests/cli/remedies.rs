@@ -149,3 +149,15 @@ fn the_section_is_short() {
     let (_, section) = text.split_once("What would have helped").expect("a heading");
     assert!(section.lines().count() <= 12 && section.matches("Price:").count() == 3, "{section}");
 }
+
+#[test]
+fn a_leader_of_nomad_whose_disk_hangs_is_not_asked_to_hand_over() {
+    let hands_over = |like: &str| {
+        let help = help(&format!(
+            r#"cluster: ({like} voters: 3, first_leader: 1, raft: (wait_for_own_disk: true)), {CLIENTS},
+            faults: [(at: "1s", do: DiskStall(Node(1)))]"#
+        ));
+        tried(&help).iter().any(|name| name.starts_with("a handover"))
+    };
+    assert_eq!((hands_over(""), hands_over("like: Nomad,")), (true, false));
+}

@@ -22,7 +22,8 @@ pub(super) fn etcd(settings: &mut Settings) -> Result<Server, Mistake> {
     let heartbeat = settings.number("heartbeat-interval", 100 * factor, 1..=10_000)?;
     let election = settings.number("election-timeout", 1000 * factor, 1..=50_000)?;
     let millis = |it: Value<u64>| Value { value: Duration::from_millis(it.value), origin: it.origin };
-    let pre_vote = settings.switch("pre-vote", true)?;
+    let is_old = settings.own().any(names_release_without_pre_vote);
+    let pre_vote = settings.switch("pre-vote", !is_old)?;
     let mut server = embedded(settings, millis(heartbeat), millis(election), pre_vote)?;
     let is_subchart = settings.all().any(|it| it.name.starts_with("etcd.replica"));
     server.voters = server.voters.or_else(|| match is_subchart {
@@ -38,11 +39,20 @@ pub(super) fn etcd(settings: &mut Settings) -> Result<Server, Mistake> {
         );
     }
     take_options(settings, &mut server)?;
-    server
-        .differences
-        .push("The defaults are those of etcd 3.5 and later. In 3.4 pre-vote is off unless it is set.");
+    server.differences.push(match is_old {
+        true => "The image is older than etcd 3.5, so pre-vote is off unless it is set.",
+        false => "The defaults are those of etcd 3.5 and later. In 3.4 pre-vote is off unless it is set.",
+    });
     server.differences.extend(is_k3s.then_some("k3s and RKE2 have timers of their own: 500 ms and 5 s."));
     Ok(server)
+}
+
+/// Whether a setting is an image of etcd before 3.5.
+fn names_release_without_pre_vote(setting: &Setting) -> bool {
+    let image = setting.entry.value.rsplit('/').next().filter(|_| setting.last() == "image");
+    let tag = image.and_then(|it| it.strip_prefix("etcd:")).map(|it| it.trim_start_matches('v'));
+    let minor = tag.and_then(|it| it.strip_prefix("3.")?.split(['.', '-']).next()?.parse::<u32>().ok());
+    minor.is_some_and(|minor| minor < 5)
 }
 
 /// By PD's `server/config/config.go`.
