@@ -93,13 +93,14 @@ func (n *node) start(isRestart bool) {
 	n.memory.learn(decodeSnapshot(n.storage.Snapshot))
 	n.restoreService(decodeSnapshot(n.storage.Snapshot), nil)
 	go n.serve()
+	stored := n.storage.saved
 	n.within("Make", func() { n.make(n.me, n.servers, n.call) })
 	eachLock(n.value, (*shim.Lock).Guard)
 	shim.Unguarded = func(site *shim.Site) {
 		n.blocked.released = n.now
 		n.look(site, false)
 	}
-	n.recover(isRestart)
+	n.recover(isRestart, &stored)
 	if one := []int{0, 40, 8}[n.chance.IntN(3)]; one > 0 {
 		shim.Preempt = func(isBeforeLock bool) { n.preempt(one, isBeforeLock) }
 	}

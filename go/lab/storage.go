@@ -97,8 +97,8 @@ func (n *node) promiseEntries(index int) {
 	}
 }
 
-// Takes the first look at a solution that has started, and checks that it has kept its promises.
-func (n *node) recover(isRestart bool) {
+// Takes the first look at a solution that has started, and checks that it has kept its promises. stored is from before its Make.
+func (n *node) recover(isRestart bool, stored *saved) {
 	it, mirrored := &n.storage, n.memory.log
 	n.memory.isReadable = true
 	n.memory.state = n.read(true)
@@ -112,8 +112,14 @@ func (n *node) recover(isRestart bool) {
 	if it.SnapshotPlace != "" && len(it.Snapshot) == 0 {
 		n.story.note("its snapshot was replaced by an empty one in " + it.SnapshotPlace)
 	}
-	if it.Place != "" {
-		n.story.note("its last save" + n.describeState(it.HadTerm, it.HadVote, it.HadIndex, it.HadLastTerm) + ": " + it.Place)
+	if stored.Place != "" {
+		n.story.note("its last save" + n.describeState(stored.HadTerm, stored.HadVote, stored.HadIndex, stored.HadLastTerm) + ": " + stored.Place)
+	}
+	if now.term < stored.HadTerm || now.term == stored.HadTerm && now.vote < 0 && stored.HadVote >= 0 || len(now.log) < stored.HadIndex {
+		n.story.note("it had more then than now: that save left something out, or Make has not restored it")
+	}
+	if !bytes.Equal(it.State, stored.State) {
+		n.story.note("while it started, it saved something else in " + it.Place)
 	}
 	if end := len(n.service.applied); n.layout.showsLog() && end > now.base {
 		n.depart(snapshotAhead, nil, "restarts with a snapshot up to index %d, but its log is compacted only up to index %d", end, now.base)

@@ -106,7 +106,8 @@ func (n *node) tellChanges(before, now *state, shared int, site *shim.Site) {
 	tell := func(kind string, first, last int, format string, args ...any) {
 		n.story.add(event{kind: kind, term: now.term, first: first, last: last, text: fmt.Sprintf(format, args...), place: site.String()})
 	}
-	if now.term != before.term && now.vote == n.me {
+	// A vote for itself may be left from an earlier term.
+	if cause := n.story.cause; now.term != before.term && now.vote == n.me && (cause == nil || !cause.isIncoming) {
 		tell("vote", 0, 0, "starts an election in term %d", now.term)
 	} else if now.term != before.term {
 		tell("term", 0, 0, "moves to term %d", now.term)

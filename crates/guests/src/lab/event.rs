@@ -26,7 +26,9 @@ pub(super) enum Kind {
     Vote,
     Leader,
     Restart,
-    /// It changes its term, log or commit index, or sends on `applyCh`.
+    /// It sends on `applyCh`.
+    Apply,
+    /// It changes its term, log or commit index.
     Change,
     /// What it is at the end of a run that has not recovered.
     State,
@@ -54,6 +56,7 @@ impl Event {
                 "vote" => Kind::Vote,
                 "leader" => Kind::Leader,
                 "restart" => Kind::Restart,
+                "apply" => Kind::Apply,
                 "state" => Kind::State,
                 "call" => Kind::Call(NodeId(first.parse().ok()?)),
                 "goroutines" => Kind::Goroutines,

@@ -142,7 +142,22 @@ impl Finding<'_> {
         if matches!(place, Some(0 | 1)) && !apply_places.is_empty() {
             text.paragraph(2, &format!("Your code sends on applyCh at {}.", apply_places.join(", ")));
         }
-        if place == Some(2) && !persist_places.is_empty() {
+        let last = self
+            .run
+            .events
+            .iter()
+            .rfind(|it| it.node == node && matches!(it.kind, Kind::Restart | Kind::Apply));
+        let restart = last.filter(|it| it.kind == Kind::Restart && matches!(place, Some(0 | 1)));
+        if let Some(restart) = restart {
+            let at = seconds(restart.time);
+            text.paragraph(
+                2,
+                &format!(
+                    "Its service had got nothing since the restart at {at}, so look at what Make restores."
+                ),
+            );
+        }
+        if (place == Some(2) || restart.is_some()) && !persist_places.is_empty() {
             text.paragraph(
                 2,
                 &format!("Your code saves and reads its state in {}.", persist_places.join(", ")),

@@ -126,7 +126,9 @@ impl Solution {
             for function in source.functions() {
                 let place = format!("{name}:{}", function.line);
                 let lower = function.name.to_ascii_lowercase();
-                if lower.contains("persist") && !lower.contains("persister") && lower != "persistbytes" {
+                let is_about_state =
+                    lower.contains("persist") && !lower.contains("persister") && lower != "persistbytes";
+                if is_about_state || function.name == "Make" {
                     self.persist_places.push(format!("{} ({place})", function.name));
                 }
                 let is_new = !self.methods.iter().any(|(known, _)| known == function.name);

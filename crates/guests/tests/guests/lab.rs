@@ -77,7 +77,7 @@ fn each_mistake_is_told_with_its_rule_and_place() {
     }
     let (raft, calls) = ("etcd/raft/raft.go", "etcd/raft/calls.go");
     for (mistake, part, code, words) in [
-        ("vote not saved", "c", 1, ["restarted with no vote", &place(raft, ") readPersist(")]),
+        ("vote not saved", "c", 1, ["it had more then than now", &place(raft, ") readPersist(")]),
         ("entries not saved", "c", 1, ["but the log that it last saved", "in Copy (calls.go:"]),
         ("two saves", "d", 1, ["state lost in a crash", "restarted with a log that begins after"]),
         (
