@@ -41,6 +41,7 @@ type departure struct{ name, rule string }
 var (
 	termGoesBack    = &departure{"vote/term-back", "Figure 2, currentTerm: it increases monotonically."}
 	laterTermUnseen = &departure{"vote/later-term", "Figure 2, all servers: if a request has a later term, take that term and become a follower."}
+	stillLeader     = &departure{"vote/still-leader", "Figure 2, all servers: a server that takes a later term becomes a follower."}
 	voteErased      = &departure{"vote/vote-erased", "Figure 2, votedFor: a vote stays for the rest of its term."}
 	staleVote       = &departure{"vote/stale-vote", "Figure 2, RequestVote 1: reply false if term < currentTerm."}
 	secondVote      = &departure{"vote/second-vote", "Figure 2, RequestVote 2: grant a vote only if votedFor is null or the candidate."}
@@ -76,6 +77,8 @@ func (n *node) depart(what *departure, site *shim.Site, format string, args ...a
 // What a server has heard in elections and as leader.
 type elections struct {
 	campaignedIn, ledIn int
+	// The term that it led before that one; 0 for none.
+	ledEarlierIn int
 	// Where it last voted for itself.
 	campaignSite shim.Site
 	// The last term in which it heard from a leader, and that leader.
@@ -124,7 +127,7 @@ func (n *node) noticeLeadership(term int, leads bool, site *shim.Site) {
 	if !leads || term <= n.elections.ledIn {
 		return
 	}
-	n.elections.ledIn = term
+	n.elections.ledEarlierIn, n.elections.ledIn = n.elections.ledIn, term
 	votes, voters := 1, "itself"
 	for other := range n.servers {
 		if n.elections.voters[[2]int{term, other}] {
@@ -157,8 +160,6 @@ func (n *node) judgeChanges(before, now *state, site *shim.Site) {
 	if now.vote == n.me && (before.vote != n.me || now.term != before.term) && site != nil {
 		n.elections.campaignSite = *site
 	}
-	// A goroutine that waits with the lock held may have taken a later term without stepping down yet.
-	n.noticeLeadership(now.term, now.leads && shim.Guards.Holders == 0, site)
 	stays, stored := now.term == before.term, &n.storage
 	if now.term < before.term {
 		n.depart(termGoesBack, site, "goes back from term %d to term %d", before.term, now.term)
@@ -167,6 +168,14 @@ func (n *node) judgeChanges(before, now *state, site *shim.Site) {
 		n.noteErasedVote(now.term)
 		n.depart(voteErased, site, "forgets its vote for %s, and is still in term %d", server(before.vote), now.term)
 	}
+	// A goroutine that waits with the lock held may have taken a later term without stepping down yet.
+	leads := now.leads && shim.Guards.Holders == 0
+	if leads && before.leads && now.term > max(before.term, n.elections.ledIn) {
+		n.elections.ledIn = now.term
+		n.story.add(event{kind: "leader", term: now.term, text: "is still leader", place: site.String()})
+		n.depart(stillLeader, site, "takes term %d, but is still leader when it releases its lock", now.term)
+	}
+	n.noticeLeadership(now.term, leads, site)
 	if now.commit < before.commit {
 		n.depart(commitGoesBack, site, "lowers its commit index from %d to %d", before.commit, now.commit)
 	}
@@ -209,6 +218,9 @@ func (n *node) judgeLeader(before, now *state, site *shim.Site) {
 	if holders <= n.servers/2 && n.knowsReplies(squall.AppendEntries) {
 		n.depart(commitTooFew, site, "commits index %d in term %d, but only %d of %d servers have acknowledged it in this term, itself included",
 			now.commit, now.term, holders, n.servers)
+		if earlier := n.elections.ledEarlierIn; earlier > 0 {
+			n.story.note(fmt.Sprintf("it has also led term %d; by figure 2 a leader's state is reinitialized after each election", earlier))
+		}
 	} else if term := now.termAt(now.commit); term != now.term && holders < n.servers {
 		n.depart(commitOldTerm, site, "commits index %d of term %d in term %d", now.commit, term, now.term)
 	} else if n.crashes && holders-1 <= n.servers/2 && n.knowsReplies(squall.AppendEntries) && n.storage.atSave.termAt(now.commit) != term {
@@ -231,6 +243,9 @@ func (n *node) judgeVote(it *handled) bool {
 	n.story.add(event{kind: "vote", term: it.term, text: fmt.Sprintf("grants its vote to %s in term %d", server(it.from), it.term)})
 	if stored.VoteTerm == it.term && stored.Vote != it.from {
 		n.depart(secondVote, nil, "votes for %s in term %d, in which it has voted for %s", server(it.from), it.term, server(stored.Vote))
+		if before != nil && before.term == it.term && before.vote == stored.Vote {
+			n.story.note("its state still had that vote when the request came")
+		}
 	} else if after != nil {
 		sender := it.envelope
 		switch {

@@ -206,6 +206,8 @@ func (it *cluster) elect() bool {
 	for me := range it.members {
 		it.start(me, nil, nil)
 	}
+	// If only one server ever leads, these samples tell its role from its number.
+	it.sampleAll(false)
 	isolated, last := 2, -1
 	for range 4 {
 		// A faulty solution may have several leaders in one term, but only values that change can be told apart.

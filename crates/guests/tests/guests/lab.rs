@@ -143,6 +143,9 @@ fn a_skeleton_fails_in_its_own_terms_and_its_seed_repeats_that() {
     let page = report.split("page: ").nth(1).and_then(|it| it.split(" prints:").next()).expect("a page");
     assert!(std::fs::read_to_string(page).expect("a page").starts_with("<!DOCTYPE html>"));
 
+    // Its number is the same whenever it leads, but is not its role.
+    let lone = skeleton("one candidate", "--seeds 0..3 --no-shrink");
+    assert!(lone.1.contains("elections") && !lone.1.contains("still leader"), "{}", lone.1);
     assert_says(&skeleton("empty", "--for 1s"), 4, &["elections not written yet", "Nothing was tested"]);
     assert_says(&skeleton("reads a file", "--seed 0"), 2, &["ends before Make is called", "settings.json"]);
     assert_says(&skeleton("keeps its lock", "--seeds 0..20 --no-shrink"), 1, &["elections FAILS"]);

@@ -42,6 +42,7 @@ type ApplyMsg struct{ CommandValid bool }
 // Raft is one server.
 type Raft struct {
 	mu    sync.Mutex
+	me    int
 	round atomic.Int64
 	role  string
 	heard time.Time
@@ -78,10 +79,10 @@ func (rf *Raft) Ask(request *Call, reply *Call) {
 
 // Make starts a server. Its loop never sleeps.
 func Make(peers []*labrpc.ClientEnd, me int, _ *Persister, _ chan ApplyMsg) *Raft {
-	rf := &Raft{heard: time.Now()}
+	rf := &Raft{me: me, heard: time.Now()}
 	go func() {
 		patience := time.Duration(300+dice.Intn(300)) * time.Millisecond
-		for variant != "empty" {
+		for variant != "empty" && (variant != "one candidate" || me == 1) {
 			rf.mu.Lock()
 			if time.Since(rf.heard) > patience {
 				rf.role, rf.heard = "candidate", time.Now()
