@@ -1,9 +1,11 @@
 package lab
 
 import (
+	"cmp"
 	"fmt"
 	"reflect"
 	"slices"
+	"strings"
 
 	"example.org/squall/go"
 	"example.org/squall/go/lab/shim"
@@ -128,10 +130,10 @@ func (n *node) noticeLeadership(term int, leads bool, site *shim.Site) {
 		return
 	}
 	n.elections.ledEarlierIn, n.elections.ledIn = n.elections.ledIn, term
-	votes, voters := 1, "itself"
+	var voters []string
 	for other := range n.servers {
 		if n.elections.voters[[2]int{term, other}] {
-			votes, voters = votes+1, voters+", "+server(other)
+			voters = append(voters, server(other))
 		}
 	}
 	text := fmt.Sprintf("becomes leader of term %d", term)
@@ -139,11 +141,12 @@ func (n *node) noticeLeadership(term int, leads bool, site *shim.Site) {
 		text += " with a log that " + n.memory.describeLog()
 	}
 	n.story.add(event{kind: "leader", term: term, text: text, place: site.String()})
-	if votes <= n.servers/2 && n.knowsReplies(squall.RequestVote) {
-		n.depart(tooFewVotes, site, "becomes leader of term %d with %d of %d votes in that term: %s", term, votes, n.servers, voters)
+	if needed := n.servers / 2; len(voters) < needed && n.knowsReplies(squall.RequestVote) {
+		n.depart(tooFewVotes, site, "becomes leader of term %d with votes of that term from %s; it needs %d besides its own", term,
+			cmp.Or(strings.Join(voters, ", "), "no other server"), needed)
 	}
 	if stored := &n.storage; stored.VoteTerm == term && stored.Vote != n.me {
-		n.depart(secondVote, site, "counts its own vote in term %d, in which it has voted for %s", term, server(stored.Vote))
+		n.depart(secondVote, site, "leads term %d, in which it has voted for %s", term, server(stored.Vote))
 	}
 	if n.layout.vote != nil && n.memory.vote < 0 && n.memory.term == term && n.storage.ErasedIn < term {
 		n.noteErasedVote(term)

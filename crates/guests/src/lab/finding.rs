@@ -153,7 +153,7 @@ impl Finding<'_> {
             text.paragraph(
                 2,
                 &format!(
-                    "Its service had got nothing since the restart at {at}, so look at what Make restores."
+                    "Its service had got nothing since the restart at {at}, so look at its last save, and at what Make restores."
                 ),
             );
         }
