@@ -271,12 +271,10 @@ impl Process {
                     return;
                 }
                 Effect::Apply { first, entries } => {
-                    let mut commit = effects.status.commit;
-                    if self.hides_log {
-                        commit = self.log.follow_applied(first, effects.get(entries));
-                    }
-                    self.note_commit(commit, wire);
-                    self.apply_or_defer(first, effects.get(entries), setup, wire);
+                    let entries = effects.get(entries);
+                    let followed = self.hides_log.then(|| self.log.follow_applied(first, entries));
+                    self.note_commit(followed.unwrap_or(effects.status.commit), wire);
+                    self.apply_or_defer(first, entries, setup, wire);
                 }
                 Effect::TakeSnapshot { at } => self.take_or_defer_snapshot(at, wire),
                 Effect::RestoreSnapshot { index, term, data } => {
