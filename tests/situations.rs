@@ -345,9 +345,10 @@ fn what_operators_report_runs_as_the_table_says() {
                 ["cluster", "network", "clients", "faults", "storm", "expect"]
                     .map(|key| parts.get(key).copied().unwrap_or(""));
             let expect = if key == "fails" { value } else { expect };
+            let arrival = if clients.contains("arrival:") { "" } else { "arrival: OpenLoop(rate: 100)," };
             let text = format!(
                 r#"(format: 1, name: "test", duration: "10s", cluster: (voters: 3, first_leader: 1, {cluster}),
-                    clients: (count: 4, start: "500ms", arrival: OpenLoop(rate: 100), {clients}),
+                    clients: (count: 4, start: "500ms", {arrival} {clients}),
                     network: ({network}), faults: [{faults}], storm: [{storm}], expect: [{expect}])"#
             );
             wrong.extend(deviation(&text, key, value.trim()).map(|found| format!("{line}\n    {found}")));

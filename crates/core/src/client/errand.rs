@@ -24,6 +24,8 @@ pub(super) struct OpenOperation {
     /// Its number in the session; `None` without sessions, and while it waits for one.
     pub(super) command: Option<CommandId>,
     pub(super) state: RequestState,
+    /// Whether the plan lists it. A closed loop does not wait for such an operation.
+    pub(super) is_scripted: bool,
 }
 
 /// The state of a request. It has a current call, or waits for the next one.

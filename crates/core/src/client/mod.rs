@@ -19,7 +19,7 @@ pub(crate) use retries::breaker_limits;
 use crate::collections::IdMap;
 use crate::ids::{Address, CallId, ClientId, NodeId, NodeSet, OperationId, RecordId, Term};
 use crate::net::{Payload, Slot, Wire};
-use crate::plan::{Arrival, ClientGroup, Clients};
+use crate::plan::{Arrival, ClientGroup, Clients, Request};
 use crate::replica::{Function, System};
 use crate::rng::{Rate, Stream, below, exponential};
 use crate::rpc::frame::{self, CLIENT_REPLY, CLIENT_REQUEST, Header};
@@ -137,6 +137,11 @@ impl<'p> Client<'p> {
         self
     }
 
+    /// Lets it begin only the operations that the plan lists.
+    pub(crate) fn cancel_arrivals(&mut self) {
+        self.timers.clear();
+    }
+
     /// Makes it a member of a group. The clients of a group begin with its nodes in turn.
     pub(crate) fn join(&mut self, group: &'p ClientGroup) {
         self.group = Some(group);
@@ -206,19 +211,40 @@ impl<'p> Client<'p> {
             self.timers.push((wire.now + exponential(gap, mean), Timer::Arrival));
         }
         let request = self.choose_operation(kind, key, operation);
-        let cause = self.last_return.take();
-        wire.trace.event_in_place(wire.now, self.address(), cause, Body::Invoked { operation, request });
-        let errand = Errand::Operation(operation);
-        self.retries.refill();
-        self.timers.push((wire.now + self.timeout, Timer::Deadline(errand)));
         let is_read = matches!(request, Operation::Get { .. });
         let readable = self.readable.filter(|_| is_read).or(self.spread);
         let first = readable.and_then(|nodes| match self.own_nodes() {
             Some(own) => draw_node(own, first),
             None => Some(NodeId(1 + below(first, u64::from(nodes)) as u32)),
         });
-        let state = RequestState { first, ..RequestState::default() };
-        self.open.push_back(OpenOperation { operation, request, command: None, state });
+        let (cause, state) = (self.last_return.take(), RequestState { first, ..RequestState::default() });
+        self.begin(
+            OpenOperation { operation, request, command: None, state, is_scripted: false },
+            cause,
+            wire,
+        );
+    }
+
+    /// Begins an operation that the plan lists.
+    pub(crate) fn begin_scripted<O: Observer>(
+        &mut self,
+        operation: OperationId,
+        Request { node, key, reads, .. }: Request,
+        wire: &mut Wire<'_, O>,
+    ) {
+        let request = if reads { Operation::Get { key } } else { Operation::Put { key, value: operation.0 } };
+        let state = RequestState { first: Some(node), ..RequestState::default() };
+        self.begin(OpenOperation { operation, request, command: None, state, is_scripted: true }, None, wire);
+    }
+
+    #[inline(always)]
+    fn begin<O: Observer>(&mut self, open: OpenOperation, cause: Option<RecordId>, wire: &mut Wire<'_, O>) {
+        let OpenOperation { operation, request, .. } = open;
+        wire.trace.event_in_place(wire.now, self.address(), cause, Body::Invoked { operation, request });
+        let errand = Errand::Operation(operation);
+        self.retries.refill();
+        self.timers.push((wire.now + self.timeout, Timer::Deadline(errand)));
+        self.open.push_back(open);
         if self.model.sessions.is_some() {
             self.send_in_session(self.open.len() - 1, wire);
         } else {
@@ -567,7 +593,9 @@ impl<'p> Client<'p> {
         let Some(open) = self.position(operation).and_then(|at| self.open.remove(at)) else { return };
         self.forget_calls(&open.state);
         let returned = wire.trace.effect_in_place(self.address(), Body::Returned { operation, outcome });
-        if let Arrival::ClosedLoop { think } = self.model.arrival {
+        if let Arrival::ClosedLoop { think } = self.model.arrival
+            && !open.is_scripted
+        {
             self.last_return = Some(returned);
             self.timers.push((wire.now + think, Timer::Arrival));
         }

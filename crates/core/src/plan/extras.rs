@@ -47,6 +47,36 @@ pub struct Extras {
     pub skip_role_checks: bool,
     /// The real system that the cluster is like. The settings that it brings are in the rest of the plan.
     pub system: Option<System>,
+    /// Operations that the first client begins at given times, besides its load.
+    pub requests: Vec<Request>,
+    /// Whether clients begin no operations but the `requests`, whatever their arrival says.
+    pub only_requests: bool,
+}
+
+/// An operation that the first client begins at a given time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Request {
+    /// When it begins.
+    pub at: Time,
+    /// The node that is asked first.
+    pub node: NodeId,
+    /// Its key, from 0.
+    pub key: u32,
+    /// Whether it reads. Otherwise it writes the number of the operation, as all puts do.
+    pub reads: bool,
+}
+
+impl Request {
+    /// A write of a key.
+    pub const fn put(at: Time, node: NodeId, key: u32) -> Self {
+        Self { at, node, key, reads: false }
+    }
+
+    /// A read of a key.
+    pub const fn get(at: Time, node: NodeId, key: u32) -> Self {
+        Self { at, node, key, reads: true }
+    }
 }
 
 impl Extras {

@@ -81,6 +81,8 @@ enum Event {
     Backlog(NodeId),
     Wake(NodeId, Epoch),
     Client(ClientId, Timer),
+    /// The request at this place of the plan is due.
+    Request(u32),
     /// A node with an inbox has finished serving a message.
     Served(NodeId, Epoch),
     /// The next request of a flood.
@@ -100,7 +102,7 @@ impl Event {
             Self::LateArrival(_) | Self::Backlog(_) | Self::Served(..) | Self::Work(_) => 2,
             Self::Arrival(_) => 3,
             Self::Wake(..) | Self::Turn(_) => 4,
-            Self::Client(..) | Self::Flood(_) => 5,
+            Self::Client(..) | Self::Request(_) | Self::Flood(_) => 5,
         }
     }
 }
@@ -226,7 +228,9 @@ impl<'p, O: Observer> World<'p, O> {
                     self.deliver(slot);
                 }
             }
-            Event::Client(..) | Event::Flood(_) if self.has_no_load => {}
+            Event::Client(..) | Event::Request(_) | Event::Flood(_) if self.has_no_load => {}
+            Event::Request(_) if self.now < self.quiet_until => self.push(self.quiet_until, event),
+            Event::Request(place) => self.begin_request(place),
             Event::Client(_, timer) if self.now < self.quiet_until && timer.asks() => {
                 self.push(self.quiet_until, event);
             }
@@ -294,6 +298,13 @@ impl<'p, O: Observer> World<'p, O> {
             Timer::Retry(errand) => client.retry(errand, wire),
             Timer::Silence(errand, call) => client.lose_patience(errand, call, wire),
         });
+    }
+
+    #[cold]
+    fn begin_request(&mut self, place: u32) {
+        self.operations = self.operations.next();
+        let (operation, request) = (self.operations, self.plan.extras.requests[place as usize]);
+        self.with_client(0, |client, wire| client.begin_scripted(operation, request, wire));
     }
 
     fn wire(&mut self) -> Wire<'_, O> {

@@ -4,7 +4,7 @@ use super::faults::Faults;
 use super::floods::Floods;
 use super::genesis::Genesis;
 use super::states::States;
-use super::{CLUSTER, Withheld, World};
+use super::{CLUSTER, Event, Withheld, World};
 use crate::client::{Client, breaker_limits};
 use crate::cpu::Cpu;
 use crate::disk::Disk;
@@ -98,10 +98,23 @@ impl<'p, O: Observer> World<'p, O> {
         for slot in 0..self.hosts.len() {
             self.with_host(slot, Host::boot);
         }
+        self.schedule_clients();
+        self.update_states();
+    }
+
+    fn schedule_clients(&mut self) {
+        let extras = &self.plan.extras;
+        if extras.only_requests {
+            self.clients.iter_mut().for_each(Client::cancel_arrivals);
+        }
         for slot in 0..self.clients.len() {
             self.with_client(slot, |_, _| ());
         }
-        self.update_states();
+        for (place, request) in (0..).zip(&extras.requests) {
+            if !self.clients.is_empty() && request.node.slot() < self.hosts.len() {
+                self.push(request.at, Event::Request(place));
+            }
+        }
     }
 }
 

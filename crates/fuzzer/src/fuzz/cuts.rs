@@ -172,6 +172,7 @@ fn renumber(plan: &mut Plan, number: Numbering<'_>) {
     extras.nodes = extras.nodes.iter().filter_map(|(node, own)| Some((number(*node)?, *own))).collect();
     extras.nodes.values_mut().for_each(|own| own.voters = if_any(own.voters));
     extras.joiners = renumbered(extras.joiners);
+    extras.requests.retain_mut(|request| renumber_node(&mut request.node, number));
     for group in &mut extras.groups {
         (group.nodes, group.beside) = (if_any(group.nodes), group.beside.and_then(number));
     }
@@ -257,19 +258,25 @@ pub(super) fn less_load(plan: &Plan, _: Time) -> Vec<Plan> {
     // Without sessions a duplicated request would take effect twice.
     let mut plain = load(&|clients| (clients.retry_after, clients.sessions) = (None, None));
     plain.network.clients.duplicate = Rate::ZERO;
+    let mut idle = Plan { clients: None, ..without_groups(plan.clone()) };
+    (idle.extras.requests, idle.extras.only_requests) = (Vec::new(), false);
+    let mut one_key = load(&|clients| clients.keys = 1);
+    one_key.extras.requests.iter_mut().for_each(|request| request.key = 0);
+    let fewer_requests =
+        (0..plan.extras.requests.len()).map(|place| edited(plan, |it| _ = it.extras.requests.remove(place)));
     let proposals = [
-        Plan { clients: None, ..without_groups(plan.clone()) },
+        idle,
         plain,
         load(&|clients| clients.retry_after = None),
         without_groups(load(&one)),
         load(&slower),
-        load(&|clients| clients.keys = 1),
+        one_key,
         load(&|clients| clients.value_bytes = 8),
         load(&|clients| clients.breaker = None),
         load(&|clients| clients.backoff = USUAL_BACKOFF),
         load(&|clients| clients.mix = Mix { put: 1 << 32, get: 0, cas: 0 }),
     ];
-    proposals.into_iter().filter(|smaller| smaller != plan).collect()
+    proposals.into_iter().chain(fewer_requests).filter(|smaller| smaller != plan).collect()
 }
 
 /// Switches off all extensions of the protocol that exist for stability.

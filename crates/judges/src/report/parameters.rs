@@ -53,7 +53,7 @@ pub fn of(plan: &Plan) -> Vec<(&'static str, String)> {
     match &plan.clients {
         None => all.push(("clients", "none".into())),
         Some(load) => {
-            all.push(("clients", clients(load)));
+            all.push(("clients", clients(load, plan.extras.only_requests)));
             all.push(("client links", link(&plan.network.clients)));
         }
     }
@@ -126,6 +126,7 @@ fn extras(plan: &Plan) -> impl Iterator<Item = (&'static str, String)> {
             .then(|| ("deletes", format!("{:.1} % of the puts", 100.0 * extras.deletes.as_f64()))),
         extras.leave_busy.then(|| ("busy leaders", "clients ask another node".to_string())),
         (!nodes.is_empty()).then(|| ("single nodes", nodes.join("; "))),
+        (!extras.requests.is_empty()).then(|| ("scripted requests", extras.requests.len().to_string())),
         (extras.clients_start > Time::ZERO).then(|| ("clients start", extras.clients_start.to_string())),
     ];
     all.into_iter().flatten()
@@ -291,8 +292,9 @@ pub(super) fn share(rate: Rate) -> String {
     format!("{} %", percent.trim_end_matches('0').trim_end_matches('.'))
 }
 
-fn clients(clients: &Clients) -> String {
+fn clients(clients: &Clients, only_requests: bool) -> String {
     let arrival = match clients.arrival {
+        _ if only_requests => "they begin only the scripted requests".into(),
         Arrival::OpenLoop { mean } => format!("each begins an operation every {mean} on average"),
         Arrival::ClosedLoop { think: Duration::ZERO } => {
             "each begins an operation when its last has ended".into()

@@ -85,11 +85,12 @@ impl Text {
 }
 
 /// The fields that take several lines, each with its depth in the file.
-const LONG: [(usize, &str); 7] = [
+const LONG: [(usize, &str); 8] = [
     (0, "cluster"),
     (0, "network"),
     (1, "links"),
     (0, "clients"),
+    (1, "requests"),
     (0, "faults"),
     (0, "storm"),
     (0, "expect"),

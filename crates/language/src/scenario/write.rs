@@ -128,7 +128,9 @@ fn clients(clients: &plan::Clients, extras: &Extras) -> Clients {
         count: clients.count,
         start: extras.clients_start,
         groups: extras.groups.clone(),
+        requests: extras.requests.iter().map(Into::into).collect(),
         arrival: match clients.arrival {
+            _ if extras.only_requests => Arrival::Scripted,
             plan::Arrival::OpenLoop { mean } => Arrival::OpenLoop { rate: per_second(clients.count, mean) },
             plan::Arrival::ClosedLoop { think } => Arrival::ClosedLoop { think },
         },

@@ -42,6 +42,9 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
     if let Some(clients) = &scenario.clients {
         check_groups(clients, cluster.size(), notes);
         extras.groups.clone_from(&clients.groups);
+        check_requests(clients, scenario, notes);
+        extras.requests = clients.requests.iter().map(Into::into).collect();
+        extras.only_requests = matches!(clients.arrival, shape::Arrival::Scripted);
         extras.clients_start = clients.start;
         (extras.deletes, extras.leave_busy) = (clients.deletes, clients.leave_busy);
         extras.discover_members = clients.discover_members;
@@ -136,6 +139,22 @@ fn check_groups(clients: &shape::Clients, nodes: u32, notes: &mut Notes<'_>) {
         node_set(&path.field("nodes"), group.nodes.unwrap_or_default(), nodes, notes);
         if let Some(beside) = group.beside {
             node(&path.field("beside"), beside, nodes, notes);
+        }
+    }
+}
+
+fn check_requests(clients: &shape::Clients, scenario: &Scenario, notes: &mut Notes<'_>) {
+    let (path, run, keys) = (CLIENTS.field("requests"), scenario.duration, clients.keys);
+    for (place, request) in clients.requests.iter().enumerate() {
+        let path = path.item(place);
+        node(&path.field("node"), request.node, scenario.cluster.size(), notes);
+        if request.key >= keys {
+            let message = format!("there is no key {}: keys count from 0, and `keys` is {keys}", request.key);
+            notes.error(&path.field("key"), message, "name a lower one, or raise `keys`");
+        }
+        if request.at >= Time::ZERO + run {
+            let message = format!("the request is due at {}, but the run ends at {run}", request.at);
+            notes.warn(&path.field("at"), message, "send it earlier, or lengthen `duration`");
         }
     }
 }

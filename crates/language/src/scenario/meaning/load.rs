@@ -35,6 +35,7 @@ pub(super) fn clients(clients: shape::Clients, notes: &mut Notes<'_>) -> Clients
             Arrival::OpenLoop { mean }
         }
         shape::Arrival::ClosedLoop { think } => Arrival::ClosedLoop { think },
+        shape::Arrival::Scripted => Arrival::OpenLoop { mean: LONGEST },
     };
     Clients {
         count: clients.count,

@@ -58,6 +58,50 @@ pub(in crate::scenario) struct Clients {
     /// Some of the `count` clients, which ask only certain nodes or run beside one.
     #[value(off = [], example = [(name: "east", nodes: [1])])]
     pub groups: Vec<ClientGroup>,
+    /// Operations that the first client begins at given times.
+    #[value(off = [], example = [(at: "1s", node: 1, do: Put)])]
+    pub requests: Vec<Request>,
+}
+
+/// One operation of the first client.
+#[describe("requests")]
+pub(in crate::scenario) struct Request {
+    /// When it begins.
+    #[value(example = "1s", limit = "within the run")]
+    pub at: Time,
+    /// The node that is asked first. After a refusal the client goes on as usual.
+    #[value(example = 1, limit = "a node of the cluster")]
+    pub node: NodeId,
+    /// What it does.
+    #[value(example = Put)]
+    pub r#do: Operation,
+    /// Its key.
+    #[value(default = 0, example = 1, range = 0..=999_999, limit = "from 0, and below `keys`")]
+    pub key: u32,
+}
+
+/// What a request does.
+#[describe]
+pub(in crate::scenario) enum Operation {
+    /// Writes the key. The value is the number of the operation in the run, so no two writes are alike.
+    Put,
+    /// Reads the key.
+    Get,
+}
+
+impl From<&Request> for plan::Request {
+    fn from(request: &Request) -> Self {
+        match request.r#do {
+            Operation::Put => Self::put(request.at, request.node, request.key),
+            Operation::Get => Self::get(request.at, request.node, request.key),
+        }
+    }
+}
+
+impl From<&plan::Request> for Request {
+    fn from(&plan::Request { at, node, key, reads, .. }: &plan::Request) -> Self {
+        Self { at, node, key, r#do: if reads { Operation::Get } else { Operation::Put } }
+    }
 }
 
 /// Clients that differ from the others.
@@ -115,6 +159,8 @@ pub(in crate::scenario) enum Arrival {
         #[value(example = "10ms")]
         think: Duration,
     },
+    /// Only at the times in `requests`.
+    Scripted,
 }
 
 /// The mean time between two operations of one client when `count` of them begin `rate` operations per second.
