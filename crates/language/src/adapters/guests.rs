@@ -6,6 +6,7 @@
 use squall_core::collections::SortedMap;
 use squall_core::plan::Guest;
 use squall_core::replica::Software;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{OnceLock, PoisonError, RwLock};
 
 /// Somebody's own implementation, for any thread.
@@ -28,11 +29,21 @@ pub trait Guests: Sync {
 type Found = Result<Own, (String, String)>;
 
 static HOST: OnceLock<&'static dyn Guests> = OnceLock::new();
+static IS_CLOSED: AtomicBool = AtomicBool::new(false);
 static FOUND: RwLock<SortedMap<&'static str, (&'static Guest, Found)>> = RwLock::new(SortedMap::new());
+
+/// Stands for each guest that is named after [`admit_no_more_guests`].
+static NOT_ADMITTED: Guest = Guest { name: "a module", package: "", program: "" };
 
 /// Lets this process run guests. The first call counts.
 pub fn invite(host: &'static dyn Guests) {
     let _ = HOST.set(host);
+}
+
+/// Keeps this process from looking up further guests. It can then read scenarios that must not make it open a file.
+#[doc(hidden)]
+pub fn admit_no_more_guests() {
+    IS_CLOSED.store(true, Ordering::SeqCst);
 }
 
 /// The implementation to run if the command line names none; `None` leaves it to the scenario.
@@ -44,6 +55,9 @@ pub fn usual() -> Option<&'static str> {
 pub fn guest(name: &str) -> &'static Guest {
     if let Some((guest, _)) = FOUND.read().unwrap_or_else(PoisonError::into_inner).get(name) {
         return guest;
+    }
+    if IS_CLOSED.load(Ordering::SeqCst) {
+        return &NOT_ADMITTED;
     }
     let software = match HOST.get() {
         Some(host) => host.find(name).and_then(|own| super::check_lacks(own).map(|()| own)),
@@ -63,6 +77,10 @@ pub fn guest(name: &str) -> &'static Guest {
 
 /// The software for a name that [`guest`] has looked up.
 pub(super) fn software(name: &str) -> Found {
+    if name == NOT_ADMITTED.name {
+        let help = "name it on the command line: `squall-guests play --implementation FILE`";
+        return Err(("a scenario from the page can't name a module".into(), help.into()));
+    }
     let found = FOUND.read().unwrap_or_else(PoisonError::into_inner);
     found
         .get(name)

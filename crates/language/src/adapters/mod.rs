@@ -15,7 +15,7 @@ pub(crate) use expressible::restrict_at;
 pub use expressible::{
     Place, Unexpressed, check_lacks, lacked, markdown, remove_lacked, restrict, unexpressed,
 };
-pub use guests::{Guests, Own, guest, invite, usual};
+pub use guests::{Guests, Own, admit_no_more_guests, guest, invite, usual};
 
 use squall_core::plan::Implementation;
 use squall_core::raft::RaftSoftware;
