@@ -41,6 +41,8 @@ mod many;
 #[cfg(all(feature = "raft-rs", feature = "omnipaxos"))]
 #[path = "cli/others.rs"]
 mod others;
+#[path = "cli/play.rs"]
+mod play;
 #[path = "cli/released.rs"]
 mod released;
 #[path = "cli/remedies.rs"]

@@ -85,12 +85,6 @@ const HOUSE: &[Module] = &[
         &["raft", "adapters", "rpc", "net", "disk", "cpu", "scenario", "host", "client", "world"],
     ),
     module(
-        "page",
-        5,
-        &["report"],
-        &["raft", "adapters", "rpc", "net", "disk", "cpu", "scenario", "host", "client", "world"],
-    ),
-    module(
         "import",
         5,
         &["report"],

@@ -32,6 +32,7 @@ mod merge;
 mod numbers;
 mod options;
 mod output;
+mod play;
 mod problems;
 mod run;
 mod score;
@@ -113,7 +114,9 @@ enum Command {
     Score(score::Arguments),
     /// Plant bugs and report which check catches each, and how soon.
     Gallery(gallery::Arguments),
-    /// Write a page that teaches Raft with ten runs to play with.
+    /// Open a live cluster in the browser: crash servers, cut links, solve lessons.
+    Play(play::Arguments),
+    /// Write a page that teaches Raft with ten recorded runs.
     Learn(learn::Arguments),
     /// List the scenarios, profiles and studies that come with Squall, or print one.
     List(list::Arguments),
@@ -289,6 +292,7 @@ pub fn main() -> ExitCode {
         Command::Advise(arguments) => advise::advise(arguments, &output),
         Command::Diff(arguments) => diff::diff(arguments, &output),
         Command::Compare(arguments) => compare::compare(arguments, &output),
+        Command::Play(arguments) => play::play(arguments, &output),
         Command::Learn(arguments) => learn::learn(arguments, &output),
         Command::List(arguments) => list::list(arguments, &output),
         Command::From(arguments) => from::from(arguments, &output),

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import puppeteer from 'puppeteer-core';
+import { checkCaptions, traceOf } from './captions.js';
 
 const { BROWSER_PROGRAM, SQUALL, FOLDER } = process.env;
 const scenarios = join(import.meta.dirname, '../../scenarios');
@@ -40,6 +41,9 @@ async function open(file, { hash = '', width = 1440 } = {}) {
 }
 
 const textOf = (page, selector) => page.$eval(selector, (element) => element.textContent);
+
+/** Whether two boxes overlap. */
+const meet = (a, b) => a !== b && a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
 
 /** Writes a scenario with these fields, and returns its file. */
 function scenarioOf(name, fields) {
@@ -77,11 +81,11 @@ test('a stranger sees who led, when, and why it changed', async () => {
 test('a link shows its moment, and a click on an event its causes', async () => {
   const page = await open(join(FOLDER, 'crash.html'), { hash: '#t=5.188s' });
   assert.equal(await textOf(page, 'output'), '5.1880 s');
-  assert.match(await page.$eval('.server:nth-of-type(3)', (server) => server.getAttribute('aria-label')), /n2, wants to lead, term 2/);
+  assert.match(await page.$eval('.server[aria-label^="n2,"]', (server) => server.getAttribute('aria-label')), /n2, candidate, term 2/);
 
   // The mark of n2 when it is elected, 2.1 ms below the line of the moment.
   const place = await page.evaluate(() => {
-    const { diagram } = window.player;
+    const { diagram } = player;
     const box = diagram.canvas.getBoundingClientRect();
     return { x: box.left + diagram.x(2), y: box.top + diagram.y(5_190_113_132) };
   });
@@ -112,6 +116,49 @@ test('a split brain has two leaders', async () => {
   const page = await open(pageOf(scenarioOf('split', `duration: "6s", cluster: (voters: 3, first_leader: 1), faults: [${faults}]`), 'split'));
   assert.match(await textOf(page, '.reigns'), /n3 led from 3\.0 s for 3 s.*n1 led from 3\.0 s for 3 s/);
   await page.close();
+});
+
+test('a split brain is no time without a leader', async () => {
+  const page = await open(pageOf('bugs/vote-not-persisted', 'rival'));
+  assert.match(await textOf(page, '.reigns'), /n1 was cut off: no leader for 259 ms.*n3 led from 0\.266 s for 734 ms$/);
+  await page.close();
+});
+
+test('captions say what the records say', async () => {
+  const follower = scenarioOf('follower', 'duration: "2s", cluster: (voters: 3, first_leader: 1), faults: [(at: "1s", do: Crash(Node(2)))]');
+  const runs = [
+    [follower, '2s', /n2 loses power Two of three voters are left: still a majority\. n1 goes on as leader/],
+    ['leader-crash', '5500ms', /A majority has entry 1 .*without a command.*answers the client It has applied entry 2,/],
+    ['membership/grow', '3s', /Three voters and two spares start/],
+    ['elections/split-votes', '1s', /Nobody won/],
+    ['elections/figure-7', '1s', /throws entr/],
+  ];
+  for (const [scenario, until, story] of runs) {
+    const file = join(FOLDER, 'captions.html');
+    const trace = traceOf(scenario, '--until', until, '--page', file);
+    const page = await open(file);
+    assert.ok((await checkCaptions(page, trace)) > 3);
+    assert.match(await page.evaluate(() => player.film.story.map((it) => `${it.title} ${it.text}`).join(' ')), story);
+    await page.close();
+  }
+});
+
+test('no label is on a link or another label, and each row of the timeline has its name', async () => {
+  const split = 'duration: "4s", faults: [(at: "1s", do: Partition(groups: [[Leader, Follower(1)], [Rest]]))]';
+  const sized = [3, 5, 7, 9, 31].map((voters) => scenarioOf(`of-${voters}`, `cluster: (voters: ${voters}), ${split}`));
+  for (const scenario of [...sized, 'incidents/lazy-fsync-one-node']) {
+    const page = await open(pageOf(scenario, 'labels'), { hash: '#t=2s' });
+    const { crossed, labels, lane } = await page.evaluate(() => {
+      const points = [...document.querySelectorAll('line.wire')].flatMap((line) => Array.from({ length: 100 }, (_, at) => line.getPointAtLength((at / 100) * line.getTotalLength()).matrixTransform(line.getScreenCTM())));
+      const covers = (box) => points.some(({ x, y }) => box.left < x && x < box.right && box.top < y && y < box.bottom);
+      const texts = [...document.querySelectorAll('.server > text')].filter((text) => covers(text.getBoundingClientRect()));
+      return { crossed: texts.map((text) => text.textContent), labels: player.timeline.labels, lane: player.track.clientHeight / player.head.nodes };
+    });
+    assert.deepEqual(crossed, [], scenario);
+    assert.deepEqual(labels.filter((one) => labels.some((other) => meet(one, other))), [], scenario);
+    assert.ok(lane > 12, scenario);
+    await page.close();
+  }
 });
 
 test('names in scenarios stay text', async () => {
@@ -221,7 +268,6 @@ test('each lesson starts at its beginning, tells its story, and has no label on 
       return player.diagram.labels.filter((label) => label.text);
     }));
     assert.ok(moments.flat().length > 0);
-    const meet = (a, b) => a !== b && a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
     for (const labels of moments) assert.deepEqual(labels.filter((one) => labels.some((other) => meet(one, other))), []);
   }
   await page.close();
@@ -250,6 +296,14 @@ test('a long run is there to its end, and its excerpt agrees with the full recor
   assert.equal(await whole.evaluate(() => player.head.periods.length), 1);
   assert.deepEqual(await stateOf(page), await stateOf(whole));
   await Promise.all([page.close(), whole.close()]);
+});
+
+test('ten minutes with many restarts are there to their end', async () => {
+  const scenario = scenarioOf('restarts', `duration: "10m", cluster: (voters: 5), clients: (count: 2, arrival: OpenLoop(rate: 50)),
+    storm: [(every: Exponential(mean: "10s"), for: Uniform("500ms", "5s"), do: Crash(Random))]`);
+  const page = await open(pageOf(scenario, 'restarts'));
+  assert.equal(await page.evaluate(() => player.head.end), 600e9);
+  await page.close();
 });
 
 test('a rule that breaks late in a long run opens with its chain', async () => {

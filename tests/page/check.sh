@@ -15,7 +15,7 @@ if ! npm ci --no-audit --no-fund --silent; then
     exit 0
 fi
 npx tsc --project .
-(cd ../.. && tests/page/node_modules/.bin/eslint --config tests/page/eslint.config.js src/page tests/page/browser.js)
+(cd ../.. && tests/page/node_modules/.bin/eslint --config tests/page/eslint.config.js crates/page/code tests/page/*.js)
 browser=$(command -v chromium || command -v chromium-browser || command -v google-chrome || true)
 if [ -z "$browser" ] && [ "$(id -u)" = 0 ]; then
     { apt-get update -qq && apt-get install -y -qq chromium; } >/dev/null 2>&1 || true
@@ -27,4 +27,4 @@ if [ -z "$browser" ]; then
 fi
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
-BROWSER_PROGRAM="$browser" SQUALL="$squall" FOLDER="$folder" timeout 300 node --test browser.js
+BROWSER_PROGRAM="$browser" SQUALL="$squall" FOLDER="$folder" timeout 600 node --test --test-concurrency=1 browser.js play.js

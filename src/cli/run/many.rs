@@ -55,7 +55,7 @@ impl Ran {
         let options = again.options();
         let shows = arguments.report.is_some() && work.seeds.is_none();
         let mut timeline = shows.then(|| Timeline::new(&plan));
-        let mut recorder = shows.then(page::recorder);
+        let mut recorder = shows.then(squall_page::Recorder::default);
         let mut others: Vec<&mut dyn Observer> = Vec::new();
         others.extend(arguments.check_determinism.then_some(&mut checkpoints as &mut dyn Observer));
         others.extend(timeline.as_mut().map(|timeline| timeline as &mut dyn Observer));

@@ -27,7 +27,7 @@ pub(super) fn run(
     let mut trace = trace.transpose()?.map(|target| Focused::new(focus.clone(), target));
     let mut history = closer.history.as_deref().map(trace::Target::history).transpose()?;
     let page = closer.page.as_deref().map(page::Target::begin).transpose()?;
-    let mut recorder = (page.is_some() || arguments.report.is_some()).then(page::recorder);
+    let mut recorder = (page.is_some() || arguments.report.is_some()).then(squall_page::Recorder::default);
     begin_report(arguments.report.as_deref())?;
 
     let mut judges = Judges::new(plan).stopping_at_violation(arguments.fail_fast);

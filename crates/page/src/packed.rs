@@ -2,8 +2,14 @@
 
 use miniz_oxide::deflate::compress_to_vec_zlib;
 
-/// How hard to pack: beyond this, time grows and size hardly shrinks.
-const LEVEL: u8 = 8;
+/// How hard to pack, as a level of deflate.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Effort {
+    /// For a page that waits for it.
+    Quick = 1,
+    /// For a file. Beyond this, time grows and size hardly shrinks.
+    Thorough = 8,
+}
 
 /// Streams of bytes, made as they are needed.
 #[derive(Clone, Debug, Default)]
@@ -25,13 +31,13 @@ impl Streams {
     }
 
     /// All streams behind this text, each with its length before it, deflated, in letters that HTML takes as they are.
-    pub(super) fn pack(&self, head: &str) -> String {
+    pub(super) fn pack(&self, head: &str, effort: Effort) -> String {
         let mut whole = Vec::new();
         for bytes in std::iter::once(head.as_bytes()).chain(self.0.iter().map(Vec::as_slice)) {
             push_number(&mut whole, bytes.len() as u64);
             whole.extend_from_slice(bytes);
         }
-        base64(&compress_to_vec_zlib(&whole, LEVEL))
+        base64(&compress_to_vec_zlib(&whole, effort as u8))
     }
 }
 

@@ -1,18 +1,21 @@
 //! What the page is told of a run beside its records.
 
 use super::excerpt::{Excerpt, Extent};
+use super::packed::Effort;
 use super::recorder::{KINDS, Recorder};
-use crate::report::{ExtendedReport, Lag, Report, SlowPeriod, html, text, with_other};
 use serde::Serialize;
 use squall_core::check::{Check, Verdict};
 use squall_core::ids::RecordId;
 use squall_core::plan::Plan;
-use squall_core::trace::Observer;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::FaultSource;
+use squall_fuzzer::runner::{self, Options};
+use squall_judges::report::{ExtendedReport, Lag, Report, RunVerdict, SlowPeriod, with_other};
 use std::collections::BTreeMap;
 
 /// A run as the page takes it.
 #[derive(Clone, Debug)]
-pub(crate) struct Sheet {
+pub struct Sheet {
     /// The name of its lesson, or else of its scenario.
     pub(super) title: String,
     pub(super) packed: String,
@@ -20,7 +23,7 @@ pub(crate) struct Sheet {
 
 /// The records that lead to a broken rule.
 #[derive(Clone, Debug)]
-pub(crate) struct Proof {
+pub(super) struct Proof {
     /// The record that broke it.
     pub record: RecordId,
     /// The records in order, ending with that one.
@@ -29,11 +32,16 @@ pub(crate) struct Proof {
 
 /// What a run is to teach.
 #[derive(Clone, Copy, Debug, Serialize)]
-pub(crate) struct Lesson {
-    /// Its name.
-    pub title: &'static str,
-    /// What to look at, in a few sentences.
-    pub text: &'static str,
+pub struct Lesson {
+    title: &'static str,
+    text: &'static str,
+}
+
+impl Lesson {
+    /// A lesson with its name, and a few sentences on what to look at.
+    pub const fn new(title: &'static str, text: &'static str) -> Self {
+        Self { title, text }
+    }
 }
 
 #[derive(Serialize)]
@@ -58,7 +66,10 @@ struct Head<'a> {
     extent: &'a Extent,
     nodes: u32,
     voters: u32,
+    learners: u32,
     clients: u32,
+    /// When the operations begin that the scenario lists.
+    requests: Vec<u64>,
     election_timeout: (u64, u64),
     record_kinds: &'static [&'static str],
     message_kinds: Vec<&'static str>,
@@ -109,6 +120,8 @@ struct Slow<'a> {
 struct Fault<'a> {
     /// Its name in the scenario; none if it has none there.
     name: Option<&'a str>,
+    /// Its place among the scenario's `faults`; none if a storm brought it.
+    place: Option<u32>,
     action: &'static str,
     noun: &'static str,
     strength: Option<&'a str>,
@@ -133,25 +146,34 @@ struct Broken<'a> {
 }
 
 impl Sheet {
-    /// A run of this plan, with the chains to rules that it broke. If the recorder has overflowed, `repeat` is called to
-    /// make the run once more for an observer.
-    pub(crate) fn new(
+    /// The run of this plan that the recorder has seen. It is made again for the chain to each broken rule, and for an excerpt
+    /// if the recorder has overflowed. `unserved_group` is a sentence about the clients that were served worst.
+    pub fn new(
         plan: &Plan,
         report: &ExtendedReport,
-        mut recorder: Recorder,
-        proofs: &[Proof],
+        recorder: Recorder,
         lesson: Option<Lesson>,
-        repeat: impl FnOnce(&mut dyn Observer),
+        unserved_group: Option<String>,
     ) -> Self {
-        let end = report.simulated.nanos();
-        let name = recorder.kind_name();
-        let extent = if recorder.has_overflowed() {
+        Self::with_effort(plan, report, recorder, (lesson, unserved_group), Effort::Thorough)
+    }
+
+    pub(super) fn with_effort(
+        plan: &Plan,
+        report: &ExtendedReport,
+        recorder: Recorder,
+        (lesson, unserved_group): (Option<Lesson>, Option<String>),
+        effort: Effort,
+    ) -> Self {
+        let (end, proofs) = (report.simulated.nanos(), &proofs(plan, report));
+        let (recorder, extent) = if recorder.has_overflowed() {
             let mut excerpt = Excerpt::new(&recorder, report, proofs);
-            recorder = Recorder::new(name, u64::MAX);
-            repeat(&mut excerpt);
-            excerpt.finish(&mut recorder)
+            let until = Some(Time::ZERO + plan.duration.min(report.simulated + Duration::from_nanos(1)));
+            // Where the world panics, the records up to there are what counts.
+            let _ = runner::watch(plan, plan.seed, &mut excerpt, &Options { until, ..Options::default() });
+            excerpt.finish()
         } else {
-            Extent::whole(end)
+            (recorder, Extent::whole(end))
         };
         let (least, most) = plan.cluster.raft.election_timeout;
         let head = Head {
@@ -163,16 +185,22 @@ impl Sheet {
             verdict: report.verdict.to_string(),
             reason: report.reason(),
             lost_writes: report.lost_writes.map(|lost| format!("{lost}.")),
-            unserved_group: text::unserved_group(report),
-            mood: html::class(report.verdict),
+            unserved_group,
+            mood: match report.verdict {
+                RunVerdict::Pass => "good",
+                RunVerdict::Vacuous | RunVerdict::Undecided => "odd",
+                _ => "bad",
+            },
             duration: end,
             extent: &extent,
             nodes: plan.cluster.nodes(),
             voters: plan.cluster.voters,
+            learners: plan.cluster.learners,
             clients: plan.clients.as_ref().map_or(0, |clients| clients.count),
+            requests: plan.extras.requests.iter().map(|request| request.at.nanos()).collect(),
             election_timeout: (least.nanos(), most.nanos()),
             record_kinds: KINDS,
-            message_kinds: (0..=u8::MAX).map(name).collect(),
+            message_kinds: (0..=u8::MAX).map(runner::kind_name).collect(),
             texts: recorder.texts(),
             contents: recorder.contents(),
             reigns: reigns(report),
@@ -185,8 +213,18 @@ impl Sheet {
         };
         let head = serde_json::to_string(&head).expect("numbers and texts");
         let title = lesson.map_or(report.scenario.as_str(), |lesson| lesson.title).to_owned();
-        Self { title, packed: recorder.pack(&head) }
+        Self { title, packed: recorder.pack(&head, effort) }
     }
+}
+
+fn proofs(plan: &Plan, report: &Report) -> Vec<Proof> {
+    let broken = runner::broken_rules(plan, report).told.into_iter();
+    broken
+        .map(|it| Proof {
+            record: it.violation.record,
+            chain: it.chain.iter().map(|record| record.id).collect(),
+        })
+        .collect()
 }
 
 fn reigns(report: &Report) -> Vec<Reign> {
@@ -195,15 +233,23 @@ fn reigns(report: &Report) -> Vec<Reign> {
         .collect()
 }
 
+/// The report follows one leader of a split brain. The page shows both, so it leaves out of a time without a leader when the other led.
 fn outages(report: &ExtendedReport) -> Vec<Span<'_>> {
-    let all = report.outages.iter().enumerate().map(|(place, outage)| Span {
-        from: outage.from.nanos(),
-        to: (outage.from + outage.length).nanos(),
-        leader: outage.leader.map(|leader| leader.0),
-        why: &outage.why,
-        faults: report.outage_faults(place),
-    });
-    all.collect()
+    let mut rivals: Vec<_> = report.rivals.iter().map(|it| (it.from.nanos(), it.to.nanos())).collect();
+    rivals.sort_unstable();
+    let mut spans = Vec::new();
+    for (place, outage) in report.outages.iter().enumerate() {
+        let (mut from, end) = (outage.from.nanos(), (outage.from + outage.length).nanos());
+        let leader = outage.leader.map(|leader| leader.0);
+        for (led_from, led_to) in rivals.iter().copied().filter(|_| leader.is_none()).chain([(end, end)]) {
+            let to = led_from.min(end);
+            if from < to {
+                spans.push(Span { from, to, leader, why: &outage.why, faults: report.outage_faults(place) });
+            }
+            from = from.max(led_to);
+        }
+    }
+    spans
 }
 
 fn slow_period(period: &SlowPeriod) -> Slow<'_> {
@@ -216,6 +262,7 @@ fn faults(report: &Report) -> Vec<Fault<'_>> {
     let all = report.faults.iter().filter_map(|fault| {
         Some(Fault {
             name: Some(fault.name.as_str()).filter(|name| *name != fault.source.to_string()),
+            place: if let FaultSource::Fault(place) = fault.source { Some(place) } else { None },
             action: fault.action.name(),
             noun: fault.action.noun(),
             strength: fault.strength.as_deref(),

@@ -90,6 +90,69 @@ function parseMoment(text) {
 
 const ROLES = ['follower', 'pre-candidate', 'candidate', 'leader'];
 
+/** The fields of each form of message, as figures 2 and 13 of the Raft paper name them. `recorder.rs` numbers the forms. */
+const FORMS = {
+  none: [],
+  candidacy: ['lastLogIndex', 'lastLogTerm'],
+  vote: ['voteGranted'],
+  entries: ['prevLogIndex', 'prevLogTerm', 'entries', 'leaderCommit'],
+  acknowledgement: ['matchIndex'],
+  refusal: ['refused prevLogIndex'],
+  snapshot: ['lastIncludedIndex'],
+};
+const FORM_NAMES = /** @type {(keyof typeof FORMS)[]} */ (Object.keys(FORMS));
+
+/**
+ * The fields of a message with their values, as far as its software reveals them.
+ * @param {Run} run
+ * @param {number} sent the record that sent it
+ * @returns {string[][]}
+ */
+function fieldsOf(run, sent) {
+  const [number, ...values] = run.fields.map((column) => column[sent - 1]);
+  const form = FORM_NAMES[number];
+  const fields = FORMS[form].map((name, place) => [name, form === 'vote' ? String(values[0] === 1) : String(values[place])]);
+  if (form === 'entries') fields[2][1] = values[2] === 0 ? 'none: a heartbeat' : entries(values[0] + 1, values[0] + values[2]);
+  if (form === 'acknowledgement' || form === 'refusal') fields.unshift(['success', String(form === 'acknowledgement')]);
+  const kind = run.messages[run.b[sent - 1] >> 1];
+  return [['message', kind.name], ...(kind.family === 'client' ? [] : [['term', String(run.c[sent - 1])]]), ...fields];
+}
+
+/**
+ * @param {number} first
+ * @param {number} last
+ */
+function entries(first, last) {
+  return first === last ? `entry ${first}` : `entries ${first} to ${last}`;
+}
+
+/** @param {number} key */
+function keyName(key) {
+  return 'xyz'[key] ?? `key ${key}`;
+}
+
+/**
+ * What an operation is, such as “set x = 5”. A put writes the number of its operation.
+ * @param {Run} run
+ * @param {number} at the place of the record that began it
+ */
+function operationName(run, at) {
+  const key = keyName(run.c[at]);
+  return [`read ${key}`, `set ${key} = ${run.a[at]}`, `compare and set ${key}`, `delete ${key}`][run.b[at]];
+}
+
+/**
+ * How an operation ended.
+ * @param {Run} run
+ * @param {number} invoked the place of the record that began it
+ * @param {number} returned the place of the record that ended it
+ */
+function outcomeName(run, invoked, returned) {
+  if (run.b[returned] !== 0) return run.b[returned] === 1 ? 'refused' : 'no answer';
+  if (run.b[invoked] !== 0) return 'done';
+  return run.c[returned] ? `${keyName(run.c[invoked])} is ${run.c[returned]}` : `${keyName(run.c[invoked])} is not set`;
+}
+
 /**
  * What a message is, to whom it goes and from whom it comes, in a sentence.
  * @param {Run} run
@@ -184,13 +247,13 @@ function say(run, record) {
  * @param {number} at
  */
 function sayService(run, at) {
-  const { a, b, c, K } = run;
+  const { a, b, K } = run;
   const who = nameOf(run.node[at]);
   switch (run.kind[at]) {
     case K.voters: return `${who} counts ${counted(a[at], 'voter')}`;
     case K.readRound: return `${who} asks the others whether it still leads, for ${counted(a[at], 'read')}`;
     case K.served: return `${who} answers a read with its state after entry ${a[at]}`;
-    case K.invoked: return `${capital(who)} wants to ${['read', 'write', 'change', 'delete'][b[at]]} key ${c[at]}`;
+    case K.invoked: return `${capital(who)} wants to ${operationName(run, at)}`;
     case K.returned: return `${capital(who)} ${['has its answer', 'was refused', 'had no answer in time'][b[at]]}`;
     case K.accepted: return `${who} takes a client's command as entry ${a[at]}`;
     case K.acknowledged: return `${who} tells a client that entry ${a[at]} is done`;
@@ -207,6 +270,10 @@ function faultName(fault) {
   const whom = fault.nodes.length < 9 ? names(fault.nodes) : `${fault.nodes.length} servers`;
   if (fault.action === 'deaf') return `${whom} can't hear`;
   if (fault.action === 'mute') return `nobody hears ${whom}`;
+  if (fault.action === 'campaign') return `timeout of ${whom}`;
+  if (fault.action === 'add-voter') return `adding ${whom}`;
+  if (fault.action === 'remove') return `removing ${whom}`;
+  if (fault.action === 'configure') return `${fault.noun}${fault.strength ? ` (${fault.strength})` : ''}`;
   if (fault.nodes.length > 0) return `${fault.noun} of ${whom}`;
   return fault.between ? `${fault.noun} (${fault.between})` : fault.noun;
 }

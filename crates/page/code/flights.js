@@ -1,11 +1,12 @@
 // Messages on their way: each from when it was sent until it arrived or got lost.
 
 /**
- * The messages between servers.
+ * The messages between servers, or else those from and to clients.
  * @param {Run} run
+ * @param {'servers' | 'clients'} whose
  * @returns {Flights}
  */
-function collectFlights(run) {
+function collectFlights(run, whose) {
   const { K } = run;
   /** @type {Flight[]} */
   const all = [];
@@ -16,7 +17,7 @@ function collectFlights(run) {
   const begin = (/** @type {number} */ at, /** @type {number} */ sent) => {
     const origin = sent - 1;
     const [from, to] = [run.node[origin], run.a[origin]];
-    if (from === 0 || from >= CLIENTS || to >= CLIENTS) return;
+    if (from === 0 || from === CLIENTS || to === CLIENTS || (Math.max(from, to) > CLIENTS) !== (whose === 'clients')) return;
     const kind = run.b[origin] >> 1;
     const isHeartbeat = run.messages[kind].family === 'entries' && run.d[origin] <= run.messages[kind].least;
     /** @type {Flight} */
@@ -57,7 +58,7 @@ function collectFlights(run) {
 }
 
 /**
- * The messages between servers that are on their way at some moment between two.
+ * The messages that are on their way at some moment between two.
  * @param {Flights} flights
  * @param {number} from
  * @param {number} to

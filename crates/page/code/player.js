@@ -1,4 +1,4 @@
-// Puts the page together, and moves it through time.
+// Puts the parts of a run together, and moves them through time.
 
 /** How much time goes by in a second of watching; 0 goes slowly where something happens. @type {[string, number][]} */
 const SPEEDS = [
@@ -22,9 +22,13 @@ const LISTED = 200;
 
 /** What the page shows of one run. */
 class Player {
-  /** @param {Film} film */
-  constructor(film) {
+  /**
+   * @param {Film} film
+   * @param {Hand} [hand] what changes the run, in the live page
+   */
+  constructor(film, hand) {
     this.film = film;
+    this.hand = hand;
     this.time = 0;
     this.isPlaying = false;
     this.lastFrame = 0;
@@ -45,7 +49,7 @@ class Player {
     this.timeline = new Timeline(canvas, film);
     const chart = labelled(make('canvas'), 'img', 'Messages between the servers around this moment. The arrow keys go through them, and Enter shows the causes.');
     this.diagram = new Diagram(chart, film, this.timeline.lanes);
-    const stage = make('section', 'panel stage', make('h2', '', 'The servers at this moment'));
+    const stage = make('section', 'panel stage');
     this.stage = new Stage(stage, film, (choice) => this.pick(choice));
     this.logsBox = labelled(make('div', 'scroll'), 'region', 'Logs');
     this.captionText = labelled(make('div'), 'status', 'What happens at this moment');
@@ -59,14 +63,15 @@ class Player {
     this.clock = Object.assign(make('output'), { ariaLive: 'off' });
     this.speed = make('select', '', ...SPEEDS.map(([text]) => make('option', '', text)));
     this.target = make('select', '', ...TARGETS.map(([text]) => make('option', '', text)));
-    const logsTitle = 'Their logs, with the term of each entry';
+    this.clientLine = make('p', 'client-line');
     const logsKey = make('p', 'legend', 'Dashed: not on disk yet. Framed: committed. Underlined: applied.');
-    stage.append(legend(), make('div', 'logs', make('h2', '', logsTitle), this.logsBox, logsKey));
+    const logs = make('section', 'panel logs', make('h2', '', 'The logs, with the term of each entry'), this.logsBox, logsKey, this.clientLine);
+    stage.append(legend());
     const story = make('section', 'panel story', make('h2', '', 'What happened'), this.list);
-    this.element = make(
-      'div', '', this.header(), this.reigns(), make('section', 'panel time', this.track, this.controls(), this.eventLine), this.captionBox,
-      make('div', 'moment', stage, this.messages(chart), make('div', 'side', this.details.element, story)),
-    );
+    const time = make('section', 'panel time', this.track, this.eventLine, make('div', 'bar', this.reigns(), this.zoomButtons()));
+    const cluster = make('div', 'cluster', stage, logs, this.captionBox);
+    const side = make('div', 'side', ...(hand ? [hand.lessonBox] : []), this.details.element, ...(hand ? [hand.element] : []), story);
+    this.element = make('div', 'player', make('div', 'main', this.header(), this.controls(), cluster, time, this.messages(chart)), side);
     this.listen(chart);
     new ResizeObserver(() => this.diagram.show(this.time)).observe(chart);
     new ResizeObserver(() => this.track.clientWidth !== this.timeline.width && this.redraw()).observe(this.track);
@@ -147,13 +152,40 @@ class Player {
   }
 
   controls() {
-    const zoom = (/** @type {number} */ factor) => () => this.zoom(factor);
+    const jumps = [button('◀', () => this.next(-1), '', 'Jump back'), button('▶', () => this.next(1), '', 'Jump on')];
     return make(
-      'div', 'controls', this.playButton, this.clock, make('label', '', 'Speed', this.speed), make('span', 'space'),
-      make('span', 'group', make('label', '', 'Jump to', this.target), button('◀', () => this.next(-1), '', 'Jump back'), button('▶', () => this.next(1), '', 'Jump on')),
-      make('span', 'space'),
-      make('span', 'group', button('−', zoom(2), '', 'Zoom out'), button('+', zoom(0.4), '', 'Zoom in'), button('All', zoom(this.head.end), '', 'Show all of the run')),
+      'div', 'controls', this.playButton, this.clock, make('label', 'speed', 'Speed', this.speed),
+      make('span', 'group', make('label', '', 'Jump to', this.target), ...jumps), ...(this.hand ? [this.hand.undoButton] : []),
     );
+  }
+
+  zoomButtons() {
+    const zoom = (/** @type {number} */ factor) => () => this.zoom(factor);
+    return make('span', 'group', button('−', zoom(2), '', 'Zoom out'), button('+', zoom(0.4), '', 'Zoom in'), button('All', zoom(this.head.end), '', 'Show all of the run'));
+  }
+
+  /**
+   * Takes the place of the player of a run that has changed: its view, its speed, and what was chosen there.
+   * @param {Player} old
+   * @param {number} time
+   */
+  succeed(old, time) {
+    this.speed.selectedIndex = old.speed.selectedIndex;
+    this.target.selectedIndex = old.target.selectedIndex;
+    this.diagram.span = old.diagram.span;
+    this.time = Math.min(time, this.head.end);
+    this.timeline.show(old.timeline.from, old.timeline.to);
+    const { chosen } = old;
+    const link = chosen && 'link' in chosen ? chosen.link : undefined;
+    const exists = (/** @type {number} */ node) => node <= this.head.nodes;
+    if (link?.every(exists)) this.choose(linkNote(this.film.run, this.state, ...link));
+    else this.choose(chosen && 'node' in chosen && exists(chosen.node) ? chosen : null);
+    if (old.isPlaying) this.play(true);
+  }
+
+  /** The state at the moment on show. */
+  get state() {
+    return this.film.history.after(countUpTo(this.film.run, this.time));
   }
 
   /** @param {Caption} caption */
@@ -231,7 +263,9 @@ class Player {
     const ahead = next < 0 ? this.head.end - this.time : story[next].at - this.time;
     const last = story[next < 0 ? story.length - 1 : next - 1];
     const behind = this.time - (last ? last.at : 0) - flights.usual * 2;
-    return Math.max(slow, 3 * Math.min(Math.max(behind, 0), ahead));
+    // Whoever wants to step in needs the quiet times, too.
+    const fastest = this.hand ? this.head.election_timeout[0] / 3 : Infinity;
+    return Math.max(slow, Math.min(fastest, 3 * Math.min(Math.max(behind, 0), ahead)));
   }
 
   /**
@@ -284,9 +318,22 @@ class Player {
    */
   pick(chosen) {
     this.opener = document.activeElement;
-    this.choose(chosen);
+    // A message stays where it was clicked.
+    const isFlying = 'record' in chosen && !('title' in chosen) && this.isOnItsWay(chosen.record);
+    if (isFlying && this.hand) this.play(false);
+    this.choose(chosen, isFlying);
     this.details.element.focus({ preventScroll: true });
     this.details.title.scrollIntoView({ block: 'nearest' });
+  }
+
+  /**
+   * Whether a record is about a message that has been sent, and has not arrived yet.
+   * @param {number} record
+   */
+  isOnItsWay(record) {
+    const { run } = this.film;
+    const sent = sendingOf(run, record);
+    return sent > 0 && run.time[sent - 1] <= this.time && this.time <= run.time[record - 1];
   }
 
   close() {
@@ -295,8 +342,11 @@ class Player {
     if (hadFocus) /** @type {HTMLElement} */ (this.opener ?? this.track).focus();
   }
 
-  /** @param {Choice | null} chosen */
-  choose(chosen) {
+  /**
+   * @param {Choice | null} chosen
+   * @param {boolean} [stays] whether to stay at this moment, however far away an event is
+   */
+  choose(chosen, stays = false) {
     const { film } = this;
     this.chosen = chosen;
     this.details.element.hidden = !chosen;
@@ -304,7 +354,7 @@ class Player {
     const [chain, effects] = record ? [chainTo(film, record), effectsOf(film, record, 60)] : [[], []];
     this.diagram.light(film.run.kind[record - 1] === film.run.K.faultStarted ? [record, ...effects] : chain, effects);
     if (chosen && 'record' in chosen) this.details.show(chosen, chain, effects);
-    if (this.event && Math.abs(film.run.time[record - 1] - this.time) > film.flights.usual * 1.5) this.time = film.run.time[record - 1];
+    if (this.event && !stays && Math.abs(film.run.time[record - 1] - this.time) > film.flights.usual * 1.5) this.time = film.run.time[record - 1];
     if (!this.isPlaying) this.remember();
     this.show();
   }
@@ -329,6 +379,8 @@ class Player {
     this.stage.show(state, this.time);
     this.diagram.show(this.time);
     this.showLogs(state, count);
+    this.showClient(count);
+    this.hand?.show(this, state);
     if (this.chosen && 'node' in this.chosen) this.details.showServer(this.chosen.node, state.servers[this.chosen.node - 1], this.time);
     const caption = story.findLastIndex((it) => this.order(it) <= 0);
     if (caption !== this.caption) this.showCaption(caption);
@@ -346,13 +398,29 @@ class Player {
     const isThere = isDetailed(run, this.time);
     const width = this.logsBox.clientWidth;
     const until = `--until ${Math.ceil(this.time / 1e6) + 10}ms --page part.html`;
-    const key = isThere ? width + state.servers.map((it) => [it.base, it.last, it.durable, it.committed, it.applied, termAt(it, it.last)]).join() : until;
+    const chosen = this.chosen && 'node' in this.chosen ? this.chosen.node : 0;
+    const leader = state.servers[chosen - 1]?.role === 3 ? chosen : highestLeader(state);
+    const progress = leader && isThere ? progressOf(run, leader, count) : new Map();
+    const key = isThere ? JSON.stringify([width, leader, ...progress]) + state.servers.map((it) => [it.base, it.last, it.durable, it.committed, it.applied, termAt(it, it.last)]).join() : until;
     if (key === this.shownLogs) return;
     this.shownLogs = key;
-    this.logsBox.replaceChildren(isThere ? logs(run, state, count, width, (choice) => this.pick(choice)) : 'Not in this page at this moment.');
+    this.logsBox.replaceChildren(isThere ? logs(run, state, { count, leader, progress }, width, (choice) => this.pick(choice)) : 'Not in this page at this moment.');
     this.gapNote.hidden = isThere;
     const note = 'This run is long, so the page has messages and logs only where the timeline says “in full”. For this moment, run: ';
     if (!isThere) this.gapNote.replaceChildren(note, make('code', '', `${this.head.replay ?? 'squall run FILE'} ${until}`));
+  }
+
+  /**
+   * Shows the latest operation of the clients, and how it has ended.
+   * @param {number} count
+   */
+  showClient(count) {
+    const { run } = this.film;
+    const invoked = count > 0 && isDetailed(run, this.time) ? run.kind.lastIndexOf(run.K.invoked, count - 1) : -1;
+    let returned = invoked + 1;
+    while (invoked >= 0 && returned < count && !(run.kind[returned] === run.K.returned && run.a[returned] === run.a[invoked])) returned++;
+    const outcome = invoked >= 0 && returned < count ? outcomeName(run, invoked, returned) : 'waiting';
+    this.clientLine.textContent = invoked < 0 ? '' : `${capital(nameOf(run.node[invoked]))}: ${operationName(run, invoked)} → ${outcome}`;
   }
 
   /** @param {number} place */
@@ -388,7 +456,7 @@ class Player {
     const record = Number(address.get('event'));
     const broken = this.head.broken.filter((rule) => rule.record).sort((one, other) => one.record - other.record)[0];
     const isRecord = Number.isInteger(record) && record > 0 && record <= this.film.run.count;
-    const chosen = isRecord ? record : time === null && !this.head.lesson ? broken?.record : 0;
+    const chosen = isRecord ? record : time === null && !this.head.lesson && !this.hand ? broken?.record : 0;
     this.choose(chosen ? { record: chosen } : null);
     this.jump(time ?? (chosen ? this.film.run.time[chosen - 1] : 0));
   }
@@ -428,17 +496,18 @@ async function load(packed) {
   const run = await unpack(packed);
   const teller = new Storyteller(run);
   const history = new StateHistory(run, [(at, before) => teller.see(at, before)]);
-  return { run, history, flights: collectFlights(run), story: teller.finish() };
+  return { run, history, flights: collectFlights(run, 'servers'), calls: collectFlights(run, 'clients'), story: teller.finish() };
 }
 
 /**
- * Buttons that lead from run to run.
- * @param {string[]} titles
+ * Buttons that lead from lesson to lesson. Only the current one shows its title.
+ * @param {[string, string, string][]} all the mark, the title and the address of each
  * @param {number} current
  */
-function lessons(titles, current) {
-  const items = titles.map((title, place) => {
-    const item = button(`${place + 1}  ${title}`, () => (location.hash = `run=${place + 1}`));
+function lessons(all, current) {
+  const items = all.map(([mark, title, address], place) => {
+    const item = button(place === current ? `${mark}  ${title}` : mark, () => (location.hash = address), '', `${mark} ${title}`);
+    item.title = title;
     if (place === current) item.setAttribute('aria-current', 'true');
     return make('li', '', item);
   });
@@ -447,40 +516,24 @@ function lessons(titles, current) {
   return list;
 }
 
-async function start() {
+/**
+ * Starts a page, and passes keys and changes of colour on to its player.
+ * @param {(page: HTMLElement) => Promise<void>} open shows what the address asks for
+ */
+async function start(open) {
   const page = /** @type {HTMLElement} */ (document.getElementById('page'));
-  const runs = [.../** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll('script.run'))];
-  const titles = runs.map((run) => run.dataset.title ?? '');
-  /** @type {Player | null} */
-  let player = null;
-  let current = -1;
-  const open = async () => {
-    const address = new URLSearchParams(location.hash.slice(1));
-    const wanted = Math.max(0, Math.min(runs.length - 1, (parseInt(address.get('run') ?? '') || 1) - 1));
-    if (wanted !== current) {
-      current = wanted;
-      if (player) player.isPlaying = false;
-      const film = await load(runs[wanted].textContent ?? '');
-      if (wanted !== current) return;
-      const hadFocus = !!document.activeElement?.closest('.lessons');
-      player = new Player(film);
-      // For whoever wants to look closer, in the browser's console.
-      Object.assign(window, { player });
-      page.replaceChildren(...(runs.length > 1 ? [lessons(titles, wanted)] : []), player.element);
-      if (hadFocus) player.playButton.focus({ preventScroll: true });
-    }
-    player?.timeline.draw();
-    player?.follow();
-  };
-  addEventListener('hashchange', open);
+  addEventListener('hashchange', () => open(page));
   matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => player?.redraw());
   addEventListener('keydown', (event) => player?.press(event));
-  await open();
+  try {
+    await open(page);
+  } catch (error) {
+    page.append(make('p', 'bad', `This browser can't show the page. One from 2023 or later can. (${error})`));
+    throw error;
+  }
   document.documentElement.dataset.ready = 'true';
 }
 
-start().catch((error) => {
-  const page = document.getElementById('page');
-  page?.append(make('p', 'bad', `This browser can't show the page. One from 2023 or later can. (${error})`));
-  throw error;
-});
+/** The player on show. Whoever wants to look closer finds it in the browser's console. @type {Player | null} */
+// eslint-disable-next-line prefer-const -- the code that starts a page sets it
+let player = null;

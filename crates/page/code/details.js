@@ -11,8 +11,10 @@ class Details {
     this.jump = jump;
     this.title = make('strong');
     this.body = make('div');
+    /** What can be done to it, in the live page. */
+    this.actions = make('div', 'actions');
     const head = make('div', 'head', this.title, button('✕', close, '', 'Close'));
-    this.element = labelled(make('section', 'panel why', head, this.body), 'region', 'What you have chosen');
+    this.element = labelled(make('section', 'panel why', head, this.actions, this.body), 'region', 'What you have chosen');
     this.element.hidden = true;
   }
 
@@ -48,6 +50,8 @@ class Details {
     }
     this.element.scrollTop = 0;
     if (!record) return;
+    const sent = 'title' in choice ? 0 : sendingOf(run, record);
+    if (sent) this.body.append(definitions(fieldsOf(run, sent)));
     const causes = stepsOf(this.film, chain);
     if (causes.length > 1) this.list('What led to it', 'causes', causes);
     const isWhole = chain.length < LONGEST_CHAIN - 1 && (broken.length > 0 || chain.every((it) => isDetailed(run, run.time[it - 1])));
@@ -90,6 +94,21 @@ class Details {
       facts.push(['log', upTo(server.last)], ['on disk', upTo(server.durable)], ['committed', upTo(server.committed)], ['applied', upTo(server.applied)]);
       if (server.base) facts.push(['snapshot', upTo(server.base)]);
     }
-    this.fill(`n${node} at ${moment(time, 6)}`, '', make('dl', '', ...facts.flatMap(([name, value]) => [make('dt', '', name), make('dd', '', value)])));
+    this.fill(`n${node} at ${moment(time, 6)}`, '', definitions(facts));
   }
+}
+
+/** @param {string[][]} facts each a name and a value */
+function definitions(facts) {
+  return make('dl', '', ...facts.flatMap(([name, value]) => [make('dt', '', name), make('dd', '', value)]));
+}
+
+/**
+ * The record that sent the message which this record is about; 0 if it is about none.
+ * @param {Run} run
+ * @param {number} record
+ */
+function sendingOf(run, record) {
+  const sent = [run.K.delivered, run.K.lost].includes(run.kind[record - 1]) ? run.cause[record - 1] : record;
+  return run.kind[sent - 1] === run.K.sent ? sent : 0;
 }

@@ -17,7 +17,10 @@ interface Head {
   end: number;
   nodes: number;
   voters: number;
+  learners: number;
   clients: number;
+  /** When the operations begin that the scenario lists. */
+  requests: number[];
   election_timeout: [number, number];
   record_kinds: string[];
   message_kinds: string[];
@@ -43,6 +46,8 @@ interface Outage { from: number; to: number; leader: number | null; why: string;
 interface SlowPeriod { from: number; to: number; failed: number; why: string; faults: string[] }
 interface Fault {
   name: string | null;
+  /** Its place in the scenario; none if a storm brought it. */
+  place: number | null;
   action: string;
   noun: string;
   strength: string | null;
@@ -77,6 +82,8 @@ interface Run {
   b: Float64Array;
   c: Float64Array;
   d: Float64Array;
+  /** For a record that sent a message: the number of its form in `FORMS`, and its fields. */
+  fields: Float64Array[];
   /** What a record builds upon beside its cause. */
   upon: Map<number, number>;
   messages: MessageKind[];
@@ -174,7 +181,7 @@ interface Step { record: number; text: string }
 interface Note { title: string; text: string; record: number }
 
 /** What the reader has clicked. */
-type Choice = { record: number } | { node: number } | Note;
+type Choice = { record: number } | { node: number } | (Note & { link?: [number, number] });
 
 interface Box { x: number; y: number; width: number; height: number }
 
@@ -183,8 +190,35 @@ interface Film {
   run: Run;
   history: StateHistory;
   flights: Flights;
+  /** The messages from and to clients. */
+  calls: Flights;
   story: Caption[];
 }
+
+/** A change of the scenario, as `play/edit.rs` reads it. Without `at` it is made at the moment on show. */
+interface Change { do: string; at?: number; [field: string]: unknown }
+
+interface Question { scenario?: string; lesson?: number; edit?: Change }
+
+/** What the engine answers, as `play/mod.rs` describes it. */
+interface Answer {
+  scenario: string;
+  file: string;
+  program: string;
+  digest: string;
+  sheet: string;
+  pre_vote: [number, boolean][];
+  bug: string | null;
+  bugs: string[];
+  impossible: string[];
+  requests: [number, number, boolean][];
+  lessons: string[];
+  lesson: { title: string; text: string; task: string; hint: string; moral: string } | null;
+  solved: number | null;
+}
+
+/** A button that changes the scenario: its text, and the change. */
+type Offer = [string, Change];
 
 /** As `recorder.rs` names them. */
 type RecordKind =

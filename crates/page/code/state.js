@@ -24,6 +24,15 @@ function blockedBy(state, from, to) {
 }
 
 /**
+ * The faults that have begun by a moment, and not ended.
+ * @param {Run} run
+ * @param {number} time
+ */
+function activeFaults(run, time) {
+  return run.head.faults.filter((fault) => !fault.is_moment && fault.from <= time && time < (fault.to ?? Infinity));
+}
+
+/**
  * Whether the page has all records of a moment, and not only the outline.
  * @param {Run} run
  * @param {number} time
@@ -207,6 +216,47 @@ function live(run, server, at) {
     case K.paused: Object.assign(server, { state: 'paused', why: 'frozen' }); break;
     case K.resumed: if (server.state === 'paused') Object.assign(server, { state: 'up', why: '' }); break;
   }
+}
+
+/**
+ * A leader's nextIndex and matchIndex for each other server, as figure 2 of the Raft paper derives them from the messages of its term.
+ * Servers of which these show nothing are missing.
+ * @param {Run} run
+ * @param {number} leader
+ * @param {number} count the number of records up to the moment
+ * @returns {Map<number, {next: number, match: number}>}
+ */
+function progressOf(run, leader, count) {
+  const { K, a, c } = run;
+  const [form, index] = run.fields;
+  /** @type {Map<number, {next: number, match: number}>} */
+  const progress = new Map();
+  let first = count - 1;
+  while (first > 0 && !(run.kind[first] === K.became && run.node[first] === leader)) first--;
+  for (let at = first + 1; at < count; at++) {
+    if (run.node[at] !== leader) continue;
+    const sent = run.kind[at] === K.delivered ? run.cause[at] - 1 : run.kind[at] === K.sent ? at : -1;
+    if (sent < 0 || c[sent] !== run.b[first]) continue;
+    const match = progress.get(a[at])?.match ?? 0;
+    const name = FORM_NAMES[form[sent]];
+    if (sent !== at && name === 'acknowledgement' && index[sent] > match) progress.set(a[at], { next: index[sent] + 1, match: index[sent] });
+    // Before the first acknowledgement, the lowest place that the leader has tried counts.
+    else if (sent === at && name === 'entries' && match === 0) progress.set(a[at], { next: Math.min(index[at] + 1, progress.get(a[at])?.next ?? Infinity), match });
+  }
+  return progress;
+}
+
+/**
+ * The place of the record that began the operation which led to this record; -1 if there is none.
+ * @param {Run} run
+ * @param {number} at
+ */
+function invocationOf(run, at) {
+  for (let steps = 0; at >= 0 && steps < 200; steps++) {
+    if (run.kind[at] === run.K.invoked) return at;
+    at = run.cause[at] - 1;
+  }
+  return -1;
 }
 
 /** The states of a run: some are kept, the others are worked out from these. */

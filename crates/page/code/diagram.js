@@ -243,7 +243,7 @@ class Diagram {
   labelFlight(context, flight) {
     const kind = this.film.run.messages[flight.kind];
     if (kind.family !== 'vote' || (this.lit.size > 0 && !this.isLit(flight))) return;
-    const text = flight.grants ? 'yes' : kind.isReply ? (kind.isPreVote ? 'answer' : 'no') : kind.isPreVote ? 'would you?' : 'vote for me';
+    const text = flight.grants ? 'yes' : kind.isReply ? (kind.isPreVote ? 'answer' : 'no') : kind.isPreVote ? 'PreVote' : 'RequestVote';
     const [x1, y1, x2, y2] = [this.x(flight.from), this.y(flight.start), this.x(flight.to), this.y(flight.end)];
     // The requests of one campaign share a label, beside their sender.
     const aside = (context.measureText(text).width / 2 + 12) * (x1 < this.width / 3 ? 1 : -1);

@@ -11,6 +11,11 @@ class Storyteller {
     this.highest = 0;
     /** The record with which each entry was taken for committed first. @type {Map<number, number>} */
     this.safe = new Map();
+    this.highestCommitted = 0;
+    /** For each operation that the scenario lists, by its number: the place of the record that began it. @type {Map<number, number>} */
+    this.requests = new Map();
+    /** The records that accepted these, each by its node, index and term. @type {Set<string>} */
+    this.requested = new Set();
   }
 
   /**
@@ -41,10 +46,14 @@ class Storyteller {
     const server = state.servers[run.node[at] - 1];
     if (run.kind[at] === K.faultStarted) this.fault(at, state);
     if (run.kind[at] === K.faultEnded) this.faultOver(at);
+    if (run.kind[at] === K.invoked) this.invoked(at);
+    if (run.kind[at] === K.returned) this.returned(at);
     if (!server) return;
     switch (run.kind[at]) {
       case K.became: return this.role(at, server, state);
       case K.accepted: return this.accepted(at);
+      case K.acknowledged: return this.acknowledged(at);
+      case K.appended: return this.appended(at, server, state);
       case K.committed: return this.committed(at, server);
       case K.truncated: return this.truncated(at, server);
       case K.restored:
@@ -54,7 +63,7 @@ class Storyteller {
         if (this.isFirst('compacted')) this.add(at, 'log', `${nameOf(run.node[at])} shortens its log`, `It has saved its state as a snapshot, so it can drop the entries up to ${run.a[at].toLocaleString('en')}. Each server does this on its own.`);
         return;
       case K.voteRefused:
-        if (this.isFirst(`refusal ${run.a[at]}`)) this.add(at, 'election', `${nameOf(run.node[at])} says no`, `It ${fill(run, at)}.`);
+        if (this.isFirst(`refusal ${run.a[at]} ${this.highest}`)) this.add(at, 'election', `${nameOf(run.node[at])} says no`, `It ${fill(run, at)}.`);
         return;
       case K.readRound: return this.readRound(at, server, state);
       case K.served: return this.served(at, server);
@@ -109,7 +118,7 @@ class Storyteller {
       this.add(at, 'election', `${who} asks whether it could win`, `${heard} Before it starts an election, it asks the others whether they would vote for it. This “pre-vote” disturbs nobody.`);
     } else if (role === 3) this.elected(at, server);
     else if (role === 0 && server.role === 3) {
-      const newer = term > server.term ? `It hears of term ${term}. Its own was ${server.term}, so somebody else may lead by now.` : 'It has heard from no majority for too long.';
+      const newer = term > server.term ? `It hears of term ${term}. Its own was ${server.term}, so somebody else may lead by now.` : this.run.kind[run.cause[at] - 1] === run.K.woke ? 'It has heard from no majority for too long.' : 'It gives up its leadership.';
       this.add(at, 'election', `${who} steps down`, `${newer} From now on it follows.`);
     }
   }
@@ -122,6 +131,7 @@ class Storyteller {
   silence(at, server) {
     const passed = this.run.time[at] - server.heard;
     const since = lasting(passed);
+    if (this.run.kind[this.run.cause[at] - 1] === this.run.K.faultStarted) return 'Its timer is made to run out.';
     if (server.role === 1) return 'A majority would vote for it, so it starts a real election.';
     if (this.run.kind[this.run.cause[at] - 1] === this.run.K.delivered) return 'A message tells it not to wait for its timer.';
     if (server.role !== 0) return `After ${since} it has no majority yet.`;
@@ -138,7 +148,12 @@ class Storyteller {
     const { run } = this;
     const [node, term] = [run.node[at], run.b[at]];
     const who = nameOf(node);
-    if (server.role === 2) {
+    if (server.role === 2 && run.kind[run.cause[at] - 1] !== run.K.faultStarted) {
+      const winner = run.head.reigns.find((reign) => reign.term === server.term && reign.from <= run.time[at]);
+      if (winner) {
+        this.add(at, 'election', `${who} tries again`, `It has not heard that n${winner.leader} won term ${server.term}. It now asks for votes in term ${term}.`);
+        return;
+      }
       if (!this.isFirst(`split ${server.term}`)) {
         this.add(at, 'election', `${who} tries again, too`, `It now asks for votes in term ${term}.`);
         return;
@@ -149,7 +164,7 @@ class Storyteller {
       this.add(at, 'election', `Nobody won; ${who} tries again`, `${split} Timers are random, so that soon one server is alone in asking. ${who} now asks for votes in term ${term}.`);
       return;
     }
-    const first = this.isFirst('candidate') ? ' It votes for itself and asks all others for their votes. A term is a turn at leading: each server has one vote in it, and whoever gets a majority leads.' : ' It asks the others for their votes.';
+    const first = this.isFirst('candidate') ? ' As a candidate it votes for itself, and sends RequestVote to the others. A term is a turn at leading: each server has one vote in it, and whoever gets a majority leads.' : ' As a candidate it asks the others for their votes.';
     this.add(at, 'election', `${who} wants to lead term ${term}`, `${this.silence(at, server)}${first}`);
   }
 
@@ -177,9 +192,52 @@ class Storyteller {
   /** @param {number} at */
   accepted(at) {
     const { run } = this;
-    if (!this.isFirst('accepted')) return;
+    const isRequested = this.requests.size > 0 && this.requests.has(run.a[invocationOf(run, at)]);
+    if (isRequested) this.requested.add(`${run.node[at]} ${run.a[at]} ${run.b[at]}`);
+    if (!this.isFirst('accepted') && !isRequested) return;
     const who = nameOf(run.node[at]);
-    this.add(at, 'log', `${who} takes a command from a client`, `It becomes entry ${run.a[at]} of ${who}'s log. The leader sends it to all followers. It counts only once a majority has it on disk.`);
+    this.add(at, 'log', `${who} takes a command from a client`, `It becomes entry ${run.a[at]} of ${who}'s log. It goes to the followers with AppendEntries, and counts only once a majority has it on disk.`);
+  }
+
+  /** @param {number} at */
+  acknowledged(at) {
+    const { run } = this;
+    if (!this.isFirst('acknowledged') && !this.requested.has(`${run.node[at]} ${run.a[at]} ${run.b[at]}`)) return;
+    this.add(at, 'log', `${nameOf(run.node[at])} answers the client`, `It has applied entry ${run.a[at]}, which holds the client's command.`);
+  }
+
+  /** @param {number} at */
+  invoked(at) {
+    const { run } = this;
+    if (run.node[at] !== CLIENTS + 1 || !run.head.requests.includes(run.time[at])) return;
+    this.requests.set(run.a[at], at);
+    this.add(at, 'log', `The client wants to ${operationName(run, at)}`, '');
+  }
+
+  /** @param {number} at */
+  returned(at) {
+    const { run } = this;
+    const invoked = this.requests.get(run.a[at]);
+    if (invoked === undefined) return;
+    const texts = ['The client has its answer.', 'No server took it, so it has no effect.', 'The client gives up, and does not know whether it has taken effect.'];
+    this.add(at, 'log', `${capital(operationName(run, invoked))}: ${outcomeName(run, invoked, at)}`, texts[run.b[at]]);
+  }
+
+  /**
+   * Tells when a message ends with an entry of an earlier term, and so brings that to a majority.
+   * @param {number} at
+   * @param {Server} server
+   * @param {State} state
+   */
+  appended(at, server, state) {
+    const { run } = this;
+    const [index, term] = [run.b[at], run.c[at]];
+    if (term >= server.term || index <= this.highestCommitted || !server.isVoter || !isDetailed(run, run.time[at])) return;
+    if (run.kind[at + 1] === run.K.appended && run.cause[at + 1] === run.cause[at]) return;
+    const holders = state.servers.flatMap((other, place) => (other === server || (other.isVoter && termAt(other, index) === term) ? [place + 1] : []));
+    if (2 * holders.length <= server.voters || !this.isFirst(`spread ${server.term}`)) return;
+    const why = `${names(holders)} have it. But it is of term ${term}, and the leader of term ${server.term} may count only copies of its own entries.`;
+    this.add(at, 'log', `Entry ${index} is on a majority, but not committed`, why);
   }
 
   /**
@@ -189,6 +247,7 @@ class Storyteller {
   committed(at, server) {
     const { run } = this;
     if (!this.safe.has(run.a[at])) this.safe.set(run.a[at], at);
+    this.highestCommitted = Math.max(this.highestCommitted, run.a[at]);
     if (server.role !== 3) return;
     if (!isDetailed(run, run.time[at])) {
       this.told.add('committed');
@@ -206,9 +265,11 @@ class Storyteller {
       if (!this.isFirst(`old ${node} ${server.term}`)) return;
       this.add(at, 'rule', `${who} commits an old entry by counting copies`, `Entry ${index} is of term ${term}, and ${who} leads term ${server.term}. A majority has the entry, but that is not enough: a server whose last entry is newer could still be elected and replace it. A leader may commit an old entry only by committing a later one of its own term.`);
     } else if (this.isFirst('committed')) {
-      const safe = this.isFirst('safe') ? ' It will never be lost: every later leader will have it, too.' : ' So the new leader works.';
-      const answer = this.told.has('accepted') && this.isFirst('answered') ? ' The leader applies it, and answers the client.' : '';
-      this.add(at, 'log', `A majority has entry ${index.toLocaleString('en')}`, `So ${who} counts it as committed.${safe}${answer}`);
+      const safe = run.head.broken.length === 0 && this.isFirst('safe') ? ' It will never be lost: every later leader will have it, too.' : '';
+      const elected = lastOf(run, at + 1, K.became, node);
+      const appended = appendedBy(run, at, node, index);
+      const empty = appended > elected && run.cause[appended - 1] === run.cause[elected - 1] ? ' It is the entry without a command that a new leader adds.' : '';
+      this.add(at, 'log', `A majority has entry ${index.toLocaleString('en')}`, `So ${who} counts it as committed.${empty}${safe}`);
     }
   }
 
@@ -220,7 +281,7 @@ class Storyteller {
     const { run } = this;
     const [from, who] = [run.b[at], nameOf(run.node[at])];
     if (from > server.last) return;
-    const lost = from === server.last ? `entry ${from}` : `entries ${from} to ${server.last}`;
+    const lost = entries(from, server.last);
     const safe = this.safe.get(from);
     const isSafe = safe !== undefined && run.b[safe] === termAt(server, from);
     const harmless = run.time[at] <= run.head.periods[0][1] ? 'Nobody had committed that, so no client had an answer for it.' : '';
@@ -242,9 +303,10 @@ class Storyteller {
     const are = fault.nodes.length === 1 ? '' : 's';
     /** @type {Record<string, [string, string]>} */
     const texts = {
-      crash: [`${capital(whom)} lose${are ? '' : 's'} power`, `${led} The others can't see that. They only stop hearing from it, and wait until a timer runs out.`],
+      crash: [`${capital(whom)} lose${are ? '' : 's'} power`, `${led} ${this.afterCrash(fault, state)}`],
+      'disk-stall': [`The disk of ${whom} stalls`, `${led} Nothing gets written, so every reply that promises a write has to wait.`],
       pause: [`${capital(whom)} freeze${are ? '' : 's'}`, `${led} The process stands still, as for a long garbage collection, and does not know it.`],
-      deaf: [`${capital(whom)} can't hear anybody`, 'It can still speak. But no message reaches it, so its timer will run out.'],
+      deaf: [`${capital(whom)} can't hear anybody`, 'It can still speak. But no message reaches it.'],
       mute: [`Nobody hears ${whom}`, `${led} It hears the others, but what it says is lost.`],
       partition: ['The network is cut', fault.between ? `No message gets from one group to another: ${fault.between.replaceAll(' | ', '  |  ')}.` : 'Some links let nothing through.'],
     };
@@ -252,6 +314,21 @@ class Storyteller {
     const [title, text] = texts[fault.action] ?? [`Fault: ${other}`, led.trim()];
     const name = fault.name ? ` In the scenario this is “${fault.name}”.` : '';
     this.add(at, 'fault', title, (text + name).trim());
+  }
+
+  /**
+   * What a crash means for the others.
+   * @param {Fault} fault
+   * @param {State} state
+   */
+  afterCrash(fault, state) {
+    const leader = highestLeader(state);
+    const left = state.servers.filter((server, place) => server.isVoter && server.state !== 'down' && !fault.nodes.includes(place + 1)).length;
+    const { voters } = state.servers[(leader || fault.nodes[0] || 1) - 1];
+    const count = `${capital(small(left))} of ${small(voters)} voters ${left === 1 ? 'is' : 'are'} left`;
+    if (2 * left <= voters) return `${count}: no majority. No new entry can get one, and no candidate.`;
+    if (fault.nodes.includes(leader)) return "The others can't see that. They only stop hearing from it, and wait until a timer runs out.";
+    return `${count}: still a majority.${leader ? ` n${leader} goes on as leader.` : ''}`;
   }
 
   /** @param {number} at */
@@ -282,7 +359,10 @@ class Storyteller {
   /** The captions in order. */
   finish() {
     const { head } = this.run;
-    const start = `${capital(small(head.nodes))} servers start, and nobody leads. Each waits for a random time. The first whose timer runs out asks the others for their votes.`;
+    const spares = head.nodes - head.voters - head.learners;
+    const kinds = /** @type {const} */ ([[head.voters, 'voter'], [head.learners, 'learner'], [spares, 'spare']]).filter(([count]) => count > 0);
+    const all = kinds.map(([count, name]) => `${small(count)} ${kinds.length > 1 ? name : 'server'}${count === 1 ? '' : 's'}`).join(' and ');
+    const start = `${capital(all)} ${head.nodes === 1 ? 'starts' : 'start'}, and nobody leads. Each ${kinds.length > 1 ? 'voter ' : ''}waits for a random time. The first whose timer runs out asks the others for their votes.`;
     const topic = head.lesson || !head.about ? '' : `\nAbout this run: ${head.about.split(/(?<=\.) /)[0]}`;
     this.captions.unshift({ at: 0, record: 0, kind: 'start', title: 'All servers are followers', text: `${start} ${topic}`.trim() });
     for (const rule of head.broken.filter((it) => it.record)) {

@@ -6,11 +6,12 @@
 
 use super::recorder::{BLOCK, Recorder};
 use super::sheet::Proof;
-use crate::report::Report;
 use serde::Serialize;
 use squall_core::check::Verdict;
 use squall_core::ids::{Address, RecordId, Term, WriteId};
+use squall_core::replica::Software;
 use squall_core::trace::{Body, Observer, Outcome, Record};
+use squall_judges::report::Report;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::num::NonZeroU64;
 
@@ -129,6 +130,12 @@ pub(super) struct Excerpt {
     /// By the next period and the part of the run.
     tallies: BTreeMap<(usize, u64), Tally>,
     end: u64,
+    /// The latest commit and the latest application of each node in a period, each with its cause.
+    progress: BTreeMap<(Address, Routine), (RecordId, Option<RecordId>)>,
+    /// Whether the last record was in a period.
+    is_in_period: bool,
+    /// Gets the payloads at once, and the records at the end.
+    recorder: Recorder,
 }
 
 /// Which part of a run a page has.
@@ -168,11 +175,14 @@ impl Excerpt {
             pending: BTreeMap::new(),
             tallies: BTreeMap::new(),
             end: report.simulated.nanos(),
+            progress: BTreeMap::new(),
+            is_in_period: false,
+            recorder: Recorder::new(u64::MAX),
         }
     }
 
-    /// Passes the records on, numbered anew without gaps.
-    pub(super) fn finish(mut self, recorder: &mut Recorder) -> Extent {
+    /// The records that were kept, numbered anew without gaps.
+    pub(super) fn finish(mut self) -> (Recorder, Extent) {
         self.periods.retain(|(from, _)| *from <= self.end);
         let ids = Some(self.kept.keys().copied().collect());
         let tallies = self.tallies.into_values().collect();
@@ -180,9 +190,24 @@ impl Excerpt {
         for record in self.kept.into_values() {
             let id = extent.number(record.id).expect("it was kept");
             let cause = record.cause.and_then(|cause| extent.number(cause));
-            recorder.observe(&Record { id, cause, ..record });
+            self.recorder.observe(&Record { id, cause, ..record });
         }
-        extent
+        (self.recorder, extent)
+    }
+
+    /// Of the entries that a node commits or applies in one step, keeps only the last. After a restart these are all of its log.
+    fn drop_superseded(&mut self, record: &Record) {
+        let routine = match record.body {
+            Body::Committed { .. } => Routine::Committed,
+            Body::Applied { .. } => Routine::Applied,
+            _ => return,
+        };
+        let before = self.progress.insert((record.node, routine), (record.id, record.cause));
+        if let Some((id, _)) =
+            before.filter(|(id, cause)| *cause == record.cause && !self.wanted.contains(id))
+        {
+            self.kept.remove(&id);
+        }
     }
 
     /// Takes a record that comes before the period `next`. Returns whether to keep it.
@@ -210,13 +235,21 @@ impl Excerpt {
 }
 
 impl Observer for Excerpt {
+    fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
+        if self.is_in_period {
+            self.recorder.payload(software, kind, payload);
+        }
+    }
+
     fn observe(&mut self, record: &Record) {
         let time = record.time.nanos();
         if time > self.end || self.is_done() {
             return;
         }
         let next = self.periods.partition_point(|(_, to)| *to < time);
-        if self.periods.get(next).is_some_and(|(from, _)| *from <= time) {
+        self.is_in_period = self.periods.get(next).is_some_and(|(from, _)| *from <= time);
+        if self.is_in_period {
+            self.drop_superseded(record);
             for mut pending in std::mem::take(&mut self.pending).into_values() {
                 self.kept.extend(pending.drain());
             }

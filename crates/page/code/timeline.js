@@ -46,6 +46,8 @@ class Timeline {
     this.faultRows = this.placeFaults();
     /** What can be clicked. @type {(Box & {choose: () => Choice})[]} */
     this.targets = [];
+    /** The texts in the lanes. @type {(Box & {text: string})[]} */
+    this.labels = [];
   }
 
   /** What each server was, from when to when. */
@@ -143,10 +145,33 @@ class Timeline {
     return (within(0) ?? within(5))?.choose() ?? null;
   }
 
+  /**
+   * Writes a text into a lane, unless another one is in its way.
+   * @param {CanvasRenderingContext2D} context
+   * @param {string} text
+   * @param {number} x its left end
+   * @param {number} y its middle
+   * @param {string} [ground] the colour behind it, if it needs one
+   */
+  label(context, text, x, y, ground) {
+    const box = { text, x: x - 3, y: y - 6, width: context.measureText(text).width + 6, height: 12 };
+    const meets = (/** @type {Box} */ it) => Math.abs(it.y - box.y) < box.height && it.x < box.x + box.width && box.x < it.x + it.width;
+    if (this.labels.some(meets)) return;
+    this.labels.push(box);
+    const ink = context.fillStyle;
+    if (ground) {
+      context.fillStyle = style(ground);
+      context.fillRect(box.x, box.y, box.width, box.height);
+    }
+    context.fillStyle = ink;
+    context.textAlign = 'left';
+    context.fillText(text, x, y);
+  }
+
   draw() {
-    this.targets = [];
+    [this.targets, this.labels] = [[], []];
     const { nodes, clients, faults, periods, end } = this.film.run.head;
-    const lane = nodes <= 7 ? 21 : nodes <= 15 ? 14 : Math.max(3, Math.floor(300 / nodes));
+    const lane = nodes <= 7 ? 21 : nodes <= 15 ? 16 : Math.max(3, Math.min(12, Math.floor(400 / nodes)));
     const rows = faults.length > 0 ? Math.max(...this.faultRows) + 1 : 0;
     const tops = { vacant: LANES.axis, faults: LANES.axis + LANES.row, lanes: 0, clients: 0 };
     tops.lanes = tops.faults + rows * LANES.row + LANES.gap;
@@ -181,7 +206,7 @@ class Timeline {
     if (clients > 0) ['served', 'failed'].forEach((text, row) => label(text, tops.clients + 12 + 17 * row));
     if (isExcerpt) label('in full', height - 9);
     context.fillStyle = style('ink');
-    if (lane >= 12) this.lanes.forEach((_, place) => label(`n${place + 1}`, tops.lanes + place * lane + lane / 2));
+    this.lanes.forEach((_, place) => place % Math.ceil(12 / lane) === 0 && label(`n${place + 1}`, tops.lanes + place * lane + lane / 2));
   }
 
   /**
@@ -310,16 +335,15 @@ class Timeline {
       const choose = () => ({ title: say(this.film.run, stretch.record), text: `From ${moment(stretch.from)} to ${moment(stretch.to)}.`, record: stretch.record });
       this.targets.push({ x, y: top + 2 + room - tall, width, height: tall, choose });
       if (stretch.what === 'down' || stretch.what === 'paused') {
-        this.hatch(context, x, top + 2, width, room, stretch.what === 'down' ? 'down' : 'frozen');
+        this.hatch(context, x, top + 2, width, room, stretch.what === 'down' ? 'down' : 'paused');
         continue;
       }
       context.fillStyle = style(stretch.what);
       if (stretch.what === 'leader') this.drawReign(context, place + 1, stretch, top, height);
       else context.fillRect(x, top + 2 + room - tall, width, tall);
-      if (stretch.what === 'leader' || height < 16 || width < 70) continue;
+      if (stretch.what === 'leader' || height < 21 || width < 70) continue;
       context.fillStyle = style(stretch.what === 'candidate' ? 'on' : 'faint');
-      context.textAlign = 'left';
-      context.fillText(`term ${stretch.term}`, x + 7, top + (stretch.what === 'candidate' ? 13 : 13 - tall));
+      this.label(context, `term ${stretch.term}`, x + 7, top + (stretch.what === 'candidate' ? 13 : 13 - tall));
     }
   }
 
@@ -338,13 +362,7 @@ class Timeline {
       const [x, y] = [Math.max(this.x(lag.from_ns), GUTTER), top + (lag.node - 1) * lane];
       const width = Math.min(this.x(to), this.width) - x;
       for (let dot = 0; dot < width; dot += 5) context.fillRect(x + dot, y, 2, 2);
-      if (width > 120 && lane >= 16) {
-        context.fillStyle = style('panel');
-        context.fillRect(x + width - 32, y + 2, 30, 13);
-        context.fillStyle = style('ink');
-        context.textAlign = 'right';
-        context.fillText('lags', x + width - 4, y + 9);
-      }
+      if (width > 120 && lane >= 16) this.label(context, 'lags', x + width - 32, y + 9, 'panel');
       const snapshots = lag.snapshots > 0 ? ` Snapshots installed: ${lag.snapshots}.` : '';
       const text = `From ${moment(lag.from_ns)} to ${moment(to)} it lacks committed entries, up to ${lag.entries}.${snapshots}`;
       this.targets.push({ x, y, width, height: 3, choose: () => ({ title: `n${lag.node} lags`, text, record: 0 }) });
@@ -364,10 +382,9 @@ class Timeline {
     const write = (/** @type {number} */ from, /** @type {number} */ to, /** @type {string} */ colour, /** @type {string[]} */ texts) => {
       if (this.x(to) - this.x(from) < 30) return;
       context.fillStyle = style(colour);
-      context.textAlign = 'left';
       const x = Math.max(this.x(from), GUTTER);
       const text = texts.find((it) => context.measureText(it).width + 14 < Math.min(this.x(to), right) - x);
-      if (text && height >= 16) context.fillText(text, x + 7, top + height / 2 + 0.5);
+      if (text && height >= 16) this.label(context, text, x + 7, top + height / 2 + 0.5);
     };
     const [x, room] = [this.x(stretch.from), Math.max(3, height - 4)];
     context.strokeStyle = style('leader');
@@ -407,11 +424,8 @@ class Timeline {
     context.stroke();
     const wide = context.measureText(text).width;
     if (height >= 14 && wide + 20 < width) {
-      context.fillStyle = style('panel');
-      context.fillRect(x + 4, y, wide + 8, height);
       context.fillStyle = style('faint');
-      context.textAlign = 'left';
-      context.fillText(text, x + 8, y + height / 2 + 0.5);
+      this.label(context, text, x + 8, y + height / 2 + 0.5, 'panel');
     }
     context.restore();
   }

@@ -3,10 +3,11 @@
 //! **What the page draws is stored as numbers**, by kind. Any other record is a text whose numbers are taken out, so that a
 //! thousand records which say the same are one text.
 
-use super::packed::Streams;
+use super::packed::{Effort, Streams};
 use squall_core::ids::{Address, NodeId, RecordId};
-use squall_core::replica::{Change, ReadRight, Role, Software, TransferStep};
+use squall_core::replica::{Change, Content, ReadRight, Role, Software, TransferStep};
 use squall_core::trace::{Body, Loss, MembersPart, Observer, Operation, Outcome, Record, Trail, digest};
+use squall_fuzzer::runner::kind_name;
 use std::collections::BTreeMap;
 use std::num::NonZeroU64;
 
@@ -64,28 +65,40 @@ kinds! {
     Handover "handover"
 }
 
+/// Runs with more records get an excerpt. This many take less than 2 MB.
+pub(super) const MOST_RECORDS: u64 = 450_000;
+
 /// The time of one record in this many is noted, to choose an excerpt by.
 pub(super) const BLOCK: u64 = 1_024;
+
+/// Larger numbers from messages, which only corruption makes, are shown as this. Differences stay exact in JavaScript.
+const LARGEST: u64 = 1 << 50;
 
 /// How many numbers a record has at most, beside time, node and cause.
 const NUMBERS: usize = 4;
 
-/// Where the streams are: first those that every record has, then what else it builds upon, then its numbers by kind.
+/// How many numbers a [`Content`] has at most, with its kind.
+const FIELDS: usize = 5;
+
+/// Where the streams are: first those that every record has, then what else it builds upon, then the fields of each message
+/// sent, then the numbers of records by kind.
 const KIND: usize = 0;
 const NODE: usize = 1;
 const TIME: usize = 2;
 const CAUSE: usize = 3;
 const LATER: usize = 4;
 const EARLIER: usize = 5;
-const FIRST_NUMBER: usize = 6;
+const FIRST_FIELD: usize = 6;
+const FIRST_NUMBER: usize = FIRST_FIELD + FIELDS;
 
 /// Packs each record as it is made.
 #[derive(Debug)]
-pub(crate) struct Recorder {
-    kind_name: fn(u8) -> &'static str,
+pub struct Recorder {
     streams: Streams,
     /// The last numbers of each node by the stream that they went into: the next ones are close to them.
-    last: BTreeMap<(usize, u32), u64>,
+    last: BTreeMap<u32, Vec<u64>>,
+    /// The fields of messages, by their kind and the hash of their payload.
+    fields: BTreeMap<(u8, u64), Content>,
     time: u64,
     texts: BTreeMap<String, u64>,
     /// What messages say, by the hash of their payload, if their software describes them.
@@ -98,11 +111,17 @@ pub(crate) struct Recorder {
     block_times: Vec<u64>,
 }
 
+impl Default for Recorder {
+    fn default() -> Self {
+        Self::new(MOST_RECORDS)
+    }
+}
+
 impl Recorder {
-    /// A recorder for at most `most` records. `kind_name` names kinds of message.
-    pub(crate) fn new(kind_name: fn(u8) -> &'static str, most: u64) -> Self {
+    /// A recorder for at most `most` records.
+    pub(super) fn new(most: u64) -> Self {
         Self {
-            kind_name,
+            fields: BTreeMap::new(),
             streams: Streams::default(),
             last: BTreeMap::new(),
             time: 0,
@@ -114,11 +133,6 @@ impl Recorder {
             count: 0,
             block_times: Vec::new(),
         }
-    }
-
-    /// What names kinds of message.
-    pub(super) fn kind_name(&self) -> fn(u8) -> &'static str {
-        self.kind_name
     }
 
     /// Whether the run had more records than the recorder takes.
@@ -144,7 +158,7 @@ impl Recorder {
     }
 
     /// All records behind this text.
-    pub(super) fn pack(mut self, head: &str) -> String {
+    pub(super) fn pack(mut self, head: &str, effort: Effort) -> String {
         let mut before = 0;
         for (later, earlier) in self.trail.links() {
             let (later, earlier) = (later.0.get(), earlier.0.get());
@@ -152,7 +166,7 @@ impl Recorder {
             self.streams.push(EARLIER, later - earlier);
             before = later;
         }
-        self.streams.pack(head)
+        self.streams.pack(head, effort)
     }
 
     fn text(&mut self, text: String) -> u64 {
@@ -162,8 +176,7 @@ impl Recorder {
 
     /// A record in words: a text with gaps, and what fills the first of them.
     fn as_text(&mut self, record: &Record, kind: Kind) -> (Kind, [u64; NUMBERS]) {
-        let name = self.kind_name;
-        let line = record.body.line_without_hashes(&|kind| name(kind).to_owned());
+        let line = record.body.line_without_hashes(&|kind| kind_name(kind).to_owned());
         let (text, [one, two, three]) = with_gaps(&line);
         (kind, [self.text(text), one, two, three])
     }
@@ -197,12 +210,12 @@ impl Recorder {
                 (Kind::Invoked, [operation.0, kind, request.key().into(), 0])
             }
             Body::Returned { operation, outcome } => {
-                let outcome = match outcome {
-                    Outcome::Done { .. } => 0,
-                    Outcome::Refused => 1,
-                    Outcome::Unknown => 2,
+                let (outcome, found) = match outcome {
+                    Outcome::Done { previous, .. } => (0, previous),
+                    Outcome::Refused => (1, None),
+                    Outcome::Unknown => (2, None),
                 };
-                (Kind::Returned, [operation.0, outcome, 0, 0])
+                (Kind::Returned, [operation.0, outcome, found.map_or(0, |value| value.min(LARGEST)), 0])
             }
             Body::Accepted { request, index, term } => (Kind::Accepted, [index.0, term.0, request.0, 0]),
             Body::Acknowledged { index, term, .. } => (Kind::Acknowledged, [index.0, term.0, 0, 0]),
@@ -273,9 +286,12 @@ impl Recorder {
 
 impl Observer for Recorder {
     fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
-        if let Some(text) = software.describe(kind, payload).filter(|_| !self.has_overflowed()) {
-            self.descriptions.insert(digest::content(payload), text);
+        if self.has_overflowed() {
+            return;
         }
+        let hash = digest::content(payload);
+        self.descriptions.extend(software.describe(kind, payload).map(|text| (hash, text)));
+        self.fields.extend(software.content(kind, payload).map(|content| ((kind, hash), content)));
     }
 
     fn observe(&mut self, record: &Record) {
@@ -299,12 +315,31 @@ impl Observer for Recorder {
         self.streams.push(TIME, time - self.time);
         self.streams.push(CAUSE, record.cause.map_or(0, |cause| record.id.0.get() - cause.0.get()));
         self.time = time;
-        for (place, number) in numbers.into_iter().enumerate() {
-            let stream = FIRST_NUMBER + kind as usize * NUMBERS + place;
-            let last = self.last.entry((stream, node)).or_default();
-            self.streams.push_difference(stream, number, *last);
-            *last = number;
+        let last = self.last.entry(node).or_insert_with(|| vec![0; FIRST_NUMBER + KINDS.len() * NUMBERS]);
+        let mut push = |first: usize, numbers: &[u64]| {
+            for (stream, number) in (first..).zip(numbers) {
+                self.streams.push_difference(stream, *number, std::mem::replace(&mut last[stream], *number));
+            }
+        };
+        push(FIRST_NUMBER + kind as usize * NUMBERS, &numbers);
+        if let Body::Sent { kind, hash, .. } = record.body {
+            push(FIRST_FIELD, &fields(self.fields.get(&(kind, hash))).map(|field| field.min(LARGEST)));
         }
+    }
+}
+
+/// What a message says: the number of its form in `FORMS` of the page's code, and then its fields.
+fn fields(content: Option<&Content>) -> [u64; FIELDS] {
+    match content {
+        Some(Content::Candidacy(index, term)) => [1, index.0, term.0, 0, 0],
+        Some(Content::Vote(is_granted)) => [2, u64::from(*is_granted), 0, 0, 0],
+        Some(Content::Entries { after: (index, term), count, commit }) => {
+            [3, index.0, term.0, *count, commit.0]
+        }
+        Some(Content::Acknowledgement(index)) => [4, index.0, 0, 0, 0],
+        Some(Content::Refusal(index)) => [5, index.0, 0, 0, 0],
+        Some(Content::Snapshot(index)) => [6, index.0, 0, 0, 0],
+        _ => [0; FIELDS],
     }
 }
 

@@ -30,8 +30,10 @@ class Numbers {
   }
 }
 
-/** How many streams stand before those of the kinds of record, and how many each kind has. */
-const FIRST_NUMBER = 6;
+/** The first stream of the fields of messages and their number; the same for the numbers of each kind of record. */
+const FIRST_FIELD = 6;
+const FIELDS = 5;
+const FIRST_NUMBER = FIRST_FIELD + FIELDS;
 const NUMBERS = 4;
 
 /**
@@ -58,14 +60,36 @@ function messageKind(name) {
 }
 
 /**
+ * The bytes of a text in Base64.
+ * @param {string} text
+ */
+function bytesOf(text) {
+  const letters = atob(text);
+  const bytes = new Uint8Array(letters.length);
+  for (let at = 0; at < letters.length; at++) bytes[at] = letters.charCodeAt(at);
+  return bytes;
+}
+
+/**
+ * Bytes as a stream. That of a Blob would take a trip through another process.
+ * @param {BufferSource} bytes
+ * @returns {ReadableStream<BufferSource>}
+ */
+function streamOf(bytes) {
+  return new ReadableStream({
+    start(controller) {
+      controller.enqueue(bytes);
+      controller.close();
+    },
+  });
+}
+
+/**
  * @param {string} text
  * @returns {Promise<Uint8Array[]>}
  */
 async function streams(text) {
-  const letters = atob(text);
-  const packed = new Uint8Array(letters.length);
-  for (let at = 0; at < letters.length; at++) packed[at] = letters.charCodeAt(at);
-  const inflated = new Blob([packed]).stream().pipeThrough(new DecompressionStream('deflate'));
+  const inflated = streamOf(bytesOf(text)).pipeThrough(new DecompressionStream('deflate'));
   const whole = new Uint8Array(await new Response(inflated).arrayBuffer());
   const parts = [];
   const lengths = new Numbers(whole);
@@ -101,11 +125,13 @@ async function unpack(text) {
     b: new Float64Array(count),
     c: new Float64Array(count),
     d: new Float64Array(count),
+    fields: Array.from({ length: FIELDS }, () => new Float64Array(count)),
     upon: new Map(),
     messages: told.message_kinds.map(messageKind),
   };
   const columns = [run.a, run.b, run.c, run.d];
   const numbers = told.record_kinds.flatMap((_, kind) => columns.map((_, place) => at(FIRST_NUMBER + kind * NUMBERS + place)));
+  const fields = run.fields.map((_, place) => at(FIRST_FIELD + place));
   /** @type {Map<number, Float64Array>} */
   const last = new Map();
   let time = 0;
@@ -119,12 +145,15 @@ async function unpack(text) {
     run.time[record] = time;
     run.cause[record] = back === 0 ? 0 : record + 1 - back;
     let before = last.get(node);
-    if (!before) last.set(node, (before = new Float64Array(numbers.length)));
+    if (!before) last.set(node, (before = new Float64Array(numbers.length + FIELDS)));
     for (let place = 0; place < NUMBERS; place++) {
       const stream = kind * NUMBERS + place;
       const number = before[stream] + numbers[stream].difference();
       before[stream] = number;
       columns[place][record] = number;
+    }
+    for (let place = 0; kind === run.K.sent && place < FIELDS; place++) {
+      run.fields[place][record] = before[numbers.length + place] += fields[place].difference();
     }
   }
   const [later, earlier] = [at(4), at(5)];

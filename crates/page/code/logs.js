@@ -1,0 +1,95 @@
+// The logs of all servers at a moment: a column for each of the newest entries.
+
+/** Room for a column, and for a leader's indexes, in pixels. */
+const COLUMN = 36;
+const INDEXES = 100;
+
+/**
+ * The leader with the highest term among the servers that run; 0 if there is none.
+ * @param {State} state
+ */
+function highestLeader(state) {
+  const leaders = state.servers.filter((server) => server.role === 3 && server.state !== 'down');
+  return state.servers.indexOf(leaders.toSorted((one, other) => other.term - one.term)[0]) + 1;
+}
+
+/**
+ * @param {Run} run
+ * @param {State} state
+ * @param {{count: number, leader: number, progress: Map<number, {next: number, match: number}>}} now the number of records up to
+ *   this state, and what the leader knows of the others
+ * @param {number} width
+ * @param {(choice: Choice) => void} pick
+ */
+function logs(run, state, { count, leader, progress }, width, pick) {
+  const last = Math.max(0, ...state.servers.map((server) => server.last));
+  const fitting = Math.floor((width - COLUMN - INDEXES) / Math.max(COLUMN, 9 * String(last).length + 8));
+  const first = Math.max(1, last - Math.max(fitting, 3) + 1);
+  const columns = Array.from({ length: Math.max(1, last - first + 1) }, (_, place) => first + place);
+  const heading = (/** @type {string} */ scope, /** @type {string} */ text) => Object.assign(make('th', '', text), { scope });
+  const describe = (/** @type {number} */ node, /** @type {number} */ index, /** @type {string} */ text) => {
+    const record = index > state.servers[node - 1].base ? appendedBy(run, count, node, index) : 0;
+    pick({ title: `Entry ${index} of n${node}'s log`, text: text + commandAt(run, index, termAt(state.servers[node - 1], index)), record });
+  };
+  const rows = state.servers.map((server, place) => {
+    const node = place + 1;
+    const row = make('tr', node === leader ? 'leads' : '', heading('row', `n${node}`));
+    if (server.last < first) {
+      const text = server.last > 0 ? `ends at entry ${server.last.toLocaleString('en')}` : 'empty';
+      row.append(Object.assign(make('td', 'behind', text), { colSpan: columns.length }));
+    } else row.append(...columns.map((index) => entryCell(server, index, (text) => describe(node, index, text))));
+    const known = progress.get(node);
+    if (known) row.append(make('td', 'index next', String(known.next)), make('td', 'index', String(known.match)));
+    else if (node === leader && progress.size > 0) row.append(Object.assign(make('td', 'index next', 'leader'), { colSpan: 2 }));
+    return row;
+  });
+  const head = make('tr', '', make('td'), ...columns.map((index) => heading('col', String(index))));
+  for (const name of progress.size > 0 ? ['next', 'match'] : []) {
+    head.append(Object.assign(heading('col', name), { className: name, title: `The ${name}Index of n${leader} for each server` }));
+  }
+  return make('table', state.servers.length > 7 ? 'many' : '', make('thead', '', head), make('tbody', '', ...rows));
+}
+
+/**
+ * A sentence that says which command of a client an entry holds; empty if the records show none.
+ * @param {Run} run
+ * @param {number} index
+ * @param {number} term
+ */
+function commandAt(run, index, term) {
+  const invoked = invocationOf(run, run.kind.findIndex((kind, at) => kind === run.K.accepted && run.a[at] === index && run.b[at] === term));
+  return invoked < 0 ? '' : ` Its command: ${operationName(run, invoked)}.`;
+}
+
+/**
+ * @param {Server} server
+ * @param {number} index
+ * @param {(text: string) => void} describe
+ */
+function entryCell(server, index, describe) {
+  if (index > server.last) return make('td');
+  const term = termAt(server, index);
+  const marks = /** @type {const} */ (['durable', 'committed', 'applied']).filter((mark) => index <= server[mark]);
+  const not = (/** @type {number} */ upTo) => (index <= upTo ? '' : 'not ');
+  const text = index <= server.base
+    ? 'A snapshot has replaced it.'
+    : `Term ${term}: ${not(server.durable)}on disk, ${not(server.committed)}known to be committed, ${not(server.applied)}applied.`;
+  const cell = make('td', `has t${term % 6} ${marks.join(' ')}`, index <= server.base ? '■' : String(term));
+  cell.title = text;
+  cell.addEventListener('click', () => describe(text));
+  return cell;
+}
+
+/**
+ * The last of the first `count` records that put this entry into a server's log; 0 if the page lacks it.
+ * @param {Run} run
+ * @param {number} count
+ * @param {number} node
+ * @param {number} index
+ */
+function appendedBy(run, count, node, index) {
+  for (let at = count - 1; at >= 0; at--) {
+    if (run.kind[at] === run.K.appended && run.node[at] === node && run.b[at] === index) return at + 1;
+  }
+  return lastOf(run, count + 1, run.K.preloaded, node, index);
+}

@@ -1,0 +1,286 @@
+// The servers at a moment, in a ring, and the messages on their way between them.
+
+/** More dots than this are no picture. */
+const MOST_DOTS = 300;
+
+/** Outlines that differ without colour, too. */
+const SHAPES = { grant: 'M0-9L8 6H-8Z', gone: 'M-6-6L6 6M6-6L-6 6', altered: 'M3-9L-7 2H-1L-3 9L7-2H1Z' };
+
+/**
+ * The shape of a message: its outline around (0, 0).
+ * @param {Family} family
+ * @param {boolean} isHeartbeat
+ */
+function outline(family, isHeartbeat) {
+  if (family === 'vote') return 'M0-8L8 0L0 8L-8 0Z';
+  if (family === 'snapshot') return 'M-8-8H8V8H-8Z';
+  const r = isHeartbeat ? 4 : 6;
+  return `M${-r} 0A${r} ${r} 0 1 1 ${r} 0A${r} ${r} 0 1 1 ${-r} 0Z`;
+}
+
+/**
+ * @param {Film} film
+ * @param {Flight} flight
+ */
+function classOf(film, flight) {
+  const kind = film.run.messages[flight.kind];
+  if (flight.isAltered) return 'altered';
+  const look = flight.grants ? 'grant' : flight.isHeartbeat ? 'heartbeat' : kind.family;
+  return `${look}${kind.isReply && !flight.grants ? ' reply' : ''}`;
+}
+
+/** Half the width and height of a server's label. */
+const LABEL = { x: 46, y: 15 };
+
+/** With more servers there is no room for labels and links. */
+const MOST_LABELLED = 9;
+
+class Stage {
+  /**
+   * @param {Element} parent
+   * @param {Film} film
+   * @param {(choice: Choice) => void} pick
+   */
+  constructor(parent, film, pick) {
+    this.film = film;
+    this.pick = pick;
+    const { nodes, clients } = film.run.head;
+    this.size = nodes <= 6 ? 1 : nodes <= MOST_LABELLED ? 0.85 : Math.min(0.85, 14.5 / nodes);
+    this.radius = nodes === 1 ? { x: 0, y: 0 } : nodes <= MOST_LABELLED ? { x: 130, y: 110 } : { x: 190, y: 152 };
+    // A small ring with an odd number of servers has none at its bottom.
+    const height = nodes === 3 ? 305 : nodes === 5 ? 345 : 360;
+    this.svg = draw('svg', { viewBox: `-260 -180 520 ${height}`, role: 'group', 'aria-label': 'The servers at this moment' }, parent);
+    this.wires = draw('g', {}, this.svg);
+    this.servers = Array.from({ length: nodes }, (_, place) => this.server(place + 1));
+    if (clients > 0) this.drawClient(clients);
+    this.dots = draw('g', {}, this.svg);
+    this.cut = '';
+  }
+
+  /**
+   * The direction from the centre to a server.
+   * @param {number} node
+   */
+  direction(node) {
+    const angle = ((node - 1) / this.film.run.head.nodes) * 2 * Math.PI - Math.PI / 2;
+    return { x: Math.cos(angle), y: Math.sin(angle) };
+  }
+
+  /** @param {number} address a server or a client */
+  place(address) {
+    if (address > CLIENTS) return { x: -222, y: -158 };
+    const { x, y } = this.direction(address);
+    return { x: x * this.radius.x, y: y * this.radius.y };
+  }
+
+  /** @param {number} count */
+  drawClient(count) {
+    const { x, y } = this.place(CLIENTS + 1);
+    const group = draw('g', { class: 'client', transform: `translate(${x} ${y})` }, this.svg);
+    draw('rect', { class: 'disc', x: -34, y: -16, width: 68, height: 32, rx: 7 }, group);
+    draw('text', { class: 'role', y: 5 }, group).textContent = count === 1 ? 'client' : 'clients';
+  }
+
+  /** @param {number} node */
+  server(node) {
+    const { x, y } = this.place(node);
+    const group = draw('g', { class: 'server', transform: `translate(${x} ${y})` }, this.svg);
+    const body = draw('g', { transform: `scale(${this.size})` }, group);
+    // The label stands outside the ring, where no link runs.
+    const away = this.direction(node);
+    const edge = 38 * this.size;
+    const reach = Math.min((edge + LABEL.x) / Math.abs(away.x), (edge + LABEL.y) / Math.abs(away.y));
+    const label = { x: away.x * reach, y: away.y * reach };
+    const isLabelled = this.film.run.head.nodes <= MOST_LABELLED;
+    const parts = {
+      group,
+      track: draw('circle', { class: 'dial', r: 33 }, body),
+      timer: draw('circle', { class: 'timer', r: 33, transform: 'rotate(-90)', pathLength: 100 }, body),
+      disc: draw('circle', { class: 'disc', r: 28 }, body),
+      name: draw('text', isLabelled ? { class: 'name', y: 1 } : { class: 'name alone', y: 10 }, body),
+      term: draw('text', { class: 'term', y: 16 }, body),
+      role: draw('text', { class: 'role', x: label.x, y: label.y - 2 }, group),
+      more: draw('text', { class: 'more', x: label.x, y: label.y + 13 }, group),
+    };
+    parts.name.textContent = isLabelled ? `n${node}` : String(node);
+    // Where they would be too small to read, the colour has to do; a click tells the rest.
+    if (!isLabelled) for (const part of [parts.term, parts.role, parts.more]) part.remove();
+    pressable(group, () => this.pick({ node }));
+    return parts;
+  }
+
+  /**
+   * @param {State} state
+   * @param {number} time
+   */
+  show(state, time) {
+    state.servers.forEach((server, place) => this.showServer(server, place + 1, time));
+    this.showWires(state);
+    this.showDots(time);
+  }
+
+  /**
+   * @param {Server} server
+   * @param {number} node
+   * @param {number} time
+   */
+  showServer(server, node, time) {
+    const parts = this.servers[node - 1];
+    const isUp = server.state === 'up';
+    const leads = this.film.run.head.reigns.some((reign) => reign.leader === node && reign.from <= time && time < reign.to);
+    const role = isUp ? ['follower', 'pre', 'candidate', leads ? 'leader' : 'pretender'][server.role] : server.state;
+    const name = isUp ? ROLES[server.role] : server.state;
+    const more = this.remark(server, node, time, leads);
+    const label = `n${node}, ${name}, term ${server.term}${more ? `, ${more}` : ''}`;
+    if (parts.group.getAttribute('aria-label') !== label) {
+      parts.group.setAttribute('aria-label', label);
+      parts.group.setAttribute('class', `server is-${role}`);
+      parts.term.textContent = `term ${server.term}`;
+      parts.role.textContent = name;
+      parts.more.textContent = more;
+    }
+    const left = isUp && server.role !== 3 && server.isVoter && isDetailed(this.film.run, time) ? this.timerLeft(server, node, time) : 0;
+    parts.timer.setAttribute('stroke-dasharray', `${(left * 100).toFixed(1)} 100`);
+    parts.timer.setAttribute('class', left < 0.25 ? 'timer late' : 'timer');
+  }
+
+  /**
+   * What matters most about a server besides its role, in a few words.
+   * @param {Server} server
+   * @param {number} node
+   * @param {number} time
+   * @param {boolean} leads whether a majority can follow it
+   */
+  remark(server, node, time, leads) {
+    if (server.state !== 'up') return '';
+    if (activeFaults(this.film.run, time).some((fault) => fault.action === 'disk-stall' && fault.nodes.includes(node))) return 'disk stalled';
+    if (!server.isVoter) return 'has no vote';
+    if (server.role === 3) return leads ? '' : 'no majority';
+    if (server.role === 2) return `${server.votes.length} of ${Math.floor(server.voters / 2) + 1} votes`;
+    if (server.role === 0 && server.leader) return `of n${server.leader}`;
+    return server.role === 0 && server.vote ? `voted for n${server.vote}` : '';
+  }
+
+  /**
+   * How much of its election timer is left, from 1 to 0.
+   * @param {Server} server
+   * @param {number} node
+   * @param {number} time
+   */
+  timerLeft(server, node, time) {
+    const end = this.film.history.endOfTimer(node, server.heard) ?? server.heard + this.film.run.head.election_timeout[1];
+    return Math.max(0, Math.min(1, (end - time) / Math.max(1, end - server.heard)));
+  }
+
+  /** @param {State} state */
+  showWires(state) {
+    const key = [...state.cut.values()].join();
+    if (key === this.cut && this.wires.childElementCount > 0) return;
+    this.cut = key;
+    const { nodes } = this.film.run.head;
+    const lines = [];
+    for (let one = 1; one <= nodes; one++) {
+      for (let other = one + 1; other <= nodes; other++) {
+        const [there, back] = [blockedBy(state, one, other), blockedBy(state, other, one)];
+        if (back && !there) lines.push(this.wire(state, other, one));
+        else if (there || nodes <= MOST_LABELLED) lines.push(this.wire(state, one, other));
+      }
+    }
+    this.wires.replaceChildren(...lines);
+  }
+
+  /**
+   * A link. If only this direction is blocked, an arrow shows it.
+   * @param {State} state
+   * @param {number} sender
+   * @param {number} receiver
+   */
+  wire(state, sender, receiver) {
+    const [from, to] = [this.place(sender), this.place(receiver)];
+    const note = linkNote(this.film.run, state, sender, receiver);
+    const group = draw('g', { class: 'link', 'aria-label': note.title });
+    draw('title', {}, group).textContent = note.title;
+    const weight = this.film.run.head.nodes > MOST_LABELLED ? ' thin' : '';
+    for (const look of ['reach', note.record ? `wire cut${weight}` : 'wire']) draw('line', { class: look, x1: from.x, y1: from.y, x2: to.x, y2: to.y }, group);
+    const angle = (Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI;
+    const transform = `translate(${(from.x + to.x) / 2} ${(from.y + to.y) / 2}) rotate(${angle})`;
+    if (note.record && !blockedBy(state, receiver, sender)) draw('path', { class: 'gone', d: 'M-5-5L2 0L-5 5M5-6V6', transform }, group);
+    pressable(group, () => this.pick(note));
+    return group;
+  }
+
+  /** @param {number} time */
+  showDots(time) {
+    const { flights, calls } = this.film;
+    const dots = [flights, calls].flatMap((some) => flightsBetween(some, time, time, MOST_DOTS)).filter((flight) => flight.start < flight.end);
+    while (this.dots.childElementCount > dots.length) this.dots.lastElementChild?.remove();
+    dots.forEach((flight, place) => {
+      const dot = this.dots.children[place] ?? this.dot();
+      const [from, to] = [this.place(flight.from), this.place(flight.to)];
+      const isShort = flight.isLost && flight.end - flight.start <= flights.usual * 0.6;
+      const part = ((time - flight.start) / (flight.end - flight.start)) * (isShort ? 0.5 : 1);
+      const distance = Math.hypot(to.x - from.x, to.y - from.y) || 1;
+      // From edge to edge, and a little aside, so that a question and its answer do not meet.
+      const [along, edge] = [{ x: (to.x - from.x) / distance, y: (to.y - from.y) / distance }, 36 * this.size];
+      const way = edge + part * (distance - 2 * edge);
+      const x = from.x + along.x * way - along.y * 6;
+      const y = from.y + along.y * way + along.x * 6;
+      const isGone = flight.isLost && part > (isShort ? 0.4 : 0.9);
+      const { family } = this.film.run.messages[flight.kind];
+      dot.setAttribute('transform', `translate(${x.toFixed(1)} ${y.toFixed(1)}) scale(${Math.max(this.size, 0.5)})`);
+      dot.setAttribute('class', isGone ? 'dot gone' : `dot ${classOf(this.film, flight)}`);
+      dot.lastElementChild?.setAttribute('d', isGone ? SHAPES.gone : flight.isAltered ? SHAPES.altered : flight.grants ? SHAPES.grant : outline(family, flight.isHeartbeat));
+      dot.setAttribute('data-record', String(flight.done || flight.sent));
+    });
+  }
+
+  dot() {
+    const dot = draw('g', {}, this.dots);
+    draw('circle', { class: 'reach', r: 13 }, dot);
+    draw('path', {}, dot);
+    // A moving message is gone before the button comes up again.
+    dot.addEventListener('pointerdown', () => this.pick({ record: Number(dot.getAttribute('data-record')) }));
+    return dot;
+  }
+}
+
+/**
+ * The state of the link between two servers, in words.
+ * @param {Run} run
+ * @param {State} state
+ * @param {number} one
+ * @param {number} other
+ * @returns {Note & {link: [number, number]}}
+ */
+function linkNote(run, state, one, other) {
+  const [record, second] = [blockedBy(state, one, other), blockedBy(state, other, one)].filter(Boolean);
+  if (!record) return { title: `The link between n${one} and n${other}`, text: 'It works in both directions.', record: 0, link: [one, other] };
+  return { title: say(run, record), text: second ? `${say(run, second)}, too.` : 'The other direction works.', record, link: [one, other] };
+}
+
+/** What the shapes of messages mean. */
+function legend() {
+  const list = document.createElement('ul');
+  list.className = 'legend';
+  /** @type {[string, string, string][]} */
+  const all = [
+    ['vote', outline('vote', false), 'RequestVote'],
+    ['grant', SHAPES.grant, 'vote'],
+    ['heartbeat', outline('entries', true), 'heartbeat'],
+    ['entries', outline('entries', false), 'AppendEntries'],
+    ['entries reply', outline('entries', false), 'reply'],
+    ['snapshot', outline('snapshot', false), 'InstallSnapshot'],
+    ['gone', SHAPES.gone, 'lost'],
+    ['altered', SHAPES.altered, 'corrupted'],
+    ['wire cut', 'M-10 0H11', 'cut link'],
+  ];
+  for (const [look, path, text] of all) {
+    const item = document.createElement('li');
+    const svg = draw('svg', { viewBox: '-10 -10 20 20', 'aria-hidden': 'true' }, item);
+    draw('path', { class: look, d: path }, svg);
+    item.append(text);
+    list.append(item);
+  }
+  list.append(Object.assign(document.createElement('li'), { textContent: 'ring: election timer' }));
+  return list;
+}

@@ -1,0 +1,94 @@
+//! One HTML page to move through a run: who led when and why it changed, what each node was at any moment, which messages were
+//! on their way, and what led to an event. This crate is an internal of the program `squall`.
+//!
+//! **The page has all records of the run**, packed, and its browser works out the rest: the state at a moment, the chain of causes,
+//! the captions. So it needs no network, and what it shows is what happened. What only a whole run tells, such as why nobody led,
+//! comes from the report. Of a very long run the page has an excerpt.
+//!
+//! **The live page** has no run of its own. It sends a scenario and an edit to an [`Engine`], and shows the run that comes back.
+//!
+//! **Its code is plain JavaScript** with types in comments, taken in as it stands: nobody needs more than Rust to build Squall.
+//! `tests/page/check.sh` checks its types and tests it in a browser.
+
+mod excerpt;
+mod packed;
+mod play;
+mod recorder;
+mod sheet;
+
+use maud::{DOCTYPE, Markup, PreEscaped, html};
+pub use play::{Engine, LONGEST_QUESTION, Objection};
+pub use recorder::Recorder;
+pub use sheet::{Lesson, Sheet};
+
+const STYLE: &str = include_str!("../code/page.css");
+
+macro_rules! code {
+    ($($name:literal)*) => { concat!($(include_str!(concat!("../code/", $name, ".js"))),*) };
+}
+
+/// The code of every page, in the order in which it has to stand.
+const PLAYER: &str = code!(
+    "unpack" "words" "state" "flights" "why" "story" "elements" "timeline" "stage" "diagram" "logs" "details" "player"
+);
+
+/// Nothing that a page holds may fetch anything, whatever got into it.
+const POLICY: &str =
+    "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:";
+
+/// Where the engine of a live page runs.
+#[derive(Clone, Copy, Debug)]
+#[non_exhaustive]
+pub enum Host {
+    /// In the server of the page, which answers at `run`.
+    Server,
+    /// In the browser, as the worker `engine.js` beside the page.
+    Browser,
+}
+
+/// The page of some runs.
+pub fn render(title: &str, sheets: &[Sheet]) -> String {
+    let runs = html! {
+        @for sheet in sheets {
+            // Letters, digits, `+`, `/` and `=`: nothing that could end the element.
+            script.run type="text/plain" data-title=(sheet.title) { (PreEscaped(&sheet.packed)) }
+        }
+    };
+    document(title, POLICY, &runs, code!("recorded"))
+}
+
+/// The live page.
+pub fn render_live(host: Host) -> String {
+    let (name, source) = match host {
+        Host::Server => ("server", "connect-src"),
+        Host::Browser => ("browser", "worker-src"),
+    };
+    let engine = html! { div #engine hidden data-host=(name) {} };
+    document("Play with Raft", &format!("{POLICY}; {source} 'self'"), &engine, code!("engine" "hand" "live"))
+}
+
+fn document(title: &str, policy: &str, data: &Markup, start: &str) -> String {
+    let page = html! {
+        (DOCTYPE)
+        html lang="en" {
+            head {
+                meta charset="utf-8";
+                meta http-equiv="Content-Security-Policy" content=(policy);
+                meta name="viewport" content="width=device-width, initial-scale=1";
+                meta name="color-scheme" content="light dark";
+                link rel="icon" href="data:,";
+                title { (title) }
+                style { (PreEscaped(STYLE)) }
+            }
+            body {
+                main #page {
+                    h1 { (title) }
+                    noscript { p { "This page draws the run with JavaScript, which is switched off here." } }
+                }
+                (data)
+                script { (PreEscaped("'use strict';\n")) (PreEscaped(PLAYER)) (PreEscaped(start)) }
+            }
+        }
+    };
+    page.into_string() + "\n"
+}

@@ -1,0 +1,212 @@
+//! What a click does to a scenario.
+
+use serde::Deserialize;
+use squall_core::ids::NodeId;
+use squall_core::plan::{Action, Edge, End, Fault, Milestone, Plan, Request, Shape, Start, Target, Tuning};
+use squall_core::replica::Bug;
+use squall_core::rng::{Distribution, Rate};
+use squall_core::time::{Duration, Time};
+use squall_language::scenario;
+
+/// A change of the scenario.
+#[derive(Debug, Deserialize)]
+pub(super) struct Edit {
+    /// The nanosecond at which it takes effect. For a message: that at which it was sent.
+    at: u64,
+    #[serde(flatten)]
+    change: Change,
+}
+
+/// Nodes are given by their numbers, faults and requests by their places in the scenario.
+#[derive(Debug, Deserialize)]
+#[serde(tag = "do", rename_all = "snake_case")]
+enum Change {
+    Crash {
+        node: u8,
+    },
+    Pause {
+        node: u8,
+    },
+    Isolate {
+        node: u8,
+    },
+    StallDisk {
+        node: u8,
+    },
+    TimeOut {
+        node: u8,
+    },
+    Cut {
+        from: u8,
+        to: u8,
+        one_way: bool,
+    },
+    /// Ends these faults: a restart is the end of a crash.
+    End {
+        faults: Vec<usize>,
+    },
+    Drop {
+        from: u8,
+        to: u8,
+    },
+    Delay {
+        from: u8,
+        to: u8,
+        by: u64,
+    },
+    Put {
+        node: u8,
+    },
+    Get {
+        node: u8,
+    },
+    HandOver {
+        node: u8,
+    },
+    Add {
+        node: u8,
+    },
+    /// Adds a spare to the cluster, and makes it a voter.
+    AddNew,
+    Remove {
+        node: u8,
+    },
+    PreVote {
+        on: bool,
+    },
+    /// Plants a bug for the whole run, or none.
+    Plant {
+        bug: Option<String>,
+    },
+    ForgetFault {
+        place: usize,
+    },
+    ForgetRequest {
+        place: usize,
+    },
+}
+
+/// A scenario with the client that a cluster without any gets.
+const WITH_CLIENT: &str = r#"(format: 1, name: "client", duration: "1s", cluster: (voters: 1),
+    clients: (count: 1, arrival: Scripted, keys: 1, value_bytes: 8))"#;
+
+impl Edit {
+    /// Changes a plan. The result has to be written and read before it is run, since that is what validates it.
+    pub(super) fn apply(self, plan: &mut Plan) -> Result<(), String> {
+        if self.at >= plan.duration.nanos() {
+            return Err("the run is over at this moment\nhelp: go back in time first".into());
+        }
+        // These were about another run.
+        (plan.expectations, plan.found) = (Vec::new(), None);
+        let (at, nodes) = (Time::from_nanos(self.at), plan.cluster.nodes());
+        let id = |node: u8| match (1..=nodes).contains(&node.into()) {
+            true => Ok(NodeId(node.into())),
+            false => Err(format!("there is no server n{node}")),
+        };
+        let target = |node| id(node).map(Target::Node);
+        let link = |from, to, one_way| -> Result<_, String> {
+            Ok(Shape::Cut(vec![Edge { from: target(from)?, to: target(to)?, one_way }]))
+        };
+        let action = match self.change {
+            Change::Crash { node } => Action::Crash(target(node)?),
+            Change::Pause { node } => Action::Pause(target(node)?),
+            Change::Isolate { node } => Action::Partition(Shape::Isolate(target(node)?)),
+            Change::StallDisk { node } => Action::DiskStall(target(node)?),
+            Change::TimeOut { node } => Action::Campaign(target(node)?),
+            Change::Cut { from, to, one_way } => Action::Partition(link(from, to, one_way)?),
+            Change::Drop { from, to } => Action::Lose { links: link(from, to, true)?, rate: Rate::ONE },
+            Change::Delay { from, to, by } => {
+                let by = Distribution::Constant(Duration::from_nanos(by).min(plan.duration));
+                Action::Delay { links: link(from, to, true)?, by }
+            }
+            Change::HandOver { node } => Action::Transfer(target(node)?),
+            Change::Add { node } => Action::AddVoter(target(node)?),
+            Change::AddNew => Action::AddVoter(Target::Node(add_spare(plan))),
+            Change::Remove { node } => Action::Remove(target(node)?),
+            Change::PreVote { on } => switch_pre_vote(plan, on),
+            Change::End { faults } => return faults.into_iter().try_for_each(|place| end(plan, place, at)),
+            Change::Put { node } => return id(node).map(|node| request(plan, Request::put(at, node, 0))),
+            Change::Get { node } => return id(node).map(|node| request(plan, Request::get(at, node, 0))),
+            Change::Plant { bug } => return plant(plan, bug.as_deref()),
+            Change::ForgetFault { place } => return forget_fault(plan, place),
+            Change::ForgetRequest { place } => return forget_request(plan, place),
+        };
+        plan.faults.push(fault(at, action));
+        Ok(())
+    }
+}
+
+/// A fault that lasts until it is ended. One that hits a message lasts only for the instant at which that is sent.
+fn fault(at: Time, action: Action) -> Fault {
+    let (start, end) = match action {
+        // It begins a nanosecond earlier, since the message may be the effect of another fault at its instant.
+        Action::Lose { .. } | Action::Delay { .. } => {
+            (Time::from_nanos(at.nanos().saturating_sub(1)), End::Until(at + Duration::from_nanos(1)))
+        }
+        _ => (at, End::Never),
+    };
+    Fault { id: None, start: Start::At(start), spread: Duration::ZERO, end, action }
+}
+
+fn end(plan: &mut Plan, place: usize, at: Time) -> Result<(), String> {
+    plan.faults.get_mut(place).ok_or("there is no such fault")?.end = End::Until(at);
+    Ok(())
+}
+
+fn add_spare(plan: &mut Plan) -> NodeId {
+    let cluster = &mut plan.cluster;
+    cluster.spares += 1;
+    if !cluster.priorities.is_empty() {
+        cluster.priorities.push(0);
+    }
+    if !cluster.drifts_ppm.is_empty() {
+        cluster.drifts_ppm.push(0);
+    }
+    NodeId(cluster.nodes())
+}
+
+fn switch_pre_vote(plan: &Plan, is_on: bool) -> Action {
+    let mut options = plan.cluster.raft.clone();
+    options.pre_vote = is_on;
+    let raft = Box::new(Tuning { names: vec!["pre_vote"], options, variations: plan.extras.raft });
+    Action::Configure { target: Target::All, raft }
+}
+
+fn request(plan: &mut Plan, request: Request) {
+    if plan.clients.is_none() {
+        plan.clients = scenario::read(WITH_CLIENT).expect("a valid scenario").0.clients;
+        plan.extras.only_requests = true;
+    }
+    let requests = &mut plan.extras.requests;
+    requests.insert(requests.partition_point(|other| other.at <= request.at), request);
+}
+
+fn plant(plan: &mut Plan, name: Option<&str>) -> Result<(), String> {
+    let find =
+        |name| Bug::ALL.into_iter().find(|bug| format!("{bug:?}") == name).ok_or("there is no such bug");
+    plan.cluster.raft.bug = name.map(find).transpose()?;
+    Ok(())
+}
+
+fn forget_fault(plan: &mut Plan, place: usize) -> Result<(), String> {
+    plan.faults.get(place).ok_or("there is no such fault")?;
+    plan.faults.remove(place);
+    for Fault { start, end, .. } in &mut plan.faults {
+        let start = if let Start::When { milestone, .. } = start { Some(milestone) } else { None };
+        let end = if let End::When(milestone) = end { Some(milestone) } else { None };
+        for milestone in start.into_iter().chain(end) {
+            let (Milestone::Fault(other) | Milestone::End(other)) = milestone else { continue };
+            if *other as usize == place {
+                return Err("another fault waits for this one\nhelp: take that back first".into());
+            }
+            *other -= u32::from(*other as usize > place);
+        }
+    }
+    Ok(())
+}
+
+fn forget_request(plan: &mut Plan, place: usize) -> Result<(), String> {
+    plan.extras.requests.get(place).ok_or("there is no such request")?;
+    plan.extras.requests.remove(place);
+    Ok(())
+}

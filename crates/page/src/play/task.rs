@@ -1,0 +1,150 @@
+//! Judges the task of a lesson by the records of a run, however they came about.
+
+use squall_core::check::Verdict;
+use squall_core::ids::{Index, NodeId, Term};
+use squall_core::plan::Plan;
+use squall_core::property::Property;
+use squall_core::replica::Role;
+use squall_core::time::Time;
+use squall_core::trace::{Body, Observer, Outcome, Record};
+use squall_judges::report::Report;
+use std::collections::BTreeSet;
+
+/// What has to happen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Goal {
+    /// This node becomes leader.
+    Leads(u32),
+    /// A node becomes leader while the leader before it is down.
+    Successor,
+    /// A client learns that its write is done, while at least this many nodes are down.
+    Written { down: usize },
+    /// A term with several candidates and no leader is followed by another.
+    SplitVote,
+    /// A node throws away an entry that it accepted from a client as leader.
+    CommandLost,
+    /// A node throws away an entry that a majority has had.
+    MajorityLost,
+    /// A read is out of date.
+    StaleRead,
+    /// A node that has asked for pre-votes follows a leader again, in the same term.
+    QuietReturn,
+    /// A node takes over a leader's snapshot.
+    Snapshot,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Node {
+    is_down: bool,
+    /// The term in which it asks for pre-votes, if it does.
+    asks_in: Option<Term>,
+    log: BTreeSet<(Index, Term)>,
+    accepted: BTreeSet<(Index, Term)>,
+}
+
+/// Watches a run for its goal.
+#[derive(Debug, Default)]
+pub(super) struct Examiner {
+    goal: Option<Goal>,
+    solved: Option<Time>,
+    nodes: Vec<Node>,
+    majority: usize,
+    /// The latest leader.
+    leader: Option<(NodeId, Term)>,
+    /// The highest term with candidates, and their number.
+    candidates: (Term, u32),
+    /// The entries that a majority has had at the same time.
+    spread: BTreeSet<(Index, Term)>,
+}
+
+impl Examiner {
+    pub(super) fn new(goal: Option<Goal>, plan: &Plan) -> Self {
+        let nodes = vec![Node::default(); plan.cluster.nodes() as usize];
+        Self { goal, nodes, majority: plan.cluster.voters as usize / 2 + 1, ..Self::default() }
+    }
+
+    /// When the goal was first reached in the run of this report.
+    pub(super) fn solved(&self, report: &Report) -> Option<Time> {
+        if self.goal != Some(Goal::StaleRead) {
+            return self.solved;
+        }
+        let check = report.checks.iter().find(|check| check.name == Property::Linearizability.name())?;
+        if let Verdict::Violated(violation) = &check.verdict { Some(violation.time) } else { None }
+    }
+
+    /// Takes a record of a node. Returns whether it reaches the goal.
+    fn reaches(&mut self, goal: Goal, id: NodeId, body: Body) -> bool {
+        let node = &mut self.nodes[id.slot()];
+        match body {
+            Body::RoleChanged { role, term, leader } => {
+                return self.changes_role(goal, id, (role, term), leader);
+            }
+            Body::Crashed => (node.is_down, node.asks_in) = (true, None),
+            Body::Booted { last, .. } => {
+                node.is_down = false;
+                node.log.retain(|(index, _)| *index <= last);
+            }
+            Body::Accepted { index, term, .. } => _ = node.accepted.insert((index, term)),
+            Body::Appended { index, term, .. } | Body::Preloaded { index, term, .. } => {
+                node.log.insert((index, term));
+                if self.nodes.iter().filter(|it| it.log.contains(&(index, term))).count() >= self.majority {
+                    self.spread.insert((index, term));
+                }
+            }
+            Body::Truncated { from, .. } => {
+                let lost = node.log.split_off(&(from, Term::ZERO));
+                return goal == Goal::CommandLost && !lost.is_disjoint(&node.accepted)
+                    || goal == Goal::MajorityLost && !lost.is_disjoint(&self.spread);
+            }
+            Body::Restored { at_start, .. } => return goal == Goal::Snapshot && !at_start,
+            _ => {}
+        }
+        false
+    }
+
+    fn changes_role(
+        &mut self,
+        goal: Goal,
+        id: NodeId,
+        (role, term): (Role, Term),
+        leader: Option<NodeId>,
+    ) -> bool {
+        let asks_in = &mut self.nodes[id.slot()].asks_in;
+        match role {
+            Role::PreCandidate => {
+                *asks_in = Some(term);
+                false
+            }
+            Role::Follower => goal == Goal::QuietReturn && leader.is_some() && asks_in.take() == Some(term),
+            Role::Candidate => {
+                let (last, count) = self.candidates;
+                self.candidates =
+                    if term > last { (term, 1) } else { (last, count + u32::from(term == last)) };
+                let was_won = self.leader.is_some_and(|(_, led)| led == last);
+                goal == Goal::SplitVote && term > last && count > 1 && !was_won
+            }
+            Role::Leader => {
+                let before = self.leader.replace((id, term));
+                goal == Goal::Leads(id.0)
+                    || goal == Goal::Successor
+                        && before.is_some_and(|(old, _)| self.nodes[old.slot()].is_down)
+            }
+        }
+    }
+}
+
+impl Observer for Examiner {
+    fn observe(&mut self, record: &Record) {
+        let Some(goal) = self.goal.filter(|_| self.solved.is_none()) else { return };
+        let is_reached = match (record.node.as_node(), record.body, goal) {
+            (Some(node), body, _) => self.reaches(goal, node, body),
+            (
+                _,
+                Body::Returned { outcome: Outcome::Done { written: true, .. }, .. },
+                Goal::Written { down },
+            ) => self.nodes.iter().filter(|node| node.is_down).count() >= down,
+            _ => false,
+        };
+        self.solved = is_reached.then_some(record.time);
+    }
+}

@@ -1,0 +1,88 @@
+//! `squall play`: serves the live page, where a click edits a scenario and the run is made anew.
+
+mod server;
+
+use super::implementation::Whose;
+use super::inputs::Scenario;
+use super::{Failure, Output, Status};
+use anyhow::Context;
+use server::Server;
+use squall_core::plan::Implementation;
+use squall_language::adapters;
+use squall_page::{Engine, Objection};
+use std::path::{Path, PathBuf};
+use std::process::{Command, Stdio};
+
+/// Arguments of `squall play`.
+#[derive(Debug, clap::Args)]
+pub(super) struct Arguments {
+    /// The scenario to begin with: a file, the name of one that comes with Squall, or a link copied from the page. By default five
+    /// idle servers.
+    #[arg(value_name = "FILE")]
+    scenario: Option<PathBuf>,
+    #[command(flatten)]
+    whose: Whose,
+    /// Only print the address, and open no browser.
+    #[arg(long)]
+    no_open: bool,
+}
+
+pub(super) fn play(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
+    serve(
+        arguments.scenario.as_deref(),
+        (arguments.whose.implementation, |_| None),
+        !arguments.no_open,
+        output,
+    )
+}
+
+/// Serves the page until the process is interrupted.
+pub(super) fn serve(
+    scenario: Option<&Path>,
+    (implementation, objection): (Option<Implementation>, Objection),
+    opens_browser: bool,
+    output: &Output,
+) -> Result<Status, Failure> {
+    let fragment = scenario.and_then(fragment_of_link).transpose()?;
+    let file = scenario.filter(|_| fragment.is_none());
+    let scenario = file.map(|file| Scenario::read(file, implementation, output)).transpose()?;
+    adapters::admit_no_more_guests();
+    let engine = Engine::new(scenario.as_ref().map(|it| &it.plan), implementation, objection);
+    let place = file.map_or(String::new(), |file| format!("{}: ", file.display()));
+    let engine = engine.map_err(|error| Failure::bad_input(place + &error))?;
+    let server = Server::bind(engine).context("no port of 127.0.0.1 can be opened")?;
+    let address = server.address() + fragment.unwrap_or_default();
+    output.print(format_args!("{address}\n"))?;
+    let is_opened = opens_browser && open(&address);
+    let advice = if is_opened {
+        "If no browser opens, paste this address into one"
+    } else {
+        "Open this address in a browser"
+    };
+    output.diagnose(&format!("{advice}. Ctrl-C ends the server."));
+    server.run().context("the server can't start its threads")?;
+    Ok(Status::Held)
+}
+
+/// The part of a link from its `#` on; none if this is no link. Nothing is fetched: that part has the scenario.
+fn fragment_of_link(argument: &Path) -> Option<Result<&str, Failure>> {
+    let link = argument.to_str().filter(|it| it.starts_with("http://") || it.starts_with("https://"))?;
+    let is_plain = |it: &&str| it[1..].chars().all(|c| c.is_ascii_alphanumeric() || "=&-_.".contains(c));
+    Some(link.find('#').map(|at| &link[at..]).filter(is_plain).ok_or_else(|| {
+        Failure::bad_input(
+            "this link holds no scenario\nhelp: copy the whole address of the page, and put it in quotes",
+        )
+    }))
+}
+
+/// Asks the system to open an address. Returns whether it could be asked.
+fn open(address: &str) -> bool {
+    let (program, arguments): (_, &[_]) = match std::env::consts::OS {
+        "macos" => ("open", &[]),
+        "windows" => ("rundll32", &["url.dll,FileProtocolHandler"]),
+        _ => ("xdg-open", &[]),
+    };
+    let mut command = Command::new(program);
+    command.args(arguments).arg(address).stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
+    command.spawn().is_ok()
+}

@@ -1,0 +1,103 @@
+//! `squall play` as a program and a server. `tests/page/play.js` tries its page.
+
+use super::{exits, squall, stderr, written};
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::TcpStream;
+use std::process::{Child, Command, Stdio};
+
+/// A server of this test's own. It ends with the test.
+struct Server {
+    process: Child,
+    address: String,
+}
+
+impl Server {
+    fn start(arguments: &[&str]) -> Self {
+        let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
+        command.args(["play", "--no-open"]).args(arguments).stdout(Stdio::piped()).stderr(Stdio::null());
+        let (mut process, mut address) = (command.spawn().expect("it starts"), String::new());
+        BufReader::new(process.stdout.take().expect("a pipe")).read_line(&mut address).expect("an address");
+        Self { process, address: address.trim().to_owned() }
+    }
+
+    /// The response to a request in which `HOST` and `TOKEN` stand for those of the address.
+    fn ask(&self, head: &str, body: &str) -> String {
+        let ["http:", "", host, token, _] = self.address.split('/').collect::<Vec<_>>()[..] else {
+            panic!("{}", self.address)
+        };
+        assert!(host.starts_with("127.0.0.1:"), "{host}");
+        let head = head.replace("HOST", host).replace("TOKEN", token).replace('\n', "\r\n");
+        let (mut stream, mut response) = (TcpStream::connect(host).expect("it listens"), String::new());
+        write!(stream, "{head}\r\nContent-Length: {}\r\n\r\n{body}", body.len()).expect("sent");
+        stream.read_to_string(&mut response).expect("a response");
+        response
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        let _ = self.process.kill();
+        let _ = self.process.wait();
+    }
+}
+
+const QUESTION: &str = "POST /TOKEN/run HTTP/1.1\nHost: HOST\nOrigin: http://HOST";
+
+#[test]
+fn the_server_answers_only_its_own_page() {
+    let server = Server::start(&[]);
+    for (head, status) in [
+        ("GET /TOKEN/ HTTP/1.1\nHost: HOST", "200"),
+        (QUESTION, "200"),
+        ("GET / HTTP/1.1\nHost: HOST", "403"),
+        ("GET // HTTP/1.1\nHost: HOST", "403"),
+        ("GET /00000000000000000000000000000000/ HTTP/1.1\nHost: HOST", "403"),
+        ("GET /TOKEN/ HTTP/1.1\nHost: example.invalid", "403"),
+        ("GET /TOKEN/ HTTP/1.1", "403"),
+        ("POST /TOKEN/run HTTP/1.1\nHost: HOST", "403"),
+        ("POST /TOKEN/run HTTP/1.1\nHost: HOST\nOrigin: http://example.invalid", "403"),
+        ("GET /TOKEN/Cargo.toml HTTP/1.1\nHost: HOST", "404"),
+        (&format!("{QUESTION}\nContent-Length: 99999999999"), "413"),
+        ("hello", "400"),
+    ] {
+        let response = server.ask(head, "{}");
+        assert!(response.starts_with(&format!("HTTP/1.1 {status} ")), "{head}: {response:.80}");
+    }
+    let other = Server::start(&[]);
+    assert_ne!(server.address.rsplit('/').nth(1), other.address.rsplit('/').nth(1), "each has its own token");
+}
+
+#[test]
+fn a_scenario_from_the_page_names_no_module() {
+    let scenario =
+        r#"(format: 1, name: "a", duration: "1s", cluster: (voters: 1, implementation: Guest("a.wasm")))"#;
+    let response = Server::start(&[]).ask(QUESTION, &format!(r#"{{"scenario": {scenario:?}}}"#));
+    assert!(response.contains("can't name a module"), "{response}");
+}
+
+#[cfg(feature = "raft-rs")]
+#[test]
+fn another_implementation_gets_the_digest_of_its_run() {
+    let response = Server::start(&["cold-start", "--implementation", "RaftRs"]).ask(QUESTION, "{}");
+    let run = super::stdout(&squall(["run", "cold-start", "--implementation", "RaftRs"]));
+    assert!(response.contains(&format!(r#""digest":"{}""#, super::digest(&run))));
+    assert!(response.contains("implementation: RaftRs") && response.contains(r#""lessons":[]"#));
+}
+
+#[test]
+fn a_link_is_passed_on_to_the_page() {
+    let server = Server::start(&["https://example.invalid/raft/#lesson=2&t=0.5s"]);
+    assert!(server.address.ends_with("/#lesson=2&t=0.5s"), "{}", server.address);
+}
+
+#[test]
+fn what_cannot_be_played_is_refused_at_once() {
+    let (_folder, long) = written(r#"(format: 1, name: "long", duration: "2h", cluster: (voters: 3))"#);
+    for (argument, words) in
+        [(&*long, "takes at most 3600"), ("https://example.invalid/", "holds no scenario")]
+    {
+        let output = squall(["play", "--no-open", argument]);
+        exits(&output, 2);
+        assert!(stderr(&output).contains(words), "{}", stderr(&output));
+    }
+}
