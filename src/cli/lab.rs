@@ -3,11 +3,11 @@
 use super::files::{create_folder, write_file};
 use super::numbers::{seed, seeds};
 use super::options::Jobs;
-use super::{Failure, Output, Status, run};
+use super::{Failure, Output, Status, play, run};
 use crate::report::RunVerdict;
 use crate::runner;
 use anyhow::Context;
-use squall_core::plan::Plan;
+use squall_core::plan::{Implementation, Plan};
 use squall_core::time::Duration;
 use std::io::ErrorKind;
 use std::ops::Range;
@@ -47,6 +47,12 @@ pub struct Arguments {
     /// Folder for the page of a failing run, and for all that your code printed in it.
     #[arg(long, value_name = "DIR", default_value = "target/squall/lab")]
     pub out: PathBuf,
+    /// Instead of testing it, open your solution as a live cluster in the browser, as `squall play` does. FILE is a scenario to begin with.
+    #[arg(long, value_name = "FILE", num_args = 0..=1, conflicts_with_all = ["time", "seed", "seeds", "no_shrink"])]
+    pub play: Option<Option<PathBuf>>,
+    /// With --play: only print the address, and open no browser.
+    #[arg(long, requires = "play")]
+    no_open: bool,
 }
 
 const EXAMPLES: &str = "\
@@ -54,6 +60,7 @@ Examples:
   squall lab src/raft1
   squall lab src/raft1 --part snapshots --for 10m
   squall lab src/raft1 --part log --seed 17
+  squall lab src/raft1 --play
 
 It needs Go 1.24 and the program squall-guests. docs/lab.md has a worked example.";
 
@@ -117,6 +124,30 @@ impl Terminal<'_> {
     pub fn write(&self, file: &Path, text: &str) -> Result<(), Trouble> {
         file.parent().map_or(Ok(()), create_folder).map_err(failed)?;
         write_file(file, text).map_err(failed)
+    }
+
+    /// Serves the live page with this implementation until the process is interrupted. `objection` says why it must not get a plan.
+    ///
+    /// # Errors
+    /// If the scenario can't be used, or the server can't start.
+    pub fn play(
+        &self,
+        arguments: &Arguments,
+        implementation: Implementation,
+        objection: fn(&Plan) -> Option<&'static str>,
+    ) -> Result<(), Trouble> {
+        let scenario = arguments.play.as_ref().and_then(Option::as_deref);
+        play::serve(scenario, (Some(implementation), objection), !arguments.no_open, self.0)
+            .map(drop)
+            .map_err(|failure| {
+                let text = anstream::adapter::strip_str(&failure.to_string()).to_string();
+                let message = text.strip_prefix("error: ").unwrap_or(&text).to_owned();
+                if failure.status() == Status::BadInput {
+                    Trouble::BadInput(message)
+                } else {
+                    Trouble::Failed(message)
+                }
+            })
     }
 
     /// The HTML page of a plan's run.

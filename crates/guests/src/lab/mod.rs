@@ -33,7 +33,7 @@ use squall::report::format::counted;
 use squall::report::{RunVerdict, shell_word};
 use squall::runner;
 use squall::time::{Duration, Time};
-use storms::Storms;
+use storms::{CALM, Storms};
 use survey::{FIELDS, PARTS, Survey};
 use text::{BAD, GOOD, ODD, TITLE, Text};
 use toolchain::Go;
@@ -60,8 +60,11 @@ pub fn lab(arguments: &Arguments, terminal: &Terminal<'_>) -> Result<RunVerdict,
     let go = Go::find()?;
     let solution = Solution::read(folder, &go).map_err(Trouble::BadInput)?;
     let survey = Survey::new(&go.build(&solution)?, &solution, &fields)?;
-    runner::report_when_interrupted();
     let mut lab = Lab { arguments, terminal, solution, survey, warnings: Warnings::new() };
+    if arguments.play.is_some() {
+        return lab.play();
+    }
+    runner::report_when_interrupted();
     lab.introduce()?;
     lab.test_parts()
 }
@@ -112,6 +115,15 @@ impl Lab<'_> {
         self.terminal.print(&(text.lines + "\n"))
     }
 
+    /// Serves the live page with the last part that is written.
+    fn play(&self) -> Result<RunVerdict, Trouble> {
+        let written = self.parts().map(|(part, _)| part).filter(|(part, _)| self.obstacle(*part).is_none());
+        let (part, name) = written.last().unwrap_or(PARTS[0]);
+        // A network without surprises: whoever plays makes the faults.
+        let software = self.survey.software(part, name, Duration::ZERO)?;
+        self.terminal.play(self.arguments, software, storms::objection).map(|()| RunVerdict::Pass)
+    }
+
     fn test_parts(&mut self) -> Result<RunVerdict, Trouble> {
         let arguments = self.arguments;
         let seeds = arguments.seed.map(|seed| seed..seed.saturating_add(1)).or(arguments.seeds.clone());
@@ -123,7 +135,7 @@ impl Lab<'_> {
             let (style, result) = match self.obstacle(part).or(is_over.then_some("not tried")) {
                 Some(why) => (ODD, why.to_owned()),
                 None => {
-                    let storms = Storms::new(part, name, self.survey.software(part, name)?);
+                    let storms = Storms::new(part, name, self.survey.software(part, name, CALM)?);
                     let until =
                         time.map(|it| now() + std::time::Duration::from_nanos(it.nanos()) / shares * share);
                     let seeds = seeds.clone().unwrap_or(0..u64::MAX / 2);

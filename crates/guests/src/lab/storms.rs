@@ -5,7 +5,7 @@
 
 use squall::cli::lab::Part;
 use squall::plan::{Action, Implementation, Mix, Plan, Profile, Shape};
-use squall::rng::Distribution;
+use squall::rng::{Distribution, Rate};
 use squall::time::Duration;
 use squall::{fuzz, scenario};
 
@@ -94,6 +94,31 @@ pub(super) fn beyond_the_course(action: &Action) -> Option<&'static str> {
         Action::Partition(_) => Some("single links that are cut, or cut one way"),
         _ => None,
     }
+}
+
+/// What a plan asks of a solution that the lab's API lacks; `None` if there is nothing.
+pub(super) fn objection(plan: &Plan) -> Option<&'static str> {
+    let extras = &plan.extras;
+    let is_mixed = |mix: Mix| !extras.only_requests && mix.get + mix.cas > 0;
+    let has_other_commands = plan
+        .clients
+        .iter()
+        .any(|it| is_mixed(it.mix) || (it.keys, it.value_bytes) != (1, 8) || it.sessions.is_some());
+    if has_other_commands
+        || extras.requests.iter().any(|request| request.reads)
+        || extras.groups.iter().filter_map(|group| group.mix).any(is_mixed)
+        || extras.deletes != Rate::ZERO
+    {
+        return Some(
+            "the lab takes only writes of 8 bytes to one key\nhelp: write `clients: (count: 1, mix: (put: 1), keys: 1, value_bytes: 8)`",
+        );
+    }
+    let is_foreign = |action: &Action| {
+        action.changes_members() || matches!(action, Action::Transfer(_) | Action::Flood { .. })
+    };
+    plan.actions()
+        .any(is_foreign)
+        .then_some("the lab has no transfers, membership changes or floods\nhelp: remove that fault")
 }
 
 /// Whether a smaller plan still asks only what the lab does: a cluster of three or more, messages that take time, and puts.

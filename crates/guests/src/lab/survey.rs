@@ -1,7 +1,7 @@
 //! What the harness has found out about a solution, and the software that follows from it for each part.
 
 use super::solution::Solution;
-use super::storms::{CALM, DEADLINE};
+use super::storms::DEADLINE;
 use crate::budget::MOST_FUEL;
 use crate::compiled::Compiled;
 use crate::module::{Loaded, Start};
@@ -9,6 +9,7 @@ use crate::software::Guest;
 use squall::adapters::{self, Own};
 use squall::cli::lab::{Part, Trouble};
 use squall::plan::Implementation;
+use squall::time::Duration;
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 use xxhash_rust::xxh3::xxh3_64;
@@ -134,11 +135,11 @@ impl Survey {
         needed.iter().all(|name| self.finding(name).is_some())
     }
 
-    /// The software for the runs of a part.
+    /// The software for the runs of a part. Until `calm` its harness makes replies late, and preempts goroutines.
     ///
     /// # Errors
     /// If the module can't be initialised.
-    pub(super) fn software(&self, part: Part, name: &str) -> Result<Implementation, Trouble> {
+    pub(super) fn software(&self, part: Part, name: &str, calm: Duration) -> Result<Implementation, Trouble> {
         let switches = [
             ("crashes", part >= Part::Persistence),
             ("repeats", self.allows_repeats),
@@ -148,7 +149,7 @@ impl Survey {
         variables.extend(self.findings.iter().map(|(name, value)| format!("SQUALL_{name}={value}")));
         variables.extend(switches.iter().filter(|it| it.1).map(|(name, _)| format!("SQUALL_{name}=1")));
         variables.extend(
-            [("calm", CALM), ("deadline", DEADLINE)].map(|it| format!("SQUALL_{}={}", it.0, it.1.nanos())),
+            [("calm", calm), ("deadline", DEADLINE)].map(|it| format!("SQUALL_{}={}", it.0, it.1.nanos())),
         );
         let start = Start { variables: variables.into(), ..Start::default() };
         let loaded = Loaded::new(self.compiled.clone(), start).map_err(|error| format!("{error:#}"));

@@ -1,7 +1,9 @@
 //! `squall-guests lab` on etcd's library in the lab's shape, and on a skeleton. Each plants its mistakes by an environment variable.
 
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::TcpStream;
 use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::process::{Command, Stdio};
 use std::sync::OnceLock;
 
 const OUT: &str = concat!(env!("CARGO_TARGET_TMPDIR"), "/lab");
@@ -170,4 +172,36 @@ fn what_is_no_lab_or_does_not_compile_is_told() {
         assert_says(&lab(here, ".", ("A", "")), 2, &["does not compile", &place, "rf.rounds undefined"]);
     }
     assert_eq!(std::fs::read_dir(here.join("my läb/raft")).expect("a folder").count(), 1);
+}
+
+/// The answers of `squall-guests` with these arguments to questions of its live page.
+pub(super) fn played<const N: usize>(arguments: &[&str], questions: [&str; N]) -> [String; N] {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_squall-guests"));
+    command.current_dir(data()).args(arguments).arg("--no-open").stdout(Stdio::piped());
+    let (mut server, mut address) = (command.spawn().expect("it starts"), String::new());
+    let ask = |question: &str, address: &str| -> std::io::Result<String> {
+        let (host, path) = address.trim().trim_start_matches("http://").split_once('/').unwrap_or_default();
+        let (mut stream, mut answer, length) = (TcpStream::connect(host)?, String::new(), question.len());
+        let headers = format!("Host: {host}\r\nOrigin: http://{host}\r\nContent-Length: {length}");
+        write!(stream, "POST /{path}run HTTP/1.1\r\n{headers}\r\n\r\n{question}")?;
+        stream.read_to_string(&mut answer).map(|_| answer)
+    };
+    let _ = BufReader::new(server.stdout.take().expect("a pipe")).read_line(&mut address);
+    let answers = questions.map(|question| ask(question, &address));
+    server.kill().and_then(|()| server.wait()).expect("it ends");
+    answers.map(|answer| answer.expect("an answer"))
+}
+
+#[test]
+fn a_solution_can_be_played_with() {
+    if !has_go() {
+        return;
+    }
+    let crash = r#"{"edit": {"at": 5000000000, "do": "crash", "node": 1}}"#;
+    let [answer, read] = played(&["lab", "etcd", "--play"], [crash, &crash.replace("crash", "get")]);
+    assert!(read.contains("the lab takes only writes"), "{read:.500}");
+    assert!(answer.contains(r#""impossible":["time_out","get","hand_over","add","remove","pre_vote"]"#));
+    for words in ["Crash(Node(1))", r#"Guest(\"your solution (snapshots)\")"#, r#""digest":""#] {
+        assert!(answer.contains(words), "{words}: {answer:.2000}");
+    }
 }

@@ -111,3 +111,17 @@ fn other_versions_other_imports_and_broken_files_are_refused() {
     assert_ends("plural", &plural, 2, "did you mean `snapshot_every`?");
     assert_ends("cut", &module(ABOUT, WASI, |_| {})[..90], 2, "can't be run");
 }
+
+#[test]
+fn the_live_page_runs_the_module_of_the_command_line_and_no_other() {
+    let file = format!("{}/played.wasm", env!("CARGO_TARGET_TMPDIR"));
+    std::fs::write(&file, super::builder::Guest::stepping(|_| ()).bytes()).expect("written");
+    let scenario = format!(
+        r#"(format: 1, name: "a", duration: "1s", cluster: (voters: 1, implementation: Guest({file:?})))"#
+    );
+    let [named] = super::lab::played(&["play"], [&format!(r#"{{"scenario": {scenario:?}}}"#)]);
+    assert!(named.contains("can't name a module"), "{named:.500}");
+    let [given] = super::lab::played(&["play", "--implementation", &file], ["{}"]);
+    let (for_links, to_save) = given.split_once(r#""file":"#).expect("a run");
+    assert!(!for_links.contains("played.wasm") && to_save.contains("played.wasm"), "{given:.3000}");
+}
