@@ -89,6 +89,26 @@ impl CommittedChain {
         }
     }
 
+    /// A node writes an entry at an index that it has committed. It may only write the same entry again.
+    #[cold]
+    pub(super) fn rewritten(
+        &self,
+        node: NodeId,
+        (index, term, hash): (Index, Term, u64),
+        record: &Record,
+        findings: &mut Findings,
+    ) {
+        if let Some(known) = self.entries.get(index).filter(|known| (known.term, known.hash) != (term, hash))
+        {
+            findings.accuse(Property::CommittedChain, record, || {
+                format!(
+                    "{node} had committed entry {index} of term {}, and replaced it with another one of term {term}",
+                    known.term
+                )
+            });
+        }
+    }
+
     /// A node has a snapshot of all entries up to this one, with these contents, or cuts its log there. `did` says
     /// which, for the message.
     pub(super) fn covered(

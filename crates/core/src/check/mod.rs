@@ -7,10 +7,10 @@
 //! | property | judged when |
 //! |---|---|
 //! | election safety | a node becomes leader |
-//! | one vote | a message that grants a vote is sent; a candidate's own vote becomes durable |
+//! | one vote | a message that grants a vote is sent; a candidate's own vote becomes durable; a node starts |
 //! | leader append-only | a leader's log changes |
 //! | log matching | an entry joins a log; a log is recovered |
-//! | committed chain (State Machine Safety) | an entry is committed or applied |
+//! | committed chain (State Machine Safety) | an entry is committed or applied; a node writes an entry that it has committed |
 //! | commit order | an entry is committed or applied |
 //! | leader completeness | a node becomes leader; an entry is committed first |
 //! | term and vote | a node starts; its term changes; it sends or writes a vote |
@@ -21,7 +21,7 @@
 //! | linearizability | an operation of a client is done |
 //! | access | a message arrives that its sender may never send |
 //! | sound implementation | a guest implementation panics |
-//! | members | a snapshot is written; the members of a node, or those in its log, may have changed |
+//! | members | a snapshot is written; the members of a node, or those in its log, may have changed; a node becomes leader |
 //!
 //! Software may hide its log, or its term and vote: a rule that needs them is not observable. It may also judge rules of
 //! its own.
@@ -33,6 +33,7 @@
 mod access;
 mod append_only;
 mod by_index;
+mod candidacies;
 mod cluster;
 mod commit_order;
 mod committed;
@@ -65,6 +66,7 @@ use crate::replica::{HardState, Hidden, Members, Role, Software};
 use crate::trace::{ActionKind, Body, Note, Observer, Record};
 use access::Access;
 use append_only::LeaderAppendOnly;
+use candidacies::Candidacies;
 use cluster::{Change, Disk, Node, Recovered};
 use committed::CommittedChain;
 use completeness::LeaderCompleteness;
@@ -87,6 +89,7 @@ pub struct Checkers {
     written_members: WrittenMembers,
     election_safety: ElectionSafety,
     one_vote: OneVote,
+    candidacies: Candidacies,
     append_only: LeaderAppendOnly,
     log_matching: LogMatching,
     chain: CommittedChain,
@@ -115,6 +118,7 @@ impl Checkers {
             written_members: WrittenMembers::new(nodes, members),
             election_safety: ElectionSafety::default(),
             one_vote: OneVote::default(),
+            candidacies: Candidacies::new(nodes as usize),
             append_only: LeaderAppendOnly::default(),
             log_matching: LogMatching::default(),
             chain: CommittedChain::default(),
@@ -192,6 +196,7 @@ impl Checkers {
             findings.examined(Property::Recovery);
         } else {
             node.disk.hard_state = recovered.hard_state;
+            self.candidacies.first_booted(recovered.hard_state);
         }
         let is_possible =
             node.disk.recover(&recovered, |index, term, hash| log_matching.agrees(index, term, hash));
@@ -214,6 +219,7 @@ impl Checkers {
         }
         if epoch > Epoch(1) {
             self.term_and_vote.booted(node.id, recovered.hard_state, record, findings);
+            self.candidacies.restarted(node.id, recovered.hard_state, record, findings);
         }
         if recovered.hard_state.vote == Some(node.id) {
             self.one_vote.given(node.id, recovered.hard_state.term, node.id, record, findings);
@@ -269,9 +275,14 @@ impl Checkers {
     fn role_changed(&mut self, slot: usize, role: Role, term: Term, record: &Record) {
         let node = &mut self.nodes[slot];
         TermAndVote::check_running(node, term, record, &mut self.findings);
+        if matches!(role, Role::Candidate | Role::Leader) {
+            self.candidacies.stands(node, term);
+        }
         if role == Role::Leader && !node.leads(term) {
             self.election_safety.elected(node, term, record, &mut self.findings);
             self.completeness.elected(node, term, &self.chain, record, &mut self.findings);
+            let members = (&self.members, &self.written_members);
+            self.candidacies.elected((node, term), members, record, &mut self.findings);
         }
         (node.role, node.term) = (role, term);
     }
@@ -333,11 +344,15 @@ impl Observer for Checkers {
                         self.term_and_vote.granted(id, term, candidate, &record.apart(), findings);
                     }
                     self.one_vote.given(id, term, candidate, &record.apart(), findings);
+                    self.candidacies.granted(node, term, candidate);
                 }
             }
             Body::Appended { write, index, term, hash } => {
                 self.append_only.changed(node, index, record, findings);
                 self.log_matching.holds(id, (index, term, hash), record, findings);
+                if index <= node.commit {
+                    self.chain.rewritten(id, (index, term, hash), &record.apart(), findings);
+                }
                 node.memory.log.append(index, index, term);
                 node.disk.write_entry(write, index, term);
             }
@@ -362,6 +377,7 @@ impl Observer for Checkers {
             Body::MembersWritten { .. } => self.written_members.take(node, &record.apart(), findings),
             Body::HardStateWritten { write, term, vote } => {
                 node.disk.write(write, Change::HardState(HardState { term, vote }));
+                self.candidacies.writes(node, HardState { term, vote });
                 if !node.disk.blank {
                     self.term_and_vote.writes(id, HardState { term, vote }, &record.apart(), findings);
                 }

@@ -1,6 +1,7 @@
 //! For each property: scripts that violate it, and scripts that come close and must not be accused.
 
 mod acknowledged_writes;
+mod candidacies;
 mod commit_order;
 mod committed_chain;
 mod durable_commit;

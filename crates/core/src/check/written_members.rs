@@ -82,6 +82,14 @@ impl WrittenMembers {
             .map(|(entry, named)| (entry.0, named.0))
     }
 
+    /// The members that the entries of a node's log name after this index and after its snapshot, in order.
+    pub(super) fn in_log_after(&self, node: &Node, index: Index) -> impl Iterator<Item = (Index, Members)> {
+        let after = self.entries.range((index.max(node.memory.snapshot).next(), Term::ZERO)..);
+        after
+            .filter(|((index, term), _)| node.memory.log.term_at(*index) == Some(*term))
+            .map(|(entry, named)| (entry.0, named.0))
+    }
+
     fn check_snapshot(&mut self, initial: Members, last: Index, record: &Record, findings: &mut Findings) {
         let named = self.in_snapshot.take().unwrap_or(initial);
         if self.entries.is_empty() {
@@ -142,7 +150,7 @@ impl WrittenMembers {
     }
 }
 
-fn listed(Members { voters, outgoing, learners }: Members) -> String {
+pub(super) fn listed(Members { voters, outgoing, learners }: Members) -> String {
     let part =
         |name, nodes: NodeSet| if nodes.is_empty() { String::new() } else { format!(" and {name} {nodes}") };
     format!("voters {voters}{}{}", part("outgoing voters", outgoing), part("learners", learners))

@@ -33,3 +33,16 @@ fn an_entry_committed_that_the_node_does_not_have() {
     let message = s.is_guilty_of(&[CommittedChain]);
     assert_eq!(message, "n2 committed entry 2, but has no such entry");
 }
+
+#[test]
+fn a_committed_entry_replaced_in_a_log() {
+    let mut s = settled();
+    s.wakes(2).truncates(2, 1).stores(2, 2, "b");
+    let message = s.is_guilty_of(&[CommittedChain]);
+    assert_eq!(message, "n2 had committed entry 1 of term 1, and replaced it with another one of term 2");
+}
+
+#[test]
+fn a_committed_entry_may_be_written_again() {
+    settled().wakes(2).truncates(2, 1).stores(2, 1, "a").is_innocent(CommittedChain);
+}
