@@ -23,6 +23,8 @@ enum Deadlock {
     AfterRestart,
     /// The same for node 2 alone.
     OneNode,
+    /// Node 2 drops all entries from one snapshot that it installs to the next.
+    UntilNextSnapshot,
 }
 
 const DEADLOCKS: [Deadlock; 4] =
@@ -58,8 +60,9 @@ impl Software for Variant {
         let is_wedged = boot.recovered.hard_state.term > Term::ZERO
             && (self.deadlock == Some(Deadlock::AfterRestart)
                 || self.deadlock == Some(Deadlock::OneNode) && boot.id == NodeId(2));
+        let deadlock = self.deadlock.filter(|it| *it != Deadlock::UntilNextSnapshot || boot.id == NodeId(2));
         let raft = RaftSoftware.boot(Boot { options: &options, ..boot }, out)?;
-        Ok(Box::new(Node { raft, deadlock: self.deadlock, is_wedged, status: out.status }))
+        Ok(Box::new(Node { raft, deadlock, is_wedged, drops_entries: false, status: out.status }))
     }
 
     fn classify(&self, kind: u8, payload: &[u8]) -> Option<Class> {
@@ -91,6 +94,7 @@ struct Node {
     raft: Box<dyn Replica>,
     deadlock: Option<Deadlock>,
     is_wedged: bool,
+    drops_entries: bool,
     status: Status,
 }
 
@@ -101,14 +105,22 @@ impl Replica for Node {
             _ if self.is_wedged => out.deadline = None,
             (Some(Deadlock::NoCampaign), Input::Wake) if !leads => out.deadline = None,
             (Some(Deadlock::NoCommit), Input::Propose { .. }) if leads => {}
+            (_, Input::Receive { kind, payload, .. }) if self.drops_entries && has_entries(kind, payload) => {
+            }
             _ => self.raft.step(now, input, out),
         }
+        let installs = out.list().iter().any(|it| matches!(it, Effect::RestoreSnapshot { .. }));
+        self.drops_entries ^= installs && self.deadlock == Some(Deadlock::UntilNextSnapshot);
         self.status = out.status;
     }
 
     fn words_drawn(&self) -> u64 {
         self.raft.words_drawn()
     }
+}
+
+fn has_entries(kind: u8, payload: &[u8]) -> bool {
+    RaftSoftware.classify(kind, payload).is_some_and(|it| it.function == Some(Function::AppendEntries))
 }
 
 fn software(timers: Timers, pre_vote: bool, deadlock: Option<Deadlock>) -> Own {
@@ -312,5 +324,25 @@ fn a_pass_says_whether_liveness_was_judged() {
         "Never(LeaderElected)",
     ] {
         assert!(!unjudged(expect), "{expect}");
+    }
+}
+
+#[test]
+fn a_follower_that_only_a_later_snapshot_frees_is_caught_by_a_probe() {
+    let profile = shipped("compaction");
+    let (wrong, right) = (Some(Deadlock::UntilNextSnapshot), None);
+    let [wrong, right] = [wrong, right].map(|deadlock| software(Timers::Drawn, true, deadlock));
+    let is_probe = |run: &RandomRun| run.plan.settle.is_some_and(|settle| settle.quiet > Duration::ZERO);
+    for strategy in [Strategy::Blind, Strategy::Learning] {
+        let mut hunter = hunt(&profile, strategy, wrong).hunter();
+        let probes: Vec<RandomRun> = (0..400).map(|seed| hunter.run(seed)).filter(is_probe).take(3).collect();
+        assert_eq!(probes.len(), 3, "{strategy:?}");
+        for RandomRun { plan, report, .. } in probes {
+            assert!(format!("{:?}", report.reason()).contains("n2 lags"), "{:?}", report.reason());
+            let again = replayed(&plan, wrong);
+            assert_eq!((again.digest, Failure::of(&again)), (report.digest, Failure::of(&report)));
+            assert_eq!(replayed(&plan, right).verdict, RunVerdict::Pass);
+        }
+        assert!(first_failure(hunt(&profile, strategy, right), 40).is_none(), "{strategy:?}");
     }
 }

@@ -8,7 +8,7 @@ use squall_core::plan::{Action, Expectation, Implementation, Plan};
 use squall_core::replica::Flow;
 
 /// The most heartbeats for which a leader waits before it sends a chunk of a snapshot again.
-const PATIENCE: f64 = 64.0;
+pub(super) const PATIENCE: f64 = 64.0;
 
 /// Round trips that a transfer may take: for the entries that the target lacks, for the request and for the votes.
 const ROUND_TRIPS: f64 = 6.0;

@@ -2,6 +2,7 @@
 //!
 //! - [`draw`] makes the plan of a random run from a profile and a seed.
 //! - `recovery` lets a run go on until its cluster has recovered, or has had its time.
+//! - `stalls` finds a follower that may have caught up only by luck, and makes a probe that denies it that luck.
 //! - `learner` varies the plans whose runs reached rare `situations`.
 //! - [`Resolver`] observes a run and writes it down as a script, with every fault at a fixed time and with fixed
 //!   targets.
@@ -32,6 +33,7 @@ mod shorter;
 mod shrink;
 mod signature;
 mod situations;
+mod stalls;
 mod timers;
 
 pub(crate) use draw::fit;
@@ -45,4 +47,5 @@ pub use resolve::Resolver;
 pub use shrink::{Shrink, Shrunk, Trial};
 pub use signature::{Failure, Signature, slug_of};
 pub(crate) use situations::Situations;
+pub(crate) use stalls::Stalls;
 pub(crate) use timers::{SETTINGS, Timeouts, Timers, usual_timeout};

@@ -9,7 +9,7 @@
 //! conditions under which a correct Raft may never recover.
 
 use super::draw::LONGEST;
-use super::duties::slow_flush;
+use super::duties::{PATIENCE, slow_flush};
 use super::overload::Serving;
 use super::owed::{
     Load, Times, duration, late_messages, may_accept_forgeries, may_be_disturbed, may_lose_quorum, seconds,
@@ -202,6 +202,13 @@ impl Recovery {
         self.expect(plan);
         true
     }
+}
+
+/// The bound for every member to catch up after settling; `None` if the run owes no progress.
+pub(super) fn catching_up(plan: &Plan, tested: Tested) -> Option<Duration> {
+    let progress = bounds(plan, tested).ok()?.progress.ok()?;
+    let bound = duration(progress + PATIENCE * seconds(as_run(plan, tested.timers).cluster.raft.heartbeat));
+    Some(bound.min(Duration::from_nanos(LONGEST.nanos() - settles(plan).nanos())))
 }
 
 fn settles(plan: &Plan) -> Time {

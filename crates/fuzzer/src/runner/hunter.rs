@@ -5,14 +5,14 @@
 //! and any run can be made again from the beginning of its series.
 
 use super::pool::{in_order, in_turns};
-use super::probe;
 use super::run::{Options, judge, outcome, watch};
+use super::{probe, quiet};
 use crate::fuzz::{
-    Exemption, Failure, Learner, Recovery, Resolver, SERIES, Situations, Strategy, Tested, Timers,
-    USUAL_BOUND, draw, fit, left_out, usual_timeout,
+    Exemption, Failure, Learner, Recovery, SERIES, Situations, Stalls, Strategy, Tested, Timers, USUAL_BOUND,
+    draw, fit, left_out, usual_timeout,
 };
 use squall_core::ids::Index;
-use squall_core::plan::{Expectation, Plan, Profile};
+use squall_core::plan::{Expectation, Implementation, Plan, Profile};
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{self, Body, Observer, Record};
@@ -24,6 +24,9 @@ use std::ops::ControlFlow;
 
 /// Of this many learned runs that owe service, one is checked for it. That takes the whole run.
 const SERVICE_EVERY: u64 = 8;
+
+/// Of this many blind runs of Squall's own Raft, one is watched for stalls. Watching slows down only such fast runs.
+const STALLS_EVERY: u64 = 8;
 
 /// The settings of random runs.
 #[derive(Clone, Copy)]
@@ -162,10 +165,35 @@ impl<'a> Hunt<'a> {
 
     /// Runs a plan to its end.
     fn run_whole(&self, plan: Plan, left_out: Vec<Unexpressed>) -> RandomRun {
+        self.run_watched(plan, left_out, None)
+    }
+
+    /// The same, with an observer of stalls if one is given.
+    fn run_watched(&self, plan: Plan, left_out: Vec<Unexpressed>, stalls: Option<&mut Stalls>) -> RandomRun {
         let (mut judges, mut coverage) = (Judges::new(&plan), self.coverage(&plan));
-        let mut others = coverage.as_mut().map(|coverage| coverage as &mut dyn Observer);
-        let outcome = judge(&plan, &mut judges, others.as_mut_slice(), &Options::over(self.software));
+        let others = [coverage.as_mut().map(|it| it as &mut dyn Observer), stalls.map(|it| it as _)];
+        let mut others: Vec<&mut dyn Observer> = others.into_iter().flatten().collect();
+        let outcome = judge(&plan, &mut judges, &mut others, &Options::over(self.software));
         RandomRun { report: Report::new(&plan, &judges, outcome), plan, left_out, coverage }
+    }
+
+    /// Makes the blind run of a seed.
+    fn run_blind(&self, seed: u64) -> RandomRun {
+        let (plan, recovery) = self.drawn(seed);
+        let is_own = self.software.is_none() && self.profile.implementation == Implementation::Squall;
+        let mut stalls = (!is_own || seed.is_multiple_of(STALLS_EVERY)).then(|| Stalls::new(&plan));
+        let run = self.run_watched(plan, left_out(self.profile, seed), stalls.as_mut());
+        self.probed(self.until_recovered(run, &recovery), stalls.as_ref())
+    }
+
+    /// The run itself, unless it has passed and its probe fails: then the probe.
+    fn probed(&self, run: RandomRun, stalls: Option<&Stalls>) -> RandomRun {
+        let stalls = stalls.filter(|_| Failure::of(&run.report).is_none());
+        let probe = stalls.and_then(|stalls| stalls.probe(&run.plan, self.tested()));
+        match probe.and_then(|plan| Some((quiet::failure(&plan, self.software)?, plan))) {
+            Some((report, plan)) => RandomRun { plan, report, ..run },
+            None => run,
+        }
     }
 
     /// Runs a plan that breaks a rule after this time. Its recovery does not matter then, and is left out.
@@ -192,7 +220,7 @@ impl<'a> Hunt<'a> {
         let cut = scout.has_recovered
             && plan.expectations.iter().any(|it| matches!(it, Expectation::LeaderWithin { .. }));
         let report = Report::new(&plan, &scout.judges, Outcome { cut, ..outcome(&plan, ended, &options) });
-        learner.learn(choice, scout.situations, scout.faults, &report);
+        learner.learn(choice, scout.situations, scout.stalls.faults.clone(), &report);
         if scout.judges.accuse() {
             return self.run_broken(plan, report.simulated, left_out);
         }
@@ -200,7 +228,8 @@ impl<'a> Hunt<'a> {
             // Some rules are checked at the end. A finding has to fail as a scenario, which does not end early.
             return self.until_recovered(self.run_whole(plan, left_out), &recovery);
         }
-        self.until_recovered(RandomRun { plan, report, left_out, coverage: scout.coverage }, &recovery)
+        let run = RandomRun { plan, report, left_out, coverage: scout.coverage };
+        self.probed(self.until_recovered(run, &recovery), Some(&scout.stalls))
     }
 }
 
@@ -209,8 +238,7 @@ impl Hunter<'_> {
     pub fn run(&mut self, seed: u64) -> RandomRun {
         let hunt = self.hunt;
         if hunt.strategy == Strategy::Blind {
-            let (plan, recovery) = hunt.drawn(seed);
-            return hunt.until_recovered(hunt.run_whole(plan, left_out(hunt.profile, seed)), &recovery);
+            return hunt.run_blind(seed);
         }
         let first = seed - seed % SERIES;
         let (mut learner, next) = match self.learned.take() {
@@ -239,7 +267,7 @@ const fn is_service(expectation: &Expectation) -> bool {
 struct Scout {
     judges: Judges,
     situations: Situations,
-    faults: Resolver,
+    stalls: Stalls,
     coverage: Option<Coverage>,
     /// When to look next whether the run may end; `None` if it may not.
     next_look: Option<Time>,
@@ -265,7 +293,7 @@ impl Scout {
             unserved_since: plan.settle.filter(|_| owes_success).map(|settle| settle.from),
             judges: Judges::new(plan).stopping_at_violation(true),
             situations: Situations::new(plan),
-            faults: Resolver::default(),
+            stalls: Stalls::new(plan),
             coverage,
             next_look,
             wait,
@@ -285,7 +313,7 @@ impl Observer for Scout {
     fn observe(&mut self, record: &Record) {
         self.judges.observe(record);
         self.situations.observe(record);
-        self.faults.observe(record);
+        self.stalls.observe(record);
         self.coverage.iter_mut().for_each(|coverage| coverage.observe(record));
         if let Body::Applied { index, .. } | Body::Restored { index, .. } = record.body
             && let Some(applied) = record.node.as_node().and_then(|node| self.applied.get_mut(node.slot()))

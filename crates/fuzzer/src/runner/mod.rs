@@ -14,6 +14,7 @@ mod probe;
 #[cfg_attr(not(feature = "progress"), path = "no_progress.rs")]
 mod progress;
 mod proof;
+mod quiet;
 mod reach;
 mod repeat;
 mod run;
