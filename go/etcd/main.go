@@ -8,6 +8,10 @@ import (
 	pb "go.etcd.io/raft/v3/raftpb"
 )
 
+// Whether a power cut loses each commit index that the library does not ask to sync, as if the HardState had a file of its own.
+// With `-ldflags=-X=main.commitIndex=kept` it becomes durable with the next write, as in the log of the etcd server.
+var commitIndex = "lost"
+
 func main() {}
 
 func init() {

@@ -301,7 +301,10 @@ func (node *node) write(message *pb.Message, out *squall.Effects) {
 			node.term, node.vote = term, vote
 			out.HardState(term, squall.ID(vote))
 		}
-		out.KeepCommit(message.GetCommit())
+		// The library asks for a durable write only if responses wait for it.
+		if len(message.GetResponses()) > 0 || commitIndex == "kept" {
+			out.KeepCommit(message.GetCommit())
+		}
 	}
 	if snapshot := message.GetSnapshot(); !raft.IsEmptySnap(snapshot) {
 		node.install(snapshot, out)
