@@ -34,6 +34,8 @@ type store struct {
 type votes struct {
 	term, voteTerm uint64
 	candidate      squall.ID
+	// Whether only one of the two keys of a vote is written. This is no key.
+	isHalfWritten bool
 }
 
 func newStore(boot *squall.Boot, out *squall.Effects) *store {
@@ -184,7 +186,8 @@ func (store *store) SetUint64(key []byte, term uint64) error {
 			return
 		}
 		// Until the next write the earlier candidate has the vote of this term. Squall would count one for the server itself as cast.
-		if votes.voteTerm != term && votes.candidate == store.id {
+		votes.isHalfWritten = !votes.isHalfWritten
+		if votes.isHalfWritten && votes.voteTerm != term && votes.candidate == store.id {
 			votes.candidate = 0
 		}
 		votes.voteTerm = term
@@ -192,7 +195,9 @@ func (store *store) SetUint64(key []byte, term uint64) error {
 }
 
 func (store *store) Set(_, candidate []byte) error {
-	return store.writeVotes(func(votes *votes) { votes.candidate = nodeID(raft.ServerID(candidate)) })
+	return store.writeVotes(func(votes *votes) {
+		votes.candidate, votes.isHalfWritten = nodeID(raft.ServerID(candidate)), !votes.isHalfWritten
+	})
 }
 
 func (store *store) writeVotes(change func(*votes)) error {

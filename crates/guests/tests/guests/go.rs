@@ -180,6 +180,7 @@ fn etcd_has_the_faults_that_the_docs_name() {
     let opening = guide.lines().find(|line| line.starts_with("Violation of")).expect("a finding");
     assert_finds("go/etcd/vote-before-entries.ron", etcd, opening);
     assert_finds("go/etcd/lone-voter-reads.ron", etcd, "Violation of linearizability");
+    assert_finds("go/etcd/two-changes-behind.ron", etcd, "who have a quorum without these");
     assert_finds("raft-rs-lease-outlived", etcd, "Violation of linearizability");
 }
 
@@ -238,6 +239,18 @@ fn hashicorp_passes_and_two_processes_agree() {
 fn hashicorp_has_the_faults_that_the_docs_name() {
     let Some(hashicorp) = hashicorp() else { return };
     assert_finds("go/hashicorp/term-goes-back.ron", hashicorp, "the term of n3 went back from 2 to 1");
+    assert_finds(
+        "go/hashicorp/votes-twice.ron",
+        hashicorp,
+        "n3 voted for n2 in term 1, in which it had voted",
+    );
+    assert_finds(
+        "go/hashicorp/half-written-vote.ron",
+        hashicorp,
+        "n2 restarted with a vote for n1 in term 2",
+    );
+    assert_finds("go/hashicorp/snapshot-loop.ron", hashicorp, "n1 lags: entry");
+    assert_finds("go/hashicorp/deposed-replicator.ron", hashicorp, "n2 had committed entry");
     assert_finds("go/hashicorp/learner-confirms-leader.ron", hashicorp, "Violation of linearizability");
     assert_finds("go/hashicorp/unknown-voter.ron", hashicorp, "nobody led from 3s");
     let three = concat!(env!("CARGO_TARGET_TMPDIR"), "/three-voters.ron");
