@@ -5,6 +5,10 @@
 //! words*, whatever the rates; everything else is derived from those words. The sampling functions are our own because
 //! those of a library may change between releases, and a digest must not.
 
+mod histogram;
+
+pub use histogram::Histogram;
+
 use crate::time::Duration;
 use rand_chacha::ChaCha8Rng;
 use rand_chacha::rand_core::{Rng, SeedableRng};

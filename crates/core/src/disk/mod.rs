@@ -39,7 +39,7 @@ mod recovery;
 
 use crate::ids::{Index, WriteId};
 use crate::replica::{Base, HardState, Members, Recovered, Unrecoverable};
-use crate::rng::{Distribution, Stream, below};
+use crate::rng::{Distribution, Histogram, Stream, below};
 use crate::time::Duration;
 use std::collections::{BTreeSet, VecDeque};
 
@@ -79,6 +79,8 @@ pub struct Disk {
     special: bool,
     flushing: Option<WriteId>,
     latency: Distribution,
+    /// Latencies in place of `latency`.
+    measured: Option<Box<Histogram>>,
     /// The latencies of active faults that slow it down.
     slowed: Vec<Distribution>,
     /// Whether each write is durable at once: flushes take no time, and nothing stalls them.
@@ -144,6 +146,7 @@ impl Disk {
             instant: latency == Distribution::Constant(Duration::ZERO),
             no_latency: latency == Distribution::Constant(Duration::ZERO),
             latency,
+            measured: None,
             slowed: Vec::new(),
             stream,
             faults: Faults::default(),
@@ -279,9 +282,16 @@ impl Disk {
         self.flushing = Some(last);
         let word = self.stream.word();
         if self.slowed.is_empty() {
-            return Some(self.latency.sample(word));
+            return Some(
+                self.measured.as_ref().map_or_else(|| self.latency.sample(word), |it| it.sample(word)),
+            );
         }
         self.slowed.iter().map(|latency| latency.sample(word)).max()
+    }
+
+    /// Gives a new disk these latencies.
+    pub(crate) fn flush_as_measured(&mut self, latencies: Histogram) {
+        (self.measured, self.instant, self.no_latency) = (Some(Box::new(latencies)), false, false);
     }
 
     /// Draws the latencies of further flushes from this stream.
@@ -322,7 +332,7 @@ impl Disk {
 
     /// Sets the latency of flushes to a nanosecond.
     pub fn quicken(&mut self) {
-        self.latency = Distribution::Constant(Duration::from_nanos(1));
+        (self.latency, self.measured) = (Distribution::Constant(Duration::from_nanos(1)), None);
     }
 
     /// Length of the image.

@@ -3,7 +3,7 @@
 use super::{Cpu, Mix, Plan, StormTrigger};
 use crate::ids::{Address, ClientId, NodeId, NodeSet};
 use crate::replica::{Members, Options, System, Variations};
-use crate::rng::{Distribution, Rate};
+use crate::rng::{Distribution, Histogram, Rate};
 use crate::time::{Duration, Time};
 use std::collections::BTreeMap;
 
@@ -51,6 +51,8 @@ pub struct Extras {
     pub requests: Vec<Request>,
     /// Whether clients begin no operations but the `requests`, whatever their arrival says.
     pub only_requests: bool,
+    /// The latencies of flushes, in place of the cluster's `flush`. A node's own `flush` overrides them.
+    pub measured_flushes: Option<MeasuredFlushes>,
 }
 
 /// An operation that the first client begins at a given time.
@@ -76,6 +78,23 @@ impl Request {
     /// A read of a key.
     pub const fn get(at: Time, node: NodeId, key: u32) -> Self {
         Self { at, node, key, reads: true }
+    }
+}
+
+/// The flushes of a real disk.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct MeasuredFlushes {
+    /// For how long they were counted.
+    pub over: Duration,
+    /// Their latencies.
+    pub histogram: Histogram,
+}
+
+impl MeasuredFlushes {
+    /// The flushes that were counted in a period of this length.
+    pub const fn new(over: Duration, histogram: Histogram) -> Self {
+        Self { over, histogram }
     }
 }
 

@@ -29,6 +29,10 @@ impl<'p, O: Observer> World<'p, O> {
             let stream = Stream::new(seed, "disk", u64::from(id.0), 0);
             let machine = plan.machine(id);
             let mut disk = Disk::new(machine.flush, stream);
+            let has_own = plan.extras.nodes.get(&id).is_some_and(|own| own.flush.is_some());
+            if let Some(measured) = plan.extras.measured_flushes.as_ref().filter(|_| !has_own) {
+                disk.flush_as_measured(measured.histogram.clone());
+            }
             disk.refuses_torn_tail = plan.extras.refuse_torn_tail;
             disk.tears_when_full = plan.extras.torn_when_full;
             disk.format(&plan.initial_members(id), genesis.hard_state(), &genesis.log(id));

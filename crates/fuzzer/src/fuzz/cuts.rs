@@ -308,6 +308,7 @@ pub(super) fn plainer_models(plan: &Plan, _: Time) -> Vec<Plan> {
         plan,
         &[
             &|it| it.extras.skip_role_checks = false,
+            &|it| it.extras.measured_flushes = None,
             &|it| it.network.links.clear(),
             &|it| whole(&mut it.network.default),
             &|it| it.network.default.loss = Rate::ZERO,

@@ -30,7 +30,7 @@ pub fn of(plan: &Plan) -> Vec<(&'static str, String)> {
         ("election timeout", distribution(&Distribution::Uniform(least, most))),
         ("switches", switches(plan)),
         ("call timeout", plan.cluster.call_timeout.to_string()),
-        ("flush", distribution(&plan.cluster.flush)),
+        ("flush", flush(plan)),
         ("links", link(&plan.network.default)),
     ]);
     all.extend(plan.cluster.breaker.as_ref().map(|it| ("breakers", breaker(it))));
@@ -270,6 +270,14 @@ pub(super) fn distribution(distribution: &Distribution) -> String {
             format!("{min} to {max}, exponential with mean {mean}")
         }
     }
+}
+
+fn flush(plan: &Plan) -> String {
+    let Some(measured) = &plan.extras.measured_flushes else { return distribution(&plan.cluster.flush) };
+    // All buckets are named, so that `squall diff` sees a change in any of them.
+    let buckets = measured.histogram.buckets().iter().filter(|(_, count)| *count > 0);
+    let buckets: Vec<String> = buckets.map(|(bound, count)| format!("{count} up to {bound}")).collect();
+    format!("measured over {}: {}", measured.over, buckets.join(", "))
 }
 
 fn link(link: &Link) -> String {

@@ -78,6 +78,7 @@ fn cluster(cluster: &plan::Cluster, extras: &Extras) -> Cluster {
         host: Some(cluster.cpu).filter(|cpu| *cpu != Cpu::FREE),
         disk: Disk {
             flush: cluster.flush,
+            measured: extras.measured_flushes.clone(),
             torn: cluster.torn,
             torn_when_full: extras.torn_when_full,
             refuse_torn_tail: extras.refuse_torn_tail,

@@ -22,6 +22,7 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
     extras.serial_calls = cluster.rpc.serial;
     extras.torn_when_full = cluster.disk.torn_when_full;
     extras.refuse_torn_tail = cluster.disk.refuse_torn_tail;
+    extras.measured_flushes.clone_from(&cluster.disk.measured);
     extras.forwards = cluster.rpc.forward;
     extras.skip_role_checks = cluster.rpc.skip_role_checks;
     (extras.send_queue, extras.refuse_when_down) = (cluster.rpc.send_queue, cluster.rpc.refuse_when_down);

@@ -122,6 +122,9 @@ pub(in crate::scenario) struct Disk {
     /// How long a flush takes.
     #[value(default = Uniform("500us", "2ms"))]
     pub flush: Distribution,
+    /// How long the flushes of a real disk took. It replaces `flush`, except at nodes that have their own.
+    #[value(example = (seconds: 86400, buckets: [(up_to: "2ms", count: 99999), (up_to: "8ms", count: 1)]))]
+    pub measured: Option<plan::MeasuredFlushes>,
     /// How likely a crash leaves part of what was not flushed, with a torn end.
     #[value(off = 0, example = 0.5, limit = "0 to 1")]
     pub torn: Rate,

@@ -30,6 +30,7 @@ mod drawn_faults;
 mod expectations;
 mod faults;
 mod links;
+mod measured;
 mod network;
 mod nodes;
 mod numbers;
