@@ -59,7 +59,8 @@ impl fmt::Display for Certainty {
 }
 
 impl Cause {
-    pub(crate) const fn title(self) -> &'static str {
+    /// The cause in a few words.
+    pub const fn title(self) -> &'static str {
         match self {
             Self::Start => "A member started",
             Self::Transfer => "Leadership transfer",
@@ -128,6 +129,8 @@ impl Cause {
             }
             Self::Shutdown => format!("Hand over before a planned stop, with `{transfer}`."),
             Self::Crash => "Find what ended it: the OOM killer, a liveness probe, or a panic.".into(),
+            // HashiCorp's heartbeats don't wait for the disk.
+            Self::Disk if system != System::Etcd => "Give Raft's log a fast disk of its own.".into(),
             Self::Disk => format!("Give Raft's log a fast disk of its own. {or_wait}"),
             Self::Pause => {
                 format!("Look for CPU limits, swapping, and snapshots or migration of the VM. {or_wait}")

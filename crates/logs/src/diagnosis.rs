@@ -11,6 +11,8 @@ use std::fmt;
 pub struct Diagnosis {
     /// The clusters that were found; none if no line was about Raft.
     pub clusters: Vec<Cluster>,
+    /// What scrapes of etcd's metrics say, for each process.
+    pub metrics: Vec<Metrics>,
     /// The files in the order of reading.
     pub files: Vec<File>,
 }
@@ -25,12 +27,52 @@ pub struct File {
     pub lines: u64,
     /// Lines about leaders, elections, starts, stops, disks or peers.
     pub raft: u64,
+    /// Number of scrapes of etcd's metrics.
+    pub scrapes: u64,
     /// Lines of other programs, and broken ones.
     pub skipped: u64,
     /// Skipped lines that are about Raft but have no time.
     pub untimed: u64,
     /// Why it was not read to its end.
     pub problem: Option<String>,
+}
+
+/// What one process of etcd counted: between its first and last scrape, or else since its start.
+#[derive(Debug, Serialize)]
+#[non_exhaustive]
+pub struct Metrics {
+    /// The member's name in the logs, or else its id or its file.
+    pub member: String,
+    /// Its id.
+    pub id: Option<String>,
+    /// Number of other members that it has probed.
+    pub peers: usize,
+    /// The length of the period.
+    pub period: Span,
+    /// How far that may be off, since a scrape had no time.
+    pub period_error: Span,
+    /// The syncs of Raft's log, the shortest first.
+    pub syncs: Vec<Bucket>,
+    /// Number of syncs of over a second before the period.
+    pub earlier_slow_syncs: u64,
+    /// The median round trip to its peers.
+    pub round_trip: Option<Span>,
+    /// Entries that the whole cluster committed; from one scrape only its puts.
+    pub writes: Option<u64>,
+    /// Reads that this member served.
+    pub reads: Option<u64>,
+    /// New leaders that it saw, without the first after its start.
+    pub leader_changes: Option<u64>,
+}
+
+/// A bucket of a histogram.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[non_exhaustive]
+pub struct Bucket {
+    /// Its upper bound. The last has none.
+    pub up_to: Option<Span>,
+    /// Number of values above the bound before.
+    pub count: u64,
 }
 
 /// The program that wrote a log.
@@ -80,6 +122,10 @@ pub struct Cluster {
     pub version: Option<String>,
     /// The election timeout, if it was logged.
     pub election_timeout: Option<Span>,
+    /// The election timeout that the rules used: logged, estimated from campaigns, or the system's default.
+    pub likely_election_timeout: Span,
+    /// The interval of heartbeats, if it was logged.
+    pub heartbeat: Option<Span>,
     /// Whether pre-vote is on, if that was logged.
     pub pre_vote: Option<bool>,
     /// The start of its logs.
@@ -94,6 +140,8 @@ pub struct Cluster {
     pub outages: Vec<Outage>,
     /// Campaigns while the others had a leader.
     pub campaigns_in_vain: Vec<Campaigns>,
+    /// The periods in which writes failed although there was a leader.
+    pub failed_writes: Vec<FailedWrites>,
     /// One for each cause, the most harmful first.
     pub findings: Vec<Finding>,
     /// What limits the diagnosis, such as clocks that disagree.
@@ -174,6 +222,19 @@ pub struct Campaigns {
     pub why: Explanation,
 }
 
+/// A period in which the leader took no writes.
+#[derive(Debug, Serialize)]
+#[non_exhaustive]
+pub struct FailedWrites {
+    /// When the first write that failed began to wait.
+    pub from: Time,
+    /// The time until the last one failed.
+    pub length: Span,
+    /// Who led, and why it took none.
+    #[serde(flatten)]
+    pub why: Explanation,
+}
+
 /// A cause with its evidence.
 #[derive(Clone, Debug, Serialize)]
 #[non_exhaustive]
@@ -186,6 +247,8 @@ pub struct Explanation {
     pub member: Option<String>,
     /// What happened, in a sentence.
     pub summary: String,
+    /// For how long the member stalled or was down, if lines tell.
+    pub lasted: Option<Span>,
     /// The log or metric that would decide, unless the cause is shown.
     pub to_decide: Option<String>,
     /// The lines that show it, in the order of time.
@@ -208,7 +271,7 @@ pub struct Evidence {
     pub text: String,
 }
 
-/// All outages and campaigns that have one cause.
+/// All outages, campaigns and failed writes that have one cause.
 #[derive(Debug, Serialize)]
 #[non_exhaustive]
 pub struct Finding {
@@ -222,7 +285,9 @@ pub struct Finding {
     pub without_leader: Span,
     /// Number of campaigns in vain.
     pub campaigns_in_vain: usize,
-    /// Number of outages and rows of campaigns.
+    /// Total length of the periods with failed writes.
+    pub without_writes: Span,
+    /// Number of outages, rows of campaigns and periods with failed writes.
     pub cases: usize,
     /// Number of those that are as certain as the example.
     pub cases_as_certain: usize,

@@ -60,6 +60,8 @@ pub(crate) enum Fact {
     Closed,
     /// A connection to the peer timed out, or found no route.
     Unreachable,
+    /// A write gave up waiting for room in the leader's queue.
+    WriteTimedOut,
     /// It measured that the peer's clock differs by this time.
     Drift(Span),
 }

@@ -51,6 +51,13 @@ impl Time {
         Self(self.0.saturating_add_unsigned(micros))
     }
 
+    /// Reads the date of an HTTP header, such as `Mon, 05 Jan 2026 10:00:00 GMT`.
+    pub(crate) fn parse_http(text: &str) -> Option<Self> {
+        let [_, day, month, year, clock] = crate::text::scan(text, "*, * * * * GMT")?;
+        let month = MONTHS.iter().position(|name| *name == month)? + 1;
+        Some(Stamp::parse(&format!("{year}-{month:02}-{day}T{clock}Z"))?.0.time)
+    }
+
     pub(crate) fn has_year(self) -> bool {
         !(days(NO_YEAR - 1, 1, 1)..days(NO_YEAR + 10, 1, 1)).contains(&self.0.div_euclid(DAY.0))
     }

@@ -3,14 +3,14 @@
 //! A cause is *shown* only if no other cause leaves the same lines. So `slow fdatasync` alone does not show a slow disk:
 //! a process that is paused during a sync logs it too.
 
-use super::history::History;
+use super::history::{History, NEAR};
 use super::outages::Gap;
 use super::quorum;
 use crate::cause::Cause;
 use crate::cause::Certainty::{self, Likely, Shown, Unknown};
 use crate::diagnosis::{Explanation, System};
 use crate::event::{Event, Fact, Id};
-use crate::time::{MILLISECOND, MINUTE, SECOND, Time};
+use crate::time::{MILLISECOND, MINUTE, SECOND, Span, Time};
 
 /// An explanation, and the start of the outage if a line marks it.
 pub(super) type Answer = (Explanation, Option<Time>);
@@ -27,6 +27,17 @@ pub(super) fn explain(gap: &Gap<'_>) -> Answer {
         .or_else(|| quorum::lost(&case))
         .or_else(|| case.froze())
         .unwrap_or_else(|| case.went_silent())
+}
+
+/// For how long from `from` on a leader that had ended or was paused stayed away, if its log goes on.
+pub(super) fn absence(gap: &Gap<'_>, cause: Cause, from: Time) -> Option<Span> {
+    let mut later = gap.history.of(gap.old?.leader, from).take(NEAR);
+    let back = match cause {
+        Cause::Crash | Cause::Shutdown => later.find(|event| event.fact == Fact::Started),
+        Cause::Pause => gap.stepped_down,
+        _ => None,
+    };
+    back.map(|back| back.time - from).filter(|length| *length > Span(0))
 }
 
 pub(super) const fn shown_if(is_shown: bool) -> Certainty {
@@ -154,11 +165,22 @@ impl<'a> Case<'a> {
                 format!("{name} was killed or crashed: its log and its connections end")
             }
             (Some(_), _) => format!("{name} closed its connections: it was killed, crashed or shut down"),
+            (None, _) if !has_last_lines => {
+                format!("{name} started again, and its last lines before that are missing")
+            }
             (None, _) => format!("{name} crashed, lost power or hung, and started again"),
         };
-        let verdict = (Cause::Crash, shown_if(closed.is_some() && restart.is_some() && has_last_lines));
+        // A shutdown is only in the leader's last lines, or else in the line of the heir that etcd hands over to.
+        let heir =
+            gap.new.filter(|new| history.system == System::Etcd && history.covers(new.leader, gap.noticed));
+        let verdict = match has_last_lines || heir.is_some() && gap.timed_out.is_some() {
+            true => (Cause::Crash, shown_if(closed.is_some() && restart.is_some() && has_last_lines)),
+            false => (Cause::Unknown, Unknown),
+        };
         let start = closed.map(|closed| closed.time).filter(|time| *time + history.slack() < gap.noticed);
-        let (why, last) = (self.explain(verdict, summary, &[closed, restart]), history.last_of(leader, back));
+        let (mut why, last) =
+            (self.explain(verdict, summary, &[closed, restart]), history.last_of(leader, back));
+        why.to_decide = why.to_decide.and(Cause::Crash.to_decide(history.system, name));
         // If nobody campaigned before it was back, the others were down too.
         let all_down =
             last.map(|last| last.time).filter(|_| restart.is_some_and(|it| it.time <= gap.noticed));
@@ -199,7 +221,8 @@ impl<'a> Case<'a> {
             ),
         };
         let start = Some(start).filter(|start| *start >= self.earliest());
-        Some((self.explain(verdict, summary, &[Some(sync), ran.or(woke)]), start))
+        let why = self.explain(verdict, summary, &[Some(sync), ran.or(woke)]);
+        Some((Explanation { lasted: Some(took), ..why }, start))
     }
 
     /// A leader whose heartbeat was late by most of a timeout, and that is still the leader when it says so.
@@ -220,7 +243,10 @@ impl<'a> Case<'a> {
         let (cause, how) =
             if ran.is_some() { (Cause::Overload, "ran, but") } else { (Cause::Pause, "stalled, and") };
         let summary = format!("{name} {how} sent a heartbeat {late} late");
-        Some((self.explain((cause, Likely), summary, &[Some(line), ran]), None))
+        let why = self.explain((cause, Likely), summary, &[Some(line), ran]);
+        // etcd calls a heartbeat late from two intervals on.
+        let allowed = history.settings.heartbeat.unwrap_or(timeout / 10) * 2;
+        Some((Explanation { lasted: Some(late + allowed), ..why }, None))
     }
 
     fn deposed(&self) -> Option<Answer> {

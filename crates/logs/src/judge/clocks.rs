@@ -13,17 +13,63 @@ const MOST: usize = 64;
 
 /// For two members, how far the second's clock is ahead of the first's at most.
 #[derive(Default)]
-struct Bounds(BTreeMap<(Id, Id), Span>);
+struct Bounds {
+    /// Those that follow from causes coming before their effects.
+    certain: Limits,
+    /// Those that hold if news came promptly.
+    guessed: Limits,
+}
 
-impl Bounds {
+#[derive(Default)]
+struct Limits(BTreeMap<(Id, Id), Span>);
+
+impl Limits {
     fn add(&mut self, pair: (Id, Id), most: Span) {
         self.0.entry(pair).and_modify(|known| *known = most.min(*known)).or_insert(most);
     }
 
+    fn get(&self, from: Id, to: Id) -> Option<Span> {
+        if from == to { Some(Span(0)) } else { self.0.get(&(from, to)).copied() }
+    }
+
+    /// Adds a limit with all that follow from chains through it, unless it contradicts the others.
+    fn add_with_chains(&mut self, (from, to): (Id, Id), most: Span, members: &[Id]) -> bool {
+        if self.get(to, from).is_some_and(|back| back + most < Span(0)) {
+            return false;
+        }
+        let ends = |limit: &dyn Fn(Id) -> Option<Span>| -> Vec<(Id, Span)> {
+            members.iter().filter_map(|it| Some((*it, limit(*it)?))).collect()
+        };
+        let (starts, ends) = (ends(&|it| self.get(it, from)), ends(&|it| self.get(to, it)));
+        for (start, before) in starts {
+            ends.iter().for_each(|(end, after)| self.add((start, *end), before + most + *after));
+        }
+        true
+    }
+}
+
+impl Bounds {
     fn add_order(&mut self, before: Option<&Event>, after: &Event) {
         if let Some((before, pair)) = before.and_then(|it| Some((it, it.own.zip(after.own)?))) {
-            self.add(pair, after.latest() - before.time);
+            self.certain.add(pair, after.latest() - before.time);
         }
+    }
+
+    /// The limits between these members, with those that follow from chains. So a clock that fits some others leaves room
+    /// for the rest. A guess that contradicts is dropped: the news was late.
+    fn combined(self, members: &[Id]) -> Limits {
+        let is_between = |((from, to), _): &((Id, Id), Span)| members.contains(from) && members.contains(to);
+        let mut guessed: Vec<_> = self.guessed.0.into_iter().filter(is_between).collect();
+        guessed.sort_by_key(|(_, most)| most.abs());
+        let (mut all, mut contrary) = (Limits::default(), Vec::new());
+        for (pair, most) in self.certain.0.into_iter().filter(is_between) {
+            contrary.extend((!all.add_with_chains(pair, most, members)).then_some((pair, most)));
+        }
+        for (pair, most) in guessed {
+            all.add_with_chains(pair, most, members);
+        }
+        contrary.into_iter().for_each(|(pair, most)| all.add(pair, most));
+        all
     }
 }
 
@@ -33,6 +79,7 @@ pub(super) fn align(history: &mut History) {
     let mut placed: Vec<(Id, Span)> = Vec::new();
     let mut left: Vec<Id> =
         (0..history.members.len()).filter(|it| history.members[*it].period.is_some()).take(MOST).collect();
+    let bounds = bounds.combined(&left);
     while !left.is_empty() {
         let range = |member: Id| {
             let least =
@@ -49,8 +96,13 @@ pub(super) fn align(history: &mut History) {
         };
         let edge = if most.is_some_and(|most| most < Span(0)) { most } else { least }.unwrap_or_default();
         let zone = Some(edge.nearest_zone()).filter(|zone| (*zone - edge).abs() < SECOND * 20);
-        let mut choices = [Span(0)].into_iter().chain(placed.iter().map(|(_, ahead)| *ahead)).chain(zone);
-        let ahead = choices.find(fits).or(Some(edge).filter(fits));
+        // Most messages are prompt, so of the clocks that it may share, the one nearest to a bound is likeliest.
+        let offsets = || placed.iter().map(|(_, ahead)| *ahead);
+        let shared = offsets().filter(fits).min_by_key(|ahead| {
+            let slack = least.into_iter().chain(most).map(|bound| (bound - *ahead).abs()).min();
+            (slack, offsets().filter(|other| other != ahead).count())
+        });
+        let ahead = shared.or([Span(0)].into_iter().chain(zone).chain([edge]).find(fits));
         if ahead.is_none() {
             let name = history.name(member);
             history.notes.push(format!(
@@ -125,7 +177,7 @@ fn by_terms(events: &[Event]) -> Bounds {
         delays.sort();
         let agree = delays.len() > 2 && delays[2] - delays[0] < MILLISECOND * 100;
         if delays[0] > SECOND && (agree || is_zone(delays[0])) {
-            bounds.add((follower, leader), Span(0) - delays[0].min(zone_or(delays[0])));
+            bounds.guessed.add((follower, leader), Span(0) - delays[0].min(zone_or(delays[0])));
         }
     }
     // Without votes, the order of the terms themselves is all there is.
@@ -191,11 +243,11 @@ fn by_announcements(events: &[Event], bounds: &mut Bounds) {
         let prompt = delays.iter().find(|delay| (Span(0) - SECOND..SECOND * 3).contains(delay));
         let is_early = (Span(0) - MINUTE..Span(0)).contains(&best);
         if let Some(delay) = prompt {
-            bounds.add((leader, follower), Span(0).max(*delay));
-            bounds.add((follower, leader), SECOND);
+            bounds.certain.add((leader, follower), Span(0).max(*delay));
+            bounds.guessed.add((follower, leader), SECOND);
         } else if support(best) > 1 || is_zone(best) || is_early {
-            bounds.add((leader, follower), best.max(zone_or(best)));
-            bounds.add((follower, leader), SECOND / 2 - best.min(zone_or(best)));
+            bounds.certain.add((leader, follower), best.max(zone_or(best)));
+            bounds.guessed.add((follower, leader), SECOND / 2 - best.min(zone_or(best)));
         }
     }
 }

@@ -240,6 +240,14 @@ impl History {
         let member = member.map(|member| self.name(member).to_owned());
         let to_decide = cause.to_decide(self.system, member.as_deref().unwrap_or("the old leader"));
         let to_decide = to_decide.filter(|_| certainty != Certainty::Shown);
-        Explanation { cause, certainty, member, summary, to_decide, evidence: evidence.collect() }
+        Explanation {
+            cause,
+            certainty,
+            member,
+            summary,
+            lasted: None,
+            to_decide,
+            evidence: evidence.collect(),
+        }
     }
 }

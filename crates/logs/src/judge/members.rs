@@ -282,7 +282,7 @@ fn short(source: &str) -> &str {
 }
 
 fn speaks_of_raft(events: &[Event]) -> bool {
-    events.iter().any(|event| !matches!(event.fact, Fact::Alive | Fact::Stopping))
+    events.iter().any(|event| !matches!(event.fact, Fact::Alive | Fact::Stopping | Fact::WriteTimedOut))
 }
 
 fn widen(period: &mut Option<(Time, Time)>, (from, until): (Time, Time)) {

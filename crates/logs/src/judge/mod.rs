@@ -9,9 +9,10 @@ mod members;
 mod outages;
 mod quorum;
 mod reigns;
+mod writes;
 
 use crate::cause::Cause;
-use crate::diagnosis::{Cluster, Diagnosis, Member, Outage, Reign};
+use crate::diagnosis::{Cluster, Diagnosis, Member, Outage, Reign, System};
 use crate::event::{Fact, Id};
 use crate::read::Logs;
 use crate::text::listed;
@@ -31,7 +32,13 @@ pub(crate) fn diagnose(mut logs: Logs) -> Diagnosis {
         clocks::align(&mut history);
         clusters.extend(history.split_where_terms_restart().into_iter().map(cluster));
     }
-    Diagnosis { clusters, files: logs.files }
+    let mut metrics = logs.scrapes.metrics();
+    for it in metrics.iter_mut().filter(|it| it.id.is_some()) {
+        let member = clusters.iter().flat_map(|cluster| &cluster.members).find(|member| member.id == it.id);
+        it.member = member.map_or(&it.member, |member| &member.name).clone();
+    }
+    metrics.sort_by(|one, other| one.member.cmp(&other.member));
+    Diagnosis { clusters, metrics, files: logs.files }
 }
 
 fn cluster(mut history: History) -> Cluster {
@@ -58,6 +65,7 @@ fn cluster(mut history: History) -> Cluster {
     let periods: Vec<_> =
         outages.iter().map(|(gap, outage)| (outage.from.min(gap.noticed), gap.until)).collect();
     let campaigns_in_vain = campaigns::in_vain(&history, &reigns, &periods);
+    let failed_writes = writes::failed(&history, &reigns, &periods);
     // The first election after a start is no outage.
     let outages = outages.into_iter().map(|(_, outage)| outage);
     let outages: Vec<Outage> = outages.filter(|outage| outage.why.cause != Cause::Start).collect();
@@ -70,14 +78,17 @@ fn cluster(mut history: History) -> Cluster {
         system: history.system,
         version: history.settings.version.as_deref().map(|it| crate::printable(crate::text::start(it, 40))),
         election_timeout: history.settings.election_timeout,
+        likely_election_timeout: history.timeout,
+        heartbeat: history.settings.heartbeat,
         pre_vote: history.settings.pre_vote,
         from: history.period.0.min(earliest),
         until: history.period.1,
-        findings: findings::group(&history, &outages, &campaigns_in_vain),
+        findings: findings::group(&history, &outages, &campaigns_in_vain, &failed_writes),
         members,
         leaders,
         outages,
         campaigns_in_vain,
+        failed_writes,
         notes,
     }
 }
@@ -101,17 +112,25 @@ fn notes(history: &History, members: &[Member], outages: &[Outage]) -> Vec<Strin
             "These are the logs of a minority. The others may have had a leader in its outages.".into(),
         );
     }
+    if history.system != System::Etcd {
+        notes.push(
+            "A leader whose disk hangs stays in office, and logs nothing for 30 s. If writes waited while there was a leader, \
+             see its raft.commitTime and `iostat -x`."
+                .into(),
+        );
+    }
     notes
 }
 
 fn outage(gap: &Gap<'_>) -> Outage {
     let history = gap.history;
-    let (why, start) = causes::explain(gap);
+    let (mut why, start) = causes::explain(gap);
     // A follower campaigns one election timeout after the last heartbeat, at the earliest.
     let by_leader = gap.stepped_down.is_some_and(|event| event.time == gap.noticed);
     let estimate = if by_leader || gap.old.is_none() { gap.noticed } else { gap.noticed - history.timeout };
     let elected = gap.old.filter(|old| old.election_seen).map_or(Time::FIRST, |old| old.from);
     let from = start.unwrap_or(estimate).max(elected).min(gap.until);
+    why.lasted = why.lasted.or_else(|| causes::absence(gap, why.cause, from));
     let during = history.between(gap.noticed, gap.until);
     let needless = matches!(why.cause, Cause::Disk | Cause::Pause | Cause::Overload | Cause::Disruption);
     Outage {

@@ -195,7 +195,7 @@ fn json<'a>(mut fields: Fields<'a>, envelope: &mut Envelope) -> Option<Result<En
 }
 
 /// The line without the escape sequences that set colours.
-fn uncoloured(line: &str) -> Cow<'_, str> {
+pub(super) fn uncoloured(line: &str) -> Cow<'_, str> {
     if !line.as_bytes().contains(&0x1b) {
         return line.into();
     }

@@ -48,6 +48,7 @@ pub(super) fn meaning<'a>(entry: &'a Entry<'_>) -> Option<Meaning<'a>> {
     let first_word = message.strip_prefix("raft.node: ").unwrap_or(message).split_once(' ');
     if let Some((own, rest)) = first_word.filter(|(own, _)| is_id(own)) {
         meaning.own = Some(own);
+        meaning.settings.pre_vote = rest.starts_with("became pre-candidate").then_some(true);
         leaders(rest, &mut meaning).or_else(|| votes(rest, &mut meaning));
     } else if entry.fields.is_empty() {
         capnslog(message, &mut meaning);
@@ -120,6 +121,7 @@ fn zap<'a>(entry: &'a Entry<'_>, meaning: &mut Meaning<'a>) -> Option<()> {
         "starting an etcd server" => {
             meaning.settings.version = field("etcd-version").map(str::to_owned);
             meaning.settings.election_timeout = span("election-timeout");
+            meaning.settings.heartbeat = span("heartbeat-interval");
             meaning.settings.pre_vote = field("pre-vote").map(|it| it == "true");
             initial_cluster(field("initial-cluster").unwrap_or_default(), meaning);
             meaning.add(Fact::Started, None);
@@ -180,6 +182,9 @@ fn capnslog<'a>(text: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {
         meaning.alias(id, url)
     } else if let Some([timeout]) = scan(text, "election = *") {
         meaning.settings.election_timeout = span(timeout);
+        Some(())
+    } else if let Some([interval]) = scan(text, "heartbeat = *") {
+        meaning.settings.heartbeat = span(interval);
         Some(())
     } else if let Some(members) = text.strip_prefix("initial cluster = ") {
         initial_cluster(members, meaning);

@@ -8,6 +8,9 @@ use crate::event::Fact;
 use crate::text::scan;
 use crate::time::Span;
 
+/// `ErrEnqueueTimeout` of the library.
+pub(super) const QUEUE_TIMEOUT: &str = "timed out enqueuing operation";
+
 /// What an entry says, if it is of one of these programs.
 pub(super) fn meaning<'a>(entry: &'a Entry<'_>) -> Option<Meaning<'a>> {
     let (module, message) = (&*entry.module, &*entry.message);
@@ -26,6 +29,7 @@ pub(super) fn meaning<'a>(entry: &'a Entry<'_>) -> Option<Meaning<'a>> {
     let mut meaning = Meaning::new(system);
     if module.ends_with("raft") || message.starts_with("raft: ") {
         let message = message.strip_prefix("raft: ").unwrap_or(message);
+        meaning.settings.pre_vote = message.starts_with("pre-vote").then_some(true);
         roles(entry, message, &mut meaning).or_else(|| peers(entry, message, &mut meaning));
     } else {
         server(entry, &mut meaning);
@@ -137,6 +141,10 @@ fn server<'a>(entry: &'a Entry<'_>, meaning: &mut Meaning<'a>) -> Option<()> {
     if begins(text, "new leader elected") {
         let leader = entry.field("payload").or(scan(text, "New leader elected: *").map(|[name]| name))?;
         meaning.add(Fact::Announced, Some(leader))
+    } else if text.contains(QUEUE_TIMEOUT)
+        || entry.fields.get("error").is_some_and(|it| it.contains(QUEUE_TIMEOUT))
+    {
+        meaning.add(Fact::WriteTimedOut, None)
     } else if STOPS.iter().any(|words| begins(text, words)) {
         meaning.add(Fact::Stopping, None)
     } else if begins(text, "adding LAN server") || begins(text, "adding server") {

@@ -1,4 +1,4 @@
-//! From bytes to lines: gzip, UTF-16, and limits.
+//! From bytes to lines: gzip, UTF-16, line ends, and limits.
 
 use super::Unreadable;
 use flate2::read::MultiGzDecoder;
@@ -29,7 +29,8 @@ pub(super) fn lines(
     mut each: impl FnMut(&str, bool) -> Result<(), Unreadable>,
 ) -> Result<Option<io::Error>, Unreadable> {
     let packed = Cell::new(0);
-    let mut reader = BufReader::with_capacity(1 << 18, decoded(Box::new(Counted(input, &packed)))?);
+    let input = decoded(Box::new(Counted(input, &packed)))?;
+    let mut reader = BufReader::with_capacity(1 << 18, LineFeeds { input, is_after_return: false });
     let (mut line, mut rest, mut total) = (Vec::new(), Vec::new(), 0);
     loop {
         let mut part = |into: &mut Vec<u8>| {
@@ -95,6 +96,33 @@ struct Counted<'a, R>(R, &'a Cell<u64>);
 impl<R: Read> Read for Counted<'_, R> {
     fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
         self.0.read(into).inspect(|bytes| self.1.set(self.1.get() + *bytes as u64))
+    }
+}
+
+/// Turns every kind of line end into a line feed: carriage returns end a line with or without one.
+struct LineFeeds<'a> {
+    input: Bytes<'a>,
+    is_after_return: bool,
+}
+
+impl Read for LineFeeds<'_> {
+    fn read(&mut self, into: &mut [u8]) -> io::Result<usize> {
+        let length = self.input.read(into)?;
+        if !self.is_after_return && !into[..length].contains(&b'\r') {
+            return Ok(length);
+        }
+        let mut kept = 0;
+        for at in 0..length {
+            let byte = into[at];
+            // Each terminal on the way adds a carriage return, so two before a line feed are one line end.
+            let is_same_end = self.is_after_return
+                && (byte == b'\n' || byte == b'\r' && at + 1 < length && into[at + 1] == b'\n');
+            into[kept] = if byte == b'\r' { b'\n' } else { byte };
+            kept += usize::from(!is_same_end);
+            self.is_after_return = byte == b'\r';
+        }
+        // Nothing at all would mean the end of the input.
+        if kept == 0 && length > 0 { self.read(into) } else { Ok(kept) }
     }
 }
 

@@ -19,11 +19,12 @@ pub(super) struct Meaning<'a> {
     pub(super) settings: Settings,
 }
 
-/// What a member logs about itself when it starts.
+/// What a member logs about its settings, mostly when it starts.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Settings {
     pub(crate) version: Option<String>,
     pub(crate) election_timeout: Option<Span>,
+    pub(crate) heartbeat: Option<Span>,
     pub(crate) pre_vote: Option<bool>,
 }
 
@@ -32,6 +33,7 @@ impl Settings {
     pub(crate) fn update(&mut self, newer: Self) {
         self.version = newer.version.or(self.version.take());
         self.election_timeout = newer.election_timeout.or(self.election_timeout);
+        self.heartbeat = newer.heartbeat.or(self.heartbeat);
         self.pre_vote = newer.pre_vote.or(self.pre_vote);
     }
 }

@@ -7,6 +7,8 @@ mod hashicorp;
 mod input;
 mod json;
 mod meaning;
+mod metrics;
+mod scrape;
 
 use crate::diagnosis::{Diagnosis, File, System};
 use crate::event::{Event, Fact, Id};
@@ -16,6 +18,7 @@ use entry::{Entry, Envelope, Style};
 use events::Events;
 use meaning::Meaning;
 pub(crate) use meaning::Settings;
+use metrics::Scrapes;
 use std::collections::BTreeMap;
 use std::{fmt, io};
 
@@ -37,6 +40,7 @@ pub struct Logs {
     pub(crate) files: Vec<File>,
     pub(crate) streams: Vec<Stream>,
     pub(crate) events: Events,
+    pub(crate) scrapes: Scrapes,
     /// Ids, addresses and names, by their number.
     pub(crate) names: Vec<String>,
     numbers: BTreeMap<String, Id>,
@@ -103,7 +107,7 @@ impl fmt::Display for Unreadable {
 impl std::error::Error for Unreadable {}
 
 impl Logs {
-    /// Reads one log, plain or packed with gzip. Evidence is cited by `name`.
+    /// Reads one log or scrapes of metrics, plain or packed with gzip. Evidence is cited by `name`.
     ///
     /// # Errors
     /// If it can't be read, or exceeds a limit. The lines up to there count.
@@ -117,6 +121,9 @@ impl Logs {
         let mut file = File { name: printable(name), ..File::default() };
         let result = input::lines(input, |line, ended| {
             file.lines += 1;
+            if self.scrapes.take(line, &mut file) {
+                return Ok(());
+            }
             let mut is_known = line.trim_start().is_empty();
             for part in entry::parts(line).filter(|part| part.len() >= SHORTEST) {
                 let added = entry::parse(part, |envelope, entry| self.add(envelope, entry, &mut file, ended));
@@ -125,8 +132,9 @@ impl Logs {
             file.skipped += u64::from(!is_known);
             Ok(())
         });
+        self.scrapes.end_file(&mut file);
         file.problem = match &result {
-            Ok(error) => error.as_ref().map(|error| format!("it ends early: {error}")),
+            Ok(error) => error.as_ref().map(|error| format!("it ends early: {error}")).or(file.problem),
             Err(error) => Some(error.problem.clone()),
         };
         self.files.push(file);
@@ -179,7 +187,8 @@ impl Logs {
         let alive = meaning.facts.is_empty().then_some((Fact::Alive, None));
         for (fact, peer) in meaning.facts.into_iter().chain(alive) {
             let peer = peer.map(|peer| self.number(peer)).transpose()?;
-            if !fact.is_background() || self.streams[number].is_new(time, (fact, own, peer)) {
+            let may_flood = fact.is_background() || fact == Fact::WriteTimedOut;
+            if !may_flood || self.streams[number].is_new(time, (fact, own, peer)) {
                 let (line, text) = (file.lines, quote(entry, fact));
                 self.events.push(Event {
                     time,
@@ -298,9 +307,12 @@ impl Stream {
 /// The part of an entry that a report may quote.
 fn quote(entry: &Entry<'_>, fact: Fact) -> Box<str> {
     let message = start(&entry.message, QUOTE);
-    if fact == Fact::Alive {
-        // Other lines may hold keys and values, which come after these marks.
-        return message.split(['"', ':', '=', '{']).next().unwrap_or_default().trim_end().into();
+    // Lines that are not about Raft may hold keys and values, which come after these marks.
+    let head = || message.split(['"', ':', '=', '{', '/']).next().unwrap_or_default().trim_end();
+    match fact {
+        Fact::Alive => return head().into(),
+        Fact::WriteTimedOut => return format!("{}: {}", head(), hashicorp::QUEUE_TIMEOUT).into(),
+        _ => {}
     }
     let mut text = message.to_owned();
     for (key, value) in QUOTED.iter().filter_map(|key| Some((key, entry.fields.get(key)?))) {

@@ -28,6 +28,36 @@ fn a_kill_is_shown_only_with_the_leaders_log() {
 }
 
 #[test]
+fn without_its_last_lines_a_leader_that_ended_may_have_been_shut_down() {
+    // Only the heir would have logged that it was handed over to.
+    let cluster = replaced(&A_IS_KILLED.replace("10 B", "10 C"), "C");
+    assert_eq!(causes(&cluster), [UNKNOWN]);
+    assert!(cluster.outages[0].why.to_decide.as_ref().unwrap().contains("--previous"));
+    // Consul does not hand over.
+    let refused =
+        "\n26.1 C .raft: failed to make requestVote RPC | target={Voter a $A},error=connection refused";
+    let story = [CONSUL_ELECTS_B, refused].concat();
+    assert_eq!(causes(&consul(&story, "BC")), [UNKNOWN]);
+    assert_eq!(causes(&consul(&story, "ABC")), [(Crash, Likely)]);
+}
+
+#[test]
+fn writes_that_time_out_under_consuls_leader_point_to_its_disk() {
+    let fails =
+        |time| format!("\n{time} C : Request error | url=/v1/kv/secret,error=timed out enqueuing operation");
+    let cluster = consul(&[fails(50), fails(58)].concat(), "ABC");
+    let [writes] = &cluster.failed_writes[..] else { panic!("{cluster:#?}") };
+    assert_eq!(
+        (writes.from, writes.length, writes.why.member.as_deref()),
+        (at(20.0), SECOND * 38, Some("a"))
+    );
+    assert_eq!((cluster.findings[0].example.cause, writes.why.certainty), (Disk, Likely));
+    assert!(!format!("{cluster:?}").contains("secret"));
+    assert!(consul(&[CONSUL_ELECTS_B, &fails(50)].concat(), "ABC").failed_writes.is_empty());
+    assert!(consul("", "ABC").notes.iter().any(|note| note.contains("disk hangs")));
+}
+
+#[test]
 fn closed_connections_of_a_leader_that_goes_on_are_no_crash() {
     let story = "
         10 B lost TCP streaming connection with remote peer | remote-peer-id=$A,error=unexpected EOF
@@ -265,6 +295,29 @@ fn another_time_zone_of_one_consul_server_is_noticed_by_gossip() {
         let cluster = only(&files(&lines, "ABC", Line::hclog));
         let elected: Vec<Time> = cluster.leaders.iter().map(|reign| reign.from).collect();
         assert_eq!(elected, [at(6.1), at(35.1)], "{member}");
+    }
+}
+
+#[test]
+fn a_clock_that_is_seconds_off_changes_no_leader_whichever_member_has_it() {
+    let again = "
+        15.0 B .raft: heartbeat timeout reached, starting election
+        15.0 B .raft: entering candidate state | node=Node at $B [Candidate],term=3
+        15.1 B .raft: election won | tally=2
+        15.1 B .raft: entering leader state | leader=Node at $B [Leader]
+        15.2 A : New leader elected | payload=b
+        15.2 C : New leader elected | payload=b
+        22.0 B .raft: heartbeat timeout reached, starting election
+        22.0 B .raft: entering candidate state | node=Node at $B [Candidate],term=4
+        22.1 B .raft: election won | tally=2
+        22.1 B .raft: entering leader state | leader=Node at $B [Leader]
+        22.2 A : New leader elected | payload=b
+        22.3 C : New leader elected | payload=b";
+    for (member, ahead) in "ABC".chars().flat_map(|member| [(member, 20), (member, -20)]) {
+        let mut lines = lines(&[CONSUL_BEGINS, again].concat(), address);
+        lines.iter_mut().filter(|it| it.member == member).for_each(|it| it.time = it.time + SECOND * ahead);
+        let cluster = only(&files(&lines, "ABC", Line::hclog));
+        assert_eq!(terms(&cluster), [Some(2), Some(3), Some(4)], "{member} {ahead}: {:?}", cluster.notes);
     }
 }
 

@@ -175,3 +175,15 @@ fn other_programs_and_quoted_lines_are_skipped_and_counted() {
     assert!(found.clusters.is_empty());
     assert_eq!((found.files[0].lines, found.files[0].skipped, found.files[0].untimed), (5, 4, 1));
 }
+
+#[test]
+fn lines_may_end_in_any_way_and_keep_their_numbers() {
+    for end in ["\r", "\r\n", "\r\r\n"] {
+        let logs = files(&killed(), "ABC", Line::zap).into_iter();
+        let logs: Vec<_> =
+            logs.map(|(name, text)| (name, format!("\n\n{text}").replace('\n', end))).collect();
+        assert_killed(&logs);
+        let numbers: Vec<u64> = only(&logs).outages[0].why.evidence.iter().map(|it| it.line).collect();
+        assert_eq!(numbers, [5, 6, 6], "{end:?}");
+    }
+}

@@ -71,7 +71,7 @@ fn escape_sequences_stay_text() {
     assert_eq!(only(&log).leaders[0].leader, r"\u{1b}]0;a\u{7}\u{202e}");
 }
 
-fn seeded() -> ProptestConfig {
+pub(super) fn seeded() -> ProptestConfig {
     ProptestConfig { rng_seed: RngSeed::Fixed(1), failure_persistence: None, ..ProptestConfig::default() }
 }
 

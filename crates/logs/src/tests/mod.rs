@@ -3,6 +3,7 @@
 mod causes;
 mod forms;
 mod limits;
+mod metrics;
 
 use crate::time::{SECOND, Stamp};
 use crate::{Cause, Certainty, Cluster, Logs, Span, Time};

@@ -1,0 +1,159 @@
+//! Collects scrapes of etcd's metrics among the lines of any file, and works out what each process counted.
+//!
+//! A scrape ends with its file, at the `Date` header of the next, or where a series comes again. Scrapes that Prometheus has joined are
+//! told apart by the label `instance`.
+
+use super::entry::uncoloured;
+use super::scrape::{Metric, Sample, Scrape};
+use crate::diagnosis::{Bucket, File, Metrics};
+use crate::time::{SECOND, Span, Time};
+use std::collections::BTreeMap;
+
+/// Maximum number of processes.
+const PROCESSES: usize = 256;
+
+#[derive(Debug, Default)]
+pub(crate) struct Scrapes {
+    /// Those that are being read, by their instance.
+    open: BTreeMap<String, Scrape>,
+    /// The time in the header above them.
+    date: Option<Time>,
+    /// By the member's id and the start of its process.
+    processes: BTreeMap<(Option<String>, Option<Time>), Process>,
+}
+
+/// The first and the last scrape of a process.
+#[derive(Debug)]
+struct Process {
+    file: String,
+    first: Scrape,
+    last: Scrape,
+}
+
+impl Scrapes {
+    /// Takes a line if it belongs to a scrape.
+    pub(super) fn take(&mut self, line: &str, file: &mut File) -> bool {
+        let mut line = uncoloured(line);
+        if !line.is_ascii() {
+            line = line.replace(['\u{a0}', '\u{feff}'], " ").into();
+        }
+        let line = line.trim_start();
+        if let Some(date) = line.strip_prefix("Date: ").or(line.strip_prefix("date: ")) {
+            self.end_file(file);
+            self.date = Time::parse_http(date);
+            return self.date.is_some();
+        }
+        let Some(sample) = Sample::parse(line) else {
+            return line.starts_with("# HELP ") || line.starts_with("# TYPE ");
+        };
+        let Some(series) = sample.series() else { return true };
+        let instance = sample.label("instance").unwrap_or_default();
+        if self.open.get(instance).is_some_and(|scrape| scrape.values.contains_key(&series)) {
+            self.end_file(file);
+        }
+        if self.open.len() < PROCESSES || self.open.contains_key(instance) {
+            let new = || Scrape { time: self.date, ..Scrape::default() };
+            self.open.entry(instance.to_owned()).or_insert_with(new).add(series, &sample);
+        }
+        true
+    }
+
+    /// Ends the scrapes that are being read.
+    pub(super) fn end_file(&mut self, file: &mut File) {
+        self.date = None;
+        for scrape in std::mem::take(&mut self.open).into_values() {
+            if scrape.value(Metric::Syncs).is_some()
+                && let Err(problem) = self.keep(scrape, file)
+            {
+                file.problem = Some(problem);
+            }
+        }
+    }
+
+    fn keep(&mut self, scrape: Scrape, file: &mut File) -> Result<(), String> {
+        const WHOLE: &str = "give all that `curl -i` gets from /metrics";
+        if scrape.buckets(Metric::Syncs, None).is_none() {
+            return Err(format!("its buckets of syncs are incomplete; {WHOLE}"));
+        } else if since_start(&scrape).is_none() {
+            return Err(format!("its metrics don't show for how long they were counted; {WHOLE}"));
+        }
+        let key = (scrape.members(Metric::Id).first().map(|id| (*id).to_owned()), scrape.started());
+        if self.processes.len() == PROCESSES && !self.processes.contains_key(&key) {
+            return Err(format!(
+                "there are metrics of more than {PROCESSES} processes; give those of one cluster"
+            ));
+        }
+        file.scrapes += 1;
+        let new = || Process { file: file.name.clone(), first: scrape.clone(), last: scrape.clone() };
+        let process = self.processes.entry(key).or_insert_with(new);
+        let age = |scrape: &Scrape| (scrape.value(Metric::Syncs).map(|count| count as u64), scrape.made());
+        if age(&scrape) < age(&process.first) {
+            process.first = scrape;
+        } else if age(&scrape) > age(&process.last) {
+            process.last = scrape;
+        }
+        Ok(())
+    }
+
+    pub(crate) fn metrics(&self) -> Vec<Metrics> {
+        self.processes.iter().filter_map(|((id, _), process)| process.metrics(id.clone())).collect()
+    }
+}
+
+/// The time from the start of the process to a scrape, and how far that may be off.
+fn since_start(scrape: &Scrape) -> Option<(Span, Span)> {
+    let (made, error) = scrape.made()?;
+    Some((made - scrape.started()?, error)).filter(|(period, _)| *period > Span(0))
+}
+
+impl Process {
+    /// The time between the scrapes and how far it may be off, if they differ and it is known well enough.
+    fn between(&self) -> Option<(Span, Span)> {
+        let ((from, early), (until, late)) = (self.first.made()?, self.last.made()?);
+        let syncs = self.last.buckets(Metric::Syncs, Some(&self.first))?;
+        let has_syncs = syncs.iter().any(|bucket| bucket.count > 0);
+        Some((until - from, early.max(late))).filter(|(period, error)| has_syncs && *period >= *error * 2)
+    }
+
+    fn metrics(&self, id: Option<String>) -> Option<Metrics> {
+        let (last, between) = (&self.last, self.between());
+        let earlier = between.map(|_| &self.first);
+        let (period, period_error) = between.or_else(|| since_start(last))?;
+        let count = |metric| {
+            let before = earlier.map_or(Some(0.0), |scrape| scrape.value(metric))?;
+            Some((last.value(metric)? - before) as u64)
+        };
+        let before = earlier.and_then(|scrape| scrape.buckets(Metric::Syncs, None)).unwrap_or_default();
+        let is_slow = |pair: &&[Bucket]| pair[0].up_to.is_some_and(|bound| bound >= SECOND);
+        Some(Metrics {
+            member: id.clone().unwrap_or_else(|| self.file.clone()),
+            id,
+            peers: last.members(Metric::RoundTrips).len(),
+            period,
+            period_error,
+            syncs: last.buckets(Metric::Syncs, earlier)?,
+            earlier_slow_syncs: before.windows(2).filter(is_slow).map(|pair| pair[1].count).sum(),
+            // There are only a few probes a minute, so all of them count.
+            round_trip: last.buckets(Metric::RoundTrips, None).and_then(|buckets| median(&buckets)),
+            // The number of commits is the index of the last entry, which does not begin anew with the process.
+            writes: earlier.and(count(Metric::Commits)).or(count(Metric::Puts)),
+            reads: count(Metric::Reads),
+            leader_changes: count(Metric::LeaderChanges)
+                .map(|it| it.saturating_sub(earlier.is_none().into())),
+        })
+    }
+}
+
+/// The middle of the bucket that holds the median.
+fn median(buckets: &[Bucket]) -> Option<Span> {
+    let mut left = buckets.iter().map(|bucket| bucket.count).sum::<u64>().div_ceil(2);
+    let mut low = Span(0);
+    for bucket in buckets {
+        let high = bucket.up_to.unwrap_or(low);
+        if (1..=bucket.count).contains(&left) {
+            return Some((low + high) / 2);
+        }
+        (left, low) = (left.saturating_sub(bucket.count), high);
+    }
+    None
+}

@@ -1,0 +1,158 @@
+//! One scrape of etcd's metrics, in the text format of Prometheus.
+
+use crate::diagnosis::Bucket;
+use crate::text::{printable, start};
+use crate::time::{MINUTE, SECOND, Span, Time};
+use std::collections::BTreeMap;
+
+/// Maximum number of series of a scrape that are kept. A member of five has about 100.
+const SERIES: usize = 1_000;
+
+/// The metrics that are read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Metric {
+    Syncs,
+    RoundTrips,
+    Id,
+    Commits,
+    Puts,
+    Reads,
+    LeaderChanges,
+    Started,
+    LastCollection,
+    Collections,
+}
+
+const NAMES: [(&str, Metric); 11] = [
+    ("etcd_disk_wal_fsync_duration_seconds_bucket", Metric::Syncs),
+    ("etcd_network_peer_round_trip_time_seconds_bucket", Metric::RoundTrips),
+    ("etcd_server_id", Metric::Id),
+    ("etcd_server_proposals_committed_total", Metric::Commits),
+    ("etcd_mvcc_put_total", Metric::Puts),
+    ("etcd_mvcc_range_total", Metric::Reads),
+    ("etcd_server_leader_changes_seen_total", Metric::LeaderChanges),
+    ("process_start_time_seconds", Metric::Started),
+    ("go_memstats_last_gc_time_seconds", Metric::LastCollection),
+    ("go_gc_duration_seconds_count", Metric::Collections),
+    ("etcd_debugging_mvcc_range_total", Metric::Reads),
+];
+
+/// A line such as `name{label="text"} 1.5`, perhaps with a time in milliseconds.
+#[derive(Debug, PartialEq)]
+pub(super) struct Sample<'a> {
+    name: &'a str,
+    labels: &'a str,
+    value: f64,
+    time: Option<Time>,
+}
+
+impl<'a> Sample<'a> {
+    pub(super) fn parse(line: &'a str) -> Option<Self> {
+        let is_name = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'_';
+        line.bytes().next().filter(u8::is_ascii_lowercase)?;
+        let (name, rest) = line.split_at(line.bytes().position(|byte| !is_name(byte))?);
+        let (labels, rest) = rest.strip_prefix('{').map_or(Some(("", rest)), |it| it.rsplit_once('}'))?;
+        let mut words = rest.strip_prefix([' ', '\t'])?.split_ascii_whitespace();
+        let value = words.next()?.parse().ok()?;
+        let time = words.next().map(str::parse::<f64>).transpose().ok()?.map(|millis| moment(millis / 1e3));
+        words.next().is_none().then_some(Self { name, labels, value, time })
+    }
+
+    pub(super) fn label(&self, name: &str) -> Option<&'a str> {
+        let mut parts = self.labels.split('"');
+        std::iter::from_fn(|| parts.next().zip(parts.next()))
+            .find(|(key, _)| key.trim_matches([',', ' ', '=']) == name)
+            .map(|(_, value)| start(value, 100))
+    }
+
+    /// Its series, if it is of a metric that is read.
+    pub(super) fn series(&self) -> Option<Series> {
+        let (_, metric) = NAMES.iter().find(|(name, _)| *name == self.name)?;
+        // Some versions have one metric under two names.
+        let member = self.label("To").or(self.label("server_id")).unwrap_or(self.name);
+        let bound = self.label("le").map(str::parse::<f64>).transpose().ok()?;
+        let bound = bound.filter(|seconds| seconds.is_finite()).map_or(ENDLESS, seconds);
+        (self.value >= 0.0 && self.value < 1e13).then(|| (*metric, printable(member), bound))
+    }
+}
+
+/// A metric, the member that it is about, and the upper bound of its bucket.
+type Series = (Metric, String, Span);
+
+/// The bound of the last bucket, and of series without buckets.
+const ENDLESS: Span = Span(i64::MAX);
+
+fn seconds(number: f64) -> Span {
+    Span((number.clamp(0.0, 1e11) * 1e6).round() as i64)
+}
+
+fn moment(since_1970: f64) -> Time {
+    Time(0) + seconds(since_1970)
+}
+
+/// The values of one member at one time.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Scrape {
+    /// The time that came with it.
+    pub(super) time: Option<Time>,
+    pub(super) values: BTreeMap<Series, f64>,
+}
+
+impl Scrape {
+    pub(super) fn add(&mut self, series: Series, sample: &Sample<'_>) {
+        self.time = sample.time.or(self.time);
+        if self.values.len() < SERIES {
+            self.values.insert(series, sample.value);
+        }
+    }
+
+    fn of(&self, metric: Metric) -> impl Iterator<Item = (&Series, f64)> {
+        self.values
+            .iter()
+            .filter(move |(series, _)| series.0 == metric)
+            .map(|(series, value)| (series, *value))
+    }
+
+    pub(super) fn value(&self, metric: Metric) -> Option<f64> {
+        self.of(metric).map(|(_, value)| value).reduce(f64::max)
+    }
+
+    /// The members that the series of a metric are about.
+    pub(super) fn members(&self, metric: Metric) -> Vec<&str> {
+        let mut members: Vec<&str> = self.of(metric).map(|((_, member, _), _)| member.as_str()).collect();
+        members.dedup();
+        members
+    }
+
+    pub(super) fn started(&self) -> Option<Time> {
+        self.value(Metric::Started).map(moment)
+    }
+
+    /// When it was made, and how far that may be off. Without a time of its own, it was made between Go's last garbage collection and
+    /// the next, which comes after two minutes at the latest.
+    pub(super) fn made(&self) -> Option<(Time, Span)> {
+        if let Some(time) = self.time {
+            return Some((time, SECOND));
+        }
+        let last = moment(self.value(Metric::LastCollection)?);
+        let collections = self.value(Metric::Collections).map_or(1, |count| count as i64).max(1);
+        let interval = ((last - self.started()?) / collections * 2).min(MINUTE * 2);
+        (interval > Span(0)).then(|| (last + interval / 2, interval / 2))
+    }
+
+    /// The buckets of a histogram, without what an earlier scrape had counted. `None` if some are missing or the counts fall.
+    pub(super) fn buckets(&self, metric: Metric, earlier: Option<&Self>) -> Option<Vec<Bucket>> {
+        let mut sums = BTreeMap::<Span, u64>::new();
+        for (series, value) in self.of(metric) {
+            let before = earlier.and_then(|it| it.values.get(series)).copied().unwrap_or(0.0);
+            *sums.entry(series.2).or_default() += (value as u64).checked_sub(before as u64)?;
+        }
+        (sums.len() > 1 && sums.contains_key(&ENDLESS) && !sums.contains_key(&Span(0))).then_some(())?;
+        let mut below = 0;
+        let bucket = |(bound, sum): (Span, u64)| {
+            let count = sum.checked_sub(std::mem::replace(&mut below, sum))?;
+            Some(Bucket { up_to: Some(bound).filter(|it| *it != ENDLESS), count })
+        };
+        sums.into_iter().map(bucket).collect()
+    }
+}
