@@ -24,6 +24,8 @@ var (
 	consulProgram = flag.String("consul", "consul", "the Consul `program`")
 	etcdFlags     = flag.String("etcd-flags", "", "further `flags` for each etcd, such as the advised timers")
 	repeats       = flag.Int("repeats", 40, "how often each fault is made")
+	tailLength    = flag.Duration("tail-length", 20*time.Minute, "how long etcd-slow-tail goes on")
+	tailIndex     = flag.Float64("tail-index", 1, "in etcd-slow-tail, hangs twice as long are 2^`n` times as rare")
 	firstPort     = flag.Int("port", 23000, "the first of 30 free ports")
 	outFolder     = flag.String("out", "..", "the `folder` for the samples")
 )

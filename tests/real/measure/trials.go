@@ -24,6 +24,7 @@ var trials = map[string]trial{
 	"etcd-pause":           {etcd{preVote: true}, pause},
 	"etcd-stop":            {etcd{preVote: true}, stop},
 	"etcd-disk":            {etcd{preVote: true}, hangDisk},
+	"etcd-slow-tail":       {etcd{preVote: true}, slowTail},
 	"etcd-cut":             {etcd{preVote: true, hasProxy: true}, cutWithPreVote},
 	"etcd-cut-no-pre-vote": {etcd{hasProxy: true}, cutWithoutPreVote},
 	"consul-kill":          {consul{}, kill},
@@ -88,27 +89,35 @@ func stop(cluster *cluster, leader int, writers *writers) (figures, error) {
 	return figures{"gap": writers.open.gap(began, span)}, cluster.start(leader)
 }
 
-// Lets strace hold each fdatasync of the leader. The time counts from when it has attached itself.
 func hangDisk(cluster *cluster, leader int, _ *writers) (figures, error) {
-	strace := exec.Command("strace", "-f", "-o", os.DevNull, "-e", "trace=fdatasync",
-		"-e", "inject=fdatasync:delay_enter=60000000", "-p", strconv.Itoa(cluster.processes[leader].Process.Pid))
-	log, err := strace.StderrPipe()
+	began, err := holdSyncs(cluster, leader, 3*time.Second)
 	if err != nil {
 		return nil, err
 	}
+	elected, err := cluster.newLeader(began)
+	return figures{"leader": elected}, err
+}
+
+// Lets strace hold each fdatasync of a member. Returns when it had attached itself.
+func holdSyncs(cluster *cluster, member int, length time.Duration) (began time.Time, err error) {
+	strace := exec.Command("strace", "-f", "-o", os.DevNull, "-e", "trace=fdatasync",
+		"-e", "inject=fdatasync:delay_enter=60000000", "-p", strconv.Itoa(cluster.processes[member].Process.Pid))
+	log, err := strace.StderrPipe()
+	if err != nil {
+		return began, err
+	}
 	if err := strace.Start(); err != nil {
-		return nil, err
+		return began, err
 	}
 	line, _ := bufio.NewReader(log).ReadString('\n')
-	began := time.Now()
-	cluster.sleep(3 * time.Second)
+	began = time.Now()
+	cluster.sleep(length)
 	_ = strace.Process.Signal(syscall.SIGTERM)
 	_ = strace.Wait()
 	if !strings.Contains(line, "attached") {
-		return nil, fmt.Errorf("strace could not attach itself: %s", line)
+		return began, fmt.Errorf("strace could not attach itself: %s", line)
 	}
-	elected, err := cluster.newLeader(began)
-	return figures{"leader": elected}, err
+	return began, nil
 }
 
 // Cuts the link between the leader and a follower, and returns when that began and ended.
