@@ -19,7 +19,7 @@
 //! | 2 | [`raft`] [`adapters`] [`rpc`] `net` `disk` `cpu` [`scenario`] | Squall's Raft; other implementations; messages and calls; the models; the scenario language |
 //! | 3 | `host` `client` | a machine; a client |
 //! | 4 | [`world`] [`check`] | the event loop and the faults; the rules of Raft |
-//! | 5 | [`report`] [`fuzz`] [`study`] `advise` `diff` `compare` `import` | reports; random runs; measurements; timers; comparisons of reports and of implementations; settings of real clusters |
+//! | 5 | [`report`] [`fuzz`] [`study`] `advise` `diff` `compare` `import` `incident` | reports; random runs; measurements; timers; comparisons of reports and of implementations; settings of real clusters; their incidents |
 //! | 6 | [`runner`] | runs worlds in parallel |
 //! | 7 | [`cli`] [`testing`] | the program; scenarios and random runs as tests of another crate |
 //!
@@ -56,6 +56,8 @@ pub mod diff;
 pub mod fuzz;
 #[cfg(feature = "program")]
 mod import;
+#[cfg(feature = "program")]
+mod incident;
 #[cfg(feature = "program")]
 pub mod report;
 #[cfg(feature = "program")]

@@ -10,6 +10,8 @@ mod closer;
 mod compare;
 #[path = "cli/diagnose.rs"]
 mod diagnose;
+#[path = "cli/diagnose_runs.rs"]
+mod diagnose_runs;
 #[path = "cli/diff.rs"]
 mod diff;
 #[path = "cli/explain.rs"]

@@ -90,6 +90,12 @@ const HOUSE: &[Module] = &[
         &["report"],
         &["raft", "adapters", "rpc", "net", "disk", "cpu", "host", "client", "world"],
     ),
+    module(
+        "incident",
+        5,
+        &["report", "advise"],
+        &["raft", "adapters", "rpc", "net", "disk", "cpu", "host", "client", "world"],
+    ),
     module("runner", 6, &[], &[]),
     module("cli", 7, &[], &[]),
     module("testing", 7, &[], &[]),

@@ -217,3 +217,17 @@ fn each_median_is_near_the_real_one() {
     holds("reports/real/distributions.svg", &picture::picture(&panels));
     assert_eq!(misses, [""; 0]);
 }
+
+#[test]
+fn the_forecast_for_a_slow_tail_is_near_the_real_elections() {
+    let mut diagnose = Command::new(env!("CARGO_BIN_EXE_squall"));
+    let output =
+        diagnose.args(["diagnose", "--json", "--quiet"]).arg(path("tests/real/etcd-slow-tail.prom")).output();
+    let found: serde_json::Value = serde_json::from_slice(&output.expect("it runs").stdout).expect("JSON");
+    let [daily, seconds] = [&found["forecast"]["needless_per_day"], &found["metrics"][0]["period"]]
+        .map(|it| it.as_f64().expect("a number"));
+    let text = fs::read_to_string(path("tests/real/etcd-slow-tail-elections.txt")).expect("a count");
+    let real: f64 = text.lines().nth(1).and_then(|line| line.parse().ok()).expect("a number");
+    let forecast = daily * seconds / 86_400.0;
+    assert!(forecast.max(real) <= 1.5 * forecast.min(real), "{forecast} for {real}");
+}

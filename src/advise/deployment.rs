@@ -7,14 +7,16 @@
 use super::deployable::{self, with_timers};
 use super::grid::{Setting, crash, horizon};
 use super::measures::new_warning;
-use super::stalls::{self, TOLERATED};
+use super::stalls::{Fragility, Stalls, TOLERATED};
 use super::{Runs, SEARCH_SEEDS};
-use crate::report::Summary;
 use crate::report::paired::{ERROR, Pairs};
+use crate::report::{Report, Summary};
 use crate::study::Trial;
 use serde::Serialize;
 use squall_core::plan::{Arrival, Cell, Plan, System};
+use squall_core::statistics::Interval;
 use squall_core::time::Duration;
+use squall_core::trace::Observer;
 use std::ops::Range;
 
 /// Timers that are up to this many times shorter or longer than the present ones are tried.
@@ -33,6 +35,13 @@ pub(crate) trait Laboratory {
 
     /// Runs variants of the scenario with all its faults, each with these seeds.
     fn runs(&self, variants: &[&Plan], seeds: Range<u64>) -> Option<Vec<Runs>>;
+
+    /// Runs the scenario itself with these seeds, and keeps a figure of each run's report and observer.
+    fn figures<O: Observer + Default, T: Send>(
+        &self,
+        seeds: Range<u64>,
+        figure: impl Fn(&Report, O) -> T + Sync,
+    ) -> Option<Vec<T>>;
 }
 
 /// What to deploy, and why.
@@ -40,8 +49,12 @@ pub(crate) trait Laboratory {
 pub(crate) struct Deployment {
     pub(super) scenario: String,
     pub(super) system: &'static str,
-    /// The assumed number of stalls a day that are longer than a second.
+    #[serde(skip)]
+    pub(super) like: System,
+    /// The number of stalls a day that are longer than a second.
     pub(super) stalls_per_day: f64,
+    /// Whether these are the slow ones of the scenario's measured flushes. Otherwise they are assumed.
+    pub(super) stalls_are_measured: bool,
     pub(super) seeds: u64,
     /// The system's settings to deploy, a line for each; none if nothing suits.
     pub(super) settings: Vec<String>,
@@ -62,6 +75,10 @@ pub(super) struct Choice {
     pub(super) failover_ns: u64,
     pub(super) failover_p90_ns: u64,
     pub(super) needless_per_day: f64,
+    /// Its 95 % interval, if the stalls are measured.
+    pub(super) needless_interval: Option<Interval>,
+    /// The share of the scenario's runs in which the first leader stays, if it has faults.
+    pub(super) keeps_leader: Option<f64>,
     /// Why it can't be advised, apart from its needless elections.
     pub(super) ruled_out: Option<String>,
     /// The mean outages in a run of the scenario, if they are clearly shorter than with the present timers.
@@ -78,7 +95,7 @@ impl Deployment {
     /// Searches the settings for a plan that is like this system. With `is_calm` the scenario's faults don't count.
     pub(crate) fn search(
         (original, system): (&Plan, System),
-        (stalls, is_calm): (f64, bool),
+        (stalls, is_calm): (Stalls<'_>, bool),
         seeds: &Range<u64>,
         laboratory: &impl Laboratory,
     ) -> Option<Self> {
@@ -96,8 +113,14 @@ impl Deployment {
             choice.ruled_out = choice.ruled_out.or(refusal).or_else(|| new_warning(plan, candidate));
             // Near the limit luck would decide, so a change that only brings speed needs a margin.
             let is_shorter = choice.setting.least < Setting::of(plan).least;
-            if is_shorter && choice.suits() && stalls::estimate(system, choice.setting, stalls) > TOLERATED {
-                choice.ruled_out = Some("it is too close to one needless election a day".into());
+            if is_shorter && choice.suits() && stalls.cautious_estimate(system, choice.setting) > TOLERATED {
+                choice.ruled_out = Some(match stalls {
+                    Stalls::Assumed(_) => "it is too close to one needless election a day".into(),
+                    Stalls::Measured(_) => {
+                        "pauses, or stalls that the measurement missed, may cause over one election a day"
+                            .into()
+                    }
+                });
             }
             choices.push(choice);
         }
@@ -114,7 +137,9 @@ impl Deployment {
         Some(Self {
             scenario: plan.name.clone(),
             system: system.name(),
-            stalls_per_day: stalls,
+            like: system,
+            stalls_per_day: stalls.longer_than(1.0),
+            stalls_are_measured: matches!(stalls, Stalls::Measured(_)),
             seeds: seeds.end - seeds.start,
             settings,
             adds_pre_vote: with_pre_vote.is_some(),
@@ -146,10 +171,9 @@ fn with_pre_vote(
 }
 
 /// The plan, and its variants with the system's timers: those nearby, and longer ones until they stand the stalls.
-fn candidates(plan: &Plan, system: System, stalls: f64) -> Vec<Plan> {
+fn candidates(plan: &Plan, system: System, stalls: Stalls<'_>) -> Vec<Plan> {
     let least = Setting::of(plan).least;
-    let sturdy =
-        deployable::choices(system).find(|it| stalls::estimate(system, *it, stalls) <= TOLERATED / 2.0);
+    let sturdy = deployable::choices(system).find(|it| stalls.estimate(system, *it) <= TOLERATED / 2.0);
     let longest =
         sturdy.map_or(Duration::from_nanos(u64::MAX), |it| it.least.max(least.saturating_mul(REACH)));
     let is_near = |it: &Setting| it.least.saturating_mul(REACH) >= least && it.least <= longest;
@@ -160,7 +184,12 @@ fn candidates(plan: &Plan, system: System, stalls: f64) -> Vec<Plan> {
 }
 
 /// Tries the timers of a plan with crashes and with stalls of the leader.
-fn measure(plan: &Plan, stalls: f64, seeds: &Range<u64>, laboratory: &impl Laboratory) -> Option<Choice> {
+fn measure(
+    plan: &Plan,
+    stalls: Stalls<'_>,
+    seeds: &Range<u64>,
+    laboratory: &impl Laboratory,
+) -> Option<Choice> {
     let (setting, count) = (Setting::of(plan), seeds.end - seeds.start);
     let plan = &lightly_loaded(plan);
     let horizon = horizon(plan, &[setting]);
@@ -170,17 +199,20 @@ fn measure(plan: &Plan, stalls: f64, seeds: &Range<u64>, laboratory: &impl Labor
     let failover = |trial: &Trial| Some(trial.values[1]? + trial.values[2]?);
     let times = Summary::of(crashes.iter().map(|it| failover(it).unwrap_or(horizon.nanos())).collect())?;
     let never = crashes.iter().any(|trial| failover(trial).is_none());
-    let stall = |number: u64| stalls::trial(plan, setting, (number, 4 * count));
-    let stalled =
-        laboratory.trials(4 * count, &|number| (stall(number).0, seeds.start.wrapping_add(number)))?;
-    let elected = (0..).zip(stalled).filter(|(_, trial)| trial.values[4].is_some_and(|terms| terms > 0));
+    let fragility = Fragility::measure(plan, stalls, seeds, laboratory)?;
     Some(Choice {
         setting,
         is_present: false,
         is_advised: false,
         failover_ns: times.p50,
         failover_p90_ns: times.p90,
-        needless_per_day: stalls * elected.fold(0.0, |sum, (number, _)| sum + stall(number).1),
+        needless_per_day: fragility.needless_per_day(stalls),
+        needless_interval: if let Stalls::Measured(it) = stalls {
+            Some(fragility.interval(it))
+        } else {
+            None
+        },
+        keeps_leader: None,
         ruled_out: never.then(|| "after some crashes no leader was elected".into()),
         shorter_outages_ns: None,
     })
@@ -210,6 +242,8 @@ fn rehearse(choices: &mut [Choice], runs: &[Runs]) {
                 if fails_more { "more runs of the scenario fail" } else { "the scenario has more elections" };
             choice.ruled_out.get_or_insert(why.into());
         }
+        let kept = runs.elections.iter().filter(|elections| **elections == 1).count();
+        choice.keeps_leader = Some(kept as f64 / runs.elections.len() as f64);
         choice.shorter_outages_ns =
             (!fails_more && runs.helps(present, count)).then(|| runs.mean_unserved().nanos());
     }

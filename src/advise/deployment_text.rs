@@ -1,5 +1,6 @@
 //! The advice for a real system as text, Markdown and HTML.
 
+use super::deployable;
 use super::deployment::{Choice, Deployment};
 use super::stalls;
 use super::text::{rate, timeout};
@@ -47,7 +48,7 @@ impl Deployment {
                 Style::new(),
             );
         }
-        if self.system == System::Tikv.name() {
+        if self.like == System::Tikv {
             page.paragraph("This is for one region. Shorter ticks cost processor time for each of your regions, which is not simulated.", ODD);
         }
         page.heading("The trade", &format!("from {} for each row", counted(5 * self.seeds, "trial")));
@@ -76,9 +77,7 @@ impl Deployment {
         for (it, why) in self.choices.iter().filter_map(|it| Some((it, it.ruled_out.as_ref()?))) {
             page.paragraph(&format!("{} is ruled out: {why}.", timeout(it.setting)), Style::new());
         }
-        let assumed = stalls::assumed(self.stalls_per_day)
-            + " Half of these stalls pause the process, and half hold up a sync. Give your own number with --stalls.";
-        page.paragraph(&assumed, Style::new());
+        page.paragraph(&self.stalls(), Style::new());
         page.paragraph(
             "failover: the median time from a leader's crash to the next leader. needless a day: elections that these stalls cause. \
              The advice allows one a day.",
@@ -86,9 +85,88 @@ impl Deployment {
         );
     }
 
+    /// Where the stalls come from.
+    fn stalls(&self) -> String {
+        if let Some(interval) = self.present().needless_interval {
+            return format!(
+                "Measured: {} flushes a day take over a second. With the present timers, slow flushes cause {} to {} elections a day \
+                 (95 % interval). Pauses between flushes are not measured.",
+                daily(self.stalls_per_day),
+                daily(interval.low),
+                daily(interval.high)
+            );
+        }
+        stalls::assumed(self.stalls_per_day)
+            + " Half of these stalls pause the process, and half hold up a sync. Give your own number with --stalls."
+    }
+
+    fn present(&self) -> &Choice {
+        self.choices.iter().find(|it| it.is_present).expect("the present timers are tried")
+    }
+
+    /// Adds what would have helped with the scenario's faults. If these only held up the leader, that includes timers which keep it in office.
+    pub(crate) fn fill_in_hindsight(&self, page: &mut Page<'_>, are_stalls: bool) {
+        let present = self.present();
+        let spelt = |it: &Choice| deployable::spelt(self.like, it.setting).unwrap_or_default();
+        let failover = |it: &Choice| {
+            format!(
+                "After a crash, failover then takes {} instead of {}.",
+                short_ns(it.failover_ns),
+                short_ns(present.failover_ns)
+            )
+        };
+        let mut remedies: Vec<(String, Vec<String>)> = Vec::new();
+        if let Some(setting) = deployable::pre_vote(self.like).filter(|_| self.adds_pre_vote) {
+            let version = if self.like == System::Consul {
+                " It needs a Consul with HashiCorp's Raft 1.7 or later."
+            } else {
+                ""
+            };
+            remedies.push((format!("Pre-vote shortens the outages.{version}"), vec![setting.into()]));
+        }
+        let keeps =
+            |it: &&Choice| it.keeps_leader.is_some_and(|share| share >= 0.9) && it.ruled_out.is_none();
+        let mut longer = self.choices.iter().filter(|it| it.setting.least > present.setting.least);
+        let sturdy = longer.find(keeps).filter(|_| are_stalls);
+        remedies.extend(sturdy.map(|it| {
+            (
+                format!(
+                    "These timers keep the leader in office, although clients wait while it stalls. {}",
+                    failover(it)
+                ),
+                spelt(it),
+            )
+        }));
+        let quick = self.choices.iter().filter(|it| it.suits() && it.shorter_outages_ns.is_some());
+        let quick = quick
+            .min_by_key(|it| it.shorter_outages_ns)
+            .filter(|it| sturdy.is_none_or(|other| other.setting != it.setting));
+        remedies.extend(quick.map(|it| {
+            let cost = format!(
+                "there are about {} needless elections a day instead of {}",
+                needless(it),
+                needless(present)
+            );
+            (format!("These timers shorten the outages. {} With them {cost}.", failover(it)), spelt(it))
+        }));
+        if remedies.is_empty() {
+            page.paragraph("No other settings would have clearly helped. Mend the cause.", Style::new());
+        }
+        for (text, settings) in remedies {
+            page.paragraph(&text, GOOD);
+            settings.iter().for_each(|line| page.paragraph(line, Style::new().bold()));
+        }
+        if sturdy.is_some() && present.is_advised {
+            page.paragraph(
+                "If such stalls are rare, keep your timers: an election ends the wait sooner.",
+                Style::new(),
+            );
+        }
+    }
+
     /// The advice in a few sentences.
     fn verdict(&self) -> (String, Style) {
-        let present = self.choices.iter().find(|it| it.is_present).expect("the present timers are tried");
+        let present = self.present();
         let Some(advised) = self.choices.iter().find(|it| it.is_advised) else {
             return (
                 format!(
@@ -127,9 +205,13 @@ impl Deployment {
     }
 }
 
-/// The needless elections a day, no more exactly than an assumption allows.
 fn needless(choice: &Choice) -> String {
-    match choice.needless_per_day {
+    daily(choice.needless_per_day)
+}
+
+/// A number a day, no more exactly than it is known.
+fn daily(number: f64) -> String {
+    match number {
         few if few > 0.0 && few < 0.01 => "<0.01".into(),
         some if (0.1..10.0).contains(&some) => format!("{some:.1}"),
         other => rate(other),

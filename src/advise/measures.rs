@@ -187,7 +187,7 @@ fn timers(plan: &Plan, add: Add<'_>) {
 /// Timers that the system accepts: about half, twice and five times as long. Shorter ones have to stand the usual stalls.
 fn timers_of_system(plan: &Plan, system: System, add: Add<'_>) {
     let least = plan.cluster.raft.election_timeout.0;
-    let needless = |setting| stalls::estimate(system, setting, stalls::USUAL_STALLS);
+    let needless = |setting| stalls::Stalls::of(plan, None).cautious_estimate(system, setting);
     let choices = || deployable::choices(system);
     let shorter = choices()
         .filter(|it| it.least.saturating_mul(2) <= least && needless(*it) <= stalls::TOLERATED)

@@ -50,7 +50,7 @@ pub(crate) use ranking::{Goal, Ranking, Trials};
 pub use recommendation::{Change, Recommendation, SEARCH_SEEDS};
 pub use rehearsal::{Rehearsal, RuledOut};
 pub use runs::{Means, Runs};
-pub(crate) use stalls::USUAL_STALLS;
+pub(crate) use stalls::{Fragility, Stalls, USUAL_STALLS};
 pub(crate) use suspects::usual_faults;
 pub(crate) use trial::{Operations, Trial};
 pub use tried::Tried;

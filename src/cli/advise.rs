@@ -4,6 +4,7 @@ mod system;
 
 use super::files::{create_folder, refuse_unwritable};
 use super::inputs::Scenario;
+use super::laboratory::trial;
 use super::numbers::seeds;
 use super::options::{Form, Jobs, Printed};
 use super::stopwatch::{Stopwatch, timed};
@@ -38,7 +39,7 @@ pub(super) struct Arguments {
     /// Compare timers only, by one crash of the leader and a run without faults.
     #[arg(long)]
     calm: bool,
-    /// How often a day the leader pauses or waits for a sync for over a second. Default: 1.
+    /// How often a day the leader pauses or waits for a sync for over a second. Default: 1, or for etcd as in `disk.measured`.
     #[arg(long, value_name = "N", value_parser = stalls)]
     stalls: Option<f64>,
     /// Show the table of all timers that were tried.
@@ -187,11 +188,6 @@ fn estimate(plan: &Plan, candidates: &[Candidate], arguments: &Arguments) -> Res
         count(pairs.saturating_add(seeds).saturating_mul(2).saturating_add(whole)),
         counted(seconds.ceil() as u64, "second")
     ))
-}
-
-fn trial(cell: &Cell, seed: u64) -> anyhow::Result<Trial> {
-    runner::trial(cell, seed)
-        .map_err(|panicked| anyhow::anyhow!("a run with seed {seed} panicked: {panicked}"))
 }
 
 /// The settings that make valid scenarios, and for how many nanoseconds their trials wait for a leader. The reasons against the

@@ -25,6 +25,7 @@ mod inputs;
 mod junit;
 #[doc(hidden)]
 pub mod lab;
+mod laboratory;
 mod learn;
 mod list;
 mod manual;

@@ -27,8 +27,11 @@ pub(super) struct Lane {
     pub(super) periods: Vec<(u64, u64)>,
 }
 
-/// The report for a terminal.
-pub(crate) fn text(found: &Diagnosis, mut page: Page<'_>) -> String {
+/// The report for a terminal. `simulated` adds what follows from runs.
+pub(crate) fn text(found: &Diagnosis, simulated: &dyn Fn(&mut Page<'_>), mut page: Page<'_>) -> String {
+    if found.clusters.is_empty() {
+        page.title("etcd", "(metrics only)");
+    }
     for cluster in &found.clusters {
         page.title(&title(cluster), &format!("({})", period(cluster)));
         strip(&mut page, cluster);
@@ -38,7 +41,11 @@ pub(crate) fn text(found: &Diagnosis, mut page: Page<'_>) -> String {
         page.grid(facts(cluster));
         page.gap();
     }
+    if found.clusters.is_empty() {
+        page.gap();
+    }
     page.paragraph(&read(&found.files), FAINT);
+    simulated(&mut page);
     page.text
 }
 
@@ -93,6 +100,9 @@ pub(super) fn lanes(cluster: &Cluster) -> Vec<Lane> {
     for outage in &cluster.outages {
         add("no leader".into(), Shows::Outages, outage.from, outage.length);
     }
+    for writes in &cluster.failed_writes {
+        add("no writes".into(), Shows::Outages, writes.from, writes.length);
+    }
     for row in &cluster.campaigns_in_vain {
         let name = shortened(row.why.member.as_deref().unwrap_or_default(), NAME);
         add(format!("{name} in vain"), Shows::Campaigns, row.from, row.length);
@@ -134,7 +144,7 @@ fn strip(page: &mut Page<'_>, cluster: &Cluster) {
     }
 }
 
-/// Leaders, outages and campaigns in vain, with at most `most` rows each.
+/// Leaders, outages, failed writes and campaigns in vain, with at most `most` rows each.
 pub(super) fn events(page: &mut Page<'_>, cluster: &Cluster, most: usize) {
     let leaders = &cluster.leaders;
     page.heading(
@@ -176,6 +186,23 @@ pub(super) fn events(page: &mut Page<'_>, cluster: &Cluster, most: usize) {
     });
     list(page, rows.collect(), (outages.len(), "longest"), &["from", "for", "cause"]);
 
+    under_a_leader(page, cluster, most);
+}
+
+/// Failed writes and campaigns in vain.
+fn under_a_leader(page: &mut Page<'_>, cluster: &Cluster, most: usize) {
+    let failed = &cluster.failed_writes;
+    if !failed.is_empty() {
+        page.heading("Failed writes", &counted(failed.len() as u64, "period"));
+        let rows = longest(failed, most, |it| it.length).map(|it| {
+            vec![
+                moment(cluster, it.from),
+                format!("≥{}", it.length),
+                format!("{} ({})", it.why.summary, it.why.certainty),
+            ]
+        });
+        list(page, rows.collect(), (failed.len(), "longest"), &["from", "for", "cause"]);
+    }
     let vain = &cluster.campaigns_in_vain;
     if !vain.is_empty() {
         page.heading("In vain", &counted(vain.iter().map(|row| row.count as u64).sum(), "campaign"));
@@ -238,6 +265,9 @@ fn extent(finding: &Finding) -> String {
     }
     if finding.outages > 0 {
         parts.push(format!("{}, {}", counted(finding.outages as u64, "outage"), finding.without_leader));
+    }
+    if finding.without_writes > Span::default() {
+        parts.push(format!("{} without writes", finding.without_writes));
     }
     if finding.campaigns_in_vain > 0 {
         parts.push(counted(finding.campaigns_in_vain as u64, "campaign") + " in vain");
@@ -316,6 +346,9 @@ pub(super) fn read(files: &[File]) -> String {
         count(sum(|file| file.raft)),
         count(sum(|file| file.skipped)),
     );
+    if sum(|file| file.scrapes) > 0 {
+        text += &format!(" They have {} of metrics.", counted(sum(|file| file.scrapes), "scrape"));
+    }
     if sum(|file| file.untimed) > 0 {
         text += &format!(
             " Of the skipped, {} about Raft had no time.",
@@ -323,7 +356,7 @@ pub(super) fn read(files: &[File]) -> String {
         );
     }
     let empty: Vec<&str> =
-        files.iter().filter(|file| file.raft == 0).map(|file| file.name.as_str()).collect();
+        files.iter().filter(|file| file.raft + file.scrapes == 0).map(|file| file.name.as_str()).collect();
     match empty[..] {
         [] => {}
         [only] => text += &format!(" Nothing of Raft is in {only}."),

@@ -14,8 +14,9 @@ const BAR: f64 = 18.0;
 /// Minimum width of a bar.
 const THIN: f64 = 2.0;
 
-pub(crate) fn render(found: &Diagnosis) -> String {
+pub(crate) fn render(found: &Diagnosis, simulated: &dyn Fn(&mut Page<'_>)) -> String {
     let body = html! {
+        @if found.clusters.is_empty() { h1 { "etcd" } }
         @for (at, cluster) in found.clusters.iter().enumerate() {
             h1 { (diagnosis::title(cluster)) }
             p { "Logs from " (diagnosis::period(cluster)) "." }
@@ -34,6 +35,7 @@ pub(crate) fn render(found: &Diagnosis) -> String {
             h2 { "Cluster" }
             (headed("Cluster", &diagnosis::facts(cluster)))
         }
+        (part(simulated))
         p.faint { (diagnosis::read(&found.files)) }
     };
     page("Diagnosis of a cluster's logs", &body)

@@ -1,0 +1,167 @@
+//! Whether the scenario of an incident brings its symptom back, and if so what would have helped.
+
+use super::Incident;
+use super::faults::{Fault, Symptom};
+use crate::advise::{Deployment, Laboratory, Stalls};
+use crate::report::format::{count, counted};
+use crate::report::page::{FAINT, GOOD, ODD, Page};
+use crate::report::times::short_ns;
+use crate::report::{Report, Summary};
+use anstyle::Style;
+use serde::Serialize;
+use squall_core::replica::Role;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, Observer, Record};
+use std::ops::Range;
+
+/// The symptom comes back if one run in this many has it. The real cluster may have been unlucky.
+const ONE_IN: u64 = 10;
+
+/// The runs of an incident's scenario.
+#[derive(Debug, Serialize)]
+pub(crate) struct Recurrence {
+    /// What the logs show of the faults in the scenario.
+    real: Symptom,
+    runs: u64,
+    /// Number of runs that are like the real cluster.
+    runs_with_symptom: u64,
+    comes_back: bool,
+    /// The median of each figure over the runs.
+    median: Symptom,
+    /// What to deploy, if the symptom comes back.
+    deployment: Option<Deployment>,
+}
+
+/// The times at which members of a run began to campaign, with or without pre-vote.
+#[derive(Default)]
+struct Campaigns(Vec<Time>);
+
+impl Observer for Campaigns {
+    fn observe(&mut self, record: &Record) {
+        if let Body::RoleChanged { role: Role::PreCandidate | Role::Candidate, .. } = record.body {
+            self.0.push(record.time);
+        }
+    }
+}
+
+impl Symptom {
+    /// What a run shows after its first election.
+    fn of(report: &Report, campaigns: Campaigns) -> Self {
+        let is_needed =
+            |time: &Time| report.elections.iter().any(|it| (it.from..=it.from + it.vacant).contains(time));
+        let later = report.elections.get(1..).unwrap_or_default();
+        Self {
+            outages: report.counters.leader_changes.max(later.len() as u64),
+            without_leader_ns: later.iter().map(|it| it.vacant.nanos()).sum(),
+            campaigns_in_vain: !campaigns.0.iter().all(is_needed),
+            failed_writes: report.outages.iter().any(|it| it.leader.is_some() && it.from > Time::ZERO),
+        }
+    }
+
+    /// Whether a run lost its leader about as often as the real cluster, and for about as long: within a factor of two, give or take an
+    /// election timeout.
+    fn is_in(self, run: Self, timeout: Duration) -> bool {
+        let is_near = |one: u64, other: u64, slack: u64| {
+            one.max(other) <= one.min(other).saturating_mul(2).saturating_add(slack)
+        };
+        is_near(self.outages, run.outages, 0)
+            && is_near(self.without_leader_ns, run.without_leader_ns, timeout.nanos())
+            && (run.failed_writes || !self.failed_writes)
+            && (run.campaigns_in_vain || !self.campaigns_in_vain || self.outages > 0)
+    }
+
+    fn text(self) -> String {
+        match self.outages {
+            0 if self.campaigns_in_vain => "campaigns in vain under a leader that stayed".into(),
+            0 if self.failed_writes => "failed writes under a leader that stayed".into(),
+            0 => "no outage".into(),
+            outages => format!(
+                "{}, {} without a leader",
+                counted(outages, "outage"),
+                short_ns(self.without_leader_ns)
+            ),
+        }
+    }
+}
+
+impl Recurrence {
+    /// Whether the incident has faults to run.
+    pub(crate) const fn is_possible(incident: &Incident<'_>) -> bool {
+        !incident.faults.list.is_empty()
+    }
+
+    /// `None` if the runs were interrupted.
+    pub(crate) fn new(
+        incident: &Incident<'_>,
+        seeds: &Range<u64>,
+        laboratory: &impl Laboratory,
+    ) -> Option<Self> {
+        let (plan, real) = (&incident.plan, incident.faults.symptom());
+        let runs = laboratory.figures(seeds.clone(), Symptom::of)?;
+        let with_symptom =
+            runs.iter().filter(|run| real.is_in(**run, plan.cluster.raft.election_timeout.0)).count() as u64;
+        let median = |figure: fn(&Symptom) -> u64| {
+            Summary::of(runs.iter().map(figure).collect()).map_or(0, |it| it.p50)
+        };
+        let comes_back = with_symptom * ONE_IN >= runs.len() as u64;
+        let search = || {
+            Deployment::search((plan, incident.system), (Stalls::of(plan, None), false), seeds, laboratory)
+        };
+        Some(Self {
+            real,
+            runs: runs.len() as u64,
+            runs_with_symptom: with_symptom,
+            comes_back,
+            median: Symptom {
+                outages: median(|it| it.outages),
+                without_leader_ns: median(|it| it.without_leader_ns),
+                campaigns_in_vain: median(|it| it.campaigns_in_vain.into()) > 0,
+                failed_writes: median(|it| it.failed_writes.into()) > 0,
+            },
+            deployment: if comes_back { Some(search()?) } else { None },
+        })
+    }
+
+    /// Adds the result for the scenario in this file.
+    pub(crate) fn fill(&self, incident: &Incident<'_>, file: &str, page: &mut Page<'_>) {
+        let faults = &incident.faults;
+        let share = format!("{} of {}", count(self.runs_with_symptom), counted(self.runs, "run"));
+        page.heading("Scenario", &format!("{file}, with {}", counted(faults.list.len() as u64, "fault")));
+        let (verdict, style) = match self.comes_back {
+            true => (format!("The symptom comes back, in {share}."), GOOD),
+            false => (format!("The symptom does not come back: it is in {share}."), ODD),
+        };
+        page.paragraph(&verdict, style);
+
+        page.paragraph(
+            &format!("The logs have {}. The median run has {}.", self.real.text(), self.median.text()),
+            Style::new(),
+        );
+        if faults.left_out > 0 {
+            let left_out = counted(faults.left_out as u64, "fault");
+            page.paragraph(&format!("Both leave out {left_out} that did less harm."), Style::new());
+        }
+        let assumed = faults.list.iter().filter(|it| it.is_assumed()).count();
+        if assumed > 0 {
+            let text = format!(
+                "Assumed, since the logs don't tell the cause: {}. Other faults would have the same symptom.",
+                counted(assumed as u64, "fault")
+            );
+            page.paragraph(&text, ODD);
+        }
+        let Some(deployment) = &self.deployment else {
+            let text = "So the scenario misses something, and there is no advice. Correct what it marks as assumed, or add the \
+                        logs of more members. Then try `squall run` and `squall advise` with it.";
+            return page.paragraph(text, Style::new());
+        };
+        page.heading("Would have helped", &format!("for all servers of {}", incident.system.name()));
+        let is_known_stall = |it: &Fault<'_>| it.kind.is_stall() && it.has_length;
+        deployment.fill_in_hindsight(page, self.real.outages > 0 && faults.list.iter().all(is_known_stall));
+        page.paragraph(
+            &format!(
+                "`squall advise {file}` shows all timers that were tried, and which suit in the long run."
+            ),
+            FAINT,
+        );
+    }
+}
