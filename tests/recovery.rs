@@ -338,7 +338,7 @@ fn a_follower_that_only_a_later_snapshot_frees_is_caught_by_a_probe() {
         let probes: Vec<RandomRun> = (0..400).map(|seed| hunter.run(seed)).filter(is_probe).take(3).collect();
         assert_eq!(probes.len(), 3, "{strategy:?}");
         for RandomRun { plan, report, .. } in probes {
-            assert!(format!("{:?}", report.reason()).contains("n2 lags"), "{:?}", report.reason());
+            assert!(report.expectations[0].why.contains("n2"), "{:?}", report.expectations);
             let again = replayed(&plan, wrong);
             assert_eq!((again.digest, Failure::of(&again)), (report.digest, Failure::of(&report)));
             assert_eq!(replayed(&plan, right).verdict, RunVerdict::Pass);
