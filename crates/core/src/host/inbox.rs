@@ -4,6 +4,9 @@
 //! flushes are handled after that message, ahead of those that wait. A paused process serves nothing; new messages wait
 //! in the inbox, or are dropped if it is full.
 //!
+//! A flush may block the process. Real systems then write all that has arrived meanwhile in one *group*, so a slow
+//! disk costs them time but no throughput. Nodes of a cluster that is like one do the same.
+//!
 //! Only messages that waited have a record of it (`Waited`). A dropped message is recorded as lost.
 
 use super::requests::Asker;
@@ -103,6 +106,10 @@ impl Host {
     #[cold]
     pub(super) fn end_blocking<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
         self.cpu.iter_mut().for_each(|cpu| cpu.end_flush());
+        let is_real = self.settings.as_ref().is_some_and(|own| own.variations.system.is_some());
+        if is_real && self.is_blocking(setup) {
+            self.group = self.cpu.as_ref().map_or(0, |cpu| cpu.waiting());
+        }
         self.serve(setup, wire);
     }
 
@@ -150,5 +157,12 @@ impl Host {
             }
         }
         self.receive(slot, setup, wire);
+        if self.group > 0 {
+            // A full inbox may have dropped some of the group.
+            self.group = self.cpu.as_ref().map_or(0, |cpu| cpu.waiting()).min(self.group - 1);
+            if self.group == 0 && self.is_up() {
+                self.begin_flush(setup, wire);
+            }
+        }
     }
 }

@@ -90,6 +90,8 @@ pub struct Setup<'s> {
 pub struct Host {
     id: NodeId,
     clock: Clock,
+    /// Number of messages that it serves before it begins the next flush.
+    group: usize,
     /// How fast its clock is, in parts per million.
     drift_ppm: i64,
     /// How far its wall clock is ahead, in nanoseconds.
@@ -141,6 +143,7 @@ impl Host {
         Self {
             id,
             clock: Clock::new(id, drifts_ppm),
+            group: 0,
             drift_ppm: drifts_ppm.get(id.slot()).copied().unwrap_or(0).into(),
             wall_ahead_ns: 0,
             epoch: Epoch::ZERO,
@@ -295,7 +298,7 @@ impl Host {
             wire.frames.release(slot);
         }
         (self.pauses, self.unseen_flush, self.flush_due, self.armed) = (0, None, None, None);
-        self.suspension = None;
+        (self.suspension, self.group) = (None, 0);
         let mut waiting = std::mem::take(&mut self.backlog);
         waiting.extend(self.cpu.iter_mut().flat_map(|cpu| cpu.crash()));
         waiting
@@ -522,15 +525,23 @@ impl Host {
             process.release_held(process.durable, setup, wire);
             input = Some(Input::Persisted(process.durable));
         }
+        if self.group == 0 {
+            self.begin_flush(setup, wire);
+        }
+        if self.effects.deadline != before {
+            self.deadline_cause = wire.trace.current();
+        }
+    }
+
+    /// Begins a flush if writes wait for one.
+    #[inline(always)]
+    fn begin_flush<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
         if let Some(latency) = self.disk.begin_flush() {
             self.flush_due = Some(wire.now + latency);
             self.flush_cause = wire.trace.current();
             if self.has_inbox() && self.is_blocking(setup) {
                 self.cpu.iter_mut().for_each(|cpu| cpu.begin_flush());
             }
-        }
-        if self.effects.deadline != before {
-            self.deadline_cause = wire.trace.current();
         }
     }
 
