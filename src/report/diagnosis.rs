@@ -163,6 +163,9 @@ pub(super) fn events(page: &mut Page<'_>, cluster: &Cluster, most: usize) {
     let outages = &cluster.outages;
     let total = outages.iter().fold(Span::default(), |sum, outage| sum + outage.length);
     let summary = match outages.iter().filter(|outage| outage.needless).count() as u64 {
+        _ if outages.is_empty() && leaders.iter().all(|reign| !reign.election_seen) => {
+            "none seen, but these logs have no election at all".into()
+        }
         _ if outages.is_empty() => "none in these logs".into(),
         0 => format!("{total} in {}", counted(outages.len() as u64, "period")),
         needless => format!(

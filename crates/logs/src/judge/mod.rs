@@ -102,6 +102,25 @@ fn notes(history: &History, members: &[Member], outages: &[Outage]) -> Vec<Strin
              Give the earlier lines alone to see the rest."
         ));
     }
+    let is_of_level_info = |fact| {
+        matches!(
+            fact,
+            Fact::Started
+                | Fact::Campaigned(_)
+                | Fact::Voted(_)
+                | Fact::Won(_)
+                | Fact::Follows(_)
+                | Fact::Follower(_)
+                | Fact::Announced
+        )
+    };
+    if !history.between(Time::FIRST, Time::LAST).iter().any(|event| is_of_level_info(event.fact)) {
+        notes.push(
+            "No line is about a start or an election. Those have the level info, so logs of warnings alone hide \
+             every change of the leader."
+                .into(),
+        );
+    }
     let absent = members.iter().filter(|member| member.files.is_empty());
     let absent: Vec<String> = absent.map(|member| member.name.clone()).collect();
     if !absent.is_empty() {

@@ -331,3 +331,13 @@ fn a_restored_cluster_is_a_new_one() {
     let found: Vec<_> = clusters(&files(&lines(&story, id), "ABC", Line::zap)).iter().map(terms).collect();
     assert_eq!(found, [vec![Some(2), Some(3)], vec![Some(2)]]);
 }
+
+#[test]
+fn warnings_alone_are_no_sign_of_calm() {
+    let warnings = "
+        10 A slow fdatasync | took=1.5s
+        11 B lost TCP streaming connection with remote peer | local-member-id=$B,remote-peer-id=$A";
+    let is_warned = |story: &str| etcd(story, "AB").notes.iter().any(|note| note.contains("warnings alone"));
+    assert!(is_warned(warnings));
+    assert!(!is_warned(&[ETCD_BEGINS, warnings].concat()));
+}
