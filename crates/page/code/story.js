@@ -160,8 +160,8 @@ class Storyteller {
       }
       const rivals = state.servers.flatMap((other, place) => (other.role === 2 && other.term === server.term && place + 1 !== node ? [place + 1] : []));
       const counts = [node, ...rivals].map((one) => `${nameOf(one)} had ${small(state.servers[one - 1].votes.length)}`);
-      const split = rivals.length > 0 ? `The vote was split: ${counts.join(', ')}, and ${this.needed(server)} are needed.` : `It had only ${small(server.votes.length)} of the ${this.needed(server)} votes that it needs.`;
-      this.add(at, 'election', `Nobody won; ${who} tries again`, `${split} Timers are random, so that soon one server is alone in asking. ${who} now asks for votes in term ${term}.`);
+      const split = rivals.length > 0 ? `The vote was split: ${counts.join(', ')}, and ${this.needed(server)} are needed. Timers are random, so that soon one server is alone in asking.` : `It had only ${small(server.votes.length)} of the ${this.needed(server)} votes that it needs.`;
+      this.add(at, 'election', `Nobody won; ${who} tries again`, `${split} ${who} now asks for votes in term ${term}.`);
       return;
     }
     const first = this.isFirst('candidate') ? ' As a candidate it votes for itself, and sends RequestVote to the others. A term is a turn at leading: each server has one vote in it, and whoever gets a majority leads.' : ' As a candidate it asks the others for their votes.';
@@ -306,6 +306,7 @@ class Storyteller {
       crash: [`${capital(whom)} lose${are ? '' : 's'} power`, `${led} ${this.afterCrash(fault, state)}`],
       'disk-stall': [`The disk of ${whom} stalls`, `${led} Nothing gets written, so every reply that promises a write has to wait.`],
       pause: [`${capital(whom)} freeze${are ? '' : 's'}`, `${led} The process stands still, as for a long garbage collection, and does not know it.`],
+      configure: [`The settings of ${whom} change`, fault.strength ? `This concerns ${fault.strength}.` : ''],
       deaf: [`${capital(whom)} can't hear anybody`, 'It can still speak. But no message reaches it.'],
       mute: [`Nobody hears ${whom}`, `${led} It hears the others, but what it says is lost.`],
       partition: ['The network is cut', fault.between ? `No message gets from one group to another: ${fault.between.replaceAll(' | ', '  |  ')}.` : 'Some links let nothing through.'],

@@ -111,7 +111,12 @@ impl Linearizability {
             ..ended.operation
         };
         let stale = version < ended.least.version;
-        let why = if stale {
+        let why = if stale && version == Index::ZERO {
+            Some(format!(
+                "before it began, operation {} had shown that the key was written",
+                ended.least.shown_by
+            ))
+        } else if stale {
             let Least { version: least, shown_by } = ended.least;
             Some(format!(
                 "before it began, operation {shown_by} had shown that entry {least} or a later one had written the key"
@@ -165,8 +170,13 @@ impl Linearizability {
         }
         findings.accuse(Property::Linearizability, record, || {
             let drawn = shortest(&operations, state, BUDGET).map(|it| rows(&it.operations, "operation"));
+            let found = if version == Index::ZERO {
+                "unwritten".into()
+            } else {
+                format!("as written by entry {version}")
+            };
             format!(
-                "operation {} found k{name} as written by entry {version}, but {why}. These operations have no order{legend}:\n{}",
+                "operation {} found k{name} {found}, but {why}. These operations have no order{legend}:\n{}",
                 done.process,
                 drawn.unwrap_or_default().trim_end()
             )

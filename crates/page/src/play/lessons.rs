@@ -43,7 +43,7 @@ pub(super) const LESSONS: &[Lesson] = &[
                election timer. When that runs out, it becomes a candidate and asks for votes.",
         task: "Make n3 the leader.",
         hint: "Click n3, then “Time out”. Press Play to see the votes.",
-        moral: "Whoever asks first usually wins: each server gives one vote in a term, to the first candidate that deserves it.",
+        moral: "A leader has the votes of a majority. Each server gives one vote in a term, to the first candidate that deserves it.",
         goal: Goal::Leads(3),
         cluster: r#"voters: 3, nodes: [(node: 3, election_timeout: ("400ms", "500ms"))]"#,
         faults: "",
@@ -82,7 +82,7 @@ pub(super) const LESSONS: &[Lesson] = &[
     Lesson {
         title: "A split vote",
         text: "A candidate votes for itself. If several ask at the same time, none may get a majority.",
-        task: "Cause a term that nobody wins.",
+        task: "Cause a term with several candidates, of which none wins.",
         hint: "While the run is paused at its beginning, time out all three servers.",
         moral: "The candidates try again after a random time, so one of them is soon alone in asking.",
         goal: Goal::SplitVote,
@@ -117,8 +117,8 @@ pub(super) const LESSONS: &[Lesson] = &[
         task: "Get an entry on a majority, and then lose it.",
         hint: "Stop when n3 has entry 2, but not yet entry 3: the small ▶ jumps to the moment. Crash n1 and n2, and restart n5. \
                Then play on: only n5 can win.",
-        moral: "That is why a leader never commits an entry of an earlier term by counting copies. Had n1 done that, \
-                a committed entry would be lost.",
+        moral: "An entry of an earlier term can be lost although a majority has it. That is why a leader never commits \
+                one by counting its copies.",
         goal: Goal::MajorityLost,
         cluster: "voters: 5, first_leader: 1, logs: Each([[1, 2], [1, 2], [1], [1], [1, 3]]),
             raft: (max_batch_bytes: 1, max_inflight: 1)",
@@ -126,7 +126,7 @@ pub(super) const LESSONS: &[Lesson] = &[
     },
     Lesson {
         title: "A stale read",
-        text: "Here a leader answers reads from its own state, without asking anybody. That is quick, and wrong.",
+        text: "Here a leader answers reads from its own state, without asking anybody. That is quick, and wrong. (Reports call x “k0”.)",
         task: "Cause a stale read: one that misses a write that was done before.",
         hint: "Once n1 leads, isolate it. Play until another server leads, and set x there. After the answer, read x at n1.",
         moral: "A leader can't know that it still leads. Before it answers a read it has to hear from a majority.",
@@ -150,9 +150,10 @@ pub(super) const LESSONS: &[Lesson] = &[
         text: "The list of members is an entry of the log, too. n4 is a spare: it runs, but is no member.",
         task: "Make n4 the leader.",
         hint: "Once n1 has committed entry 1, click n4, and “Add”. Before that it refuses. When n4 has the log, click “Make leader”.",
-        moral: "A leader can hand over without waiting for a timer. Now remove n1: that is how a server is replaced.",
+        moral: "A leader can hand over without waiting for a timer. Now remove n1: that is how a server is replaced. \
+                Pre-vote is on here; without it a removed server may go on deposing leaders.",
         goal: Goal::Leads(4),
-        cluster: "voters: 3, spares: 1, first_leader: 1",
+        cluster: "voters: 3, spares: 1, first_leader: 1, raft: (pre_vote: true)",
         faults: "",
     },
     Lesson {
