@@ -147,6 +147,7 @@ func step(length uint32) []byte {
 
 func start(seed uint64, boot Boot, out *Effects) {
 	boot.Rand = rand.New(rand.NewPCG(seed, 0))
+	choices = rand.New(rand.NewPCG(seed, 1))
 	// For libraries that use the global source. It works in modules that say `//go:debug randseednop=0`.
 	oldrand.Seed(int64(seed))
 	out.Deadline = Never

@@ -43,8 +43,8 @@ type Settler interface {
 	Settled(out *Effects)
 }
 
-// Input is what can happen to a server: one of [Wake], [Receive], [Persisted], [Propose], [Read], [Transfer], [Campaign], [Change] and
-// [SnapshotTaken].
+// Input is what can happen to a server: one of [Wake], [Receive], [Persisted], [Propose], [Read], [Transfer], [Campaign], [Change],
+// [SnapshotTaken] and [ShutDown].
 type Input interface{ isInput() }
 
 // Wake says that the time has come that the server had set as its deadline.
@@ -78,6 +78,10 @@ type Transfer struct{ To ID }
 
 // Campaign asks a server to stand for election at once, whoever leads. It comes when somebody looks for what stood in the way of a leader.
 type Campaign struct{}
+
+// ShutDown asks a server to end its work in order. Its process ends 10 ms later, and gets inputs until then. It
+// needs [Traits.ShutsDown].
+type ShutDown struct{}
 
 // Change asks a leader for other members.
 type Change struct {
@@ -131,6 +135,7 @@ func (Propose) isInput()       {}
 func (Read) isInput()          {}
 func (Transfer) isInput()      {}
 func (Campaign) isInput()      {}
+func (ShutDown) isInput()      {}
 func (Change) isInput()        {}
 func (SnapshotTaken) isInput() {}
 

@@ -46,6 +46,7 @@ const (
 	inputCampaign
 	inputChange
 	inputSnapshotTaken
+	inputShutDown
 )
 
 func (from *reader) input(tag uint8) Input {
@@ -67,6 +68,8 @@ func (from *reader) input(tag uint8) Input {
 		return Transfer{from.id()}
 	case inputCampaign:
 		return Campaign{}
+	case inputShutDown:
+		return ShutDown{}
 	case inputChange:
 		what := ChangeKind(from.u8())
 		if what == SetVoters {

@@ -118,7 +118,7 @@ func (node *node) config() *raft.Config {
 		AsyncStorageWrites: true,
 		// The library wants room for a whole message in flight.
 		MaxSizePerMsg:             min(uint64(options.MaxBatchBytes), orAll(options.MaxInflightBytes)),
-		MaxCommittedSizePerReady:  math.MaxUint64,
+		MaxCommittedSizePerReady:  [...]uint64{1, math.MaxUint64, math.MaxUint64}[squall.Choose(3)],
 		MaxUncommittedEntriesSize: orAll(options.MaxUncommittedBytes),
 		MaxInflightMsgs:           maxInflight(options),
 		MaxInflightBytes:          uint64(options.MaxInflightBytes),
@@ -294,12 +294,17 @@ func (node *node) mayLeave(message *pb.Message, out *squall.Effects) squall.Writ
 	return 0
 }
 
-// Writes what is to be durable.
+// Writes what is to be durable. The library's README puts the entries before term and vote, and a store may also write
+// all at once. The seed chooses; a power cut can come between them.
 func (node *node) write(message *pb.Message, out *squall.Effects) {
 	if term, vote := message.GetTerm(), message.GetVote(); term != 0 {
 		if term != node.term || vote != node.vote {
 			node.term, node.vote = term, vote
-			out.HardState(term, squall.ID(vote))
+			if raft.IsEmptySnap(message.GetSnapshot()) && squall.Choose(2) == 0 {
+				defer out.HardState(term, squall.ID(vote))
+			} else {
+				out.HardState(term, squall.ID(vote))
+			}
 		}
 		// The library asks for a durable write only if responses wait for it.
 		if len(message.GetResponses()) > 0 || commitIndex == "kept" {
@@ -404,9 +409,6 @@ func recovered(boot *squall.Boot) (*raft.MemoryStorage, error) {
 		return nil, err
 	}
 	last, _ := store.LastIndex()
-	if term, _ := store.Term(last); term > boot.Term {
-		return nil, fmt.Errorf("the log has an entry of term %d, and the disk only knows of term %d", term, boot.Term)
-	}
 	commit := min(max(boot.Commit, snapshot.Index), last)
 	if boot.Term > 0 {
 		return store, store.SetHardState(&pb.HardState{Term: new(boot.Term), Vote: new(uint64(boot.Vote)), Commit: new(commit)})

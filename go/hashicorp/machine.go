@@ -34,6 +34,7 @@ func newMachine(boot *squall.Boot, snapshots *snapshots) *machine {
 func (machine *machine) Apply(log *raft.Log) any { return machine.ApplyBatch([]*raft.Log{log})[0] }
 
 func (machine *machine) ApplyBatch(logs []*raft.Log) []any {
+	squall.Yield()
 	for _, log := range logs {
 		machine.applyNoOps(log.Index - 1)
 		machine.apply(log)

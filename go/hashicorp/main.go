@@ -38,4 +38,5 @@ func init() {
 			"membership_when_applied: true":     "members count once their entry is in the log",
 		},
 	}, boot)
+	squall.Declare(squall.Traits{ShutsDown: true})
 }

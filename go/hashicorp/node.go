@@ -27,6 +27,7 @@ type node struct {
 }
 
 func boot(boot squall.Boot, out *squall.Effects) (squall.Node, error) {
+	squall.ShuffleSelects()
 	config := newConfig(&boot)
 	store := newStore(&boot, out)
 	snapshots := newSnapshots(&boot, store, config.Logger)
@@ -53,7 +54,7 @@ func newConfig(boot *squall.Boot) *raft.Config {
 	config.LeaderLeaseTimeout = options.ElectionLeast
 	config.CommitTimeout = options.Heartbeat
 	config.PreVoteDisabled = !options.PreVote
-	config.BatchApplyCh = true
+	config.BatchApplyCh = squall.Choose(4) > 0
 	// A removed server may be added again.
 	config.ShutdownOnRemove = false
 	// The library counts entries where scenarios count bytes.
@@ -77,6 +78,8 @@ func (node *node) Step(_ time.Duration, input squall.Input, _ *squall.Effects) {
 		go node.transfer(input.To)
 	case squall.Campaign:
 		go node.campaign()
+	case squall.ShutDown:
+		go node.raft.Shutdown()
 	case squall.Change:
 		go node.changeMembers(input)
 	case squall.SnapshotTaken:
@@ -120,6 +123,7 @@ func (node *node) leader() squall.ID {
 
 // The request goes with its command to the store, which ties it to the entry.
 func (node *node) propose(input squall.Propose) {
+	squall.Yield()
 	if node.raft.State() != raft.Leader {
 		node.out.Refuse(input.Request, node.leader())
 		return

@@ -87,6 +87,8 @@ func (store *store) GetLog(index uint64, log *raft.Log) error {
 func (store *store) StoreLog(log *raft.Log) error { return store.StoreLogs([]*raft.Log{log}) }
 
 func (store *store) StoreLogs(logs []*raft.Log) error {
+	squall.Yield()
+	defer squall.Yield()
 	store.writingLog.Lock()
 	defer store.writingLog.Unlock()
 	if logs[0].Index != store.writtenLast+1 {
@@ -201,6 +203,8 @@ func (store *store) Set(_, candidate []byte) error {
 }
 
 func (store *store) writeVotes(change func(*votes)) error {
+	squall.Yield()
+	defer squall.Yield()
 	store.writingVotes.Lock()
 	defer store.writingVotes.Unlock()
 	votes := store.votes

@@ -147,6 +147,8 @@ func (net *transport) TimeoutNow(to raft.ServerID, _ raft.ServerAddress, _ *raft
 
 // Sends requests on one connection, each after the reply to the one before, and returns the last reply.
 func (net *transport) call(server raft.ServerID, timeout time.Duration, requests ...message) (reply *message, err error) {
+	squall.Yield()
+	defer squall.Yield()
 	connection := net.connect(nodeID(server))
 	for i := range requests {
 		if reply = net.exchange(connection, &requests[i], timeout); reply == nil {
@@ -252,6 +254,7 @@ func (net *transport) serve(from squall.ID, request *message, served *served) {
 
 // Hands a request to the library, and waits for the response.
 func (net *transport) dispatch(kind uint8, command any, snapshot []byte) any {
+	squall.Yield()
 	responses := make(chan raft.RPCResponse, 1)
 	rpc := raft.RPC{Command: command, Reader: bytes.NewReader(snapshot), RespChan: responses}
 	if kind == heartbeat && fastPath != "off" {

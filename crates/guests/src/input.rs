@@ -14,6 +14,7 @@ const TRANSFER: u8 = 6;
 const CAMPAIGN: u8 = 7;
 const CHANGE: u8 = 8;
 const SNAPSHOT_TAKEN: u8 = 9;
+const SHUT_DOWN: u8 = 10;
 
 /// Lays an input out.
 pub(super) fn input(now: LocalTime, input: &Input<'_>, out: &mut Vec<u8>) {
@@ -58,6 +59,13 @@ pub(super) fn input(now: LocalTime, input: &Input<'_>, out: &mut Vec<u8>) {
             out.extend_from_slice(data);
         }
     }
+}
+
+/// Lays out the order to shut down.
+pub(super) fn shut_down(now: LocalTime, out: &mut Vec<u8>) {
+    out.clear();
+    out.extend(now.nanos().to_le_bytes());
+    out.push(SHUT_DOWN);
 }
 
 fn number(which: u8, number: u64, out: &mut Vec<u8>) {

@@ -8,7 +8,7 @@ use super::module::{Loaded, Parts, at};
 use super::output::{Storage, Wrong, output};
 use super::shape::Shape;
 use squall::ids::{Index, WriteId};
-use squall::replica::{Boot, Effect, Effects, Input, Members, Replica, Topic, Unrecoverable};
+use squall::replica::{Boot, Effect, Effects, Input, Members, Order, Replica, Topic, Unrecoverable};
 use squall::time::LocalTime;
 use std::sync::Arc;
 use wasmtime::{Result, Trap, TypedFunc};
@@ -27,6 +27,8 @@ pub(super) struct Node {
     input: Vec<u8>,
     saves: bool,
     is_dead: bool,
+    /// Whether the next wake stands for the order to shut down.
+    has_to_shut_down: bool,
     endless: Arc<EndlessSteps>,
     /// The hash of its files at the start, and of all its inputs. The first input has a word of its random stream.
     history: u64,
@@ -88,6 +90,7 @@ impl Node {
             input,
             saves: loaded.about.saves,
             is_dead: false,
+            has_to_shut_down: false,
             endless: loaded.endless.clone(),
             history: 0,
             final_words: None,
@@ -172,12 +175,20 @@ impl Replica for Node {
         }
         self.parts.store.data_mut().advance_to(now.nanos());
         self.budget.begin_step(now.nanos(), &input);
-        input::input(now, &input, &mut self.input);
+        let shuts_down = input == Input::Wake && std::mem::take(&mut self.has_to_shut_down);
+        match shuts_down {
+            true => input::shut_down(now, &mut self.input),
+            false => input::input(now, &input, &mut self.input),
+        }
         if let Err(Wrong::Unrecoverable(what) | Wrong::Senseless(what)) = self.take(out) {
             self.end(&what, out);
-        } else if matches!(input, Input::Wake) && is_due_again(now, out) {
+        } else if matches!(input, Input::Wake) && !shuts_down && is_due_again(now, out) {
             self.end("it asks to be woken at once: after a wake its deadline has to lie beyond `now`", out);
         }
+    }
+
+    fn obey(&mut self, _: LocalTime, order: Order) {
+        self.has_to_shut_down = order == Order::ShutDown;
     }
 
     fn words_drawn(&self) -> u64 {

@@ -148,6 +148,10 @@ impl Software for Guest {
         self.kind(kind).map_or("unknown", |kind| &kind.name)
     }
 
+    fn shuts_down(&self) -> bool {
+        self.loaded.about.shuts_down
+    }
+
     fn describe(&self, _kind: u8, payload: &[u8]) -> Option<String> {
         let data = payload.get(HEAD..).filter(|_| self.loaded.about.describes_messages)?;
         let line = data.split(|byte| *byte == b'\n').next()?;

@@ -385,7 +385,7 @@ impl Action {
                 | Self::Reinstall(_)
                 | Self::CopyDisk { .. }
                 | Self::SizeLimit { .. }
-                | Self::Stop { .. }
+                | Self::Stop { hand_over: true, .. }
                 | Self::ForceVoters(_)
                 | Self::WriteErrors(_)
                 | Self::NewAddress(_)

@@ -386,7 +386,7 @@ impl Replica for Raft {
                 self.expire_timer();
             }
             (Order::TakeSnapshot, _) => self.snapshots.is_ordered = true,
-            (Order::StepDown, false) | (Order::Campaign, true) => {}
+            (Order::StepDown, false) | (Order::Campaign, true) | (Order::ShutDown, _) => {}
         }
     }
 

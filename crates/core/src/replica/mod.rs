@@ -138,6 +138,17 @@ pub trait Software {
         None
     }
 
+    /// Whether, with reads by lease, a follower gives no vote for the minimum election timeout after it has heard
+    /// its leader, also if it restarts. Only a leadership transfer frees it sooner. Checkers then hold it to that.
+    fn promises_leases(&self) -> bool {
+        false
+    }
+
+    /// Whether its replicas get [`Order::ShutDown`] 10 ms before the fault `Stop` ends their processes.
+    fn shuts_down(&self) -> bool {
+        false
+    }
+
     /// The state that its replicas don't report. By default they report all of it.
     fn hidden(&self) -> Hidden {
         Hidden::default()
@@ -207,7 +218,8 @@ pub trait Replica {
     /// Scenarios ask only Squall's Raft for it.
     fn force_voters(&mut self, _voters: NodeSet, _term: Term, _out: &mut Effects) {}
 
-    /// Obeys an operator. [`Input::Wake`] follows at once. Scenarios ask only Squall's Raft for it.
+    /// Obeys an operator. [`Input::Wake`] follows at once. Other software than Squall's Raft gets only
+    /// [`Order::ShutDown`].
     fn obey(&mut self, _now: LocalTime, _order: Order) {}
 }
 
@@ -221,6 +233,8 @@ pub enum Order {
     Campaign,
     /// Take a snapshot.
     TakeSnapshot,
+    /// End its work in order, since its process is about to stop. Only for software that [asks](Software::shuts_down).
+    ShutDown,
 }
 
 /// What a replica is started with.

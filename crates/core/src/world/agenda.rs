@@ -25,7 +25,7 @@ pub(super) enum Step {
     Flap(u32),
     /// The next forged message of this fault reaches this node, if the fault is still active.
     Forge(u32, NodeId),
-    /// A leader that is stopping looks whether it has a successor.
+    /// A leader that is stopping looks whether it has a successor, or software has had its time to shut down.
     Stop(NodeId),
     /// The condition at this place among those on states may have held for long enough.
     Stay(u32),

@@ -35,6 +35,8 @@ pub(super) struct Faults<'p> {
     pub(super) crashes: Vec<u32>,
     /// The leaders that hand over before they stop, and when each stops at the latest.
     pub(super) stopping: Vec<(NodeId, Time)>,
+    /// The nodes whose software is shutting down, and when each process ends.
+    pub(super) closing: Vec<(NodeId, Time)>,
     /// Each node with another cluster id: the target of its fault, and the nodes that share the id.
     pub(super) cluster_ids: Vec<(NodeId, Target, NodeSet)>,
     /// The nodes that the plan's names stand for.

@@ -8,12 +8,15 @@ use crate::collections::SharedSort;
 use crate::host::{Host, NodeView};
 use crate::ids::{Address, NodeId, NodeSet, Term};
 use crate::plan::{Action, Target, Tuning};
-use crate::replica::HardState;
+use crate::replica::{HardState, Order};
 use crate::time::Duration;
 use crate::trace::Observer;
 
 /// How often a leader that is stopping looks whether it has a successor.
 const POLL: Duration = Duration::from_millis(1);
+
+/// The time that software gets to shut down. Messages and requests keep coming meanwhile.
+const SHUTDOWN: Duration = Duration::from_millis(10);
 
 impl<O: Observer> World<'_, O> {
     /// The node that is asked for membership changes and transfers: that of the latest `OperatorAt`, or the leader.
@@ -72,7 +75,7 @@ impl<O: Observer> World<'_, O> {
     pub(super) fn stop(&mut self, nodes: NodeSet, hand_over: bool) {
         for node in nodes.iter() {
             let Some(successor) = self.successor(node, nodes).filter(|_| hand_over) else {
-                self.shut_down(node);
+                self.close(node);
                 continue;
             };
             self.with_host(node.slot(), |host, setup, wire| host.transfer(successor, setup, wire));
@@ -94,21 +97,40 @@ impl<O: Observer> World<'_, O> {
 
     /// Shuts a stopping leader down once it knows its successor, or has waited long enough.
     pub(super) fn poll_stopping(&mut self, node: NodeId) {
+        if let Some(at) = self.faults.closing.iter().position(|it| *it == (node, self.now)) {
+            self.faults.closing.remove(at);
+            self.trace.outside(self.now);
+            self.shut_down(node);
+        }
         let status = self.hosts[node.slot()].status();
         let is_relieved = status.is_none_or(|status| status.leader.is_some_and(|leader| leader != node));
-        while let Some(&(_, deadline)) = self.faults.stopping.iter().find(|(it, _)| *it == node) {
-            if !is_relieved && self.now < deadline {
+        while let Some(at) = self.faults.stopping.iter().position(|(it, _)| *it == node) {
+            if !is_relieved && self.now < self.faults.stopping[at].1 {
                 return self.schedule_step(self.now + POLL, Step::Stop(node));
             }
             self.trace.outside(self.now);
-            self.finish_stopping(node);
+            self.faults.stopping.remove(at);
+            self.close(node);
         }
     }
 
-    /// Shuts a node down if it still waits for a successor.
+    /// Shuts a node down, after some time if its software has a shutdown of its own.
+    fn close(&mut self, node: NodeId) {
+        if !self.setup.software.shuts_down() || !self.hosts[node.slot()].is_running() {
+            return self.shut_down(node);
+        }
+        self.with_host(node.slot(), |host, setup, wire| host.order(Order::ShutDown, setup, wire));
+        self.faults.closing.push((node, self.now + SHUTDOWN));
+        self.schedule_step(self.now + SHUTDOWN, Step::Stop(node));
+    }
+
+    /// Shuts a node down at once if it still waits for a successor, or for its software.
     pub(super) fn finish_stopping(&mut self, node: NodeId) {
-        if let Some(at) = self.faults.stopping.iter().position(|(it, _)| *it == node) {
-            self.faults.stopping.remove(at);
+        let waiting = [&mut self.faults.stopping, &mut self.faults.closing];
+        if waiting
+            .into_iter()
+            .any(|all| all.iter().position(|(it, _)| *it == node).map(|at| all.remove(at)).is_some())
+        {
             self.shut_down(node);
         }
     }
