@@ -58,6 +58,8 @@ const (
 	tagHeld
 	tagBroken
 	tagRemark
+	tagMatched
+	tagAcknowledges
 )
 
 func (out *Effects) u8(value uint8)   { out.bytes = append(out.bytes, value) }

@@ -77,6 +77,22 @@ func (out *Effects) Broken(rule uint8, message string) {
 	out.data([]byte(message))
 }
 
+// Matched reports that this leader takes a follower to have its log up to this entry. Squall checks that the entry
+// was durable there.
+func (out *Effects) Matched(follower ID, index uint64) {
+	out.u8(tagMatched)
+	out.u32(uint32(follower))
+	out.u64(index)
+}
+
+// Acknowledges reports that this follower tells its leader of having the log up to this entry, in a message that
+// waits for the write after. Squall checks that the entry is durable by then.
+func (out *Effects) Acknowledges(index uint64, after Write) {
+	out.u8(tagAcknowledges)
+	out.u64(index)
+	out.u64(uint64(after))
+}
+
 // Remark passes a text to the observers of the run. It is no part of the digest, and reports don't show it.
 func (out *Effects) Remark(text string) {
 	out.u8(tagRemark)

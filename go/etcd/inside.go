@@ -6,6 +6,7 @@ import (
 	"unsafe"
 
 	"go.etcd.io/raft/v3"
+	"go.etcd.io/raft/v3/tracker"
 )
 
 // What the library keeps to itself and a simulation has to know: how far its timers are, so that no tick is simulated with which
@@ -16,6 +17,7 @@ type inside struct {
 	state                                              *raft.StateType
 	electionElapsed, heartbeatElapsed                  *int
 	randomizedElectionTimeout                          *int
+	progress                                           *tracker.ProgressMap
 }
 
 func look(node *raft.RawNode) inside {
@@ -33,6 +35,7 @@ func look(node *raft.RawNode) inside {
 		electionElapsed:           field[int](of, "electionElapsed"),
 		heartbeatElapsed:          field[int](of, "heartbeatElapsed"),
 		randomizedElectionTimeout: field[int](of, "randomizedElectionTimeout"),
+		progress:                  field[tracker.ProgressMap](of.FieldByName("trk"), "Progress"),
 	}
 }
 

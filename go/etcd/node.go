@@ -188,6 +188,11 @@ func (node *node) receive(frame *squall.Receive, out *squall.Effects) {
 	}
 	node.noteRefusal(message, out)
 	node.step(message)
+	if message.GetType() == pb.MsgAppResp {
+		if progress := (*node.inside.progress)[uint64(frame.From)]; progress != nil {
+			out.Matched(frame.From, progress.Match)
+		}
+	}
 }
 
 func (node *node) persisted(write squall.Write, out *squall.Effects) {

@@ -203,6 +203,10 @@ func (node *node) send(message *pb.Message, after squall.Write, now time.Duratio
 		if len(message.GetEntries()) == 0 {
 			frame.Kind = emptyAppend
 		}
+	case pb.MsgAppResp:
+		if !message.GetReject() {
+			out.Acknowledges(message.GetIndex(), after)
+		}
 	case pb.MsgVoteResp:
 		frame.GrantsVote = !message.GetReject()
 	case pb.MsgSnap:

@@ -235,14 +235,21 @@ func (net *transport) receive(input *squall.Receive) {
 
 func (net *transport) serve(from squall.ID, request *message, served *served) {
 	var reply message
+	var entries int
 	if request.has(chunk) {
 		served.snapshot = append(served.snapshot, request.data...)
 	} else if command := toRequest(from, request); command != nil {
 		reply = toReply(net.dispatch(request.kind, command, served.snapshot))
 		served.snapshot = nil
+		if appended, ok := command.(*raft.AppendEntriesRequest); ok {
+			entries = len(appended.Entries)
+		}
 	}
 	if request.kind == timeoutNow {
 		return
+	}
+	if request.kind == appendEntries && reply.has(success) {
+		net.out.Acknowledges(request.index+uint64(entries), 0)
 	}
 	if (request.kind == requestVote || request.kind == requestPreVote) && !reply.has(success) {
 		net.onRefusal(from, request.term, request.kind == requestPreVote)

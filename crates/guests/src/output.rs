@@ -30,6 +30,10 @@ const HELD: u8 = 21;
 const BROKEN: u8 = 22;
 const REMARK: u8 = 23;
 
+/// Notes for the checkers: a leader's match index for a follower, and a follower's acknowledgement.
+const MATCHED: u8 = 24;
+const ACKNOWLEDGES: u8 = 25;
+
 /// Where a guest keeps bytes of its own.
 pub(super) struct Storage<'a> {
     pub(super) files: Option<&'a mut FileSystem>,
@@ -151,7 +155,7 @@ pub(super) fn output(
     while !from.0.is_empty() {
         let effect = match from.u8()? {
             1 => send(&mut from, &mut last_sent, out)?,
-            tag @ HELD..=REMARK => {
+            tag @ HELD..=ACKNOWLEDGES => {
                 budget.pay_for_note()?;
                 note(tag, &mut from, out)?;
                 continue;
@@ -190,7 +194,12 @@ fn note(tag: u8, from: &mut Reader<'_>, out: &mut Effects) -> Read<()> {
     let (topic, text) = match tag {
         HELD => (Topic::Held(from.u8()?), &[][..]),
         BROKEN => (Topic::Broken(from.u8()?), from.data()?),
-        _ => (Topic::Remark, from.data()?),
+        MATCHED => (Topic::Matched { follower: from.somebody()?, index: Index(from.u64()?) }, &[][..]),
+        ACKNOWLEDGES => {
+            (Topic::Acknowledges { index: Index(from.u64()?), after: WriteId(from.u64()?) }, &[][..])
+        }
+        REMARK => (Topic::Remark, from.data()?),
+        _ => unreachable!("the caller has matched the tag"),
     };
     out.note(topic, text);
     Ok(())

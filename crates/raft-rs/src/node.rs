@@ -12,7 +12,7 @@ use raft::{Config, RawNode, ReadOnlyOption, StateRole};
 use squall_core::ids::{Index, NodeId, RequestId, Term, WriteId};
 use squall_core::replica::{
     Boot, Bytes, Effect, Effects, HardState, Input, Members, NoTransfer, Refusal, Replica, Role, Status,
-    TransferStep, Unrecoverable, Write,
+    Topic, TransferStep, Unrecoverable, Write,
 };
 use squall_core::rng::Stream;
 use squall_core::time::LocalTime;
@@ -153,8 +153,12 @@ impl Node {
         }
         let Some(message) = decode(kind, payload, from, self.id) else { return };
         votes::note(&self.raw, &message, out);
+        let is_answer = message.get_msg_type() == MessageType::MsgAppendResponse;
         // A message that can't be used is dropped.
         let _ = self.raw.step(message);
+        if let Some(progress) = self.raw.raft.prs().get(from.0.into()).filter(|_| is_answer) {
+            out.note(Topic::Matched { follower: from, index: Index(progress.matched) }, &[]);
+        }
     }
 
     /// Takes a chunk of a snapshot, and the whole snapshot if that was the last one missing.

@@ -147,6 +147,17 @@ impl Disk {
         self.pending.is_empty()
     }
 
+    /// Whether the log or the snapshot goes as far as this index once the write `after` is durable.
+    pub(super) fn reaches(&self, index: Index, after: WriteId) -> bool {
+        let brings_it = |(write, change): &(WriteId, Change)| match *change {
+            Change::Append { last, .. } | Change::Snapshot { index: last, .. } => {
+                *write <= after && last >= index
+            }
+            _ => false,
+        };
+        self.stored.log.last() >= index || self.pending.iter().any(brings_it)
+    }
+
     /// What would survive a crash.
     #[inline]
     pub(super) fn durable(&self) -> &Stored {

@@ -116,9 +116,19 @@ impl Findings {
     #[cold]
     #[inline(never)]
     pub(super) fn accuse(&mut self, property: Property, record: &Record, message: impl FnOnce() -> String) {
+        self.accuse_at(property, (record.id, record.time), message);
+    }
+
+    /// The same for the record with this id and time.
+    pub(super) fn accuse_at(
+        &mut self,
+        property: Property,
+        (record, time): (RecordId, Time),
+        message: impl FnOnce() -> String,
+    ) {
         if !self.hidden.hides(property) {
-            self.count_violation(record.id);
-            self.tallies[property as usize].accuse(record.id, record.time, message);
+            self.count_violation(record);
+            self.tallies[property as usize].accuse(record, time, message);
         }
     }
 

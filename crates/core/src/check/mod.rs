@@ -23,6 +23,8 @@
 //! | sound implementation | a guest implementation panics |
 //! | members | a snapshot is written; the members of a node, or those in its log, may have changed; a node becomes leader |
 //!
+//! `promises` finds some of these mistakes before they do harm.
+//!
 //! Software may hide its log, or its term and vote: a rule that needs them is not observable. It may also judge rules of
 //! its own.
 //!
@@ -50,6 +52,7 @@ mod model;
 mod one_vote;
 mod operations;
 mod own_rules;
+mod promises;
 mod runs;
 #[doc(hidden)]
 pub mod script;
@@ -62,7 +65,8 @@ mod written_members;
 pub use finding::{Check, Property, Verdict, Violation};
 
 use crate::ids::{Epoch, Index, NodeId, NodeSet, RecordId, Term};
-use crate::replica::{HardState, Hidden, Members, Role, Software};
+use crate::replica::{HardState, Hidden, Members, Role, Software, Topic};
+use crate::time::Duration;
 use crate::trace::{ActionKind, Body, Note, Observer, Record};
 use access::Access;
 use append_only::LeaderAppendOnly;
@@ -78,6 +82,7 @@ use log_matching::LogMatching;
 use members::NamedMembers;
 use one_vote::OneVote;
 use own_rules::OwnRules;
+use promises::Promises;
 use term_and_vote::TermAndVote;
 use written_members::WrittenMembers;
 
@@ -99,6 +104,7 @@ pub struct Checkers {
     linearizability: Linearizability,
     access: Access,
     own_rules: OwnRules,
+    promises: Promises,
     /// For each kind of message, whether it commits its sender to its term.
     binding: [bool; 256],
     findings: Findings,
@@ -128,6 +134,7 @@ impl Checkers {
             linearizability: Linearizability::default(),
             access: Access::default(),
             own_rules: OwnRules::default(),
+            promises: Promises::new(nodes as usize),
             binding: [true; 256],
             findings: Findings::default(),
         }
@@ -136,6 +143,13 @@ impl Checkers {
     /// Treats no message except a vote as a promise, unless the software says at the beginning of a run which ones are.
     pub fn trust_terms(&mut self) {
         self.binding = [false; 256];
+    }
+
+    /// Holds followers to their leader's lease, if the software promises that. `timeout` is the minimum election
+    /// timeout.
+    pub fn expect_leases(&mut self, timeout: Duration) {
+        // Half of it has to pass on any clock that a lease allows for.
+        self.promises.lease = Duration::from_nanos(timeout.nanos() / 2);
     }
 
     /// Lets a node go by these members until its log names others. Quorums are still those of the cluster.
@@ -155,6 +169,7 @@ impl Checkers {
         let mut findings = self.findings.clone();
         self.access.clone().settle(&mut findings);
         durable::at_the_end(&self.nodes, &self.members, &self.chain, &mut findings);
+        self.promises.settle(&mut findings);
         let checks = Property::ALL.into_iter().map(|property| findings.check(property));
         let rare = [Property::SoundImplementation, Property::Members].map(Property::name);
         checks
@@ -176,7 +191,7 @@ impl Checkers {
 
     /// The record that showed the first violation.
     pub fn first_violation(&self) -> Option<RecordId> {
-        self.findings.first
+        self.findings.first.or(self.promises.first_broken())
     }
 
     /// The number of committed indexes.
@@ -308,10 +323,28 @@ impl Observer for Checkers {
         self.binding = std::array::from_fn(|kind| software.binds(kind as u8));
         self.findings.hidden = software.hidden();
         self.own_rules = OwnRules::new(software.rules());
+        self.promises.are_void = self.findings.hidden.log;
+        if !software.promises_leases() {
+            self.promises.lease = Duration::ZERO;
+        }
     }
 
     fn noted(&mut self, note: &Note<'_>) {
-        self.own_rules.noted(note, &mut self.findings);
+        let Some(node) = self.nodes.get(note.node.slot()) else { return };
+        let place = (note.record, note.time);
+        match note.topic {
+            Topic::Matched { follower, index } => {
+                if let Some(follower) = self.nodes.iter().find(|it| it.id == follower) {
+                    self.promises.believes((node, follower), index, place);
+                }
+            }
+            Topic::Acknowledges { index, after } => self.promises.acknowledges(node, (index, after), place),
+            Topic::ReadsByLease => {
+                let answered = self.chain.acknowledged.map_or(Term::ZERO, |(_, term, _)| term);
+                self.promises.reads_by_lease(node, answered, place);
+            }
+            _ => self.own_rules.noted(note, &mut self.findings),
+        }
     }
 
     #[inline(always)]
@@ -345,6 +378,7 @@ impl Observer for Checkers {
                     }
                     self.one_vote.given(id, term, candidate, &record.apart(), findings);
                     self.candidacies.granted(node, term, candidate);
+                    self.promises.votes(&self.nodes, (id, candidate), term, (record.id, record.time));
                 }
             }
             Body::Appended { write, index, term, hash } => {
@@ -355,6 +389,7 @@ impl Observer for Checkers {
                 }
                 node.memory.log.append(index, index, term);
                 node.disk.write_entry(write, index, term);
+                self.promises.appended(id, term, record.time);
             }
             Body::Preloaded { index, term, hash } => {
                 self.log_matching.holds(id, (index, term, hash), record, findings);
@@ -362,6 +397,7 @@ impl Observer for Checkers {
             }
             Body::Truncated { write, from } => {
                 self.append_only.changed(node, from, &record.apart(), findings);
+                self.promises.may_lose_entries(node, true);
                 node.memory.log.truncate(from);
                 node.disk.write(write, Change::Truncate(from));
                 self.written_members.take(node, &record.apart(), findings);
@@ -414,7 +450,12 @@ impl Observer for Checkers {
                 self.written_members.take(node, &record.apart(), findings);
                 self.booted(slot, epoch, blank, recovered, &record.apart());
             }
-            Body::Crashed | Body::Stopped { .. } => node.crashed(),
+            Body::Crashed | Body::Stopped { .. } => {
+                self.promises.may_lose_entries(node, false);
+                node.crashed();
+            }
+            Body::Transfer { .. } => self.promises.hands_over(node),
+            Body::Believed { .. } => self.promises.are_void = true,
             Body::Panicked { message } => {
                 findings.accuse(Property::SoundImplementation, &record.apart(), || {
                     format!("{id} panicked: {message}")

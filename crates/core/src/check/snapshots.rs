@@ -25,6 +25,9 @@ impl Checkers {
             }
             Body::SnapshotWritten { write, index, term, hash, .. } => {
                 chain.covered(node.id, "wrote a snapshot up to", (index, term, hash), None, record, findings);
+                if node.memory.log.term_at(index) != Some(term) {
+                    self.promises.may_lose_entries(node, true);
+                }
                 node.memory.take_snapshot(index, term);
                 node.disk.write(write, Change::Snapshot { index, term });
                 self.written_members.take(node, record, findings);

@@ -12,6 +12,7 @@ mod leader_completeness;
 mod log_matching;
 mod members;
 mod one_vote;
+mod promises;
 mod recovery;
 mod snapshots;
 mod term_and_vote;

@@ -70,6 +70,8 @@ pub(super) struct Process {
     pub(super) reads: Reads,
     /// The last durable write.
     pub(super) durable: WriteId,
+    /// The last write, durable or not.
+    pub(super) written: WriteId,
     pub(super) held: VecDeque<Held>,
     pub(super) last_call: CallId,
     /// Open calls to each node.
@@ -149,6 +151,7 @@ impl Process {
             requests: Requests::default(),
             reads: Reads::default(),
             durable: WriteId::ZERO,
+            written: WriteId::ZERO,
             held: VecDeque::new(),
             // No call of an earlier epoch has the same id.
             last_call: CallId(epoch.0 << 40),
@@ -251,7 +254,7 @@ impl Process {
                 }
                 Effect::Accepted { request, index, term } => self.note_accepted(request, index, term, wire),
                 Effect::Refuse { request, reason } => self.refuse(request, reason, setup, wire),
-                Effect::Serve { request, at, right } => self.reads.wait_for_entry(request, at, right),
+                Effect::Serve { request, at, right } => self.allow_read(request, at, right, wire),
                 Effect::SnapshotSent { to } => _ = wire.trace.effect(address, Body::SnapshotSent { to }),
                 Effect::ReadRound { round, reads } => {
                     wire.trace.effect(address, Body::ReadRound { round, reads });

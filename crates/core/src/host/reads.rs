@@ -10,7 +10,7 @@ use super::requests::Asker;
 use crate::collections::IdMap;
 use crate::ids::{Address, Index, RequestId};
 use crate::net::Wire;
-use crate::replica::{Input, ReadRight};
+use crate::replica::{Input, ReadRight, Topic};
 use crate::rpc::store::Reply;
 use crate::trace::{Body, Observer};
 use std::collections::BTreeMap;
@@ -33,13 +33,6 @@ struct Read {
 }
 
 impl Reads {
-    /// The replica has decided: the read is served once the entry at `at` is applied.
-    pub(super) fn wait_for_entry(&mut self, request: RequestId, at: Index, right: ReadRight) {
-        if let Some(read) = self.undecided.remove(&request) {
-            self.waiting.insert((at, request), (read, right));
-        }
-    }
-
     /// Removes a read that the replica has refused, and returns who asked.
     pub(super) fn take_refused(&mut self, request: RequestId) -> Option<Asker> {
         self.undecided.remove(&request).map(|read| read.asker)
@@ -64,6 +57,23 @@ impl Process {
         let request = self.requests.number(None);
         self.reads.undecided.insert(request, Read { asker, key });
         Input::Read { request }
+    }
+
+    /// The replica has decided: the read is served once the entry at `at` is applied.
+    #[inline(never)]
+    pub(super) fn allow_read<O: Observer>(
+        &mut self,
+        request: RequestId,
+        at: Index,
+        right: ReadRight,
+        wire: &mut Wire<'_, O>,
+    ) {
+        if let Some(read) = self.reads.undecided.remove(&request) {
+            self.reads.waiting.insert((at, request), (read, right));
+            if right == ReadRight::Lease {
+                wire.trace.note(self.id, Topic::ReadsByLease, &[]);
+            }
+        }
     }
 
     /// Answers a read from the state machine as it is, unless that hangs.

@@ -6,7 +6,7 @@ use super::process::Process;
 use super::settings::nominal_length;
 use crate::ids::{Address, NodeId, RecordId, Term, WriteId};
 use crate::net::{Outgoing, Payload, Wire};
-use crate::replica::{Bytes, Call, Class, Effects};
+use crate::replica::{Bytes, Call, Class, Content, Effects, Topic};
 use crate::rpc::frame::Header;
 use crate::trace::{Body, Observer};
 
@@ -64,6 +64,10 @@ impl Process {
                 self.last_call
             }
         };
+        let awaited = after.unwrap_or(WriteId::ZERO);
+        if is_response && awaited.max(self.durable) < self.written {
+            self.note_early_answer(broadcast, awaited, setup, wire);
+        }
         wire.trace.payload(setup.software, kind, broadcast.payload.bytes);
         let header = Header { kind, cluster: setup.cluster, from: self.id.into(), to, call };
         let mut frame = if late.is_some_and(|late| late.and_earlier) {
@@ -80,6 +84,22 @@ impl Process {
                 self.held.push_back(Held { after, frame, class: broadcast.class, held });
             }
             _ => self.hand_over_in_place(frame, broadcast.class, wire.trace.current(), setup, wire),
+        }
+    }
+
+    /// An answer does not wait for all writes. If it is an acknowledgement, the checkers look whether it has to.
+    #[cold]
+    fn note_early_answer<O: Observer>(
+        &self,
+        answer: &Broadcast<'_>,
+        after: WriteId,
+        setup: &Setup<'_>,
+        wire: &mut Wire<'_, O>,
+    ) {
+        if let Some(Content::Acknowledgement(index)) =
+            setup.software.content(answer.kind, answer.payload.bytes)
+        {
+            wire.trace.note(self.id, Topic::Acknowledges { index, after }, &[]);
         }
     }
 

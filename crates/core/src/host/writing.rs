@@ -19,6 +19,7 @@ impl Process {
         wire: &mut Wire<'_, O>,
     ) {
         let node = self.id.into();
+        self.written = id;
         match write {
             Write::HardState(state) => {
                 disk.write_hard_state(id, state);

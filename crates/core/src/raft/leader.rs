@@ -9,7 +9,7 @@ use super::message::{APPEND_ENTRIES, AppendEntries, Message, Outcome};
 use super::node::Raft;
 use super::progress::{Mode, Progress};
 use crate::ids::{Index, NodeId, RequestId, Term, WriteId};
-use crate::replica::{Bytes, Effect, Effects, Entry, EntryKind, Role};
+use crate::replica::{Bytes, Effect, Effects, Entry, EntryKind, Role, Topic};
 use crate::time::{Duration, LocalTime};
 
 impl Raft {
@@ -165,6 +165,7 @@ impl Raft {
             return;
         }
         if matched > before {
+            self.note_match_index(place, out);
             self.count_progress(before, matched, out);
         }
         self.send_more(place, out);
@@ -173,9 +174,19 @@ impl Raft {
         }
     }
 
+    /// Tells the checkers what this leader believes of a follower.
+    #[inline]
+    fn note_match_index(&self, place: usize, out: &mut Effects) {
+        out.note(
+            Topic::Matched { follower: self.peers.ids()[place], index: self.progress[place].matched() },
+            &[],
+        );
+    }
+
     /// A follower's log does not agree at `prev`. The logs agree at the hint or earlier; the leader's entries of later
     /// terms than the hint's can't be the follower's, so they are skipped too.
     fn note_refused(&mut self, place: usize, prev: Index, hint: Index, hint_term: Term, out: &mut Effects) {
+        self.note_match_index(place, out);
         let is_current = self.progress[place].refusal_is_current(prev);
         if self.variations.resend_lost_entries && self.progress[place].refusal_shows_loss(prev) {
             self.progress[place].lost(self.log.last(), self.now);

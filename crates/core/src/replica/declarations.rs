@@ -1,5 +1,6 @@
 //! What software declares beyond its messages: what it hides, rules of its own, and notes for observers.
 
+use crate::ids::{Index, NodeId, WriteId};
 use crate::property::Property;
 
 /// The parts of its state that software does not report. A rule that needs one of them is not observable.
@@ -65,4 +66,22 @@ pub enum Topic {
     Remark,
     /// What the replica printed.
     Printed,
+    /// A leader takes it that a follower has its log up to this entry, durably. Checkers compare that with the
+    /// follower's disk.
+    Matched {
+        /// The follower.
+        follower: NodeId,
+        /// Its match index (Raft paper, figure 2).
+        index: Index,
+    },
+    /// A follower tells its leader that it has the log up to this entry. The host notes this by itself for
+    /// software that tells the [content](super::Software::content) of its messages.
+    Acknowledges {
+        /// The entry.
+        index: Index,
+        /// The write that the message waits for; 0 if it leaves at once.
+        after: WriteId,
+    },
+    /// A leader lets a read be answered because of its lease. The host notes this by itself.
+    ReadsByLease,
 }

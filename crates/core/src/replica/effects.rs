@@ -274,6 +274,7 @@ impl Effects {
     }
 
     /// Adds a note for observers. They get it after the effects of the step. It is no part of the digest.
+    #[inline]
     pub fn note(&mut self, topic: Topic, text: &[u8]) {
         let text = self.bytes(text);
         self.notes.push((topic, text));

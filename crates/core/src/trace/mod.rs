@@ -34,7 +34,7 @@ pub use story::{Causes, Story};
 pub use trail::{Chain, Trail};
 
 use crate::ids::{Address, NodeId, RecordId};
-use crate::replica::{Effects, Software};
+use crate::replica::{Effects, Software, Topic};
 use crate::time::{Duration, Time};
 use std::num::NonZeroU64;
 
@@ -213,12 +213,19 @@ impl<O: Observer> Trace<O> {
     }
 
     /// Shows the observer the notes of a replica's step.
-    #[cold]
+    #[inline(never)]
     pub(crate) fn notes(&mut self, node: NodeId, effects: &Effects) {
-        let record = self.current.unwrap_or(RecordId(NonZeroU64::new(self.len()).unwrap_or(self.next)));
         for &(topic, text) in effects.notes() {
-            self.observer.noted(&Note { node, time: self.now, record, topic, text: effects.get(text) });
+            self.note(node, topic, effects.get(text));
         }
+    }
+
+    /// Shows the observer a note about the current step.
+    #[inline]
+    pub(crate) fn note(&mut self, node: NodeId, topic: Topic, text: &[u8]) {
+        let record =
+            self.current.unwrap_or_else(|| RecordId(NonZeroU64::new(self.len()).unwrap_or(self.next)));
+        self.observer.noted(&Note { node, time: self.now, record, topic, text });
     }
 
     /// Ends the trace and returns the observer.

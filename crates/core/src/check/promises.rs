@@ -1,0 +1,152 @@
+//! Promises of the protocol, judged where they are broken. The harm often needs much more bad luck.
+//!
+//! | promise | rule | judged if the software |
+//! |---|---|---|
+//! | a follower acknowledges only entries that are durable (Raft paper, figure 2) | durable commit | tells what its messages say |
+//! | a leader counts a follower only for entries that were durable there (figure 2) | durable commit | notes its match indexes |
+//! | a lease ends before a later leader answers a client (thesis, section 6.4.1) | linearizability | reads by lease |
+//! | a follower gives no vote while its leader's lease lasts, also after a restart (6.4.1) | linearizability | promises that |
+//!
+//! A broken promise is reported only if no other rule is broken. Harm is easier to understand, and its chain of
+//! records leads to the promise.
+
+use super::cluster::{Node, Stored};
+use super::finding::{Findings, Property};
+use crate::ids::{Index, NodeId, RecordId, Term, WriteId};
+use crate::replica::Role;
+use crate::time::{Duration, Time};
+
+/// The record that is judged, and its time.
+type Place = (RecordId, Time);
+
+/// What each node has promised, and the first promise that was broken.
+#[derive(Clone, Debug)]
+pub(super) struct Promises {
+    nodes: Vec<Past>,
+    /// For how long after an entry has arrived a follower certainly owes its leader a lease; zero if it owes none.
+    pub(super) lease: Duration,
+    /// Whether a node has believed a corrupted or forged message. Promises mean nothing after that.
+    pub(super) are_void: bool,
+    broken: Option<(Property, Place, String)>,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Past {
+    /// The last entry of the most up-to-date log that it had before it lost any entries.
+    best: (Term, Index),
+    /// The term of the entry that it appended last, and when it did.
+    appended: (Term, Time),
+    /// The latest term in which it has begun to hand over, which ends its lease.
+    handed_over: Term,
+}
+
+fn last_entry(stored: &Stored) -> (Term, Index) {
+    (stored.log.term_at(stored.log.last()).unwrap_or_default(), stored.log.last())
+}
+
+impl Promises {
+    pub(super) fn new(nodes: usize) -> Self {
+        Self { nodes: vec![Past::default(); nodes], lease: Duration::ZERO, are_void: false, broken: None }
+    }
+
+    /// A node is about to lose entries, or may do so. Its earlier acknowledgements were true all the same.
+    pub(super) fn may_lose_entries(&mut self, node: &Node, by_own_will: bool) {
+        // The writes before a truncation can still become durable.
+        let log = if by_own_will { &node.memory } else { &node.disk.stored };
+        let best = &mut self.nodes[node.id.slot()].best;
+        *best = last_entry(log).max(last_entry(&node.disk.stored)).max(*best);
+    }
+
+    #[inline(always)]
+    pub(super) fn appended(&mut self, node: NodeId, term: Term, time: Time) {
+        self.nodes[node.slot()].appended = (term, time);
+    }
+
+    pub(super) fn hands_over(&mut self, leader: &Node) {
+        self.nodes[leader.id.slot()].handed_over = leader.term;
+    }
+
+    /// A follower makes an acknowledgement, which leaves once the write `after` is durable.
+    pub(super) fn acknowledges(&mut self, node: &Node, (index, after): (Index, WriteId), place: Place) {
+        if !node.disk.reaches(index, after) {
+            self.accuse(Property::DurableCommit, place, || {
+                format!("{} acknowledged entry {index} to its leader before that was durable", node.id)
+            });
+        }
+    }
+
+    /// A leader takes it that a follower has its log up to this entry.
+    #[inline]
+    pub(super) fn believes(&mut self, (leader, follower): (&Node, &Node), index: Index, place: Place) {
+        let Some(term) = leader.memory.log.term_at(index).filter(|_| leader.role == Role::Leader) else {
+            return;
+        };
+        if !follower.disk.stored.holds(index, term) && self.nodes[follower.id.slot()].best < (term, index) {
+            self.accuse(Property::DurableCommit, place, || {
+                format!(
+                    "{} counts {} for entry {index} of term {term}, which was never durable there",
+                    leader.id, follower.id
+                )
+            });
+        }
+    }
+
+    /// A leader relies on its lease. `answered` is the term of the latest entry that a client was told of.
+    pub(super) fn reads_by_lease(&mut self, leader: &Node, answered: Term, place: Place) {
+        if answered > leader.term {
+            self.accuse(Property::Linearizability, place, || {
+                format!(
+                    "{} answered a read by its lease of term {}, although the leader of term {answered} had \
+                     answered a client already",
+                    leader.id, leader.term
+                )
+            });
+        }
+    }
+
+    /// A node sends its vote in this term.
+    pub(super) fn votes(
+        &mut self,
+        nodes: &[Node],
+        (voter, candidate): (NodeId, NodeId),
+        term: Term,
+        place: Place,
+    ) {
+        let (followed, at) = self.nodes[voter.slot()].appended;
+        let since = place.1.since(at);
+        let has_lease = |it: &&Node| it.leads(followed) && self.nodes[it.id.slot()].handed_over < followed;
+        if since < self.lease
+            && followed < term
+            && let Some(leader) = nodes.iter().find(has_lease).filter(|it| it.id != candidate)
+        {
+            self.accuse(Property::Linearizability, place, || {
+                format!(
+                    "{voter} voted for {candidate} in term {term} only {since} after it took an entry from {}, \
+                     whose lease rests on that",
+                    leader.id
+                )
+            });
+        }
+    }
+
+    #[cold]
+    fn accuse(&mut self, property: Property, place: Place, message: impl FnOnce() -> String) {
+        if !self.are_void {
+            self.broken.get_or_insert_with(|| (property, place, message()));
+        }
+    }
+
+    /// Adds the first broken promise to findings that have no violation.
+    pub(super) fn settle(&self, findings: &mut Findings) {
+        if let Some((property, (record, time), message)) =
+            self.broken.as_ref().filter(|_| findings.violations == 0)
+        {
+            findings.accuse_at(*property, (*record, *time), || message.clone());
+        }
+    }
+
+    /// The record at which the first promise was broken.
+    pub(super) fn first_broken(&self) -> Option<RecordId> {
+        self.broken.as_ref().map(|(_, (record, _), _)| *record)
+    }
+}
