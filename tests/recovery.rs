@@ -3,7 +3,7 @@
 use crate::hunt::{profile, shipped};
 use squall::fuzz::{Drawn, Failure, Strategy};
 use squall::ids::{NodeId, Term};
-use squall::plan::{Expectation, Plan, Profile};
+use squall::plan::{Core, Expectation, Plan, Profile};
 use squall::raft::RaftSoftware;
 use squall::replica::*;
 use squall::report::{Report, RunVerdict};
@@ -25,6 +25,10 @@ enum Deadlock {
     OneNode,
     /// Node 2 drops all entries from one snapshot that it installs to the next.
     UntilNextSnapshot,
+    /// Node 2 takes no part in elections.
+    Abstains,
+    /// Node 2 drops reads unless it leads.
+    DropsReads,
 }
 
 const DEADLOCKS: [Deadlock; 4] =
@@ -60,7 +64,8 @@ impl Software for Variant {
         let is_wedged = boot.recovered.hard_state.term > Term::ZERO
             && (self.deadlock == Some(Deadlock::AfterRestart)
                 || self.deadlock == Some(Deadlock::OneNode) && boot.id == NodeId(2));
-        let deadlock = self.deadlock.filter(|it| *it != Deadlock::UntilNextSnapshot || boot.id == NodeId(2));
+        let of_node_2 = [Deadlock::UntilNextSnapshot, Deadlock::Abstains, Deadlock::DropsReads];
+        let deadlock = self.deadlock.filter(|it| !of_node_2.contains(it) || boot.id == NodeId(2));
         let raft = RaftSoftware.boot(Boot { options: &options, ..boot }, out)?;
         Ok(Box::new(Node { raft, deadlock, is_wedged, drops_entries: false, status: out.status }))
     }
@@ -105,6 +110,9 @@ impl Replica for Node {
             _ if self.is_wedged => out.deadline = None,
             (Some(Deadlock::NoCampaign), Input::Wake) if !leads => out.deadline = None,
             (Some(Deadlock::NoCommit), Input::Propose { .. }) if leads => {}
+            (Some(Deadlock::DropsReads), Input::Read { .. }) if !leads => {}
+            (Some(Deadlock::Abstains), Input::Receive { kind, payload, .. })
+                if is_of_election(kind, payload) => {}
             (_, Input::Receive { kind, payload, .. }) if self.drops_entries && has_entries(kind, payload) => {
             }
             _ => self.raft.step(now, input, out),
@@ -121,6 +129,11 @@ impl Replica for Node {
 
 fn has_entries(kind: u8, payload: &[u8]) -> bool {
     RaftSoftware.classify(kind, payload).is_some_and(|it| it.function == Some(Function::AppendEntries))
+}
+
+fn is_of_election(kind: u8, payload: &[u8]) -> bool {
+    let traffic = RaftSoftware.classify(kind, payload).and_then(|it| it.function?.traffic());
+    matches!(traffic, Some(Traffic::Votes | Traffic::PreVotes))
 }
 
 fn software(timers: Timers, pre_vote: bool, deadlock: Option<Deadlock>) -> Own {
@@ -345,4 +358,38 @@ fn a_follower_that_only_a_later_snapshot_frees_is_caught_by_a_probe() {
         }
         assert!(first_failure(hunt(&profile, strategy, right), 40).is_none(), "{strategy:?}");
     }
+}
+
+/// The first failure in a mild hunt with this deadlock. It replays, and correct software passes it.
+fn found_by_probe(deadlock: Deadlock, is_probe: fn(&Plan) -> bool) -> Plan {
+    let profile = profile(
+        r#"(format: 1, name: "mild", duration: "30s", settle: "3s",
+            cluster: (voters: [(3, 1)], pre_vote: 1, reads: (likely: 1)),
+            clients: (count: (1, 1), rate: (20, 40), timeout: ("1s", "1s")),
+            storm: [(likely: 1, every: ("500ms", "1s"), for: ("400ms", "600ms"), do: Crash(Leader))])"#,
+    );
+    let [wrong, right] = [Some(deadlock), None].map(|deadlock| software(Timers::Drawn, true, deadlock));
+    let mut hunter = hunt(&profile, Strategy::Blind, wrong).hunter();
+    let found = (0..100).map(|seed| hunter.run(seed)).find(|run| is_probe(&run.plan));
+    let RandomRun { plan, report, .. } = found.expect("a probe that fails");
+    assert_eq!(report.verdict, RunVerdict::Expectation);
+    let again = replayed(&plan, wrong);
+    assert_eq!((again.digest, Failure::of(&again)), (report.digest, Failure::of(&report)));
+    assert_eq!(replayed(&plan, right).verdict, RunVerdict::Pass);
+    plan
+}
+
+#[test]
+fn a_voter_that_the_others_can_do_without_is_caught_by_a_bare_quorum() {
+    let plan = found_by_probe(Deadlock::Abstains, |plan| plan.settle.is_some_and(|it| it.core != Core::All));
+    assert!(
+        matches!(plan.settle.unwrap().core, Core::Nodes(quorum) if quorum.contains(NodeId(2))),
+        "{plan:?}"
+    );
+}
+
+#[test]
+fn a_follower_that_no_client_asks_is_asked_by_a_probe() {
+    let plan = found_by_probe(Deadlock::DropsReads, |plan| !plan.extras.requests.is_empty());
+    assert_eq!(plan.extras.requests.len(), 6);
 }

@@ -81,6 +81,7 @@ pub(super) fn drop_recovery(plan: &mut Plan) {
 pub(super) fn drop_events_after_end(plan: &mut Plan) {
     let end = Time::ZERO + plan.duration;
     plan.faults.retain(|fault| begin(fault) < end);
+    plan.extras.requests.retain(|request| request.at < end);
     for fault in &mut plan.faults {
         if finish(fault).is_some_and(|until| until >= end) {
             fault.end = End::Never;

@@ -2,7 +2,7 @@
 //!
 //! - [`draw`] makes the plan of a random run from a profile and a seed.
 //! - `recovery` lets a run go on until its cluster has recovered, or has had its time.
-//! - `stalls` finds a follower that may have caught up only by luck, and makes a probe that denies it that luck.
+//! - `probes` let a run go on in other ways from its middle, for example from one of the `stalls` of a follower.
 //! - `learner` varies the plans whose runs reached rare `situations`.
 //! - [`Resolver`] observes a run and writes it down as a script, with every fault at a fixed time and with fixed
 //!   targets.
@@ -22,6 +22,7 @@ mod learner;
 mod likeness;
 mod overload;
 mod owed;
+mod probes;
 mod recipe;
 mod recovery;
 mod reroll;
@@ -42,10 +43,10 @@ pub use drawn::Drawn;
 pub(crate) use learner::Learner;
 pub use learner::{SERIES, Strategy};
 pub(crate) use likeness::{Causes, Likeness, Probe};
+pub(crate) use probes::Probes;
 pub(crate) use recovery::{Exemption, Recovery, Tested, USUAL_BOUND};
 pub use resolve::Resolver;
 pub use shrink::{Shrink, Shrunk, Trial};
 pub use signature::{Failure, Signature, slug_of};
 pub(crate) use situations::Situations;
-pub(crate) use stalls::Stalls;
 pub(crate) use timers::{SETTINGS, Timeouts, Timers, usual_timeout};

@@ -8,7 +8,7 @@ use super::pool::{in_order, in_turns};
 use super::run::{Options, judge, outcome, watch};
 use super::{probe, quiet};
 use crate::fuzz::{
-    Exemption, Failure, Learner, Recovery, SERIES, Situations, Stalls, Strategy, Tested, Timers, USUAL_BOUND,
+    Exemption, Failure, Learner, Probes, Recovery, SERIES, Situations, Strategy, Tested, Timers, USUAL_BOUND,
     draw, fit, left_out, usual_timeout,
 };
 use squall_core::ids::Index;
@@ -25,8 +25,12 @@ use std::ops::ControlFlow;
 /// Of this many learned runs that owe service, one is checked for it. That takes the whole run.
 const SERVICE_EVERY: u64 = 8;
 
-/// Of this many blind runs of Squall's own Raft, one is watched for stalls. Watching slows down only such fast runs.
-const STALLS_EVERY: u64 = 8;
+/// Of this many blind runs of Squall's own Raft, one is watched for probes. Watching slows down only such fast runs.
+/// Of any software, one in this many runs may have its quorums probed.
+const PROBES_EVERY: u64 = 8;
+
+/// A thread that has made twice this many runs ahead of their turn waits, since their results take memory.
+const MOST_AHEAD: u64 = 50_000;
 
 /// The settings of random runs.
 #[derive(Clone, Copy)]
@@ -168,10 +172,10 @@ impl<'a> Hunt<'a> {
         self.run_watched(plan, left_out, None)
     }
 
-    /// The same, with an observer of stalls if one is given.
-    fn run_watched(&self, plan: Plan, left_out: Vec<Unexpressed>, stalls: Option<&mut Stalls>) -> RandomRun {
+    /// The same, with an observer for probes if one is given.
+    fn run_watched(&self, plan: Plan, left_out: Vec<Unexpressed>, probes: Option<&mut Probes>) -> RandomRun {
         let (mut judges, mut coverage) = (Judges::new(&plan), self.coverage(&plan));
-        let others = [coverage.as_mut().map(|it| it as &mut dyn Observer), stalls.map(|it| it as _)];
+        let others = [coverage.as_mut().map(|it| it as &mut dyn Observer), probes.map(|it| it as _)];
         let mut others: Vec<&mut dyn Observer> = others.into_iter().flatten().collect();
         let outcome = judge(&plan, &mut judges, &mut others, &Options::over(self.software));
         RandomRun { report: Report::new(&plan, &judges, outcome), plan, left_out, coverage }
@@ -181,16 +185,20 @@ impl<'a> Hunt<'a> {
     fn run_blind(&self, seed: u64) -> RandomRun {
         let (plan, recovery) = self.drawn(seed);
         let is_own = self.software.is_none() && self.profile.implementation == Implementation::Squall;
-        let mut stalls = (!is_own || seed.is_multiple_of(STALLS_EVERY)).then(|| Stalls::new(&plan));
-        let run = self.run_watched(plan, left_out(self.profile, seed), stalls.as_mut());
-        self.probed(self.until_recovered(run, &recovery), stalls.as_ref())
+        let turn = seed.is_multiple_of(PROBES_EVERY).then_some(seed / PROBES_EVERY);
+        let mut probes = (!is_own || turn.is_some()).then(|| Probes::new(&plan));
+        let run = self.run_watched(plan, left_out(self.profile, seed), probes.as_mut());
+        self.probed(self.until_recovered(run, &recovery), probes.as_ref(), turn)
     }
 
-    /// The run itself, unless it has passed and its probe fails: then the probe.
-    fn probed(&self, run: RandomRun, stalls: Option<&Stalls>) -> RandomRun {
-        let stalls = stalls.filter(|_| Failure::of(&run.report).is_none());
-        let probe = stalls.and_then(|stalls| stalls.probe(&run.plan, self.tested()));
-        match probe.and_then(|plan| Some((quiet::failure(&plan, self.software)?, plan))) {
+    /// The run itself, unless it has passed and one of its probes fails: then that probe. Only a run with a `turn`
+    /// may have its quorums probed.
+    fn probed(&self, run: RandomRun, probes: Option<&Probes>, turn: Option<u64>) -> RandomRun {
+        let Some(probes) = probes.filter(|_| Failure::of(&run.report).is_none()) else { return run };
+        let others = turn.map(|turn| probes.of_disarray(&run.plan, self.tested(), turn));
+        let mut all =
+            probes.of_stall(&run.plan, self.tested()).into_iter().chain(others.into_iter().flatten());
+        match all.find_map(|plan| Some((quiet::failure(&plan, self.software)?, plan))) {
             Some((report, plan)) => RandomRun { plan, report, ..run },
             None => run,
         }
@@ -209,7 +217,8 @@ impl<'a> Hunt<'a> {
         let (choice, plan, left_out) = learner.choose(seed);
         let mut plan = fit(plan, self.software);
         plan.events = self.events;
-        if seed % SERVICE_EVERY != SERVICE_EVERY - 1 {
+        let turn = (seed % SERVICE_EVERY == SERVICE_EVERY - 1).then_some(seed / SERVICE_EVERY);
+        if turn.is_none() {
             plan.expectations.retain(|it| !is_service(it));
         }
         let recovery = Recovery::begin(&mut plan, self.tested());
@@ -220,7 +229,7 @@ impl<'a> Hunt<'a> {
         let cut = scout.has_recovered
             && plan.expectations.iter().any(|it| matches!(it, Expectation::LeaderWithin { .. }));
         let report = Report::new(&plan, &scout.judges, Outcome { cut, ..outcome(&plan, ended, &options) });
-        learner.learn(choice, scout.situations, scout.stalls.faults.clone(), &report);
+        learner.learn(choice, scout.situations, scout.probes.faults.clone(), &report);
         if scout.judges.accuse() {
             return self.run_broken(plan, report.simulated, left_out);
         }
@@ -229,7 +238,7 @@ impl<'a> Hunt<'a> {
             return self.until_recovered(self.run_whole(plan, left_out), &recovery);
         }
         let run = RandomRun { plan, report, left_out, coverage: scout.coverage };
-        self.probed(self.until_recovered(run, &recovery), Some(&scout.stalls))
+        self.probed(self.until_recovered(run, &recovery), Some(&scout.probes), turn)
     }
 }
 
@@ -267,7 +276,7 @@ const fn is_service(expectation: &Expectation) -> bool {
 struct Scout {
     judges: Judges,
     situations: Situations,
-    stalls: Stalls,
+    probes: Probes,
     coverage: Option<Coverage>,
     /// When to look next whether the run may end; `None` if it may not.
     next_look: Option<Time>,
@@ -293,7 +302,7 @@ impl Scout {
             unserved_since: plan.settle.filter(|_| owes_success).map(|settle| settle.from),
             judges: Judges::new(plan).stopping_at_violation(true),
             situations: Situations::new(plan),
-            stalls: Stalls::new(plan),
+            probes: Probes::new(plan),
             coverage,
             next_look,
             wait,
@@ -313,7 +322,7 @@ impl Observer for Scout {
     fn observe(&mut self, record: &Record) {
         self.judges.observe(record);
         self.situations.observe(record);
-        self.stalls.observe(record);
+        self.probes.observe(record);
         self.coverage.iter_mut().for_each(|coverage| coverage.observe(record));
         if let Body::Applied { index, .. } | Body::Restored { index, .. } = record.body
             && let Some(applied) = record.node.as_node().and_then(|node| self.applied.get_mut(node.slot()))

@@ -1,9 +1,9 @@
-//! Runs a probe in which clients fall silent (`fuzz/stalls`), until every member has caught up.
+//! Runs a probe (`fuzz/probes`) until what it expects has happened.
 
 use super::run::{Options, outcome, watch};
 use crate::fuzz::Failure;
 use squall_core::ids::{Index, NodeId, NodeSet};
-use squall_core::plan::Plan;
+use squall_core::plan::{Expectation, Plan};
 use squall_core::replica::{Role, Software};
 use squall_core::time::Time;
 use squall_core::trace::{Body, Hindrance, Note, Observer, Record};
@@ -22,7 +22,9 @@ pub(super) fn failure(probe: &Plan, software: Option<Own>) -> Option<Report> {
         applied: vec![Index::ZERO; probe.cluster.nodes() as usize],
         goal: Index::ZERO,
         leader: None,
-        have_caught_up: false,
+        expected: *probe.expectations.first()?,
+        accepted: None,
+        is_met: false,
     };
     let options = Options::over(software);
     let ended = watch(probe, probe.seed, &mut watched, &options);
@@ -30,8 +32,9 @@ pub(super) fn failure(probe: &Plan, software: Option<Own>) -> Option<Report> {
         return None;
     }
     let report = Report::new(probe, &watched.judges, outcome(probe, ended, &options));
-    let is_owed =
-        report.verdict != RunVerdict::Expectation || watched.leader.is_some_and(|it| watched.has_goal(it));
+    let is_owed = report.verdict != RunVerdict::Expectation
+        || !matches!(watched.expected, Expectation::NoLaggards { .. })
+        || watched.leader.is_some_and(|it| watched.has_goal(it));
     (is_owed && Failure::of(&report).is_some()).then_some(report)
 }
 
@@ -44,7 +47,10 @@ struct Watched {
     goal: Index,
     /// The node that was elected last.
     leader: Option<NodeId>,
-    have_caught_up: bool,
+    expected: Expectation,
+    /// The entry that a leader has accepted first since the run settled.
+    accepted: Option<Index>,
+    is_met: bool,
 }
 
 impl Watched {
@@ -68,9 +74,20 @@ impl Observer for Watched {
             (Body::Applied { index, .. } | Body::Restored { index, .. }, Some(applied)) => *applied = index,
             (Body::Booted { .. }, Some(applied)) => *applied = Index::ZERO,
             (Body::RoleChanged { role: Role::Leader, .. }, _) => self.leader = node,
+            (Body::Accepted { index, .. }, _) if record.time > self.settles => {
+                self.accepted = self.accepted.or(Some(index))
+            }
             _ => {}
         }
-        self.have_caught_up = record.time > self.settles && self.members.iter().all(|it| self.has_goal(it));
+        self.is_met = match (self.expected, record.body) {
+            (Expectation::NoLaggards { .. }, _) => {
+                record.time > self.settles && self.members.iter().all(|it| self.has_goal(it))
+            }
+            (Expectation::Progress { .. }, Body::Acknowledged { index, .. }) => {
+                self.is_met || self.accepted.is_some_and(|first| first <= index)
+            }
+            _ => self.is_met,
+        };
     }
 
     fn hindered(&mut self, hindrance: &Hindrance) {
@@ -82,6 +99,6 @@ impl Observer for Watched {
     }
 
     fn is_done(&self) -> bool {
-        self.have_caught_up && !self.judges.accuse()
+        self.is_met && !self.judges.accuse()
     }
 }
