@@ -33,9 +33,13 @@ pub(super) struct Arguments {
     #[arg(long, value_name = "A..B", value_parser = seeds)]
     seeds: Option<Range<u64>>,
     /// Vary the runs that reached rare situations, which finds most bugs sooner. A run then builds on the earlier ones in its series of
-    /// 1,000 seeds; threads and shards take whole series.
+    /// seeds; threads and shards take whole series.
     #[arg(long)]
     learn: bool,
+    /// Number of seeds in a series. Longer ones reach rarer situations. By default 1,000, and up to 40,000 in a long
+    /// hunt that is no shard.
+    #[arg(long, value_name = "N", value_parser = positive::<NonZeroU64>, requires = "learn")]
+    series: Option<NonZeroU64>,
     #[command(flatten)]
     whose: Whose,
     /// Use fresh seeds for each commit: those of --seeds, counted from a number derived from this hash. The same commit always gets the same
@@ -111,6 +115,15 @@ const REGRESSIONS: &str = "scenarios/regressions";
 /// Number of seeds reserved for each commit.
 const SEEDS_OF_COMMIT: u64 = 1_000_000;
 
+/// The lengths of series that a long hunt may get. Each divides [`SEEDS_OF_COMMIT`].
+const LONG_SERIES: [u64; 5] = [40_000, 20_000, 8000, 4000, 2000];
+
+/// A long hunt has at least this many series, so that its threads have work.
+const LEAST_SERIES: u64 = 16;
+
+/// The seeds of a series for each minute of a hunt that ends by time. Slow software still finishes one.
+const SERIES_FOR_MINUTE: u64 = 250;
+
 /// Number of seeds of a hunt without an end.
 const ENDLESS: u64 = u32::MAX as u64;
 
@@ -136,6 +149,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     header.implementation = (profile.implementation != own).then(|| profile.implementation.name().to_owned());
     header.version = profile.implementation.version();
     (header.learning, header.recover_within) = (arguments.learn, arguments.recover_within);
+    header.series = arguments.series(&seeds.range);
     let (results, held) = arguments.results(&header, &seeds, output)?;
     runner::report_when_interrupted();
     output.diagnose(&arguments.beginning(&profile, &seeds, held.len()));
@@ -201,7 +215,19 @@ impl Arguments {
             Failure::bad_input("`--commit` counts these seeds beyond 2^64; write smaller ones")
         })?;
         let shard = shard::shard(self.shard, self.shards, shard::variable).map_err(Failure::bad_input)?;
-        Ok(Seeds { range, shard: shard.unwrap_or(Shard::WHOLE).for_strategy(self.strategy()) })
+        let shard =
+            shard.unwrap_or(Shard::WHOLE).for_strategy(self.strategy()).in_series_of(self.series(&range));
+        Ok(Seeds { range, shard })
+    }
+
+    /// The length of a series, if it is not the usual one. Shards keep that, so that any number of them have work.
+    fn series(&self, range: &Range<u64>) -> Option<NonZeroU64> {
+        let by_seeds = self.has_end().then(|| (range.end - range.start) / LEAST_SERIES);
+        let by_time = self.time.map(|time| time.nanos() / 60_000_000_000 * SERIES_FOR_MINUTE);
+        let most = by_seeds.into_iter().chain(by_time).min().filter(|_| self.learn && !self.is_shard());
+        let fits = |length: &u64| Some(*length) <= most && range.start.is_multiple_of(*length);
+        let long = LONG_SERIES.into_iter().find(fits).and_then(NonZeroU64::new);
+        self.series.or(long).filter(|length| length.get() != SERIES)
     }
 
     /// The results file of a shard, and the runs already in it.
@@ -227,7 +253,8 @@ impl Arguments {
 
     /// The warning for a shard without seeds. It is no error, since the other shards have all of them.
     fn empty_shard(&self, Seeds { range, shard }: &Seeds) -> String {
-        let series = format!("; with `--learn` a shard takes whole series of {}", counted(SERIES, "seed"));
+        let length = self.series.map_or(SERIES, NonZeroU64::get);
+        let series = format!("; with `--learn` a shard takes whole series of {}", counted(length, "seed"));
         let series = if self.learn { &series } else { "" };
         format!(
             "warning: shard {shard} has none of the seeds {range:?}, so it tests nothing\nhelp: use fewer shards or more seeds{series}"
@@ -240,7 +267,8 @@ impl Arguments {
         let shard = seeds.shard.suffix();
         let held = if held == 0 { String::new() } else { format!("; {held} of them are there already") };
         let version = env!("CARGO_PKG_VERSION");
-        let learning = if self.learn { ", learning" } else { "" };
+        let series = self.series(&seeds.range).map_or(String::new(), |it| format!(" in series of {it}"));
+        let learning = if self.learn { format!(", learning{series}") } else { series };
         let profile = format!("profile {}{}{learning}", profile.name, with_other(profile.implementation));
         match self.has_end() {
             true => format!("squall {version}, {profile}, seeds {start}..{end}{shard}{held}"),
@@ -253,10 +281,10 @@ impl Arguments {
 pub(super) fn campaign(header: &Header, profile: &Profile, first: u64, shard: Shard) -> Campaign {
     let (implementation, named) = (profile.implementation, shell_word(&header.named));
     let command = format!("{} fuzz {named}{}", implementation.program(), option_of_other(implementation));
-    let mut campaign = Campaign::new(&header.profile, command + &header.option_of_bound(), first, shard);
+    let mut campaign = Campaign::new(&header.profile, command + &header.options(), first, shard);
     campaign.recover_within = header.recover_within.or_else(|| scenario::recover_within(&header.text));
     campaign.implementation = implementation;
-    campaign.strategy = header.strategy();
+    (campaign.strategy, campaign.series) = (header.strategy(), header.series);
     campaign.events = header.events;
     campaign.covered = header.coverage.then(|| Covered::new(&profile.sometimes));
     campaign
@@ -266,6 +294,9 @@ pub(super) fn campaign(header: &Header, profile: &Profile, first: u64, shard: Sh
 pub(super) const fn hunt_of<'a>(campaign: &Campaign, profile: &'a Profile) -> Hunt<'a> {
     let mut hunt = Hunt::new(profile, campaign.strategy);
     (hunt.events, hunt.recover_within) = (campaign.events, campaign.recover_within);
+    if let Some(series) = campaign.series {
+        hunt.series = series;
+    }
     hunt
 }
 

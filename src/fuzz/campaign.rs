@@ -110,6 +110,8 @@ pub struct Campaign {
     pub strategy: Strategy,
     /// The user's bound for a leader, if any.
     pub(crate) recover_within: Option<Duration>,
+    /// Number of seeds in a series of runs that learn, if it is not the usual one.
+    pub(crate) series: Option<NonZeroU64>,
     /// Why no run could have failed for want of a leader or of progress, and what to do.
     pub(crate) unjudged: Option<String>,
     /// The version of Squall that made the runs, unless it is this one.
@@ -143,6 +145,7 @@ impl Campaign {
             interrupted: None,
             strategy: Strategy::Blind,
             recover_within: None,
+            series: None,
             unjudged: None,
             made_by: None,
             verdicts: BTreeMap::new(),

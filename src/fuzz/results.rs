@@ -46,6 +46,9 @@ pub struct Header {
     /// Whether the runs learned from each other.
     #[serde(skip_serializing_if = "std::ops::Not::not", default)]
     pub learning: bool,
+    /// Number of seeds in a series of runs that learn, if it is not the usual one.
+    #[serde(skip_serializing_if = "Option::is_none", default)]
+    pub(crate) series: Option<NonZeroU64>,
     /// The bound for a leader, if named in the command.
     #[serde(skip_serializing_if = "Option::is_none", default)]
     pub(crate) recover_within: Option<Duration>,
@@ -72,7 +75,7 @@ pub enum Mismatch {
     /// They were made by different versions.
     #[error("one was made by Squall {0}, the other by {1}")]
     Version(String, String),
-    /// They have different profiles, or differ in `--learn` or `--recover-within`.
+    /// They have different profiles, or differ in `--learn`, `--series` or `--recover-within`.
     #[error("one has the profile {0}, the other {1}")]
     Profile(String, String),
     /// The profile was edited between them.
@@ -119,6 +122,7 @@ impl Header {
             events,
             implementation: None,
             learning: false,
+            series: None,
             recover_within: None,
             ranges: vec![Asked { from: seeds.range.start, to: seeds.range.end }],
             shard: (!seeds.shard.is_whole()).then(|| seeds.shard.to_string()),
@@ -161,12 +165,18 @@ impl Header {
     /// # Errors
     /// If it is invalid.
     pub(crate) fn shard(&self) -> Result<Shard, String> {
-        Ok(self.shard.as_deref().map_or(Ok(Shard::WHOLE), str::parse)?.for_strategy(self.strategy()))
+        Ok(self
+            .shard
+            .as_deref()
+            .map_or(Ok(Shard::WHOLE), str::parse)?
+            .for_strategy(self.strategy())
+            .in_series_of(self.series))
     }
 
-    /// The option `--recover-within` to append to a command line; empty if it was not given.
-    pub(crate) fn option_of_bound(&self) -> String {
-        self.recover_within.map_or(String::new(), |bound| format!(" --recover-within {bound}"))
+    /// The options `--recover-within` and `--series` to append to a command line, as far as they are needed.
+    pub(crate) fn options(&self) -> String {
+        let series = self.series.map_or(String::new(), |series| format!(" --series {series}"));
+        self.recover_within.map_or(String::new(), |bound| format!(" --recover-within {bound}")) + &series
     }
 
     /// How the plans were chosen.
@@ -234,7 +244,7 @@ impl Header {
             return Err(Mismatch::Version(self.version.clone(), other.version.clone()));
         }
         let name = |it: &Self| {
-            let options = format!("{}{}", if it.learning { " --learn" } else { "" }, it.option_of_bound());
+            let options = format!("{}{}", if it.learning { " --learn" } else { "" }, it.options());
             if options.is_empty() {
                 it.profile.clone()
             } else {

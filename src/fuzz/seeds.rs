@@ -37,6 +37,11 @@ impl Shard {
         Self { together: if matches!(strategy, Strategy::Learning) { SERIES } else { 1 }, ..self }
     }
 
+    /// The shard in a hunt whose series have this length, if they don't have the usual one.
+    pub(crate) fn in_series_of(self, series: Option<NonZeroU64>) -> Self {
+        Self { together: series.map_or(self.together, NonZeroU64::get), ..self }
+    }
+
     /// Number of its seeds below this one.
     fn count_below(self, seed: u64) -> u64 {
         let whole = (seed / self.together).saturating_sub(self.number - 1).div_ceil(self.of.get());

@@ -341,3 +341,33 @@ fn a_shard_that_is_told_to_end_is_not_done() {
         stderr(&output)
     );
 }
+
+#[test]
+fn shards_of_other_series_merge_to_the_whole_hunt() {
+    let runs = ["quick", "--seeds", "0..50", "--learn", "--series", "20"];
+    let [whole, parts] = [(); 2].map(|()| tempfile::tempdir().expect("a folder"));
+    exits(&shard("1/1", whole.path(), &[&runs[..], &["--jobs", "1"]].concat()), 0);
+    for share in ["1/2", "2/2"] {
+        exits(&shard(share, parts.path(), &runs), 0);
+    }
+    assert_eq!(fs::read_to_string(results(parts.path(), 2, 2)).unwrap().lines().count(), 1 + 20);
+    let all = merged(&[parts.path()]).0;
+    assert_eq!(all, merged(&[whole.path()]).0);
+    // The usual series goes on where these begin anew.
+    let usual = tempfile::tempdir().expect("a folder");
+    exits(&shard("1/1", usual.path(), &runs[..4]), 0);
+    let usual = merged(&[usual.path()]).0;
+    assert_eq!(
+        usual.lines().zip(all.lines()).skip(1).position(|(one, other)| one != other).map(|it| it >= 20),
+        Some(true)
+    );
+}
+
+#[test]
+fn a_long_hunt_has_long_series() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let hunt = ["fuzz", "canary", "--learn", "--max-failures", "1", "--out", text(folder.path()), "--seeds"];
+    let long = stdout(&squall([&hunt[..], &["0..64000"]].concat()));
+    assert!(long.contains("squall fuzz canary --series 4000 --learn --seeds "), "{long}");
+    assert!(!stdout(&squall([&hunt[..], &["0..10000"]].concat())).contains("--series"));
+}

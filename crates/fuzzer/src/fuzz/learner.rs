@@ -19,7 +19,7 @@ use squall_core::time::Duration;
 use squall_judges::report::Report;
 use squall_language::adapters::Unexpressed;
 
-/// Number of consecutive seeds whose runs learn from each other.
+/// The usual number of consecutive seeds whose runs learn from each other.
 pub const SERIES: u64 = 1000;
 
 /// The cost of drawing and judging a run, in events.
@@ -49,7 +49,7 @@ const BRANCH_PERCENT: u64 = 10;
 /// Number of runs with watchful clients that follow a very close call.
 const FOLLOW_UPS: u64 = 6;
 
-/// A series has at most this many of them, in case a software has such calls all the time.
+/// At most this many of [`SERIES`] runs are follow-ups, in case a software has such calls all the time.
 const MOST_FOLLOW_UPS: u64 = SERIES / 10;
 
 /// The share of all runs, in the unit of [`Part::share`].
@@ -136,6 +136,9 @@ impl Learner {
 
     /// The next plan, and what was left out of it because the implementation does not support it.
     pub(crate) fn choose(&mut self, seed: u64) -> (Choice, Plan, Vec<Unexpressed>) {
+        if seed.is_multiple_of(SERIES) {
+            self.follow_ups = 0;
+        }
         if let Some(choice) = self.follow_up(seed) {
             let (plan, left_out) = self.parts[choice.part].plan(&choice.recipe, seed);
             return (choice, plan, left_out);

@@ -72,6 +72,8 @@ struct Node {
     heard: Time,
     /// When it last answered a client.
     answered: Time,
+    /// Number of terms that it has led, up to 2.
+    reigns: u8,
 }
 
 /// The kinds of events that situations are about.
@@ -106,6 +108,7 @@ enum Event {
     Succession,
     RivalRead,
     Recovery,
+    Constellation,
 }
 
 impl Event {
@@ -189,6 +192,26 @@ impl Situations {
         })
     }
 
+    /// How the nodes stand to each other, as bits: how many terms they are in, with how many terms their logs end,
+    /// how many take themselves for leaders, and how many have this node's log.
+    fn constellation(&self, node: &Node) -> u64 {
+        let different = |of: fn(&Node) -> Term| {
+            let is_first =
+                |(slot, one): &(usize, &Node)| self.nodes[..*slot].iter().all(|it| of(it) != of(one));
+            self.nodes.iter().enumerate().filter(is_first).take(3).count()
+        };
+        let count = |is: &dyn Fn(&Node) -> bool| self.nodes.iter().filter(|it| is(it)).count();
+        let alike = count(&|it| (it.last_term, it.last) == (node.last_term, node.last));
+        let share = usize::from(alike > self.nodes.len() / 2) + usize::from(alike == self.nodes.len());
+        let facts = [
+            different(|it| it.term),
+            different(|it| it.last_term),
+            count(&|it| it.role == Role::Leader),
+            share,
+        ];
+        facts.into_iter().fold(0, |bits, fact| bits << 2 | fact.min(3) as u64)
+    }
+
     /// Notes what a new leader finds: how long recovery took, how the others differ from it, and how lately a
     /// rival answered a client.
     fn reach_election(&mut self, at @ (id, now): (NodeId, Time)) {
@@ -197,6 +220,8 @@ impl Situations {
             self.reach(at, Event::Recovery.with(rounds.into()), 0, if rounds > 0 { CLOSE } else { 1 });
         }
         let leader = self.nodes[id.slot()];
+        self.reach(at, Event::Constellation.with(leader.reigns.into()), self.constellation(&leader), 1);
+        self.nodes[id.slot()].reigns = 2.min(leader.reigns + 1);
         for slot in (0..self.nodes.len()).filter(|slot| *slot != id.slot()) {
             let other = self.nodes[slot];
             let orders = [other.last_term.cmp(&leader.last_term), other.last.cmp(&leader.last)];
@@ -278,6 +303,14 @@ impl Observer for Situations {
             let is_soon = self.magnitude(record.time.since(then)) < 3;
             self.reach(at, event, self.standing(node) << 1 | u64::from(node.unflushed.is_some()), 1);
             self.reach(at, event, before << 8 | u64::from(is_soon), 1);
+            if matches!(record.body, Body::Crashed | Body::Truncated { .. } | Body::Restored { .. }) {
+                self.reach(
+                    at,
+                    Event::Constellation.with(event),
+                    self.constellation(&self.nodes[id.slot()]),
+                    1,
+                );
+            }
             self.nodes[id.slot()].turn = (event, record.time);
         }
         self.update(id, record);

@@ -1,6 +1,7 @@
 //! Makes the random run of a seed, blindly or with what earlier runs have shown.
 //!
-//! **A run depends only on profile, strategy and seed.** A hunt that learns begins anew at each multiple of [`SERIES`],
+//! **A run depends only on profile, strategy and seed.** A hunt that learns begins anew at each multiple of
+//! [`Hunt::series`],
 //! and a run builds on those before it in its series. Series are independent, so threads and shards take whole series,
 //! and any run can be made again from the beginning of its series.
 
@@ -48,6 +49,9 @@ pub struct Hunt<'a> {
     pub has_coverage: bool,
     /// The time within which a leader is owed once the faults are over. By default it follows from the timers.
     pub recover_within: Option<Duration>,
+    /// Number of consecutive seeds whose runs learn from each other; [`SERIES`] by default. Longer series reach
+    /// rarer situations, but each takes one thread.
+    pub series: NonZeroU64,
 }
 
 /// Makes the runs of a hunt on one thread.
@@ -73,7 +77,16 @@ pub struct RandomRun {
 impl<'a> Hunt<'a> {
     /// A hunt in the profile's implementation, without limits and coverage.
     pub const fn new(profile: &'a Profile, strategy: Strategy) -> Self {
-        Self { profile, strategy, events: None, software: None, has_coverage: false, recover_within: None }
+        let series = NonZeroU64::new(SERIES).expect("a series has seeds");
+        Self {
+            profile,
+            strategy,
+            events: None,
+            software: None,
+            has_coverage: false,
+            recover_within: None,
+            series,
+        }
     }
 
     /// A hunter that has learned nothing yet.
@@ -94,13 +107,15 @@ impl<'a> Hunt<'a> {
             let run = |number| work(&mut self.hunter(), nth(number));
             return in_order(threads, count, run, |_, it| take(it));
         }
-        let (skipped, nth, work) = (nth(0) % SERIES, &nth, &work);
-        let first = |series: u64| series.saturating_mul(SERIES).saturating_sub(skipped).min(count);
+        let length = self.series.get();
+        let (skipped, nth, work) = (nth(0) % length, &nth, &work);
+        let first = |series: u64| series.saturating_mul(length).saturating_sub(skipped).min(count);
         let series = |series: u64| {
             let mut hunter = self.hunter();
             (first(series)..first(series + 1)).map(move |number| work(&mut hunter, nth(number)))
         };
-        in_turns(threads, count.saturating_add(skipped).div_ceil(SERIES), 2 * SERIES as usize, series, take);
+        let ahead = length.min(count).min(MOST_AHEAD) as usize * 2;
+        in_turns(threads, count.saturating_add(skipped).div_ceil(length), ahead, series, take);
     }
 
     /// A note on software that does not use the drawn timers: what was measured, and what follows from it.
@@ -249,7 +264,7 @@ impl Hunter<'_> {
         if hunt.strategy == Strategy::Blind {
             return hunt.run_blind(seed);
         }
-        let first = seed - seed % SERIES;
+        let first = seed - seed % hunt.series;
         let (mut learner, next) = match self.learned.take() {
             Some((learner, last)) if (first..seed).contains(&last) => (learner, last + 1),
             _ => (Learner::new(&hunt.tested().timers.stretched(hunt.profile)), first),
