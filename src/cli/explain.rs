@@ -7,6 +7,7 @@ mod document;
 mod failure_text;
 mod failures;
 mod help;
+pub(super) mod likelihood;
 mod outage_text;
 mod periods;
 mod proofs;
@@ -52,7 +53,8 @@ pub(super) struct Arguments {
     /// Number of seeds with which to try what would have helped; 0 skips it. By default 10 to 20, and none for long runs.
     #[arg(long, value_name = "N", value_parser = between(0, 10_000), conflicts_with_all = ["seeds", "span"])]
     trials: Option<u64>,
-    /// Prove all blame that is shown, however many runs that takes. By default proofs get a few seconds.
+    /// Prove all blame that is shown, and find when any failure was decided, however many runs that takes. By default
+    /// each gets a few seconds.
     #[arg(long, conflicts_with = "seeds")]
     prove: bool,
     #[command(flatten)]
@@ -87,8 +89,11 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let help =
         || is_sound.then(|| help::tried(&plan, &report, arguments.trials, arguments.jobs, output)).flatten();
     let answer = Answer::new((&plan, &report), &broken, chosen, arguments.prove);
+    // The periods behind a failed expectation say when it was decided.
+    let is_asked = chosen.is_none() && (arguments.prove || !broken.told.is_empty());
+    let likelihood = || is_asked.then(|| likelihood::measured(&plan, &report, arguments.prove)).flatten();
     if arguments.json {
-        output.print(document::document(&answer, help().as_ref(), &spans))?;
+        output.print(document::document(&answer, help().as_ref(), &spans, likelihood().as_ref()))?;
         return Ok(Status::Held);
     }
     let mut page = output.page();
@@ -102,6 +107,7 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     }
     // The trials take seconds, in which the causes can be read.
     output.print(std::mem::take(&mut page.text))?;
+    likelihood().iter().for_each(|it| page.likelihood(it));
     help().iter().for_each(|help| page.help(help));
     output.print(page.text)?;
     Ok(Status::Held)

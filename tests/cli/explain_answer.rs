@@ -186,3 +186,29 @@ fn operations_that_fail_under_a_working_leader_are_told_in_every_form() {
     assert_in_order(&said("explain", fields, &[]), &parts);
     assert_eq!(document("run", fields)["runs"][0]["slow_periods"][0]["faults"], json!(["backup"]));
 }
+
+/// In one run of six the leader crashes, and nothing can save its term then.
+const RISKY: &str = r#"duration: "2s", cluster: (voters: 3, first_leader: 1), expect: [TermAtMost(1)],
+    storm: [(every: Exponential(mean: "10s"), for: Constant("1s"), do: Crash(Node(1)))]"#;
+
+#[test]
+fn the_fault_that_decides_a_failure_is_named() {
+    let failed = |seed: &String| !output("run", RISKY, &["--seed", seed]).contains("verdict: pass");
+    let seed = (0..60).map(|seed| seed.to_string()).find(failed).expect("a crash");
+    let all = output("explain", RISKY, &["--seed", &seed, "--prove", "--json"]);
+    let all: Value = serde_json::from_str(&all).expect("JSON");
+    let (likelihood, crash) = (&all["likelihood"], &all["outages"][1]["from_ns"]);
+    assert!(likelihood["curve"][0]["failed"].as_u64() < Some(9), "{likelihood}");
+    let [jump] = &likelihood["jumps"].as_array().expect("a list")[..] else { panic!("{likelihood}") };
+    assert_eq!((&jump["from"]["at_ns"], &jump["to"]["failed"]), (crash, &json!(16)), "{likelihood}");
+    let text = said("explain", RISKY, &["--seed", &seed, "--prove"]);
+    assert_in_order(&text, &["Decided", "█", "to 16: ", "crash"]);
+}
+
+#[test]
+fn a_run_that_passes_has_no_likelihood() {
+    assert_eq!(
+        document("explain", &format!(r#"duration: "6s", {CLUSTER}, {TWO_FAULTS}"#))["likelihood"],
+        Value::Null
+    );
+}

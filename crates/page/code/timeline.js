@@ -1,7 +1,7 @@
 // The whole run from left to right: who led, what went wrong, what clients got.
 
 const GUTTER = 66;
-const LANES = /** @type {const} */ ({ axis: 20, row: 19, gap: 6 });
+const LANES = /** @type {const} */ ({ axis: 20, row: 19, gap: 6, curve: 44 });
 
 /** How much of its lane a role fills, so that it shows without colour. */
 const HEIGHTS = [0.22, 0.45, 0.75, 1];
@@ -170,14 +170,15 @@ class Timeline {
 
   draw() {
     [this.targets, this.labels] = [[], []];
-    const { nodes, clients, faults, periods, end } = this.film.run.head;
+    const { nodes, clients, faults, periods, end, likelihood } = this.film.run.head;
     const lane = nodes <= 7 ? 21 : nodes <= 15 ? 16 : Math.max(3, Math.min(12, Math.floor(400 / nodes)));
     const rows = faults.length > 0 ? Math.max(...this.faultRows) + 1 : 0;
     const tops = { vacant: LANES.axis, faults: LANES.axis + LANES.row, lanes: 0, clients: 0 };
     tops.lanes = tops.faults + rows * LANES.row + LANES.gap;
     tops.clients = tops.lanes + nodes * lane + LANES.gap;
     const isExcerpt = periods.length !== 1 || periods[0][0] > 0 || periods[0][1] < end;
-    const height = tops.clients + (clients > 0 ? 38 : 0) + (isExcerpt ? LANES.row : 0);
+    const curve = tops.clients + (clients > 0 ? 38 : 0);
+    const height = curve + (likelihood ? LANES.curve : 0) + (isExcerpt ? LANES.row : 0);
     this.canvas.style.height = `${height}px`;
     const { context, width } = fit(this.canvas);
     this.width = width;
@@ -194,6 +195,7 @@ class Timeline {
     this.lanes.forEach((_, place) => this.drawLane(context, place, tops.lanes + place * lane, lane));
     this.drawLags(context, tops.lanes, lane);
     if (clients > 0) this.drawAnswers(context, tops.clients);
+    if (likelihood) this.drawLikelihood(context, likelihood, curve);
     this.drawBroken(context, tops.lanes, tops.clients - LANES.gap);
     context.fillStyle = style('faint');
     if (isExcerpt) for (const [from, to] of periods) context.fillRect(this.x(from), height - 13, Math.max(2, this.x(to) - this.x(from)), 8);
@@ -204,9 +206,40 @@ class Timeline {
     label('outages', tops.vacant + LANES.row / 2);
     if (rows > 0) label('faults', tops.faults + LANES.row / 2);
     if (clients > 0) ['served', 'failed'].forEach((text, row) => label(text, tops.clients + 12 + 17 * row));
+    if (likelihood) label('risk', curve + LANES.curve / 2);
     if (isExcerpt) label('in full', height - 9);
     context.fillStyle = style('ink');
     this.lanes.forEach((_, place) => place % Math.ceil(12 / lane) === 0 && label(`n${place + 1}`, tops.lanes + place * lane + lane / 2));
+  }
+
+  /**
+   * The share of runs that fail if they go on with other luck.
+   * @param {CanvasRenderingContext2D} context
+   * @param {[number, number, number][]} curve
+   * @param {number} top
+   */
+  drawLikelihood(context, curve, top) {
+    const bottom = top + LANES.curve - 4;
+    const points = curve.map(([time, failed, runs]) => [this.x(time), bottom - (failed / runs) * (LANES.curve - 12)]);
+    context.fillStyle = context.strokeStyle = style('vacant');
+    context.lineWidth = 1.5;
+    context.beginPath();
+    points.forEach(([x, y]) => context.lineTo(x, y));
+    context.stroke();
+    context.lineTo(points[points.length - 1][0], bottom);
+    context.lineTo(points[0][0], bottom);
+    context.globalAlpha = 0.15;
+    context.fill();
+    context.globalAlpha = context.lineWidth = 1;
+    curve.slice(0, -1).forEach(([time, failed, runs], place) => {
+      const [x, y] = points[place];
+      context.fillRect(x - 2, y - 2, 4, 4);
+      this.targets.push({ x, y: top, width: Math.max(1, points[place + 1][0] - x), height: LANES.curve, choose: () => ({
+        title: `Risk at ${moment(time)}`,
+        text: `Of ${runs} runs that go on from here with other luck, ${failed} fail in the same way. Where this curve jumps, the run was lost.`,
+        record: 0,
+      }) });
+    });
   }
 
   /**

@@ -37,6 +37,8 @@ interface Head {
   faults: Fault[];
   broken: Broken[];
   lesson: { title: string; text: string } | null;
+  /** From each of these moments so many of so many runs with other luck fail in the same way. */
+  likelihood?: [number, number, number][];
 }
 
 interface Tally { from: number; to: number; done: number; failed: number }

@@ -19,7 +19,7 @@ mod sheet;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 pub use play::{Engine, LONGEST_QUESTION, Objection};
 pub use recorder::Recorder;
-pub use sheet::{Lesson, Sheet};
+pub use sheet::{Additions, Lesson, Sheet};
 
 const STYLE: &str = include_str!("../code/page.css");
 

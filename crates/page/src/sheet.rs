@@ -9,7 +9,7 @@ use squall_core::ids::RecordId;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
-use squall_fuzzer::runner::{self, Options};
+use squall_fuzzer::runner::{self, Likelihood, Options};
 use squall_judges::report::{ExtendedReport, Lag, Report, RunVerdict, SlowPeriod, with_other};
 use std::collections::BTreeMap;
 
@@ -28,6 +28,17 @@ pub(super) struct Proof {
     pub record: RecordId,
     /// The records in order, ending with that one.
     pub chain: Vec<RecordId>,
+}
+
+/// What a page may show beside a run and its report.
+#[derive(Clone, Debug, Default)]
+pub struct Additions {
+    /// What the run is to teach.
+    pub lesson: Option<Lesson>,
+    /// A sentence about the clients that were served worst.
+    pub unserved_group: Option<String>,
+    /// How likely its failure was over time.
+    pub likelihood: Option<Likelihood>,
 }
 
 /// What a run is to teach.
@@ -84,6 +95,9 @@ struct Head<'a> {
     faults: Vec<Fault<'a>>,
     broken: Vec<Broken<'a>>,
     lesson: Option<Lesson>,
+    /// From each of these moments so many of so many runs with other luck fail in the same way.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    likelihood: Vec<(u64, u32, u32)>,
 }
 
 /// A period in which a node led with a quorum. Periods overlap in a split brain.
@@ -147,22 +161,16 @@ struct Broken<'a> {
 
 impl Sheet {
     /// The run of this plan that the recorder has seen. It is made again for the chain to each broken rule, and for an excerpt
-    /// if the recorder has overflowed. `unserved_group` is a sentence about the clients that were served worst.
-    pub fn new(
-        plan: &Plan,
-        report: &ExtendedReport,
-        recorder: Recorder,
-        lesson: Option<Lesson>,
-        unserved_group: Option<String>,
-    ) -> Self {
-        Self::with_effort(plan, report, recorder, (lesson, unserved_group), Effort::Thorough)
+    /// if the recorder has overflowed.
+    pub fn new(plan: &Plan, report: &ExtendedReport, recorder: Recorder, additions: Additions) -> Self {
+        Self::with_effort(plan, report, recorder, additions, Effort::Thorough)
     }
 
     pub(super) fn with_effort(
         plan: &Plan,
         report: &ExtendedReport,
         recorder: Recorder,
-        (lesson, unserved_group): (Option<Lesson>, Option<String>),
+        Additions { lesson, unserved_group, likelihood }: Additions,
         effort: Effort,
     ) -> Self {
         let (end, proofs) = (report.simulated.nanos(), &proofs(plan, report));
@@ -210,6 +218,11 @@ impl Sheet {
             faults: faults(report),
             broken: report.checks.iter().filter_map(|check| broken(report, check, proofs, &extent)).collect(),
             lesson,
+            likelihood: likelihood
+                .iter()
+                .flat_map(|it| &it.curve)
+                .map(|(at, failed)| (at.nanos(), *failed, Likelihood::RUNS))
+                .collect(),
         };
         let head = serde_json::to_string(&head).expect("numbers and texts");
         let title = lesson.map_or(report.scenario.as_str(), |lesson| lesson.title).to_owned();

@@ -10,11 +10,16 @@ use super::stories::Story;
 use crate::cli::broken_rule;
 use crate::report::json::{client_groups, versioned_sorted};
 use crate::report::{Order, OrderState, Report, Task, blame_json};
-use crate::runner::{self, Proof};
+use crate::runner::{self, Likelihood, Proof};
 use serde_json::{Value, json};
 use squall_core::time::Duration;
 
-pub(super) fn document(answer: &Answer<'_>, help: Option<&Help>, all: &[Explained]) -> String {
+pub(super) fn document(
+    answer: &Answer<'_>,
+    help: Option<&Help>,
+    all: &[Explained],
+    likelihood: Option<&Likelihood>,
+) -> String {
     let Answer { plan, report, broken, .. } = *answer;
     let spans = all.iter().map(|explained| {
         let span = &explained.span;
@@ -47,6 +52,7 @@ pub(super) fn document(answer: &Answer<'_>, help: Option<&Help>, all: &[Explaine
         "outages": blame_json::outages(report),
         "slow_periods": blame_json::slow_periods(report),
         "lags": blame_json::lags(report),
+        "likelihood": likelihood.map(super::likelihood::value),
         "help": help.map(help::value),
     }))
 }

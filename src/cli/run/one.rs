@@ -82,7 +82,7 @@ pub(super) fn run(
     }
     troubles.extend(history.and_then(|history| history.end().err()));
     if let Some(recorder) = recorder {
-        let text = page::of_run(plan, &report, recorder);
+        let text = page::with_likelihood(plan, &report, recorder);
         troubles.extend(page.and_then(|page| page.end(&text).err()));
         if let Some(folder) = &arguments.report {
             troubles.extend(write_run_report(folder, &scenario.report_name(), &report, text).err());

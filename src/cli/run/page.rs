@@ -1,11 +1,12 @@
 //! The HTML page to move through a run.
 
 use crate::cli::Failure;
+use crate::cli::explain::likelihood;
 use crate::report::{ExtendedReport, text, with_other};
-use crate::runner::{self, NewFile, Options};
+use crate::runner::{self, Likelihood, NewFile, Options};
 use anyhow::Context;
 use squall_core::plan::Plan;
-use squall_page::{Lesson, Recorder, Sheet};
+use squall_page::{Additions, Lesson, Recorder, Sheet};
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
@@ -35,8 +36,25 @@ impl Target {
 
 /// The page of a run that was recorded.
 pub(in crate::cli) fn of_run(plan: &Plan, report: &ExtendedReport, recorder: Recorder) -> String {
+    with_curve(plan, report, recorder, None)
+}
+
+/// The same with the likelihood of its failure over time, if it has failed and that takes no more than a few seconds.
+pub(in crate::cli) fn with_likelihood(plan: &Plan, report: &ExtendedReport, recorder: Recorder) -> String {
+    with_curve(plan, report, recorder, likelihood::measured(plan, report, false))
+}
+
+fn with_curve(
+    plan: &Plan,
+    report: &ExtendedReport,
+    recorder: Recorder,
+    likelihood: Option<Likelihood>,
+) -> String {
     let title = format!("{}{}, seed {}", report.scenario, with_other(report.implementation), report.seed);
-    squall_page::render(&title, &[sheet(plan, report, recorder, None)])
+    squall_page::render(
+        &title,
+        &[Sheet::new(plan, report, recorder, Additions { likelihood, ..additions(report) })],
+    )
 }
 
 /// The page of a run that is made once more for it.
@@ -54,5 +72,9 @@ pub(in crate::cli) fn sheet(
     recorder: Recorder,
     lesson: Option<Lesson>,
 ) -> Sheet {
-    Sheet::new(plan, report, recorder, lesson, text::unserved_group(report))
+    Sheet::new(plan, report, recorder, Additions { lesson, ..additions(report) })
+}
+
+fn additions(report: &ExtendedReport) -> Additions {
+    Additions { unserved_group: text::unserved_group(report), ..Additions::default() }
 }

@@ -43,11 +43,7 @@ impl<O: Observer> World<'_, O> {
     /// gives other ones. The faults stay as they are. A replica that can't change its stream gets a clock
     /// that drifts by up to 20 % instead.
     pub fn change_luck(&mut self, number: u64) {
-        let seed = Stream::new(self.faults.seed, "luck", number, 0).word();
-        self.setup.seed = seed;
-        self.network.reseed(seed);
-        self.clients.iter_mut().for_each(|client| client.reseed(seed));
-        self.trace.outside(self.now);
+        let seed = self.reseed_all_but_hosts(number);
         for slot in 0..self.hosts.len() {
             if !self.hosts[slot].reseed(seed) {
                 let word = Stream::new(seed, "drift", slot as u64, 0).word();
@@ -55,6 +51,24 @@ impl<O: Observer> World<'_, O> {
                 self.with_host(slot, |host, _, wire| host.drift(ppm, wire));
             }
         }
+    }
+
+    /// Goes on as another run that could have followed from here: with the other luck of [`Self::change_luck`],
+    /// and with other faults of storms. No clock drifts for it, since that could break a lease.
+    pub fn branch(&mut self, number: u64) {
+        let seed = self.reseed_all_but_hosts(number);
+        self.hosts.iter_mut().for_each(|host| _ = host.reseed(seed));
+        self.redraw_storms(seed);
+    }
+
+    /// Returns the seed of this luck.
+    fn reseed_all_but_hosts(&mut self, number: u64) -> u64 {
+        let seed = Stream::new(self.faults.seed, "luck", number, 0).word();
+        self.setup.seed = seed;
+        self.network.reseed(seed);
+        self.clients.iter_mut().for_each(|client| client.reseed(seed));
+        self.trace.outside(self.now);
+        seed
     }
 
     /// Removes the obstacles, before anything else happens at this instant. [`Remedy::campaign`] also needs

@@ -101,6 +101,27 @@ impl<'p, O: Observer> World<'p, O> {
         }
     }
 
+    /// Draws the faults of storms that have not begun anew, from the streams of another seed. Only an exponential
+    /// wait is drawn again, since the time that it has lasted says nothing about the rest.
+    pub(super) fn redraw_storms(&mut self, seed: u64) {
+        let plan = self.plan;
+        if plan.settle.is_some_and(|settle| settle.from <= self.now) {
+            return;
+        }
+        for ((place, storm), fresh) in (0..).zip(&plan.storms).zip(StormFaults::new_all(plan, seed)) {
+            let faults = &mut self.faults.storms[place as usize];
+            faults.stream = fresh.stream;
+            let ahead = std::mem::replace(&mut faults.ahead, fresh.ahead);
+            let is_memoryless = matches!(storm.every, Distribution::Exponential { .. });
+            self.faults.agenda.retain(|step| *step != Step::Storm(place));
+            if is_memoryless && !plan.extras.storm_triggers.contains_key(&place) {
+                self.schedule_storm_fault(place, self.now.max(storm.during.0));
+            } else {
+                ahead.iter().for_each(|(at, (_, choice))| self.draw_storm_fault(place, *at, choice.event));
+            }
+        }
+    }
+
     /// Schedules the next fault of a storm without a trigger, a random time after `after`.
     fn schedule_storm_fault(&mut self, place: u32, after: Time) {
         if !self.plan.extras.storm_triggers.contains_key(&place) {

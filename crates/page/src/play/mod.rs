@@ -11,7 +11,7 @@ mod task;
 mod tests;
 
 use crate::packed::Effort;
-use crate::{Recorder, Sheet};
+use crate::{Additions, Recorder, Sheet};
 use edit::Edit;
 use lessons::{FREE_PLAY, LESSONS, Lesson};
 use serde::{Deserialize, Serialize};
@@ -190,7 +190,7 @@ fn record(plan: &Plan, examiner: &mut Examiner) -> Result<(Report, Sheet), Strin
         return Err(limits::too_many_events());
     }
     let report = runner::extend(Report::without_periods(plan, &judges, outcome), plan, &judges, &options);
-    let sheet = Sheet::with_effort(plan, &report, recorder, (None, None), Effort::Quick);
+    let sheet = Sheet::with_effort(plan, &report, recorder, Additions::default(), Effort::Quick);
     Ok((Report::clone(&report), sheet))
 }
 

@@ -1,0 +1,88 @@
+//! When a failure was decided, as text and as JSON.
+
+use super::proofs::cost_of_run;
+use crate::cli::output::kind_name;
+use crate::report::Report;
+use crate::report::format::{counted, moment};
+use crate::report::page::{FAINT, ODD, Page};
+use crate::runner::{Jump, Likelihood};
+use anstyle::Style;
+use serde_json::{Value, json};
+use squall_core::plan::Plan;
+use squall_core::time::Time;
+use squall_core::trace::Record;
+
+/// The events that the runs for a curve may take: a few seconds.
+const EVENTS: u64 = 6_000_000;
+
+/// Maximum number of jumps that are named, and of events for each.
+const JUMPS: usize = 3;
+const NAMED: usize = 2;
+
+/// Number of columns of the curve, and their heights from none to all failures.
+const COLUMNS: u64 = 60;
+const HEIGHTS: [char; 9] = ['·', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
+
+/// The curve of a run that has failed. Without `is_unlimited`, only if that takes no more than a few seconds.
+pub(in crate::cli) fn measured(plan: &Plan, report: &Report, is_unlimited: bool) -> Option<Likelihood> {
+    Likelihood::of(
+        plan,
+        report,
+        if is_unlimited { u32::MAX.into() } else { EVENTS / cost_of_run(plan, report) },
+    )
+}
+
+impl Page<'_> {
+    pub(super) fn likelihood(&mut self, Likelihood { curve, jumps, .. }: &Likelihood) {
+        let (runs, [(_, first), .., (end, _)]) = (Likelihood::RUNS, &curve[..]) else { return };
+        self.heading("Decided", &format!("failures in {runs} runs that go on with other luck"));
+        let height = |column: u64| {
+            let at = Time::from_nanos(end.nanos() / (COLUMNS - 1) * column + end.nanos() % (COLUMNS - 1));
+            let failed = curve.iter().rfind(|(time, _)| *time <= at).map_or(*first, |(_, failed)| *failed);
+            HEIGHTS[(failed * 8).div_ceil(runs) as usize]
+        };
+        self.text += &format!("  0s {} {}\n", (0..COLUMNS).map(height).collect::<String>(), moment(*end));
+        if *first * 2 > runs {
+            self.paragraph(
+                &format!("It needs no bad luck: {first} of {runs} runs fail from the start."),
+                ODD,
+            );
+        } else if jumps.is_empty() {
+            self.paragraph("No single moment decided it: the failure became likelier step by step.", FAINT);
+        }
+        for jump in &jumps[jumps.len().saturating_sub(JUMPS)..] {
+            self.paragraph(&sentence(jump), Style::new());
+        }
+    }
+}
+
+fn sentence(Jump { from, to, events, .. }: &Jump) -> String {
+    let (begin, end) = (moment(from.0), moment(to.0));
+    let when = if begin == end { format!("At {begin}") } else { format!("Between {begin} and {end}") };
+    let mut named: Vec<String> = events.iter().take(NAMED).map(event).collect();
+    named.extend(
+        events.get(NAMED..).filter(|it| !it.is_empty()).map(|more| counted(more.len() as u64, "more event")),
+    );
+    let what = if named.is_empty() {
+        "the timing of messages, writes and requests".into()
+    } else {
+        named.join("; ")
+    };
+    format!("{when}, from {} to {}: {what}.", from.1, to.1)
+}
+
+fn event(record: &Record) -> String {
+    let line = record.body.line_without_hashes(&kind_name);
+    record.node.as_node().map_or(line.clone(), |node| format!("{node} {line}"))
+}
+
+pub(super) fn value(likelihood: &Likelihood) -> Value {
+    let point = |(at, failed): &(Time, u32)| json!({ "at_ns": at, "failed": failed });
+    let jump = |it: &Jump| json!({ "from": point(&it.from), "to": point(&it.to), "events": it.events.iter().map(event).collect::<Vec<_>>() });
+    json!({
+        "runs": Likelihood::RUNS,
+        "until_ns": likelihood.until,
+        "curve": likelihood.curve.iter().map(point).collect::<Vec<_>>(),
+        "jumps": likelihood.jumps.iter().map(jump).collect::<Vec<_>>(),
+    })
+}
