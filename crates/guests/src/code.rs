@@ -7,8 +7,8 @@
 //!   A loop that no branch is left for becomes a block, which needs no check of the fuel.
 //! - **Go's `File.Sync` calls Squall's package**, where a goroutine can wait. A call to the host would stop all goroutines.
 
-use super::fuel;
-use super::limits::MOST_STACK;
+use crate::fuel;
+use crate::limits::MOST_STACK;
 use std::collections::BTreeSet;
 use wasm_encoder::{BlockType as Type, Encode, InstructionSink};
 use wasmparser::{

@@ -1,9 +1,9 @@
 //! A module in machine code.
 
-use super::fuel;
-use super::limits::MACHINE_STACK;
-use super::prepare::prepare;
-use super::wasi::{Host, offer};
+use crate::fuel;
+use crate::limits::MACHINE_STACK;
+use crate::prepare::prepare;
+use crate::wasi::{Host, offer};
 use std::sync::{Arc, OnceLock};
 use wasmtime::{Cache, CacheConfig, Config, Engine, Error, InstancePre, Linker, Module, Result, Strategy};
 

@@ -8,8 +8,8 @@ mod names;
 #[cfg(test)]
 mod tests;
 
-use super::fuel;
-use super::limits::MIB;
+use crate::fuel;
+use crate::limits::MIB;
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;

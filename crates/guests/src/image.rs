@@ -1,8 +1,8 @@
 //! What an instance is once it is initialised, so that others need not do that again: the changed pages of its memory, its globals,
 //! its clock and its descriptors.
 
-use super::prepare::name_of_global;
-use super::wasi::{Descriptors, Host};
+use crate::prepare::name_of_global;
+use crate::wasi::{Descriptors, Host};
 use wasmtime::{Global, Instance, Memory, Result, Store, Val};
 
 /// The pieces in which a memory is compared: pages of the machine.

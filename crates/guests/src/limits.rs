@@ -1,4 +1,4 @@
-//! The limits of a module's size, stack and memory. Those of its work are in `budget`, and those of its files in `file_system`.
+//! The limits of a module's size, stack and memory. Those of its work are in `work_budget`, and those of its files in `file_system`.
 
 use wasmtime::{ResourceLimiter, Result};
 

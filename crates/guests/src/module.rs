@@ -1,16 +1,16 @@
 //! Loading a compiled module: initialising it once for all its instances.
 
-use super::about::About;
-use super::budget::{MOST_FUEL, endless};
-use super::code::STACK_IS_FULL;
-use super::compiled::Compiled;
-use super::endless::EndlessSteps;
-use super::file_system::FileSystem;
-use super::image::Image;
-use super::last_words::{last_words, too_deep};
-use super::limits::MOST_STACK;
-use super::prepare::{STACK_EXPORT, START_EXPORT};
-use super::wasi::{Capture, Host};
+use crate::code::STACK_IS_FULL;
+use crate::compiled::Compiled;
+use crate::exit_reason::{last_words, too_deep};
+use crate::file_system::FileSystem;
+use crate::image::Image;
+use crate::limits::MOST_STACK;
+use crate::out_of_fuel::EndlessSteps;
+use crate::prepare::{STACK_EXPORT, START_EXPORT};
+use crate::self_description::About;
+use crate::wasi::{Capture, Host};
+use crate::work_budget::{MOST_FUEL, endless};
 use squall::rng::Stream;
 use std::sync::{Arc, Mutex};
 use wasmtime::{Error, Global, Instance, Memory, Result, Store, Trap, Val};

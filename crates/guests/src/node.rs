@@ -1,12 +1,12 @@
 //! One server: an instance of the module, stepped with one input at a time. Whatever goes wrong inside ends it with a message.
 
-use super::budget::Budget;
-use super::endless::EndlessSteps;
-use super::file_system::FileSystem;
-use super::input;
-use super::module::{Loaded, Parts, at};
-use super::output::{Storage, Wrong, output};
-use super::shape::Shape;
+use crate::file_system::FileSystem;
+use crate::input;
+use crate::log_shape::Shape;
+use crate::module::{Loaded, Parts, at};
+use crate::out_of_fuel::EndlessSteps;
+use crate::output::{Storage, Wrong, output};
+use crate::work_budget::Budget;
 use squall::ids::{Index, WriteId};
 use squall::replica::{Boot, Effect, Effects, Input, Members, Order, Replica, Topic, Unrecoverable};
 use squall::time::LocalTime;

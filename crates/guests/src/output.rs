@@ -1,8 +1,8 @@
 //! What a guest wants done, read from bytes that may be anything.
 
-use super::budget::Budget;
-use super::file_system::FileSystem;
-use super::shape::Shape;
+use crate::file_system::FileSystem;
+use crate::log_shape::Shape;
+use crate::work_budget::Budget;
 use squall::ids::{Index, NodeId, RequestId, Term, WriteId};
 use squall::replica::{
     Abort, Bytes, Change, ChangeStep, Effect, Effects, HardState, Members, Membership, NoChange, NoTransfer,

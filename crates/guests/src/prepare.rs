@@ -3,8 +3,8 @@
 //! Its functions are rewritten (`code`). Globals can be read and set only if they are exported, so it gets exports for all that change.
 //! Its start function becomes an export too, and is called like any other.
 
-use super::code::Rewriter;
-use super::limits::MOST_MEMORIES;
+use crate::code::Rewriter;
+use crate::limits::MOST_MEMORIES;
 use wasm_encoder::{
     CodeSection, ConstExpr, ExportKind, ExportSection, GlobalSection, GlobalType, Module, RawSection, ValType,
 };

@@ -1,11 +1,11 @@
 //! A module as software for Squall.
 
-use super::about::{Kind, MORE_CHANGES};
-use super::compiled::Compiled;
-use super::limits::{MIB, MOST_MODULE_BYTES};
-use super::module::{Loaded, Start};
-use super::node::Node;
-use super::wasi::Capture;
+use crate::compiled::Compiled;
+use crate::limits::{MIB, MOST_MODULE_BYTES};
+use crate::module::{Loaded, Start};
+use crate::node::Node;
+use crate::self_description::{Kind, MORE_CHANGES};
+use crate::wasi::Capture;
 use squall::adapters::{Guests, Own};
 use squall::ids::{Index, Term};
 use squall::replica::{

@@ -12,9 +12,9 @@ mod time;
 pub(super) use descriptors::Descriptors;
 pub(super) use streams::{Capture, is_go_panic};
 
-use super::file_system::{Errno, FileSystem};
-use super::fuel;
-use super::limits::Limits;
+use crate::file_system::{Errno, FileSystem};
+use crate::fuel;
+use crate::limits::Limits;
 use squall::rng::Stream;
 use std::sync::Arc;
 use wasmtime::{Caller, Error, Extern, ExternType, Linker, Memory, Module, Result, Trap, Val};

@@ -4,13 +4,13 @@ mod chrome;
 pub mod history;
 mod history_lines;
 mod json_lines;
-mod scribe;
 mod shiviz;
 mod text_lines;
+mod trace_writer;
 
 pub use chrome::ChromeTrace;
 pub use history_lines::HistoryLines;
 pub use json_lines::JsonLines;
-pub use scribe::{Format, KindName, Scribe};
 pub use shiviz::ShiViz;
 pub use text_lines::TextLines;
+pub use trace_writer::{Format, KindName, Scribe};

@@ -9,6 +9,7 @@ mod election_safety;
 mod exactly_once;
 mod leader_append_only;
 mod leader_completeness;
+mod linearizability;
 mod log_matching;
 mod members;
 mod one_vote;
@@ -137,6 +138,3 @@ fn records_of_unknown_nodes_and_clients_are_ignored() {
     s.record(NodeId(9), Body::Crashed).invokes(1, 1).done(1, 1);
     s.is_innocent(CommittedChain);
 }
-
-#[path = "linearizability_tests.rs"]
-mod linearizability_tests;

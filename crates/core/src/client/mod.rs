@@ -9,11 +9,11 @@
 //! operation ends as unknown too.
 
 mod backoff;
-mod errand;
+mod request;
 mod retries;
 mod session;
 
-pub use errand::Errand;
+pub use request::Errand;
 pub(crate) use retries::breaker_limits;
 
 use crate::collections::IdMap;
@@ -26,7 +26,7 @@ use crate::rpc::frame::{self, CLIENT_REPLY, CLIENT_REQUEST, Header};
 use crate::rpc::store::{Command, Reply, decode_reply, encode_command};
 use crate::time::{Duration, Time};
 use crate::trace::{Body, Channel, Impact, Observer, Operation, Outcome, Rejection, Setting};
-use errand::{OpenOperation, RequestState};
+use request::{OpenOperation, RequestState};
 use retries::RetryPolicy;
 use session::SessionState;
 use std::collections::VecDeque;

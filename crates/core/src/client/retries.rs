@@ -4,7 +4,7 @@
 //! Registrations of a session have no limit, because all operations wait for one.
 
 use super::backoff::{RetryBudget, backoff};
-use super::errand::Errand;
+use super::request::Errand;
 use super::{Client, Timer};
 use crate::ids::{CallId, NodeId};
 use crate::net::Wire;

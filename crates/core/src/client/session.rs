@@ -8,7 +8,7 @@
 //! effect: it ends as unknown, and the next one opens a new session. If the answer to a registration is lost, nobody
 //! uses that session and it is dropped in time.
 
-use super::errand::{Errand, RequestState};
+use super::request::{Errand, RequestState};
 use super::{Client, Timer};
 use crate::ids::{CommandId, OperationId, Serial, SessionId};
 use crate::net::Wire;

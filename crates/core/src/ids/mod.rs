@@ -2,7 +2,7 @@
 //!
 //! Sets of nodes are bit sets of up to 255 nodes, so that quorums take a few bit operations.
 
-pub(crate) mod kept;
+pub(crate) mod intern;
 
 use serde::Serialize;
 use std::fmt;

@@ -153,7 +153,7 @@ pub struct GroupName(&'static str);
 impl GroupName {
     /// Interns a name.
     pub fn new(name: &str) -> Self {
-        Self(crate::ids::kept::kept(name.as_bytes()))
+        Self(crate::ids::intern::kept(name.as_bytes()))
     }
 
     /// The name.

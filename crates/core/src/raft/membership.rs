@@ -1,4 +1,4 @@
-//! The members of the cluster, as the log names them (thesis, chapter 4). `change.rs` has how a leader changes them.
+//! The members of the cluster, as the log names them (thesis, chapter 4). `membership_change.rs` has how a leader changes them.
 //!
 //! The latest entry of the log that names members decides who they are, committed or not (4.1): they count as soon as
 //! that entry is appended, and no longer once it is truncated. So each server remembers all memberships that its log
@@ -18,7 +18,7 @@
 //! of it but not that it is committed: its vote may be needed for that (4.2.2). Sticky servers and pre-votes keep it
 //! from deposing a leader (4.2.3, 9.6).
 
-use super::change::OpenChange;
+use super::membership_change::OpenChange;
 use super::node::Raft;
 use super::progress::{Peers, Progress};
 use super::quorum;

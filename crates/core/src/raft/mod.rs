@@ -55,7 +55,7 @@
 //! **Reads (thesis 6.4; `reads.rs`).** A read need not go through the log. A leader may answer from its state machine
 //! once a majority has confirmed that it still leads. With leases, such a confirmation stays valid for a while.
 //!
-//! **Changing the members (thesis 4; `membership.rs`, `change.rs`).** The log itself names the members of the cluster.
+//! **Changing the members (thesis 4; `membership.rs`, `membership_change.rs`).** The log itself names the members of the cluster.
 //! One voter can be added or removed at a time; replacing one goes through a joint configuration, in which both the old
 //! and the new majority must agree. New voters first catch up as learners.
 //!
@@ -68,7 +68,7 @@
 //! it. Others say no while they hear from a leader. So a server that was cut off does not depose the leader when it
 //! returns.
 //!
-//! **Check-quorum (thesis 6.2; `contact.rs`).** A leader that no longer hears from a majority steps down. Its remaining
+//! **Check-quorum (thesis 6.2; `check_quorum.rs`).** A leader that no longer hears from a majority steps down. Its remaining
 //! followers can then help to elect another, and its clients look elsewhere. Pre-vote without check-quorum can leave a
 //! cluster without a working leader for ever: the scenarios in `scenarios/partial` show which options recover from
 //! which partition.
@@ -80,7 +80,7 @@
 //! **Priorities (as in raft-rs; `voting.rs`).** Between servers with equal logs, those of higher priority are preferred
 //! as leaders.
 //!
-//! **Flow control (thesis 10.2; `flow.rs`, `window.rs`, `early.rs`).** The messages in flight to a follower can be
+//! **Flow control (thesis 10.2; `flow_control.rs`, `window.rs`, `early_entries.rs`).** The messages in flight to a follower can be
 //! limited. A follower may keep entries that arrive too early. A leader with too many uncommitted commands refuses
 //! more.
 //!
@@ -102,10 +102,9 @@
 
 mod bugs;
 mod candidate;
-mod change;
-mod contact;
-mod early;
-mod flow;
+mod check_quorum;
+mod early_entries;
+mod flow_control;
 mod follower;
 mod forged;
 #[cfg(test)]
@@ -113,6 +112,7 @@ mod hostile;
 mod leader;
 mod log;
 mod membership;
+mod membership_change;
 pub mod message;
 mod node;
 mod plausibility;

@@ -1,7 +1,7 @@
 //! One server: its state, and the rules that hold in every role.
 
-use super::contact::QuorumContact;
-use super::early::Early;
+use super::check_quorum::QuorumContact;
+use super::early_entries::Early;
 use super::log::{HIGHEST_BASE, Log};
 use super::membership::Memberships;
 use super::message::Message;

@@ -1,6 +1,6 @@
 //! The real systems that a cluster can be like, and what each does that no setting describes.
 //!
-//! The settings that they bring are in the language, `scenario/shape/systems`. `docs/systems.md` names the sources.
+//! The settings that they bring are in the language, `scenario/schema/systems`. `docs/systems.md` names the sources.
 
 use crate::time::Duration;
 

@@ -6,9 +6,9 @@ pub mod breaker;
 mod calls;
 pub mod frame;
 mod integrity;
-mod owed;
 pub mod store;
+mod unanswered;
 
 pub use calls::{Calls, and_earlier};
 pub use integrity::Integrity;
-pub use owed::{Owed, Request, is_answer};
+pub use unanswered::{Owed, Request, is_answer};

@@ -5,23 +5,25 @@
 //! `squall-traces` writes traces to files.
 
 mod body;
+mod cause_chain;
 pub mod digest;
+mod encode;
 mod excerpt;
+mod fault_chain;
 mod focus;
 mod hindrance;
 mod note;
 mod parts;
 mod record;
-mod story;
 mod text;
-mod trail;
-mod words;
 
 pub use crate::action_kind::ActionKind;
-pub use crate::ids::kept::kept;
+pub use crate::ids::intern::kept;
 pub use body::Body;
+pub use cause_chain::{Causes, Story};
 pub use digest::Digest;
 pub use excerpt::{Excerpt, Stretch};
+pub use fault_chain::{Chain, Trail};
 pub use focus::{Condition, Focus, Focused};
 pub use hindrance::{Channel, Hindrance, Impact, Origin, Setting};
 pub use note::Note;
@@ -30,8 +32,6 @@ pub use parts::{
     Operation, Outcome, Rejection, StopReason,
 };
 pub use record::{CLIENT_REQUEST, FIRST_CLIENT_KIND, FORWARDED_REPLY, FORWARDED_REQUEST, Record};
-pub use story::{Causes, Story};
-pub use trail::{Chain, Trail};
 
 use crate::ids::{Address, NodeId, RecordId};
 use crate::replica::{Effects, Software, Topic};

@@ -3,7 +3,7 @@
 //! Checkers, metrics and reports see nothing but records. So these have to contain everything that matters, and nothing
 //! that depends on the machine.
 
-use super::words::Words;
+use super::encode::Words;
 use super::{Body, Digest};
 use crate::ids::{Address, RecordId};
 use crate::time::{Duration, Time};

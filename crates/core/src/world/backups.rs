@@ -1,7 +1,7 @@
 //! Nodes that come back with less than they had promised: a shorter log, an old disk, another's, or an empty one.
 
 use super::World;
-use super::agenda::Step;
+use super::fault_schedule::Step;
 use crate::ids::NodeId;
 use crate::plan::Action;
 use crate::replica::HardState;

@@ -1,6 +1,6 @@
 //! The life of a fault: it is bound to its targets when it begins, and undone when it ends.
 
-use super::agenda::{Agenda, Step};
+use super::fault_schedule::{Agenda, Step};
 use super::milestones::{EventNodes, Milestones};
 use super::storms::{Flap, StormFaults};
 use super::targets::{Choice, Hit, Links};

@@ -4,7 +4,7 @@
 //! messages with a checksum, but not with a key. When messages come and what they are is drawn from one stream for each
 //! node, whichever fault they belong to.
 
-use super::agenda::Step;
+use super::fault_schedule::Step;
 use super::faults::Active;
 use super::{CLUSTER, World};
 use crate::ids::{Address, CallId, ClientId, NodeId, NodeSet};

@@ -2,7 +2,7 @@
 //! membership or a cluster id on them.
 
 use super::World;
-use super::agenda::Step;
+use super::fault_schedule::Step;
 use super::targets::with_best_log;
 use crate::collections::SharedSort;
 use crate::host::{Host, NodeView};

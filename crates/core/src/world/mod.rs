@@ -20,20 +20,20 @@
 //! timeout is seen before it, and a fault affects everything else at its instant.
 
 mod actions;
-mod agenda;
 mod backups;
 mod by_hand;
+mod counterfactuals;
 mod delivery;
+mod fault_schedule;
 mod faults;
 mod floods;
 mod forger;
 mod frame_faults;
-mod genesis;
 mod hindrances;
+mod initial_logs;
 mod maintenance;
 mod milestones;
 mod reconnecting;
-mod remedies;
 mod settling;
 mod start;
 mod states;
@@ -44,7 +44,7 @@ mod withholding;
 
 #[doc(hidden)]
 pub use actions::kind;
-pub use remedies::Remedy;
+pub use counterfactuals::Remedy;
 pub use view::View;
 
 use crate::client::{Client, Timer};

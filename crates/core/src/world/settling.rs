@@ -4,7 +4,7 @@
 //! core end. Outside of it everything stays for good as it is at that moment, whatever the plan says: a node that is
 //! down stays down, and a flapping link that is cut stays cut. No more faults begin.
 
-use super::agenda::Step;
+use super::fault_schedule::Step;
 use super::faults::{Active, Bound};
 use super::{World, targets::Links};
 use crate::host::{Host, NodeView};

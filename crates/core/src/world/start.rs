@@ -2,7 +2,7 @@
 
 use super::faults::Faults;
 use super::floods::Floods;
-use super::genesis::Genesis;
+use super::initial_logs::Genesis;
 use super::states::States;
 use super::{CLUSTER, Event, Withheld, World};
 use crate::client::{Client, breaker_limits};

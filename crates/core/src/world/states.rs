@@ -3,7 +3,7 @@
 //! Expectations get them as records. Faults that wait for nodes to stay in a state get a step in the agenda.
 
 use super::World;
-use super::agenda::Step;
+use super::fault_schedule::Step;
 use super::milestones::EventNodes;
 use crate::collections::SortedMap;
 use crate::host::Host;

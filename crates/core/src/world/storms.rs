@@ -7,7 +7,7 @@
 //! special case for them. Reports show one row from the first cut to the last.
 
 use super::World;
-use super::agenda::Step;
+use super::fault_schedule::Step;
 use super::faults::INSTANT;
 use super::milestones::EventNodes;
 use super::targets::{Choice, Hit, Links};

@@ -2,10 +2,10 @@
 
 use super::solution::Solution;
 use super::storms::DEADLINE;
-use crate::budget::MOST_FUEL;
 use crate::compiled::Compiled;
 use crate::module::{Loaded, Start};
 use crate::software::Guest;
+use crate::work_budget::MOST_FUEL;
 use squall::adapters::{self, Own};
 use squall::cli::lab::{Part, Trouble};
 use squall::plan::Implementation;

@@ -2,9 +2,9 @@
 
 use super::descriptors::{Descriptor, Target, flag, right};
 use super::{Call, Failure, Host, Outcome, Slice, functions};
-use crate::budget::allow_sync;
 use crate::file_system::{Errno, FileSystem, Inode};
 use crate::fuel;
+use crate::work_budget::allow_sync;
 use wasmtime::{Linker, Result};
 
 /// The largest offset in a file.

@@ -9,13 +9,13 @@
 //! name.
 
 mod expressible;
-mod guests;
+mod registry;
 
 pub(crate) use expressible::restrict_at;
 pub use expressible::{
     Place, Unexpressed, check_lacks, lacked, markdown, remove_lacked, restrict, unexpressed,
 };
-pub use guests::{Guests, Own, admit_no_more_guests, guest, invite, usual};
+pub use registry::{Guests, Own, admit_no_more_guests, guest, invite, usual};
 
 use squall_core::plan::Implementation;
 use squall_core::raft::RaftSoftware;
@@ -27,7 +27,7 @@ pub fn software(implementation: Implementation) -> Option<&'static dyn Software>
         Implementation::Squall => Some(&RaftSoftware),
         Implementation::RaftRs => raft_rs(),
         Implementation::OmniPaxos => omni_paxos(),
-        Implementation::Guest(guest) => guests::software(guest.name).ok().map(|own| own as &dyn Software),
+        Implementation::Guest(guest) => registry::software(guest.name).ok().map(|own| own as &dyn Software),
     }
 }
 
@@ -43,7 +43,7 @@ pub fn of(implementation: Implementation) -> &'static dyn Software {
 /// Why this program can't run an implementation, and what helps; none if it can.
 pub fn missing(implementation: Implementation) -> Option<(String, String)> {
     if let Implementation::Guest(guest) = implementation {
-        return guests::software(guest.name).err();
+        return registry::software(guest.name).err();
     }
     let feature = implementation.feature().filter(|_| software(implementation).is_none())?;
     let message = format!("this build has no adapter for `{}`", implementation.name());
@@ -63,7 +63,7 @@ pub const fn package(implementation: Implementation) -> &'static str {
 /// The name of a kind of message. No two implementations that come with Squall number theirs alike; guests may, and are asked first.
 pub fn kind_name(kind: u8) -> &'static str {
     let all = Implementation::ALL.into_iter().filter_map(software);
-    let guests = guests::all().into_iter().map(|own| own.kind_name(kind));
+    let guests = registry::all().into_iter().map(|own| own.kind_name(kind));
     let mut names = guests.chain(all.map(|software| software.kind_name(kind)));
     names.find(|name| *name != "unknown").unwrap_or("unknown")
 }

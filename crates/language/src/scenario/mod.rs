@@ -1,7 +1,7 @@
 //! Scenario files: RON text in, a [`Plan`] or a list of errors out; and back. Profiles and studies likewise.
 //!
 //! A text is read in three steps. `document` has its tree of values, each with its place. `reader` makes of them the structs and enums
-//! that are described in `shape`. `meaning` checks what these say together, and makes the plan. Each step
+//! that are described in `schema`. `validate` checks what these say together, and makes the plan. Each step
 //! collects as many mistakes as it can, with their places and remedies; only the first mistake of syntax, since it hides what follows.
 //! `rewrite` finds the remedy for a value of the wrong form.
 //!
@@ -22,34 +22,34 @@
 
 mod described;
 mod document;
-mod foreign;
 mod help;
 mod language;
-mod meaning;
 mod nearest;
 mod notes;
 mod parse;
 mod path;
-mod plain;
+mod plain_values;
 mod problem;
 mod reader;
 mod rewrite;
-mod shape;
+mod schema;
 pub mod shipped;
 mod study;
 mod suggest;
 #[cfg(test)]
 mod tests;
 mod text;
+mod validate;
 pub mod vocabulary;
 mod write;
+mod wrong_content;
 
 pub use help::Replacement;
 pub use language::language;
-pub use meaning::is_possible;
 pub use nearest::nearest;
 pub use problem::{Errors, Problem, USUAL_WIDTH, Warning};
 pub use study::{Fetch, read_study, read_study_for};
+pub use validate::is_possible;
 pub use write::write;
 
 use described::Shape;
@@ -76,7 +76,7 @@ pub fn read(text: &str) -> Result<(Plan, Vec<Warning>), Errors> {
 /// # Errors
 /// As of [`read`].
 pub fn read_for(text: &str, implementation: Option<Implementation>) -> Result<(Plan, Vec<Warning>), Errors> {
-    foreseen(text, |text| understand(text, implementation, meaning::limit))
+    foreseen(text, |text| understand(text, implementation, validate::limit))
 }
 
 /// Reads a profile: what random runs are drawn from. Every plan that can be drawn is a valid scenario.
@@ -84,12 +84,12 @@ pub fn read_for(text: &str, implementation: Option<Implementation>) -> Result<(P
 /// # Errors
 /// As of [`read`].
 pub fn read_profile(text: &str) -> Result<(Profile, Vec<Warning>), Errors> {
-    foreseen(text, |text| meaning_of(text, Language::Profile, meaning::profile))
+    foreseen(text, |text| meaning_of(text, Language::Profile, validate::profile))
 }
 
 /// The `recover_within` of a profile, for a hunt; `None` if it has none, or if the text is no profile.
 pub fn recover_within(text: &str) -> Option<squall_core::time::Duration> {
-    meaning_of(text, Language::Profile, |profile: shape::Profile, _| profile.recover_within).ok()?.0
+    meaning_of(text, Language::Profile, |profile: schema::Profile, _| profile.recover_within).ok()?.0
 }
 
 /// What a file means.
@@ -131,7 +131,7 @@ fn understand(
     limit: fn(&Plan, &mut Notes<'_>),
 ) -> Result<(Plan, Vec<Warning>), Errors> {
     meaning_of(text, Language::Scenario, |shape, notes| {
-        let plan = meaning::plan(shape, implementation, notes);
+        let plan = validate::plan(shape, implementation, notes);
         if notes.is_clean() {
             limit(&plan, notes);
         }
@@ -162,7 +162,7 @@ fn meaning_of<S: Shape, T>(
     }
     let problem =
         |Mistake { place, message, help }| Problem::new(document.path(&place), Some(place), message, help);
-    if let Some(mistake) = foreign::explain(&document, language).or_else(|| unknown_format(&document)) {
+    if let Some(mistake) = wrong_content::explain(&document, language).or_else(|| unknown_format(&document)) {
         return refuse(problem(mistake));
     }
     let mut reader = Reader::new(&document, language);

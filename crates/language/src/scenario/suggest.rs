@@ -1,7 +1,7 @@
 //! Which of the possible names was meant by one that doesn't exist.
 
-use super::foreign::ELSEWHERE;
 use super::nearest::all_nearest;
+use super::wrong_content::ELSEWHERE;
 
 /// The longest list of names, in characters, that a help shows in full.
 const LONGEST_LIST: usize = 240;

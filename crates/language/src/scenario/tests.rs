@@ -307,7 +307,7 @@ proptest! {
     #[test]
     fn shares_add_up_and_keep_their_order(weights in proptest::array::uniform3(prop_oneof![Just(0.0), 0.0..=1e12_f64, 0.0..1e-300])) {
         prop_assume!(weights.iter().sum::<f64>() > 0.0);
-        let mix = shape::shares(weights);
+        let mix = schema::shares(weights);
         let parts = [mix.put, mix.get, mix.cas];
         prop_assert_eq!(parts.iter().sum::<u64>(), 1 << 32);
         for (i, j) in [(0, 1), (1, 2), (0, 2)] {

@@ -1,11 +1,11 @@
 //! From a plan back to the text of a scenario: complete, so that no default matters, and always the same for one plan.
 
 use super::described::{Names, Shape};
-use super::meaning::{overlapping, refused};
-use super::shape::{
+use super::schema::{
     Arrival, Beginning, Clients, Clock, Cluster, DirectedLink, Disk, Ending, Fault, Integrity, Link, Network,
     Node, Raft, Rpc, Scenario, Storm, Targets, per_second,
 };
+use super::validate::{overlapping, refused};
 use squall_core::plan::{self, Cpu, Extras, Plan};
 use std::num::NonZeroU64;
 

@@ -7,15 +7,15 @@
 
 mod brackets;
 mod fields;
-mod foresight;
 mod naming;
 mod numbers;
+mod remaining_problems;
 #[cfg(test)]
 mod tests;
 mod variants;
 
-pub(super) use foresight::with_consequences;
 pub(super) use numbers::{Number, share_of_percent};
+pub(super) use remaining_problems::with_consequences;
 
 use super::document::{Content, Document, Value};
 use super::help::Help;

@@ -4,22 +4,21 @@
 //! **Cells are texts**: values are put into the text of the scenario by their paths, and the result is read. So every field can vary, and
 //! errors are the same as everywhere.
 
-mod doubts;
-mod patchwork;
+mod substitute;
+mod warnings;
 
 use super::help::{Help, Replacement};
-use super::meaning;
 use super::nearest::nearest;
 use super::notes::Notes;
 use super::path::{Path, Step};
 use super::problem::{Errors, Problem, Warning, shortened};
-use super::shape;
 use super::vocabulary::Language;
-use doubts::Doubts;
-use patchwork::{Origin, Patchwork};
+use super::{schema, validate};
 use squall_core::collections::{SortedMap, SortedSet};
 use squall_core::plan::{Cell, Implementation, Measure, Plan, Study};
 use std::ops::Range;
+use substitute::{Origin, Patchwork};
+use warnings::Doubts;
 
 /// Gives the text of a scenario file by the path that the study names, or says why there is none.
 pub type Fetch<'a> = &'a dyn Fn(&str) -> Result<String, String>;
@@ -120,8 +119,8 @@ struct Value {
 }
 
 impl Reading<'_, '_, '_> {
-    fn study(&mut self, shape: &shape::Study) -> Study {
-        meaning::about(&shape.about, self.notes);
+    fn study(&mut self, shape: &schema::Study) -> Study {
+        validate::about(&shape.about, self.notes);
         let (first_seed, end) = shape.seeds;
         let trials = end.saturating_sub(first_seed);
         if !(1..=Study::MOST_TRIALS).contains(&trials) {
@@ -217,7 +216,7 @@ impl Reading<'_, '_, '_> {
         }
     }
 
-    fn axis(&mut self, i: usize, axis: &shape::Axis) -> Option<Axis> {
+    fn axis(&mut self, i: usize, axis: &schema::Axis) -> Option<Axis> {
         let grid = Path::Root.field("grid");
         let path = grid.item(i);
         if axis.field.is_some() != axis.fields.is_empty() {
@@ -261,8 +260,8 @@ impl Reading<'_, '_, '_> {
         Some(Axis { number: i, name, is_labelled: !axis.labels.is_empty(), fields, values })
     }
 
-    fn value(&mut self, axis_path: &Path<'_>, j: usize, axis: &shape::Axis, fields: usize) -> Option<Value> {
-        let shape::Part { place, items, .. } = &axis.values[j];
+    fn value(&mut self, axis_path: &Path<'_>, j: usize, axis: &schema::Axis, fields: usize) -> Option<Value> {
+        let schema::Part { place, items, .. } = &axis.values[j];
         let parts = if axis.field.is_some() { vec![place.clone()] } else { items.clone() };
         if axis.field.is_none() && parts.len() != fields {
             let help = "write `(a, b)`: a value for each field, in their order";
@@ -276,7 +275,7 @@ impl Reading<'_, '_, '_> {
     }
 
     /// The scenario as it stands, and the cells. If the scenario itself is wrong, the cells aren't read.
-    fn cells(&mut self, shape: &shape::Study, axes: &[Axis]) -> (Option<Plan>, Vec<Cell>) {
+    fn cells(&mut self, shape: &schema::Study, axes: &[Axis]) -> (Option<Plan>, Vec<Cell>) {
         let count = axes.iter().map(|axis| axis.values.len()).try_fold(1_usize, usize::checked_mul);
         let Some(count) = count.filter(|count| *count <= MOST_CELLS) else {
             let help = "vary less at a time, or make several studies";
@@ -307,7 +306,7 @@ impl Reading<'_, '_, '_> {
     }
 
     /// The text of the study's scenario, from here or from its file.
-    fn scenario(&mut self, part: &shape::Part) -> Option<Patchwork> {
+    fn scenario(&mut self, part: &schema::Part) -> Option<Patchwork> {
         let place = &part.place;
         let Some(path) = &part.text else {
             return Some(Patchwork::new(&self.text[place.clone()], Origin::At(place.start)));
@@ -325,7 +324,7 @@ impl Reading<'_, '_, '_> {
 
     fn cell(
         &mut self,
-        shape: &shape::Study,
+        shape: &schema::Study,
         axes: &[Axis],
         chosen: &[&Value],
         mut text: Patchwork,
@@ -359,12 +358,12 @@ impl Reading<'_, '_, '_> {
         Some(Cell { values: chosen.iter().map(|value| value.label.clone()).collect(), plan, measure })
     }
 
-    fn measure(&mut self, shape: &shape::Measure, plan: &Plan, about: Option<&str>) -> Option<Measure> {
+    fn measure(&mut self, shape: &schema::Measure, plan: &Plan, about: Option<&str>) -> Option<Measure> {
         let after = match shape {
-            shape::Measure::FirstLeader => return Some(Measure::FirstLeader),
-            shape::Measure::StableLeader => return Some(Measure::StableLeader),
-            shape::Measure::Availability => return Some(Measure::Availability),
-            shape::Measure::Election { after } => after,
+            schema::Measure::FirstLeader => return Some(Measure::FirstLeader),
+            schema::Measure::StableLeader => return Some(Measure::StableLeader),
+            schema::Measure::Availability => return Some(Measure::Availability),
+            schema::Measure::Election { after } => after,
         };
         let place = plan.faults.iter().position(|fault| fault.id.as_ref() == Some(after));
         if let Some(place) = place.and_then(|place| u32::try_from(place).ok()) {
@@ -385,7 +384,7 @@ impl Reading<'_, '_, '_> {
 
     /// Reads the scenario of a cell, or of all cells, and reports its errors.
     fn read(&mut self, text: &Patchwork, about: Option<&str>) -> Option<(Plan, Vec<Warning>)> {
-        let read = super::understand(text.text(), self.implementation, meaning::limit);
+        let read = super::understand(text.text(), self.implementation, validate::limit);
         for problem in read.as_ref().err().map_or(&[][..], Errors::problems) {
             self.report(self.traced(problem, text), about);
         }

@@ -42,7 +42,7 @@ fn mix() -> impl Strategy<Value = squall_core::plan::Mix> {
     let weight = || prop_oneof![Just(0.0), 0.0..=1.0_f64, (0..=10_u32).prop_map(f64::from), 0.0..=1e12_f64];
     (weight(), weight(), weight())
         .prop_filter("nothing to do", |(a, b, c)| a + b + c > 0.0)
-        .prop_map(|(put, get, cas)| shape::shares([put, get, cas]))
+        .prop_map(|(put, get, cas)| schema::shares([put, get, cas]))
 }
 
 prop_compose! {
@@ -64,7 +64,7 @@ prop_compose! {
         sessions in option::of((1..=1_000_000_u32).prop_map(|most| Sessions { most })),
     ) -> Clients {
         let arrival = match open {
-            Some(rate) => Arrival::OpenLoop { mean: shape::mean_between(count, rate) },
+            Some(rate) => Arrival::OpenLoop { mean: schema::mean_between(count, rate) },
             None => Arrival::ClosedLoop { think },
         };
         Clients { count, arrival, mix, keys, value_bytes, timeout, backoff, retry_after, sessions, breaker }

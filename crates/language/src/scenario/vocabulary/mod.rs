@@ -1,6 +1,6 @@
 //! The vocabulary of scenarios, profiles and studies: every struct with its fields, every enum with its variants.
 //!
-//! It is collected from the descriptions in `shape`. From it come the references in `docs/scenarios.md`, `docs/fuzzing.md` and
+//! It is collected from the descriptions in `schema`. From it come the references in `docs/scenarios.md`, `docs/fuzzing.md` and
 //! `docs/studies.md`, what `squall list --vocabulary` prints, and the hints and examples in errors.
 
 mod entry;
@@ -13,7 +13,7 @@ pub use entry::{Default, Entry, Kind, Range, Section};
 pub use render::{markdown, text};
 
 use super::described::Shape;
-use super::shape::{Profile, Scenario, Study};
+use super::schema::{Profile, Scenario, Study};
 use std::sync::LazyLock;
 
 /// The sections, in the order in which a scenario has them.

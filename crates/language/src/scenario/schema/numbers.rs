@@ -1,7 +1,7 @@
 //! Numbers that the plan keeps in another unit than the file.
 
 use crate::scenario::described::{Names, Reader, Shape, Text, Value};
-use crate::scenario::plain::LONGEST;
+use crate::scenario::plain_values::LONGEST;
 use squall_core::time::Duration;
 
 /// A number in thousandths.

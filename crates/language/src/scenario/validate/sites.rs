@@ -4,7 +4,7 @@ use super::{names, node_set};
 use crate::scenario::nearest;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{CLIENTS, NETWORK, Path};
-use crate::scenario::shape::{Between, Link, Scenario, Site};
+use crate::scenario::schema::{Between, Link, Scenario, Site};
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{ClientGroup, Name, Target};
 

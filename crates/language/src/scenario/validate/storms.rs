@@ -6,14 +6,14 @@ use super::triggers::storm_trigger;
 use super::{SHORTEST_MEAN, mean};
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{Path, STORM};
-use crate::scenario::shape;
+use crate::scenario::schema;
 use squall_core::plan::{Extras, Storm};
 use squall_core::rng::Distribution;
 use squall_core::time::{Duration, Time};
 
 /// The storms, in the order of the file. Their triggers go into `extras`.
 pub(super) fn storms(
-    storms: Vec<shape::Storm>,
+    storms: Vec<schema::Storm>,
     extras: &mut Extras,
     setting: &Setting<'_>,
     notes: &mut Notes<'_>,

@@ -2,7 +2,7 @@
 
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{CLUSTER, NETWORK, Path};
-use crate::scenario::plain::LONGEST;
+use crate::scenario::plain_values::LONGEST;
 use squall_core::plan::Profile;
 use squall_core::time::Duration;
 

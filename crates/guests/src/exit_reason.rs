@@ -1,7 +1,7 @@
 //! Why a module has ended: by a limit, by what it printed last, or by its trap.
 
-use super::limits::{MIB, MOST_STACK};
-use super::wasi::{Host, is_go_panic};
+use crate::limits::{MIB, MOST_STACK};
+use crate::wasi::{Host, is_go_panic};
 use wasmtime::Error;
 
 /// Says that the call stack is full.

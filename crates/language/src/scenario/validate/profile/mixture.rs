@@ -3,7 +3,7 @@
 use crate::scenario::nearest::nearest;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::Path;
-use crate::scenario::shape::Other;
+use crate::scenario::schema::Other;
 use crate::scenario::{read_profile, shipped};
 use squall_core::plan::Profile;
 use squall_core::replica::Bug;

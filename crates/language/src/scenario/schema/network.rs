@@ -150,7 +150,8 @@ impl Shape for rng::Distribution {
                 Self::Uniform(min.min(max), max)
             }
             Distribution::Exponential { min, mean, max } => {
-                let max = max.unwrap_or(mean.saturating_mul(USUAL_MOST).min(crate::scenario::plain::LONGEST));
+                let max = max
+                    .unwrap_or(mean.saturating_mul(USUAL_MOST).min(crate::scenario::plain_values::LONGEST));
                 if min > mean || mean > max {
                     let message = format!(
                         "the mean, {mean}, is not between the shortest and the longest, {min} and {max}"

@@ -3,7 +3,7 @@
 //! **Windows.** `window.rs` bounds what is in flight to a follower. Each reply lets the leader send two appends until
 //! the window is full, so that what is in flight doubles with each round trip. After a loss each reply brings one.
 //!
-//! **Gaps.** A follower that keeps early entries (`early.rs`) refuses them nonetheless. Each refusal tells the leader
+//! **Gaps.** A follower that keeps early entries (`early_entries.rs`) refuses them nonetheless. Each refusal tells the leader
 //! how far the follower's log goes, and which append has arrived. An append that should have arrived by now, and was
 //! sent before one that has, is lost: the leader sends it again, and nothing else. Like selective acknowledgements in
 //! TCP (RFC 2018), this fills several gaps at once. Where nothing is known to have arrived after the gap, the leader

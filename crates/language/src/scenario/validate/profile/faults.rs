@@ -1,11 +1,11 @@
 //! What can go wrong in random runs: in every cluster that can be drawn its targets exist, and a quorum keeps its disks.
 
-use crate::scenario::meaning::setting::Setting;
-use crate::scenario::meaning::targets::check_action;
-use crate::scenario::meaning::triggers::{STORM_HELP, check_event};
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{FAULTS, Path, STORM};
-use crate::scenario::shape::DrawnStorm;
+use crate::scenario::schema::DrawnStorm;
+use crate::scenario::validate::setting::Setting;
+use crate::scenario::validate::targets::check_action;
+use crate::scenario::validate::triggers::{STORM_HELP, check_event};
 use squall_core::collections::SharedSort;
 use squall_core::plan::{Action, FaultRanges, Profile, StartRanges, Trigger};
 use squall_core::rng::Rate;

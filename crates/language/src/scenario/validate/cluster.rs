@@ -3,13 +3,14 @@
 use super::{MOST_DRIFT, hosts, logs, node};
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{CLUSTER, FAULTS, NETWORK, Path, STORM};
-use crate::scenario::plain::MOST_NODES;
-use crate::scenario::shape::{self, Integrity};
+use crate::scenario::plain_values::MOST_NODES;
+use crate::scenario::schema;
+use crate::scenario::schema::Integrity;
 use squall_core::plan::{self, Action, Cluster, Cpu, Expectation, Network, Plan, Property};
 use squall_core::replica::{Options, ReadBy};
 use squall_core::time::Duration;
 
-pub(super) fn cluster(mut cluster: shape::Cluster, notes: &mut Notes<'_>) -> Cluster {
+pub(super) fn cluster(mut cluster: schema::Cluster, notes: &mut Notes<'_>) -> Cluster {
     let nodes = cluster.size();
     if nodes > MOST_NODES {
         let field = if cluster.spares > 0 { "spares" } else { "learners" };
@@ -46,7 +47,7 @@ pub(super) fn cluster(mut cluster: shape::Cluster, notes: &mut Notes<'_>) -> Clu
     let may_wait = |own: plan::Overrides| {
         own.cost_per_frame.or(own.cost_per_kib).is_some() || own.blocking == Some(true)
     };
-    let some_wait = cluster.nodes.iter().map(shape::Node::overrides).any(may_wait);
+    let some_wait = cluster.nodes.iter().map(schema::Node::overrides).any(may_wait);
     let cluster = Cluster {
         implementation: cluster.implementation,
         voters: cluster.voters,
@@ -70,7 +71,7 @@ pub(super) fn cluster(mut cluster: shape::Cluster, notes: &mut Notes<'_>) -> Clu
 }
 
 /// How messages are checked, with the secret where that needs one.
-fn integrity(cluster: &shape::Cluster, notes: &mut Notes<'_>) -> plan::Integrity {
+fn integrity(cluster: &schema::Cluster, notes: &mut Notes<'_>) -> plan::Integrity {
     match (cluster.integrity, &cluster.secret) {
         (Integrity::Keyed, Some(secret)) => return plan::Integrity::Keyed { secret: secret.clone() },
         (Integrity::Keyed, None) => {
@@ -92,7 +93,7 @@ fn integrity(cluster: &shape::Cluster, notes: &mut Notes<'_>) -> plan::Integrity
 }
 
 /// Notes a first leader that is no voter.
-fn first_leader(cluster: &shape::Cluster, notes: &mut Notes<'_>) {
+fn first_leader(cluster: &schema::Cluster, notes: &mut Notes<'_>) {
     let (path, voters) = (&CLUSTER.field("first_leader"), cluster.voters);
     let Some(first) = cluster.first_leader else { return };
     if first.0 > voters && node(path, first, cluster.size(), notes) {
@@ -174,7 +175,7 @@ pub(super) fn election_margin(cluster: &Cluster, network: &Network, notes: &mut 
 }
 
 /// Warns of reads that may be out of date, unless that is what the scenario is about. `written` is `cluster.nodes`.
-pub(super) fn doubtful_reads(plan: &Plan, written: &[shape::Node], notes: &mut Notes<'_>) {
+pub(super) fn doubtful_reads(plan: &Plan, written: &[schema::Node], notes: &mut Notes<'_>) {
     if plan.expectations.contains(&Expectation::Violates(Property::Linearizability)) {
         return;
     }
@@ -198,7 +199,7 @@ pub(super) fn doubtful_reads(plan: &Plan, written: &[shape::Node], notes: &mut N
         let message = format!("a clock drifts by {most} parts per million: leases may last too long");
         let help = format!("write `max_drift: {}` in `raft`, or {expect}", most.min(MOST_DRIFT as i64));
         let (clock, nodes) = (CLUSTER.field("clock"), CLUSTER.field("nodes"));
-        let is_worst = |own: &shape::Node| own.drift.is_some_and(|drift| i64::from(drift).abs() == most);
+        let is_worst = |own: &schema::Node| own.drift.is_some_and(|drift| i64::from(drift).abs() == most);
         match written.iter().position(is_worst) {
             Some(place) => notes.warn(&nodes.item(place).field("drift"), message, help),
             None => notes.warn(&clock.field("drift"), message, help),
@@ -207,7 +208,7 @@ pub(super) fn doubtful_reads(plan: &Plan, written: &[shape::Node], notes: &mut N
 }
 
 /// Calls `note` with the path of the first election timeout that differs from the cluster's.
-fn at_other_timeout(plan: &Plan, written: &[shape::Node], note: &mut dyn FnMut(&Path<'_>)) {
+fn at_other_timeout(plan: &Plan, written: &[schema::Node], note: &mut dyn FnMut(&Path<'_>)) {
     let differs = |timeout: (Duration, Duration)| timeout.0 != plan.cluster.raft.election_timeout.0;
     let tunes = |action: &Action| matches!(action, Action::Configure { raft, .. } if differs(plan.tuned(raft).0.election_timeout));
     let node = written.iter().position(|own| own.overrides().election_timeout.is_some_and(differs));

@@ -17,7 +17,7 @@
 //!
 //! With `files one save` it has no file system, but one string of bytes that each save replaces.
 
-use super::file_system::Naming;
+use crate::file_system::Naming;
 use squall::property::Property;
 use squall::replica::{Call, Function, Hidden};
 

@@ -5,7 +5,7 @@
 //!
 //! It still sends the refusal. That names the append that came and the end of the follower's log, which is all that a
 //! selective acknowledgement would say. The leader does not go back while the missing entries may still arrive
-//! (`flow.rs`).
+//! (`flow_control.rs`).
 
 use super::message::AppendEntries;
 use super::node::Raft;

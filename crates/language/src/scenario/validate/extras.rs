@@ -4,7 +4,8 @@ use super::cluster::check_timers;
 use super::{node, node_set};
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{CLIENTS, CLUSTER, Path};
-use crate::scenario::shape::{self, Scenario};
+use crate::scenario::schema;
+use crate::scenario::schema::Scenario;
 use squall_core::ids::NodeId;
 use squall_core::plan::{Action, Extras, Overrides};
 use squall_core::replica::{Options, Variations};
@@ -45,7 +46,7 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
         extras.groups.clone_from(&clients.groups);
         check_requests(clients, scenario, notes);
         extras.requests = clients.requests.iter().map(Into::into).collect();
-        extras.only_requests = matches!(clients.arrival, shape::Arrival::Scripted);
+        extras.only_requests = matches!(clients.arrival, schema::Arrival::Scripted);
         extras.clients_start = clients.start;
         (extras.deletes, extras.leave_busy) = (clients.deletes, clients.leave_busy);
         extras.discover_members = clients.discover_members;
@@ -121,7 +122,7 @@ pub(super) fn check_variations(
     }
 }
 
-fn check_groups(clients: &shape::Clients, nodes: u32, notes: &mut Notes<'_>) {
+fn check_groups(clients: &schema::Clients, nodes: u32, notes: &mut Notes<'_>) {
     let grouped: u64 = clients.groups.iter().map(|group| u64::from(group.count)).sum();
     if grouped > u64::from(clients.count) {
         let message = format!("the groups have {grouped} clients, but `count` is {}", clients.count);
@@ -144,7 +145,7 @@ fn check_groups(clients: &shape::Clients, nodes: u32, notes: &mut Notes<'_>) {
     }
 }
 
-fn check_requests(clients: &shape::Clients, scenario: &Scenario, notes: &mut Notes<'_>) {
+fn check_requests(clients: &schema::Clients, scenario: &Scenario, notes: &mut Notes<'_>) {
     let (path, run, keys) = (CLIENTS.field("requests"), scenario.duration, clients.keys);
     for (place, request) in clients.requests.iter().enumerate() {
         let path = path.item(place);
@@ -162,7 +163,7 @@ fn check_requests(clients: &shape::Clients, scenario: &Scenario, notes: &mut Not
 
 fn overrides(
     path: &Path<'_>,
-    cluster: &shape::Cluster,
+    cluster: &schema::Cluster,
     notes: &mut Notes<'_>,
 ) -> BTreeMap<NodeId, Overrides> {
     let (count, raft) = (cluster.size(), &cluster.raft.options);

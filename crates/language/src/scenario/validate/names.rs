@@ -4,7 +4,7 @@ use super::setting::Setting;
 use super::targets::several;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{NAMES, Path};
-use crate::scenario::shape::Targets;
+use crate::scenario::schema::Targets;
 use squall_core::collections::{SortedMap, SortedSet};
 use squall_core::plan::{Action, Cluster, Name, Plan, Target};
 

@@ -2,15 +2,16 @@
 
 use crate::scenario::notes::Notes;
 use crate::scenario::path::CLIENTS;
-use crate::scenario::plain::LONGEST;
-use crate::scenario::shape::{self, mean_between};
+use crate::scenario::plain_values::LONGEST;
+use crate::scenario::schema;
+use crate::scenario::schema::mean_between;
 use squall_core::plan::{Arrival, Clients, Expectation, Plan, Property, Sessions};
 
 /// Default number of sessions kept. A client that asks again for a session leaves one behind, so this is far more than most
 /// scenarios have clients.
 const USUAL_SESSIONS: u32 = 10_000;
 
-pub(super) fn clients(clients: shape::Clients, notes: &mut Notes<'_>) -> Clients {
+pub(super) fn clients(clients: schema::Clients, notes: &mut Notes<'_>) -> Clients {
     let backoff = clients.backoff;
     if backoff.base > backoff.cap {
         let message = format!("the first wait, {}, is above the longest, {}", backoff.base, backoff.cap);
@@ -25,7 +26,7 @@ pub(super) fn clients(clients: shape::Clients, notes: &mut Notes<'_>) -> Clients
         notes.warn(&CLIENTS.field("most_sessions"), "there are no sessions to keep", help);
     }
     let arrival = match clients.arrival {
-        shape::Arrival::OpenLoop { rate } => {
+        schema::Arrival::OpenLoop { rate } => {
             let mean = mean_between(clients.count, rate);
             if mean > LONGEST && rate > 0.0 {
                 let message = format!("at this rate each client begins only one operation in {mean}");
@@ -34,8 +35,8 @@ pub(super) fn clients(clients: shape::Clients, notes: &mut Notes<'_>) -> Clients
             }
             Arrival::OpenLoop { mean }
         }
-        shape::Arrival::ClosedLoop { think } => Arrival::ClosedLoop { think },
-        shape::Arrival::Scripted => Arrival::OpenLoop { mean: LONGEST },
+        schema::Arrival::ClosedLoop { think } => Arrival::ClosedLoop { think },
+        schema::Arrival::Scripted => Arrival::OpenLoop { mean: LONGEST },
     };
     Clients {
         count: clients.count,

@@ -6,17 +6,18 @@ mod elections;
 mod faults;
 mod mixture;
 
-use super::effort;
+use super::cost_estimate;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{CLIENTS, CLUSTER, Path, SETTLE};
-use crate::scenario::plain::{LONGEST, MOST_NODES};
-use crate::scenario::shape::{self, DrawnStorm, mean_between};
+use crate::scenario::plain_values::{LONGEST, MOST_NODES};
+use crate::scenario::schema;
+use crate::scenario::schema::{DrawnStorm, mean_between};
 use squall_core::plan::{ClientRanges, ClusterRanges, Implementation, Profile, Settle};
 use squall_core::rng::Rate;
 use squall_core::time::Time;
 
 /// The profile. Valid only if no error was noted.
-pub(in crate::scenario) fn profile(profile: shape::Profile, notes: &mut Notes<'_>) -> Profile {
+pub(in crate::scenario) fn profile(profile: schema::Profile, notes: &mut Notes<'_>) -> Profile {
     super::about(&profile.about, notes);
     let end = Time::ZERO + profile.duration;
     if profile.settle >= end {
@@ -54,7 +55,7 @@ pub(in crate::scenario) fn profile(profile: shape::Profile, notes: &mut Notes<'_
     faults::check_storms(&profile.storm, &read, notes);
     // The first that would take too long says enough.
     for plan in if notes.is_clean() { costliest::plans(&read) } else { Vec::new() } {
-        effort::limit_drawn(&plan, notes);
+        cost_estimate::limit_drawn(&plan, notes);
         if !notes.is_clean() {
             break;
         }

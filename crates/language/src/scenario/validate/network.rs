@@ -3,7 +3,7 @@
 use super::{node, sites};
 use crate::scenario::notes::Notes;
 use crate::scenario::path::NETWORK;
-use crate::scenario::shape;
+use crate::scenario::schema;
 use squall_core::collections::SortedMap;
 use squall_core::ids::NodeId;
 use squall_core::plan::{Clients, Link, Network};
@@ -11,7 +11,7 @@ use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
 
 /// The links of a cluster of this size.
-pub(super) fn network(network: shape::Network, nodes: u32, notes: &mut Notes<'_>) -> Network {
+pub(super) fn network(network: schema::Network, nodes: u32, notes: &mut Notes<'_>) -> Network {
     let usual = Link {
         latency: Distribution::Uniform(Duration::from_millis(1), Duration::from_millis(5)),
         loss: Rate::ZERO,
@@ -32,7 +32,7 @@ pub(super) fn network(network: shape::Network, nodes: u32, notes: &mut Notes<'_>
         .collect();
     let mut seen = SortedMap::new();
     let list = NETWORK.field("links");
-    for (i, shape::DirectedLink { from, to, link: own }) in network.links.into_iter().enumerate() {
+    for (i, schema::DirectedLink { from, to, link: own }) in network.links.into_iter().enumerate() {
         let path = list.item(i);
         let are_there =
             [("from", from), ("to", to)].map(|(end, it)| node(&path.field(end), it, nodes, notes));
@@ -50,8 +50,8 @@ pub(super) fn network(network: shape::Network, nodes: u32, notes: &mut Notes<'_>
 }
 
 /// A link; what it leaves out is as in `usual`.
-fn link(link: &shape::Link, usual: &Link) -> Link {
-    let is_limited = link.bandwidth.is_none_or(|bandwidth| bandwidth.get() < shape::Link::ANY_BANDWIDTH);
+fn link(link: &schema::Link, usual: &Link) -> Link {
+    let is_limited = link.bandwidth.is_none_or(|bandwidth| bandwidth.get() < schema::Link::ANY_BANDWIDTH);
     Link {
         latency: link.latency.unwrap_or(usual.latency),
         loss: link.loss.unwrap_or(usual.loss),

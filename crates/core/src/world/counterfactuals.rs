@@ -4,7 +4,7 @@
 //! plan instead would also change everything that waits for it.
 
 use super::World;
-use super::agenda::Step;
+use super::fault_schedule::Step;
 use super::targets::with_best_log;
 use crate::host::Host;
 use crate::rng::{Stream, below};

@@ -3,7 +3,7 @@
 use super::setting::Setting;
 use crate::scenario::notes::Notes;
 use crate::scenario::path::Path;
-use crate::scenario::shape;
+use crate::scenario::schema;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, End, Fault, Milestone, NodeState, Start, StormTrigger, Target, Trigger};
 use squall_core::replica::Traffic;
@@ -65,7 +65,7 @@ pub(super) const STORM_HELP: &str = "say what sets each fault off, for example `
 /// What the faults of a storm wait for, if anything.
 pub(super) fn storm_trigger(
     path: &Path<'_>,
-    storm: &shape::Storm,
+    storm: &schema::Storm,
     setting: &Setting<'_>,
     notes: &mut Notes<'_>,
 ) -> Option<StormTrigger> {

@@ -4,7 +4,7 @@
 //! said of a field. Where the plan has the same type, that type is described itself (`of = ..`): adding a kind of fault takes its variant
 //! in the plan and its row in [`actions`], and a switch of Raft its field there and its row in [`raft`].
 //!
-//! What a value means together with others is checked in `meaning`.
+//! What a value means together with others is checked in `validate`.
 
 /// The conversions between a type of the plan and a wrapper that says how it is written.
 macro_rules! wraps {

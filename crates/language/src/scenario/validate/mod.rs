@@ -4,10 +4,10 @@
 mod adapters;
 mod changes;
 mod cluster;
-mod doubles;
+mod cost_estimate;
 mod doubtful_changes;
 mod drifts;
-mod effort;
+mod duplicate_faults;
 mod expectations;
 mod extras;
 mod faults;
@@ -30,14 +30,14 @@ mod triggers;
 mod waits;
 
 pub(super) use changes::refused;
-pub(super) use effort::limit;
+pub(super) use cost_estimate::limit;
 pub(super) use overlaps::overlapping;
 pub use possible::is_possible;
 pub(super) use profile::profile;
 
 use super::notes::Notes;
 use super::path::{FAULTS, Path};
-use super::shape::Scenario;
+use super::schema::Scenario;
 use setting::Setting;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Fault, Implementation, Plan};
@@ -112,7 +112,7 @@ pub(super) fn plan(
         doubtful_changes::warn(&plan, &refused, notes);
         names::unused(&plan, notes);
     }
-    doubles::warn(&plan, &may_overlap, notes);
+    duplicate_faults::warn(&plan, &may_overlap, notes);
     drifts::check(&plan, &may_overlap, notes);
     hosts::check_faults(&plan, notes);
     settle::quorum(&plan, notes);
@@ -126,7 +126,7 @@ pub(super) fn plan(
     plan
 }
 
-fn fault(it: super::shape::Fault) -> Fault {
+fn fault(it: super::schema::Fault) -> Fault {
     Fault { id: it.id, start: it.start.0, spread: it.spread, end: it.end.0, action: it.r#do }
 }
 

@@ -3,9 +3,9 @@
 //! Fuel and output are token buckets that fill in simulated time. A full bucket bounds one step. The rate bounds all steps together,
 //! so the time and memory of a run stay in proportion to its scenario. Each start of a server has full buckets.
 
-use super::fuel;
-use super::limits::MIB;
-use super::shape::Shape;
+use crate::fuel;
+use crate::limits::MIB;
+use crate::log_shape::Shape;
 use squall::ids::WriteId;
 use squall::replica::{Effect, Effects, Entries, Input, Write};
 use std::collections::VecDeque;

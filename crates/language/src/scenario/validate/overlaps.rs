@@ -5,7 +5,7 @@
 
 use super::moments::{called, in_order};
 use super::setting::Setting;
-use super::{doubles, drifts};
+use super::{drifts, duplicate_faults};
 use crate::scenario::notes::Notes;
 use crate::scenario::path::FAULTS;
 use squall_core::ids::{NodeId, NodeSet};
@@ -105,7 +105,7 @@ pub(in crate::scenario) fn overlapping(plan: &Plan) -> Vec<bool> {
         may[drift.place] = true;
     }
     loop {
-        let mut pairs = doubles::find(plan, &may);
+        let mut pairs = duplicate_faults::find(plan, &may);
         pairs.extend(find(&plan.faults, &may, &Setting::of_plan(plan)).iter().map(|overlap| overlap.places));
         if pairs.is_empty() {
             return may;
