@@ -1,13 +1,14 @@
-//! Checks the layers: a module uses only those below it.
+//! Checks the map in ARCHITECTURE.md: the floors of `crates/core`, the one way of imports in `crates/judges`,
+//! and that the map shows the tree. Cargo checks the order of the crates.
 //!
-//! The table here is the one in the crate documentation and in ARCHITECTURE.md. It is checked against every path that the sources name, in
-//! `use` lines and inline.
+//! Every path that the sources name counts, in `use` lines and inline.
 
+use crate::common::path;
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// A module, its floor, the modules on that floor that it may use, and the lower ones that it must not use.
+/// A module of `crates/core`, its floor, the modules on that floor that it may use, and the lower ones that it must not use.
 struct Module {
     name: &'static str,
     floor: u32,
@@ -19,7 +20,7 @@ const fn module(name: &'static str, floor: u32, sees: &'static [&str], never: &'
     Module { name, floor, sees, never }
 }
 
-const HOUSE: &[Module] = &[
+const FLOORS: &[Module] = &[
     module("time", 0, &[], &[]),
     module("collections", 0, &[], &[]),
     module("ids", 0, &["collections"], &[]),
@@ -33,76 +34,18 @@ const HOUSE: &[Module] = &[
     module("trace", 1, &["replica"], &["queue"]),
     module("statistics", 1, &[], &["time", "ids", "queue", "property", "history"]),
     module("raft", 2, &[], &["queue", "plan", "trace"]),
-    module("adapters", 2, &["raft"], &["queue", "trace"]),
     module("rpc", 2, &[], &["queue", "plan"]),
     module("net", 2, &["rpc"], &["queue"]),
     module("disk", 2, &[], &["queue", "plan", "trace"]),
     module("cpu", 2, &[], &["queue", "trace"]),
-    module("scenario", 2, &["adapters"], &["queue", "trace"]),
-    module("host", 3, &[], &["queue", "plan", "raft", "adapters", "scenario"]),
-    module("client", 3, &[], &["queue", "raft", "adapters", "disk", "cpu", "scenario"]),
-    module("world", 4, &[], &["raft", "adapters", "scenario"]),
-    module(
-        "check",
-        4,
-        &[],
-        &["plan", "raft", "adapters", "rpc", "net", "disk", "cpu", "scenario", "host", "client"],
-    ),
-    module(
-        "report",
-        5,
-        &[],
-        &["raft", "adapters", "rpc", "net", "disk", "cpu", "scenario", "host", "client", "world"],
-    ),
-    module(
-        "fuzz",
-        5,
-        &["report"],
-        &["raft", "rpc", "net", "disk", "cpu", "scenario", "host", "client", "world"],
-    ),
-    module(
-        "study",
-        5,
-        &["report"],
-        &["raft", "adapters", "rpc", "net", "disk", "cpu", "scenario", "host", "client", "world"],
-    ),
-    module(
-        "advise",
-        5,
-        &["report", "study"],
-        &["raft", "adapters", "rpc", "net", "disk", "cpu", "host", "client", "world"],
-    ),
-    module(
-        "diff",
-        5,
-        &["report", "study"],
-        &["raft", "adapters", "rpc", "net", "disk", "cpu", "scenario", "host", "client", "world"],
-    ),
-    module(
-        "compare",
-        5,
-        &["report", "diff"],
-        &["raft", "adapters", "rpc", "net", "disk", "cpu", "scenario", "host", "client", "world"],
-    ),
-    module(
-        "import",
-        5,
-        &["report"],
-        &["raft", "adapters", "rpc", "net", "disk", "cpu", "host", "client", "world"],
-    ),
-    module(
-        "incident",
-        5,
-        &["report", "advise"],
-        &["raft", "adapters", "rpc", "net", "disk", "cpu", "host", "client", "world"],
-    ),
-    module("runner", 6, &[], &[]),
-    module("cli", 7, &[], &[]),
-    module("testing", 7, &[], &[]),
+    module("host", 3, &[], &["queue", "plan", "raft"]),
+    module("client", 3, &[], &["queue", "raft", "disk", "cpu"]),
+    module("world", 4, &[], &["raft"]),
+    module("check", 4, &[], &["plan", "raft", "rpc", "net", "disk", "cpu", "host", "client"]),
 ];
 
 fn find(name: &str) -> Option<&'static Module> {
-    HOUSE.iter().find(|module| module.name == name)
+    FLOORS.iter().find(|module| module.name == name)
 }
 
 /// Whether `from` may name `to`.
@@ -151,8 +94,9 @@ fn code_only(source: &str) -> String {
     code
 }
 
-/// The modules of the crate that a source names: after `crate::`, in `crate::{..}`, or by climbing up with `super`.
-fn named(source: &str, depth: usize) -> BTreeSet<String> {
+/// The modules below `root`, such as `crate::`, that a source names: after the root, in braces after it, or by
+/// climbing up `depth` times with `super`.
+fn named(source: &str, root: &str, depth: usize) -> BTreeSet<String> {
     let code = code_only(source);
     let words = |text: &str| {
         let mut names = BTreeSet::new();
@@ -185,10 +129,8 @@ fn named(source: &str, depth: usize) -> BTreeSet<String> {
         names
     };
     let mut names = BTreeSet::new();
-    for root in ["crate::", "squall_core::", "squall_language::", "squall_judges::", "squall_fuzzer::"] {
-        for (at, _) in code.match_indices(root) {
-            names.extend(words(&code[at + root.len()..]));
-        }
+    for (at, _) in code.match_indices(root) {
+        names.extend(words(&code[at + root.len()..]));
     }
     // The number of `super`s that leave the module; tests are one level deeper.
     let (code, tests) = code.split_once("mod tests {").unwrap_or((&code, ""));
@@ -202,21 +144,34 @@ fn named(source: &str, depth: usize) -> BTreeSet<String> {
     names
 }
 
-fn sources(folder: &Path, found: &mut Vec<PathBuf>) {
-    for entry in fs::read_dir(folder).expect("a folder of sources") {
-        let path = entry.expect("an entry").path();
-        if path.is_dir() {
-            sources(&path, found);
-        } else if path.extension().is_some_and(|extension| extension == "rs") {
-            found.push(path);
-        }
-    }
+/// The Rust files in a folder and below it.
+pub(crate) fn sources(folder: &Path) -> Vec<PathBuf> {
+    let below = |path: PathBuf| match path.extension() {
+        _ if path.is_dir() && !path.ends_with("target") => sources(&path),
+        Some(extension) if extension == "rs" => vec![path],
+        _ => Vec::new(),
+    };
+    entries(folder).into_iter().flat_map(below).collect()
+}
+
+fn entries(folder: &Path) -> Vec<PathBuf> {
+    fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("an entry").path()).collect()
+}
+
+/// The module directly below `folder` that a file belongs to, and how deep below the folder the file's module is.
+fn place(folder: &Path, file: &Path) -> (String, usize) {
+    let relative = file.strip_prefix(folder).expect("below the folder");
+    let first = relative.iter().next().expect("a name").to_string_lossy();
+    (
+        first.trim_end_matches(".rs").into(),
+        relative.iter().count() - usize::from(relative.ends_with("mod.rs")),
+    )
 }
 
 /// The violations in a source file of `module`.
 fn violations(module: &Module, path: &Path, depth: usize) -> Vec<String> {
     let source = fs::read_to_string(path).expect("a source");
-    let known = named(&source, depth).into_iter().filter_map(|name| find(&name));
+    let known = named(&source, "crate::", depth).into_iter().filter_map(|name| find(&name));
     known
         .filter(|to| !allowed(module, to))
         .map(|to| format!("{}: `{}` must not see `{}`", path.display(), module.name, to.name))
@@ -224,37 +179,27 @@ fn violations(module: &Module, path: &Path, depth: usize) -> Vec<String> {
 }
 
 #[test]
-fn every_module_sees_only_what_lies_below_it() {
-    let mut files = Vec::new();
-    for src in ["src", "crates/core/src", "crates/language/src", "crates/judges/src", "crates/fuzzer/src"] {
-        let src = Path::new(env!("CARGO_MANIFEST_DIR")).join(src);
-        let mut found = Vec::new();
-        sources(&src, &mut found);
-        files.extend(found.into_iter().map(|path| (src.clone(), path)));
-    }
+fn every_module_of_the_core_sees_only_what_lies_below_it() {
+    let src = path("crates/core/src");
     let mut wrong = Vec::new();
     let mut seen = BTreeSet::new();
-    for (src, path) in files {
-        let relative = path.strip_prefix(&src).expect("below src");
-        let first = relative.iter().next().expect("a name").to_string_lossy();
-        let name = first.trim_end_matches(".rs");
-        if ["lib", "main", "undetected"].contains(&name) {
+    for file in sources(&src) {
+        let (name, depth) = place(&src, &file);
+        if ["lib", "undetected"].contains(&name.as_str()) {
             continue;
         }
-        let module = find(name).unwrap_or_else(|| panic!("`{name}` has no floor: add it to the table"));
+        let module = find(&name).unwrap_or_else(|| panic!("`{name}` has no floor: add it to the table"));
         seen.insert(module.name);
-        let is_root = relative.ends_with("mod.rs");
-        let depth = relative.iter().count() - usize::from(is_root);
-        wrong.extend(violations(module, &path, depth));
+        wrong.extend(violations(module, &file, depth));
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-    let all: BTreeSet<&str> = HOUSE.iter().map(|module| module.name).collect();
+    let all: BTreeSet<&str> = FLOORS.iter().map(|module| module.name).collect();
     assert_eq!(seen, all, "the table names modules that do not exist");
 }
 
 #[test]
 fn a_wrong_path_is_found_wherever_it_stands() {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/wrong_layer.rs");
+    let path = path("tests/fixtures/wrong_layer.rs");
     let raft = find("raft").expect("in the table");
     let found: Vec<String> = violations(raft, &path, 1)
         .iter()
@@ -263,17 +208,13 @@ fn a_wrong_path_is_found_wherever_it_stands() {
     assert_eq!(found, ["client", "host", "net", "plan", "queue", "trace", "world"]);
 }
 
+const MAP: &str = include_str!("../ARCHITECTURE.md");
+
 #[test]
-fn the_documents_show_the_same_house() {
-    let crate_docs = include_str!("../src/lib.rs").replace("//! ", "");
-    for (name, text) in
-        [("src/lib.rs", crate_docs.as_str()), ("ARCHITECTURE.md", include_str!("../ARCHITECTURE.md"))]
-    {
-        for module in HOUSE {
-            let row = format!("| {} |", module.floor);
-            let names = format!("`{}`", module.name);
-            let stands = text.lines().any(|line| line.starts_with(&row) && line.contains(&names));
-            assert!(stands, "{name} does not show `{}` on floor {}", module.name, module.floor);
-        }
+fn the_map_shows_the_floors() {
+    for module in FLOORS {
+        let (row, name) = (format!("| {} |", module.floor), format!("`{}`", module.name));
+        let stands = MAP.lines().any(|line| line.starts_with(&row) && line.contains(&name));
+        assert!(stands, "ARCHITECTURE.md does not show {name} on floor {}", module.floor);
     }
 }
