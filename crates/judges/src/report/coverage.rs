@@ -5,8 +5,9 @@
 //! to get there, and at least a hundred. A profile's `sometimes` names points that it has to reach. Points still missing after
 //! ten times as many runs are given up, because there is no list of what each implementation never does.
 
-use super::expectations::{Happening, Happenings, What};
-use super::{Aborts, NoTransfers, Rejections};
+use crate::expect::expectations::{Happening, Happenings, What};
+use crate::measure::counters::Rejections;
+use crate::measure::refusal_counts::{Aborts, NoTransfers};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use squall_core::collections::SortedMap;
 use squall_core::plan::Event;

@@ -1,9 +1,13 @@
 //! A report together with the facts that `Report` has no fields for.
 
-use super::expectations::Measured;
-use super::groups::GroupService;
+use super::judges::Judges;
 use super::lost_writes::LostWrites;
-use super::{Blame, Judges, Order, Report, Shortfall, SlowPeriod, blame};
+use super::run_report::Report;
+use crate::blame::slow_period::SlowPeriod;
+use crate::blame::{Blame, Blamed};
+use crate::expect::expectations::{Measured, Shortfall};
+use crate::measure::client_groups::GroupService;
+use crate::measure::orders::Order;
 use squall_core::check::{Check, Property};
 use squall_core::plan::Plan;
 use squall_core::replica::{Hidden, Members};
@@ -38,12 +42,11 @@ pub struct ExtendedReport {
 }
 
 impl ExtendedReport {
-    /// Extends the report that was made from this plan and these judges. A [`WriteAudit`](super::WriteAudit)
+    /// Extends the report that was made from this plan and these judges. A [`WriteAudit`](super::lost_writes::WriteAudit)
     /// finds the lost writes.
     pub fn new(mut report: Report, plan: &Plan, judges: &Judges, lost_writes: Option<LostWrites>) -> Self {
         let (metrics, end) = (judges.metrics(), report.end());
-        let blame::Blamed { outages, lags, slow_periods } =
-            blame::Run::new(plan, metrics, &report).blamed(true);
+        let Blamed { outages, lags, slow_periods } = report.to_blame(plan, metrics).blamed(true);
         let (blames, lag_blames);
         (report.outages, blames) = outages.into_iter().unzip();
         (report.lags, lag_blames) = lags.into_iter().unzip();
@@ -57,7 +60,11 @@ impl ExtendedReport {
             slow_periods,
             memberships: metrics.memberships.clone(),
             orders: metrics.faults.orders.all(&metrics.memberships),
-            measured: if report.cut { Vec::new() } else { judges.measured(&report) },
+            measured: if report.cut {
+                Vec::new()
+            } else {
+                judges.measured(end, &report.expectations, &report.checks)
+            },
             report,
         }
     }

@@ -1,6 +1,6 @@
 //! Work that an interrupt cut short.
 
-use super::format::{count, counted};
+use crate::words::format::{count, counted};
 use serde::Serialize;
 use std::fmt;
 

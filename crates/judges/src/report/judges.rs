@@ -1,8 +1,8 @@
 //! Checkers and metrics as one observer.
 
-use super::expectations::{Expectations, Expected, Judgement, Measured, Shortfall};
-use super::metrics::Metrics;
-use super::{Report, owed};
+use crate::expect::expectations::{Expectations, Expected, Judgement, Measured, Shortfall};
+use crate::expect::waivers;
+use crate::measure::metrics::Metrics;
 use squall_core::check::{Check, Checkers};
 use squall_core::ids::RecordId;
 use squall_core::plan::{Action, Expectation, Plan};
@@ -53,7 +53,7 @@ impl Judges {
             checkers,
             metrics: Metrics::new(plan),
             expectations: Expectations::new(plan).map(Box::new),
-            excuses_violations: expects_violation || owed::may_waive(plan),
+            excuses_violations: expects_violation || waivers::may_waive(plan),
             stops_at_violation: false,
         }
     }
@@ -96,7 +96,7 @@ impl Judges {
     }
 
     /// The results of the plan's expectations in a run that ended at `end`, given the checkers' verdicts.
-    pub(super) fn expected(&self, end: Time, checks: &[Check]) -> Vec<Expected> {
+    pub(crate) fn expected(&self, end: Time, checks: &[Check]) -> Vec<Expected> {
         let judged = |it: &Expectations| it.judged(end, &self.metrics.settled().reigns, checks);
         self.expectations.as_deref().map(judged).unwrap_or_default()
     }
@@ -120,12 +120,12 @@ impl Judges {
     }
 
     /// The figures behind each expectation of this report; none if no expectation has any.
-    pub(super) fn measured(&self, report: &Report) -> Vec<Measured> {
+    pub(crate) fn measured(&self, end: Time, expected: &[Expected], checks: &[Check]) -> Vec<Measured> {
         let has_figures = |it: &Expected| {
             it.verdict == Judgement::Failed || matches!(it.expectation, Expectation::Lag { .. })
         };
-        let all = self.expectations.as_ref().filter(|_| report.expectations.iter().any(has_figures));
-        all.map_or(Vec::new(), |it| it.measured(report.end(), &self.metrics.settled().reigns, &report.checks))
+        let all = self.expectations.as_ref().filter(|_| expected.iter().any(has_figures));
+        all.map_or(Vec::new(), |it| it.measured(end, &self.metrics.settled().reigns, checks))
     }
 
     /// The record that showed the first violation of safety, if there was one.

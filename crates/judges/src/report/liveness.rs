@@ -1,6 +1,7 @@
 //! Whether a run could have failed by liveness: a cluster that stops breaks no rule of safety.
 
-use super::{Report, RunVerdict};
+use super::run_report::Report;
+use super::verdict::RunVerdict;
 use squall_core::plan::{Event, Expectation, NodeState, Span};
 
 impl Report {

@@ -4,7 +4,7 @@
 //! a tree by these hashes, and a log or a snapshot is the path to one of them.
 
 use super::answers::Write;
-use crate::report::places::Places;
+use crate::measure::leadership::Places;
 use squall_core::collections::{IdMap, SortedMap};
 use squall_core::ids::{Index, NodeId, NodeSet, Term};
 use squall_core::time::Time;

@@ -13,9 +13,9 @@
 mod answers;
 mod logs;
 
-use super::Report;
-use super::format::{count, counted, moment};
-use super::places::{Change, Places};
+use super::run_report::Report;
+use crate::measure::leadership::{Change, Places};
+use crate::words::format::{count, counted, moment};
 use answers::{Answers, Write};
 use logs::{Logs, Replica};
 use serde::Serialize;

@@ -1,0 +1,107 @@
+//! Whether there was an effective leader in time, and how often another one followed.
+
+use super::limits::Limits;
+use super::shortfall::Shortfall;
+use super::words::times;
+use super::{Judged, Miss, Run};
+use crate::measure::elections::Reign;
+use squall_core::ids::{NodeId, Term};
+use squall_core::plan::Moment;
+use squall_core::time::{Duration, Time};
+
+/// At some time within `bound` after the moment there is an effective leader.
+#[derive(Clone, Debug)]
+pub(super) struct LeaderWithin {
+    pub(super) bound: Duration,
+    pub(super) after: Moment,
+}
+
+impl LeaderWithin {
+    /// A reign gives the leader after all records of an instant. So a leader present at the moment counts, and one lost in that
+    /// very instant doesn't.
+    pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
+        let (bound, end) = (self.bound, run.end);
+        let after = run.moments.came(self.after, end)?;
+        let begun = run.reigns.partition_point(|reign| reign.from <= after);
+        let (before, later) = run.reigns.split_at(begun);
+        if let Some(&Reign { from, leader: Some((node, term)) }) = before.last() {
+            return Ok(format!("{node} led term {term} at {after}, since {from}"));
+        }
+        let next = later.iter().find_map(|reign| reign.leader.map(|leader| (reign.from, leader)));
+        let Some((from, (node, term))) = next else {
+            return Err(if end.since(after) < bound {
+                Miss::Vacuous(format!(
+                    "the run ended at {end}, before {bound} had passed since {after}, and nobody led until then"
+                ))
+            } else {
+                Miss::Failed(format!("nobody led from {after} to the end of the run at {end}"))
+            });
+        };
+        let took = from.since(after);
+        if took <= bound {
+            Ok(format!("{node} led term {term} from {from} on, {took} after {after}"))
+        } else {
+            Err(Miss::Failed(format!(
+                "nobody led until {from}, {took} after {after}; then {node}, in term {term}"
+            )))
+        }
+    }
+
+    pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
+        let after = run.moments.time(self.after)?;
+        let next = run.reigns.iter().find(|reign| reign.from > after && reign.leader.is_some());
+        let to = next.map_or(run.end, |reign| reign.from);
+        Some(Shortfall::between(after, to).by(to.since(after).nanos()).lasting(next.is_none()))
+    }
+}
+
+/// Counts the changes of the effective leader or its term in a span, as the report does for the whole run. The first leader of a
+/// run is not a change.
+#[derive(Clone, Debug)]
+pub(super) struct LeaderChanges(pub(super) Limits<u64>);
+
+impl LeaderChanges {
+    pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
+        let Self(limits) = self;
+        let span = run.moments.lasted(limits.during, run.end)?;
+        let changes: Vec<(Time, (NodeId, Term))> =
+            changes(run.reigns).filter(|(at, _)| run.moments.contains(limits.during, *at)).collect();
+        let whom = |(at, (node, term)): (Time, (NodeId, Term))| format!("to {node} in term {term} at {at}");
+        let count = changes.len() as u64;
+        let why = match changes[..] {
+            [] => format!("the leader did not change {span}"),
+            [one] => format!("the leader changed once {span}: {}", whom(one)),
+            [first, .., last] => {
+                let (times, first, last) = (times(count), whom(first), whom(last));
+                format!("the leader changed {times} {span}, first {first}, last {last}")
+            }
+        };
+        let why = limits.judge(count, why)?;
+        let led = |reign: &Reign| reign.leader.is_some() && !run.moments.is_after(reign.from, limits.during);
+        if run.reigns.iter().any(led) {
+            Ok(why)
+        } else {
+            Err(Miss::Vacuous(format!("nobody had led {span}")))
+        }
+    }
+
+    /// The period runs from the loss of the first leader to the last change.
+    pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
+        let Self(limits) = self;
+        let times = changes(run.reigns).map(|(at, _)| at);
+        let times: Vec<Time> = times.filter(|at| run.moments.contains(limits.during, *at)).collect();
+        let count = times.len() as u64;
+        if limits.is_too_little(count) {
+            return Some(Shortfall::absence(limits.during, run)?.by(count));
+        }
+        let (first, last) = (*times.first()?, *times.last()?);
+        let lost = run.reigns.iter().rfind(|reign| reign.from < first).filter(|reign| reign.leader.is_none());
+        Some(Shortfall::between(lost.map_or(first, |reign| reign.from), last).by(count))
+    }
+}
+
+/// The time, leader and term of each change.
+fn changes(reigns: &[Reign]) -> impl Iterator<Item = (Time, (NodeId, Term))> {
+    let led = reigns.iter().filter_map(|reign| reign.leader.map(|leader| (reign.from, leader)));
+    led.clone().zip(led.skip(1)).filter(|((_, old), (_, new))| old != new).map(|(_, change)| change)
+}

@@ -1,0 +1,168 @@
+//! When an expectation failed and by how much, as data. Shrinking compares runs by it.
+
+use super::{Expectations, Miss, Run, Watch};
+use crate::measure::elections::Reign;
+use squall_core::check::{Check, Verdict};
+use squall_core::plan::Span;
+use squall_core::replica::Members;
+use squall_core::time::{Duration, Time};
+
+/// When an expectation failed, and by how much.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Shortfall {
+    /// The beginning and the end of the period that shows the failure; the worst, if there are several.
+    pub period: (Time, Time),
+    /// What was measured, in units that depend on the expectation: nanoseconds, entries, events, or millionths.
+    pub amounts: Vec<u64>,
+    /// Whether the failure lasted to the end of the run.
+    pub is_lasting: bool,
+    /// Whether something did not happen that was to happen, so that a run in which nothing happens may fail as well.
+    pub is_absence: bool,
+    /// The members at the end, if they are not the expected ones.
+    pub members: Option<Members>,
+}
+
+impl Shortfall {
+    pub(super) fn between(from: Time, to: Time) -> Self {
+        Self { period: (from, to), ..Self::default() }
+    }
+
+    pub(super) fn at(time: Time) -> Self {
+        Self::between(time, time)
+    }
+
+    /// Too little of something in a span.
+    pub(super) fn absence(span: Span, run: &Run<'_>) -> Option<Self> {
+        let period = run.moments.overlap(span, (Time::ZERO, run.end))?;
+        Some(Self { period, is_absence: true, ..Self::default() })
+    }
+
+    /// Adds an amount.
+    pub(super) fn by(mut self, amount: u64) -> Self {
+        self.amounts.push(amount);
+        self
+    }
+
+    pub(super) fn lasting(self, is_lasting: bool) -> Self {
+        Self { is_lasting, ..self }
+    }
+}
+
+/// A share in millionths.
+pub(super) fn millionths(part: u64, whole: u64) -> u64 {
+    part.saturating_mul(1_000_000) / whole.max(1)
+}
+
+/// Finds the largest burst of bad operations: those that failed or were too slow.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Bursts {
+    current: Burst,
+    largest: Burst,
+    /// When the last good operation began.
+    good: Time,
+}
+
+/// A series of bad operations. Each began while another was open, or soon after.
+#[derive(Clone, Copy, Debug, Default)]
+struct Burst {
+    operations: u64,
+    from: Time,
+    last_begun: Time,
+    to: Time,
+}
+
+impl Bursts {
+    /// The longest pause within a burst.
+    const PAUSE: Duration = Duration::from_millis(100);
+
+    /// Adds an operation that has ended.
+    pub(super) fn add(&mut self, began: Time, took: Duration, is_good: bool) {
+        if is_good {
+            self.good = self.good.max(began);
+            return;
+        }
+        let Burst { operations, from, last_begun, to } = self.current;
+        self.current = if operations > 0 && began <= to + Self::PAUSE {
+            let (from, last_begun, to) = (from.min(began), last_begun.max(began), to.max(began + took));
+            Burst { operations: operations + 1, from, last_begun, to }
+        } else {
+            Burst { operations: 1, from: began, last_begun: began, to: began + took }
+        };
+        if self.current.operations > self.largest.operations {
+            self.largest = self.current;
+        }
+    }
+
+    /// The largest burst. It lasts if no good operation follows it, or if one of its own is open at the `end` of the run.
+    pub(super) fn largest(&self, end: Time) -> Shortfall {
+        let Burst { from, last_begun, to, .. } = self.largest;
+        Shortfall::between(from, to).lasting(self.good < last_begun || to >= end)
+    }
+}
+
+/// The figures behind the result of an expectation.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Measured {
+    pub(crate) has_failed: bool,
+    pub(crate) shortfall: Option<Shortfall>,
+    /// The greatest lag in entries, for a `Lag`.
+    pub(crate) greatest_lag: Option<u64>,
+}
+
+impl Expectations {
+    /// The figures behind each expectation in a run that ended at `end`.
+    pub(crate) fn measured(&self, end: Time, reigns: &[Reign], checks: &[Check]) -> Vec<Measured> {
+        let mut settled = self.clone();
+        settled.settle();
+        let (patience, moments, requests) = (self.patience, &settled.moments, &settled.happenings.requests);
+        let all = settled.watches.iter().map(|(_, _, subject, watch)| {
+            let run = Run { end, patience, moments, requests, reigns, checks, subject };
+            let has_failed = matches!(watch.judge(&run), Err(Miss::Failed(_)));
+            let greatest_lag = if let Watch::Lag(lag) = watch { lag.greatest(&run) } else { None };
+            Measured {
+                has_failed,
+                shortfall: has_failed.then(|| watch.shortfall(&run)).flatten(),
+                greatest_lag,
+            }
+        });
+        all.collect()
+    }
+}
+
+impl Watch {
+    /// The shortfall of an expectation that has failed.
+    fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
+        match self {
+            Self::LeaderWithin(it) => it.shortfall(run),
+            Self::Progress(it) => it.shortfall(run),
+            Self::Returns(it) => it.shortfall(run),
+            Self::Settled(_) => {
+                let (from, to) = run.moments.overlap(Span::Settle, (Time::ZERO, run.end))?;
+                Some(Shortfall::between(from, to).lasting(true))
+            }
+            Self::NoLaggards(it) => it.shortfall(run),
+            Self::Availability(it) => it.shortfall(run),
+            Self::LeaderChanges(it) => it.shortfall(run),
+            Self::Latency(it) => it.shortfall(run),
+            Self::Downtime(it) => it.shortfall(run),
+            Self::InState(it) => it.shortfall(run),
+            Self::Lag(it) => it.shortfall(run),
+            Self::Members(roster, _) => {
+                Some(Shortfall { members: Some(roster.members()), ..Shortfall::absence(Span::Run, run)? })
+            }
+            Self::Count(it) => it.shortfall(run),
+            Self::Terms(it) => it.shortfall(),
+            Self::Transfers(it) => it.shortfall(run),
+            Self::Quorums(it) => Some(it.shortfall()),
+            Self::Sighted(it) => it.shortfall(run),
+            Self::Holds(property) => {
+                match &run.checks.iter().find(|it| it.name == property.name())?.verdict {
+                    Verdict::Violated(violation) => Some(Shortfall::at(violation.time)),
+                    _ => None,
+                }
+            }
+            Self::Violates(_) => Shortfall::absence(Span::Run, run),
+        }
+    }
+}

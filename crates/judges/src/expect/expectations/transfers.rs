@@ -1,0 +1,129 @@
+//! Whether leadership transfers succeed that could (Raft thesis, section 3.10).
+//!
+//! A transfer could succeed if its target is nearly up to date, no role has changed for a while before it, and the cluster is
+//! calm from then until the transfer is due: no fault, no lost or late message, no change of members, no lost disk.
+
+use super::shortfall::Shortfall;
+use super::{Judged, Miss, Run, words};
+use crate::measure::fault_sources;
+use squall_core::ids::{Index, NodeId};
+use squall_core::plan::{Action, Plan};
+use squall_core::replica::{Role, TransferStep};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, FaultSource, Record, StopReason};
+
+/// The most entries that a target may lack.
+const BEHIND: u64 = 3;
+
+#[derive(Clone, Debug)]
+pub(super) struct Transfers {
+    within: Duration,
+    /// The plan's faults and storms that do everything when they begin.
+    brief: Vec<FaultSource>,
+    /// Number of other faults that are active, and of lost disks.
+    troubles: u32,
+    calm_since: Time,
+    /// The last entry of each node.
+    last: Vec<Index>,
+    /// The target and the beginning of the transfer that has to succeed. It stays once it is overdue.
+    owed: Option<(NodeId, Time)>,
+    succeeded: u64,
+}
+
+impl Transfers {
+    pub(super) fn new(within: Duration, plan: &Plan) -> Self {
+        let brief = fault_sources::matching(plan, Action::is_done_at_once);
+        let last = vec![Index::ZERO; plan.cluster.nodes() as usize];
+        Self { within, brief, troubles: 0, calm_since: Time::ZERO, last, owed: None, succeeded: 0 }
+    }
+
+    /// Whether records of this kind matter.
+    #[inline(always)]
+    pub(super) const fn concern(body: &Body) -> bool {
+        matches!(
+            body,
+            Body::FaultStarted { .. }
+                | Body::FaultEnded { .. }
+                | Body::Wiped
+                | Body::Stopped { .. }
+                | Body::Lost { .. }
+                | Body::Shed { .. }
+                | Body::Delayed { .. }
+                | Body::Membership { .. }
+                | Body::Appended { .. }
+                | Body::Booted { .. }
+                | Body::Restored { .. }
+                | Body::Transfer { .. }
+                | Body::RoleChanged { .. }
+        )
+    }
+
+    pub(super) fn take(&mut self, record: &Record) {
+        let now = record.time;
+        if self.overdue(now).is_some() {
+            return;
+        }
+        match (record.body, record.node.as_node()) {
+            (Body::FaultStarted { source, .. } | Body::FaultEnded { source, .. }, _)
+                if self.brief.contains(&source) => {}
+            (
+                Body::FaultStarted { .. } | Body::Wiped | Body::Stopped { reason: StopReason::Unrecoverable },
+                _,
+            ) => {
+                self.troubles += 1;
+                self.disturb(now);
+            }
+            (Body::FaultEnded { .. }, _) => {
+                self.troubles = self.troubles.saturating_sub(1);
+                self.disturb(now);
+            }
+            (Body::Lost { to, .. } | Body::Shed { to, .. }, Some(_)) if to.as_node().is_some() => {
+                self.disturb(now)
+            }
+            (Body::Membership { .. }, _) => self.disturb(now),
+            (Body::Delayed { by_ns, .. }, _) => self.disturb(now + Duration::from_nanos(by_ns)),
+            (
+                Body::Appended { index, .. }
+                | Body::Booted { last: index, .. }
+                | Body::Restored { index, at_start: false, .. },
+                Some(node),
+            ) => self.last[node.slot()] = index,
+            (Body::Transfer { to, step: TransferStep::Begun }, Some(leader)) => {
+                let is_near = |last: &Index| last.0.abs_diff(self.last[leader.slot()].0) <= BEHIND;
+                let is_calm = self.troubles == 0 && self.calm_since + self.within <= now;
+                self.owed = (is_calm && self.last.get(to.slot()).is_some_and(is_near)).then_some((to, now));
+                self.calm_since = self.calm_since.max(now);
+            }
+            (Body::RoleChanged { role, .. }, Some(node)) => {
+                self.calm_since = self.calm_since.max(now);
+                let done = self.owed.take_if(|(to, _)| *to == node && role == Role::Leader);
+                self.succeeded += u64::from(done.is_some());
+            }
+            _ => {}
+        }
+    }
+
+    /// The cluster is not calm before this time.
+    fn disturb(&mut self, until: Time) {
+        (self.calm_since, self.owed) = (self.calm_since.max(until), None);
+    }
+
+    fn overdue(&self, now: Time) -> Option<(NodeId, Time)> {
+        self.owed.filter(|(_, begun)| *begun + self.within < now)
+    }
+
+    pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
+        match (self.overdue(run.end), self.succeeded) {
+            (Some((to, begun)), _) => Err(Miss::Failed(format!(
+                "nothing disturbed the transfer at {begun}, but {to} did not lead within {}",
+                self.within
+            ))),
+            (None, 0) => Ok("there was no undisturbed transfer".into()),
+            (None, times) => Ok(format!("each undisturbed transfer succeeded: {}", words::times(times))),
+        }
+    }
+
+    pub(super) fn shortfall(&self, run: &Run<'_>) -> Option<Shortfall> {
+        self.overdue(run.end).map(|(_, begun)| Shortfall::between(begun, begun + self.within))
+    }
+}
