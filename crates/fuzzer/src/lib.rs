@@ -1,6 +1,14 @@
 //! Makes runs, draws and shrinks random ones, and offers both as tests for a crate. See the crate `squall`.
+//!
+//! [`fuzz`] and [`runner`] only list what the private modules offer to other crates.
 
+mod draw;
+mod explain;
 pub mod fuzz;
+mod learn;
+mod liveness_bounds;
+mod run;
 pub mod runner;
+mod shrink;
 pub mod study;
 pub mod testing;

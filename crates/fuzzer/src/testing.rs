@@ -16,13 +16,20 @@
 //! A failed test panics with the verdict, its evidence and the command that runs it again. The environment variable
 //! `SQUALL_SEEDS=17..18` replaces the seeds of all random runs; `fuzz` does not shrink a single seed again.
 
-use crate::fuzz::{Drawn, Failure, Shrink, Shrunk, Strategy, slug_of};
-use crate::runner::{self, Finding, Hunt, Hunter, Options, Own, RandomRun, shrunk};
+use crate::draw::features::Drawn;
+use crate::learn::learner::Strategy;
+use crate::run::findings::Finding;
+use crate::run::hunter::{Hunt, Hunter, RandomRun};
+use crate::run::one::{Options, lost_writes, report_with};
+use crate::run::{findings, message_kinds, repeat, shrink_attempts, shrunk, text_files};
+use crate::shrink::search::{Shrink, Shrunk};
+use crate::shrink::signature::{Failure, slug_of};
 use squall_core::collections::SharedSort;
 use squall_core::plan::{Plan, Profile};
 use squall_core::time;
 use squall_judges::report::{Report, RunVerdict};
 use squall_language::adapters;
+use squall_language::adapters::Own;
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{self, Meant};
 use std::io::Write;
@@ -134,7 +141,7 @@ impl Storm {
                 ));
                 continue;
             }
-            let is_repeated = self.software.is_some() || runner::is_repeated(number, plan.seed);
+            let is_repeated = self.software.is_some() || repeat::is_repeated(number, plan.seed);
             let report = self.report(plan, is_repeated);
             unjudged.extend(report.liveness_not_judged().map(|why| (path, why)));
             if report.failed() {
@@ -252,7 +259,7 @@ impl Storm {
     /// Repeats a random run that failed, and some that passed. `number` is its place in the hunt.
     fn repeat(&self, report: Report, plan: &Plan, number: u64, seed: u64) -> Report {
         if self.strategy == Strategy::Blind || Failure::of(&report).is_some() {
-            return runner::repeat(report, plan, (runner::is_repeated(number, seed), false), &|| {
+            return repeat::repeat(report, plan, (repeat::is_repeated(number, seed), false), &|| {
                 self.options()
             });
         }
@@ -265,29 +272,29 @@ impl Storm {
     /// Shrinks a run that fails.
     fn shrink(&self, profile: &str, seed: u64, plan: Plan) -> Found {
         let options = self.options();
-        let Finding { failure, script, .. } = runner::find_with(&plan, &options);
+        let Finding { failure, script, .. } = findings::find_with(&plan, &options);
         let original = failure.expect("the same run fails again");
-        let script = runner::statable(script).ok();
+        let script = findings::statable(script).ok();
         let scripted = script.and_then(|script| {
-            let failure = runner::find_with(&script, &options).failure?;
+            let failure = findings::find_with(&script, &options).failure?;
             failure.is_alike(&original).then_some((script, failure))
         });
         // A run that can't be written as a script stays as it was drawn.
         let (smallest, failure) = match scripted {
             None => (plan.clone(), original),
             Some((script, failure)) => {
-                let mut run = runner::attempts_like(&script, &options);
+                let mut run = shrink_attempts::attempts_like(&script, &options);
                 let mut kept = |_: &Plan| {};
                 let shrink = Shrink::new(script, failure, &mut run, &mut kept)
                     .resolved_from(&plan)
                     .at_most(MOST_RUNS)
                     .within(Shrink::USUAL_EVENTS);
                 let Shrunk { plan, failure, .. } = shrink.finish();
-                let failure = runner::find_with(&plan, &options).failure.unwrap_or(failure);
+                let failure = findings::find_with(&plan, &options).failure.unwrap_or(failure);
                 (shrunk::named(plan, &failure.signature), failure)
             }
         };
-        let report = runner::find_with(&smallest, &options).report;
+        let report = findings::find_with(&smallest, &options).report;
         let head = self.head(profile, &Plan { seed, ..plan }, &failure, &report);
         let text = head + &scenario::write(&smallest);
         Found { profile: profile.to_owned(), seed, failure, plan: smallest, text }
@@ -304,8 +311,8 @@ impl Storm {
     }
 
     fn report(&self, plan: &Plan, is_repeated: bool) -> Report {
-        let report = runner::report_with(plan, &mut [], &self.options());
-        runner::repeat(report, plan, (is_repeated, false), &|| self.options())
+        let report = report_with(plan, &mut [], &self.options());
+        repeat::repeat(report, plan, (is_repeated, false), &|| self.options())
     }
 
     /// The message about a scenario that failed.
@@ -315,14 +322,14 @@ impl Storm {
         let reason = report.reason().map_or(String::new(), |reason| format!(": {reason}"));
         let story = story.lines().skip(1).map(|line| line.trim_start_matches("//")).collect::<Vec<_>>();
         let story = report.nondeterminism.clone().unwrap_or_else(|| story.join("\n"));
-        let lost = runner::lost_writes(plan, report, &self.options());
+        let lost = lost_writes(plan, report, &self.options());
         let lost = lost.map_or(String::new(), |lost| format!("\n{lost}."));
         format!("{name}: {}{reason}{lost}{}\n{story}\n", report.verdict, notes(report))
     }
 
     /// The story of a failure, as a comment.
     fn head(&self, from: &str, plan: &Plan, failure: &Failure, report: &Report) -> String {
-        let kind_name = |kind| runner::kind_name_in(self.software, kind).to_owned();
+        let kind_name = |kind| message_kinds::kind_name_in(self.software, kind).to_owned();
         shrunk::head(from, plan, &failure.signature, report, &kind_name)
     }
 }
@@ -394,7 +401,7 @@ fn scenarios_in(files: &Path) -> Vec<(PathBuf, Plan)> {
 }
 
 fn read_text(path: &Path) -> String {
-    let text = runner::read_text(path, scenario::MAX_BYTES as u64, "scenario");
+    let text = text_files::read_text(path, scenario::MAX_BYTES as u64, "scenario");
     text.unwrap_or_else(|error| panic!("{error}"))
 }
 
@@ -434,7 +441,7 @@ fn replay(seed: Option<u64>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::fuzz::Signature;
+    use crate::shrink::signature::Signature;
     use squall_core::time::Time;
 
     #[test]

@@ -1,0 +1,370 @@
+//! Proves that a fault caused an outage, a lag or a slow period: the run is repeated without it.
+//!
+//! Any change to a run may end an outage by chance, for example because another node wins an election. So the
+//! difference has to show again when both runs, with and without the fault, draw other random numbers from
+//! shortly before the fault on.
+
+use crate::run::panics::contain;
+use squall_core::ids::NodeId;
+use squall_core::plan::{Action, Plan};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{FaultSource, Observer};
+use squall_core::world::World;
+use squall_judges::report::{Metrics, Report, Suspect};
+use squall_language::adapters;
+use std::collections::BTreeMap;
+
+/// Number of runs with other luck that have to agree. An outage that depends on one toss of a coin passes in
+/// 3 % of cases.
+const LUCKS: u64 = 5;
+
+/// The same for a fault that matters only together with others.
+const LUCKS_TOGETHER: u64 = 2;
+
+/// A fault matters if the harm is shorter by at least one part in this many without it.
+const LEAST_PART: u64 = 10;
+
+/// Maximum number of sets of other faults that are left out together with one.
+const CONTEXTS: usize = 32;
+
+/// Maximum number of faults that may have caused one harm: those that began last.
+const SUSPECTS: usize = 16;
+
+type Period = (Time, Time);
+
+/// A period in which something went wrong.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Harm {
+    period: Period,
+    kind: Kind,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Kind {
+    /// Any outage.
+    Outage,
+    /// An outage without a leader.
+    Leaderless,
+    SlowPeriod,
+    Lag(NodeId),
+}
+
+impl Harm {
+    /// An outage, with a leader or without.
+    pub const fn outage(from: Time, to: Time) -> Self {
+        Self { period: (from, to), kind: Kind::Outage }
+    }
+
+    /// A period in which operations kept failing. An outage in its place is no better.
+    pub const fn slow_period(from: Time, to: Time) -> Self {
+        Self { period: (from, to), kind: Kind::SlowPeriod }
+    }
+
+    /// A period in which this member lagged.
+    pub const fn lag(node: NodeId, from: Time, to: Time) -> Self {
+        Self { period: (from, to), kind: Kind::Lag(node) }
+    }
+
+    /// How long it lasted.
+    pub const fn length(self) -> Duration {
+        self.period.1.since(self.period.0)
+    }
+}
+
+/// What the runs without a fault show.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Proof {
+    /// Without the fault the harm is gone, is shorter or begins later, also with other luck.
+    Confirmed,
+    /// The same, but only if these faults are left out as well.
+    Together(Vec<Suspect>),
+    /// Without the fault the harm is gone or shorter, but not with every luck; or other luck alone ends it.
+    Chance,
+    /// The fault makes no difference.
+    NotConfirmed,
+}
+
+/// The proof for one fault and one harm.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Proven {
+    /// The fault.
+    pub suspect: Suspect,
+    /// The result.
+    pub proof: Proof,
+    /// For how much of its period the harm remains without the fault, and without those that it needs.
+    pub remains: Duration,
+}
+
+/// A variation of a run: the faults that are left out, and from when on it has which other luck.
+type Variation = (Vec<(FaultSource, Time)>, Option<(Time, u64)>);
+
+/// Repeats one run without some of its faults. It makes each variation once, for all harms.
+#[derive(Debug)]
+pub struct Prover<'a> {
+    plan: &'a Plan,
+    report: &'a Report,
+    /// When the runs end.
+    end: Time,
+    harms: BTreeMap<Variation, Vec<Harm>>,
+}
+
+impl<'a> Prover<'a> {
+    /// A prover for the run of this plan and report, and for harms that are over at `until`.
+    pub fn new(plan: &'a Plan, report: &'a Report, until: Time) -> Self {
+        // An outage under a leader is noticed only once it has lasted for a while.
+        let timeout = plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout);
+        let later = plan.cluster.raft.election_timeout.1.saturating_mul(2).saturating_add(timeout);
+        let end = shifted(until, later).min(Time::ZERO + report.simulated);
+        Self { plan, report, end, harms: BTreeMap::new() }
+    }
+
+    /// Number of runs made.
+    pub fn runs(&self) -> u64 {
+        self.harms.len() as u64
+    }
+
+    /// The `blamed` faults, then all others that may have caused a harm: each scripted fault that began
+    /// before its end, and each storm that was active in it or shortly before.
+    pub fn suspects(&self, harm: Harm, blamed: &[Suspect]) -> Vec<Suspect> {
+        let (from, to) = harm.period;
+        let from =
+            Time::from_nanos(from.nanos().saturating_sub(self.plan.cluster.raft.election_timeout.1.nanos()));
+        let mut all = blamed.to_vec();
+        let begun = || self.report.faults.iter().filter(|it| it.from_ns.is_some_and(|at| at < to.nanos()));
+        let active = begun().filter(|it| it.to_ns.is_none_or(|to| to >= from.nanos()));
+        let over = begun().filter(|it| matches!(it.source, FaultSource::Fault(_)));
+        let mut others: Vec<Suspect> = Vec::new();
+        for suspect in active.chain(over).filter_map(Suspect::since) {
+            let is_known = all.iter().chain(&others).any(|it| it.source == suspect.source);
+            if !is_known {
+                others.push(suspect);
+            }
+        }
+        others.sort_by_key(|it| std::cmp::Reverse(it.from));
+        all.extend(others.into_iter().take(SUSPECTS));
+        all
+    }
+
+    /// The proof for each of the `blamed` faults.
+    pub fn prove(&mut self, harm: Harm, blamed: &[Suspect]) -> Vec<Proven> {
+        let all = self.suspects(harm, blamed);
+        let prove = |suspect: &Suspect| {
+            let alone = self.alone(harm, suspect);
+            match alone.proof {
+                Proof::Confirmed => alone,
+                _ => self
+                    .together(harm, suspect, &all)
+                    .unwrap_or_else(|| self.without_saving(harm, alone, &all)),
+            }
+        };
+        blamed.iter().map(prove).collect()
+    }
+
+    /// What becomes of a harm without this one fault. The result is never [`Proof::Together`].
+    pub fn alone(&mut self, harm: Harm, suspect: &Suspect) -> Proven {
+        let remains = self.harm(harm.kind, harm.period, &[suspect], None);
+        let proof = match self.saving(harm, suspect, &[]) {
+            None => Proof::NotConfirmed,
+            Some(saved) if self.repeats(harm, suspect, &[], saved, LUCKS) => Proof::Confirmed,
+            Some(_) => Proof::Chance,
+        };
+        Proven { suspect: suspect.clone(), proof, remains }
+    }
+
+    /// Whether a harm mostly goes with other luck alone, and the run without this fault only happens to have
+    /// another in its place.
+    fn is_coincidence(&mut self, harm: Harm, suspect: &Suspect) -> bool {
+        let is_near = |one: Time, other: Time| {
+            one.nanos().abs_diff(other.nanos()) <= harm.length().nanos() / LEAST_PART
+        };
+        let is_same = |it: &Harm| {
+            it.kind == harm.kind && is_near(it.period.0, harm.period.0) && is_near(it.period.1, harm.period.1)
+        };
+        if self.harms(&[suspect], None).iter().any(is_same) {
+            return false;
+        }
+        let (around, since) = (self.widened(harm), self.shortly_before(suspect));
+        let is_gone = |luck: &u64| {
+            self.harm(harm.kind, around, &[], Some((since, *luck))).saturating_mul(2) < harm.length()
+        };
+        (0..LUCKS).filter(is_gone).count() as u64 > LUCKS / 2
+    }
+
+    /// When the luck changes. Followers have to restart their timers before the fault begins.
+    fn shortly_before(&self, suspect: &Suspect) -> Time {
+        let lead = self.plan.cluster.raft.heartbeat.saturating_mul(2);
+        Time::from_nanos(suspect.from.nanos().saturating_sub(lead.nanos()))
+    }
+
+    /// The proof for a fault if more than half of a harm goes with it, whatever the luck.
+    pub fn needed(&mut self, harm: Harm, suspect: &Suspect) -> Option<Proven> {
+        let is_mostly_gone =
+            self.harm(harm.kind, harm.period, &[suspect], None).saturating_mul(2) < harm.length();
+        is_mostly_gone.then(|| self.alone(harm, suspect)).filter(|it| it.proof == Proof::Confirmed)
+    }
+
+    /// The proof for a fault that saves little or nothing. It is confirmed if a long harm begins later
+    /// without it, or if there is a leader then, under which something else keeps clients waiting.
+    fn without_saving(&mut self, harm: Harm, alone: Proven, all: &[Suspect]) -> Proven {
+        let ((from, to), suspect) = (harm.period, &alone.suspect);
+        let beginning =
+            Harm { period: (from, shifted(from, self.plan.cluster.raft.election_timeout.1)), ..harm };
+        let is_leaderless = self.report.elections.binary_search_by_key(&from, |it| it.from).is_ok()
+            && harm.kind == Kind::Outage;
+        let parts = [
+            (beginning.period.1 < to).then_some(beginning),
+            is_leaderless.then_some(Harm { kind: Kind::Leaderless, ..harm }),
+        ];
+        let began_it = parts.into_iter().flatten().find_map(|part| match self.alone(part, suspect).proof {
+            Proof::Confirmed => Some(Proof::Confirmed),
+            _ => self.together(part, suspect, all).map(|it| it.proof),
+        });
+        let proof = began_it.unwrap_or_else(|| match alone.proof {
+            Proof::NotConfirmed if !self.is_coincidence(harm, suspect) => Proof::NotConfirmed,
+            _ => Proof::Chance,
+        });
+        Proven { proof, ..alone }
+    }
+
+    /// Looks for the fewest other faults without which this one makes a difference.
+    fn together(&mut self, harm: Harm, suspect: &Suspect, all: &[Suspect]) -> Option<Proven> {
+        let others: Vec<&Suspect> = all.iter().filter(|it| it.source != suspect.source).collect();
+        let mut context = contexts(&others).into_iter().find(|context| {
+            let saved = self.saving(harm, suspect, context);
+            saved.is_some_and(|saved| self.repeats(harm, suspect, context, saved, LUCKS_TOGETHER))
+        })?;
+        let proof = Proof::Together(context.iter().copied().cloned().collect());
+        context.push(suspect);
+        let remains = self.harm(harm.kind, harm.period, &context, None);
+        Some(Proven { suspect: suspect.clone(), proof, remains })
+    }
+
+    /// By how much the harm is shorter without this fault, in a run without those of the `context`; none if
+    /// by too little.
+    fn saving(&mut self, harm: Harm, suspect: &Suspect, context: &[&Suspect]) -> Option<u64> {
+        let least = (harm.length().nanos() / LEAST_PART).max(1);
+        let with = match context {
+            [] => harm.length(),
+            _ => self.harm(harm.kind, harm.period, context, None),
+        };
+        if with.nanos() < least {
+            return None;
+        }
+        let without = self.harm(harm.kind, harm.period, &[context, &[suspect]].concat(), None);
+        Some(with.nanos().saturating_sub(without.nanos())).filter(|saved| *saved >= least)
+    }
+
+    /// Whether leaving the fault out saves a quarter as much, or half an election timeout, with each of some
+    /// other lucks. Timers move with the luck, so the time around the harm counts too.
+    fn repeats(
+        &mut self,
+        harm: Harm,
+        suspect: &Suspect,
+        context: &[&Suspect],
+        saved: u64,
+        lucks: u64,
+    ) -> bool {
+        let since = self.shortly_before(suspect);
+        let (around, all) = (self.widened(harm), [context, &[suspect]].concat());
+        let least = saved.min(self.plan.cluster.raft.election_timeout.0.nanos() * 2) / 4;
+        (0..lucks).all(|luck| {
+            let with = self.harm(harm.kind, around, context, Some((since, luck))).nanos();
+            with > least && with > self.harm(harm.kind, around, &all, Some((since, luck))).nanos() + least
+        })
+    }
+
+    /// The period of a harm, with the time around it: up to an election timeout, and half of the way to the
+    /// next harm.
+    fn widened(&self, Harm { period: (from, to), kind }: Harm) -> Period {
+        let timeout = self.plan.cluster.raft.election_timeout.1;
+        let outages = self.report.outages.iter().filter(|_| !matches!(kind, Kind::Lag(_)));
+        let periods = || outages.clone().map(|it| (it.from, it.from + it.length));
+        let room =
+            |gap: Option<Duration>| gap.map_or(timeout.nanos(), |gap| timeout.nanos().min(gap.nanos() / 2));
+        let earlier = room(periods().filter(|it| it.1 <= from).map(|it| from.since(it.1)).min());
+        let later = room(periods().filter(|it| it.1 > to).map(|it| it.0.since(to)).min());
+        (Time::from_nanos(from.nanos().saturating_sub(earlier)), shifted(to, Duration::from_nanos(later)))
+    }
+
+    /// For how long within this period there is harm of this kind, in a run without these faults.
+    fn harm(
+        &mut self,
+        kind: Kind,
+        (from, to): Period,
+        without: &[&Suspect],
+        luck: Option<(Time, u64)>,
+    ) -> Duration {
+        let within = |harm: &Harm| {
+            let (begun, ended) = (harm.period.0.max(from), harm.period.1.min(to));
+            ended.nanos().saturating_sub(begun.nanos())
+        };
+        let counts = |it: &&Harm| it.kind == kind || (it.kind, kind) == (Kind::Outage, Kind::SlowPeriod);
+        Duration::from_nanos(self.harms(without, luck).iter().filter(counts).map(within).sum())
+    }
+
+    /// The harms in a run without these faults.
+    fn harms(&mut self, without: &[&Suspect], luck: Option<(Time, u64)>) -> &[Harm] {
+        let mut left_out: Vec<_> = without.iter().map(|it| (it.source, self.left_out_from(it))).collect();
+        left_out.sort();
+        let (plan, end) = (self.plan, self.end);
+        self.harms.entry((left_out, luck)).or_insert_with_key(|it| harms(plan, it, end))
+    }
+
+    /// A scripted fault that begins once is left out whenever it comes: without other faults it may come
+    /// sooner.
+    fn left_out_from(&self, suspect: &Suspect) -> Time {
+        let FaultSource::Fault(place) = suspect.source else { return suspect.from };
+        let flaps = matches!(self.plan.faults[place as usize].action, Action::Flap { .. });
+        if flaps { suspect.from } else { Time::ZERO }
+    }
+}
+
+fn shifted(time: Time, by: Duration) -> Time {
+    Time::from_nanos(time.nanos().saturating_add(by.nanos()))
+}
+
+/// Sets of these faults, the smallest first: single ones, pairs, triples; then all but one, and all.
+fn contexts<'s>(faults: &[&'s Suspect]) -> Vec<Vec<&'s Suspect>> {
+    let count = faults.len().min(SUSPECTS) as u32;
+    let mut few: Vec<u32> = (1..1 << count).filter(|set: &u32| set.count_ones() <= 3).collect();
+    few.sort_by_key(|set| set.count_ones());
+    few.truncate(CONTEXTS);
+    let all = (1 << count) - 1;
+    let many =
+        (0..count).map(|place| all ^ 1 << place).chain([all]).filter(|set| *set != 0 && !few.contains(set));
+    let members = |set: u32| {
+        (0..count).filter(|place| set >> place & 1 == 1).map(|place| faults[place as usize]).collect()
+    };
+    few.iter().copied().chain(many).map(members).collect()
+}
+
+/// The harms in a variation of a run. One that breaks off shows nothing, so all of it counts as an outage.
+fn harms(plan: &Plan, (left_out, luck): &Variation, end: Time) -> Vec<Harm> {
+    let mut metrics = Metrics::new(plan).without_causes();
+    let mut reached = Time::ZERO;
+    let _ = contain(|| {
+        let software = adapters::of(plan.cluster.implementation);
+        let mut world = World::new(plan, software, plan.seed, &mut metrics as &mut dyn Observer);
+        left_out.iter().for_each(|(source, from)| world.leave_out(*source, *from));
+        if let Some((since, number)) = *luck {
+            world.run_until(since);
+            world.change_luck(number);
+        }
+        world.run_until(end);
+        reached = world.now();
+    });
+    if reached < end {
+        return [Kind::Outage, Kind::Leaderless].map(|kind| Harm { period: (Time::ZERO, end), kind }).into();
+    }
+    let [outages, slow] = metrics.downtimes(plan, end);
+    let outages = outages.into_iter().map(|(from, to)| Harm::outage(from, to));
+    let leaderless = metrics
+        .elections(end)
+        .into_iter()
+        .map(|it| Harm { period: (it.from, it.from + it.vacant), kind: Kind::Leaderless });
+    let slow = slow.into_iter().map(|(from, to)| Harm::slow_period(from, to));
+    let lags = metrics.lags(end).into_iter().map(|lag| Harm::lag(lag.node, lag.from, lag.to.unwrap_or(end)));
+    outages.chain(leaderless).chain(slow).chain(lags).collect()
+}

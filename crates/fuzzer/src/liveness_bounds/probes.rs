@@ -1,0 +1,204 @@
+//! Probes: a run is made again up to an interesting moment, and goes on from there in another way.
+//!
+//! | from | what happens then | what is expected |
+//! |---|---|---|
+//! | the longest [stall](super::stalled_followers) of a follower | all faults end, and clients fall silent | every member catches up |
+//! | the moment at which terms and logs differ most | a bare quorum is healed and the rest crashes; each quorum in turn | a new commit |
+//! | the same moment | all faults end, and each member is asked for a write and a read | every operation succeeds |
+//!
+//! With all nodes healed, any one of them can save the others. A bare quorum needs every one of its members.
+
+use super::owed_recovery::{Tested, catching_up};
+use super::stalled_followers::Stalls;
+use crate::shrink::remove::{begin, target_for};
+use crate::shrink::resolve::Resolver;
+use squall_core::ids::{NodeId, NodeSet, Term};
+use squall_core::plan::{Action, Core, End, Expectation, Fault, Plan, Request, Settle, Span, Start};
+use squall_core::replica::Role;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, Observer, Record};
+
+/// A short time between two things that have to happen in order.
+const MOMENT: Duration = Duration::from_millis(1);
+
+/// Maximum number of quorums that are tried from one moment: all those of five voters.
+const QUORUMS: usize = 10;
+
+/// Observes a run for the moments from which it is worth probing.
+pub(crate) struct Probes {
+    pub(crate) faults: Resolver,
+    stalls: Stalls,
+    settles: Time,
+    /// The term of each node, and that of the entry that it appended last.
+    terms: Vec<[Term; 2]>,
+    /// The first moment at which most of these differed, after their number.
+    disarray: Option<(usize, Time)>,
+}
+
+impl Probes {
+    pub(crate) fn new(plan: &Plan) -> Self {
+        Self {
+            faults: Resolver::default(),
+            stalls: Stalls::new(plan),
+            settles: plan.settle.map_or(Time::ZERO, |settle| settle.from),
+            terms: vec![[Term::ZERO; 2]; plan.cluster.nodes() as usize],
+            disarray: None,
+        }
+    }
+
+    /// The probe from the longest stall in the observed run of this plan, if there is one.
+    pub(crate) fn of_stall(&self, plan: &Plan, tested: Tested) -> Option<Plan> {
+        let probe =
+            self.healed(plan, self.stalls.longest()?, "Its faults and requests end when a follower stalls.")?;
+        let (from, within) = (probe.settle?.from, catching_up(&probe, tested)?);
+        // A scenario's clients have to go on before it ends.
+        let quiet = Duration::from_nanos(within.nanos().saturating_sub(MOMENT.nanos()));
+        Some(Plan {
+            duration: (from + within).since(Time::ZERO),
+            settle: Some(Settle { quiet, ..Settle::at(from) }),
+            expectations: vec![Expectation::NoLaggards { within }],
+            ..probe
+        })
+    }
+
+    /// The probes from the greatest disarray, for every `n`th `turn` if there are `n` quorums. So their cost does
+    /// not depend on the size of the cluster.
+    pub(crate) fn of_disarray(&self, plan: &Plan, tested: Tested, turn: u64) -> Vec<Plan> {
+        let quorums = quorums(plan.cluster.voters, turn);
+        let moment = self.disarray.filter(|_| turn.is_multiple_of(quorums.len() as u64));
+        let Some((_, at)) = moment else { return Vec::new() };
+        let about = "Its faults end when the nodes differ most.";
+        let Some(healed) = self.healed(plan, at + Duration::from_micros(1), about) else { return Vec::new() };
+        let alone = quorums.into_iter().filter_map(|quorum| with_quorum_alone(&healed, quorum, tested));
+        alone.chain(asking_all(&healed)).collect()
+    }
+
+    /// The observed run as a script whose faults end at this time. `None` if not every member can be relied on.
+    fn healed(&self, plan: &Plan, at: Time, about: &str) -> Option<Plan> {
+        if plan.actions().any(|action| action.takes_disks() || action.changes_members()) {
+            return None;
+        }
+        // Links lose messages until the run settles, so a later time would make another run.
+        let from = at.min(plan.settle?.from);
+        let mut probe = Plan {
+            about: format!("{} {about}", plan.about),
+            settle: Some(Settle::at(from)),
+            ..self.faults.script(plan, plan.seed)
+        };
+        probe.faults.retain(|fault| begin(fault) < from);
+        for fault in &mut probe.faults {
+            if !matches!(fault.end, End::Until(end) if end <= from) {
+                fault.end = End::Until(from);
+            }
+        }
+        Some(probe)
+    }
+
+    fn measure_disarray(&mut self, now: Time) {
+        let different = |place: usize| {
+            let is_first = |(slot, one): &(usize, &[Term; 2])| {
+                self.terms[..*slot].iter().all(|it| it[place] != one[place])
+            };
+            self.terms.iter().enumerate().filter(is_first).count()
+        };
+        // Terms soon become equal again. Logs that differ need repair.
+        let disarray = different(0) + 2 * different(1);
+        if now < self.settles && self.disarray.is_none_or(|(most, _)| most < disarray) {
+            self.disarray = Some((disarray, now));
+        }
+    }
+}
+
+impl Observer for Probes {
+    fn observe(&mut self, record: &Record) {
+        self.faults.observe(record);
+        self.stalls.observe(record);
+        let Some([own, last]) = record.node.as_node().and_then(|node| self.terms.get_mut(node.slot())) else {
+            return;
+        };
+        match record.body {
+            Body::Appended { term, .. } => *last = term,
+            Body::RoleChanged { role, term, .. } => {
+                *own = term;
+                if role == Role::Leader {
+                    self.measure_disarray(record.time);
+                }
+            }
+            Body::Crashed | Body::Truncated { .. } | Body::SnapshotWritten { .. } => {
+                self.measure_disarray(record.time)
+            }
+            _ => {}
+        }
+    }
+}
+
+/// The smallest majorities of these voters. Of more than five voters, some that depend on `turn`.
+fn quorums(voters: u32, turn: u64) -> Vec<NodeSet> {
+    let size = voters / 2 + 1;
+    if voters <= 5 {
+        let members = |set: u32| (1..=voters).filter(|node| set >> (node - 1) & 1 == 1).map(NodeId).collect();
+        return (0..1_u32 << voters).filter(|set| set.count_ones() == size).map(members).collect();
+    }
+    let first = (turn % u64::from(voters)) as u32;
+    let from = |start: u32| (start..start + size).map(|place| NodeId(place % voters + 1)).collect();
+    (first..first + voters).take(QUORUMS).map(from).collect()
+}
+
+/// A healed run in which only this quorum goes on. `None` if it has all nodes, or owes no progress.
+fn with_quorum_alone(healed: &Plan, quorum: NodeSet, tested: Tested) -> Option<Plan> {
+    let (from, within) = (healed.settle?.from, catching_up(healed, tested)?);
+    let rest: NodeSet =
+        (1..=healed.cluster.nodes()).map(NodeId).filter(|node| !quorum.contains(*node)).collect();
+    let crash = Fault {
+        id: None,
+        start: Start::At(Time::from_nanos(from.nanos() - 1)),
+        spread: Duration::ZERO,
+        end: End::Never,
+        action: Action::Crash(target_for(rest)),
+    };
+    (!rest.is_empty()).then(|| Plan {
+        about: format!("{} Only {quorum} go on.", healed.about),
+        duration: (from + within).since(Time::ZERO),
+        faults: healed.faults.iter().cloned().chain([crash]).collect(),
+        settle: Some(Settle { core: Core::Nodes(quorum), ..Settle::at(from) }),
+        expectations: vec![Expectation::Progress { during: Span::Settle }],
+        ..healed.clone()
+    })
+}
+
+/// A healed run in which each member is asked first for a write and a read. `None` unless it owes service for every
+/// operation.
+fn asking_all(healed: &Plan) -> Option<Plan> {
+    let (returns, within) = healed.expectations.iter().find_map(|it| match it {
+        Expectation::Returns { within, .. } => Some((*it, *within)),
+        _ => None,
+    })?;
+    let (mut at, timeout) = (healed.settle?.from + within, healed.clients.as_ref()?.timeout);
+    let mut probe = Plan { expectations: vec![returns], ..healed.clone() };
+    for member in healed.cluster.members().all().iter() {
+        for request in [Request::put, Request::get] {
+            // One after the other, so that they add no load.
+            at += timeout;
+            probe.extras.requests.push(request(at, member, 0));
+        }
+    }
+    probe.duration = (at + timeout.saturating_mul(2) + MOMENT).since(Time::ZERO);
+    Some(probe)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_bare_quorum_comes_once() {
+        for (voters, count) in [(1, 1), (2, 1), (3, 3), (4, 4), (5, 10), (7, 7), (31, QUORUMS)] {
+            let all = quorums(voters, 12);
+            assert_eq!(all.len(), count);
+            for (place, quorum) in all.iter().enumerate() {
+                assert_eq!(quorum.len(), voters / 2 + 1);
+                assert!(quorum.iter().all(|node| node.0 <= voters) && !all[..place].contains(quorum));
+            }
+        }
+    }
+}

@@ -1,0 +1,100 @@
+//! Runs for finding failures: each is judged and written down as a script.
+
+use super::one::{Options, judge, report_with};
+use crate::shrink::resolve::Resolver;
+use crate::shrink::search::Trial;
+use crate::shrink::signature::Failure;
+use squall_core::plan::Plan;
+use squall_core::trace::Observer;
+use squall_judges::report::{Judges, Report};
+use squall_language::scenario;
+
+/// A judged run with its script.
+#[derive(Debug)]
+pub struct Finding {
+    /// The report.
+    pub report: Report,
+    /// The failure; `None` if it did not fail.
+    pub failure: Option<Failure>,
+    /// The same run as a script.
+    pub script: Plan,
+}
+
+/// Runs a plan with its seed, judges it and writes it down as a script.
+pub fn find(plan: &Plan) -> Finding {
+    find_with(plan, &Options::default())
+}
+
+/// [`find`] with options.
+pub fn find_with(plan: &Plan, options: &Options) -> Finding {
+    let mut resolver = Resolver::default();
+    let report = report_with(plan, &mut [&mut resolver], options);
+    Finding { failure: Failure::of(&report), report, script: resolver.script(plan, plan.seed) }
+}
+
+/// Runs a plan with its seed up to its first violation, for [`Shrink`](crate::shrink::search::Shrink). Only a run that fails is
+/// made again to write it down as a script, because most don't fail. Any failure counts;
+/// [`attempts_like`](super::shrink_attempts::attempts_like) also compares the cause of a failed expectation.
+pub fn attempt(plan: &Plan) -> Trial {
+    attempt_with(plan, &Options::default())
+}
+
+/// [`attempt`] with options.
+pub fn attempt_with(plan: &Plan, options: &Options) -> Trial {
+    judged_attempt(plan, options).0
+}
+
+/// [`attempt_with`], with the report and the judges of the run.
+pub(crate) fn judged_attempt(plan: &Plan, options: &Options) -> (Trial, Report, Judges) {
+    let mut judges = Judges::new(plan).stopping_at_violation(true);
+    // A run with expectations is long, and likely to fail again: a second run would cost more than observing the first.
+    let mut resolver = (!plan.expectations.is_empty()).then(Resolver::default);
+    let mut others = resolver.as_mut().map(|resolver| resolver as &mut dyn Observer);
+    let outcome = judge(plan, &mut judges, others.as_mut_slice(), options);
+    let report = Report::new(plan, &judges, outcome);
+    let failed = Failure::of(&report).filter(|_| is_scenario(plan));
+    let failed = failed.map(|failure| {
+        (failure, resolver.map_or_else(|| script(plan, options), |it| it.script(plan, plan.seed)))
+    });
+    (Trial { failed, events: report.events }, report, judges)
+}
+
+/// The failure of a plan with its seed, up to the first violation. `None` if it does not fail, or is no valid scenario.
+pub fn fails(plan: &Plan) -> Option<Failure> {
+    attempt(plan).failed.map(|(failure, _)| failure)
+}
+
+/// The run of a plan up to its first violation as a script.
+fn script(plan: &Plan, options: &Options) -> Plan {
+    let (mut judges, mut resolver) = (Judges::new(plan).stopping_at_violation(true), Resolver::default());
+    judge(plan, &mut judges, &mut [&mut resolver], options);
+    resolver.script(plan, plan.seed)
+}
+
+/// Makes a script a valid scenario, by removing expectations that are invalid for it.
+///
+/// # Errors
+/// What is wrong with the script, if that is not enough.
+pub fn statable(mut script: Plan) -> Result<Plan, String> {
+    let errors = |script: &Plan| scenario::read(&scenario::write(script)).err();
+    if errors(&script).is_some() {
+        let all = std::mem::take(&mut script.expectations);
+        if errors(&script).is_none() {
+            for expectation in all {
+                script.expectations.push(expectation);
+                if errors(&script).is_some() {
+                    script.expectations.pop();
+                }
+            }
+        }
+    }
+    match errors(&script).as_ref().and_then(|errors| errors.problems().first().cloned()) {
+        None => Ok(script),
+        Some(problem) => Err(problem.message().to_string()),
+    }
+}
+
+/// Whether a plan is a valid scenario that reads back as written.
+fn is_scenario(plan: &Plan) -> bool {
+    scenario::read(&scenario::write(plan)).is_ok_and(|(read, _)| read == *plan)
+}

@@ -1,0 +1,378 @@
+//! Makes the random run of a seed, blindly or with what earlier runs have shown.
+//!
+//! **A run depends only on profile, strategy and seed.** A hunt that learns begins anew at each multiple of
+//! [`Hunt::series`],
+//! and a run builds on those before it in its series. Series are independent, so threads and shards take whole series,
+//! and any run can be made again from the beginning of its series.
+
+use super::one::{Options, judge, outcome, watch};
+use super::pool::{in_order, in_turns};
+use super::{quiet_probe, timeout_probe};
+use crate::draw::plan::{draw, fit, left_out};
+use crate::draw::timers::{Timers, usual_timeout};
+use crate::learn::learner::{Learner, SERIES, Strategy};
+use crate::learn::situations::Situations;
+use crate::liveness_bounds::owed_recovery::{Exemption, Recovery, Tested, USUAL_BOUND};
+use crate::liveness_bounds::probes::Probes;
+use crate::shrink::signature::Failure;
+use squall_core::ids::Index;
+use squall_core::plan::{Expectation, Implementation, Plan, Profile};
+use squall_core::replica::Software;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{self, Body, Observer, Record};
+use squall_judges::report::format::short;
+use squall_judges::report::{Coverage, Judges, Outcome, Report};
+use squall_language::adapters::{Own, Unexpressed};
+use std::num::NonZeroU64;
+use std::ops::ControlFlow;
+
+/// Of this many learned runs that owe service, one is checked for it. That takes the whole run.
+const SERVICE_EVERY: u64 = 8;
+
+/// Of this many blind runs of Squall's own Raft, one is watched for probes. Watching slows down only such fast runs.
+/// Of any software, one in this many runs may have its quorums probed.
+const PROBES_EVERY: u64 = 8;
+
+/// A thread that has made twice this many runs ahead of their turn waits, since their results take memory.
+const MOST_AHEAD: u64 = 50_000;
+
+/// The settings of random runs.
+#[derive(Clone, Copy)]
+#[non_exhaustive]
+pub struct Hunt<'a> {
+    /// What may happen.
+    pub profile: &'a Profile,
+    /// How plans are chosen.
+    pub strategy: Strategy,
+    /// Maximum number of events in a run, if limited.
+    pub events: Option<NonZeroU64>,
+    /// The software of the nodes, instead of the one that the profile names.
+    pub software: Option<Own>,
+    /// Whether coverage is recorded.
+    pub has_coverage: bool,
+    /// The time within which a leader is owed once the faults are over. By default it follows from the timers.
+    pub recover_within: Option<Duration>,
+    /// Number of consecutive seeds whose runs learn from each other; [`SERIES`] by default. Longer series reach
+    /// rarer situations, but each takes one thread.
+    pub series: NonZeroU64,
+}
+
+/// Makes the runs of a hunt on one thread.
+pub struct Hunter<'a> {
+    hunt: Hunt<'a>,
+    /// What was learned in the current series, and the last seed that it includes.
+    learned: Option<(Learner, u64)>,
+}
+
+/// A random run.
+#[non_exhaustive]
+pub struct RandomRun {
+    /// Its plan. If it was learned, it may have the seed of the run that it varies.
+    pub plan: Plan,
+    /// Its report. If the run failed, the plan as a scenario gives the same run.
+    pub report: Report,
+    /// What was drawn, but the implementation does not support.
+    pub left_out: Vec<Unexpressed>,
+    /// Its coverage, if recorded.
+    pub coverage: Option<Coverage>,
+}
+
+impl<'a> Hunt<'a> {
+    /// A hunt in the profile's implementation, without limits and coverage.
+    pub const fn new(profile: &'a Profile, strategy: Strategy) -> Self {
+        let series = NonZeroU64::new(SERIES).expect("a series has seeds");
+        Self {
+            profile,
+            strategy,
+            events: None,
+            software: None,
+            has_coverage: false,
+            recover_within: None,
+            series,
+        }
+    }
+
+    /// A hunter that has learned nothing yet.
+    pub const fn hunter(self) -> Hunter<'a> {
+        Hunter { hunt: self, learned: None }
+    }
+
+    /// Calls `work` for `count` seeds on `threads` threads, and passes the results to `take` in order, until it breaks.
+    /// `nth` gives the seeds in rising order. For learning it should leave out only whole series, or runs are made twice.
+    pub fn for_seeds<R: Send>(
+        self,
+        threads: usize,
+        (count, nth): (u64, impl Fn(u64) -> u64 + Sync),
+        work: impl Fn(&mut Hunter<'a>, u64) -> R + Sync,
+        mut take: impl FnMut(R) -> ControlFlow<()>,
+    ) {
+        if self.strategy == Strategy::Blind || count == 0 {
+            let run = |number| work(&mut self.hunter(), nth(number));
+            return in_order(threads, count, run, |_, it| take(it));
+        }
+        let length = self.series.get();
+        let (skipped, nth, work) = (nth(0) % length, &nth, &work);
+        let first = |series: u64| series.saturating_mul(length).saturating_sub(skipped).min(count);
+        let series = |series: u64| {
+            let mut hunter = self.hunter();
+            (first(series)..first(series + 1)).map(move |number| work(&mut hunter, nth(number)))
+        };
+        let ahead = length.min(count).min(MOST_AHEAD) as usize * 2;
+        in_turns(threads, count.saturating_add(skipped).div_ceil(length), ahead, series, take);
+    }
+
+    /// A note on software that does not use the drawn timers: what was measured, and what follows from it.
+    pub fn note_on_timers(&self) -> Option<String> {
+        let Tested { timers, bound, .. } = self.tested();
+        let measured = match timers {
+            Timers::Drawn => return None,
+            Timers::Unknown => {
+                "the software's election timeouts are unknown, since no node without links campaigns".into()
+            }
+            Timers::Own(_) => {
+                let usual = usual_timeout(self.profile);
+                let (least, most) = timers.timeouts((usual, usual.saturating_mul(2)));
+                let longer = match timers.slowness(self.profile) {
+                    1 => String::new(),
+                    slowness => format!(", so runs and faults last {slowness} times as long"),
+                };
+                format!(
+                    "the software has its own election timeouts, about {} to {}{longer}",
+                    short(least),
+                    short(most)
+                )
+            }
+        };
+        let bound = bound.map_or(format!("{USUAL_BOUND} or more"), |bound| bound.to_string());
+        Some(format!("{measured}. After the faults it has {bound} to elect a leader"))
+    }
+
+    /// A warning for a hunt from this seed on in which no run owed a leader, or none progress: why, and what to do.
+    /// `leaders` and `progress` are the numbers of runs that did.
+    pub fn unjudged(&self, seed: u64, leaders: u64, progress: u64) -> Option<String> {
+        if progress > 0 {
+            return None;
+        }
+        let what = if leaders == 0 { "liveness" } else { "progress" };
+        let exemption = self.drawn(seed).1.exemption;
+        let (why, help) = exemption.map_or(("no run owed it", "run more seeds"), Exemption::explanation);
+        let place = if exemption.is_some() { "run more seeds, or in the profile " } else { "" };
+        Some(format!("{what} not judged: {why}\nhelp: {place}{help}"))
+    }
+
+    fn tested(&self) -> Tested {
+        Tested {
+            bound: self.recover_within,
+            ..timeout_probe::tested(self.profile.implementation, self.software)
+        }
+    }
+
+    /// The first attempt at the blind run of a seed.
+    fn drawn(&self, seed: u64) -> (Plan, Recovery) {
+        let tested = self.tested();
+        let plan = fit(draw(&tested.timers.stretched(self.profile), seed), self.software);
+        let mut plan = Plan { events: self.events, ..plan };
+        let recovery = Recovery::begin(&mut plan, tested);
+        (plan, recovery)
+    }
+
+    /// Makes a run again and again with a later end, until it has recovered or failed.
+    fn until_recovered(&self, mut run: RandomRun, recovery: &Recovery) -> RandomRun {
+        while recovery.goes_on(&mut run.plan, &mut run.report) {
+            run = self.run_whole(run.plan, run.left_out);
+        }
+        run
+    }
+
+    fn coverage(&self, plan: &Plan) -> Option<Coverage> {
+        self.has_coverage.then(|| Coverage::new(plan.cluster.nodes()))
+    }
+
+    /// Runs a plan to its end.
+    fn run_whole(&self, plan: Plan, left_out: Vec<Unexpressed>) -> RandomRun {
+        self.run_watched(plan, left_out, None)
+    }
+
+    /// The same, with an observer for probes if one is given.
+    fn run_watched(&self, plan: Plan, left_out: Vec<Unexpressed>, probes: Option<&mut Probes>) -> RandomRun {
+        let (mut judges, mut coverage) = (Judges::new(&plan), self.coverage(&plan));
+        let others = [coverage.as_mut().map(|it| it as &mut dyn Observer), probes.map(|it| it as _)];
+        let mut others: Vec<&mut dyn Observer> = others.into_iter().flatten().collect();
+        let outcome = judge(&plan, &mut judges, &mut others, &Options::over(self.software));
+        RandomRun { report: Report::new(&plan, &judges, outcome), plan, left_out, coverage }
+    }
+
+    /// Makes the blind run of a seed.
+    fn run_blind(&self, seed: u64) -> RandomRun {
+        let (plan, recovery) = self.drawn(seed);
+        let is_own = self.software.is_none() && self.profile.implementation == Implementation::Squall;
+        let turn = seed.is_multiple_of(PROBES_EVERY).then_some(seed / PROBES_EVERY);
+        let mut probes = (!is_own || turn.is_some()).then(|| Probes::new(&plan));
+        let run = self.run_watched(plan, left_out(self.profile, seed), probes.as_mut());
+        self.probed(self.until_recovered(run, &recovery), probes.as_ref(), turn)
+    }
+
+    /// The run itself, unless it has passed and one of its probes fails: then that probe. Only a run with a `turn`
+    /// may have its quorums probed.
+    fn probed(&self, run: RandomRun, probes: Option<&Probes>, turn: Option<u64>) -> RandomRun {
+        let Some(probes) = probes.filter(|_| Failure::of(&run.report).is_none()) else { return run };
+        let others = turn.map(|turn| probes.of_disarray(&run.plan, self.tested(), turn));
+        let mut all =
+            probes.of_stall(&run.plan, self.tested()).into_iter().chain(others.into_iter().flatten());
+        match all.find_map(|plan| Some((quiet_probe::failure(&plan, self.software)?, plan))) {
+            Some((report, plan)) => RandomRun { plan, report, ..run },
+            None => run,
+        }
+    }
+
+    /// Runs a plan that breaks a rule after this time. Its recovery does not matter then, and is left out.
+    fn run_broken(&self, mut plan: Plan, after: Duration, left_out: Vec<Unexpressed>) -> RandomRun {
+        let needed = plan.settle.map_or(plan.duration, |settle| settle.loaded().since(Time::ZERO)).max(after);
+        plan.duration = Duration::from_secs(needed.nanos() / 1_000_000_000 + 1).min(plan.duration);
+        plan.expectations.clear();
+        self.run_whole(plan, left_out)
+    }
+
+    /// Runs the plan that the learner chooses, and lets it learn from the run.
+    fn run_learned(&self, learner: &mut Learner, seed: u64) -> RandomRun {
+        let (choice, plan, left_out) = learner.choose(seed);
+        let mut plan = fit(plan, self.software);
+        plan.events = self.events;
+        let turn = (seed % SERVICE_EVERY == SERVICE_EVERY - 1).then_some(seed / SERVICE_EVERY);
+        if turn.is_none() {
+            plan.expectations.retain(|it| !is_service(it));
+        }
+        let recovery = Recovery::begin(&mut plan, self.tested());
+        let mut scout = Scout::new(&plan, self.coverage(&plan));
+        let options = Options::over(self.software);
+        let ended = watch(&plan, plan.seed, &mut scout, &options);
+        // Expectations about the end of the run can't be judged early. The scout has seen that the others hold.
+        let cut = scout.has_recovered
+            && plan.expectations.iter().any(|it| matches!(it, Expectation::LeaderWithin { .. }));
+        let report = Report::new(&plan, &scout.judges, Outcome { cut, ..outcome(&plan, ended, &options) });
+        learner.learn(choice, scout.situations, scout.probes.faults.clone(), &report);
+        if scout.judges.accuse() {
+            return self.run_broken(plan, report.simulated, left_out);
+        }
+        if scout.has_recovered && Failure::of(&report).is_some() {
+            // Some rules are checked at the end. A finding has to fail as a scenario, which does not end early.
+            return self.until_recovered(self.run_whole(plan, left_out), &recovery);
+        }
+        let run = RandomRun { plan, report, left_out, coverage: scout.coverage };
+        self.probed(self.until_recovered(run, &recovery), Some(&scout.probes), turn)
+    }
+}
+
+impl Hunter<'_> {
+    /// Makes the run of a seed. For learning it first makes the earlier runs of the series, unless it just has.
+    pub fn run(&mut self, seed: u64) -> RandomRun {
+        let hunt = self.hunt;
+        if hunt.strategy == Strategy::Blind {
+            return hunt.run_blind(seed);
+        }
+        let first = seed - seed % hunt.series;
+        let (mut learner, next) = match self.learned.take() {
+            Some((learner, last)) if (first..seed).contains(&last) => (learner, last + 1),
+            _ => (Learner::new(&hunt.tested().timers.stretched(hunt.profile)), first),
+        };
+        for earlier in next..seed {
+            hunt.run_learned(&mut learner, earlier);
+        }
+        let run = hunt.run_learned(&mut learner, seed);
+        self.learned = Some((learner, seed));
+        run
+    }
+
+    /// The plan of a seed. This takes as long as [`run`](Self::run), since a run lasts until it has recovered.
+    pub fn plan(&mut self, seed: u64) -> Plan {
+        self.run(seed).plan
+    }
+}
+
+const fn is_service(expectation: &Expectation) -> bool {
+    matches!(expectation, Expectation::Returns { .. })
+}
+
+/// Observes a learned run, and ends it when a rule is broken, or once the faults are over and all that it owes has held.
+struct Scout {
+    judges: Judges,
+    situations: Situations,
+    probes: Probes,
+    coverage: Option<Coverage>,
+    /// When to look next whether the run may end; `None` if it may not.
+    next_look: Option<Time>,
+    /// The time until the look after that.
+    wait: Duration,
+    /// The index that each node has applied, if all have to catch up.
+    applied: Vec<Index>,
+    /// The highest of these at the last look.
+    goal: Option<Index>,
+    /// When the run settles, while it owes an operation that succeeds later.
+    unserved_since: Option<Time>,
+    has_recovered: bool,
+}
+
+impl Scout {
+    fn new(plan: &Plan, coverage: Option<Coverage>) -> Self {
+        let wait = plan.cluster.raft.election_timeout.1;
+        let all_catch_up = plan.expectations.iter().any(|it| matches!(it, Expectation::NoLaggards { .. }));
+        let may_end = !plan.expectations.iter().any(is_service);
+        let next_look = plan.settle.filter(|_| may_end).map(|settle| settle.loaded() + wait);
+        let owes_success = plan.expectations.iter().any(|it| matches!(it, Expectation::Downtime { .. }));
+        Self {
+            unserved_since: plan.settle.filter(|_| owes_success).map(|settle| settle.from),
+            judges: Judges::new(plan).stopping_at_violation(true),
+            situations: Situations::new(plan),
+            probes: Probes::new(plan),
+            coverage,
+            next_look,
+            wait,
+            applied: vec![Index::ZERO; if all_catch_up { plan.cluster.nodes() as usize } else { 0 }],
+            goal: None,
+            has_recovered: false,
+        }
+    }
+}
+
+impl Observer for Scout {
+    fn begins(&mut self, software: &dyn Software) {
+        self.judges.begins(software);
+        self.coverage.iter_mut().for_each(|coverage| coverage.begins(software));
+    }
+
+    fn observe(&mut self, record: &Record) {
+        self.judges.observe(record);
+        self.situations.observe(record);
+        self.probes.observe(record);
+        self.coverage.iter_mut().for_each(|coverage| coverage.observe(record));
+        if let Body::Applied { index, .. } | Body::Restored { index, .. } = record.body
+            && let Some(applied) = record.node.as_node().and_then(|node| self.applied.get_mut(node.slot()))
+        {
+            *applied = index;
+        }
+        if let Body::Returned { outcome: trace::Outcome::Done { .. }, .. } = record.body {
+            self.unserved_since.take_if(|settles| *settles <= record.time);
+        }
+        if self.next_look.is_some_and(|look| look <= record.time) {
+            let have_caught_up = self.applied.iter().all(|index| self.goal.is_some_and(|goal| *index > goal));
+            self.goal = self.applied.iter().copied().max();
+            self.has_recovered = have_caught_up
+                && self.unserved_since.is_none()
+                && self.judges.have_seen_recovery(record.time);
+            self.next_look = Some(record.time + self.wait);
+            self.wait = self.wait.saturating_mul(2);
+        }
+    }
+
+    fn hindered(&mut self, hindrance: &trace::Hindrance) {
+        self.judges.hindered(hindrance);
+    }
+
+    fn noted(&mut self, note: &trace::Note<'_>) {
+        self.judges.noted(note);
+    }
+
+    fn is_done(&self) -> bool {
+        self.has_recovered || self.judges.is_done()
+    }
+}

@@ -1,0 +1,268 @@
+//! Makes one run.
+
+use super::determinism::Checkpoints;
+use super::panics::{Panicked, contain};
+use super::progress::Progress;
+use crate::study::{Trial, Watch};
+use squall_core::plan::{Cell, Plan};
+use squall_core::replica::Software;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Excerpt, Focus, Focused, Hindrance, Note, Observer, Record, Stretch};
+use squall_core::world::{End, View, World};
+use squall_judges::report::{
+    Evidence, ExtendedReport, FaultSpan, Judges, LastRecords, Livelock, LostWrites, Outcome, Report,
+    WriteAudit,
+};
+use squall_language::adapters::{self, Own};
+use std::num::NonZeroU64;
+
+/// Options of a run besides its plan and seed.
+#[derive(Default)]
+pub struct Options {
+    /// Shows the progress.
+    pub progress: Option<Progress>,
+    /// Makes the run differ from its plan, to test the check of determinism.
+    pub disturbance: Option<Duration>,
+    /// Ends the run at this time, if that is before the plan's end.
+    pub until: Option<Time>,
+    /// The software of the nodes, instead of the one that the plan names.
+    pub software: Option<Own>,
+}
+
+impl Options {
+    /// The default options, with this software if any is given.
+    pub(crate) fn over(software: Option<Own>) -> Self {
+        Self { software, ..Self::default() }
+    }
+
+    /// Options for repeating the run without showing progress.
+    pub(crate) fn again(&self) -> Self {
+        Self { progress: None, disturbance: self.disturbance, until: self.until, software: self.software }
+    }
+}
+
+/// Runs a plan with a seed. After a panic the observer has seen all records up to it.
+///
+/// # Errors
+/// If the run panicked.
+pub fn simulate<O: Observer>(
+    plan: &Plan,
+    seed: u64,
+    observer: O,
+    options: &Options,
+) -> Result<End, Panicked> {
+    contain(|| {
+        let software: &dyn Software = match options.software {
+            Some(own) => own,
+            None => adapters::of(plan.cluster.implementation),
+        };
+        let mut world = World::new(plan, software, seed, observer);
+        if let Some(delay) = options.disturbance {
+            world.disturb(delay);
+        }
+        let end = Time::ZERO + plan.duration;
+        let end = options.until.map_or(end, |until| until.min(end));
+        if let Some(progress) = &options.progress {
+            for step in 1..=Progress::STEPS {
+                world.run_until(Time::from_nanos(end.nanos() / Progress::STEPS * step));
+                progress.step();
+            }
+        }
+        world.run_until(end);
+        world.finish()
+    })
+}
+
+/// [`simulate`] for all observers but the judges: they share one compiled copy of the world.
+///
+/// # Errors
+/// If the run panicked.
+pub fn watch(
+    plan: &Plan,
+    seed: u64,
+    observer: &mut dyn Observer,
+    options: &Options,
+) -> Result<End, Panicked> {
+    simulate(plan, seed, observer, options)
+}
+
+/// Runs a plan and judges it. `others` observe the records too. Returns what a report needs to know about the end of
+/// the run.
+pub fn judge(
+    plan: &Plan,
+    judges: &mut Judges,
+    others: &mut [&mut dyn Observer],
+    options: &Options,
+) -> Outcome {
+    let ended = if !others.is_empty() {
+        watch(plan, plan.seed, &mut Both(&mut *judges, others), options)
+    } else if cfg!(debug_assertions) {
+        // Such a build makes no records in place, so a second copy of the world would only take time to compile.
+        watch(plan, plan.seed, judges, options)
+    } else {
+        simulate(plan, plan.seed, &mut *judges, options)
+    };
+    outcome(plan, ended, options)
+}
+
+/// What a report needs to know about the end of a run.
+pub(crate) fn outcome(plan: &Plan, ended: Result<End, Panicked>, options: &Options) -> Outcome {
+    let cut = options.until.is_some_and(|until| until < Time::ZERO + plan.duration);
+    match ended {
+        Ok(End { digest, events, time, livelock, waiting, .. }) => {
+            let most = plan.events.map(NonZeroU64::get).filter(|most| events >= *most);
+            let livelock = livelock.then(|| most.map_or(Livelock::Instant, Livelock::Events));
+            Outcome { digest, end: time, events, livelock, cut, waiting, ..Outcome::default() }
+        }
+        Err(Panicked { message }) => {
+            // A second run gives the time and the digest up to the panic.
+            let mut again = Checkpoints::default();
+            let _ = watch(plan, plan.seed, &mut again, &options.again());
+            Outcome {
+                digest: again.digest(),
+                end: again.time(),
+                panicked: Some(message),
+                cut,
+                ..Outcome::default()
+            }
+        }
+    }
+}
+
+/// Runs a plan and returns its report.
+pub fn report(plan: &Plan) -> Report {
+    report_with(plan, &mut [], &Options::default())
+}
+
+/// [`report`] with other observers and options.
+pub(crate) fn report_with(plan: &Plan, others: &mut [&mut dyn Observer], options: &Options) -> Report {
+    let mut judges = Judges::new(plan);
+    let outcome = judge(plan, &mut judges, others, options);
+    Report { evidence: evidence(plan, &judges, options), ..Report::new(plan, &judges, outcome) }
+}
+
+/// Runs a plan and returns its report with lost writes and groups of clients.
+pub fn extended_report(plan: &Plan) -> ExtendedReport {
+    let (mut judges, options) = (Judges::new(plan), Options::default());
+    let outcome = judge(plan, &mut judges, &mut [], &options);
+    let report = Report {
+        evidence: evidence(plan, &judges, &options),
+        ..Report::without_periods(plan, &judges, outcome)
+    };
+    extend(report, plan, &judges, &options)
+}
+
+/// Adds lost writes and groups of clients to the report that was made from these judges, in a run with these options.
+pub fn extend(report: Report, plan: &Plan, judges: &Judges, options: &Options) -> ExtendedReport {
+    let lost = lost_writes(plan, &report, options);
+    ExtendedReport::new(report, plan, judges, lost)
+}
+
+/// The acknowledged writes that a run with these options lost. If there may be any, the run is made once more.
+pub(crate) fn lost_writes(plan: &Plan, report: &Report, options: &Options) -> Option<LostWrites> {
+    if report.nondeterminism.is_some() || !WriteAudit::is_needed(report) {
+        return None;
+    }
+    let mut audit = WriteAudit::new(plan, report);
+    // Where the world panics, the records up to there are what counts.
+    let _ = watch(plan, plan.seed, &mut audit, &options.again());
+    audit.lost()
+}
+
+/// The last records before the first violation that these judges saw in a run with these options; none if they saw
+/// none. The run is made once more, up to there.
+pub fn evidence(plan: &Plan, judges: &Judges, options: &Options) -> Option<Evidence> {
+    let mut kept = LastRecords::up_to(judges.first_violation()?);
+    // Where the world panics, the records up to there are what counts.
+    let _ = watch(plan, plan.seed, &mut kept, &options.again());
+    kept.into_evidence()
+}
+
+/// The judges and other observers.
+struct Both<'a, 'o>(&'a mut Judges, &'a mut [&'o mut dyn Observer]);
+
+impl Observer for Both<'_, '_> {
+    fn begins(&mut self, software: &dyn Software) {
+        self.0.begins(software);
+        for observer in &mut *self.1 {
+            observer.begins(software);
+        }
+    }
+
+    fn observe(&mut self, record: &Record) {
+        self.0.observe(record);
+        for observer in &mut *self.1 {
+            observer.observe(record);
+        }
+    }
+
+    fn hindered(&mut self, hindrance: &Hindrance) {
+        self.0.hindered(hindrance);
+        for observer in &mut *self.1 {
+            observer.hindered(hindrance);
+        }
+    }
+
+    fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
+        for observer in &mut *self.1 {
+            observer.payload(software, kind, payload);
+        }
+    }
+
+    fn noted(&mut self, note: &Note<'_>) {
+        self.0.noted(note);
+        for observer in &mut *self.1 {
+            observer.noted(note);
+        }
+    }
+
+    fn is_done(&self) -> bool {
+        self.0.is_done()
+    }
+}
+
+/// The state of a run at some time.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Look {
+    /// The nodes, the leader and the links.
+    pub view: View,
+    /// The faults that are active.
+    pub faults: Vec<FaultSpan>,
+    /// Whether safety was violated and the plan does not expect that.
+    pub violated: bool,
+}
+
+/// Runs a plan until everything at `time` has happened, and returns its state.
+///
+/// # Errors
+/// If the run panicked before.
+pub fn look(plan: &Plan, time: Time, judges: &mut Judges) -> Result<Look, Panicked> {
+    let mut view = contain(|| {
+        let software = adapters::of(plan.cluster.implementation);
+        let mut world = World::new(plan, software, plan.seed, &mut *judges as &mut dyn Observer);
+        world.run_until((time + Duration::from_nanos(1)).min(Time::ZERO + plan.duration));
+        world.view()
+    })?;
+    view.leader = judges.metrics().effective_leader().map(|(leader, _)| leader);
+    let mut faults = judges.metrics().faults();
+    faults.retain(|fault| fault.from_ns.is_some() && fault.to_ns.is_none());
+    Ok(Look { view, faults, violated: judges.accuse() })
+}
+
+/// Runs a plan and returns at most `most` records of a stretch that pass the filter.
+pub fn excerpt(plan: &Plan, stretch: Stretch, focus: Focus, most: usize, options: &Options) -> Excerpt {
+    let mut focused = Focused::new(focus, Excerpt::new(stretch, most));
+    // If the run panics, the records up to then are still there.
+    let _ = watch(plan, plan.seed, &mut focused, &options.again());
+    focused.into_observer()
+}
+
+/// Runs one trial of a cell.
+///
+/// # Errors
+/// If the run panicked.
+pub fn trial(cell: &Cell, seed: u64) -> Result<Trial, Panicked> {
+    let mut observer = Watch::new(&cell.plan, cell.measure);
+    let end = watch(&cell.plan, seed, &mut observer, &Options::default())?;
+    Ok(observer.trial(end.time))
+}

@@ -1,0 +1,104 @@
+//! Runs a probe (`liveness_bounds/probes`) until what it expects has happened.
+
+use super::one::{Options, outcome, watch};
+use crate::shrink::signature::Failure;
+use squall_core::ids::{Index, NodeId, NodeSet};
+use squall_core::plan::{Expectation, Plan};
+use squall_core::replica::{Role, Software};
+use squall_core::time::Time;
+use squall_core::trace::{Body, Hindrance, Note, Observer, Record};
+use squall_judges::report::{Judges, Report, RunVerdict};
+use squall_language::adapters::Own;
+
+/// The report of a probe, if it fails.
+///
+/// A member may lag as far as its leader does. Without an entry of its own term a leader can't learn what is committed (Raft
+/// paper, section 5.4.2), and it need not append one by itself.
+pub(crate) fn failure(probe: &Plan, software: Option<Own>) -> Option<Report> {
+    let mut watched = Watched {
+        judges: Judges::new(probe),
+        settles: probe.settle?.from,
+        members: probe.cluster.members().all(),
+        applied: vec![Index::ZERO; probe.cluster.nodes() as usize],
+        goal: Index::ZERO,
+        leader: None,
+        expected: *probe.expectations.first()?,
+        accepted: None,
+        is_met: false,
+    };
+    let options = Options::over(software);
+    let ended = watch(probe, probe.seed, &mut watched, &options);
+    if watched.is_done() {
+        return None;
+    }
+    let report = Report::new(probe, &watched.judges, outcome(probe, ended, &options));
+    let is_owed = report.verdict != RunVerdict::Expectation
+        || !matches!(watched.expected, Expectation::NoLaggards { .. })
+        || watched.leader.is_some_and(|it| watched.has_goal(it));
+    (is_owed && Failure::of(&report).is_some()).then_some(report)
+}
+
+struct Watched {
+    judges: Judges,
+    settles: Time,
+    members: NodeSet,
+    applied: Vec<Index>,
+    /// The highest entry that was committed when the run settled.
+    goal: Index,
+    /// The node that was elected last.
+    leader: Option<NodeId>,
+    expected: Expectation,
+    /// The entry that a leader has accepted first since the run settled.
+    accepted: Option<Index>,
+    is_met: bool,
+}
+
+impl Watched {
+    fn has_goal(&self, node: NodeId) -> bool {
+        self.applied.get(node.slot()).is_some_and(|applied| *applied >= self.goal)
+    }
+}
+
+impl Observer for Watched {
+    fn begins(&mut self, software: &dyn Software) {
+        self.judges.begins(software);
+    }
+
+    fn observe(&mut self, record: &Record) {
+        self.judges.observe(record);
+        let node = record.node.as_node();
+        match (record.body, node.and_then(|node| self.applied.get_mut(node.slot()))) {
+            (Body::Committed { index, .. }, _) if record.time <= self.settles => {
+                self.goal = self.goal.max(index)
+            }
+            (Body::Applied { index, .. } | Body::Restored { index, .. }, Some(applied)) => *applied = index,
+            (Body::Booted { .. }, Some(applied)) => *applied = Index::ZERO,
+            (Body::RoleChanged { role: Role::Leader, .. }, _) => self.leader = node,
+            (Body::Accepted { index, .. }, _) if record.time > self.settles => {
+                self.accepted = self.accepted.or(Some(index))
+            }
+            _ => {}
+        }
+        self.is_met = match (self.expected, record.body) {
+            (Expectation::NoLaggards { .. }, _) => {
+                record.time > self.settles && self.members.iter().all(|it| self.has_goal(it))
+            }
+            (Expectation::Progress { .. }, Body::Acknowledged { index, .. }) => {
+                self.is_met || self.accepted.is_some_and(|first| first <= index)
+            }
+            _ => self.is_met,
+        };
+    }
+
+    fn hindered(&mut self, hindrance: &Hindrance) {
+        self.judges.hindered(hindrance);
+    }
+
+    fn noted(&mut self, note: &Note<'_>) {
+        self.judges.noted(note);
+    }
+
+    fn is_done(&self) -> bool {
+        self.is_met && !self.judges.accuse()
+    }
+}

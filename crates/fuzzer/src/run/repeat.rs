@@ -1,0 +1,114 @@
+//! Makes runs twice, to check that the software under test is deterministic.
+
+use super::determinism::{ADVICE, Difference};
+use super::one::{Options, judge, watch};
+use crate::shrink::signature::Failure;
+use squall_core::plan::{Implementation, Plan};
+use squall_core::trace::{Observer, Record};
+use squall_judges::report::{Judges, Report, RunVerdict};
+use std::sync::mpsc::{SyncSender, sync_channel};
+
+/// Runs that pass are repeated if their seed is a multiple of this, or if they are the first of a call.
+const EVERY: u64 = 32;
+
+/// Runs that pass are repeated only up to this number of events, to limit the cost of long ones.
+const MOST_EVENTS: u64 = 1_000_000;
+
+/// Number of records that are handed over at a time.
+const BATCH: usize = 1_000;
+
+/// Whether a run that passes is repeated. `number` is its place among the runs of a call.
+pub const fn is_repeated(number: u64, seed: u64) -> bool {
+    number == 0 || seed.is_multiple_of(EVERY)
+}
+
+/// Repeats a run if it has failed, or if `is_chosen`. If the second run differs, the verdict is nondeterminism, because
+/// no other verdict is reliable then. `options` is called for each run.
+///
+/// A run of Squall's own Raft that passes is not repeated: Squall's tests show that it is deterministic.
+pub fn repeat(
+    mut report: Report,
+    plan: &Plan,
+    (is_chosen, fail_fast): (bool, bool),
+    options: &(dyn Fn() -> Options + Sync),
+) -> Report {
+    let has_failed = Failure::of(&report).is_some();
+    if !has_failed && (!is_chosen || is_deterministic(plan, &options())) {
+        return report;
+    }
+    let judges = || Judges::new(plan).stopping_at_violation(fail_fast);
+    let is_same = || judge(plan, &mut judges(), &mut [], &options()).digest == report.digest;
+    let difference = if has_failed || report.events <= MOST_EVENTS {
+        (!is_same()).then(|| first_difference(plan, u64::MAX, options))
+    } else {
+        first_difference(plan, MOST_EVENTS, options).map(Some)
+    };
+    if let Some(difference) = difference {
+        let shown = difference.map_or_else(
+            || "two runs had different digests, but two more runs were equal".into(),
+            |difference| difference.between("once", "again"),
+        );
+        report.nondeterminism = Some(format!("{shown}\n{ADVICE}"));
+        report.verdict = RunVerdict::Nondeterminism;
+    }
+    report
+}
+
+fn is_deterministic(plan: &Plan, options: &Options) -> bool {
+    plan.cluster.implementation == Implementation::Squall
+        && options.software.is_none()
+        && options.disturbance.is_none()
+}
+
+/// The first difference of two new runs within `most` records; `None` if there is none.
+fn first_difference(plan: &Plan, most: u64, options: &(dyn Fn() -> Options + Sync)) -> Option<Difference> {
+    std::thread::scope(|scope| {
+        let [mut ours, mut theirs] = [(); 2].map(|()| {
+            let (out, records) = sync_channel(1);
+            scope.spawn(move || {
+                let mut handed = Handed { out: Some(out), records: Vec::new() };
+                // A panic only ends the records here.
+                let _ = watch(plan, plan.seed, &mut handed, &options());
+                handed.hand_over();
+            });
+            records.into_iter().flatten()
+        });
+        // A run that has ended has `None`.
+        let pairs = (0..most).map(|_| (ours.next(), theirs.next()));
+        let (ours, theirs) =
+            pairs.take_while(|pair| *pair != (None, None)).find(|(one, other)| one != other)?;
+        let software = options().software;
+        let line = |record: Record| {
+            record.line(&|kind| super::message_kinds::kind_name_in(software, kind).to_owned())
+        };
+        Some(Difference { ours: ours.map(line), theirs: theirs.map(line) })
+    })
+}
+
+/// Sends records to another thread in batches, until that stops receiving.
+struct Handed {
+    out: Option<SyncSender<Vec<Record>>>,
+    records: Vec<Record>,
+}
+
+impl Handed {
+    fn hand_over(&mut self) {
+        let records = std::mem::take(&mut self.records);
+        if self.out.as_ref().is_some_and(|out| out.send(records).is_err()) {
+            self.out = None;
+        }
+    }
+}
+
+impl Observer for Handed {
+    fn observe(&mut self, record: &Record) {
+        self.records.push(*record);
+        if self.records.len() == BATCH {
+            self.hand_over();
+        }
+    }
+
+    fn is_done(&self) -> bool {
+        self.out.is_none()
+    }
+}

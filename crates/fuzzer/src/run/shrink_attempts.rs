@@ -1,0 +1,147 @@
+//! Runs for shrinking, of which only those count that fail like the original.
+//!
+//! [`Likeness`] compares what two runs show. Control runs add what no single run can show:
+//!
+//! - **With Squall's Raft and no planted bug.** If that meets the expectation, the software is to blame, and it has to
+//!   meet it in the smaller scenario too. Otherwise any Raft might fail there.
+//! - **Without faults.** If that meets the expectation, the faults are to blame, and have to remain so.
+
+use super::findings::{attempt_with, judged_attempt};
+use super::one::{Options, judge, watch};
+use crate::shrink::likeness::{Causes, Likeness, Probe};
+use crate::shrink::search::Trial;
+use crate::shrink::signature::Signature;
+use squall_core::plan::{Expectation, Implementation, Plan};
+use squall_core::time::Time;
+use squall_judges::report::{Judgement, Judges, Report};
+
+/// Number of seeds for the control runs with Squall's Raft. One may pass by luck.
+const CONTROL_SEEDS: u64 = 3;
+
+/// Returns the function with which [`Shrink`](crate::shrink::search::Shrink) runs the smaller plans of this script.
+///
+/// It is [`attempt_with`], unless the script fails an expectation. Then a plan counts as failed only if it fails by
+/// about as much, for the same cause, and with a quorum if the script had one. If other software or a planted bug fails
+/// where Squall's Raft does not, that has to stay so.
+pub fn attempts_like<'a>(script: &Plan, options: &'a Options) -> impl FnMut(&Plan) -> Trial + use<'a> {
+    let original = Original::new(script, options);
+    move |plan| match &original {
+        None => attempt_with(plan, options),
+        Some(original) => original.attempt(plan, options),
+    }
+}
+
+/// The run that is being shrunk, which fails an expectation.
+struct Original {
+    signature: Signature,
+    expectation: Expectation,
+    likeness: Likeness,
+    causes: Causes,
+    /// With how many of the control seeds Squall's Raft misses the expectation; all if that is the software under test.
+    reference_misses: u64,
+    /// Whether the expectation fails without faults too.
+    fails_calmly: bool,
+}
+
+impl Original {
+    /// `None` if the script fails otherwise, or not at all.
+    fn new(script: &Plan, options: &Options) -> Option<Self> {
+        if script.expectations.is_empty() {
+            return None;
+        }
+        let (_, report, judges) = judged_attempt(script, options);
+        let signature = Signature::of(&report)?;
+        let expectation = report.expectations.iter().find(|it| signature.is_of(it))?.expectation;
+        let likeness = likeness(script, &report, &judges, expectation)?;
+        let mut runs = Runs { plan: script, options, expectation, events: 0 };
+        let cluster = &script.cluster;
+        let is_reference = options.software.is_none()
+            && cluster.implementation == Implementation::Squall
+            && cluster.raft.bug.is_none();
+        Some(Self {
+            causes: runs.causes(&likeness),
+            reference_misses: if is_reference { CONTROL_SEEDS } else { runs.reference_misses(CONTROL_SEEDS) },
+            fails_calmly: runs.fails_calmly(),
+            signature,
+            expectation,
+            likeness,
+        })
+    }
+
+    /// Runs a plan. The events of further runs are part of its cost.
+    fn attempt(&self, plan: &Plan, options: &Options) -> Trial {
+        let (Trial { failed, events }, report, judges) = judged_attempt(plan, options);
+        let mut runs = Runs { plan, options, expectation: self.expectation, events };
+        let failed = failed.filter(|(failure, _)| {
+            failure.signature == self.signature
+                && likeness(plan, &report, &judges, self.expectation)
+                    .is_some_and(|it| self.is_like(&it, &mut runs))
+        });
+        Trial { failed, events: runs.events }
+    }
+
+    /// Whether a run fails in the same way. The checks that need no further run come first.
+    fn is_like(&self, smaller: &Likeness, runs: &mut Runs<'_>) -> bool {
+        let (original, allowed) = (&self.likeness, self.reference_misses);
+        // Faults only trigger a failure of the software, and one that needs none is the better finding.
+        let blames_software = allowed == 0;
+        smaller.has_size_of(original)
+            && smaller.has_active_faults_of(original)
+            && (blames_software || smaller.has_recent_faults_of(original) && smaller.has_losses_of(original))
+            && (blames_software || !self.fails_calmly || smaller.has_attempts_of(original))
+            && original.is_explained_alike(&self.causes, &runs.causes(smaller))
+            && (blames_software || self.fails_calmly || !runs.fails_calmly())
+            && (allowed == CONTROL_SEEDS || runs.reference_misses(allowed) <= allowed)
+    }
+}
+
+fn likeness(plan: &Plan, report: &Report, judges: &Judges, expectation: Expectation) -> Option<Likeness> {
+    Some(Likeness::new(plan, report, expectation, judges.shortfall(Time::ZERO + report.simulated)?))
+}
+
+/// Further runs of a plan that fails an expectation.
+struct Runs<'a> {
+    plan: &'a Plan,
+    options: &'a Options,
+    expectation: Expectation,
+    /// Number of events of all runs.
+    events: u64,
+}
+
+impl Runs<'_> {
+    fn causes(&mut self, likeness: &Likeness) -> Causes {
+        let mut probe = Probe::new(self.plan, likeness.period());
+        let end = watch(self.plan, self.plan.seed, &mut probe, &self.options.again());
+        self.events += end.map_or(0, |end| end.events);
+        probe.finish()
+    }
+
+    fn fails_calmly(&mut self) -> bool {
+        self.plan.faults.is_empty()
+            || self.verdict(Plan { faults: Vec::new(), ..self.plan.clone() }, &self.options.again())
+                == Some(Judgement::Failed)
+    }
+
+    /// With how many of the control seeds Squall's Raft misses the expectation. Counting ends above `allowed`.
+    fn reference_misses(&mut self, allowed: u64) -> u64 {
+        let mut misses = 0;
+        for offset in 0..CONTROL_SEEDS {
+            let mut plan = Plan { seed: self.plan.seed.wrapping_add(offset), ..self.plan.clone() };
+            (plan.cluster.implementation, plan.cluster.raft.bug) = (Implementation::Squall, None);
+            misses += u64::from(self.verdict(plan, &Options::default()) != Some(Judgement::Held));
+            if misses > allowed {
+                break;
+            }
+        }
+        misses
+    }
+
+    /// The verdict on the expectation in a control run.
+    fn verdict(&mut self, plan: Plan, options: &Options) -> Option<Judgement> {
+        let plan = Plan { expectations: vec![self.expectation], ..plan };
+        let mut judges = Judges::new(&plan);
+        let outcome = judge(&plan, &mut judges, &mut [], options);
+        self.events += outcome.events;
+        Report::new(&plan, &judges, outcome).expectations.first().map(|expected| expected.verdict)
+    }
+}

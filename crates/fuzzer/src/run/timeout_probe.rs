@@ -1,0 +1,99 @@
+//! Measures the election timeouts of software that does not come with Squall.
+
+use super::one::{Options, watch};
+use crate::draw::timers::{SETTINGS, Timeouts, Timers};
+use crate::liveness_bounds::owed_recovery::Tested;
+use squall_core::ids::NodeSet;
+use squall_core::plan::{Implementation, Plan};
+use squall_core::replica::Role;
+use squall_core::rng::Rate;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, Observer, Record};
+use squall_language::adapters::Own;
+use squall_language::scenario;
+use std::num::NonZeroU64;
+use std::sync::{Mutex, PoisonError};
+
+/// The cluster that is measured.
+const SCENARIO: &str = r#"(format: 1, name: "timers", duration: "600s", cluster: (voters: 5))"#;
+
+/// Number of runs with each setting.
+const SEEDS: u64 = 6;
+
+/// Maximum number of events in a run, for software that keeps waking and never campaigns.
+const MOST_EVENTS: u64 = 200_000;
+
+/// A node that campaigns sooner has not waited for a timeout.
+const SHORTEST: Duration = Duration::from_millis(1);
+
+/// The software that was measured. The results depend on nothing else.
+static MEASURED: Mutex<Vec<(Implementation, Option<Own>, Tested)>> = Mutex::new(Vec::new());
+
+/// What is known of this software, or else of the implementation.
+pub(crate) fn tested(implementation: Implementation, software: Option<Own>) -> Tested {
+    if software.is_none() && !matches!(implementation, Implementation::Guest(_)) {
+        return Tested { is_foreign: false, timers: Timers::Drawn, bound: None };
+    }
+    let is_same = |other: Option<Own>| match (software, other) {
+        (Some(one), Some(other)) => std::ptr::eq(one, other),
+        (one, other) => one.is_none() && other.is_none(),
+    };
+    let mut measured = MEASURED.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some((.., tested)) = measured.iter().find(|it| it.0 == implementation && is_same(it.1)) {
+        return *tested;
+    }
+    let (mut plan, _) = scenario::read(SCENARIO).expect("a scenario");
+    plan.cluster.implementation = implementation;
+    plan.events = NonZeroU64::new(MOST_EVENTS);
+    let tested = Tested { is_foreign: true, timers: timers(plan, software), bound: None };
+    measured.push((implementation, software, tested));
+    tested
+}
+
+/// Measures the timers: nodes start without links, and each campaigns once its timeout is over.
+fn timers(mut plan: Plan, software: Option<Own>) -> Timers {
+    plan.network.default.loss = Rate::ONE;
+    let mut under = |setting| {
+        (plan.cluster.raft.heartbeat, plan.cluster.raft.election_timeout) = setting;
+        first_campaigns(&plan, software)
+    };
+    let seen = under(SETTINGS[0]).and_then(|short| Some([short, under(SETTINGS[1])?]));
+    seen.map_or(Timers::Unknown, Timers::measured)
+}
+
+/// The earliest and the latest time at which a node first campaigned; `None` if in some run none did.
+fn first_campaigns(plan: &Plan, software: Option<Own>) -> Option<Timeouts> {
+    let mut times = Vec::new();
+    for seed in 0..SEEDS {
+        let mut seen = Campaigns { waiting: plan.cluster.members().all(), times: Vec::new() };
+        // A panic shows in the hunt too.
+        let _ = watch(plan, seed, &mut seen, &Options::over(software));
+        seen.times.retain(|time| *time >= SHORTEST);
+        if seen.times.is_empty() {
+            return None;
+        }
+        times.extend(seen.times);
+    }
+    times.iter().copied().min().zip(times.iter().copied().max())
+}
+
+/// Observes when each node first campaigns.
+struct Campaigns {
+    waiting: NodeSet,
+    times: Vec<Duration>,
+}
+
+impl Observer for Campaigns {
+    fn observe(&mut self, record: &Record) {
+        if matches!(record.body, Body::RoleChanged { role, .. } if role != Role::Follower)
+            && let Some(node) = record.node.as_node().filter(|node| self.waiting.contains(*node))
+        {
+            self.waiting.remove(node);
+            self.times.push(record.time.since(Time::ZERO));
+        }
+    }
+
+    fn is_done(&self) -> bool {
+        self.waiting.is_empty()
+    }
+}

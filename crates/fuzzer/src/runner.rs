@@ -1,0 +1,29 @@
+//! Makes runs: one or many at a time, with progress and files. A panic within a run becomes an error.
+
+pub use crate::explain::audit::Decisive;
+pub use crate::explain::idle_candidate::{IdleCandidate, idle_candidate};
+pub use crate::explain::likelihood::{Jump, Likelihood};
+pub use crate::explain::proof::{Harm, Proof, Proven, Prover};
+pub use crate::explain::violation_chain::{
+    BrokenRule, BrokenRules, broken_rules, chain_to_panic, decisive_record,
+};
+pub use crate::explain::without_obstacle::{Tried, remedy, without_cause};
+pub use crate::run::determinism::{ADVICE, Checkpoints, Difference, Window, compare, parse_checkpoints};
+pub use crate::run::findings::{Finding, attempt, attempt_with, fails, find, find_with, statable};
+pub use crate::run::hunter::{Hunt, Hunter, RandomRun};
+pub use crate::run::message_kinds::{kind_name, kind_name_in, kind_names};
+pub use crate::run::one::{
+    Look, Options, evidence, excerpt, extend, extended_report, judge, look, report, simulate, trial, watch,
+};
+pub use crate::run::panics::Panicked;
+pub use crate::run::pool::in_order;
+pub use crate::run::progress::Progress;
+pub use crate::run::repeat::{is_repeated, repeat};
+pub use crate::run::shrink_attempts::attempts_like;
+#[doc(hidden)]
+pub use crate::run::shrunk;
+pub use crate::run::text_files::{FileError, Text, TextError, is_standard_input, open_text, read_text};
+#[doc(hidden)]
+pub use crate::run::text_files::{MARK, error, open, read_limited};
+pub use crate::run::unreachable_coverage::out_of_reach;
+pub use squall_language::adapters::Own;

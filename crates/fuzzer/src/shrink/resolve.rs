@@ -1,0 +1,215 @@
+//! Writes a random run down as a script.
+//!
+//! Records say when each fault began and ended and what it hit, even if targets and times were random. Written as
+//! faults with fixed times, nodes and links they give the same run, to the last record. For that the world starts a
+//! fault that waited for a target or a milestone one nanosecond later, and handles faults of the same instant in a
+//! fixed order (`world/fault_schedule`).
+
+use super::remove::target_for;
+use squall_core::collections::SharedSort;
+use squall_core::ids::{NodeId, NodeSet, RecordId};
+use squall_core::plan::{
+    Action, Core, Edge, End, Event, Expectation, Fault, Hits, Moment, Plan, Settle, Shape, Span, Start,
+    Target,
+};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, FaultSource, Observer, Record};
+use squall_judges::report::kept_apart;
+use std::collections::BTreeSet;
+
+/// Observes the faults of a run: times and targets.
+#[derive(Clone, Debug, Default)]
+pub struct Resolver {
+    faults: Vec<ObservedFault>,
+    /// The beginning of the latest fault, which is the cause of what happens to its links.
+    latest: Option<RecordId>,
+    /// The core for which the run has settled, if any.
+    core: Option<NodeSet>,
+}
+
+#[derive(Clone, Debug)]
+struct ObservedFault {
+    source: FaultSource,
+    nodes: NodeSet,
+    links: BTreeSet<(NodeId, NodeId)>,
+    from: Time,
+    to: Option<Time>,
+}
+
+impl Observer for Resolver {
+    fn observe(&mut self, record: &Record) {
+        match record.body {
+            Body::FaultStarted { source, nodes, .. } => {
+                self.latest = Some(record.id);
+                let (links, from, to) = (BTreeSet::new(), record.time, None);
+                self.faults.push(ObservedFault { source, nodes, links, from, to });
+            }
+            Body::FaultEnded { fault, .. } => {
+                if let Some(observed) = self.faults.get_mut(fault as usize) {
+                    observed.to = Some(record.time);
+                }
+            }
+            Body::SettledFor { nodes } => self.core = Some(nodes),
+            Body::Cut { to } | Body::Clogged { to } | Body::HitAlready { to } | Body::Afflicted { to }
+                if record.cause == self.latest =>
+            {
+                if let Some(latest) = self.faults.last_mut() {
+                    latest.links.extend(record.node.as_node().zip(to.as_node()));
+                }
+            }
+            _ => {}
+        }
+    }
+}
+
+impl Resolver {
+    /// The observed run of this plan and seed as a script: every fault has a fixed time and fixed targets, in order of
+    /// beginning. The script gives the same digest. Expectations about a fault refer to its times instead. Those about
+    /// a fault that never began, or about skipped faults, are left out.
+    pub fn script(&self, plan: &Plan, seed: u64) -> Plan {
+        let faults = self.faults.iter().map(|observed| self.fault(observed, plan)).collect();
+        let settle = plan.settle.map(|settle| {
+            let core = self.core.map_or(settle.core, Core::Nodes);
+            Settle { core, ..settle }
+        });
+        let expectations =
+            plan.expectations.iter().filter_map(|expectation| self.with_times(*expectation, plan));
+        let mut extras = plan.extras.clone();
+        extras.storm_triggers.clear();
+        Plan {
+            seed,
+            extras,
+            faults,
+            storms: Vec::new(),
+            names: Vec::new(),
+            settle,
+            expectations: expectations.collect(),
+            ..plan.clone()
+        }
+    }
+
+    /// The faults that the plan's storms began up to this time, with fixed times and targets.
+    pub(crate) fn storm_faults(&self, plan: &Plan, until: Time) -> Vec<Fault> {
+        let begun = self.faults.iter().take_while(|observed| observed.from <= until);
+        begun.filter(|it| matches!(it.source, FaultSource::Storm(_))).map(|it| self.fault(it, plan)).collect()
+    }
+
+    fn fault(&self, observed: &ObservedFault, plan: &Plan) -> Fault {
+        let planned = match observed.source {
+            FaultSource::Fault(place) => &plan.faults[place as usize].action,
+            FaultSource::Storm(place) => &plan.storms[place as usize].action,
+        };
+        let mut action = match planned {
+            // Each cut of flapping links is a fault of its own.
+            Action::Flap { shape, .. } => Action::Partition(shape.clone()),
+            other => other.clone(),
+        };
+        match action.hits_mut() {
+            Hits::Links(links) => *links = shape(&observed.links, plan.cluster.nodes()),
+            Hits::Nodes(target) => *target = target_for(observed.nodes),
+        }
+        let is_only_one = self.faults_of(observed.source).count() == 1;
+        let id = match observed.source {
+            FaultSource::Fault(place) if is_only_one => plan.faults[place as usize].id.clone(),
+            FaultSource::Fault(_) | FaultSource::Storm(_) => None,
+        };
+        // A fault that lasts until the run settles ends then only within the core.
+        let settle = plan.settle.filter(|settle| settle.core != Core::All).map(|settle| settle.from);
+        let until = observed.to.filter(|to| settle.is_none_or(|settle| *to < settle));
+        let end = until.map_or(End::Never, End::Until);
+        Fault { id, start: Start::At(observed.from), spread: Duration::ZERO, end, action }
+    }
+
+    /// The observed faults from one place of the plan.
+    fn faults_of(&self, source: FaultSource) -> impl Iterator<Item = &ObservedFault> {
+        self.faults.iter().filter(move |observed| observed.source == source)
+    }
+
+    /// When a scripted fault began, and when it ended for good.
+    fn times(&self, place: u32) -> (Option<Time>, Option<Time>) {
+        let faults = || self.faults_of(FaultSource::Fault(place));
+        (faults().next().map(|first| first.from), faults().last().and_then(|last| last.to))
+    }
+
+    /// An expectation that refers to times instead of faults.
+    fn with_times(&self, mut expectation: Expectation, plan: &Plan) -> Option<Expectation> {
+        let moment = |moment| match moment {
+            Moment::Fault(place) => self.times(place).0.map(Moment::At),
+            Moment::End(place) => self.times(place).1.map(Moment::At),
+            Moment::Start | Moment::At(_) | Moment::Settle => Some(moment),
+        };
+        let span = |span| match span {
+            Span::Fault(place) => {
+                let (from, to) = self.times(place);
+                Some(Span::Between(from?, to.unwrap_or(Time::ZERO + plan.duration)))
+            }
+            Span::Run | Span::Between(..) | Span::Settle => Some(span),
+        };
+        match &mut expectation {
+            Expectation::LeaderWithin { after, .. } => *after = moment(*after)?,
+            Expectation::Returns { after, to, .. } => {
+                *after = moment(*after)?;
+                if let Some(goodput) = to {
+                    goodput.before = moment(goodput.before)?;
+                }
+            }
+            // A script has no faults that could be skipped.
+            Expectation::Sometimes(Event::FaultSkipped)
+            | Expectation::Never(Event::FaultSkipped)
+            | Expectation::Count { event: Event::FaultSkipped, .. } => return None,
+            Expectation::Progress { during }
+            | Expectation::NoProgress { during }
+            | Expectation::Availability { during, .. }
+            | Expectation::AvailabilityFor { during, .. }
+            | Expectation::LeaderChanges { during, .. }
+            | Expectation::Latency { during, .. }
+            | Expectation::Downtime { during, .. }
+            | Expectation::Lag { during, .. }
+            | Expectation::Count { during, .. }
+            | Expectation::InState { during, .. } => *during = span(*during)?,
+            Expectation::Settled { .. }
+            | Expectation::NoLaggards { .. }
+            | Expectation::Members { .. }
+            | Expectation::TermAtMost(_)
+            | Expectation::NoFailedTransfer { .. }
+            | Expectation::NoLeaderWithoutQuorum { .. }
+            | Expectation::Sometimes(_)
+            | Expectation::Never(_)
+            | Expectation::Linearizable
+            | Expectation::ExactlyOnce
+            | Expectation::Violates(_) => {}
+        }
+        Some(expectation)
+    }
+}
+
+/// The most readable shape for these directed links: an isolated node, groups, or a list.
+fn shape(links: &BTreeSet<(NodeId, NodeId)>, voters: u32) -> Shape {
+    let nodes = || (1..=voters).map(NodeId);
+    if links.is_empty() {
+        // A fault without links is still a fault: all links are kept.
+        let both = |from, to| Edge { from: Target::Node(from), to: Target::Node(to), one_way: false };
+        let pairs = nodes().flat_map(|from| (from.0 + 1..=voters).map(move |to| both(from, NodeId(to))));
+        return Shape::Keep(pairs.collect());
+    }
+    if let Some(mut groups) = kept_apart(links, voters) {
+        groups.sort_shared_by_key(|group| group.len() as u64);
+        if let [alone, _] = &groups[..]
+            && let [alone] = alone[..]
+        {
+            return Shape::Isolate(Target::Node(alone));
+        }
+        let mut groups: Vec<Vec<Target>> =
+            groups.into_iter().map(|group| group.into_iter().map(Target::Node).collect()).collect();
+        if let Some(largest) = groups.last_mut() {
+            *largest = vec![Target::Rest];
+        }
+        return Shape::Groups(groups);
+    }
+    let edge = |&(from, to): &(NodeId, NodeId)| {
+        let one_way = !links.contains(&(to, from));
+        let is_second = !one_way && from > to;
+        (!is_second).then_some(Edge { from: Target::Node(from), to: Target::Node(to), one_way })
+    };
+    Shape::Cut(links.iter().filter_map(edge).collect())
+}

@@ -1,0 +1,313 @@
+//! Shrinks a plan that fails to the smallest one that fails in the same way.
+//!
+//! The script of a random run gets a few quick cuts first, so that a smaller plan is there at once. If many faults are
+//! left, [rerolls](super::reseed) look for a run that fails sooner.
+//!
+//! Two steps alternate until neither finds a smaller plan:
+//!
+//! - [Leaps](super::subset) try much smaller plans, with no fault at all, then with one, with two, and so on. A single
+//!   leap seldom fails, so there are very many.
+//! - [Cuts](super::remove) remove one thing after the other, large ones first. The first proposal that still fails is
+//!   kept, and the pass begins again.
+//!
+//! A failed expectation refers to times, so it gets no rerolls or leaps, and [cuts of its own](super::remove_for_expectations).
+//!
+//! A smaller plan gives a different run, so each cut is tried with several seeds. The number of leaps and seeds is
+//! limited by the events they cost: short runs are tried often. At the end numbers are rounded. The result depends on
+//! nothing but the plan.
+
+use super::remove::{FOR_VIOLATIONS, Pass, Passes};
+use super::remove_for_expectations::FOR_EXPECTATIONS;
+use super::reseed::{can_reroll, reroll};
+use super::round::rounded;
+use super::signature::{Failure, Signature};
+use super::subset::leap;
+use squall_core::plan::Plan;
+use squall_core::time::{Duration, Time};
+
+/// Numbers of faults that leaps keep.
+const KEPT: [usize; 9] = [0, 1, 2, 3, 4, 5, 8, 13, 21];
+
+/// Maximum number of events for all leaps with the same number of faults.
+const LEAP_EVENTS: u64 = 2_000_000;
+
+/// They also get at most one in this many of the events that are left.
+const LEAP_SHARE: u64 = 20;
+
+/// Maximum number of events for all seeds of a cut.
+const CUT_EVENTS: u64 = 20_000;
+
+/// Maximum number of events for the quick cuts at the beginning.
+const QUICK_EVENTS: u64 = 500_000;
+
+/// Rerolls end after this many events without success.
+const REROLL_EVENTS: u64 = 5_000_000;
+
+/// A plan with at most this many faults needs no rerolls.
+const FEW: usize = 6;
+
+/// The fixed cost of a run, in events.
+const RUN_EVENTS: u64 = 100;
+
+/// One run of a plan.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Trial {
+    /// The failure, and the run as a script; `None` if it did not fail, or the plan is no valid scenario.
+    pub failed: Option<(Failure, Plan)>,
+    /// Number of events of the run.
+    pub events: u64,
+}
+
+/// Shrinks a plan.
+pub struct Shrink<'a> {
+    plan: Plan,
+    failure: Failure,
+    run: &'a mut dyn FnMut(&Plan) -> Trial,
+    /// Called with each smaller plan that is kept.
+    kept: &'a mut dyn FnMut(&Plan),
+    /// The plan whose run was written down as the script, if known.
+    origin: Option<Plan>,
+    runs: u64,
+    events: u64,
+    most_runs: u64,
+    most_events: u64,
+    must_stop: &'a dyn Fn() -> bool,
+    /// The size of the last plan from which no leap found a smaller one.
+    leapt: Option<Size>,
+}
+
+/// Number of faults, number of nodes, and length of the run.
+type Size = (usize, u32, Duration);
+
+/// The result of shrinking.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Shrunk {
+    /// The smallest plan found.
+    pub plan: Plan,
+    /// Its failure.
+    pub failure: Failure,
+    /// Number of runs.
+    pub runs: u64,
+    /// The total cost in events, including a fixed cost for each run.
+    pub events: u64,
+    /// Whether a limit was reached, so that more may be cut.
+    pub unfinished: bool,
+}
+
+impl<'a> Shrink<'a> {
+    /// A limit for [`within`](Self::within) with which Squall's Raft takes less than a minute.
+    pub const USUAL_EVENTS: u64 = 40_000_000;
+
+    /// Prepares shrinking a plan with this failure. `run` runs a plan with its seed; `kept` is called with each smaller
+    /// plan that is found. With [`attempts_like`](crate::run::shrink_attempts::attempts_like) as `run`, a failed expectation keeps
+    /// its cause and its size.
+    pub fn new(
+        plan: Plan,
+        failure: Failure,
+        run: &'a mut dyn FnMut(&Plan) -> Trial,
+        kept: &'a mut dyn FnMut(&Plan),
+    ) -> Self {
+        Self {
+            plan,
+            failure,
+            run,
+            kept,
+            origin: None,
+            runs: 0,
+            events: 0,
+            most_runs: u64::MAX,
+            most_events: u64::MAX,
+            must_stop: &|| false,
+            leapt: None,
+        }
+    }
+
+    /// Limits the number of runs.
+    #[must_use]
+    pub fn at_most(self, runs: u64) -> Self {
+        Self { most_runs: runs, ..self }
+    }
+
+    /// Limits the number of events of all runs, and with it the time. Rerolls and leaps leave some for cuts.
+    #[must_use]
+    pub fn within(self, events: u64) -> Self {
+        Self { most_events: events, ..self }
+    }
+
+    /// Ends shrinking as soon as `must_stop` says so.
+    #[must_use]
+    pub fn until(self, must_stop: &'a dyn Fn() -> bool) -> Self {
+        Self { must_stop, ..self }
+    }
+
+    /// Names the plan whose run was written down as the script. Shrinking then begins with quick cuts, and with
+    /// other seeds for its random faults.
+    #[must_use]
+    pub fn resolved_from(self, origin: &Plan) -> Self {
+        Self { origin: Some(origin.clone()), ..self }
+    }
+
+    /// Shrinks until nothing more can be removed.
+    pub fn finish(mut self) -> Shrunk {
+        // The first leaps choose from all faults of the run.
+        let mut from = (self.plan.clone(), self.failure.at);
+        if let Some(origin) = self.origin.take() {
+            self.cut_quickly();
+            if self.is_timeless() && can_reroll(&origin) && self.reroll(origin) {
+                from = (self.plan.clone(), self.failure.at);
+            }
+        }
+        let Passes { coarse, fine, .. } = self.passes();
+        while self.leap(&from.0, from.1) | self.cut(coarse) || self.cut(fine) {
+            from = (self.plan.clone(), self.failure.at);
+        }
+        self.round();
+        let unfinished = self.is_exhausted();
+        let Self { plan, failure, runs, events, .. } = self;
+        Shrunk { plan, failure, runs, events, unfinished }
+    }
+
+    fn is_exhausted(&self) -> bool {
+        self.runs >= self.most_runs || self.events >= self.most_events || (self.must_stop)()
+    }
+
+    fn cut_quickly(&mut self) {
+        if self.is_timeless()
+            && let Some((failure, _)) = (self.run)(&self.plan).failed
+        {
+            // Trials end at the first violation. The checks at the end of a run may then name another rule first.
+            self.failure = failure;
+        }
+        let most_events = self.most_events;
+        self.most_events = most_events.min(QUICK_EVENTS);
+        self.cut(self.passes().quick);
+        self.most_events = most_events;
+    }
+
+    /// Tries rerolls, each from the last that failed with fewer faults. Returns whether any was kept.
+    fn reroll(&mut self, mut origin: Plan) -> bool {
+        let (mut end, mut any) = (self.events + REROLL_EVENTS, false);
+        while self.plan.faults.len() > FEW
+            && self.events < end.min(self.most_events / 3)
+            && !self.is_exhausted()
+        {
+            let other = reroll(&origin, self.failure.at, self.runs);
+            if let Some((_, script)) = self.run_if_alike(&other)
+                && script.faults.len() < self.plan.faults.len()
+                && self.keep_if_alike(&script)
+            {
+                (origin, end, any) = (other, self.events + REROLL_EVENTS, true);
+            }
+        }
+        any
+    }
+
+    /// Whether the failure may move to another time. Expectations refer to times.
+    const fn is_timeless(&self) -> bool {
+        !matches!(self.failure.signature, Signature::Expectation(_))
+    }
+
+    const fn passes(&self) -> Passes {
+        if self.is_timeless() { FOR_VIOLATIONS } else { FOR_EXPECTATIONS }
+    }
+
+    /// The last moment that the run needs. A failed expectation shows at the end, which is no part of the run.
+    fn last_needed(&self) -> Time {
+        Time::from_nanos(self.failure.at.nanos().saturating_sub(u64::from(!self.is_timeless())))
+    }
+
+    /// Tries leaps from a plan that fails at this time, those with the fewest faults first. Returns whether one was kept.
+    fn leap(&mut self, from: &Plan, at: Time) -> bool {
+        let (size, faults) = (size(from), self.plan.faults.len());
+        if !self.is_timeless() || self.leapt == Some(size) {
+            return false;
+        }
+        for keep in KEPT.into_iter().filter(|keep| *keep <= faults) {
+            let end =
+                self.events + LEAP_EVENTS.min(self.most_events.saturating_sub(self.events) / LEAP_SHARE);
+            for number in 0.. {
+                if self.events >= end || self.is_exhausted() {
+                    break;
+                }
+                let smaller = leap(from, at, keep, number);
+                // A leap that is no smaller costs time too.
+                self.events += RUN_EVENTS;
+                if is_smaller(&smaller, &self.plan)
+                    && let Some((_, script)) = self.run_if_alike(&smaller)
+                    && self.keep_if_alike(&script)
+                {
+                    return true;
+                }
+            }
+        }
+        self.leapt = Some(size);
+        false
+    }
+
+    /// Tries cuts until no pass finds a smaller plan. Returns whether any was kept.
+    fn cut(&mut self, passes: &[Pass]) -> bool {
+        let mut any = false;
+        for pass in passes {
+            while self.keep_first(pass(&self.plan, self.failure.at)) {
+                any = true;
+            }
+        }
+        any
+    }
+
+    /// Rounds each number once.
+    fn round(&mut self) {
+        let numbers = if self.is_exhausted() { 0 } else { rounded(&self.plan, self.last_needed()).len() };
+        for number in 0..numbers {
+            if self.is_exhausted() {
+                break;
+            }
+            self.keep_first(rounded(&self.plan, self.last_needed()).swap_remove(number));
+        }
+    }
+
+    /// Keeps the first proposal that fails in the same way.
+    fn keep_first(&mut self, proposals: Vec<Plan>) -> bool {
+        proposals.into_iter().any(|mut smaller| {
+            let (own, end) = (self.plan.seed, self.events + CUT_EVENTS);
+            let mut other_seeds = (1..).filter(|seed| *seed != own);
+            while !self.keep_if_alike(&smaller) {
+                if self.events >= end || self.is_exhausted() {
+                    return false;
+                }
+                smaller.seed = other_seeds.next().expect("seeds never run out");
+            }
+            true
+        })
+    }
+
+    /// Runs a plan and keeps it if it fails in the same way.
+    fn keep_if_alike(&mut self, smaller: &Plan) -> bool {
+        let Some((failure, _)) = self.run_if_alike(smaller) else { return false };
+        (self.plan, self.failure) = (smaller.clone(), failure);
+        (self.kept)(&self.plan);
+        true
+    }
+
+    /// Runs a plan, unless a limit is reached. If it fails in the same way, returns the failure and the
+    /// script.
+    fn run_if_alike(&mut self, smaller: &Plan) -> Option<(Failure, Plan)> {
+        if self.is_exhausted() {
+            return None;
+        }
+        self.runs += 1;
+        let Trial { failed, events } = (self.run)(smaller);
+        self.events += events + RUN_EVENTS;
+        failed.filter(|(failure, _)| failure.signature == self.failure.signature)
+    }
+}
+
+/// Whether a leap is worth trying: it has fewer faults, or fewer nodes, or lasts less than half as long.
+fn is_smaller(leap: &Plan, plan: &Plan) -> bool {
+    let (faults, voters, duration) = size(leap);
+    (faults, voters, duration.saturating_mul(2)) < size(plan)
+}
+
+fn size(plan: &Plan) -> Size {
+    (plan.faults.len(), plan.cluster.nodes(), plan.duration)
+}
