@@ -8,20 +8,18 @@
 //!                                  host = cpu + disk + calls + state machine + Box<dyn Replica>
 //! ```
 //!
-//! # The map
+//! # Where to start
 //!
-//! Modules use only lower floors, which a test enforces. Those without a link are internals.
+//! | To | Use |
+//! |---|---|
+//! | test an implementation with scenarios and random runs | [`testing`], [`replica`] |
+//! | read a scenario | [`scenario`], [`plan`] |
+//! | make a run, and look at its records | [`runner`], [`world`], [`trace`] |
+//! | judge it | [`report`], [`check`], [`property`], [`history`] |
+//! | draw random runs and shrink their failures | [`fuzz`] |
+//! | read Squall's Raft, or choose another | [`raft`], [`adapters`] |
 //!
-//! | floor | modules | purpose |
-//! |---|---|---|
-//! | 0 | [`time`] `collections` [`ids`] [`rng`] `queue` [`property`] `action_kind` [`history`] | virtual time, maps and sorts, ids, random streams, the event queue, safety rules, kinds of faults, histories of client operations |
-//! | 1 | [`replica`] [`plan`] [`trace`] [`statistics`] | the interface to an implementation; the content of a scenario; records and their causes; confidence intervals |
-//! | 2 | [`raft`] [`adapters`] [`rpc`] `net` `disk` `cpu` [`scenario`] | Squall's Raft; other implementations; messages and calls; the models; the scenario language |
-//! | 3 | `host` `client` | a machine; a client |
-//! | 4 | [`world`] [`check`] | the event loop and the faults; the rules of Raft |
-//! | 5 | [`report`] [`fuzz`] [`study`] `advise` `diff` `compare` `import` `incident` | reports; random runs; measurements; timers; comparisons of reports and of implementations; settings of real clusters; their incidents |
-//! | 6 | [`runner`] | runs worlds in parallel |
-//! | 7 | [`cli`] [`testing`] | the program; scenarios and random runs as tests of another crate |
+//! ARCHITECTURE.md in the repository has the map of the crates behind these paths.
 //!
 //! # From code
 //!
@@ -43,6 +41,8 @@
 #[deprecated(note = "an internal of the program: use the JSON of `squall advise`")]
 pub mod advise;
 #[cfg(feature = "program")]
+mod campaign;
+#[cfg(feature = "program")]
 pub mod cli;
 #[cfg(feature = "program")]
 #[doc(hidden)]
@@ -53,39 +53,124 @@ pub mod compare;
 #[deprecated(note = "an internal of the program: use the JSON of `squall diff`")]
 pub mod diff;
 #[cfg(feature = "program")]
-pub mod fuzz;
+mod files;
+#[cfg(feature = "program")]
+mod gallery;
 #[cfg(feature = "program")]
 mod import;
 #[cfg(feature = "program")]
 mod incident;
 #[cfg(feature = "program")]
-pub mod report;
+mod paired_runs;
 #[cfg(feature = "program")]
-pub mod runner;
+mod render;
 #[cfg(feature = "program")]
-pub mod study;
+mod score;
+#[cfg(feature = "program")]
+mod study_results;
 
 pub use squall_core::{check, ids, plan, property, raft, replica, rng, rpc, statistics, time, world};
 /// Internals that keep working for programs that use them.
 #[doc(hidden)]
 pub use squall_core::{client, cpu, disk, host, net, queue};
 pub use squall_fuzzer::testing;
-#[cfg(not(feature = "program"))]
-pub use squall_fuzzer::{fuzz, runner};
-#[cfg(not(feature = "program"))]
-pub use squall_judges::report;
 pub use squall_language::{adapters, scenario};
+
+// Each of the following public modules lists names from two crates. Code of Squall imports them from their homes.
+
+/// Random runs: drawing them, making failures small, and summing up many of them.
+pub mod fuzz {
+    #[cfg(feature = "program")]
+    pub use crate::campaign::{
+        Campaign, Covered, Empty, Group, Header, Mismatch, Missing, Reached, Regression, Sample, Seeds,
+        Shard, Smallest,
+    };
+    pub use squall_fuzzer::fuzz::{
+        Drawn, Failure, Resolver, SERIES, Shrink, Shrunk, Signature, Strategy, Trial, always_left_out, draw,
+        left_out, slug_of,
+    };
+}
 
 /// Histories of client operations: their linearizability, and the formats of their files.
 pub mod history {
-    pub use squall_core::history::*;
+    pub use squall_core::history::{
+        Answer, BUDGET, History, Judgement, Operation, Outcome, Request, State, assumptions, judge,
+        judge_from, picture, ruling, search, window, witness,
+    };
     #[cfg(feature = "program")]
-    pub use squall_traces::history::*;
+    pub use squall_traces::history::{form, mistake, read, value};
+}
+
+/// What a run showed, as one value, and its forms: text, Markdown, HTML and JSON.
+pub mod report {
+    #[cfg(feature = "program")]
+    pub use crate::render::{batch, html, json, markdown, text};
+    pub use squall_judges::report::{
+        Aborts, Announced, Answer, Awaited, Believed, Blame, Breakers, Bucket, Candidacy, Cause, Counters,
+        Coverage, Denials, Election, Evidence, Excuse, Expected, Explanation, ExtendedReport, FaultSpan,
+        Flooded, FrameFaults, Group, GroupService, Host, Inbox, Interruption, Judgement, Judges, Lag,
+        Laggard, Lane, LastRecords, Leadership, Livelock, Losses, LostWrites, Metrics, NoChanges,
+        NoTransfers, OfNode, OneBreaker, Order, OrderState, Outage, Outcome, Point, Reached, Rejections,
+        Reply, Report, RunVerdict, Served, Share, SlowPeriod, Source, Standstill, StandstillSums, State,
+        Stretch, Summary, Suspect, Task, Timeline, Timelines, Waits, Waived, Waiver, Window, WriteAudit,
+        kept_apart, option_of_other, shell_word, with_other,
+    };
+    #[doc(hidden)]
+    pub use squall_judges::report::{Shortfall, format, parameters};
+}
+
+/// Runs worlds: one, or many in parallel, with progress and files. A panic within a run becomes an error.
+pub mod runner {
+    #[cfg(feature = "program")]
+    pub use crate::files::{
+        LONGEST_REPORT, NewFile, is_stream, read_history, read_report, read_scenario,
+        remove_unfinished_when_interrupted, report_when_interrupted,
+        results::{ResultsFile, ResultsReader},
+        together::write_together,
+        was_interrupted, writable_folder,
+    };
+    #[cfg(feature = "program")]
+    pub use crate::paired_runs::paired_runs;
+    pub use squall_fuzzer::runner::{
+        ADVICE, BrokenRule, BrokenRules, Checkpoints, Decisive, Difference, FileError, Finding, Harm, Hunt,
+        Hunter, IdleCandidate, Look, Options, Own, Panicked, Progress, Proof, Proven, Prover, RandomRun,
+        Text, TextError, Tried, Window, attempt, attempt_with, attempts_like, broken_rules, chain_to_panic,
+        compare, decisive_record, evidence, excerpt, extend, extended_report, fails, find, find_with,
+        idle_candidate, in_order, is_repeated, is_standard_input, judge, kind_name, kind_name_in, kind_names,
+        look, open_text, out_of_reach, parse_checkpoints, read_text, remedy, repeat, report, simulate,
+        statable, trial, watch, without_cause,
+    };
+    #[doc(hidden)]
+    pub use squall_fuzzer::runner::{MARK, error, open, read_limited, shrunk};
+
+    /// Planted bugs and outages with a known cause, which test the checkers and the blame.
+    #[cfg(feature = "program")]
+    pub mod gallery {
+        pub use crate::gallery::{
+            Breaks, Exhibit, Found, GALLERY, Medians, Shown, Situation, Told, Verdict, hunt, race,
+        };
+    }
+}
+
+/// Studies: measurements of a scenario over many seeds and a grid of parameters.
+#[cfg(feature = "program")]
+pub mod study {
+    pub use crate::study_results::{
+        CellResult, Figures, Kind, PERCENTILES, Quantity, Results, Samples, csv, html, json, key, key_with,
+        markdown, picture, quantities, render,
+    };
+    pub use squall_fuzzer::study::{Trial, Watch};
 }
 
 /// The trace of a run: records with their causes, and the formats for files.
 pub mod trace {
-    pub use squall_core::trace::*;
+    pub use squall_core::trace::{
+        ActionKind, Body, BreakerState, CLIENT_REQUEST, Causes, Chain, Channel, Condition, CorruptionKind,
+        Denial, Digest, Disowned, Excerpt, FIRST_CLIENT_KIND, FORWARDED_REPLY, FORWARDED_REQUEST,
+        FaultSource, Focus, Focused, Forgery, Forgone, Hindrance, Impact, Loss, MembersPart, Note, Observer,
+        Operation, Origin, Outcome, Record, Rejection, Setting, StopReason, Story, Stretch, Trace, Trail,
+        digest, kept,
+    };
     #[cfg(feature = "program")]
     pub use squall_traces::{
         ChromeTrace, Format, HistoryLines, JsonLines, KindName, Scribe, ShiViz, TextLines,

@@ -5,11 +5,11 @@ use super::choice::{by_needless, choice};
 use super::grid::{Setting, in_nanos, one_way, quiet_time, thesis_rule};
 use super::rehearsal::{Rehearsal, RuledOut};
 use super::tried::Tried;
-use crate::report::Summary;
 use serde::{Serialize, Serializer};
 use squall_core::plan::Plan;
 use squall_core::statistics::Interval;
 use squall_core::time::Duration;
+use squall_judges::report::Summary;
 
 /// An hour, in nanoseconds.
 const HOUR: f64 = 3.6e12;

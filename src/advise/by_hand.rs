@@ -7,12 +7,12 @@
 use super::measures::{Add, Kind};
 use super::price::{Burden, Price};
 use super::suspects::{Culprit, Suspect, Suspects};
-use crate::report::{ExtendedReport, FaultSpan};
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, End, Fault, Hits, Plan, Start, System, Target};
 use squall_core::replica::Members;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, FaultSource, Setting};
+use squall_judges::report::{ExtendedReport, FaultSpan};
 
 /// Number of suspects that are acted on.
 const SUSPECTS: usize = 3;

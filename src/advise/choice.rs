@@ -3,7 +3,7 @@
 use super::grid::Setting;
 use super::rehearsal::RuledOut;
 use super::tried::Tried;
-use crate::report::paired::ERROR;
+use crate::render::paired::ERROR;
 
 /// Every setting is tried with this many seeds, the fewest that give an interval. They show which settings are promising.
 pub const FIRST: u64 = 10;

@@ -9,14 +9,14 @@ use super::grid::{Setting, crash, horizon};
 use super::measures::new_warning;
 use super::stalls::{Fragility, Stalls, TOLERATED};
 use super::{Runs, SEARCH_SEEDS};
-use crate::report::paired::{ERROR, Pairs};
-use crate::report::{Report, Summary};
-use crate::study::Trial;
+use crate::render::paired::{ERROR, Pairs};
 use serde::Serialize;
 use squall_core::plan::{Arrival, Cell, Plan, System};
 use squall_core::statistics::Interval;
 use squall_core::time::Duration;
 use squall_core::trace::Observer;
+use squall_fuzzer::study::Trial;
+use squall_judges::report::{Report, Summary};
 use std::ops::Range;
 
 /// Timers that are up to this many times shorter or longer than the present ones are tried.

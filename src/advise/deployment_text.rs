@@ -1,15 +1,14 @@
 //! The advice for a real system as text, Markdown and HTML.
 
-use super::deployable;
 use super::deployment::{Choice, Deployment};
-use super::stalls;
 use super::text::{rate, timeout};
-use crate::report::format::counted;
-use crate::report::page::{Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks};
-use crate::report::times::short_ns;
-use crate::report::{html, markdown};
+use super::{deployable, stalls};
+use crate::render::page::{Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, blocks};
+use crate::render::times::short_ns;
+use crate::render::{html, markdown};
 use anstyle::Style;
 use squall_core::plan::System;
+use squall_judges::report::format::counted;
 
 impl Deployment {
     /// The advice as text, for the scenario in this file.

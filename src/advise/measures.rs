@@ -6,11 +6,11 @@
 use super::price::{Burden, Price};
 use super::suspects::{Culprit, Suspects};
 use super::{Setting, by_hand, deployable, settings, stalls};
-use crate::report::{ExtendedReport, Report};
 use squall_core::plan::{Plan, System};
 use squall_core::replica::Options;
 use squall_core::time::Duration;
 use squall_core::trace::FaultSource;
+use squall_judges::report::{ExtendedReport, Report};
 use squall_language::scenario;
 
 /// Something that an operator can change.

@@ -2,8 +2,8 @@
 
 use super::advice::{Advice, OfSetting};
 use super::text::{rate, timeout};
-use crate::report::html::{Dot, Look, scatter};
-use crate::report::times::short_mean;
+use crate::render::html::{Dot, Look, scatter};
+use crate::render::times::short_mean;
 use maud::{Markup, html};
 
 /// All settings by their two costs.

@@ -2,9 +2,9 @@
 
 use super::stalls::{USUAL_STALLS, estimate_for};
 use super::text::rate;
-use crate::report::format::{counted, short};
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
+use squall_judges::report::format::{counted, short};
 
 /// How hard a cost is to bear, the easiest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -6,10 +6,10 @@
 use super::price::Burden;
 use super::suspects::{clients_suffer, members_suffer};
 use super::{Remedy, Runs, Trial};
-use crate::report::ExtendedReport;
-use crate::report::paired::{ERROR, Pairs};
+use crate::render::paired::{ERROR, Pairs};
 use squall_core::plan::Plan;
 use squall_core::statistics::mean;
+use squall_judges::report::ExtendedReport;
 
 /// A gain below this share of the present loss is not worth a change.
 const WORTH: f64 = 0.05;

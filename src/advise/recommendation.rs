@@ -5,14 +5,14 @@
 
 use super::stalls::{TOLERATED, estimate_for};
 use super::{Means, Measure, Runs, Setting, other_options, other_timers};
-use crate::report::format::{counted, percent};
-use crate::report::page::{FAINT, GOOD, Grid, ODD, Page};
-use crate::report::times::short_mean;
+use crate::render::page::{FAINT, GOOD, Grid, ODD, Page};
+use crate::render::times::short_mean;
 use anstyle::Style;
 use serde::Serialize;
 use squall_core::plan::Plan;
 use squall_core::replica::Options;
 use squall_core::statistics::Interval;
+use squall_judges::report::format::{counted, percent};
 use std::ops::Range;
 
 /// Number of seeds for each candidate of the search.

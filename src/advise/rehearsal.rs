@@ -1,10 +1,10 @@
 //! Runs of the whole scenario with a setting: one that does well after a crash may do badly there.
 
 use super::grid::Setting;
-use crate::report::paired::{ERROR, Pairs};
-use crate::report::times::short_mean;
-use crate::report::{Report, RunVerdict};
+use crate::render::paired::{ERROR, Pairs};
+use crate::render::times::short_mean;
 use serde::Serialize;
+use squall_judges::report::{Report, RunVerdict};
 
 /// The results of a setting in the whole scenario, in the order of the seeds.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -4,11 +4,11 @@
 //! more elections nor more failed operations. Nor may more scripted faults be skipped: then the runs had less to cope with.
 
 use super::Trial;
-use crate::report::Report;
-use crate::report::paired::{ERROR, Pairs};
+use crate::render::paired::{ERROR, Pairs};
 use serde::Serialize;
 use squall_core::statistics::{Interval, mean};
 use squall_core::time::Duration;
+use squall_judges::report::Report;
 
 /// The means of some runs.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]

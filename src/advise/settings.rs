@@ -4,13 +4,13 @@ use super::measures::{Add, Kind};
 use super::price::Burden::{Hardware, Risk, Slight, Work};
 use super::price::Price;
 use super::suspects::{Culprit, Suspects};
-use crate::report::ExtendedReport;
 use squall_core::ids::NodeSet;
 use squall_core::plan::{Breaker, Budget, Lanes, Plan, Sessions, WhenFull};
 use squall_core::replica::Flow;
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::Duration;
 use squall_core::trace::{Channel, Setting};
+use squall_judges::report::ExtendedReport;
 use std::num::{NonZeroU32, NonZeroU64};
 
 /// The factor by which a limit is raised.

@@ -1,11 +1,11 @@
 //! What the blame of a run points at: the nodes, faults, settings and clients at which measures are aimed.
 
 use super::trial::usual_start;
-use crate::report::{Awaited, Blame, ExtendedReport, FaultSpan, Lag, Share, Source};
 use squall_core::ids::{ClientId, NodeId, NodeSet};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Channel, FaultSource, Setting};
+use squall_judges::report::{Awaited, Blame, ExtendedReport, FaultSpan, Lag, Share, Source};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 

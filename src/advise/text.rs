@@ -4,12 +4,12 @@ use super::advice::{Advice, AsItStands, OfSetting, Versus};
 use super::grid::Setting;
 use super::picture::picture;
 use super::stalls;
-use crate::report::format::{count, counted, short};
-use crate::report::page::{Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, WIDE, blocks};
-use crate::report::times::{short_mean, short_ns};
-use crate::report::{html, markdown};
+use crate::render::page::{Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, WIDE, blocks};
+use crate::render::times::{short_mean, short_ns};
+use crate::render::{html, markdown};
 use anstyle::Style;
 use squall_core::statistics::{FEWEST, Interval};
+use squall_judges::report::format::{count, counted, short};
 
 const FRONT: &str = "Best trade-offs";
 

@@ -4,11 +4,11 @@
 //! first scheduled fault on, and where it takes unusually long. Otherwise a cluster that starts late would
 //! seem to be spared its faults.
 
-use crate::report::{Report, RunVerdict};
 use squall_core::ids::OperationId;
 use squall_core::plan::{Plan, Start};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, FaultSource, Observer, Outcome, Record};
+use squall_judges::report::{Report, RunVerdict};
 use std::collections::BTreeMap;
 
 /// The figures of one run. Times are in nanoseconds.

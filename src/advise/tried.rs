@@ -1,9 +1,9 @@
 //! The results of a setting's trials, and comparisons between settings, seed by seed.
 
 use super::grid::Setting;
-use crate::report::paired::{ERROR, Pairs};
-use crate::study::Trial;
+use crate::render::paired::{ERROR, Pairs};
 use squall_core::statistics::mean;
+use squall_fuzzer::study::Trial;
 
 /// The results of a setting's trials, in the order of the seeds.
 #[derive(Clone, Debug, PartialEq, Eq)]

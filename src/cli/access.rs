@@ -1,7 +1,7 @@
 //! `squall access`: who may ask a server for what.
 
 use super::{Failure, Output, Status};
-use crate::report::page::{BAD, FAINT, GOOD, Grid, ODD};
+use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD};
 use anstyle::Style;
 use serde::Serialize;
 use squall_core::rpc::access::{self, ROLES, Right, Row};

@@ -13,13 +13,15 @@ use crate::advise::{
     Advice, FIRST, Recommendation, Rehearsal, RuledOut, SEARCH_SEEDS, Setting, Tried, USUAL_STALLS, better,
     crash, grid, horizon, new_warning, other_options, other_timers, promising, quiet, thesis_rule,
 };
-use crate::report::format::{count, counted};
-use crate::report::json::versioned;
-use crate::report::{Host, text, with_other};
-use crate::runner::{self, Progress};
-use crate::study::Trial;
+use crate::render::json::versioned;
+use crate::render::text;
+use crate::{files, paired_runs};
 use serde::Serialize;
 use squall_core::plan::{Cell, Plan};
+use squall_fuzzer::runner::{self, Progress};
+use squall_fuzzer::study::Trial;
+use squall_judges::report::format::{count, counted};
+use squall_judges::report::{Host, with_other};
 use squall_language::scenario;
 use std::ops::Range;
 use std::path::PathBuf;
@@ -103,7 +105,7 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
     }
     let mut left_out = Vec::new();
     let (candidates, horizon) = candidates(plan, &mut left_out);
-    runner::report_when_interrupted();
+    files::report_when_interrupted();
     let watch = Stopwatch::start();
     if !arguments.quiet {
         output.diagnose(&estimate(plan, &candidates, arguments)?);
@@ -118,7 +120,13 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
     }
     if !arguments.calm {
         let run = |variants: &[&Plan], first, seeds| {
-            runner::paired_runs(plan, variants, (first, seeds), arguments.jobs.threads(), !arguments.quiet)
+            paired_runs::paired_runs(
+                plan,
+                variants,
+                (first, seeds),
+                arguments.jobs.threads(),
+                !arguments.quiet,
+            )
         };
         let calm = advice.advised().map(|it| it.setting);
         advice.stalls_per_day = arguments.stalls.unwrap_or(USUAL_STALLS);
@@ -308,7 +316,7 @@ impl Work<'_> {
                 let reason = report.reason().map_or(String::new(), |reason| format!(", {reason}"));
                 why = Some(format!("seed {}: {}{reason}", report.seed, report.verdict));
             }
-            runner::go_on_unless(why.is_some())
+            files::go_on_unless(why.is_some())
         });
         if why.is_none() && rehearsal.runs() < end - start {
             return Err(INTERRUPTED);
@@ -341,7 +349,7 @@ impl Work<'_> {
                 left -= 2;
                 progress.iter().for_each(|progress| progress.steps(2));
             }
-            runner::go_on_unless(failure.is_some())
+            files::go_on_unless(failure.is_some())
         });
         match failure {
             Some(failure) => Err(failure.into()),

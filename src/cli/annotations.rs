@@ -1,9 +1,9 @@
 //! Annotations and job summaries for GitHub Actions.
 
 use super::problems::Position;
-use crate::report::batch::Figures;
-use crate::report::with_other;
+use crate::render::batch::Figures;
 use anyhow::Context;
+use squall_judges::report::with_other;
 use squall_language::scenario::{Errors, Problem, Warning};
 use std::cell::Cell;
 use std::fs::File;

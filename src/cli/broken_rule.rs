@@ -2,15 +2,15 @@
 //! never came.
 
 use super::output::kind_name;
-use crate::report::format::{counted, moment, short, wrap};
-use crate::report::page::{BAD, FAINT, ODD, Page};
-use crate::runner::{BrokenRule, BrokenRules, IdleCandidate, decisive_record};
+use crate::render::page::{BAD, FAINT, ODD, Page};
 use anstyle::Style;
 use serde_json::{Value, json};
 use squall_core::ids::RecordId;
 use squall_core::plan::Plan;
 use squall_core::replica::Content;
 use squall_core::trace::{Body, FIRST_CLIENT_KIND, Record};
+use squall_fuzzer::runner::{BrokenRule, BrokenRules, IdleCandidate, decisive_record};
+use squall_judges::report::format::{counted, moment, short, wrap};
 use std::collections::BTreeMap;
 
 /// Records in order, with what their messages say.

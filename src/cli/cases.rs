@@ -4,13 +4,14 @@ use super::annotations::Annotations;
 use super::files::{create_folder, write_file};
 use super::inputs::Invalid;
 use super::{Failure, Output, junit};
-use crate::fuzz::{Campaign, Empty, Sample, Signature};
-use crate::report::batch::{Figures, NotRun};
-use crate::report::format::{count, counted};
-use crate::report::markdown::{cell, code, prose};
-use crate::report::{Interruption, RunVerdict, with_other};
-use crate::runner;
+use crate::campaign::{Campaign, Empty, Sample};
+use crate::files;
+use crate::render::batch::{Figures, NotRun};
+use crate::render::markdown::{cell, code, prose};
 use squall_core::plan::Implementation;
+use squall_fuzzer::fuzz::Signature;
+use squall_judges::report::format::{count, counted};
+use squall_judges::report::{Interruption, RunVerdict, with_other};
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::time::Duration;
@@ -90,7 +91,7 @@ pub(super) struct Cases(Vec<Case>);
 impl Cases {
     /// Fails if the file for the cases can't be written. To be called before the first run.
     pub(super) fn refuse_unwritable(file: Option<&Path>) -> Result<(), Failure> {
-        file.and_then(runner::folder_of).map_or(Ok(()), runner::writable_folder).map_err(Failure::bad_input)
+        file.and_then(files::folder_of).map_or(Ok(()), files::writable_folder).map_err(Failure::bad_input)
     }
 
     fn push(&mut self, name: String, file: &str, runs: u64, time: Duration, failure: Option<Broken>) {
@@ -212,7 +213,7 @@ impl Cases {
 
     /// Writes the cases as JUnit XML.
     fn write(&self, name: &str, file: &Path) -> anyhow::Result<()> {
-        runner::folder_of(file).map_or(Ok(()), create_folder)?;
+        files::folder_of(file).map_or(Ok(()), create_folder)?;
         write_file(file, &junit::document(name, &self.0))
     }
 

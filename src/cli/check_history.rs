@@ -5,7 +5,7 @@ mod shown;
 
 use super::numbers::whole;
 use super::{Failure, Output, Status, problems};
-use crate::report::json::versioned;
+use crate::render::json::versioned;
 use otherwise::Otherwise;
 use serde::Serialize;
 use shown::Shown;

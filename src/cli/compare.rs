@@ -7,11 +7,13 @@ use super::numbers::seeds;
 use super::options::{Form, Jobs, Printed};
 use super::{Failure, Output, Status};
 use crate::compare::{Cell, Comparison, OfRuns, OfScenario, Ran};
-use crate::report::batch::Lacking;
-use crate::report::json::versioned;
-use crate::report::{Report, shell_word, text};
-use crate::runner::{self, Progress};
+use crate::files;
+use crate::render::batch::Lacking;
+use crate::render::json::versioned;
+use crate::render::text;
 use squall_core::plan::{Implementation, Plan};
+use squall_fuzzer::runner::{self, Progress};
+use squall_judges::report::{Report, shell_word};
 use squall_language::adapters;
 use std::ops::Range;
 use std::path::PathBuf;
@@ -60,7 +62,7 @@ pub(super) fn compare(arguments: &Arguments, output: &Output) -> Result<Status, 
     if let Some(out) = &arguments.out {
         output.files.writes_into("--out", out, Form::FILES.map(|(form, _)| format!("comparison.{form}")))?;
     }
-    runner::report_when_interrupted();
+    files::report_when_interrupted();
     arguments.out.as_deref().map_or(Ok(()), create_folder)?;
     let work = Work::new(&scenarios, &implementations, arguments.seeds.clone());
     let ran = work.carry_out(arguments.jobs.threads(), arguments.quiet);
@@ -200,7 +202,7 @@ impl<'a> Work<'a> {
                 progress.iter().for_each(Progress::step);
             }
             ran[place(piece)].extend(run);
-            runner::go_on_unless(false)
+            files::go_on_unless(false)
         });
         ran
     }
@@ -253,7 +255,7 @@ impl<'a> Work<'a> {
 mod tests {
     use super::*;
     use crate::cli::output::FILED;
-    use crate::report::RunVerdict;
+    use squall_judges::report::RunVerdict;
 
     /// An interrupted comparison covers only seeds that all implementations have run.
     #[test]

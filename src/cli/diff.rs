@@ -3,8 +3,8 @@
 use super::options::{Form, Printed};
 use super::{Failure, Output, Status};
 use crate::diff::{Difference, Document};
-use crate::report::json::versioned;
-use crate::runner;
+use crate::files;
+use crate::render::json::versioned;
 use serde::Serialize;
 use std::path::{Path, PathBuf};
 
@@ -72,7 +72,7 @@ pub(super) fn diff(arguments: &Arguments, output: &Output) -> Result<Status, Fai
 }
 
 fn read(path: &Path, output: &Output) -> Result<Document, Failure> {
-    let text = output.files.text(path, runner::LONGEST_REPORT, "report");
+    let text = output.files.text(path, files::LONGEST_REPORT, "report");
     let text = text.map_err(Failure::bad_input)?;
     Document::parse(&text).map_err(|why| Failure::bad_input(format!("{}: {why}", path.display())))
 }

@@ -20,10 +20,10 @@ use super::numbers::{between, positive, seeds};
 use super::options::Jobs;
 use super::shrink::{Given, read};
 use super::{Failure, Output, Status};
-use crate::report::Report;
-use crate::report::format::counted;
-use crate::runner;
 use answer::Answer;
+use squall_fuzzer::runner;
+use squall_judges::report::Report;
+use squall_judges::report::format::counted;
 use std::num::NonZeroUsize;
 use std::ops::Range;
 

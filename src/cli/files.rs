@@ -1,8 +1,9 @@
 //! The files that a command reads and writes. No output may replace an input or another output.
 
 use super::Failure;
-use crate::runner::{self, NewFile, TextError, is_standard_input, is_stream};
+use crate::files::{self, NewFile, is_stream};
 use anyhow::Context;
+use squall_fuzzer::runner::{self, TextError, is_standard_input};
 use squall_language::scenario;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -158,7 +159,7 @@ impl Files {
 /// Fails if nothing can be written to the folder of this option. To be called before the runs, which may take hours.
 pub(super) fn refuse_unwritable(option: &str, folder: &Path) -> Result<(), Failure> {
     let help = format!("name a folder that can be written with `{option} DIR`");
-    runner::writable_folder(folder).map_err(|error| Failure::bad_input(format!("{error}\nhelp: {help}")))
+    files::writable_folder(folder).map_err(|error| Failure::bad_input(format!("{error}\nhelp: {help}")))
 }
 
 /// Whether two paths lead to one file that exists.

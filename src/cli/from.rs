@@ -2,9 +2,9 @@
 
 use super::{Failure, Output, Status};
 use crate::import::{self, SYSTEMS};
-use crate::report::format::wrap;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use squall_core::plan::System;
+use squall_judges::report::format::wrap;
 use squall_language::scenario::MAX_BYTES;
 use std::path::PathBuf;
 

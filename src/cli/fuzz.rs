@@ -10,12 +10,15 @@ use super::options::Jobs;
 use super::shard::{self, Share};
 use super::stopwatch::{Stopwatch, timed};
 use super::{Failure, Output, Status};
-use crate::fuzz::{Campaign, Covered, Drawn, Header, Regression, SERIES, Sample, Seeds, Shard, Strategy};
-use crate::report::format::{count, counted, wrap};
-use crate::report::{Coverage, Host, Interruption, option_of_other, shell_word, with_other};
-use crate::runner::{self, Hunt, Hunter, Progress, RandomRun, ResultsFile};
+use crate::campaign::{Campaign, Covered, Header, Regression, Sample, Seeds, Shard};
+use crate::files;
+use crate::files::results::ResultsFile;
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_core::time::Duration;
+use squall_fuzzer::fuzz::{Drawn, SERIES, Strategy};
+use squall_fuzzer::runner::{self, Hunt, Hunter, Progress, RandomRun};
+use squall_judges::report::format::{count, counted, wrap};
+use squall_judges::report::{Coverage, Host, Interruption, option_of_other, shell_word, with_other};
 use squall_language::scenario;
 use std::io;
 use std::num::NonZeroU64;
@@ -151,7 +154,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     (header.learning, header.recover_within) = (arguments.learn, arguments.recover_within);
     header.series = arguments.series(&seeds.range);
     let (results, held) = arguments.results(&header, &seeds, output)?;
-    runner::report_when_interrupted();
+    files::report_when_interrupted();
     output.diagnose(&arguments.beginning(&profile, &seeds, held.len()));
     if seeds.count() == 0 {
         output.diagnose(&arguments.empty_shard(&seeds));
@@ -352,7 +355,7 @@ fn regressions(
     junit: Option<&Path>,
     output: &Output,
 ) -> Result<Inputs, Failure> {
-    let files = match runner::files_in(Path::new(REGRESSIONS), "ron") {
+    let files = match files::files_in(Path::new(REGRESSIONS), "ron") {
         Ok(files) => files,
         Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Inputs::default()),
         Err(error) => {
@@ -396,7 +399,7 @@ impl Tally<'_> {
     fn take_again(&mut self, (regression, wall_ns): (Regression, u64)) -> ControlFlow<()> {
         self.campaign.regressions.push(regression);
         self.times.regressions.push(std::time::Duration::from_nanos(wall_ns));
-        runner::go_on_unless(false)
+        files::go_on_unless(false)
     }
 
     /// Takes the next run, and keeps its results.
@@ -428,7 +431,7 @@ impl Tally<'_> {
         let is_over = |covered: &Covered| covered.is_complete() || covered.is_hopeless();
         let over = self.arguments.until_covered && self.campaign.covered.as_ref().is_some_and(is_over);
         self.is_enough |= enough || over;
-        runner::go_on_unless(self.is_enough || late)
+        files::go_on_unless(self.is_enough || late)
     }
 
     /// Prints the result and writes the findings.
@@ -497,7 +500,7 @@ impl Tally<'_> {
     fn interruption(&self) -> Option<Interruption> {
         let runs = self.campaign.total.runs;
         let planned = self.arguments.has_end().then_some(self.asked);
-        (runs < self.asked && runner::was_interrupted()).then_some(Interruption { runs, planned })
+        (runs < self.asked && files::was_interrupted()).then_some(Interruption { runs, planned })
     }
 
     /// Whether repeating the command would make more runs of this shard.

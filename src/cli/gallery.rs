@@ -7,14 +7,14 @@ use super::inputs::profile;
 use super::numbers::{between, seeds};
 use super::options::Jobs;
 use super::{Failure, Output, Status};
-use crate::report::format::{count, counted, moment, short};
-use crate::report::page::{BAD, FAINT, GOOD, Grid};
-use crate::runner::gallery::{Exhibit, Found, GALLERY, Shown, Verdict, hunt};
-use crate::runner::{Progress, in_order};
+use crate::gallery::{Exhibit, Found, GALLERY, Shown, Verdict, hunt};
+use crate::render::page::{BAD, FAINT, GOOD, Grid};
 use clap::builder::PossibleValuesParser;
 use serde::Serialize;
 use squall_core::plan::Profile;
 use squall_core::time::Duration;
+use squall_fuzzer::runner::{Progress, in_order};
+use squall_judges::report::format::{count, counted, moment, short};
 use squall_language::scenario::Errors;
 use std::ops::{ControlFlow, Range};
 

@@ -1,9 +1,9 @@
 //! The option that chooses an implementation of Raft.
 
 use super::Failure;
-use crate::fuzz::always_left_out;
-use crate::report::shell_word;
 use squall_core::plan::{Implementation, Profile};
+use squall_fuzzer::fuzz::always_left_out;
+use squall_judges::report::shell_word;
 use squall_language::adapters;
 use squall_language::scenario::nearest;
 use std::path::Path;

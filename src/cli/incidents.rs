@@ -4,9 +4,9 @@
 //! `Symptoms:`, `Source:` and `Address:`. The comment of the second gives the cure.
 
 use super::{Failure, Output};
-use crate::report::format::{counted, wrap};
-use crate::report::page::{FAINT, Grid};
+use crate::render::page::{FAINT, Grid};
 use serde::Serialize;
+use squall_judges::report::format::{counted, wrap};
 use squall_language::scenario::{self, shipped};
 use std::collections::BTreeSet;
 

@@ -2,13 +2,12 @@
 
 use super::implementation::Whose;
 use super::{Failure, Output, built_in, list};
-use crate::fuzz::Group;
-use crate::report::Report;
-use crate::report::batch::{Lacking, NotRun};
-use crate::runner::Hunt;
-use crate::runner::is_standard_input;
+use crate::campaign::Group;
+use crate::render::batch::{Lacking, NotRun};
 use serde::Serialize;
 use squall_core::plan::{Implementation, Plan, Profile};
+use squall_fuzzer::runner::{Hunt, is_standard_input};
+use squall_judges::report::Report;
 use squall_language::adapters;
 use squall_language::scenario::shipped::{self, Shipped};
 use squall_language::scenario::vocabulary::Language;
@@ -228,7 +227,7 @@ pub(super) fn either(name: &Path, whose: Whose, output: &Output) -> Result<Meant
 
 /// The blind hunt in a profile that was read from this file, or has this name.
 pub(super) fn hunt<'a>(profile: &'a Profile, name: &Path, output: &Output) -> Hunt<'a> {
-    let mut hunt = Hunt::new(profile, crate::fuzz::Strategy::Blind);
+    let mut hunt = Hunt::new(profile, squall_fuzzer::fuzz::Strategy::Blind);
     hunt.recover_within =
         text_of(name, &[Language::Profile], output).ok().and_then(|it| scenario::recover_within(&it));
     hunt

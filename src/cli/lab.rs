@@ -4,11 +4,12 @@ use super::files::{create_folder, write_file};
 use super::numbers::{seed, seeds};
 use super::options::Jobs;
 use super::{Failure, Output, Status, play, run};
-use crate::report::RunVerdict;
-use crate::runner;
+use crate::files;
 use anyhow::Context;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::Duration;
+use squall_fuzzer::runner;
+use squall_judges::report::RunVerdict;
 use std::io::ErrorKind;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -194,7 +195,7 @@ fn hand_over() -> Result<Status, Failure> {
         return Err(missing());
     }
     // An interrupt reaches both processes, and the other one still has a report to print.
-    runner::report_when_interrupted();
+    files::report_when_interrupted();
     match Command::new(beside.unwrap_or(name)).args(std::env::args_os().skip(1)).status() {
         Err(error) if error.kind() == ErrorKind::NotFound => Err(missing()),
         ended => {

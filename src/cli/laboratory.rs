@@ -2,11 +2,12 @@
 
 use super::Failure;
 use crate::advise::{Laboratory, Runs};
-use crate::report::{Judges, Report};
-use crate::runner::{self, Options, Progress};
-use crate::study::Trial;
+use crate::{files, paired_runs};
 use squall_core::plan::{Cell, Plan};
 use squall_core::trace::Observer;
+use squall_fuzzer::runner::{self, Options, Progress};
+use squall_fuzzer::study::Trial;
+use squall_judges::report::{Judges, Report};
 use std::cell::OnceCell;
 use std::ops::Range;
 
@@ -38,7 +39,7 @@ impl<'a> Threads<'a> {
                 Err(panic) => drop(self.panic.set(panic)),
             }
             progress.iter().for_each(Progress::step);
-            runner::go_on_unless(self.panic.get().is_some())
+            files::go_on_unless(self.panic.get().is_some())
         });
         (all.len() as u64 == count).then_some(all)
     }
@@ -59,7 +60,7 @@ impl Laboratory for Threads<'_> {
 
     fn runs(&self, variants: &[&Plan], seeds: Range<u64>) -> Option<Vec<Runs>> {
         let seeds = (seeds.start, seeds.end - seeds.start);
-        runner::paired_runs(self.plan, variants, seeds, self.threads, self.shows_progress)
+        paired_runs::paired_runs(self.plan, variants, seeds, self.threads, self.shows_progress)
     }
 
     fn figures<O: Observer + Default, T: Send>(

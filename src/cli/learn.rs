@@ -2,10 +2,10 @@
 
 use super::run::page::{Target, sheet};
 use super::{Failure, Output, Status};
-use crate::report::{Judges, Report};
-use crate::runner::{self, Options};
 use anyhow::anyhow;
 use squall_core::time::{Duration, Time};
+use squall_fuzzer::runner::{self, Options};
+use squall_judges::report::{Judges, Report};
 use squall_language::scenario::{self, shipped};
 use squall_page::{Lesson, Recorder};
 use std::path::PathBuf;

@@ -1,13 +1,12 @@
 //! `squall list`: the scenarios, profiles and studies that come with Squall.
 
-use super::inputs::ANY;
-use super::inputs::Unread;
+use super::inputs::{ANY, Unread};
 use super::{Failure, Output, Status, built_in};
-use crate::report::format::wrap;
-use crate::report::page::{FAINT, Form, Grid, Page, TITLE};
+use crate::render::page::{FAINT, Form, Grid, Page, TITLE};
 use serde::Serialize;
 use squall_core::plan::Cluster;
 use squall_core::time::Duration;
+use squall_judges::report::format::wrap;
 use squall_language::scenario::shipped::{self, Shipped};
 use squall_language::scenario::vocabulary::{self, Language};
 use squall_language::scenario::{self, nearest};

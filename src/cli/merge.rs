@@ -5,11 +5,12 @@ use super::findings::{Findings, Plans};
 use super::fuzz::{campaign, conclude};
 use super::implementation::implementation;
 use super::{Failure, Output, Status};
-use crate::fuzz::{Campaign, Header, Missing, Sample, Shard, Smallest};
-use crate::report::Host;
-use crate::runner::{self, NewFile, ResultsReader};
+use crate::campaign::{Campaign, Header, Missing, Sample, Shard, Smallest};
+use crate::files::results::ResultsReader;
+use crate::files::{self, NewFile};
 use anyhow::Context;
 use squall_core::plan::Profile;
+use squall_judges::report::Host;
 use squall_language::scenario;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
@@ -84,7 +85,7 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         // The earlier merged file is an input, and part of the file that replaces it.
         let new = [MERGED, PAGE].into_iter().filter(|name| *name != MERGED || !out.join(name).exists());
         output.files.writes_into("--out", out, new)?;
-        runner::writable_folder(out).map_err(Failure::bad_input)?;
+        files::writable_folder(out).map_err(Failure::bad_input)?;
         create_folder(out)?;
     }
     let mut file = target.as_deref().map(NewFile::create).transpose().map_err(Failure::bad_input)?;
@@ -122,7 +123,7 @@ fn files(inputs: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
         }
         let unreadable =
             |e: std::io::Error| Failure::bad_input(format!("{} can't be read: {e}", input.display()));
-        let inside = runner::files_in(input, "jsonl").map_err(unreadable)?;
+        let inside = files::files_in(input, "jsonl").map_err(unreadable)?;
         if inside.is_empty() {
             return Err(Failure::bad_input(format!(
                 "{} holds no file of results: no name in it ends in .jsonl",

@@ -42,11 +42,11 @@ mod shrink;
 mod stopwatch;
 mod study;
 
-use crate::report::RunVerdict;
-use crate::runner::FileError;
 use clap::error::{ContextKind, ContextValue};
 use clap::{Parser, Subcommand, ValueEnum};
 use output::Output;
+use squall_fuzzer::runner::FileError;
+use squall_judges::report::RunVerdict;
 use squall_language::adapters::{self, Guests, Own};
 use squall_language::scenario::vocabulary::Language;
 use std::process::ExitCode;
@@ -278,7 +278,7 @@ pub fn main() -> ExitCode {
         Ok(arguments) => arguments,
         Err(error) => return explain(error),
     };
-    crate::runner::remove_unfinished_when_interrupted();
+    crate::files::remove_unfinished_when_interrupted();
     let output = Output::new(arguments.color);
     let result = match &arguments.command {
         Command::Run(arguments) => run::run(arguments, &output),

@@ -1,9 +1,10 @@
 //! Options that several commands share.
 
 use super::output::FILED;
-use crate::report::text;
-use crate::runner::{self, FileError};
+use crate::files::together;
+use crate::render::text;
 use clap::{Args, ValueEnum};
+use squall_fuzzer::runner::FileError;
 use std::num::NonZeroUsize;
 use std::path::Path;
 
@@ -69,6 +70,6 @@ impl Form {
         render: impl Fn(Self, &text::Form<'_>) -> String,
     ) -> Result<(), FileError> {
         let files = Self::FILES.map(|(extension, form)| (extension, render(form, &FILED)));
-        runner::write_forms(folder, Path::new(name), &files)
+        together::write_forms(folder, Path::new(name), &files)
     }
 }

@@ -3,12 +3,12 @@
 use super::annotations::Annotations;
 use super::files::{Files, write_file};
 use super::{Color, Failure, Status};
-use crate::report::json::versioned;
-use crate::report::page::{Form, Page};
-use crate::runner;
+use crate::render::json::versioned;
+use crate::render::page::{Form, Page};
 use anstream::{AutoStream, ColorChoice};
 use anyhow::Context;
 use serde::Serialize;
+use squall_fuzzer::runner;
 use squall_language::scenario::{Errors, USUAL_WIDTH, Warning};
 use std::fmt::Display;
 use std::io::{self, ErrorKind, IsTerminal, Write};

@@ -1,6 +1,6 @@
 //! Which shard of the seeds a machine runs: given as an option, or by a cluster's scheduler.
 
-use crate::fuzz::Shard;
+use crate::campaign::Shard;
 use std::num::NonZeroU64;
 
 /// The value of `--shard`.

@@ -12,12 +12,12 @@ use super::output::FILED;
 use super::run::FORMS;
 use super::stopwatch::Stopwatch;
 use super::{Failure, Output, Status};
-use crate::fuzz::Group;
-use crate::report::{Host, shell_word};
-use crate::runner;
-use crate::study::{Results, csv, html, json, markdown, markdown_linked, picture, render};
+use crate::campaign::Group;
+use crate::files::{self, together};
+use crate::study_results::{Results, csv, html, json, markdown, markdown_linked, picture, render};
 use folder::Held;
 use squall_core::plan::{Implementation, Study};
+use squall_judges::report::{Host, shell_word};
 use squall_language::scenario::{self, vocabulary::Language};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -107,7 +107,7 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         .chain(["results.csv".into(), folder::FILE.into()]);
     output.files.writes_into("--out", &out, results)?;
     refuse_unwritable("--out", &out.join("cells"))?;
-    runner::report_when_interrupted();
+    files::report_when_interrupted();
     let watch = Stopwatch::start();
     let mut work = Work::new(&study, out.join("cells"));
     if !arguments.fresh {
@@ -184,5 +184,5 @@ fn write_all(results: &Results, folder: &Path) -> anyhow::Result<()> {
         ("json", json(results, None)),
     ];
     forms.extend(picture.map(|picture| ("svg", picture)));
-    Ok(runner::write_together(folder, Path::new("results"), &forms)?)
+    Ok(together::write_together(folder, Path::new("results"), &forms)?)
 }

@@ -1,12 +1,12 @@
 //! The results of each implementation.
 
 use crate::diff::{Figure, Ruling, Values, available, share};
-use crate::report::batch::Lacking;
-use crate::report::json::as_text;
-use crate::report::paired::Pairs;
-use crate::report::{Report, RunVerdict, shell_word};
+use crate::render::batch::Lacking;
+use crate::render::json::as_text;
+use crate::render::paired::Pairs;
 use serde::Serialize;
 use squall_core::statistics::{Interval, mean};
+use squall_judges::report::{Report, RunVerdict, shell_word};
 use std::collections::BTreeMap;
 
 /// The figures that are compared.

@@ -2,11 +2,12 @@
 
 use super::comparison::{Against, Came, Cell, Comparison, FIGURES, OfFigure, OfScenario};
 use crate::diff::{FEWEST, Figure, Ruling};
-use crate::report::format::count;
-use crate::report::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, blocks};
-use crate::report::{Interruption, RunVerdict, html, markdown};
+use crate::render::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, blocks};
+use crate::render::{html, markdown};
 use anstyle::Style;
 use squall_core::statistics::{self, Interval};
+use squall_judges::report::format::count;
+use squall_judges::report::{Interruption, RunVerdict};
 
 /// The title of all forms.
 const NAME: &str = "Implementations side by side";

@@ -4,11 +4,11 @@ use super::figure::{Figure, Wish};
 use super::read::{Document, IMPLEMENTATION, OfRun, Runs};
 use super::study::OfStudy;
 use super::values::{Ruling, Values};
-use crate::report::RunVerdict;
-use crate::report::format::counted;
-use crate::report::paired::Pairs;
+use crate::render::paired::Pairs;
 use serde::Serialize;
 use squall_core::statistics::{Interval, mean};
+use squall_judges::report::RunVerdict;
+use squall_judges::report::format::counted;
 use std::collections::{BTreeMap, BTreeSet};
 
 /// Number of seeds that are listed.

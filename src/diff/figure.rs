@@ -1,9 +1,9 @@
 //! The figures of a run that are compared.
 
 use super::values::signed;
-use crate::report::format::percent;
-use crate::report::times::short_mean;
+use crate::render::times::short_mean;
 use serde::Serialize;
+use squall_judges::report::format::percent;
 
 /// Which direction is an improvement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]

@@ -6,7 +6,7 @@
 //! **At most one comparison in 20 reports a regression by chance**, however many figures it has. The judged figures share this error rate;
 //! figures that are only shown have their own, so they don't make judgements less sensitive.
 //!
-//! **Reports are compared in pairs of runs with the same seed** (`report/paired`). A run that passed and now fails needs no interval.
+//! **Reports are compared in pairs of runs with the same seed** (`render/paired`). A run that passed and now fails needs no interval.
 
 mod compare;
 mod figure;

@@ -2,10 +2,10 @@
 
 use super::figure::{Figure, available, share};
 use super::study::Study;
-use crate::report::RunVerdict;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Deserializer};
 use squall_core::plan::Implementation;
+use squall_judges::report::RunVerdict;
 use std::collections::BTreeMap;
 
 /// The format that this version reads.

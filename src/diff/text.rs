@@ -2,10 +2,10 @@
 
 use super::compare::{Change, Difference, OfScenario, Parameter, Turn};
 use super::values::{FEWEST, LEGEND, Ruling};
-use crate::report::format::{count, counted, percent, wrap};
-use crate::report::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, blocks};
-use crate::report::{html, markdown};
+use crate::render::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, blocks};
+use crate::render::{html, markdown};
 use anstyle::Style;
+use squall_judges::report::format::{count, counted, percent, wrap};
 
 /// Number of counters shown.
 const COUNTERS: usize = 20;

@@ -1,8 +1,8 @@
 //! Compares a number over pairs of runs with the same seed.
 
 use super::figure::Wish;
-use crate::report::page::{BAD, FAINT, GOOD, ODD};
-use crate::report::paired::{ERROR, Pairs};
+use crate::render::page::{BAD, FAINT, GOOD, ODD};
+use crate::render::paired::{ERROR, Pairs};
 use anstyle::Style;
 use serde::Serialize;
 use squall_core::statistics::{FEWEST_PAIRS, Interval};

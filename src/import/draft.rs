@@ -2,9 +2,9 @@
 
 use super::members::Member;
 use super::settings::{Settings, Value};
-use crate::report::format::wrap;
 use squall_core::plan::System;
 use squall_core::time::Duration;
+use squall_judges::report::format::wrap;
 use std::fmt::Display;
 
 /// What the settings of one server say.

@@ -2,13 +2,13 @@
 
 use super::{Incident, measured};
 use crate::advise::{Fragility, Laboratory, Stalls};
-use crate::report::format::{count, counted, short};
-use crate::report::page::{FAINT, Grid, Page};
+use crate::render::page::{FAINT, Grid, Page};
 use anstyle::Style;
 use serde::Serialize;
 use squall_core::plan::MeasuredFlushes;
 use squall_core::statistics::Interval;
 use squall_core::time::Duration;
+use squall_judges::report::format::{count, counted, short};
 use squall_logs::Metrics;
 use std::ops::Range;
 

@@ -3,15 +3,15 @@
 use super::Incident;
 use super::faults::{Fault, Symptom};
 use crate::advise::{Deployment, Laboratory, Stalls};
-use crate::report::format::{count, counted};
-use crate::report::page::{FAINT, GOOD, ODD, Page};
-use crate::report::times::short_ns;
-use crate::report::{Report, Summary};
+use crate::render::page::{FAINT, GOOD, ODD, Page};
+use crate::render::times::short_ns;
 use anstyle::Style;
 use serde::Serialize;
 use squall_core::replica::Role;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
+use squall_judges::report::format::{count, counted};
+use squall_judges::report::{Report, Summary};
 use std::ops::Range;
 
 /// The symptom comes back if one run in this many has it. The real cluster may have been unlucky.

@@ -4,9 +4,9 @@
 
 use super::faults::{Fault, Faults, Kind};
 use super::{measured, rounded};
-use crate::report::format::{counted, wrap};
 use squall_core::plan::System;
 use squall_core::time::Duration;
+use squall_judges::report::format::{counted, wrap};
 use squall_logs::{Cluster, Metrics};
 
 /// The most operations of clients in one election timeout. More would only take time.

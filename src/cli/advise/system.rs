@@ -8,11 +8,12 @@ use super::super::stopwatch::Stopwatch;
 use super::super::{Failure, Output, Status};
 use super::{Arguments, INTERRUPTED};
 use crate::advise::{Advice, Deployment, Stalls};
-use crate::report::json::versioned;
-use crate::report::{Host, text, with_other};
-use crate::runner;
+use crate::files;
+use crate::render::json::versioned;
+use crate::render::text;
 use serde::Serialize;
 use squall_core::plan::System;
+use squall_judges::report::{Host, with_other};
 
 #[derive(Serialize)]
 struct Document<'a> {
@@ -29,7 +30,7 @@ pub(super) fn advise(
     output: &Output,
 ) -> Result<Status, Failure> {
     let plan = &scenario.plan;
-    runner::report_when_interrupted();
+    files::report_when_interrupted();
     let watch = Stopwatch::start();
     let threads = Threads::new(plan, arguments.jobs.threads(), !arguments.quiet);
     let stalls = (Stalls::of(plan, arguments.stalls), arguments.calm);

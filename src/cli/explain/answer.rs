@@ -4,10 +4,10 @@ use super::failures::{self, Failed};
 use super::periods::{self, Kind, Period};
 use super::proofs::{self, Proofs};
 use super::stories::{self, Story};
-use crate::report::ExtendedReport;
-use crate::report::page::{Form, NO_KINDS, Page};
-use crate::runner::BrokenRules;
+use crate::render::page::{Form, NO_KINDS, Page};
 use squall_core::plan::Plan;
+use squall_fuzzer::runner::BrokenRules;
+use squall_judges::report::ExtendedReport;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 

@@ -8,11 +8,12 @@ use super::proofs::{Proofs, Tested};
 use super::spans::Explained;
 use super::stories::Story;
 use crate::cli::broken_rule;
-use crate::report::json::{client_groups, versioned_sorted};
-use crate::report::{Order, OrderState, Report, Task, blame_json};
-use crate::runner::{self, Likelihood, Proof};
+use crate::render::blame_json;
+use crate::render::json::{client_groups, versioned_sorted};
 use serde_json::{Value, json};
 use squall_core::time::Duration;
+use squall_fuzzer::runner::{self, Likelihood, Proof};
+use squall_judges::report::{Order, OrderState, Report, Task};
 
 pub(super) fn document(
     answer: &Answer<'_>,

@@ -4,16 +4,16 @@ use super::answer::Answer;
 use super::failures::{Concern, Failed, What, awaited_members};
 use super::periods::{self, Period, total};
 use super::words;
-use crate::report::format::{count, counted, moment, short};
-use crate::report::page::{BAD, FAINT, ODD, Page};
-use crate::report::text::blamed_faults;
-use crate::report::{
-    Expected, ExtendedReport, FaultSpan, Judgement, Order, OrderState, RunVerdict, Task, with_other,
-};
+use crate::render::page::{BAD, FAINT, ODD, Page};
+use crate::render::text::blamed_faults;
 use anstyle::Style;
 use squall_core::check::Verdict;
 use squall_core::plan::{Expectation, Plan};
 use squall_core::time::{Duration, Time};
+use squall_judges::report::format::{count, counted, moment, short};
+use squall_judges::report::{
+    Expected, ExtendedReport, FaultSpan, Judgement, Order, OrderState, RunVerdict, Task, with_other,
+};
 
 /// Maximum number of membership changes and handovers that are explained, and of faults that are listed as
 /// active.
@@ -73,7 +73,7 @@ impl Page<'_> {
             self.paragraph(&format!("The run broke off at {}: {why}", report.simulated), BAD);
         }
         self.broken_rules(plan, broken);
-        crate::runner::idle_candidate(plan, report).iter().for_each(|idle| self.idle_candidate(idle));
+        squall_fuzzer::runner::idle_candidate(plan, report).iter().for_each(|idle| self.idle_candidate(idle));
         for waiver in &report.waivers {
             let rules: Vec<_> = report
                 .checks

@@ -1,13 +1,13 @@
 //! What failed in a run beside its safety rules, and the periods behind each failure.
 
 use super::periods::{self, Kind, Period};
-use crate::report::text::unserved_group;
-use crate::report::{Expected, ExtendedReport, GroupService, Judgement, Order, OrderState, Task};
+use crate::render::text::unserved_group;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Expectation, Plan};
 use squall_core::replica::Change;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
+use squall_judges::report::{Expected, ExtendedReport, GroupService, Judgement, Order, OrderState, Task};
 use std::cmp::Reverse;
 
 /// Something that failed.

@@ -3,13 +3,13 @@
 use crate::advise::{Goal, Ranking, Remedy, Trials, remedies};
 use crate::cli::Output;
 use crate::cli::options::Jobs;
-use crate::report::ExtendedReport;
-use crate::report::format::{counted, percent, short};
-use crate::report::page::{FAINT, GOOD, ODD, Page};
-use crate::report::times::short_mean;
-use crate::runner::{tried_remedies, usually_blamed};
+use crate::paired_runs::{tried_remedies, usually_blamed};
+use crate::render::page::{FAINT, GOOD, ODD, Page};
+use crate::render::times::short_mean;
 use serde_json::{Value, json};
 use squall_core::plan::Plan;
+use squall_judges::report::ExtendedReport;
+use squall_judges::report::format::{counted, percent, short};
 
 /// Minimum and default number of seeds for each measure.
 const SEEDS: (u64, u64) = (10, 20);

@@ -2,15 +2,15 @@
 
 use super::proofs::cost_of_run;
 use crate::cli::output::kind_name;
-use crate::report::Report;
-use crate::report::format::{counted, moment};
-use crate::report::page::{FAINT, ODD, Page};
-use crate::runner::{Jump, Likelihood};
+use crate::render::page::{FAINT, ODD, Page};
 use anstyle::Style;
 use serde_json::{Value, json};
 use squall_core::plan::Plan;
 use squall_core::time::Time;
 use squall_core::trace::Record;
+use squall_fuzzer::runner::{Jump, Likelihood};
+use squall_judges::report::Report;
+use squall_judges::report::format::{counted, moment};
 
 /// The events that the runs for a curve may take: a few seconds.
 const EVENTS: u64 = 6_000_000;

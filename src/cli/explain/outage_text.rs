@@ -5,14 +5,14 @@ use super::periods::Period;
 use super::spans::Explained;
 use super::story_text::untested;
 use super::words::{fault_line, is_active};
-use crate::report::format::{count, moment, short};
-use crate::report::page::{FAINT, GOOD, Page};
-use crate::report::text::blamed_faults;
-use crate::report::{Answer as Reply, Blame, Candidacy, Cause, Election, ExtendedReport, FaultSpan};
-use crate::runner::{self, Tried};
+use crate::render::page::{FAINT, GOOD, Page};
+use crate::render::text::blamed_faults;
 use anstyle::Style;
 use squall_core::time::Duration;
 use squall_core::trace::ActionKind;
+use squall_fuzzer::runner::{self, Tried};
+use squall_judges::report::format::{count, moment, short};
+use squall_judges::report::{Answer as Reply, Blame, Candidacy, Cause, Election, ExtendedReport, FaultSpan};
 
 /// Maximum number of faults that are listed as blamed, and as also active.
 const FAULTS: usize = 6;

@@ -1,9 +1,9 @@
 //! The outages, lags and slow periods of a run, in one form.
 
-use crate::report::{Blame, Election, ExtendedReport, Suspect};
 use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
+use squall_judges::report::{Blame, Election, ExtendedReport, Suspect};
 
 /// The kinds of periods.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -2,10 +2,10 @@
 
 use super::periods::total;
 use super::stories::Story;
-use crate::report::{Election, Report, Suspect};
-use crate::runner::{self, Harm, Proof, Proven, Prover, Tried};
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::{Duration, Time};
+use squall_fuzzer::runner::{self, Harm, Proof, Proven, Prover, Tried};
+use squall_judges::report::{Election, Report, Suspect};
 use squall_language::adapters;
 
 /// The events that all proofs together may take. They are counted instead of timed, so that the answer is the

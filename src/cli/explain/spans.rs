@@ -1,10 +1,10 @@
 //! The outages without a leader, each repeated without its main obstacle.
 
-use crate::report::times::longest;
-use crate::report::{Election, Report};
-use crate::runner::{self, Tried};
+use crate::render::times::longest;
 use squall_core::plan::Plan;
 use squall_core::time::Time;
+use squall_fuzzer::runner::{self, Tried};
+use squall_judges::report::{Election, Report};
 
 /// How many spans of a run are repeated unless one is chosen: the longest.
 pub(super) const SPANS: usize = 20;

@@ -4,12 +4,12 @@
 //! after it. All episodes with the same cause are one *story*, such as the two hundred stalls of a storm.
 
 use super::periods::{self, Kind, Period, total};
-use crate::report::{Cause, Source, Suspect};
-use crate::runner::Harm;
 use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_core::trace::{FaultSource, Setting};
+use squall_fuzzer::runner::Harm;
+use squall_judges::report::{Cause, Source, Suspect};
 use std::collections::{BTreeMap, BTreeSet};
 
 /// An episode is proved as a whole if at most one part in this many lies between its periods.

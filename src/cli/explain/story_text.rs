@@ -6,17 +6,17 @@ use super::periods::{Kind, Period, total};
 use super::proofs::{Proofs, Tested};
 use super::stories::Story;
 use super::words::{self, lasting, listed};
-use crate::report::figures::lag_extent;
-use crate::report::format::{count, counted, moment, percent, short};
-use crate::report::page::{FAINT, GOOD, ODD, Page};
-use crate::report::text::failed_operations;
-use crate::report::times::longest;
-use crate::report::{Lag, Report};
-use crate::runner::{Proof, Proven};
+use crate::render::figures::lag_extent;
+use crate::render::page::{FAINT, GOOD, ODD, Page};
+use crate::render::text::failed_operations;
+use crate::render::times::longest;
 use anstyle::Style;
 use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
+use squall_fuzzer::runner::{Proof, Proven};
+use squall_judges::report::format::{count, counted, moment, percent, short};
+use squall_judges::report::{Lag, Report};
 
 /// How many of the outages that found no room are named.
 const NAMED: usize = 3;

@@ -1,11 +1,11 @@
 //! Short phrases for periods and faults.
 
 use super::periods::{Kind, Period};
-use crate::report::format::{counted, moment, short};
-use crate::report::{FaultSpan, Report, Suspect};
 use squall_core::ids::NodeSet;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
+use squall_judges::report::format::{counted, moment, short};
+use squall_judges::report::{FaultSpan, Report, Suspect};
 
 /// Maximum number of outages that are listed by their numbers.
 const NUMBERS: usize = 4;

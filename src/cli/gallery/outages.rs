@@ -2,12 +2,12 @@
 
 use super::{Arguments, results};
 use crate::cli::{Failure, Output, Status};
-use crate::report::format::{count, counted, moment, percent};
-use crate::report::json::versioned_sorted;
-use crate::report::page::{BAD, FAINT, GOOD, Grid};
-use crate::runner::Progress;
-use crate::runner::gallery::{Situation, Told};
+use crate::gallery::{Situation, Told};
+use crate::render::json::versioned_sorted;
+use crate::render::page::{BAD, FAINT, GOOD, Grid};
 use serde_json::{Value, json};
+use squall_fuzzer::runner::Progress;
+use squall_judges::report::format::{count, counted, moment, percent};
 use std::ops::Range;
 
 /// Percentage of runs in which the right faults have to be blamed.

@@ -2,15 +2,15 @@
 
 use super::{Arguments, results};
 use crate::cli::{Failure, Output, Status};
-use crate::fuzz::Strategy;
-use crate::report::format::{count, counted};
-use crate::report::json::versioned;
-use crate::report::page::{FAINT, Grid};
-use crate::report::times::short_ns;
-use crate::runner::Progress;
-use crate::runner::gallery::{Exhibit, Medians, race};
+use crate::gallery::{Exhibit, Medians, race};
+use crate::render::json::versioned;
+use crate::render::page::{FAINT, Grid};
+use crate::render::times::short_ns;
 use serde::Serialize;
 use squall_core::plan::Profile;
+use squall_fuzzer::fuzz::Strategy;
+use squall_fuzzer::runner::Progress;
+use squall_judges::report::format::{count, counted};
 
 /// Distance between the first seeds of two hunts.
 const APART: u64 = 1_000_000;

@@ -1,10 +1,10 @@
 //! The option `--focus`: which records to show.
 
 use crate::cli::Failure;
-use crate::runner::{self, Options};
 use squall_core::ids::{Address, ClientId, NodeId, RecordId};
 use squall_core::plan::Plan;
 use squall_core::trace::{Causes, Condition, Focus, Story};
+use squall_fuzzer::runner::{self, Options};
 use squall_language::scenario::nearest;
 use std::num::NonZeroU64;
 

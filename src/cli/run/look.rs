@@ -1,16 +1,16 @@
 //! `squall run --at`: the state of every node at one moment.
 
 use crate::cli::{Failure, Output, Status};
-use crate::report::format::{count, counted, moment, wrap};
-use crate::report::page::{BAD, FAINT, GOOD, Grid, ODD, Page, TITLE};
-use crate::report::{FaultSpan, Judges, with_other};
-use crate::runner::{self, Look};
+use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page, TITLE};
 use anstyle::Style;
 use squall_core::host::{NodeView, Power, Queues};
 use squall_core::ids::{Index, NodeId, NodeSet};
 use squall_core::plan::Plan;
 use squall_core::replica::{Members, Membership, Role};
 use squall_core::time::Time;
+use squall_fuzzer::runner::{self, Look};
+use squall_judges::report::format::{count, counted, moment, wrap};
+use squall_judges::report::{FaultSpan, Judges, with_other};
 
 pub(super) fn run(file: &str, plan: &Plan, time: Time, output: &Output) -> Result<Status, Failure> {
     let mut judges = Judges::new(plan);

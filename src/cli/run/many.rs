@@ -6,21 +6,21 @@ use crate::cli::inputs::Scenario;
 use crate::cli::output::{FILED, kind_name};
 use crate::cli::stopwatch::Stopwatch;
 use crate::cli::{Failure, Output, Status};
-use crate::report::batch::{self, Batch, Figures, Total};
-use crate::report::format::counted;
-use crate::report::links::sibling;
-use crate::report::page::ODD;
-use crate::report::{
-    ExtendedReport, Host, Interruption, Judges, Report, Timeline, html, json, markdown, text, with_other,
-};
-use crate::runner::{self, Checkpoints, Progress};
+use crate::files::{self, together};
+use crate::render::batch::{Batch, Figures, Total};
+use crate::render::links::sibling;
+use crate::render::page::ODD;
+use crate::render::{batch, html, json, markdown, text};
 use squall_core::plan::Implementation;
 use squall_core::trace::Observer;
+use squall_fuzzer::runner::{self, Checkpoints, Progress};
+use squall_judges::report::format::counted;
+use squall_judges::report::{ExtendedReport, Host, Interruption, Judges, Report, Timeline, with_other};
 use std::ops::ControlFlow;
 
 pub(super) fn run(work: &Work, arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     begin_report(arguments.report.as_deref())?;
-    runner::report_when_interrupted();
+    files::report_when_interrupted();
     let jobs = arguments.jobs.threads();
     let mut results = Results::new(work, arguments, output);
     let watch = Stopwatch::start();
@@ -133,7 +133,7 @@ impl<'a> Results<'a> {
     /// Takes the next run. Breaks after an interrupt, and after a failure with --fail-fast.
     fn take(&mut self, number: u64, ran: Ran) -> ControlFlow<()> {
         let Ran { figures, element, report, page, trouble, wall } = ran;
-        let is_cut = runner::was_interrupted();
+        let is_cut = files::was_interrupted();
         if is_cut && trouble.is_some() {
             // An interrupt also ends the second process, so the runs can't be compared.
             return ControlFlow::Break(());
@@ -215,7 +215,7 @@ impl<'a> Results<'a> {
                 ("html", html::render_batch(&batch, &kind_name)),
             ];
             forms.extend(picture.map(|picture| ("svg", picture)));
-            let written = runner::write_together(folder, &scenario.report_name(), &forms);
+            let written = together::write_together(folder, &scenario.report_name(), &forms);
             self.troubles.extend(written.err().map(Into::into));
         }
         if !self.arguments.json {
@@ -230,7 +230,7 @@ impl<'a> Results<'a> {
         let (made, asked) = (self.total.runs, self.work.count());
         // With --fail-fast the first failure ends the runs.
         let is_over = made == asked || self.total.failed > 0 && self.arguments.fail_fast;
-        let is_cut = !is_over && runner::was_interrupted();
+        let is_cut = !is_over && files::was_interrupted();
         is_cut.then_some(Interruption { runs: made, planned: Some(asked) })
     }
 

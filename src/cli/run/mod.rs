@@ -18,12 +18,13 @@ use super::numbers::{positive, seed, seeds};
 use super::options::Jobs;
 use super::output::{FILED, kind_name};
 use super::{Failure, Output, Status};
-use crate::report::batch::{NotRun, not_run};
-use crate::report::links::{Links, sibling};
-use crate::report::{ExtendedReport, Host, html, json, markdown, text};
-use crate::runner;
+use crate::files::together;
+use crate::render::batch::{NotRun, not_run};
+use crate::render::links::{Links, sibling};
+use crate::render::{html, json, markdown, text};
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::{Duration, Time};
+use squall_judges::report::{ExtendedReport, Host};
 use std::collections::BTreeMap;
 use std::num::NonZeroU64;
 use std::ops::Range;
@@ -279,7 +280,7 @@ fn write_run_report(folder: &Path, name: &Path, report: &ExtendedReport, page: S
         (page::FORM, page),
     ];
     forms.extend(picture);
-    Ok(runner::write_together(folder, name, &forms)?)
+    Ok(together::write_together(folder, name, &forms)?)
 }
 
 /// Writes why a scenario was not run, in place of its report.
@@ -291,5 +292,5 @@ fn write_not_run(folder: &Path, it: &NotRun, implementation: Implementation) -> 
         ("md", markdown::render_not_run(it, implementation)),
         ("html", html::render_not_run(it, implementation)),
     ];
-    Ok(runner::write_together(folder, &report_name(it), &forms)?)
+    Ok(together::write_together(folder, &report_name(it), &forms)?)
 }

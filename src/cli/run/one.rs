@@ -6,13 +6,12 @@ use crate::cli::inputs::Scenario;
 use crate::cli::output::kind_name;
 use crate::cli::stopwatch::timed;
 use crate::cli::{Failure, Output, Status};
-use crate::report::batch::Figures;
-use crate::report::{
-    Coverage, ExtendedReport, Host, Judges, Reached, Report, Timeline, json, text, with_other,
-};
-use crate::runner::{self, Checkpoints, Options, Progress};
+use crate::render::batch::Figures;
+use crate::render::{json, text};
 use squall_core::plan::Plan;
 use squall_core::trace::{Focus, Focused, Observer, Record};
+use squall_fuzzer::runner::{self, Checkpoints, Options, Progress};
+use squall_judges::report::{Coverage, ExtendedReport, Host, Judges, Reached, Report, Timeline, with_other};
 
 pub(super) fn run(
     scenario: &Scenario,

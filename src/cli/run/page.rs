@@ -2,10 +2,12 @@
 
 use crate::cli::Failure;
 use crate::cli::explain::likelihood;
-use crate::report::{ExtendedReport, text, with_other};
-use crate::runner::{self, Likelihood, NewFile, Options};
+use crate::files::NewFile;
+use crate::render::text;
 use anyhow::Context;
 use squall_core::plan::Plan;
+use squall_fuzzer::runner::{self, Likelihood, Options};
+use squall_judges::report::{ExtendedReport, with_other};
 use squall_page::{Additions, Lesson, Recorder, Sheet};
 use std::io::Write;
 use std::path::{Path, PathBuf};

@@ -3,12 +3,12 @@
 
 use super::Arguments;
 use crate::cli::{Failure, Output, Status};
-use crate::report::Judges;
-use crate::runner::{self, Checkpoints, Difference, Options, Window};
 use anyhow::{Context, anyhow};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::Observer;
+use squall_fuzzer::runner::{self, Checkpoints, Difference, Options, Window};
+use squall_judges::report::Judges;
 use squall_language::scenario;
 use std::io::Write;
 use std::ops::Range;

@@ -1,15 +1,16 @@
 //! The option `--trace`: writes a run's records to a file.
 
 use crate::cli::{Failure, Output};
-use crate::report::format::count;
-use crate::report::{Judges, Report};
-use crate::runner::{self, NewFile, Options};
+use crate::files::NewFile;
 use crate::trace::{
     self, ChromeTrace, Focus, HistoryLines, JsonLines, Observer, Record, Scribe, ShiViz, Stretch, TextLines,
 };
 use anyhow::Context;
 use squall_core::plan::Plan;
 use squall_core::time::Time;
+use squall_fuzzer::runner::{self, Options};
+use squall_judges::report::format::count;
+use squall_judges::report::{Judges, Report};
 use squall_language::adapters;
 use std::io::Write;
 use std::path::{Path, PathBuf};

@@ -9,7 +9,7 @@
 
 use crate::cli::files::{create_folder, write_file};
 use crate::cli::{Failure, Output};
-use crate::report::json::indented;
+use crate::render::json::indented;
 use anyhow::Context;
 use serde::{Deserialize, Serialize};
 use squall_core::plan::Study;

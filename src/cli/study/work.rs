@@ -1,11 +1,13 @@
 //! Makes the trials of a study, and reuses those of earlier calls.
 
 use crate::cli::files::{create_folder, write_file};
-use crate::report::format::counted;
-use crate::runner::{self, Progress, trial};
-use crate::study::{Samples, Trial, key, key_with};
+use crate::files;
+use crate::study_results::{Samples, key, key_with};
 use anyhow::anyhow;
 use squall_core::plan::{Cell, Study};
+use squall_fuzzer::runner::{self, Progress, trial};
+use squall_fuzzer::study::Trial;
+use squall_judges::report::format::counted;
 use squall_language::scenario;
 use std::collections::BTreeMap;
 use std::fs;
@@ -163,7 +165,7 @@ impl<'a> Work<'a> {
                 Ok(count) => progress.iter().for_each(|progress| progress.steps(count)),
                 Err(error) => failure = Some(error),
             }
-            runner::go_on_unless(failure.is_some())
+            files::go_on_unless(failure.is_some())
         });
         failure.map_or(Ok(()), Err)
     }

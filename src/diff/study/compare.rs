@@ -4,10 +4,10 @@ use super::read::{Columns, Measured, Study};
 use crate::diff::compare::{Parameter, parameters};
 use crate::diff::figure::Wish;
 use crate::diff::values::{Ruling, Values};
-use crate::report::format::counted;
-use crate::report::paired::Pairs;
-use crate::study::Kind;
+use crate::render::paired::Pairs;
+use crate::study_results::Kind;
 use serde::Serialize;
+use squall_judges::report::format::counted;
 use std::collections::BTreeMap;
 
 /// Number of cells that are listed.

@@ -1,7 +1,7 @@
 //! Reads the report of a study.
 
 use crate::diff::read::{IMPLEMENTATION, squall};
-use crate::study::Kind;
+use crate::study_results::Kind;
 use serde::Deserialize;
 use std::collections::BTreeMap;
 

@@ -3,9 +3,9 @@
 use super::compare::{NAMED, OfCell, OfQuantity, OfStudy};
 use crate::diff::figure::points;
 use crate::diff::values::{FEWEST, LEGEND, Ruling, signed};
-use crate::report::format::{count, counted};
-use crate::report::page::{FAINT, Grid, ODD, Page};
-use crate::study::{Kind, shown};
+use crate::render::page::{FAINT, Grid, ODD, Page};
+use crate::study_results::{Kind, shown};
+use squall_judges::report::format::{count, counted};
 
 impl OfStudy {
     /// Puts the changes on a page.

@@ -1,0 +1,17 @@
+//! Random runs: drawing them, judging them, making failures small, and summing up many of them.
+
+mod covered;
+mod incomplete;
+mod page;
+mod results;
+mod sample;
+mod seeds;
+mod summary;
+mod tally;
+
+pub use covered::{Covered, Reached};
+pub use page::Smallest;
+pub use results::{Header, Mismatch, Missing};
+pub use sample::Sample;
+pub use seeds::{Seeds, Shard};
+pub use tally::{Campaign, Empty, Group, Regression};

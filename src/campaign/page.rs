@@ -1,0 +1,108 @@
+//! The result of a campaign as an HTML page.
+
+use super::tally::{Campaign, Group};
+use crate::render::html::{Grown, blocks, code, growth, table};
+use crate::render::page::{Block, FAINT, Grid, NO_KINDS};
+use crate::render::{html, page};
+use maud::{Markup, html};
+use squall_fuzzer::fuzz::Signature;
+use squall_judges::report::format::{count, counted, moment, short};
+use std::collections::BTreeMap;
+
+/// For each way of failing the smallest scenario: its file's name, and its text.
+pub type Smallest = BTreeMap<Signature, (String, String)>;
+
+impl Campaign {
+    /// The summary as a self-contained page, with the smallest scenario of each way of failing. `lacking` names missing seeds, if any.
+    pub fn page(&self, smallest: &Smallest, lacking: Option<&str>) -> String {
+        let title = format!("{}: random runs{}", self.profile, self.scope());
+        let verdict = self.verdict();
+        let words = self.incompleteness().map_or(verdict.to_string(), str::to_owned);
+        let body = html! {
+            h1 { (title) }
+            p.verdict { "Verdict: " strong class=(html::class(verdict)) { (words) } ": " (self.statement_with_origin()) }
+            @if let Some(lacking) = lacking { p { strong.bad { (lacking) } } }
+            p { "digest: " code { (self.total.digest) } }
+            h2 { "Findings" }
+            (self.findings_over_time())
+            @for (at, (signature, group)) in self.groups.iter().enumerate() {
+                (self.finding(at + 1, signature, group, smallest.get(signature)))
+            }
+            (self.what_was_covered())
+            (blocks(&self.figures()))
+        };
+        html::page(&title, &body)
+    }
+
+    /// A chart and a table of the ways of failing, by when they were found.
+    fn findings_over_time(&self) -> Markup {
+        if self.groups.is_empty() {
+            return html! { p { "No run failed." } };
+        }
+        let mut found: Vec<u64> = self.groups.values().map(|group| group.after).collect();
+        found.sort_unstable();
+        let steps: Vec<(u64, u64)> = found.into_iter().zip(1..).collect();
+        let grown = Grown { id: "findings", title: "Ways of failing", counts: "ways of failing found" };
+        let head = ["way of failing", "runs", "share", "first seed", "after runs", "after virtual time"];
+        let mut grid = Grid::with_head(head).numbers(1..6);
+        for (signature, group) in &self.groups {
+            grid.rows.push(vec![
+                signature.to_string(),
+                count(group.count),
+                self.share(group.count),
+                group.first.to_string(),
+                count(group.after),
+                short(group.simulated),
+            ]);
+        }
+        html! {
+            (table("Findings", &grid))
+            (growth(&grown, &steps, self.total.runs))
+        }
+    }
+
+    /// A way of failing with its smallest run.
+    fn finding(
+        &self,
+        number: usize,
+        signature: &Signature,
+        group: &Group,
+        smallest: Option<&(String, String)>,
+    ) -> Markup {
+        html! {
+            h3 { (number) ". " (signature) }
+            p {
+                "Smallest run: seed " (group.seed) ", failed at " (moment(group.at)) " after " (counted(group.faults, "fault")) "."
+                @if let Some(reason) = &group.reason { " " (code(reason)) "." }
+            }
+            div.scroll tabindex="0" role="region" aria-label="How to run it again" { pre { (self.replay(group.seed)) } }
+            @if let Some((file, text)) = smallest {
+                details {
+                    summary { "The scenario, " code { (file) } }
+                    div.scroll tabindex="0" role="region" aria-label=(file) { pre { (text) } }
+                }
+            }
+        }
+    }
+
+    fn what_was_covered(&self) -> Markup {
+        let Some(covered) = &self.covered else { return html! {} };
+        let grown = Grown { id: "coverage", title: "Coverage", counts: "points of coverage reached" };
+        html! {
+            (blocks(&page::blocks(NO_KINDS, |page| {
+                page.coverage(&covered.reached());
+                page.paragraph(&covered.statement(), FAINT);
+            })))
+            (growth(&grown, covered.growth(), self.total.runs))
+        }
+    }
+
+    fn figures(&self) -> Vec<Block> {
+        page::blocks(NO_KINDS, |page| {
+            page.heading("Runs", "");
+            self.totals(page);
+            self.what_was_drawn(page);
+            self.what_was_left_out(page);
+        })
+    }
+}

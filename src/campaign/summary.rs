@@ -1,0 +1,388 @@
+//! The result of a campaign as text and JSON.
+
+use super::covered::Covered;
+use super::tally::{self, Campaign, Regression};
+use crate::render::json;
+use crate::render::page::{BAD, FAINT, Grid, ODD, Page};
+use crate::render::text::Form;
+use serde::Serialize;
+use squall_core::trace::Digest;
+use squall_fuzzer::fuzz::{Drawn, Signature};
+use squall_judges::report::format::{at_most, count, counted, moment, percent, short, wrap};
+use squall_judges::report::{Group, Host, Interruption, Point, RunVerdict};
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+impl Campaign {
+    /// The summary as text. With `brief` only failures and the last lines.
+    pub fn render(&self, form: &Form<'_>, brief: bool) -> String {
+        let mut page = Page::new(form);
+        if !brief {
+            page.title(&self.profile, &format!("random runs{}{}", self.scope(), self.shard.suffix()));
+            page.package(self.implementation);
+            page.gap();
+            self.totals(&mut page);
+            self.what_was_drawn(&mut page);
+            self.what_was_left_out(&mut page);
+        }
+        if let Some(covered) = &self.covered {
+            page.coverage(&covered.reached());
+            page.paragraph(&covered.statement(), FAINT);
+        }
+        if !self.regressions.is_empty() {
+            self.what_became_of_regressions(&mut page, brief);
+        }
+        if !self.groups.is_empty() {
+            self.findings(&mut page);
+        }
+        if !page.text.is_empty() {
+            page.gap();
+        }
+        page.text.extend(self.liveness().filter(|_| !brief).map(|line| line + "\n"));
+        for line in self.unjudged.iter().flat_map(|text| text.lines()) {
+            page.text += &(wrap(line, page.room() - 2).replace('\n', "\n  ") + "\n");
+        }
+        page.text += &self.statement();
+        page.gap();
+        page.text += &self.last_lines(form);
+        page.text
+    }
+
+    fn what_became_of_regressions(&self, page: &mut Page<'_>, brief: bool) {
+        let stale = self.regressions.iter().filter(|it| it.stale).count();
+        let failed = self.regressions.iter().filter(|it| it.figures.failed()).count();
+        let held = self.regressions.len() - stale - failed;
+        if brief && stale + failed == 0 {
+            return;
+        }
+        page.heading("Regressions", &format!("held: {held}, stale: {stale}, failed: {failed}"));
+        // Those that hold are only counted: there may be hundreds.
+        let is_held = |it: &&Regression| !it.stale && it.figures.verdict == RunVerdict::Pass;
+        for regression in self.regressions.iter().filter(|it| !is_held(it)) {
+            let how = match &regression.failure {
+                Some(failure) => page.styled(BAD, &failure.signature.to_string()),
+                None if regression.stale => {
+                    page.styled(ODD, "stale: it passes, but is no longer the run that failed")
+                }
+                None => regression.figures.verdict.to_string(),
+            };
+            page.text += &format!("  {}: {how}\n", regression.file);
+            if let Some(replay) = &regression.figures.replay {
+                page.text += &format!("  replay: {replay}\n");
+            }
+        }
+    }
+
+    pub(super) fn totals(&self, page: &mut Page<'_>) {
+        let ended = self.verdicts.iter().map(|(verdict, runs)| format!("{verdict}: {}", count(*runs)));
+        let mut grid = Grid::default().numbers([1]);
+        let rows = [
+            ("runs", count(self.total.runs), ended.collect::<Vec<_>>().join("; ")),
+            ("simulated", short(self.simulated), "virtual time of all runs".into()),
+            ("faults", count(self.faults), "that happened".into()),
+            ("elections", count(self.elections), "how often a node won one".into()),
+        ];
+        let room = page.room() - 30;
+        for (name, value, meaning) in rows {
+            grid.rows.push(vec![name.into(), value, wrap(&meaning, room)]);
+        }
+        page.grid(grid);
+    }
+
+    pub(super) fn what_was_drawn(&self, page: &mut Page<'_>) {
+        page.heading("Drawn", "faults and features, and how many runs had each");
+        let cell = |(drawn, &runs): (&Drawn, &u64)| [drawn.name().to_owned(), count(runs), self.share(runs)];
+        let cells: Vec<[String; 3]> = self.drawn.iter().map(cell).collect();
+        let half = cells.len().div_ceil(2);
+        let mut grid = Grid::default().numbers([1, 2, 4, 5]);
+        for at in 0..half {
+            let [name, runs, share] = cells.get(at + half).cloned().unwrap_or_default();
+            let name = if name.is_empty() { name } else { format!("  {name}") };
+            grid.rows.push([cells[at].to_vec(), vec![name, runs, share]].concat());
+        }
+        page.grid(grid);
+    }
+
+    /// What was drawn but can't be expressed, so that the runs don't test it.
+    pub(super) fn what_was_left_out(&self, page: &mut Page<'_>) {
+        if self.left_out.is_empty() {
+            return;
+        }
+        let name = self.implementation.name();
+        page.heading("Left out", &format!("{name} can't express it; number of runs in which it was drawn"));
+        let mut grid = Grid { right: vec![1, 2], names: &["drawn", "runs", "share"], ..Grid::default() };
+        for (switch, runs) in &self.left_out {
+            grid.rows.push(vec![switch.clone(), count(*runs), self.share(*runs)]);
+        }
+        page.grid(grid);
+    }
+
+    fn findings(&self, page: &mut Page<'_>) {
+        let ways = match self.groups.len() {
+            1 => "1 way of failing".to_owned(),
+            ways => format!("{ways} ways of failing"),
+        };
+        page.heading("Findings", &ways);
+        for (signature, group) in &self.groups {
+            let name = page.styled(BAD, &signature.to_string());
+            page.text +=
+                &format!("  {name}: {}, first with seed {}\n", counted(group.count, "run"), group.first);
+            let (seed, at, faults) = (group.seed, moment(group.at), counted(group.faults, "fault"));
+            page.paragraph(&format!("  the smallest with seed {seed}: failed at {at} after {faults}"), FAINT);
+            page.text += &format!("  replay: {}\n", self.replay(group.seed));
+        }
+    }
+
+    /// The conclusion in one sentence. If none of n runs with a verdict fails, then with 95 % confidence at most 3 in n do (the rule of three).
+    pub fn statement(&self) -> String {
+        let seeds = counted(self.total.runs, "seed");
+        let shown = match (self.total.failed, self.telling()) {
+            _ if self.total.runs == 0 => "no runs".to_owned(),
+            (_, 0) => self.emptiness(),
+            // The rule needs independent runs.
+            (0, telling) if telling <= 3 || self.learns() => {
+                format!("no failure in {}", counted(telling, "seed"))
+            }
+            (0, telling) => format!(
+                "no failure in {}: at most {} of seeds fail (95 % confidence)",
+                counted(telling, "seed"),
+                at_most(3.0 / telling as f64)
+            ),
+            (failed, _) => format!("{} of {seeds} failed", count(failed)),
+        };
+        let silent = match &self.empty {
+            Some(empty) if self.telling() > 0 => {
+                format!("; {} without a verdict", counted(empty.runs, "more seed"))
+            }
+            _ => String::new(),
+        };
+        let of = |what: &str, is: fn(&&Regression) -> bool| match self.regressions.iter().filter(is).count() {
+            0 => String::new(),
+            some => format!("; {some} of {} {what}", counted(self.regressions.len() as u64, "regression")),
+        };
+        shown + &silent + &of("failed", |it| it.figures.failed()) + &of("stale", |it| it.stale)
+    }
+
+    /// Number of runs that owed a leader, progress or service, and so could have failed without; none if no run did.
+    fn liveness(&self) -> Option<String> {
+        let wants = [
+            (Drawn::OwesLeader, "to elect"),
+            (Drawn::OwesProgress, "to commit"),
+            (Drawn::OwesService, "to serve all"),
+            (Drawn::OwesSettled, "in a core"),
+        ];
+        let owed = wants.iter().filter_map(|(drawn, what)| Some((*what, *self.drawn.get(drawn)?)));
+        let owed: Vec<String> = owed.map(|(what, runs)| format!("{} {what}", count(runs))).collect();
+        (!owed.is_empty()).then(|| format!("runs that had to recover: {}", owed.join(", ")))
+    }
+
+    /// The conclusion if no run had a verdict, with the reason for the first one.
+    fn emptiness(&self) -> String {
+        let seeds = counted(self.total.runs, "seed");
+        let first = self.empty.as_ref().and_then(|empty| Some((empty.reason.as_ref()?, empty.first)));
+        let first = first.map_or(String::new(), |(reason, seed)| format!(": {reason} (seed {seed})"));
+        format!("no verdict: too little happened in {seeds}{first}")
+    }
+
+    /// The conclusion, with the runs that it is about.
+    pub fn statement_with_origin(&self) -> String {
+        let version = self.made_by.as_deref().unwrap_or(env!("CARGO_PKG_VERSION"));
+        let origin = format!("profile {}{}{}", self.profile, self.scope(), self.shard.suffix());
+        let unjudged = self.unjudged.iter().filter_map(|text| text.lines().next());
+        let unjudged: String = unjudged.map(|line| format!("; {line}")).collect();
+        format!("{}{unjudged} (squall {version}, {origin})", self.statement())
+    }
+
+    /// The implementation, the strategy and the seeds, as an addition to a title.
+    pub(super) fn scope(&self) -> String {
+        format!("{}, seeds {}..{}", self.with(), self.first, self.end)
+    }
+
+    /// The percentage of all runs that these are.
+    pub(super) fn share(&self, runs: u64) -> String {
+        percent(runs as f64 / self.total.runs.max(1) as f64)
+    }
+
+    /// The summary as a JSON document. Only `host` depends on the machine. `files` are the files written for each group.
+    pub fn document(&self, files: &BTreeMap<Signature, String>, host: &Host) -> String {
+        let finding = |(signature, group): (&Signature, &tally::Group)| Found {
+            signature: signature.to_string(),
+            runs: group.count,
+            first_seed: group.first.to_string(),
+            after_runs: group.after,
+            after_simulated_ns: group.simulated.nanos(),
+            smallest: Smallest {
+                seed: group.seed.to_string(),
+                faults: group.faults,
+                at_ns: group.at.nanos(),
+                reason: group.reason.clone(),
+                digest: format!("{:032x}", group.digest),
+                replay: self.replay(group.seed),
+                file: files.get(signature).cloned(),
+            },
+        };
+        let again = |regression: &Regression| Again {
+            file: regression.file.clone(),
+            verdict: regression.figures.verdict,
+            signature: regression.failure.as_ref().map(|failure| failure.signature.to_string()),
+            stale: regression.stale,
+            digest: regression.figures.digest,
+        };
+        let ends = |seeds: &Range<u64>| [seeds.start.to_string(), seeds.end.to_string()];
+        json::versioned(&Document {
+            made_by: self.made_by.as_deref(),
+            profile: &self.profile,
+            implementation: self.implementation.name(),
+            package: self.implementation.guest_package(),
+            learning: self.learns(),
+            seeds: ends(&(self.first..self.end)),
+            shard: (!self.shard.is_whole()).then(|| self.shard.to_string()),
+            missing: self.missing.iter().map(ends).collect(),
+            runs: self.total.runs,
+            interrupted: self.interrupted,
+            failed: self.total.failed,
+            verdict: self.verdict(),
+            lacking: self.empty.as_ref().and_then(|empty| empty.reason.as_deref()),
+            liveness_not_judged: self.unjudged.as_deref(),
+            digest: self.total.digest,
+            verdicts: self.verdicts.clone(),
+            simulated_ns: self.simulated.nanos(),
+            faults: self.faults,
+            elections: self.elections,
+            drawn: self.drawn.iter().map(|(drawn, runs)| (drawn.name(), *runs)).collect(),
+            left_out: &self.left_out,
+            findings: self.groups.iter().map(finding).collect(),
+            regressions: self.regressions.iter().map(again).collect(),
+            coverage: self.covered.as_ref().map(Coverage::new),
+            host,
+        })
+    }
+}
+
+#[derive(Serialize)]
+struct Document<'a> {
+    /// The version of Squall that made the runs, unless it is this one.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    made_by: Option<&'a str>,
+    profile: &'a str,
+    implementation: &'static str,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    package: Option<&'static str>,
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    learning: bool,
+    seeds: [String; 2],
+    #[serde(skip_serializing_if = "Option::is_none")]
+    shard: Option<String>,
+    /// Ranges of seeds without a run.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    missing: Vec<[String; 2]>,
+    runs: u64,
+    /// Left out unless the campaign was interrupted.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    interrupted: Option<Interruption>,
+    failed: u64,
+    verdict: RunVerdict,
+    /// What the first run without a verdict lacks; left out if there is none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    lacking: Option<&'a str>,
+    /// Why no run could have failed for want of a leader or of progress; left out if some could.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    liveness_not_judged: Option<&'a str>,
+    digest: Digest,
+    verdicts: BTreeMap<RunVerdict, u64>,
+    simulated_ns: u64,
+    faults: u64,
+    elections: u64,
+    drawn: BTreeMap<&'static str, u64>,
+    /// What was drawn but can't be expressed, with the number of runs.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    left_out: &'a BTreeMap<String, u64>,
+    findings: Vec<Found>,
+    regressions: Vec<Again>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    coverage: Option<Coverage>,
+    host: &'a Host,
+}
+
+/// The coverage of the campaign.
+#[derive(Serialize)]
+struct Coverage {
+    reached: BTreeMap<Group, BTreeMap<String, Times>>,
+    never: BTreeMap<Group, Vec<Point>>,
+    /// Required events that did not happen.
+    missing: Vec<String>,
+    /// Number of runs since something new was reached.
+    level_for: u64,
+    complete: bool,
+}
+
+#[derive(Serialize)]
+struct Times {
+    runs: u64,
+    first_seed: String,
+}
+
+impl Coverage {
+    fn new(covered: &Covered) -> Self {
+        let mut reached: BTreeMap<Group, BTreeMap<String, Times>> = BTreeMap::new();
+        for (point, times) in covered.points() {
+            let times = Times { runs: times.runs, first_seed: times.first_seed.to_string() };
+            reached.entry(point.group()).or_default().insert(point.to_string(), times);
+        }
+        let never = json::by_group(covered.never());
+        let missing = covered.missing().iter().map(|event| format!("{event:?}")).collect();
+        Self { reached, never, missing, level_for: covered.level_for(), complete: covered.is_complete() }
+    }
+}
+
+impl Covered {
+    /// Whether all required events happened, and whether coverage still grows.
+    pub fn statement(&self) -> String {
+        let missing: Vec<String> = self.missing().iter().map(|event| format!("{event:?}")).collect();
+        let mut text = String::new();
+        if !missing.is_empty() {
+            text += &format!(
+                "These events in the profile's `sometimes` never happened: {}. ",
+                missing.join(", ")
+            );
+        }
+        text += &format!(
+            "Nothing new in the last {}; coverage has levelled off",
+            counted(self.level_for(), "run")
+        );
+        if !self.is_level() {
+            text += &format!(" after {} more without", count(self.level_after() - self.level_for()));
+        }
+        text + "."
+    }
+}
+
+#[derive(Serialize)]
+struct Found {
+    signature: String,
+    runs: u64,
+    first_seed: String,
+    after_runs: u64,
+    after_simulated_ns: u64,
+    smallest: Smallest,
+}
+
+#[derive(Serialize)]
+struct Again {
+    file: String,
+    verdict: RunVerdict,
+    signature: Option<String>,
+    stale: bool,
+    digest: Digest,
+}
+
+#[derive(Serialize)]
+struct Smallest {
+    seed: String,
+    faults: u64,
+    at_ns: u64,
+    reason: Option<String>,
+    digest: String,
+    replay: String,
+    file: Option<String>,
+}

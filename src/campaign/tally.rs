@@ -1,0 +1,248 @@
+//! The results of many random runs.
+
+use super::covered::Covered;
+use super::sample::Sample;
+use super::seeds::Shard;
+use crate::render::batch::{Figures, Total};
+use squall_core::plan::{Implementation, Plan};
+use squall_core::time::{Duration, Time};
+use squall_fuzzer::fuzz::{Drawn, Failure, Signature, Strategy, slug_of};
+use squall_judges::report::{Interruption, Report, RunVerdict, with_other};
+use std::collections::BTreeMap;
+use std::num::NonZeroU64;
+use std::ops::Range;
+
+/// The runs with the same way of failing.
+#[derive(Clone, Debug)]
+pub struct Group {
+    /// Number of runs.
+    pub count: u64,
+    /// The first seed.
+    pub first: u64,
+    /// Number of runs until it was found, including the failing one.
+    pub after: u64,
+    /// Virtual time until it was found: of all runs before, and of the failing one up to its failure.
+    pub simulated: Duration,
+    /// The seed of the smallest run.
+    pub seed: u64,
+    /// Number of faults that had begun in the smallest run when it failed.
+    pub faults: u64,
+    /// When the smallest run failed.
+    pub at: Time,
+    /// The reason for its verdict.
+    pub reason: Option<String>,
+    /// The digest of its records.
+    pub digest: u128,
+}
+
+/// Runs without a verdict: there was no leader, no client was served, or nothing they owe was tested.
+#[derive(Clone, Debug)]
+pub struct Empty {
+    /// Number of runs.
+    pub runs: u64,
+    /// The first seed.
+    pub first: u64,
+    /// What its run lacked.
+    pub reason: Option<String>,
+}
+
+/// The run of a regression scenario.
+#[derive(Clone, Debug)]
+pub struct Regression {
+    /// Its file.
+    pub file: String,
+    /// Its figures.
+    pub figures: Figures,
+    /// Its failure, if it failed.
+    pub failure: Option<Failure>,
+    /// Whether it passes with another digest than it was found with: the run is no longer the one that failed, so passing says little.
+    pub stale: bool,
+}
+
+impl Regression {
+    /// Takes it from a plan and its report.
+    pub fn of(file: String, plan: &Plan, report: &Report) -> Self {
+        let failure = Failure::of(report);
+        let other = plan.found.as_ref().is_some_and(|found| found.digest != report.digest.value());
+        Self { file, figures: Figures::of(report), stale: other && !report.failed(), failure }
+    }
+}
+
+/// The results of a campaign of random runs.
+#[derive(Clone, Debug)]
+pub struct Campaign {
+    /// The profile's name.
+    pub profile: String,
+    /// The Raft implementation.
+    pub implementation: Implementation,
+    /// The command that makes these runs, without seeds.
+    pub command: String,
+    /// The first seed of the range.
+    pub first: u64,
+    /// The seed after the last run so far.
+    pub end: u64,
+    /// The shard of the seeds.
+    pub shard: Shard,
+    /// Maximum number of events in a run, if limited.
+    pub events: Option<NonZeroU64>,
+    /// Totals over the runs. Those without a verdict count as passed.
+    pub total: Total,
+    /// Runs without a verdict, if any. They are no failures, but a campaign of only such runs is no pass.
+    pub empty: Option<Empty>,
+    /// Number of runs for each thing drawn.
+    pub drawn: BTreeMap<Drawn, u64>,
+    /// Number of runs for each thing drawn that the implementation can't express.
+    pub left_out: BTreeMap<String, u64>,
+    /// The failed runs, by way of failing.
+    pub groups: BTreeMap<Signature, Group>,
+    /// The runs of regression scenarios.
+    pub regressions: Vec<Regression>,
+    /// Seeds without a run.
+    pub missing: Vec<Range<u64>>,
+    /// Coverage, if it was recorded.
+    pub covered: Option<Covered>,
+    /// Whether the campaign has to cover everything that the profile wants.
+    pub until_covered: bool,
+    /// How far the campaign came, if it was interrupted.
+    pub interrupted: Option<Interruption>,
+    /// How the plans were chosen.
+    pub strategy: Strategy,
+    /// The user's bound for a leader, if any.
+    pub(crate) recover_within: Option<Duration>,
+    /// Number of seeds in a series of runs that learn, if it is not the usual one.
+    pub(crate) series: Option<NonZeroU64>,
+    /// Why no run could have failed for want of a leader or of progress, and what to do.
+    pub(crate) unjudged: Option<String>,
+    /// The version of Squall that made the runs, unless it is this one.
+    pub(crate) made_by: Option<String>,
+    pub(super) verdicts: BTreeMap<RunVerdict, u64>,
+    pub(super) simulated: Duration,
+    pub(super) faults: u64,
+    pub(super) elections: u64,
+}
+
+impl Campaign {
+    /// A campaign without runs.
+    pub fn new(profile: &str, command: String, first: u64, shard: Shard) -> Self {
+        Self {
+            profile: profile.to_owned(),
+            implementation: Implementation::Squall,
+            command,
+            first,
+            end: first,
+            shard,
+            events: None,
+            total: Total::default(),
+            empty: None,
+            drawn: BTreeMap::new(),
+            left_out: BTreeMap::new(),
+            groups: BTreeMap::new(),
+            regressions: Vec::new(),
+            missing: Vec::new(),
+            covered: None,
+            until_covered: false,
+            interrupted: None,
+            strategy: Strategy::Blind,
+            recover_within: None,
+            series: None,
+            unjudged: None,
+            made_by: None,
+            verdicts: BTreeMap::new(),
+            simulated: Duration::ZERO,
+            faults: 0,
+            elections: 0,
+        }
+    }
+
+    /// Adds the next run, in order of seeds.
+    pub fn add(&mut self, sample: Sample) {
+        let Sample { seed, verdict, digest, failure, reason, .. } = sample;
+        let Sample { simulated, elections, faults, drawn, left_out, reached, .. } = sample;
+        self.end = seed + 1;
+        if verdict == RunVerdict::Vacuous {
+            self.total.add(RunVerdict::Pass, digest);
+            let reason = reason.clone();
+            self.empty.get_or_insert(Empty { runs: 0, first: seed, reason }).runs += 1;
+        } else {
+            self.total.add(verdict, digest);
+        }
+        *self.verdicts.entry(verdict).or_default() += 1;
+        for drawn in drawn {
+            *self.drawn.entry(drawn).or_default() += 1;
+        }
+        for switch in left_out {
+            *self.left_out.entry(switch).or_default() += 1;
+        }
+        let before = self.simulated;
+        self.simulated = self.simulated.saturating_add(simulated);
+        self.faults += faults;
+        self.elections += elections;
+        if let Some(covered) = &mut self.covered {
+            covered.add(seed, &reached);
+        }
+        let Some(Failure { signature, at, faults }) = failure else { return };
+        let (after, took) = (self.total.runs, before.saturating_add(at.since(Time::ZERO)));
+        match self.groups.get_mut(&signature) {
+            None => {
+                let group =
+                    Group { count: 1, first: seed, after, simulated: took, seed, faults, at, reason, digest };
+                self.groups.insert(signature, group);
+            }
+            Some(group) => {
+                group.count += 1;
+                if (faults, at) < (group.faults, group.at) {
+                    *group = Group { seed, faults, at, reason, digest, ..*group };
+                }
+            }
+        }
+    }
+
+    /// The most serious verdict, including regressions. It is at least vacuous if no run had a verdict, if runs are missing, or if coverage is
+    /// incomplete but required.
+    pub fn verdict(&self) -> RunVerdict {
+        let regressions = self.regressions.iter().map(|regression| regression.figures.verdict);
+        let is_empty = self.empty.is_some() && self.telling() == 0;
+        let is_partial = is_empty || !self.missing.is_empty() || self.uncovered().is_some();
+        let partial = is_partial.then_some(RunVerdict::Vacuous);
+        regressions.chain(partial).fold(self.total.verdict, RunVerdict::max)
+    }
+
+    /// Number of runs with a verdict.
+    pub fn telling(&self) -> u64 {
+        self.total.runs - self.empty.as_ref().map_or(0, |empty| empty.runs)
+    }
+
+    /// The coverage, if it is incomplete but required.
+    pub fn uncovered(&self) -> Option<&Covered> {
+        self.covered.as_ref().filter(|covered| self.until_covered && !covered.is_complete())
+    }
+
+    /// Whether the runs learn from each other.
+    pub fn learns(&self) -> bool {
+        self.strategy == Strategy::Learning
+    }
+
+    /// The implementation and the strategy as an addition to a name; empty for a blind hunt in Squall's own.
+    pub fn with(&self) -> String {
+        with_other(self.implementation) + if self.learns() { ", learning" } else { "" }
+    }
+
+    /// The command that repeats this run.
+    pub fn replay(&self, seed: u64) -> String {
+        let events = self.events.map_or(String::new(), |events| format!(" --events {events}"));
+        let learn = if self.learns() { " --learn" } else { "" };
+        format!("{}{learn} --seeds {seed}..{}{events}", self.command, seed + 1)
+    }
+}
+
+impl Group {
+    /// A file name for the group: letters, digits and dashes.
+    pub fn slug(signature: &Signature) -> String {
+        signature.slug()
+    }
+
+    /// A text as part of a file name: letters, digits and dashes.
+    pub fn slug_of(text: &str) -> String {
+        slug_of(text)
+    }
+}

@@ -1,0 +1,342 @@
+//! Summary of many runs.
+//!
+//! Only figures of each run are kept, so that a million seeds fit into memory, and the report of the first one that failed.
+
+mod clients;
+mod document;
+mod each;
+mod intervals;
+mod not_run;
+mod shares;
+mod summary;
+
+pub use each::OfSeed;
+pub use not_run::{Lacking, NotRun, not_run};
+
+use super::page::{FAINT, Form, Grid, Page, WIDE};
+use super::text::verdict_style;
+use clients::{Groups, Lost};
+use intervals::Intervals;
+use serde::Serialize;
+use shares::{Share, Shares, Standstills, Waived, greatest};
+use squall_core::plan::{Implementation, Plan};
+use squall_core::time::Duration;
+use squall_core::trace::Digest;
+use squall_judges::report::format::{count, short};
+use squall_judges::report::{
+    Cause, ExtendedReport, GroupService, Interruption, LostWrites, Report, RunVerdict, StandstillSums,
+    Summary, with_other,
+};
+use std::cell::OnceCell;
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+/// Number of failed runs that are listed.
+pub const LISTED: usize = 10;
+
+/// The figures of a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Figures {
+    /// The scenario's name.
+    pub scenario: String,
+    /// The seed.
+    pub seed: u64,
+    /// The Raft implementation.
+    pub implementation: Implementation,
+    /// The verdict.
+    pub verdict: RunVerdict,
+    /// The reason for it, if the run did not pass.
+    pub reason: Option<String>,
+    /// The command that repeats the run, if it failed.
+    pub replay: Option<String>,
+    /// The digest of all records.
+    pub digest: Digest,
+    simulated: Duration,
+    leaderless: Duration,
+    vacant: Vec<Duration>,
+    invoked: u64,
+    done: u64,
+    elections: u64,
+    leader_changes: u64,
+    terms: u64,
+    latency: Option<Summary>,
+    /// Time without a leader, by cause.
+    causes: Vec<(Cause, Duration)>,
+    /// The main cause of each period without a leader.
+    spans: Vec<Cause>,
+    standstills: StandstillSums,
+    /// Broken safety rules that were waived.
+    waived: Vec<&'static str>,
+    /// Why it passed without a chance to fail by liveness, if it did.
+    pub(crate) unjudged: Option<&'static str>,
+    lost_writes: Option<LostWrites>,
+    groups: Vec<GroupService>,
+}
+
+impl Figures {
+    /// The figures of a run.
+    pub fn of(report: &Report) -> Self {
+        Self {
+            scenario: report.scenario.clone(),
+            seed: report.seed,
+            implementation: report.implementation,
+            verdict: report.verdict,
+            reason: report.reason(),
+            replay: report.replay().filter(|_| report.failed()),
+            digest: report.digest,
+            simulated: report.simulated,
+            leaderless: report.leaderless(),
+            vacant: report.elections.iter().map(|election| election.vacant).collect(),
+            invoked: report.service.invoked,
+            done: report.service.done,
+            elections: report.counters.elections,
+            leader_changes: report.counters.leader_changes,
+            terms: report.counters.terms,
+            latency: report.service.latency,
+            causes: report.causes(),
+            spans: report.elections.iter().map(|election| election.why.cause).collect(),
+            standstills: report.standstill_sums(),
+            waived: report.waived().map(|check| check.name).collect(),
+            unjudged: report.liveness_not_judged(),
+            lost_writes: None,
+            groups: Vec::new(),
+        }
+    }
+
+    /// The figures of a run, with its lost writes and groups of clients.
+    pub(crate) fn of_extended(report: &ExtendedReport) -> Self {
+        Self { lost_writes: report.lost_writes, groups: report.groups.clone(), ..Self::of(report) }
+    }
+
+    /// Whether the run did not pass.
+    pub fn failed(&self) -> bool {
+        self.verdict != RunVerdict::Pass
+    }
+
+    fn with_leader(&self) -> Share {
+        let all = self.simulated.nanos();
+        Share { part: u128::from(all - self.leaderless.nanos().min(all)), whole: u128::from(all) }
+    }
+
+    fn served(&self) -> Share {
+        Share { part: u128::from(self.done), whole: u128::from(self.invoked) }
+    }
+}
+
+/// Totals over all runs of a command.
+#[derive(Clone, Copy, Debug)]
+pub struct Total {
+    /// Number of runs.
+    pub runs: u64,
+    /// Number of failed runs.
+    pub failed: u64,
+    /// Number of scenarios that were not run.
+    pub not_run: u64,
+    /// The most serious verdict.
+    pub verdict: RunVerdict,
+    /// The digests of the runs, folded in their order.
+    pub digest: Digest,
+}
+
+impl Default for Total {
+    fn default() -> Self {
+        Self { runs: 0, failed: 0, not_run: 0, verdict: RunVerdict::Pass, digest: Digest::default() }
+    }
+}
+
+impl Total {
+    /// Adds a run.
+    pub fn add(&mut self, verdict: RunVerdict, digest: u128) {
+        self.runs += 1;
+        self.failed += u64::from(verdict != RunVerdict::Pass);
+        self.verdict = self.verdict.max(verdict);
+        self.digest.fold(&[(digest >> 64) as u64, digest as u64]);
+    }
+
+    /// The last lines of the output.
+    pub fn render(&self, form: &Form<'_>) -> String {
+        self.render_as(None, form)
+    }
+
+    /// The same, with other words for the verdict if there are any.
+    pub(crate) fn render_as(&self, verdict: Option<&str>, form: &Form<'_>) -> String {
+        let mut page = Page::new(form);
+        let not_run = if self.not_run == 0 { String::new() } else { format!(", not run: {}", self.not_run) };
+        page.text += &format!("runs: {}, failed: {}{not_run}\n", self.runs, self.failed);
+        match verdict {
+            None => page.verdict(self.verdict, self.digest),
+            Some(words) => page.text += &format!("verdict: {words}\ndigest: {}\n", self.digest),
+        }
+        page.text
+    }
+}
+
+/// The runs of one scenario with many seeds.
+#[derive(Clone, Debug, Default)]
+pub struct Batch {
+    pub(super) scenario: String,
+    pub(super) file: String,
+    implementation: Implementation,
+    seeds: Range<u64>,
+    /// Whether the user interrupted the runs.
+    was_interrupted: bool,
+    total: Total,
+    pub(super) verdicts: BTreeMap<RunVerdict, u64>,
+    leader: Shares,
+    clients: Shares,
+    /// The lengths of all periods without a leader, in nanoseconds.
+    pub(super) vacant: Vec<u64>,
+    longest: Option<(Duration, u64)>,
+    elections: u64,
+    most_elections: Option<(u64, u64)>,
+    terms: Option<(u64, u64)>,
+    standstills: Standstills,
+    waived: Waived,
+    unjudged: Option<&'static str>,
+    lost_writes: Lost,
+    groups: Groups,
+    failing: Vec<Figures>,
+    first: Option<Box<ExtendedReport>>,
+    causes: BTreeMap<Cause, CauseSum>,
+    each: Vec<OfSeed>,
+    /// Computed once, for all forms.
+    intervals: OnceCell<Intervals>,
+}
+
+/// Time without a leader due to a cause, over all runs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct CauseSum {
+    /// Time without a leader, in nanoseconds.
+    pub time_ns: u64,
+    /// Number of periods with this main cause.
+    pub spans: u64,
+    /// Number of runs with any time due to it.
+    pub runs: u64,
+}
+
+impl Batch {
+    /// A summary without runs, for a plan from this file with these seeds.
+    pub fn new(plan: &Plan, file: String, seeds: Range<u64>) -> Self {
+        let implementation = plan.cluster.implementation;
+        Self { scenario: plan.name.clone(), file, implementation, seeds, ..Self::default() }
+    }
+
+    /// Adds a run. Keeps the report of the first one that failed.
+    pub fn add(&mut self, run: &Figures, report: Option<Report>) {
+        self.add_extended(run, report.map(Into::into));
+    }
+
+    /// [`add`](Self::add) for a report with lost writes and groups of clients.
+    pub(crate) fn add_extended(&mut self, run: &Figures, report: Option<ExtendedReport>) {
+        let seed = run.seed;
+        self.total.add(run.verdict, run.digest.value());
+        *self.verdicts.entry(run.verdict).or_default() += 1;
+        self.leader.add(run.with_leader(), seed);
+        self.clients.add(run.served(), seed);
+        for vacant in &run.vacant {
+            self.vacant.push(vacant.nanos());
+            greatest(&mut self.longest, *vacant, seed);
+        }
+        self.elections += run.elections;
+        greatest(&mut self.most_elections, run.elections, seed);
+        greatest(&mut self.terms, run.terms, seed);
+        self.standstills.add(&run.standstills, seed);
+        self.waived.add(run);
+        self.unjudged = self.unjudged.or(run.unjudged);
+        self.lost_writes.add(run);
+        self.groups.add(run);
+        for (cause, time) in &run.causes {
+            let sum = self.causes.entry(*cause).or_default();
+            sum.time_ns = sum.time_ns.saturating_add(time.nanos());
+            sum.runs += 1;
+        }
+        for cause in &run.spans {
+            self.causes.entry(*cause).or_default().spans += 1;
+        }
+        self.each.push(OfSeed::new(run));
+        self.intervals.take();
+        if run.failed() {
+            if self.failing.len() < LISTED {
+                self.failing.push(run.clone());
+            }
+            if self.first.is_none() {
+                self.first = report.map(Box::new);
+            }
+        }
+    }
+
+    /// Marks the runs as interrupted.
+    pub fn interrupt(&mut self) {
+        self.was_interrupted = true;
+    }
+
+    /// How far the runs came, if they were interrupted.
+    pub(super) fn interruption(&self) -> Option<Interruption> {
+        let (runs, planned) = (self.total.runs, self.seeds.end - self.seeds.start);
+        (self.was_interrupted && runs < planned).then_some(Interruption { runs, planned: Some(planned) })
+    }
+
+    /// Whether any run failed.
+    pub fn failed(&self) -> bool {
+        self.total.failed > 0
+    }
+
+    /// Totals over the runs.
+    pub fn total(&self) -> &Total {
+        &self.total
+    }
+
+    /// The figures of each run, in order.
+    pub fn each(&self) -> &[OfSeed] {
+        &self.each
+    }
+
+    /// The implementation as an addition to a name; empty for Squall's own.
+    pub(super) fn with(&self) -> String {
+        with_other(self.implementation)
+    }
+}
+
+/// A line for each run that lost acknowledged writes.
+pub(crate) fn lost_writes(runs: &[Figures], form: &Form<'_>) -> String {
+    let mut page = Page::new(form);
+    for run in runs {
+        let name = format!("{}{}", run.scenario, with_other(run.implementation));
+        run.lost_writes.iter().for_each(|lost| page.warning(&format!("{name}: {}.", lost.headline())));
+    }
+    page.text
+}
+
+/// A table with a row for each run.
+pub fn table(runs: &[Figures], form: &Form<'_>) -> String {
+    let mut page = Page::new(form);
+    let wide = form.width >= WIDE + 12;
+    let names = ["scenario", "with", "seed", "verdict", "elections", "vacant", "leader", "clients", "digest"];
+    let mut grid = Grid::with_head(names).numbers([2, 4, 5, 6, 7]);
+    for run in runs {
+        let digest = run.digest.to_string();
+        let row = vec![
+            run.scenario.clone(),
+            run.implementation.name().to_owned(),
+            run.seed.to_string(),
+            run.verdict.to_string(),
+            count(run.elections),
+            run.vacant.iter().max().map_or("-".into(), |longest| short(*longest)),
+            run.with_leader().text(),
+            run.served().text(),
+            if wide { digest } else { digest[..8].to_owned() },
+        ];
+        grid.push_styled(row, [(3, verdict_style(run.verdict))]);
+    }
+    let has_others = runs.iter().any(|run| run.implementation.other().is_some());
+    page.grid(if has_others { grid } else { grid.without(&[1]) });
+    page.paragraph(
+        &format!(
+            "elections: number of elections won. vacant: longest period without a leader. leader: share of the run with one. \
+             clients: share of operations that completed. digest: of all records{}.",
+            if wide { "" } else { ", its first 8 digits" }
+        ),
+        FAINT,
+    );
+    page.text
+}

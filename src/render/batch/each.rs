@@ -1,0 +1,67 @@
+//! The figures of each run in a summary, by which two summaries are compared.
+
+use super::Figures;
+use serde::Serialize;
+use squall_core::trace::Digest;
+use squall_judges::report::RunVerdict;
+
+/// The figures of a run in the JSON summary.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct OfSeed {
+    /// The seed; serialized as text, since not every JSON reader keeps 64 bits.
+    #[serde(serialize_with = "crate::render::json::as_text")]
+    pub seed: u64,
+    /// The verdict.
+    pub verdict: RunVerdict,
+    /// The digest of all records.
+    pub digest: Digest,
+    /// The reason for the verdict, if the run did not pass.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reason: Option<Box<str>>,
+    /// Virtual time, in nanoseconds.
+    pub simulated_ns: u64,
+    /// Time without a leader, in nanoseconds.
+    pub leaderless_ns: u64,
+    /// Number of periods without a leader.
+    pub spans: u32,
+    /// The longest of these, in nanoseconds.
+    pub longest_ns: u64,
+    /// Number of elections won.
+    pub elections: u64,
+    /// Number of leader changes, including the same leader in a later term.
+    pub leader_changes: u64,
+    /// Number of client operations.
+    pub invoked: u64,
+    /// Number of completed client operations.
+    pub done: u64,
+    /// Their mean latency, in nanoseconds; none if there were none.
+    pub latency_mean_ns: Option<u64>,
+    /// Their 99th percentile.
+    pub latency_p99_ns: Option<u64>,
+}
+
+impl OfSeed {
+    pub(super) fn new(run: &Figures) -> Self {
+        Self {
+            seed: run.seed,
+            verdict: run.verdict,
+            digest: run.digest,
+            reason: run.reason.as_deref().map(Box::from),
+            simulated_ns: run.simulated.nanos(),
+            leaderless_ns: run.leaderless.nanos(),
+            spans: u32::try_from(run.vacant.len()).unwrap_or(u32::MAX),
+            longest_ns: run.vacant.iter().max().map_or(0, |longest| longest.nanos()),
+            elections: run.elections,
+            leader_changes: run.leader_changes,
+            invoked: run.invoked,
+            done: run.done,
+            latency_mean_ns: run.latency.map(|latency| latency.mean),
+            latency_p99_ns: run.latency.map(|latency| latency.p99),
+        }
+    }
+
+    /// The time with an effective leader, and all time, in nanoseconds.
+    pub fn with_leader(&self) -> (u64, u64) {
+        (self.simulated_ns - self.leaderless_ns.min(self.simulated_ns), self.simulated_ns)
+    }
+}

@@ -1,0 +1,113 @@
+//! Sums over runs, with the seeds of extreme runs.
+
+use super::Figures;
+use crate::render::times::short_ns;
+use serde::Serialize;
+use squall_judges::report::StandstillSums;
+use squall_judges::report::format::{count, percent};
+use std::collections::BTreeMap;
+
+/// A share as two integers.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub(super) struct Share {
+    pub(super) part: u128,
+    pub(super) whole: u128,
+}
+
+impl Share {
+    pub(super) fn is_below(self, other: Self) -> bool {
+        // The factors are sums of 64-bit numbers of a single run each.
+        self.part * other.whole < other.part * self.whole
+    }
+
+    pub(super) fn float(self) -> Option<f64> {
+        (self.whole > 0).then(|| self.part as f64 / self.whole as f64)
+    }
+
+    pub(super) fn text(self) -> String {
+        self.float().map_or("-".into(), percent)
+    }
+}
+
+/// A share over many runs, and the run with the lowest one.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Shares {
+    pub(super) all: Share,
+    pub(super) least: Option<(Share, u64)>,
+}
+
+impl Shares {
+    pub(super) fn add(&mut self, share: Share, seed: u64) {
+        self.all.part += share.part;
+        self.all.whole += share.whole;
+        if share.whole > 0 && self.least.is_none_or(|(least, _)| share.is_below(least)) {
+            self.least = Some((share, seed));
+        }
+    }
+
+    pub(super) fn least_text(&self) -> String {
+        self.least
+            .map_or(String::new(), |(share, seed)| format!("; lowest {}, with seed {seed}", share.text()))
+    }
+}
+
+/// Runs in which waived safety rules were broken.
+#[derive(Clone, Debug, Default, Serialize)]
+pub(super) struct Waived {
+    pub(super) runs: u64,
+    /// Number of runs for each rule.
+    rules: BTreeMap<&'static str, u64>,
+}
+
+impl Waived {
+    pub(super) fn add(&mut self, run: &Figures) {
+        self.runs += u64::from(!run.waived.is_empty());
+        for rule in &run.waived {
+            *self.rules.entry(rule).or_default() += 1;
+        }
+    }
+
+    pub(super) fn text(&self) -> String {
+        let rules = self.rules.iter().map(|(rule, runs)| format!("{rule} in {}", count(*runs)));
+        let rules = rules.collect::<Vec<_>>().join(", ");
+        format!("runs that broke waived safety rules, which is no failure: {rules}")
+    }
+}
+
+/// Periods with a leader but without progress, over all runs.
+#[derive(Clone, Debug, Default, Serialize)]
+pub(super) struct Standstills {
+    pub(super) count: u64,
+    total_ns: u64,
+    longest_ns: u64,
+    /// Seed of the first run with the longest, as text.
+    seed: Option<String>,
+}
+
+impl Standstills {
+    pub(super) fn add(&mut self, sums: &StandstillSums, seed: u64) {
+        self.count += sums.count;
+        self.total_ns += sums.total_ns;
+        if sums.count > 0 && (self.seed.is_none() || sums.longest_ns > self.longest_ns) {
+            (self.longest_ns, self.seed) = (sums.longest_ns, Some(seed.to_string()));
+        }
+    }
+
+    pub(super) fn text(&self) -> String {
+        let longest = self.seed.as_ref().map_or(String::new(), |seed| {
+            format!("; the longest {}, with seed {seed}", short_ns(self.longest_ns))
+        });
+        let total = short_ns(self.total_ns);
+        format!(
+            "periods with a leader in which clients waited longer than the minimum election timeout and no entry \
+             took effect; {total} in total{longest}"
+        )
+    }
+}
+
+/// Keeps the greater value and its first seed.
+pub(super) fn greatest<T: PartialOrd>(kept: &mut Option<(T, u64)>, value: T, seed: u64) {
+    if kept.as_ref().is_none_or(|(greatest, _)| value > *greatest) {
+        *kept = Some((value, seed));
+    }
+}

@@ -1,0 +1,325 @@
+//! The summary of many runs as text, and as blocks for the other forms.
+
+use super::intervals::{Intervals, Known, PERCENTILES};
+use super::{Batch, CauseSum, Figures, LISTED};
+use crate::render::page::{BAD, Block, FAINT, Form, Grid, Page, blocks};
+use crate::render::text;
+use crate::render::times::{short_mean, short_ns};
+use anstyle::Style;
+use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, has_percentile};
+use squall_judges::report::format::{at_most, count, counted, percent, wrap};
+use squall_judges::report::{Cause, ExtendedReport, RunVerdict, option_of_other, shell_word};
+use std::ops::Range;
+
+/// The parts of the summary.
+pub(in crate::render) struct Parts {
+    /// The acknowledged writes that were lost.
+    pub(in crate::render) lost_writes: Vec<Block>,
+    /// The figures.
+    pub(in crate::render) summary: Vec<Block>,
+    /// The lengths of periods without a leader.
+    pub(in crate::render) spans: Vec<Block>,
+    /// Their causes.
+    pub(in crate::render) causes: Vec<Block>,
+    /// The failed runs, with details of the first.
+    pub(in crate::render) failed: Vec<Block>,
+}
+
+impl Batch {
+    /// The summary as text, followed by the failed runs, the first of them in full. With `brief` only these.
+    pub fn render(&self, form: &Form<'_>, brief: bool) -> String {
+        self.render_with(form, brief, text::full_among_others)
+    }
+
+    /// The same with the first failed run as `report` shows it.
+    pub(crate) fn render_with(
+        &self,
+        form: &Form<'_>,
+        brief: bool,
+        report: fn(&ExtendedReport, &Form<'_>) -> String,
+    ) -> String {
+        let mut page = Page::new(form);
+        if !brief || self.failed() || !self.lost_writes.is_empty() {
+            page.title(&self.scenario, &format!("{}, {}{}", self.file, self.seeds_text(), self.with()));
+            self.lost_writes.show(self.total.runs, &mut page);
+            page.package(self.implementation);
+        }
+        if !brief {
+            page.gap();
+            self.summary(&mut page);
+            self.spans(&mut page);
+            self.causes(&mut page);
+        }
+        self.failures(&mut page);
+        if let Some(first) = &self.first {
+            page.gap();
+            page.text += &report(first, form);
+        }
+        page.text
+    }
+
+    /// The parts of the summary.
+    pub(in crate::render) fn parts(&self, kind: &dyn Fn(u8) -> String) -> Parts {
+        let mut failed = blocks(kind, |page| self.failures(page));
+        if let Some(first) = &self.first {
+            failed.push(Block::Heading("The first that failed".into(), format!("seed {}", first.seed)));
+            let parts = text::parts(first, kind);
+            failed.extend(parts.harm.into_iter().chain(parts.failures));
+        }
+        Parts {
+            lost_writes: blocks(kind, |page| self.lost_writes.show(self.total.runs, page)),
+            summary: blocks(kind, |page| {
+                page.heading("All runs", "");
+                self.summary(page);
+            }),
+            spans: blocks(kind, |page| self.spans(page)),
+            causes: blocks(kind, |page| self.causes(page)),
+            failed,
+        }
+    }
+
+    /// The conclusion in one sentence. If none of n seeds fails, then with 95 % confidence at most 3 in n do (the rule of three).
+    pub(in crate::render) fn statement(&self) -> String {
+        let seeds = counted(self.total.runs, "seed");
+        let Interval { low, high } = self.intervals().failed;
+        let vacuous = self.verdicts.get(&RunVerdict::Vacuous).copied().unwrap_or(0);
+        if vacuous > 0 && vacuous == self.total.failed {
+            return format!("{} of {seeds} showed too little for a verdict", count(vacuous));
+        }
+        match (self.total.failed, self.total.runs) {
+            (0, 0..=3) => format!("no failure in {seeds}"),
+            (0, _) => {
+                format!("no failure in {seeds}: at most {} of seeds fail (95 % confidence)", at_most(high))
+            }
+            (failed, _) => format!(
+                "{} of {seeds} failed: {} to {} of seeds do (95 %)",
+                count(failed),
+                percent(low),
+                percent(high)
+            ),
+        }
+    }
+
+    fn summary(&self, page: &mut Page<'_>) {
+        let grid = self.figures(page.room() - 55);
+        let has = |why: Missing| grid.rows.iter().any(|row| row[2] == why.text());
+        let (has_too_few, has_all_the_same) = (has(Missing::TooFew), has(Missing::AllTheSame));
+        page.grid(grid);
+        if self.has_medians_alone() {
+            let note = format!(
+                "median, 95 %: confidence interval of the median. The interval of a mean needs {FEWEST} runs."
+            );
+            page.paragraph(&note, FAINT);
+        }
+        if has_too_few {
+            let note = format!(
+                "too few: the interval of a median needs {FEWEST_FOR_MEDIAN} runs, that of a mean {FEWEST}."
+            );
+            page.paragraph(&note, FAINT);
+        }
+        if has_all_the_same {
+            let note = "all the same: every run had this value, so there is no estimate of the variation.";
+            page.paragraph(note, FAINT);
+        }
+        page.paragraph(&format!("Shown: {}.", self.statement()), Style::new());
+        self.groups.show(page);
+    }
+
+    /// The table of figures, with definitions wrapped to `room` characters.
+    fn figures(&self, room: usize) -> Grid {
+        let runs = self.total.runs;
+        let intervals = self.intervals();
+        let interval = if self.has_medians_alone() { "median, 95 %" } else { "95 % interval" };
+        let mut grid = Grid::with_head(["figure", "value", interval, "what it is"]).numbers([1]);
+        let known = |it: Known, text: &dyn Fn(f64) -> String| match it.median {
+            Some(median) if self.has_medians_alone() => range(median, text),
+            _ => range_or_why(it.mean, text),
+        };
+        let mut row = |name: &str, value: String, interval: String, meaning: String| {
+            grid.push_styled(vec![name.into(), value, interval, wrap(&meaning, room)], [(3, FAINT)]);
+        };
+        row("runs", count(runs), String::new(), self.ended());
+        let meaning = format!("share of time with a leader{}", self.leader.least_text());
+        row("leader availability", self.leader.all.text(), known(intervals.leader, &percent), meaning);
+        if self.clients.all.whole > 0 {
+            let meaning = format!("share of operations that completed{}", self.clients.least_text());
+            row("client availability", self.clients.all.text(), known(intervals.clients, &percent), meaning);
+            let standstills = &self.standstills;
+            row("leader, no progress", count(standstills.count), String::new(), standstills.text());
+        }
+        let leaderless: u128 = self.each.iter().map(|run| u128::from(run.leaderless_ns)).sum();
+        let leaderless = (leaderless / u128::from(runs.max(1))) as u64;
+        let meaning = "mean time without a leader in a run".into();
+        row("without leader", short_ns(leaderless), known(intervals.leaderless, &short_mean), meaning);
+        let most = self.most_elections.filter(|(most, _)| most * runs != self.elections);
+        let most =
+            most.map_or(String::new(), |(most, seed)| format!("; most {}, with seed {seed}", count(most)));
+        let mean = self.elections as f64 / runs.max(1) as f64;
+        let interval = known(intervals.elections, &|value| format!("{value:.2}"));
+        let meaning = format!("elections won{most}");
+        row("elections per run", format!("{mean:.2}"), interval, meaning);
+        if self.waived.runs > 0 {
+            row("waived violations", count(self.waived.runs), String::new(), self.waived.text());
+        }
+        let highest = self.terms.map_or("-".into(), |(terms, _)| count(terms));
+        let seed = self.terms.map_or(String::new(), |(_, seed)| format!(", with seed {seed}"));
+        row("highest term", highest, String::new(), format!("of any node{seed}"));
+        grid
+    }
+
+    /// Whether there are enough runs for intervals of medians, but not of means.
+    fn has_medians_alone(&self) -> bool {
+        (FEWEST_FOR_MEDIAN..FEWEST).contains(&self.each.len())
+    }
+
+    /// The verdicts, and why runs are missing.
+    fn ended(&self) -> String {
+        let ended = self.verdicts.iter().map(|(verdict, runs)| format!("{verdict}: {}", count(*runs)));
+        let mut ended = ended.collect::<Vec<_>>().join("; ");
+        let planned = self.seeds.end - self.seeds.start;
+        if self.total.runs < planned {
+            let why = if self.was_interrupted { "interrupted" } else { "stopped at the first that failed" };
+            ended += &format!("; {why}, of {}", count(planned));
+        }
+        ended
+    }
+
+    fn spans(&self, page: &mut Page<'_>) {
+        let spans = self.vacant.len() as u64;
+        page.heading("Outages without a leader", &format!("{} in all runs", count(spans)));
+        if spans == 0 {
+            return;
+        }
+        let mut grid = Grid::with_head(["figure", "length", "95 % interval"]).numbers([1]);
+        let mut sorted = self.vacant.clone();
+        sorted.sort_unstable();
+        let mean = sorted.iter().map(|length| u128::from(*length)).sum::<u128>() / u128::from(spans);
+        let interval = range_or_why(self.intervals().span, &short_mean);
+        grid.rows.push(vec!["mean".into(), short_ns(mean as u64), interval]);
+        for ((name, tenths), interval) in PERCENTILES.iter().zip(&self.intervals().spans) {
+            let rank = (u128::from(spans) * u128::from(*tenths)).div_ceil(1_000) as usize;
+            let length = has_percentile(spans, *tenths).then(|| short_ns(sorted[rank - 1]));
+            let why = if length.is_some() { Missing::TooFew.text() } else { "" };
+            let interval = interval.map_or(why.into(), |it| range(it, &short_mean));
+            grid.rows.push(vec![(*name).into(), length.unwrap_or("-".into()), interval]);
+        }
+        let longest = self.longest.map_or("max".into(), |(_, seed)| format!("max, with seed {seed}"));
+        grid.rows.push(vec![longest, short_ns(sorted[sorted.len() - 1]), String::new()]);
+        page.grid(grid);
+        let text = format!(
+            "Lengths over all runs; percentiles by nearest rank, without a number if no period is longer. too few: the interval of a percentile \
+             needs 20 runs with a period and ten longer ones, that of the mean {FEWEST} runs."
+        );
+        page.paragraph(&text, FAINT);
+    }
+
+    fn causes(&self, page: &mut Page<'_>) {
+        if self.causes.is_empty() {
+            return;
+        }
+        page.heading("Causes", "why there was no leader");
+        let mut grid = Grid::with_head(["cause", "time", "share", "periods", "runs"]).numbers(1..5);
+        let all: f64 = self.causes.values().map(|sum| sum.time_ns as f64).sum();
+        for (cause, sum) in self.causes_by_time() {
+            let share = if all > 0.0 { percent(sum.time_ns as f64 / all) } else { "-".into() };
+            let time = short_ns(sum.time_ns);
+            grid.rows.push(vec![cause.to_string(), time, share, count(sum.spans), count(sum.runs)]);
+        }
+        page.grid(grid);
+        page.paragraph(
+            "time: in all runs. share: of all time without a leader. periods: those with this main cause. runs: those with any time due to \
+             it. `squall explain` shows the evidence for one run.",
+            FAINT,
+        );
+    }
+
+    /// The causes, ordered by their time.
+    pub(in crate::render) fn causes_by_time(&self) -> Vec<(Cause, CauseSum)> {
+        let mut all: Vec<_> = self.causes.iter().map(|(cause, sum)| (*cause, *sum)).collect();
+        all.sort_by_key(|(cause, sum)| (std::cmp::Reverse(sum.time_ns), *cause));
+        all
+    }
+
+    fn failures(&self, page: &mut Page<'_>) {
+        if !self.failed() {
+            return;
+        }
+        page.heading("Failed", &format!("{} of {} runs", count(self.total.failed), count(self.total.runs)));
+        failing(page, &self.failing);
+        if let Some(more) = self.total.failed.checked_sub(LISTED as u64).filter(|more| *more > 0) {
+            page.paragraph(&format!("and {} more", count(more)), FAINT);
+        }
+    }
+
+    /// Confidence intervals of the percentiles: the share of longer periods, and the interval in nanoseconds.
+    pub(in crate::render) fn marks(&self) -> Vec<(f64, (u64, u64))> {
+        let marks = PERCENTILES.iter().zip(&self.intervals().spans).filter_map(|((_, tenths), interval)| {
+            let Interval { low, high } = (*interval)?;
+            Some((1.0 - *tenths as f64 / 1_000.0, (low.max(0.0) as u64, high.max(0.0) as u64)))
+        });
+        marks.collect()
+    }
+
+    /// The command that repeats all runs.
+    pub(in crate::render) fn replay(&self) -> String {
+        let Range { start, end } = self.seeds;
+        format!(
+            "{} run {} --seeds {start}..{end}{}",
+            self.implementation.program(),
+            shell_word(&self.file),
+            option_of_other(self.implementation)
+        )
+    }
+
+    pub(in crate::render) fn seeds_text(&self) -> String {
+        format!("seeds {}..{}", self.seeds.start, self.seeds.end)
+    }
+
+    pub(super) fn intervals(&self) -> &Intervals {
+        self.intervals.get_or_init(|| Intervals::new(self))
+    }
+}
+
+/// An interval as text; one number if its ends are the same.
+fn range(interval: Interval, text: &dyn Fn(f64) -> String) -> String {
+    let (low, high) = (text(interval.low), text(interval.high));
+    if low == high { low } else { format!("{low} - {high}") }
+}
+
+/// An interval as text, or why there is none.
+fn range_or_why(interval: Result<Interval, Missing>, text: &dyn Fn(f64) -> String) -> String {
+    interval.map_or_else(|why| why.text().into(), |it| range(it, text))
+}
+
+/// A line for each failed run. If it is too long the command goes below it, unbroken, so that it can be copied.
+fn failing(page: &mut Page<'_>, runs: &[Figures]) {
+    let mut grid = Grid { names: &["verdict", "reason", "command to repeat it"], ..Grid::default() };
+    let mut rows = Vec::new();
+    for run in runs {
+        let (verdict, reason) = (run.verdict.to_string(), run.reason.clone().unwrap_or_default());
+        let [code, line] =
+            run.replay.as_ref().map(|it| [format!("`{it}`"), format!("replay: {it}")]).unwrap_or_default();
+        grid.push_styled(vec![verdict.clone(), reason.clone(), code], [(1, BAD)]);
+        rows.push([verdict, reason, line]);
+    }
+    let mut text = String::new();
+    let widest = |column: usize| rows.iter().map(|row| row[column].chars().count()).max().unwrap_or(0);
+    let (verdicts, reasons, commands) = (widest(0), widest(1), widest(2));
+    let fits = verdicts + 2 + reasons + 2 + commands <= page.room();
+    for [verdict, reason, replay] in &rows {
+        let verdict =
+            format!("{}{}  ", page.styled(BAD, verdict), " ".repeat(verdicts - verdict.chars().count()));
+        if fits {
+            text += format!("  {verdict}{reason:reasons$}  {replay}").trim_end();
+            text.push('\n');
+            continue;
+        }
+        let reason = wrap(reason, page.room().saturating_sub(verdicts + 2));
+        let below = format!("\n{}", " ".repeat(verdicts + 4));
+        text += &format!("  {verdict}{}\n", reason.replace('\n', &below));
+        if !replay.is_empty() {
+            text += &format!("    {replay}\n");
+        }
+    }
+    page.add_as(Block::Table(grid), &text);
+}

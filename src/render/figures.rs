@@ -1,0 +1,363 @@
+//! The figures of a run, each with its definition.
+
+use super::page::{FAINT, Grid};
+use super::text::{WITHOUT_SERVICE, blamed_faults};
+use super::times::short_ns;
+use squall_core::replica::NoChange;
+use squall_core::time::{Duration, Time};
+use squall_judges::report::format::{count, counted, moment, percent, short, wrap};
+use squall_judges::report::{Breakers, Counters, ExtendedReport, Flooded, FrameFaults, Inbox, Lag, Report};
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+use std::fmt::Display;
+
+/// The table of a run's figures, with definitions wrapped to `room` characters. Features that the run did not use are left out.
+pub(super) fn table(report: &ExtendedReport, room: usize) -> Grid {
+    let grid = Grid { right: vec![1], names: &["figure", "value", "definition"], ..Grid::default() };
+    let mut table = Table { grid, room };
+    let (counters, has_clients) = (&report.counters, report.service.invoked > 0);
+    table.leadership(report);
+    if has_clients {
+        table.service(report);
+        table.standstills(report);
+        table.latency(report);
+    }
+    table.messages(counters);
+    table.message_faults(&counters.frame_faults);
+    if has_clients {
+        table.requests(report);
+    }
+    table.floods(&counters.floods);
+    table.defences(counters);
+    table.reads(counters);
+    table.sessions(counters);
+    table.transfers(counters);
+    table.changes(counters);
+    table.snapshots(counters);
+    report.inboxes.iter().for_each(|inbox| table.inboxes(inbox));
+    table.grid
+}
+
+/// For how long and how far each member lagged, the longest first.
+pub(super) fn lagging(report: &ExtendedReport) -> Vec<String> {
+    let end = Time::ZERO + report.simulated;
+    let nodes: BTreeSet<_> = report.lags.iter().map(|lag| lag.node).collect();
+    let describe = |node| {
+        let lags = || report.lags.iter().filter(|lag| lag.node == node);
+        let time = lags().fold(Duration::ZERO, |sum, lag| sum + lag.to.unwrap_or(end).since(lag.from));
+        let extent = lag_extent(&lags().collect::<Vec<_>>());
+        // A fault that caused an outage is explained there.
+        let own = report.lags.iter().enumerate().filter(|(_, lag)| lag.node == node);
+        let longest = own.max_by_key(|(_, lag)| lag.to.unwrap_or(end).since(lag.from));
+        let is_known =
+            |name: &&str| (0..report.outages.len()).any(|it| report.outage_faults(it).contains(name));
+        let cause = match longest.map(|(place, lag)| (&lag.why, report.lag_faults(place))) {
+            Some((Some(why), faults)) if faults.is_empty() || !faults.iter().all(is_known) => {
+                format!("; it fell behind when {why}{}", blamed_faults(&faults))
+            }
+            _ => String::new(),
+        };
+        (Reverse(time), format!("{node} for {} {extent}{cause}", short(time)))
+    };
+    let sorted: BTreeSet<_> = nodes.into_iter().map(describe).collect();
+    sorted.into_iter().map(|(_, text)| text).collect()
+}
+
+/// How far a member was behind in these lags, and what came of it: "by up to 9 entries, got 1 snapshot".
+pub(crate) fn lag_extent(lags: &[&Lag]) -> String {
+    let entries = counted_entries(lags.iter().map(|lag| lag.entries).max().unwrap_or(0));
+    let sent = lags.iter().map(|lag| lag.snapshots_sent).sum();
+    let snapshots = match lags.iter().map(|lag| lag.snapshots).sum() {
+        got if got < sent => format!(", got {got} of {} sent to it", counted(sent, "snapshot")),
+        0 => String::new(),
+        snapshots => format!(", got {}", counted(snapshots, "snapshot")),
+    };
+    let never = if lags.iter().any(|lag| lag.to.is_none()) { ", still behind at the end" } else { "" };
+    let periods = match lags.len() {
+        1 => String::new(),
+        periods => format!(" in {periods} periods"),
+    };
+    format!("by up to {entries}{periods}{snapshots}{never}")
+}
+
+fn counted_entries(entries: u64) -> String {
+    if entries == 1 { "1 entry".into() } else { format!("{} entries", count(entries)) }
+}
+
+struct Table {
+    grid: Grid,
+    /// Width of the definitions.
+    room: usize,
+}
+
+impl Table {
+    fn add(&mut self, name: &str, value: String, meaning: &str) {
+        let style = (!meaning.is_empty()).then_some((2, FAINT));
+        self.grid.push_styled(vec![name.into(), value, wrap(meaning, self.room)], style);
+    }
+
+    fn count(&mut self, name: &str, number: u64, meaning: &str) {
+        self.add(name, count(number), meaning);
+    }
+
+    fn count_if_any(&mut self, name: &str, number: u64, meaning: &str) {
+        if number > 0 {
+            self.count(name, number, meaning);
+        }
+    }
+
+    /// Adds a total with the reasons that occurred, or with `otherwise` if none did.
+    fn by_reason(&mut self, name: &str, reasons: &[(impl Display, u64)], otherwise: &str) {
+        self.count(name, total(reasons), occurred(reasons).as_deref().unwrap_or(otherwise));
+    }
+
+    fn leadership(&mut self, report: &ExtendedReport) {
+        let counters = &report.counters;
+        let available = report.leader_availability().map_or("-".into(), percent);
+        self.add("leader availability", available, "share of the run with a leader that can reach a quorum");
+        let longest = report.elections.iter().map(|election| election.vacant).max().unwrap_or_default();
+        let meaning = format!("in total; the longest period lasted {}", short(longest));
+        self.add("without a leader", short(report.leaderless()), &meaning);
+        self.count("terms", counters.terms, "highest term of any node");
+        self.count("candidacies", counters.candidacies, "how often a node started an election");
+        self.count("elections", counters.elections, "how often a node won one");
+        self.count("leader changes", counters.leader_changes, "including the same leader in a later term");
+        let lagging = lagging(report);
+        self.count_if_any("members that lagged", lagging.len() as u64, &lagging.join("; "));
+    }
+
+    fn service(&mut self, report: &Report) {
+        let service = &report.service;
+        let available = report.client_availability().map_or("-".into(), percent);
+        let meaning =
+            format!("{} completed, of {}", count(service.done), counted(service.invoked, "operation"));
+        self.add("client availability", available, &meaning);
+        let [refused, unknown, open] = [service.refused, service.unknown, service.open].map(count);
+        let meaning =
+            format!("refused: {refused}; without an answer in time: {unknown}; open at the end: {open}");
+        self.count("not done", service.invoked - service.done, &meaning);
+        let longest = service.windows.iter().max_by_key(|window| (window.length(), Reverse(window.from)));
+        let longest = longest.map_or(String::new(), |window| {
+            format!(
+                ", the longest {} from {} to {}",
+                short(window.length()),
+                moment(window.from),
+                moment(window.to)
+            )
+        });
+        let unserved = service.windows.iter().fold(Duration::ZERO, |sum, window| sum + window.length());
+        let meaning = format!(
+            "times without service of more than {} (the minimum election timeout), {WITHOUT_SERVICE}; {} in total{longest}",
+            service.threshold,
+            short(unserved)
+        );
+        self.count("unavailable windows", service.windows.len() as u64, &meaning);
+    }
+
+    /// The periods with a leader but without progress.
+    fn standstills(&mut self, report: &Report) {
+        let sums = report.standstill_sums();
+        let longest = sums.longest_from_ns.map_or(String::new(), |from| {
+            format!(", the longest {} from {} on", short_ns(sums.longest_ns), moment(Time::from_nanos(from)))
+        });
+        let meaning = format!(
+            "periods of more than {} with a leader in which clients waited, but no entry took effect and no operation \
+             completed; {} in total{longest}",
+            report.service.threshold,
+            short_ns(sums.total_ns)
+        );
+        self.count("leader, no progress", sums.count, &meaning);
+    }
+
+    fn latency(&mut self, report: &Report) {
+        let Some(latency) = report.service.latency else { return };
+        self.add("client latency mean", short_ns(latency.mean), "of completed operations");
+        self.add("client latency p50", short_ns(latency.p50), "percentiles are samples, by nearest rank");
+        self.add("client latency p90", short_ns(latency.p90), "");
+        self.add("client latency p99", short_ns(latency.p99), "");
+        self.add("client latency max", short_ns(latency.max), "");
+    }
+
+    fn messages(&mut self, counters: &Counters) {
+        self.count("messages sent", counters.frames_sent, "between nodes");
+        self.count("messages delivered", counters.frames_delivered, "including duplicates");
+        self.by_reason("messages lost", &counters.frames_lost.by_reason(), "on their way");
+        self.count("messages duplicated", counters.frames_duplicated, "on their way");
+        let rejected = counters.frames_rejected.by_reason();
+        self.by_reason("messages rejected", &rejected, "by the receiver, before Raft saw them");
+        self.count(
+            "stale replies",
+            counters.replies_stale,
+            "arrived when the node no longer waited for them",
+        );
+        self.count("calls failed", counters.calls_failed, "requests between nodes without an answer in time");
+        self.count("entries committed", counters.entries_committed, "highest index known to be committed");
+        let rejected = counters.client_frames_rejected.by_reason();
+        if let Some(why) = occurred(&rejected) {
+            self.count("client messages rejected", total(&rejected), &format!("to or from clients; {why}"));
+        }
+    }
+
+    /// Faults that hit messages, and how many of the altered ones were believed.
+    fn message_faults(&mut self, faults: &FrameFaults) {
+        self.count_if_any("messages corrupted", faults.corrupted, "number of changes on their way");
+        self.count_if_any("messages misdirected", faults.misdirected, "delivered to the wrong node");
+        self.count_if_any("messages replayed", faults.replayed, "old ones of the same link, delivered again");
+        self.count_if_any("messages delayed", faults.delayed, "by faults");
+        let meaning = format!("sent by a stranger; delivered: {}", count(faults.forged_delivered));
+        self.count_if_any("messages forged", faults.forged, &meaning);
+        if faults.corrupted + faults.forged > 0 {
+            self.count(
+                "messages believed",
+                faults.believed,
+                "corrupted or forged ones that passed every check",
+            );
+        }
+    }
+
+    /// Requests of clients.
+    fn requests(&mut self, report: &Report) {
+        let counters = &report.counters;
+        let ratio = |part: u64, whole: u64| match whole {
+            0 => "-".into(),
+            _ => format!("{:.2}", part as f64 / whole as f64),
+        };
+        let busy = if counters.requests_put_off > 0 { ", or busy" } else { "" };
+        let meaning = format!("by nodes that were no leader{busy}");
+        self.count("requests refused", counters.requests_refused, &meaning);
+        let commands = counters.requests_acknowledged + counters.floods.acknowledged;
+        let floods = if counters.floods.acknowledged > 0 { ", including those of floods" } else { "" };
+        let meaning = format!("messages delivered for each acknowledged request{floods}");
+        self.add("messages per command", ratio(counters.frames_delivered, commands), &meaning);
+        let each = ratio(counters.requests_sent, report.service.done);
+        let meaning = format!("by clients; {each} for each completed operation");
+        self.count("requests sent", counters.requests_sent, &meaning);
+        let spent = count(counters.retry_budgets_spent);
+        let meaning =
+            format!("early, since clients had reached their limit of retries; budgets spent: {spent}");
+        self.count_if_any("operations given up", counters.operations_forgone, &meaning);
+    }
+
+    fn floods(&mut self, floods: &Flooded) {
+        let Flooded { sent, lost, turned_away, refused, accepted, acknowledged } = *floods;
+        let parts = [
+            ("made entries", accepted),
+            ("acknowledged", acknowledged),
+            ("refused", refused),
+            ("turned away", turned_away),
+            ("lost", lost),
+        ];
+        let parts = occurred(&parts).map_or(String::new(), |parts| format!("; {parts}"));
+        self.count_if_any("requests of floods", sent, &format!("sent by faults, not by clients{parts}"));
+    }
+
+    /// What limits, access rights and circuit breakers kept away.
+    fn defences(&mut self, counters: &Counters) {
+        let meaning = "by leaders that were handing over or had reached a limit";
+        self.count_if_any("requests put off", counters.requests_put_off, meaning);
+        let denied = counters.frames_denied.by_reason();
+        if let Some(why) = occurred(&denied) {
+            self.count("messages denied", total(&denied), &why);
+        }
+        let Breakers { opened, probes_failed, probes_succeeded } = counters.breakers;
+        if opened > 0 {
+            let [succeeded, failed] = [probes_succeeded, probes_failed].map(count);
+            let meaning = format!("after failed calls; probes succeeded: {succeeded}, failed: {failed}");
+            self.count("breakers opened", opened, &meaning);
+            self.count("messages shed", counters.frames_shed, "not sent: open breaker or full queue");
+        }
+    }
+
+    /// Reads without a log entry.
+    fn reads(&mut self, counters: &Counters) {
+        let served = counters.reads_served.by_right();
+        if let Some(how) = occurred(&served) {
+            self.count("reads served", total(&served), &how);
+            self.count("read rounds", counters.read_rounds, "in which a leader confirmed its leadership");
+        }
+    }
+
+    fn sessions(&mut self, counters: &Counters) {
+        if counters.sessions_opened == 0 {
+            return;
+        }
+        let [expired, disowned] = [counters.sessions_expired, counters.commands_disowned].map(count);
+        self.count("sessions opened", counters.sessions_opened, &format!("by clients; expired: {expired}"));
+        let meaning = format!(
+            "repeated commands, answered from the session without effect; refused because the session was gone: {disowned}"
+        );
+        self.count("repeats answered", counters.repeats_answered, &meaning);
+    }
+
+    fn transfers(&mut self, counters: &Counters) {
+        let refused = counters.transfers_refused.by_reason();
+        if counters.transfers_begun == 0 && total(&refused) == 0 {
+            return;
+        }
+        let [asked, aborted] = [counters.transfers_asked, counters.transfers_aborted].map(count);
+        let meaning =
+            format!("of leadership; successors told to start an election: {asked}, aborted: {aborted}");
+        self.count("transfers begun", counters.transfers_begun, &meaning);
+        self.by_reason("transfers refused", &refused, "by the leader");
+    }
+
+    /// Membership changes.
+    fn changes(&mut self, counters: &Counters) {
+        if counters.changes_asked == 0 {
+            return;
+        }
+        // One counter stands for both reasons.
+        let refused = counters.changes_refused.by_reason().map(|(why, number)| match why {
+            NoChange::AnotherOpen => (format!("{why} (or max_learners is reached)"), number),
+            _ => (why.to_string(), number),
+        });
+        self.count("changes requested", counters.changes_asked, "of the members, by operators");
+        self.by_reason("changes refused", &refused, "by the node that got the request");
+        self.count("changes begun", counters.changes_begun, "by leaders");
+        self.count("changes done", counters.changes_done, "completed by the leader that began them");
+        let aborted = counters.changes_aborted.by_reason();
+        self.by_reason("changes aborted", &aborted, "by the leader that began them");
+    }
+
+    fn snapshots(&mut self, counters: &Counters) {
+        if counters.snapshots_taken + counters.snapshots_installed == 0 {
+            return;
+        }
+        let [installed, cut] = [counters.snapshots_installed, counters.logs_cut].map(count);
+        let meaning = format!(
+            "by nodes, of their own state; installed from a leader: {installed}, logs compacted: {cut}"
+        );
+        self.count("snapshots taken", counters.snapshots_taken, &meaning);
+    }
+
+    fn inboxes(&mut self, inbox: &Inbox) {
+        let meaning = "most messages that waited at one node, without the one being processed";
+        self.count("longest inbox", inbox.longest, meaning);
+        for (senders, lane) in [("nodes", &inbox.nodes), ("clients", &inbox.clients)] {
+            if let Some(waited) = lane.waited {
+                let [mean, p99, max] = [waited.mean, waited.p99, waited.max].map(short_ns);
+                let meaning = format!(
+                    "mean time from a message's arrival until its processing began; p99 {p99}, max {max}"
+                );
+                self.add(&format!("inbox wait of {senders}"), mean, &meaning);
+            }
+            let meaning = "messages dropped because the inbox was full";
+            self.count(&format!("inbox drops of {senders}"), lane.dropped, meaning);
+        }
+        let meaning =
+            "requests rejected at once because the inbox was full, as busy or with the leader's address";
+        self.count("turned away", inbox.turned_away, meaning);
+    }
+}
+
+fn total<R>(reasons: &[(R, u64)]) -> u64 {
+    reasons.iter().map(|(_, times)| times).sum()
+}
+
+/// The reasons that occurred, each with its number; none if none did.
+fn occurred(reasons: &[(impl Display, u64)]) -> Option<String> {
+    let occurred = reasons.iter().filter(|(_, times)| *times > 0);
+    let occurred: Vec<String> =
+        occurred.map(|(reason, times)| format!("{reason}: {}", count(*times))).collect();
+    (!occurred.is_empty()).then(|| occurred.join("; "))
+}

@@ -1,0 +1,63 @@
+//! The summary of many runs as an HTML page.
+
+use super::charts::VACANCIES;
+use super::tables::blocks;
+use super::{charts, class, page};
+use crate::render::batch::Batch;
+use crate::render::times::short_ns;
+use maud::{Markup, html};
+use squall_judges::report::format::count;
+
+/// The summary as a self-contained page. `kind` names kinds of message.
+pub fn render(batch: &Batch, kind: &dyn Fn(u8) -> String) -> String {
+    let parts = batch.parts(kind);
+    let body = html! {
+        h1 { (batch.scenario) }
+        (blocks(&parts.lost_writes))
+        (opening(batch))
+        (blocks(&parts.summary))
+        (outcomes(batch))
+        (blocks(&parts.failed))
+        (blocks(&parts.spans))
+        @if let Some(chart) = charts::vacancies(VACANCIES, batch.vacant.clone(), batch.marks()) { (chart.captioned()) }
+        (blocks(&parts.causes))
+        (causes(batch))
+    };
+    page(&format!("{}: {}", title(batch), batch.total().verdict), &body)
+}
+
+/// The distribution of periods without a leader as an SVG file; none if there are too few.
+pub fn picture(batch: &Batch) -> Option<String> {
+    let title = format!("{VACANCIES}: {}", title(batch));
+    charts::vacancies(&title, batch.vacant.clone(), batch.marks()).map(|chart| chart.file())
+}
+
+fn title(batch: &Batch) -> String {
+    format!("{}{}, {}", batch.scenario, batch.with(), batch.seeds_text())
+}
+
+/// The verdict and how to repeat the runs.
+fn opening(batch: &Batch) -> Markup {
+    let total = batch.total();
+    html! {
+        p.verdict { "Verdict: " strong class=(class(total.verdict)) { (total.verdict) } " (" (batch.statement()) ")" }
+        p { "digest: " code { (total.digest) } "; " code { (batch.file) } ", " (batch.seeds_text()) (batch.with()) }
+        div.scroll tabindex="0" role="region" aria-label="How to run it again" { pre { (batch.replay()) } }
+    }
+}
+
+/// A chart of the verdicts, if there are several.
+fn outcomes(batch: &Batch) -> Markup {
+    let parts: Vec<(String, u64)> =
+        batch.verdicts.iter().map(|(verdict, runs)| (verdict.to_string(), *runs)).collect();
+    let about = "Number of runs with each verdict. The table above has the numbers.";
+    charts::bar(("outcomes", "Verdicts", about), "runs", (&parts, &count))
+}
+
+/// A chart of the causes, if there are several.
+fn causes(batch: &Batch) -> Markup {
+    let parts: Vec<(String, u64)> =
+        batch.causes_by_time().into_iter().map(|(cause, sum)| (cause.to_string(), sum.time_ns)).collect();
+    let about = "Time without a leader in all runs, by cause. The table above has the numbers.";
+    charts::bar(("causes", "Causes of the time without a leader", about), "time", (&parts, &short_ns))
+}

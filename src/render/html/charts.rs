@@ -1,0 +1,256 @@
+//! Charts: periods without a leader, client operations over time, and what became of messages.
+
+use super::frame::{Axis, Drawing, Frame, LEFT, area_symbol, label, line_symbol, n, stack, step};
+use super::scatter::Scale;
+use super::{PICTURE_STYLE, tables};
+use crate::render::over_time;
+use crate::render::times::short_ns;
+use maud::{Markup, PreEscaped, html};
+use squall_judges::report::format::{count, short};
+use squall_judges::report::{Bucket, Report, Timelines};
+
+/// The title of the distribution of periods without a leader.
+pub(super) const VACANCIES: &str = "Outages without a leader";
+/// A distribution needs this many periods.
+const LEAST: usize = 2;
+/// Top and bottom of a plot.
+pub(super) const TOP: f64 = 10.0;
+pub(super) const BOTTOM: f64 = 182.0;
+pub(super) const HEIGHT: f64 = 210.0;
+
+/// Id, title and description of a chart.
+pub(super) type Labels<'a> = (&'a str, &'a str, &'a str);
+
+/// A chart that can be drawn in any width.
+pub(crate) struct Chart<'a> {
+    id: String,
+    title: String,
+    about: String,
+    draw: Box<dyn Fn(Frame) -> Drawing + 'a>,
+}
+
+impl<'a> Chart<'a> {
+    pub(super) fn new((id, title, about): Labels<'_>, draw: impl Fn(Frame) -> Drawing + 'a) -> Self {
+        Self { id: id.into(), title: title.into(), about: about.into(), draw: Box::new(draw) }
+    }
+
+    /// The chart in both widths. The style sheet shows the one that fits.
+    pub(crate) fn picture(&self) -> Markup {
+        html! { div.picture { @for frame in [Frame::WIDE, Frame::NARROW] { (self.svg(frame, (self.draw)(frame))) } } }
+    }
+
+    /// The same with its description below it.
+    pub(super) fn captioned(&self) -> Markup {
+        html! { (self.picture()) p.faint { (self.about) } }
+    }
+
+    /// The chart as an SVG file, with its own colours and a light background.
+    pub(crate) fn file(&self) -> String {
+        let (height, content) = (self.draw)(Frame::WIDE);
+        let content = html! {
+            style { (PreEscaped(PICTURE_STYLE)) }
+            rect.ground width=(n(Frame::WIDE.width)) height=(n(height)) {}
+            (content)
+        };
+        self.svg(Frame::WIDE, (height, content)).into_string() + "\n"
+    }
+
+    fn svg(&self, frame: Frame, (height, content): Drawing) -> Markup {
+        let view = format!("0 0 {} {}", n(frame.width), n(height));
+        let [title_id, about_id] =
+            ["title", "about"].map(|part| format!("{}-{part}-{}", self.id, frame.name));
+        html! {
+            svg xmlns="http://www.w3.org/2000/svg" class=(frame.name) viewBox=(view) role="img" aria-labelledby=(format!("{title_id} {about_id}")) {
+                title id=(title_id) { (self.title) }
+                desc id=(about_id) { (self.about) }
+                (content)
+            }
+        }
+    }
+}
+
+/// The distribution of periods without a leader; none if there are too few. `marks` are confidence intervals: the share of longer periods,
+/// and two lengths.
+pub(super) fn vacancies(
+    title: &str,
+    mut lengths: Vec<u64>,
+    marks: Vec<(f64, (u64, u64))>,
+) -> Option<Chart<'static>> {
+    if lengths.len() < LEAST {
+        return None;
+    }
+    lengths.sort_unstable();
+    let about = format!(
+        "The share of {} periods that lasted longer than a given time. Half lasted at most {}, the longest {}.",
+        count(lengths.len() as u64),
+        short_ns(lengths[(lengths.len() - 1) / 2]),
+        short_ns(lengths[lengths.len() - 1])
+    );
+    Some(Chart::new(("vacancies", title, &about), move |frame| distribution(frame, &lengths, &marks)))
+}
+
+/// The chart of sorted lengths.
+fn distribution(frame: Frame, lengths: &[u64], marks: &[(f64, (u64, u64))]) -> Drawing {
+    let all = lengths.len() as f64;
+    let mut least = 0.1;
+    while least > 1.0 / all {
+        least /= 10.0;
+    }
+    let scale = Scale { values: (least, 1.0), places: (BOTTOM, TOP) };
+    let axis = frame.axis(lengths.last().map_or(1, |last| last.saturating_add(last / 20)));
+    let mut path = format!("M{} {}", n(LEFT), n(TOP));
+    let mut drawn = LEFT;
+    for (shorter, length) in lengths.iter().enumerate() {
+        let (x, left) = (axis.x(*length), all - shorter as f64 - 1.0);
+        // Smaller steps are invisible.
+        if x - drawn >= 0.3 || left <= 20.0 {
+            let y = if left > 0.0 { scale.at(left / all) } else { BOTTOM };
+            path += &format!("H{}V{}", n(x), n(y));
+            drawn = x;
+        }
+    }
+    let levels = std::iter::successors(Some(1.0), |share| (*share > least * 1.5).then(|| share / 10.0));
+    let whiskers: String = marks
+        .iter()
+        .map(|(share, (low, high))| {
+            let (y, (low, width)) = (scale.at(*share), axis.span(*low, *high));
+            format!("M{0} {1}v8M{0} {2}h{3}M{4} {1}v8", n(low), n(y - 4.0), n(y), n(width), n(low + width))
+        })
+        .collect();
+    let content = html! {
+        @for share in levels { (axis.frame.level(scale.at(share), &tidy(share))) }
+        (axis.ticks(TOP, BOTTOM))
+        path.line d=(path) {}
+        @if !whiskers.is_empty() { path.lead d=(whiskers) {} }
+    };
+    let key = (!marks.is_empty()).then(|| (line_symbol("lead"), "95 % interval of a percentile"));
+    let caption = "share of outages without a leader that lasted longer (logarithmic)";
+    stack([frame.legend(caption, key.as_slice()), (HEIGHT, content)])
+}
+
+/// Named parts of a whole, and a function that formats their sizes.
+pub(super) type Parts<'a> = (&'a [(String, u64)], &'a dyn Fn(u64) -> String);
+
+/// A bar with this name, divided into parts; nothing unless there are several.
+pub(super) fn bar(labels: Labels<'_>, name: &str, parts: Parts<'_>) -> Markup {
+    html! { @if parts.0.len() > 1 { (Chart::new(labels, |frame| stacked(frame, name, parts)).captioned()) } }
+}
+
+/// A share in percent, without trailing zeros.
+pub(super) fn tidy(share: f64) -> String {
+    let percent = share * 100.0;
+    let text = format!("{percent:.6}");
+    format!("{} %", text.trim_end_matches('0').trim_end_matches('.'))
+}
+
+/// Client operations over time, and their latency.
+pub(super) fn service(report: &Report) -> Markup {
+    let Some(timelines) = report.timeline.as_ref().filter(|it| !it.buckets.is_empty()) else {
+        return html! {};
+    };
+    let end = report.simulated.nanos();
+    let each = short(timelines.bucket);
+    let done = count(timelines.buckets.iter().map(|it| it.done).sum());
+    let failed = count(timelines.buckets.iter().map(|it| it.failed).sum());
+    let about =
+        format!("Client operations by when they ended, for each {each}: {done} completed, {failed} failed.");
+    let latency = format!("Latency of completed operations, for each {each}: median and 99th percentile.");
+    html! {
+        h2 { "Service over time" }
+        (Chart::new(("operations", "Operations over time", &about), |frame| operations(timelines, frame.axis(end))).captioned())
+        @if timelines.buckets.iter().any(|bucket| bucket.latency.is_some()) {
+            (Chart::new(("latency", "Latency over time", &latency), |frame| latencies(timelines, frame.axis(end))).captioned())
+        }
+        details {
+            summary { "The same as a table" }
+            (tables::table("Operations by when they ended", &over_time::service(timelines)))
+        }
+    }
+}
+
+fn operations(timelines: &Timelines, axis: Axis) -> Drawing {
+    let most = timelines.buckets.iter().map(|it| it.done + it.failed).max().unwrap_or(0).max(1);
+    let step = step(most, 10).max(1) * 2;
+    let y = |number: u64| BOTTOM - (BOTTOM - TOP) * number as f64 / most as f64;
+    let bars = |from: &dyn Fn(&Bucket) -> u64, to: &dyn Fn(&Bucket) -> u64| {
+        let mut path = String::new();
+        for (begin, end, bucket) in
+            over_time::spans(timelines).filter(|(_, _, bucket)| to(bucket) > from(bucket))
+        {
+            let (x, width) = axis.span(begin, end);
+            let (low, high) = (y(from(bucket)), y(to(bucket)));
+            path += &format!("M{} {}h{}V{}h-{}z", n(x), n(low), n(width), n(high), n(width));
+        }
+        path
+    };
+    let content = html! {
+        @for at in (0..=most / step).map(|tick| tick * step) { (axis.frame.level(y(at), &count(at))) }
+        (axis.ticks(TOP, BOTTOM))
+        path.done.mark d=(bars(&|_| 0, &|it| it.done)) {}
+        path.failed d=(bars(&|it| it.done, &|it| it.done + it.failed)) {}
+    };
+    let keys = [(area_symbol("done"), "done"), (area_symbol("failed"), "failed (on top)")];
+    stack([axis.frame.legend("operations ended", &keys), (HEIGHT, content)])
+}
+
+fn latencies(timelines: &Timelines, axis: Axis) -> Drawing {
+    let known = timelines.buckets.iter().filter_map(|bucket| bucket.latency);
+    let most = known.clone().map(|it| it.p99).max().unwrap_or(1).max(1);
+    let least = known.map(|it| it.p50).min().unwrap_or(1).max(1);
+    let decade = |nanos: u64| 10_u64.pow(nanos.ilog10());
+    let (low, high) = (decade(least), decade(most).saturating_mul(10));
+    let scale = Scale { values: (low as f64, high as f64), places: (BOTTOM, TOP) };
+    let line = |of: &dyn Fn(&squall_judges::report::Summary) -> u64| {
+        let mut path = String::new();
+        let mut is_on = false;
+        for (begin, end, bucket) in over_time::spans(timelines) {
+            if let Some(latency) = &bucket.latency {
+                let y = n(scale.at(of(latency).max(1) as f64));
+                let start = if is_on { format!("V{y}") } else { format!("M{} {y}", n(axis.x(begin))) };
+                path += &format!("{start}H{}", n(axis.x(end)));
+            }
+            is_on = bucket.latency.is_some();
+        }
+        path
+    };
+    let levels = std::iter::successors(Some(low), |at| at.checked_mul(10).filter(|next| *next <= high));
+    let content = html! {
+        @for at in levels { (axis.frame.level(scale.at(at as f64), &label(at, at))) }
+        (axis.ticks(TOP, BOTTOM))
+        path.line.tail d=(line(&|it| it.p99)) {}
+        path.line d=(line(&|it| it.p50)) {}
+    };
+    let keys = [(line_symbol("line"), "median"), (line_symbol("line tail"), "99th percentile")];
+    stack([axis.frame.legend("latency (logarithmic)", &keys), (HEIGHT, content)])
+}
+
+/// What became of the messages between nodes.
+pub(super) fn frames(report: &Report) -> Markup {
+    let bars = over_time::frames(report);
+    if bars.is_empty() {
+        return html! {};
+    }
+    let about = "Messages between nodes. The first bar shows how many were delivered, including duplicates, and how many were lost; \
+         the others show why messages were lost or rejected.";
+    let draw = |frame| stack(bars.iter().map(|(bar, parts)| stacked(frame, bar, (parts, &count))));
+    html! {
+        h2 { "Messages between nodes" }
+        (Chart::new(("frames", "Messages between nodes", about), draw).captioned())
+        (tables::table("The same as a table", &over_time::frames_table(&bars)))
+    }
+}
+
+/// A bar with its parts, below a legend that names them in the same order.
+fn stacked(frame: Frame, bar: &str, (parts, shown): Parts<'_>) -> Drawing {
+    const CLASSES: [&str; 6] = ["done", "failed", "pre", "vacant", "follower", "fault"];
+    let all: u64 = parts.iter().map(|(_, size)| *size).sum::<u64>().max(1);
+    let names: Vec<String> = parts.iter().map(|(name, size)| format!("{name}: {}", shown(*size))).collect();
+    let (mut x, mut keys, mut drawn) = (6.0, Vec::new(), Vec::new());
+    for (((_, size), name), class) in parts.iter().zip(&names).zip(CLASSES.iter().cycle()) {
+        let width = ((frame.right() - 6.0) * *size as f64 / all as f64).max(2.0);
+        drawn.push(html! { rect class=(format!("mark {class}")) x=(n(x)) width=(n(width)) height="20" { title { (name) } } });
+        keys.push((area_symbol(class), name.as_str()));
+        x += width;
+    }
+    stack([frame.legend(bar, &keys), (30.0, html! { @for part in drawn { (part) } })])
+}

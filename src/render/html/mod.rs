@@ -1,0 +1,125 @@
+//! Reports as self-contained HTML pages.
+
+mod batch;
+mod charts;
+mod curves;
+pub(crate) mod diagnosis;
+mod frame;
+mod growth;
+mod scatter;
+mod tables;
+mod timeline;
+
+use super::batch::NotRun;
+use super::links::{Links, PAGE_LINK};
+use super::page::Block;
+use super::text;
+pub use batch::{picture as picture_batch, render as render_batch};
+pub(crate) use curves::{Axes, Curve, MOST as MOST_CURVES, curves};
+pub(crate) use growth::{Grown, growth};
+use maud::{DOCTYPE, Markup, PreEscaped, html};
+pub(crate) use scatter::{Dot, Look, scatter};
+use squall_core::plan::Implementation;
+use squall_judges::report::{ExtendedReport, Report, RunVerdict, with_other};
+pub(crate) use tables::{blocks, code, headed, table};
+
+/// The style sheet of pages.
+const STYLE: &str = include_str!("page.css");
+/// The style sheet of charts.
+const PICTURE_STYLE: &str = include_str!("picture.css");
+
+/// The report as a self-contained page. `kind` names kinds of message.
+pub fn render(report: &Report, kind: &dyn Fn(u8) -> String) -> String {
+    render_linked(&report.clone().into(), kind, &Links::default())
+}
+
+/// The same with links to the files beside it.
+pub(crate) fn render_linked(report: &ExtendedReport, kind: &dyn Fn(u8) -> String, links: &Links) -> String {
+    let parts = text::parts(report, kind);
+    let lengths = report.elections.iter().map(|election| election.vacant.nanos()).collect();
+    let body = html! {
+        h1 { (report.scenario) }
+        (blocks(&parts.harm))
+        (opening(report))
+        @if let Some(page) = &links.page { p { a href=(page) { (PAGE_LINK) } } }
+        (blocks(&parts.notes))
+        @if !report.about.is_empty() { p { (code(&report.about)) } }
+        @if let Some(timelines) = &report.timeline {
+            h2 { "Timeline" }
+            (timeline::chart(report, timelines).picture())
+            (timeline::table(timelines))
+        }
+        (blocks(&parts.failures))
+        (blocks(&parts.events))
+        @if let Some(chart) = charts::vacancies(charts::VACANCIES, lengths, Vec::new()) {
+            h3 { (charts::VACANCIES) }
+            (chart.captioned())
+        }
+        (charts::service(report))
+        (charts::frames(report))
+        (blocks(&parts.results))
+        h2 { "Parameters" }
+        (blocks(&parts.parameters))
+    };
+    page(&format!("{}{}: {}", report.scenario, with_other(report.implementation), report.verdict), &body)
+}
+
+/// The page about a scenario that was not run because this implementation can't express it.
+pub fn render_not_run(it: &NotRun, implementation: Implementation) -> String {
+    page_of(&it.title(implementation), &it.blocks(implementation))
+}
+
+/// A page with these blocks.
+pub(crate) fn page_of(title: &str, all: &[Block]) -> String {
+    page(title, &html! { h1 { (title) } (blocks(all)) })
+}
+
+/// A self-contained page.
+pub(crate) fn page(title: &str, body: &Markup) -> String {
+    let page = html! {
+        (DOCTYPE)
+        html lang="en" {
+            head {
+                meta charset="utf-8";
+                meta name="viewport" content="width=device-width, initial-scale=1";
+                meta name="color-scheme" content="light dark";
+                title { (title) }
+                style { (PreEscaped(PICTURE_STYLE)) (PreEscaped(STYLE)) }
+            }
+            body { main { (body) } }
+        }
+    };
+    page.into_string() + "\n"
+}
+
+/// The timeline of a run as an SVG file; none if it was not recorded.
+pub fn picture(report: &Report) -> Option<String> {
+    report.timeline.as_ref().map(|timelines| timeline::chart(report, timelines).file())
+}
+
+/// The verdict and how to repeat the run.
+fn opening(report: &Report) -> Markup {
+    html! {
+        p.verdict {
+            "Verdict: " strong class=(class(report.verdict)) { (report.verdict) }
+            @if let Some(reason) = report.reason() { " (" (reason) ")" }
+        }
+        p {
+            "digest: " code { (report.digest) }
+            "; " @if let Some(file) = &report.file { code { (file) } ", " }
+            "seed " (report.seed) (with_other(report.implementation))
+        }
+        @if let Some(replay) = report.replay() {
+            div.scroll tabindex="0" role="region" aria-label="How to run it again" { pre { (replay) } }
+        }
+    }
+}
+
+/// The CSS class of a verdict.
+pub(crate) fn class(verdict: RunVerdict) -> &'static str {
+    match verdict {
+        RunVerdict::Pass => "good",
+        RunVerdict::Vacuous | RunVerdict::Undecided => "odd",
+        _ => "bad",
+    }
+}

@@ -1,0 +1,182 @@
+//! The model of a document: headings, paragraphs and tables.
+//!
+//! **All forms of a report are made from the same blocks**, which `terminal`, `markdown` and `html` lay out. Charts need more data
+//! than the figures, such as each node's role over time; an observer of its own (`Timeline`) records them, only for a folder of reports.
+//! Charts use a palette for colour-blind readers, and also differ by height, pattern or label. Pages load nothing and have no scripts.
+
+use anstyle::{AnsiColor, Style};
+
+pub(crate) const TITLE: Style = Style::new().bold();
+pub(crate) const FAINT: Style = Style::new().dimmed();
+pub(crate) const GOOD: Style = AnsiColor::Green.on_default();
+pub(crate) const ODD: Style = AnsiColor::Yellow.on_default();
+pub(crate) const BAD: Style = AnsiColor::Red.on_default().bold();
+
+/// Wider terminals get more columns in tables.
+pub(crate) const WIDE: usize = 100;
+
+/// The layout of text.
+#[derive(Clone, Copy)]
+pub struct Form<'a> {
+    /// Width of the terminal. Below 80 lines may be longer.
+    pub width: usize,
+    /// Whether to use colour. The text is the same without.
+    pub colour: bool,
+    /// Names kinds of message.
+    pub kind: &'a dyn Fn(u8) -> String,
+}
+
+/// A report being written: as text for a terminal, or as blocks for the other forms.
+pub(crate) struct Page<'a> {
+    /// The text for a terminal. What is written here directly appears in no other form.
+    pub(crate) text: String,
+    pub(crate) form: Form<'a>,
+    /// The blocks, if they are kept instead of laid out.
+    blocks: Option<Vec<Block>>,
+}
+
+/// A piece of a report, before it is laid out.
+pub(crate) enum Block {
+    /// A title, and a short summary.
+    Heading(String, String),
+    /// Prose.
+    Paragraph(String, Style),
+    /// A table.
+    Table(Grid),
+    /// Preformatted lines, some of them highlighted.
+    Lines(Vec<(bool, String)>),
+}
+
+/// A table before it is laid out.
+#[derive(Clone, Default)]
+pub(crate) struct Grid {
+    pub(crate) rows: Vec<Vec<String>>,
+    /// Columns of numbers.
+    pub(crate) right: Vec<usize>,
+    /// Rows with a line above them.
+    pub(crate) rules: Vec<usize>,
+    /// Styles of cells, by row and column.
+    pub(crate) styles: Vec<(usize, usize, Style)>,
+    /// Names of the columns for forms that need them, if the table has no head.
+    pub(crate) names: &'static [&'static str],
+}
+
+/// The blocks that `fill` puts on a page. Nothing is left out or wrapped for lack of room.
+pub(crate) fn blocks(kind: &dyn Fn(u8) -> String, fill: impl FnOnce(&mut Page<'_>)) -> Vec<Block> {
+    let form = Form { width: usize::MAX, colour: false, kind };
+    let mut page = Page { blocks: Some(Vec::new()), ..Page::new(&form) };
+    fill(&mut page);
+    page.blocks.unwrap_or_default()
+}
+
+/// For pages that name no kinds of message.
+pub(crate) const NO_KINDS: &dyn Fn(u8) -> String = &|_| String::new();
+
+impl<'a> Page<'a> {
+    pub(crate) fn new(form: &Form<'a>) -> Self {
+        Self { text: String::new(), form: *form, blocks: None }
+    }
+
+    fn add(&mut self, block: Block) {
+        match &mut self.blocks {
+            Some(blocks) => blocks.push(block),
+            None => self.text += &self.form.lay_out(&block),
+        }
+    }
+
+    /// Adds a block that a terminal shows as this text.
+    pub(crate) fn add_as(&mut self, block: Block, text: &str) {
+        match &mut self.blocks {
+            Some(blocks) => blocks.push(block),
+            None => self.text += text,
+        }
+    }
+
+    /// The first line on a terminal. The other forms have titles of their own.
+    pub(crate) fn title(&mut self, title: &str, more: &str) {
+        self.text += &self.form.title(title, more);
+    }
+
+    /// An empty line on a terminal.
+    pub(crate) fn gap(&mut self) {
+        self.text.push('\n');
+    }
+
+    pub(crate) fn heading(&mut self, title: &str, more: &str) {
+        self.add(Block::Heading(title.into(), more.into()));
+    }
+
+    pub(crate) fn paragraph(&mut self, text: &str, style: Style) {
+        self.add(Block::Paragraph(text.into(), style));
+    }
+
+    /// A coloured title, followed by the rest of its line.
+    pub(crate) fn alert(&mut self, style: Style, title: &str, rest: &str) {
+        let text = format!("\n{}{rest}\n", self.styled(style, title));
+        self.add_as(Block::Paragraph(format!("{title}{rest}"), style), &text);
+    }
+
+    pub(crate) fn grid(&mut self, grid: Grid) {
+        self.add(Block::Table(grid));
+    }
+
+    /// Width of a line after the indent.
+    pub(crate) fn room(&self) -> usize {
+        self.form.room()
+    }
+
+    pub(crate) fn styled(&self, style: Style, text: &str) -> String {
+        self.form.styled(style, text)
+    }
+}
+
+impl Grid {
+    /// A table with a line below the names of its columns.
+    pub(crate) fn with_head(names: impl IntoIterator<Item = impl Into<String>>) -> Self {
+        let head: Vec<String> = names.into_iter().map(Into::into).collect();
+        let styles = (0..head.len()).map(|column| (0, column, FAINT)).collect();
+        Self { rows: vec![head], rules: vec![1], styles, ..Self::default() }
+    }
+
+    /// The same with numbers in these columns.
+    pub(crate) fn numbers(self, columns: impl IntoIterator<Item = usize>) -> Self {
+        Self { right: columns.into_iter().collect(), ..self }
+    }
+
+    /// The same without these columns, for narrow terminals.
+    pub(crate) fn without(mut self, left_out: &[usize]) -> Self {
+        let kept: Vec<usize> = (0..self.columns()).filter(|column| !left_out.contains(column)).collect();
+        let moved = |column: usize| kept.binary_search(&column).ok();
+        for row in &mut self.rows {
+            *row = kept.iter().filter_map(|column| row.get(*column).cloned()).collect();
+        }
+        let right = self.right.into_iter().filter_map(moved).collect();
+        let styles =
+            self.styles.into_iter().filter_map(|(row, column, style)| Some((row, moved(column)?, style)));
+        Self { right, styles: styles.collect(), ..self }
+    }
+
+    /// Number of columns.
+    pub(super) fn columns(&self) -> usize {
+        self.rows.iter().map(Vec::len).max().unwrap_or(0)
+    }
+
+    /// The names of the columns, and the first row of the body. The first row is the head if there is a line below it.
+    pub(super) fn head(&self) -> (Vec<String>, usize) {
+        match self.rows.first().filter(|_| self.rules.contains(&1)) {
+            Some(head) => (head.clone(), 1),
+            None => (self.names.iter().map(ToString::to_string).collect(), 0),
+        }
+    }
+
+    /// Adds a row with styles for some of its columns.
+    pub(crate) fn push_styled(&mut self, row: Vec<String>, styles: impl IntoIterator<Item = (usize, Style)>) {
+        let at = self.rows.len();
+        self.styles.extend(styles.into_iter().map(|(column, style)| (at, column, style)));
+        self.rows.push(row);
+    }
+
+    pub(crate) fn faint_first(&mut self, row: Vec<String>) {
+        self.push_styled(row, [(0, FAINT)]);
+    }
+}

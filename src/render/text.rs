@@ -1,0 +1,442 @@
+//! The report as text.
+
+mod breakers;
+mod brief;
+mod clients;
+mod coverage;
+mod expected;
+mod faults;
+mod inboxes;
+mod liveness;
+mod outages;
+
+use super::figures;
+pub use super::page::Form;
+use super::page::{BAD, Block, FAINT, GOOD, Grid, ODD, Page, TITLE, WIDE, blocks};
+use crate::render::times::{longest, short_ns};
+use anstyle::Style;
+pub use brief::brief;
+pub use brief::render_brief;
+pub(crate) use brief::{render_brief_among_others, render_brief_of_many};
+pub(crate) use clients::unserved_group;
+pub(super) use clients::{WITHOUT_SERVICE, group_name, share_done};
+pub(crate) use outages::{blamed_faults, failed_operations};
+use squall_core::check::{Check, Verdict, Violation};
+use squall_core::property::Property;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Digest, FaultSource};
+use squall_judges::report::format::{count, counted, folded, moment, short, wrap};
+use squall_judges::report::{Election, Excuse, ExtendedReport, Host, Report, RunVerdict, with_other};
+use std::collections::BTreeSet;
+
+/// Maximum number of rows in the tables of faults and elections.
+const SPANS: usize = 20;
+
+/// The report with all tables. Its last lines are the command that repeats a failed run, the verdict and the digest.
+pub fn render(report: &Report, host: Option<&Host>, form: &Form<'_>) -> String {
+    full(&report.clone().into(), host, form)
+}
+
+/// [`render`] with lost writes and groups of clients.
+pub(crate) fn full(report: &ExtendedReport, host: Option<&Host>, form: &Form<'_>) -> String {
+    let mut page = Page::new(form);
+    page.body(report, host);
+    page.gap();
+    page.notes(report);
+    page.replay(report);
+    page.liveness(report);
+    page.verdict(report.verdict, report.digest);
+    page.text
+}
+
+/// The last lines of the report.
+pub fn render_end(report: &Report, form: &Form<'_>) -> String {
+    let mut page = Page::new(form);
+    page.verdict(report.verdict, report.digest);
+    page.text
+}
+
+/// The last lines of the report, after its lost writes.
+pub(crate) fn quiet(report: &ExtendedReport, form: &Form<'_>) -> String {
+    let mut page = Page::new(form);
+    page.harm(report);
+    page.text + &render_end(report, form)
+}
+
+/// The report of one run among others. Its last lines differ from those of the whole output.
+pub fn render_among_others(report: &Report, form: &Form<'_>) -> String {
+    full_among_others(&report.clone().into(), form)
+}
+
+/// [`render_among_others`] with lost writes and groups of clients.
+pub(crate) fn full_among_others(report: &ExtendedReport, form: &Form<'_>) -> String {
+    let mut page = Page::new(form);
+    page.body(report, None);
+    page.gap();
+    page.text += &format!("This run's verdict is {}, its digest {}.\n", report.verdict, report.digest);
+    page.replay(report);
+    page.text
+}
+
+/// The report as blocks, cut where Markdown and HTML put their own content.
+pub(super) struct Parts {
+    pub(super) harm: Vec<Block>,
+    pub(super) notes: Vec<Block>,
+    pub(super) failures: Vec<Block>,
+    /// Faults, outages, groups of clients and elections.
+    pub(super) events: Vec<Block>,
+    /// Figures, verdicts and coverage.
+    pub(super) results: Vec<Block>,
+    pub(super) parameters: Vec<Block>,
+}
+
+pub(super) fn parts(report: &ExtendedReport, kind: &dyn Fn(u8) -> String) -> Parts {
+    Parts {
+        harm: blocks(kind, |page| page.harm(report)),
+        notes: blocks(kind, |page| {
+            page.notes(report);
+            page.liveness(report);
+        }),
+        failures: blocks(kind, |page| {
+            page.violations(report);
+            page.missed(report);
+        }),
+        events: blocks(kind, |page| page.events(report)),
+        results: blocks(kind, |page| {
+            page.results(report);
+            report.coverage.iter().for_each(|reached| page.coverage(reached));
+        }),
+        parameters: blocks(kind, |page| page.parameters(report, None)),
+    }
+}
+
+impl Page<'_> {
+    fn body(&mut self, report: &ExtendedReport, host: Option<&Host>) {
+        self.header(report, host);
+        self.events(report);
+        self.results(report);
+        self.violations(report);
+        report.coverage.iter().for_each(|reached| self.coverage(reached));
+        self.missed(report);
+    }
+
+    fn events(&mut self, report: &ExtendedReport) {
+        self.faults(report);
+        self.outages(report);
+        self.slow_periods(report);
+        self.groups(report);
+        self.elections(report);
+    }
+
+    fn results(&mut self, report: &ExtendedReport) {
+        self.heading("Liveness", "");
+        self.grid(figures::table(report, self.room() - 35));
+        self.inboxes(report);
+        self.breakers(report);
+        self.checks(report);
+        self.expectations(report);
+    }
+
+    fn header(&mut self, report: &ExtendedReport, host: Option<&Host>) {
+        let title = self.styled(TITLE, &report.scenario);
+        let file = report.file.as_ref().map_or(String::new(), |file| format!("{file}, "));
+        let whence = format!("{file}seed {}{}", report.seed, with_other(report.implementation));
+        let fits = report.scenario.chars().count() + whence.chars().count() <= self.room();
+        self.text += &format!("{title}{}{whence}\n", if fits { "  " } else { "\n  " });
+        self.harm(report);
+        if !report.about.is_empty() {
+            self.paragraph(&report.about, Style::new());
+        }
+        self.gap();
+        self.parameters(report, host);
+    }
+
+    fn parameters(&mut self, report: &Report, host: Option<&Host>) {
+        let time_name = "virtual time";
+        let names = report.parameters.iter().map(|(name, _)| name.len());
+        let widest = names.chain([time_name.len()]).max().unwrap_or(0);
+        let room = self.room() - widest - 2;
+        let mut grid = Grid { names: &["parameter", "value"], ..Grid::default() };
+        for (name, value) in &report.parameters {
+            grid.faint_first(vec![(*name).into(), wrap(value, room)]);
+        }
+        let mut time = format!(
+            "{}: {}, {} delivered",
+            report.simulated,
+            counted(report.events, "event"),
+            counted(report.counters.frames_delivered, "message")
+        );
+        if let Some(host) = host {
+            let ratio = report.simulated.nanos() / host.wall_ns.max(1);
+            let wall = short_ns(host.wall_ns);
+            time += &format!("; {wall} on this machine, {} x real time", count(ratio));
+        }
+        grid.faint_first(vec![time_name.into(), wrap(&time, room)]);
+        self.grid(grid);
+    }
+
+    fn elections(&mut self, report: &Report) {
+        let spans = report.elections.len();
+        self.heading("Elections", &format!("{} without a leader", counted(spans as u64, "outage")));
+        if spans == 0 {
+            return;
+        }
+        let shown = longest(&report.elections, SPANS, |it| it.vacant, |it| it.from);
+        let times = ["from", "vacant", "detect", "elect", "announce", "recover"];
+        let names = times.into_iter().chain(["terms", "split", "leader", "term", "cause"]);
+        let mut grid = Grid::with_head(names).numbers(0..10);
+        grid.rows.extend(shown.iter().copied().map(election_row));
+        if spans > 1 {
+            grid.rules.push(grid.rows.len());
+            summaries(report, &mut grid);
+        }
+        self.grid(if self.form.width < WIDE { grid.without(&[10]) } else { grid });
+        if shown.len() < spans {
+            self.paragraph(&format!("The {SPANS} longest are shown, in order of time."), Style::new());
+        }
+        let shares = report.causes().into_iter().map(|(cause, time)| format!("{cause} {}", short(time)));
+        let shares = shares.collect::<Vec<_>>().join(", ");
+        self.paragraph(&format!("Causes: {shares}."), Style::new());
+        self.paragraph(
+            "from: start of the period. vacant: its length. detect: until the first node started an election. elect: from there until a node \
+             won. announce: from there until every member that the leader could reach had heard from it. recover: from the election until a \
+             new client command was committed. terms: number of terms with an election. split: those without a winner. leader, term: who won; none \
+             if the run ended first. cause (if there is room): the main cause; `squall explain` shows the evidence. A node counts as leader if \
+             it has the highest term of all nodes in that role and can exchange messages with a quorum. Percentiles by nearest rank.",
+            FAINT,
+        );
+    }
+
+    fn checks(&mut self, report: &ExtendedReport) {
+        self.heading("Safety", "");
+        let room = self.room() - 42;
+        let mut grid = Grid::with_head(["property", "verdict", "examined", "demands that"]).numbers([2]);
+        for check in &report.checks {
+            let (word, style) = word(check, report);
+            let row = vec![check.name.into(), word.into(), count(check.examined()), wrap(check.about, room)];
+            grid.push_styled(row, [(1, style), (3, FAINT)]);
+        }
+        self.grid(grid);
+        if report.checks.iter().any(|it| it.verdict == Verdict::Vacuous && report.is_observable(it)) {
+            self.paragraph("vacuous: nothing in this run tested the rule.", FAINT);
+        }
+        if !report.checks.iter().all(|check| report.is_observable(check)) {
+            self.paragraph("not observable: the rule needs state that the software does not report.", FAINT);
+        }
+        if report.checks.iter().any(|check| matches!(check.verdict, Verdict::Undecided(_))) {
+            let text = "undecided: the search for a valid order took too long, or needs data that is no longer kept.";
+            self.paragraph(text, FAINT);
+        }
+        let is_unbroken =
+            |it: &Check| is_about_writes(it.name) && !matches!(it.verdict, Verdict::Violated(_));
+        if let Some(lost) = report.lost_writes.filter(|_| report.checks.iter().any(is_unbroken)) {
+            let text =
+                "the rule looks at commits and at the disks that remain, not at what the last leader has";
+            self.paragraph(&format!("acknowledged writes: {text}. All the same, {}.", lost.headline()), ODD);
+        }
+        for waiver in &report.waivers {
+            let since = match waiver.since {
+                Time::ZERO => String::new(),
+                since => format!("from {} on ", moment(since)),
+            };
+            self.paragraph(&format!("waived: {since}{}, because {}.", waiver.what, waiver.why), FAINT);
+        }
+    }
+
+    fn violations(&mut self, report: &Report) {
+        for check in &report.checks {
+            if let Verdict::Violated(violation) = &check.verdict {
+                self.violation(check.name, violation, report.excuse(check));
+            }
+        }
+        self.broke_off(report);
+        let Some(evidence) = &report.evidence else { return };
+        self.alert(TITLE, "The last records before the first broken rule", "; those marked > led to it");
+        let (mut lines, mut text) = (Vec::new(), String::new());
+        for record in &evidence.records {
+            let led = evidence.chain.contains(&record.id);
+            let line = format!("{} {}", if led { '>' } else { ' ' }, record.line(self.form.kind));
+            let style = if led { Style::new() } else { FAINT };
+            lines.push((led, line.trim_end().to_string()));
+            for line in folded(line.trim_end(), self.form.width.max(80)) {
+                text += &format!("{}\n", self.styled(style, &line));
+            }
+        }
+        self.add_as(Block::Lines(lines), &text);
+    }
+
+    /// Why a run ended early, or differed when repeated.
+    fn broke_off(&mut self, report: &Report) {
+        if let Some(why) = &report.panicked {
+            self.alert(BAD, "A node panicked", "");
+            self.paragraph(why, Style::new());
+        }
+        if report.verdict == RunVerdict::Livelock {
+            let why = report.reason().unwrap_or_default();
+            self.alert(BAD, "Livelock", &format!("  {why}"));
+        }
+        if let Some(difference) = &report.nondeterminism {
+            self.alert(BAD, "Nondeterminism", "  the same scenario and seed gave different records");
+            let lines = difference.lines().map(|line| (false, line.to_string()));
+            self.add_as(Block::Lines(lines.collect()), &format!("{difference}\n"));
+        }
+    }
+
+    fn violation(&mut self, name: &str, violation: &Violation, excuse: Option<Excuse>) {
+        let (style, title) = match excuse {
+            None => (BAD, format!("Violation of {name}")),
+            Some(Excuse::Expected) => (ODD, format!("Expected violation of {name}")),
+            Some(Excuse::Waived) => (ODD, format!("Violation of {name}, which is waived,")),
+            Some(Excuse::Consequence) => (ODD, format!("Violation of {name}, a consequence,")),
+        };
+        let more = match violation.count {
+            1 => String::new(),
+            // Each node shows the loss of an entry again, and reads have entries too.
+            count if is_about_writes(name) => format!(" (seen in {} records)", self::count(count)),
+            count => format!(" ({} in all)", self::count(count)),
+        };
+        self.alert(style, &title, &format!(" at {}, record {}{more}", violation.time, violation.record));
+        self.paragraph(&violation.message, Style::new());
+    }
+
+    /// Notes on the verdict.
+    fn notes(&mut self, report: &ExtendedReport) {
+        if report.cut {
+            let at = moment(Time::ZERO + report.simulated);
+            self.note(&format!("stopped at {at}, so expectations were not judged"));
+        }
+        report.mistakes.iter().for_each(|mistake| self.note(mistake));
+        if let Some(lacking) = &report.lacking {
+            self.note(&format!("too little happened for a verdict: {lacking}"));
+        }
+        if let Some(rival) = report.rivals.iter().max_by_key(|it| it.to.since(it.from)) {
+            self.note(&format!(
+                "split brain: {} also led, with a quorum, for {} from {} on; figures follow only the other leader",
+                rival.leader,
+                short(rival.to.since(rival.from)),
+                moment(rival.from)
+            ));
+        }
+        let waivers = report.waived().filter_map(|check| report.waiver(check));
+        for why in waivers.map(|waiver| waiver.why).collect::<BTreeSet<_>>() {
+            self.note(&format!("rules are waived because {why}"));
+        }
+        for why in report.skipped.iter().map(|(_, why)| *why).collect::<BTreeSet<_>>() {
+            let names = report.skipped.iter().filter(|it| it.1 == why).map(|(name, _)| name.as_str());
+            self.note(&format!("skipped {}: {why}", first_three(names)));
+        }
+        let refused =
+            report.orders.iter().filter(|it| it.is_refused()).filter_map(|it| report.faults.get(it.fault?));
+        let scripted = refused.filter(|fault| matches!(fault.source, FaultSource::Fault(_)));
+        let mut refused = scripted.filter_map(|fault| Some((&fault.name, fault.outcome.as_ref()?)));
+        if let Some((name, outcome)) = refused.next() {
+            let more = match refused.count() {
+                0 => String::new(),
+                more => format!("; {more} more refused, see --full"),
+            };
+            self.note(&format!("{name} was {outcome}{more}"));
+        }
+        let of_storms = report.faults.iter().filter(|fault| matches!(fault.source, FaultSource::Storm(_)));
+        let skipped: Vec<&str> =
+            of_storms.filter(|fault| fault.from_ns.is_none()).map(|fault| fault.name.as_str()).collect();
+        if !skipped.is_empty() {
+            let faults = counted(skipped.len() as u64, "fault");
+            let storms = first_three(BTreeSet::from_iter(skipped).into_iter());
+            self.note(&format!("skipped {faults} of {storms}: there was no such target, or no leader"));
+        }
+    }
+
+    fn note(&mut self, text: &str) {
+        let lines = format!("note: {}\n", wrap(text, self.room() - 4).replace('\n', "\n      "));
+        self.add_as(Block::Paragraph(format!("note: {text}"), Style::new()), &lines);
+    }
+
+    /// The command that repeats a failed run.
+    fn replay(&mut self, report: &Report) {
+        if let (true, Some(replay)) = (report.failed(), report.replay()) {
+            self.text += &format!("replay: {replay}\n");
+        }
+    }
+
+    /// The last two lines of all output.
+    pub(super) fn verdict(&mut self, verdict: RunVerdict, digest: Digest) {
+        let word = self.styled(verdict_style(verdict), &verdict.to_string());
+        self.text += &format!("verdict: {word}\ndigest: {digest}\n");
+    }
+}
+
+/// Whether this is the name of the rule that no acknowledged write is lost.
+fn is_about_writes(rule: &str) -> bool {
+    rule == Property::AcknowledgedWrites.name()
+}
+
+fn election_row(election: &Election) -> Vec<String> {
+    let phase = |duration: Option<Duration>| duration.map_or("-".into(), short);
+    let (leader, term) = election
+        .leader
+        .map_or(("none".into(), "-".into()), |(leader, term)| (leader.to_string(), term.to_string()));
+    vec![
+        moment(election.from),
+        short(election.vacant),
+        phase(election.detect),
+        phase(election.elect),
+        phase(election.announce),
+        phase(election.recover),
+        count(election.terms),
+        count(election.split_votes),
+        leader,
+        term,
+        election.why.cause.to_string(),
+    ]
+}
+
+/// Adds statistics over all periods.
+fn summaries(report: &Report, grid: &mut Grid) {
+    let phases = [
+        report.summary(|election| Some(election.vacant)),
+        report.summary(|election| election.detect),
+        report.summary(|election| election.elect),
+        report.summary(|election| election.announce),
+        report.summary(|election| election.recover),
+    ];
+    let mut row = |name: &str, figure: &dyn Fn(&squall_judges::report::Summary) -> String| {
+        let figures = phases.iter().map(|phase| phase.as_ref().map_or("-".into(), figure));
+        grid.faint_first(std::iter::once(name.to_string()).chain(figures).collect());
+    };
+    row("count", &|phase| count(phase.count));
+    row("mean", &|phase| short_ns(phase.mean));
+    row("p50", &|phase| short_ns(phase.p50));
+    row("p90", &|phase| short_ns(phase.p90));
+    row("p99", &|phase| short_ns(phase.p99));
+    row("max", &|phase| short_ns(phase.max));
+}
+
+pub(super) fn verdict_style(verdict: RunVerdict) -> Style {
+    match verdict {
+        RunVerdict::Pass => GOOD,
+        RunVerdict::Vacuous | RunVerdict::Undecided => ODD,
+        _ => BAD,
+    }
+}
+
+fn word(check: &Check, report: &ExtendedReport) -> (&'static str, Style) {
+    let excuse = report.excuse(check);
+    match check.verdict {
+        Verdict::Violated(_) if excuse.is_none() => ("VIOLATED", BAD),
+        Verdict::Violated(_) if excuse == Some(Excuse::Waived) => ("waived", ODD),
+        Verdict::Violated(_) => ("violated", ODD),
+        Verdict::Vacuous if !report.is_observable(check) => ("not observable", FAINT),
+        Verdict::Vacuous => ("vacuous", ODD),
+        Verdict::Undecided(_) => ("undecided", ODD),
+        Verdict::Held(_) => ("held", GOOD),
+    }
+}
+
+/// The first three names, and the number of the others.
+fn first_three<'a>(mut names: impl Iterator<Item = &'a str>) -> String {
+    let first = names.by_ref().take(3).collect::<Vec<_>>().join(", ");
+    match names.count() {
+        0 => first,
+        more => format!("{first} and {more} more"),
+    }
+}

@@ -1,0 +1,356 @@
+//! The report of one run on a screen: what came of it, who led, when nobody was served and why, and what to type next.
+
+use super::clients::{group_line, share_done, unserved_group};
+use super::outages::{blamed_faults, failed_operations};
+use crate::render::figures::lagging;
+use crate::render::page::{FAINT, Form, Grid, Page};
+use crate::render::times::{longest, short_ns};
+use squall_core::check::Verdict;
+use squall_core::ids::NodeSet;
+use squall_core::plan::Implementation;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::Record;
+use squall_judges::report::format::{count, counted, folded, moment, percent, short, wrap};
+use squall_judges::report::{
+    ExtendedReport, FaultSpan, Judgement, Leadership, Report, RunVerdict, with_other,
+};
+
+/// How many outages, faults, lagging members, broken rules and records are shown.
+const OUTAGES: usize = 6;
+const FAULTS: usize = 4;
+const LAGGING: usize = 2;
+const BROKEN: usize = 3;
+const RECORDS: usize = 6;
+
+/// A second group is shown if its share of failed operations exceeds that of the worst by this much.
+const CLEARLY_MORE: f64 = 0.05;
+
+/// The longest name of a row of the picture.
+const NAME: usize = 16;
+
+/// The report in at most 40 lines of 80 columns. Its last two lines are the verdict and the digest, as in the full one.
+pub fn render_brief(report: &Report, form: &Form<'_>) -> String {
+    brief(&report.clone().into(), form)
+}
+
+/// [`render_brief`] with lost writes and the worst group of clients.
+pub fn brief(report: &ExtendedReport, form: &Form<'_>) -> String {
+    let mut page = Page::new(form);
+    page.brief(report);
+    page.notes(report);
+    page.next(report);
+    page.replay(report);
+    page.liveness(report);
+    page.verdict(report.verdict, report.digest);
+    page.text
+}
+
+/// The short report as a part of a longer text, which ends with a verdict of its own.
+pub(crate) fn render_brief_among_others(report: &ExtendedReport, form: &Form<'_>) -> String {
+    let mut page = Page::new(form);
+    page.brief(report);
+    page.text
+}
+
+/// The short report of one of many runs, with the commands that show more of it.
+pub(crate) fn render_brief_of_many(report: &ExtendedReport, form: &Form<'_>) -> String {
+    let mut page = Page::new(form);
+    page.brief(report);
+    page.next(report);
+    page.replay(report);
+    page.text
+}
+
+impl Page<'_> {
+    fn brief(&mut self, report: &ExtendedReport) {
+        self.summary(report);
+        self.harm(report);
+        self.package(report.implementation);
+        self.picture(report);
+        self.longest_outages(report);
+        self.clients_and_rules(report);
+        self.broken(report);
+        self.text.push('\n');
+    }
+
+    /// A line with the package of a guest.
+    pub(crate) fn package(&mut self, implementation: Implementation) {
+        if let Some(package) = implementation.guest_package() {
+            self.paragraph(package, FAINT);
+        }
+    }
+
+    /// The scenario, and what came of it.
+    fn summary(&mut self, report: &Report) {
+        let verdict = self.styled(super::verdict_style(report.verdict), &report.verdict.to_string());
+        let reason = report.reason().map_or(String::new(), |reason| format!(": {reason}"));
+        let length = short(report.simulated);
+        let with = with_other(report.implementation);
+        self.title(&report.scenario, &format!("{verdict}{reason}  (seed {}, {length}{with})", report.seed));
+    }
+
+    /// Leaders, outages, lags and faults, from left to right.
+    fn picture(&mut self, report: &ExtendedReport) {
+        let rows = rows(report);
+        let names = rows.iter().map(|(name, _)| name.chars().count()).max().unwrap_or(0);
+        let width = self.room().min(100) - names - 2;
+        let strip = Strip { end: report.simulated, width };
+        self.text.push('\n');
+        let axis = format!("  {:names$}  {}", "", strip.axis());
+        self.text += &self.styled(FAINT, axis.trim_end());
+        self.text.push('\n');
+        for (name, spans) in rows {
+            self.text += format!("  {name:names$}  {}", strip.drawn(&spans)).trim_end();
+            self.text.push('\n');
+        }
+    }
+
+    fn longest_outages(&mut self, report: &ExtendedReport) {
+        let all = report.outages.len();
+        if all == 0 {
+            return;
+        }
+        let shown = longest(report.outages.iter().enumerate(), OUTAGES, |it| it.1.length, |it| it.0);
+        let total = report.outages.iter().fold(Duration::ZERO, |sum, outage| sum + outage.length);
+        let longest = if all > OUTAGES { format!(", the {OUTAGES} longest") } else { String::new() };
+        self.heading("Outages", &format!("{} in {}{longest}", short(total), counted(all as u64, "period")));
+        let mut grid = Grid { right: vec![0, 1], ..Grid::default() };
+        for (place, outage) in shown {
+            let why = format!("{}{}", outage.why, blamed_faults(&report.outage_faults(place)));
+            grid.rows.push(vec![moment(outage.from), short(outage.length), wrap(&why, self.room() - 20)]);
+        }
+        self.grid(grid);
+    }
+
+    fn clients_and_rules(&mut self, report: &ExtendedReport) {
+        self.text.push('\n');
+        let mut grid = Grid::default();
+        let room = self.room() - 10;
+        let mut row = |name: &str, text: String| grid.faint_first(vec![name.to_string(), wrap(&text, room)]);
+        let service = &report.service;
+        if let Some(share) = report.client_availability() {
+            let latency = service.latency.map_or(String::new(), |latency| {
+                let time = |nanos| match nanos {
+                    0 => "at once".into(),
+                    _ => format!("within {}", short_ns(nanos)),
+                };
+                format!("; half {}, 99 % {}", time(latency.p50), time(latency.p99))
+            });
+            let all = counted(service.invoked, "operation");
+            row("clients", format!("{} of {all} done{latency}", percent(share)));
+        }
+        slow_line(report).into_iter().for_each(|line| row("slow", line));
+        if let Some(worst) = report.worst_group() {
+            let mut name = "worst";
+            if unserved_group(report).is_none() {
+                row(std::mem::take(&mut name), group_line(worst));
+            }
+            // A group that is served now and then may fail far more often than one that was cut off once.
+            let failed = |group| 1.0 - share_done(group).unwrap_or(1.0);
+            let least =
+                report.least_served_group().filter(|least| failed(least) > failed(worst) + CLEARLY_MORE);
+            least.into_iter().for_each(|least| row(name, group_line(least)));
+        }
+        let mut lagging = lagging(report);
+        if lagging.len() > LAGGING {
+            let more = lagging.split_off(LAGGING).len();
+            lagging.push(format!("{more} more"));
+        }
+        if !lagging.is_empty() {
+            row("lagging", lagging.join("; "));
+        }
+        let number = |wanted: fn(&Verdict) -> bool| {
+            report.checks.iter().filter(|check| wanted(&check.verdict)).count() as u64
+        };
+        let held = counted(number(|verdict| matches!(verdict, Verdict::Held(_))), "rule");
+        let allowed = report.checks.iter().filter(|check| report.excuse(check).is_some()).count() as u64;
+        let part = |rules: u64, how: &str| {
+            if rules == 0 { String::new() } else { format!(", {} broken{how}", count(rules)) }
+        };
+        let broken = part(number(|verdict| matches!(verdict, Verdict::Violated(_))) - allowed, "");
+        row("safety", format!("{held} of Raft held{broken}{}", part(allowed, " as the scenario allows")));
+        if !report.expectations.is_empty() {
+            let held = report.expectations.iter().filter(|it| it.verdict == Judgement::Held).count();
+            row("expected", format!("{held} of {} met", report.expectations.len()));
+        }
+        self.grid(grid);
+    }
+
+    /// Rules and expectations that did not hold, with what shows it.
+    fn broken(&mut self, report: &ExtendedReport) {
+        let violated = report.checks.iter().filter_map(|check| match &check.verdict {
+            Verdict::Violated(violation) => Some((check, violation)),
+            _ => None,
+        });
+        let mut violated: Vec<_> = violated.collect();
+        violated.sort_by_key(|(_, violation)| violation.record);
+        let proven = report.evidence.as_ref().and_then(|evidence| evidence.chain.last());
+        let proven = violated.iter().position(|(_, violation)| Some(&violation.record) == proven);
+        for (place, (check, violation)) in violated.into_iter().enumerate() {
+            // Writes that are not lost yet may be in danger.
+            let is_worst = super::is_about_writes(check.name) && report.lost_writes.is_none();
+            if place < BROKEN || Some(place) == proven || is_worst {
+                self.violation(check.name, violation, report.excuse(check));
+            }
+            if Some(place) == proven {
+                self.evidence(report);
+            }
+        }
+        if proven.is_none() {
+            self.evidence(report);
+        }
+        self.broke_off(report);
+        self.missed(report);
+    }
+
+    /// The last records that led to the first broken rule.
+    fn evidence(&mut self, report: &Report) {
+        let Some(evidence) = &report.evidence else { return };
+        let led = evidence.records.iter().filter(|record| evidence.chain.contains(&record.id));
+        let line = |record: &Record| {
+            let what = record.body.gist(self.form.kind);
+            format!("  {:>7} {:>8}  {} {what}", record.id.to_string(), moment(record.time), record.node)
+        };
+        let led: Vec<String> = led.map(line).collect();
+        let room = self.form.width.max(80);
+        for line in led.iter().skip(led.len().saturating_sub(RECORDS)) {
+            let mut lines = folded(line.trim_end(), room - 2).into_iter();
+            let line = lines.next().unwrap_or_default() + if lines.next().is_some() { " …" } else { "" };
+            self.text += &format!("{}\n", self.styled(FAINT, &line));
+        }
+    }
+
+    /// The commands that lead on from here.
+    fn next(&mut self, report: &ExtendedReport) {
+        let Some((run, explain)) = report.replay().zip(report.command("explain")) else { return };
+        // A pipe can't be read again.
+        let is_pipe = |file: &str| ["-", "/dev/stdin"].contains(&file) || file.starts_with("/dev/fd/");
+        if report.file.as_deref().is_some_and(is_pipe) {
+            self.text += "  For causes, save the scenario to a file and give that to `squall explain`.\n";
+            return;
+        }
+        let has_outage = report.failed()
+            || !report.slow_periods.is_empty()
+            || report.outages.iter().any(|outage| outage.from > Time::ZERO);
+        let next = match report.verdict {
+            RunVerdict::Safety => Some((explain, "how the rule was broken")),
+            RunVerdict::Panicked => Some((explain, "what led to the panic")),
+            _ => has_outage.then_some((explain, "causes, and what would have helped")),
+        };
+        let rows: Vec<_> = next.into_iter().chain([(format!("{run} --full"), "all tables")]).collect();
+        let widest = rows.iter().map(|(command, _)| command.chars().count()).max().unwrap_or(0);
+        for (command, what) in rows {
+            // A command stays on a line, so that it can be copied.
+            let what = if widest + what.len() + 4 <= self.form.width { what } else { "" };
+            self.text += format!("  {command:widest$}  {what}").trim_end();
+            self.text.push('\n');
+        }
+    }
+}
+
+/// The slow periods in a line, with the reason for the one in which most operations failed.
+fn slow_line(report: &ExtendedReport) -> Option<String> {
+    let all = &report.slow_periods;
+    let worst = all.iter().rev().max_by_key(|it| it.failed)?;
+    let when = format!("{} from {} on", short(worst.length()), moment(worst.from));
+    let when = match all.len() {
+        1 => when,
+        periods => format!("{periods} periods, most in {when}"),
+    };
+    Some(format!("{} in {when}: {}{}", failed_operations(all), worst.why, blamed_faults(&worst.faults())))
+}
+
+/// A span of time and the character that stands for it.
+type Drawn = (Time, Time, char);
+
+/// The rows of the picture: their names, and what they show.
+fn rows(report: &ExtendedReport) -> Vec<(String, Vec<Drawn>)> {
+    let end = Time::ZERO + report.simulated;
+    let mut rows: Vec<(String, Vec<Drawn>)> = Vec::new();
+    for &Leadership { leader, from, to, .. } in report.leaderships.iter().chain(&report.rivals) {
+        let name = format!("{leader} leads");
+        match rows.iter_mut().find(|(other, _)| *other == name) {
+            Some((_, spans)) => spans.push((from, to, '━')),
+            None => rows.push((name, vec![(from, to, '━')])),
+        }
+    }
+    if !report.outages.is_empty() {
+        let spans = report.outages.iter().map(|it| (it.from, it.from + it.length, '×'));
+        rows.push(("outages".into(), spans.collect()));
+    }
+    if !report.slow_periods.is_empty() {
+        rows.push(("slow".into(), report.slow_periods.iter().map(|it| (it.from, it.to, '~')).collect()));
+    }
+    let lagging: NodeSet = report.lags.iter().map(|lag| lag.node).collect();
+    let lags = |nodes: NodeSet| {
+        let theirs = report.lags.iter().filter(|lag| nodes.contains(lag.node));
+        theirs.map(|lag| (lag.from, lag.to.unwrap_or(end), '┄')).collect()
+    };
+    if lagging.iter().count() > LAGGING {
+        rows.push((format!("{} nodes lag", lagging.len()), lags(lagging)));
+    } else {
+        rows.extend(lagging.iter().map(|node| (format!("{node} lags"), lags(NodeSet::from_iter([node])))));
+    }
+    let faults: Vec<&FaultSpan> = report.faults.iter().filter(|fault| fault.from_ns.is_some()).collect();
+    let drawn = |fault: &FaultSpan| -> Drawn {
+        let from = fault.from_ns.map_or(Time::ZERO, Time::from_nanos);
+        let to = if fault.is_done_at_once() { from } else { fault.to_ns.map_or(end, Time::from_nanos) };
+        (from, to, '▒')
+    };
+    if faults.len() > FAULTS {
+        let all = faults.iter().map(|fault| drawn(fault)).collect();
+        rows.push((counted(faults.len() as u64, "fault"), all));
+    } else {
+        rows.extend(faults.iter().map(|fault| {
+            let whom = if fault.nodes.is_empty() { String::new() } else { format!(" {}", fault.nodes) };
+            let name = format!("{}{whom}", fault.action);
+            let name = if name.chars().count() > NAME { fault.action.to_string() } else { name };
+            (name, vec![drawn(fault)])
+        }));
+    }
+    rows
+}
+
+/// A line of characters that stands for a time.
+struct Strip {
+    end: Duration,
+    width: usize,
+}
+
+impl Strip {
+    /// The character in which a time lies.
+    fn place(&self, time: Time) -> usize {
+        let end = u128::from(self.end.nanos().max(1));
+        let place = u128::from(time.nanos()) * self.width as u128 / end;
+        usize::try_from(place).unwrap_or(usize::MAX).min(self.width - 1)
+    }
+
+    /// These spans, the shortest at least a character wide.
+    fn drawn(&self, spans: &[Drawn]) -> String {
+        let mut line = vec![' '; self.width];
+        for (from, to, drawn) in spans {
+            let (first, last) = (self.place(*from), self.place(*to));
+            let last =
+                if *to > *from && last > first && to.nanos() < self.end.nanos() { last - 1 } else { last };
+            line[first..=last].fill(*drawn);
+        }
+        line.into_iter().collect()
+    }
+
+    /// Round times, each above the character in which it lies.
+    fn axis(&self) -> String {
+        let most = (self.width / 12).max(1) as u64;
+        let tens = (0..19).map(|power| 10u64.pow(power));
+        let mut steps = tens.flat_map(|ten| [ten, 2 * ten, 5 * ten]);
+        let step = steps.find(|step| self.end.nanos() / step < most).unwrap_or(u64::MAX);
+        let mut line = String::new();
+        for time in (0..=self.end.nanos() / step).map(|mark| mark * step) {
+            let name = Duration::from_nanos(time).to_string();
+            let room = self.place(Time::from_nanos(time)).saturating_sub(line.chars().count());
+            if self.place(Time::from_nanos(time)) + name.len() <= self.width {
+                line += &(" ".repeat(room) + &name);
+            }
+        }
+        line
+    }
+}

@@ -1,0 +1,100 @@
+//! The table of expectations.
+
+use super::WITHOUT_SERVICE;
+use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page, WIDE};
+use anstyle::Style;
+use squall_core::plan::{Event, Expectation};
+use squall_judges::report::format::{count, wrap};
+use squall_judges::report::{ExtendedReport, Judgement};
+use std::collections::BTreeSet;
+
+/// Width of the column of expectations, in narrow and wide terminals.
+const TEXT: (usize, usize) = (34, 54);
+
+impl Page<'_> {
+    /// Each expectation with its verdict.
+    pub(super) fn expectations(&mut self, report: &ExtendedReport) {
+        if report.expectations.is_empty() {
+            return;
+        }
+        let verdicts = [Judgement::Held, Judgement::Failed, Judgement::Vacuous, Judgement::Waived];
+        let number =
+            |verdict| report.expectations.iter().filter(|expected| expected.verdict == verdict).count();
+        let sums = verdicts.map(|verdict| (number(verdict) as u64, word(verdict).0.to_lowercase()));
+        let sums = sums.iter().filter(|(number, _)| *number > 0);
+        let sums: Vec<String> = sums.map(|(number, word)| format!("{} {word}", count(*number))).collect();
+        self.heading("Expectations", &sums.join(", "));
+        let text = if self.form.width >= WIDE { TEXT.1 } else { TEXT.0 };
+        let room = self.room() - text - 11;
+        let mut grid = Grid::with_head(["expectation", "verdict", "reason"]);
+        for expected in &report.expectations {
+            let (word, style) = word(expected.verdict);
+            let text = wrap(&expected.text, text - 2).replace('\n', "\n  ");
+            grid.push_styled(vec![text, word.into(), wrap(&expected.why, room)], [(1, style), (2, FAINT)]);
+        }
+        self.grid(grid);
+        if number(Judgement::Vacuous) > 0 {
+            let text = "vacuous: nothing in this run tested the expectation, so it is no pass.";
+            self.paragraph(text, FAINT);
+        }
+        let notes: BTreeSet<_> =
+            (0..report.expectations.len()).filter_map(|place| difference(place, report)).collect();
+        notes.iter().for_each(|note| self.paragraph(note, FAINT));
+    }
+
+    /// Repeats the expectations that did not hold, at the end, where they are seen first.
+    pub(super) fn missed(&mut self, report: &ExtendedReport) {
+        for (place, expected) in report.expectations.iter().enumerate() {
+            let (style, title) = match expected.verdict {
+                Judgement::Held | Judgement::Waived => continue,
+                Judgement::Failed => (BAD, "Expectation failed"),
+                Judgement::Vacuous => (ODD, "Expectation not tested"),
+            };
+            self.alert(style, title, "");
+            self.paragraph(&format!("{}: {}", expected.text, expected.why), Style::new());
+            difference(place, report).iter().for_each(|note| self.paragraph(note, FAINT));
+        }
+    }
+}
+
+/// How the figure of the expectation at this place differs from a similar one in the report, if it does.
+fn difference(place: usize, report: &ExtendedReport) -> Option<String> {
+    let (expected, counters) = (&report.expectations[place], &report.counters);
+    let is_other_lag = || {
+        let is_other = |entries| report.lags.iter().all(|lag| lag.entries != entries);
+        !report.lags.is_empty() && report.greatest_lag(place).is_some_and(is_other)
+    };
+    Some(match expected.expectation {
+        _ if expected.verdict == Judgement::Vacuous => return None,
+        Expectation::Downtime { .. } => format!(
+            "Downtime is what clients saw, {WITHOUT_SERVICE}. An outage is a time in which the cluster had no leader or made no \
+             progress."
+        ),
+        Expectation::Count { event: Event::RequestRefused, .. } if counters.floods.refused > 0 => {
+            "RequestRefused includes the requests of floods, which the report counts apart.".into()
+        }
+        Expectation::Count { event: Event::FrameRejected, .. }
+            if counters.client_frames_rejected != Default::default() =>
+        {
+            "FrameRejected includes the messages to and from clients, which the report counts apart.".into()
+        }
+        Expectation::Count { event: Event::RepeatAnswered | Event::SessionExpired, node: None, .. } => {
+            "Count counts an event of a session on every node that applies it. The report counts it once.".into()
+        }
+        Expectation::Lag { .. } if is_other_lag() => {
+            "Lag looks only at its span and node, and counts the shortest lags too. The report lists the members that stayed behind \
+             for an election timeout."
+                .into()
+        }
+        _ => return None,
+    })
+}
+
+fn word(verdict: Judgement) -> (&'static str, Style) {
+    match verdict {
+        Judgement::Held => ("held", GOOD),
+        Judgement::Failed => ("FAILED", BAD),
+        Judgement::Vacuous => ("vacuous", ODD),
+        Judgement::Waived => ("waived", ODD),
+    }
+}

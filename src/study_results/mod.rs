@@ -1,0 +1,19 @@
+//! Studies: measurements of a scenario over many seeds and a grid of parameters.
+//!
+//! A [`Watch`] observes one trial and ends it once everything is measured. The [`Samples`] of a cell are the values of its trials, in the
+//! order of their seeds; [`Results`] are the figures over them. This module uses no files, threads or clocks.
+
+mod document;
+mod html;
+mod quantity;
+mod results;
+mod samples;
+mod text;
+
+pub use document::{csv, json, markdown};
+pub(crate) use document::{markdown_linked, shown};
+pub use html::{html, picture};
+pub use quantity::{Kind, Quantity, quantities};
+pub use results::{CellResult, Figures, PERCENTILES, Results};
+pub use samples::{Samples, key, key_with};
+pub use text::render;

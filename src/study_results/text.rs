@@ -1,0 +1,99 @@
+//! A study's results as text: a table for each quantity, with a row for each cell.
+
+use super::document::{head, row};
+use super::quantity::Quantity;
+use super::results::Results;
+use crate::render::page::{FAINT, Grid, Page, WIDE};
+use crate::render::text::Form;
+use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Missing};
+use squall_judges::report::format::{count, counted};
+use squall_judges::report::with_other;
+
+/// The results as text.
+pub fn render(results: &Results, form: &Form<'_>) -> String {
+    let mut page = Page::new(form);
+    page.heading(&results.name, &size(results));
+    if !results.about.is_empty() {
+        page.paragraph(&results.about, FAINT);
+    }
+    for (place, quantity) in results.quantities() {
+        page.heading(quantity.name, "");
+        page.paragraph(quantity.meaning, FAINT);
+        let table = table(results, (place, quantity), results.cells.len());
+        page.grid(if form.width < WIDE { narrow(table) } else { table });
+    }
+    page.gap();
+    for note in notes(results) {
+        page.paragraph(&note, FAINT);
+    }
+    page.text.trim_start().to_string()
+}
+
+/// The number of finished cells, of all if some are missing, and of trials.
+pub(super) fn size(results: &Results) -> String {
+    let with = with_other(results.implementation);
+    let finished = results.cells.len() as u64;
+    let some = if results.are_complete() { String::new() } else { format!("{} of ", count(finished)) };
+    format!("{some}{}, {} each{with}", counted(results.planned, "cell"), counted(results.trials, "trial"))
+}
+
+/// The table of a quantity, with at most `most` rows.
+pub(super) fn table(results: &Results, (place, quantity): (usize, Quantity), most: usize) -> Grid {
+    let head = head(results, quantity.kind);
+    let columns = head.len();
+    let mut grid = Grid::with_head(head).numbers(results.axes.len()..columns);
+    for cell in results.cells.iter().take(most) {
+        grid.faint_first(row(results, cell, place));
+    }
+    grid
+}
+
+/// The table without some percentiles, for narrow terminals.
+fn narrow(table: Grid) -> Grid {
+    let place = |name| table.rows[0].iter().position(|it| it == name);
+    let left_out: Vec<usize> = ["p10", "p99.9"].into_iter().filter_map(place).collect();
+    table.without(&left_out)
+}
+
+/// Notes on all tables, as sentences.
+pub(super) fn notes(results: &Results) -> Vec<String> {
+    let unfinished: u64 = results.cells.iter().map(|cell| cell.unfinished).sum();
+    let panicked: u64 = results.cells.iter().map(|cell| cell.panicked).sum();
+    let mut notes = Vec::new();
+    if panicked > 0 {
+        notes.push(format!(
+            "In {} the software under test panicked before everything was measured. The run went on without that node.",
+            counted(panicked, "trial")
+        ));
+    }
+    if unfinished > 0 {
+        notes.push(format!(
+            "{} did not finish. Percentiles count them as longer than all others, and have no number (–) where they fall on one. The \
+             mean is unknown; ≥ marks a lower bound for the total.",
+            counted(unfinished, "trial")
+        ));
+    }
+    let few =
+        if results.trials < 1_000 { "; p90 needs 10 trials, p99 100 and p99.9 1,000 (else –)" } else { "" };
+    notes.push(if results.have_medians_alone() {
+        format!(
+            "p50, 95 %: confidence interval of the median; that of a mean needs {FEWEST} trials. Percentiles by nearest rank{few}."
+        )
+    } else {
+        format!("Means with 95 % confidence intervals; percentiles by nearest rank{few}.")
+    });
+    let has = |why: Missing| {
+        results.cells.iter().flat_map(|cell| &cell.figures).any(|it| it.no_interval == Some(why))
+    };
+    if has(Missing::TooFew) && !results.have_medians_alone() {
+        notes.push(format!(
+            "too few: the interval of a median needs {FEWEST_FOR_MEDIAN} trials, that of a mean {FEWEST}."
+        ));
+    }
+    if has(Missing::AllTheSame) {
+        notes.push(
+            "all the same: every trial had this value, so there is no estimate of the variation.".into(),
+        );
+    }
+    notes
+}
