@@ -4,7 +4,7 @@
 //! Every path that the sources name counts, in `use` lines and inline.
 
 use crate::common::path;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -208,6 +208,61 @@ fn a_wrong_path_is_found_wherever_it_stands() {
     assert_eq!(found, ["client", "host", "net", "plan", "queue", "trace", "world"]);
 }
 
+/// The modules directly below `folder` that import each other in a circle, and those that import these. Tests
+/// don't count. An item that is imported from the folder's own `mod.rs` counts as an import of all its modules.
+fn in_circles(folder: &Path, root: &str) -> Vec<String> {
+    let mut imports: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
+    let is_test =
+        |file: &Path| file.strip_prefix(folder).is_ok_and(|it| it.to_string_lossy().contains("tests"));
+    for file in sources(folder).into_iter().filter(|file| !is_test(file)) {
+        let (name, depth) = place(folder, &file);
+        if !["lib", "mod"].contains(&name.as_str()) {
+            let source = fs::read_to_string(&file).expect("a source");
+            let code = source.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default();
+            let others = named(code, root, depth).into_iter().filter(|other| *other != name);
+            imports.entry(name.clone()).or_default().extend(others);
+        }
+    }
+    let mut free = BTreeSet::new();
+    while let Some((name, _)) =
+        imports.iter().find(|(name, used)| !free.contains(*name) && used.is_subset(&free))
+    {
+        free.insert(name.clone());
+    }
+    imports.into_keys().filter(|name| !free.contains(name)).collect()
+}
+
+#[test]
+fn the_imports_of_the_judges_run_one_way() {
+    let src = path("crates/judges/src");
+    assert_eq!(in_circles(&src, "crate::"), [""; 0]);
+    for group in ["words", "measure", "expect", "report"] {
+        assert_eq!(in_circles(&src.join(group), &format!("crate::{group}::")), [""; 0], "in {group}");
+    }
+}
+
+#[test]
+fn a_circle_of_imports_is_found() {
+    let folder = tempfile::tempdir().expect("a folder");
+    for (file, source) in
+        [("a", "use super::b::B;"), ("b", "use crate::{a, c};"), ("c", ""), ("d", "use super::D;")]
+    {
+        fs::write(folder.path().join(file).with_extension("rs"), source).expect("written");
+    }
+    assert_eq!(in_circles(folder.path(), "crate::"), ["a", "b", "d"]);
+}
+
+#[test]
+fn only_the_library_root_merges_crates_and_does_so_by_name() {
+    for file in sources(&path("src")) {
+        let code = code_only(&fs::read_to_string(&file).expect("a source"));
+        let mut exports = code.split("pub use ").skip(1).filter_map(|rest| rest.split(';').next());
+        let is_root = file == path("src/lib.rs");
+        let wrong = exports.find(|it| it.contains('*') || it.starts_with("squall_") && !is_root);
+        assert_eq!(wrong, None, "{}", file.display());
+    }
+}
+
 const MAP: &str = include_str!("../ARCHITECTURE.md");
 
 #[test]
@@ -216,5 +271,40 @@ fn the_map_shows_the_floors() {
         let (row, name) = (format!("| {} |", module.floor), format!("`{}`", module.name));
         let stands = MAP.lines().any(|line| line.starts_with(&row) && line.contains(&name));
         assert!(stands, "ARCHITECTURE.md does not show {name} on floor {}", module.floor);
+    }
+}
+
+#[test]
+fn the_map_shows_the_tree() {
+    let tree = MAP.split("## The map").nth(1).and_then(|it| it.split("```").nth(1)).expect("the tree");
+    // A crate begins a line. Its folders and files are indented, and two spaces end the names.
+    let mut shown = BTreeSet::new();
+    let mut parent = PathBuf::new();
+    for line in tree.lines().skip(1) {
+        for name in line.trim_start().split("  ").next().unwrap_or_default().split_whitespace() {
+            if line.starts_with(' ') {
+                shown.insert(parent.join(name));
+            } else {
+                shown.insert(path(name));
+                parent = if name == "src" { path(name) } else { path(name).join("src") };
+            }
+        }
+    }
+    let gone: Vec<_> = shown.iter().filter(|it| !it.exists()).collect();
+    assert!(gone.is_empty(), "the map in ARCHITECTURE.md shows what does not exist: {gone:?}");
+    let folders = ["crates", "src", "crates/judges/src", "crates/fuzzer/src", "crates/language/src"];
+    let all = folders.into_iter().flat_map(|folder| entries(&path(folder)));
+    let missing: Vec<_> = all.filter(|it| it.is_dir() && !shown.contains(it)).collect();
+    assert!(missing.is_empty(), "the map in ARCHITECTURE.md lacks {missing:?}");
+}
+
+#[test]
+fn the_modules_that_the_map_points_to_exist() {
+    let reasons = MAP.split("## Where to look").nth(1).and_then(|it| it.split("\n## ").next());
+    for name in reasons.expect("the section").split('`').skip(1).step_by(2) {
+        let (first, rest) = name.split_once('/').unwrap_or((name, ""));
+        let exists = |it: PathBuf| it.exists() || it.with_extension("rs").exists();
+        let is_there = exists(path(name)) || exists(path(&format!("crates/{first}/src/{rest}")));
+        assert!(is_there, "ARCHITECTURE.md points to `{name}`");
     }
 }
