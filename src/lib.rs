@@ -133,15 +133,15 @@ pub mod runner {
     pub use crate::paired_runs::paired_runs;
     pub use squall_fuzzer::runner::{
         ADVICE, BrokenRule, BrokenRules, Checkpoints, Decisive, Difference, FileError, Finding, Harm, Hunt,
-        Hunter, IdleCandidate, Look, Options, Own, Panicked, Progress, Proof, Proven, Prover, RandomRun,
-        Text, TextError, Tried, Window, attempt, attempt_with, attempts_like, broken_rules, chain_to_panic,
-        compare, decisive_record, evidence, excerpt, extend, extended_report, fails, find, find_with,
-        idle_candidate, in_order, is_repeated, is_standard_input, judge, kind_name, kind_name_in, kind_names,
-        look, open_text, out_of_reach, parse_checkpoints, read_text, remedy, repeat, report, simulate,
-        statable, trial, watch, without_cause,
+        Hunter, IdleCandidate, Look, Options, Panicked, Progress, Proof, Proven, Prover, RandomRun,
+        SharedSoftware, Text, TextError, Tried, Window, attempt, attempt_with, attempts_like, broken_rules,
+        chain_to_panic, compare, decisive_record, evidence, excerpt, extend, extended_report, fails, find,
+        find_with, idle_candidate, in_order, is_repeated, is_standard_input, judge, kind_name, kind_name_in,
+        kind_names, look, open_text, out_of_reach, parse_checkpoints, read_text, remedy, repeat, report,
+        simulate, statable, trial, watch, without_cause,
     };
     #[doc(hidden)]
-    pub use squall_fuzzer::runner::{MARK, error, open, read_limited, shrunk};
+    pub use squall_fuzzer::runner::{MARK, Own, error, open, read_limited, shrunk};
 
     /// Planted bugs and outages with a known cause, which test the checkers and the blame.
     #[cfg(feature = "program")]
@@ -172,7 +172,10 @@ pub mod trace {
         digest, kept,
     };
     #[cfg(feature = "program")]
+    #[doc(hidden)]
+    pub use squall_traces::Scribe;
+    #[cfg(feature = "program")]
     pub use squall_traces::{
-        ChromeTrace, Format, HistoryLines, JsonLines, KindName, Scribe, ShiViz, TextLines,
+        ChromeTrace, Format, HistoryLines, JsonLines, KindName, ShiViz, TextLines, TraceWriter,
     };
 }

@@ -8,7 +8,7 @@ use squall::raft::RaftSoftware;
 use squall::replica::*;
 use squall::report::{Judges, Report};
 use squall::rng::{Expansion, Rate};
-use squall::runner::{Options, Own, judge};
+use squall::runner::{Options, SharedSoftware, judge};
 use squall::testing::Storm;
 use squall::time::LocalTime;
 use squall::trace::{Body, Record};
@@ -125,7 +125,7 @@ impl Pass for AnswersLater {
 static LATER: Wrapped = Wrapped(|| Box::new(AnswersLater::default()));
 static TOGETHER: Wrapped = Wrapped(|| Box::new(AnswersLater { at_once: true, ..AnswersLater::default() }));
 
-fn report(plan: &Plan, software: Own) -> Report {
+fn report(plan: &Plan, software: SharedSoftware) -> Report {
     let options = Options { software: Some(software), ..Options::default() };
     let mut judges = Judges::new(plan);
     let outcome = judge(plan, &mut judges, &mut [], &options);
@@ -281,7 +281,7 @@ impl Pass for Panics {
 }
 
 impl squall::adapters::Guests for Panics {
-    fn find(&self, _: &str) -> Result<Own, (String, String)> {
+    fn find(&self, _: &str) -> Result<SharedSoftware, (String, String)> {
         static SOFTWARE: Wrapped = Wrapped(|| Box::new(Panics));
         Ok(&SOFTWARE)
     }
@@ -377,7 +377,7 @@ fn forgotten_effects_are_named_and_explain_the_outages() {
                 clients: (count: 2, arrival: OpenLoop(rate: 5.0), mix: (put: 0.5, get: 0.5, cas: 0.0)))"#
         ))
     };
-    let cases: [(Own, &str, &str); 3] = [
+    let cases: [(SharedSoftware, &str, &str); 3] = [
         (&NO_ACCEPTED, "Log", "the software never named the entry of a request"),
         (&NO_APPLY, "Log", "the software never applied an entry"),
         (&NO_READS, "Index", "the leader refused all reads"),

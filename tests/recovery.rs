@@ -8,7 +8,7 @@ use squall::raft::RaftSoftware;
 use squall::replica::*;
 use squall::report::{Report, RunVerdict};
 use squall::rng::{Expansion, Rate};
-use squall::runner::{self, Hunt, Own, RandomRun};
+use squall::runner::{self, Hunt, RandomRun, SharedSoftware};
 use squall::scenario::{read, write};
 use squall::testing::Storm;
 use squall::time::{Duration, LocalTime};
@@ -136,11 +136,11 @@ fn is_of_election(kind: u8, payload: &[u8]) -> bool {
     matches!(traffic, Some(Traffic::Votes | Traffic::PreVotes))
 }
 
-fn software(timers: Timers, pre_vote: bool, deadlock: Option<Deadlock>) -> Own {
+fn software(timers: Timers, pre_vote: bool, deadlock: Option<Deadlock>) -> SharedSoftware {
     Box::leak(Box::new(Variant { timers, pre_vote, deadlock }))
 }
 
-fn hunt(profile: &Profile, strategy: Strategy, software: Own) -> Hunt<'_> {
+fn hunt(profile: &Profile, strategy: Strategy, software: SharedSoftware) -> Hunt<'_> {
     let mut hunt = Hunt::new(profile, strategy);
     hunt.software = Some(software);
     hunt
@@ -152,7 +152,7 @@ fn first_failure(hunt: Hunt<'_>, seeds: u64) -> Option<RandomRun> {
 }
 
 /// The report on a plan that was written as a scenario and read again.
-fn replayed(plan: &Plan, software: Own) -> Report {
+fn replayed(plan: &Plan, software: SharedSoftware) -> Report {
     let (plan, _) = read(&write(plan)).expect("a scenario");
     runner::find_with(&plan, &runner::Options { software: Some(software), ..Default::default() }).report
 }

@@ -4,7 +4,7 @@ use crate::common;
 use common::{loaded, path, plan};
 use serde_json::Value;
 use squall::plan::Plan;
-use squall::trace::{Body, ChromeTrace, Format, Record, Scribe, ShiViz};
+use squall::trace::{Body, ChromeTrace, Format, Record, ShiViz, TraceWriter};
 use std::collections::{BTreeMap, BTreeSet};
 
 fn kind_name(kind: u8) -> &'static str {
@@ -32,9 +32,9 @@ fn storms() -> Vec<Plan> {
 }
 
 fn written(plan: &Plan, format: impl Format + 'static) -> String {
-    let mut scribe = Scribe::new(Vec::new(), Box::new(format));
-    common::run(plan, plan.seed, &mut scribe);
-    String::from_utf8(scribe.finish().expect("a vector takes all")).expect("text")
+    let mut writer = TraceWriter::new(Vec::new(), Box::new(format));
+    common::run(plan, plan.seed, &mut writer);
+    String::from_utf8(writer.finish().expect("a vector takes all")).expect("text")
 }
 
 /// Unlike the generic `serde_json::from_str`, this parser is optimised in tests.

@@ -47,7 +47,7 @@ use clap::{Parser, Subcommand, ValueEnum};
 use output::Output;
 use squall_fuzzer::runner::FileError;
 use squall_judges::report::RunVerdict;
-use squall_language::adapters::{self, Guests, Own};
+use squall_language::adapters::{self, Guests, SharedSoftware};
 use squall_language::scenario::vocabulary::Language;
 use std::process::ExitCode;
 
@@ -237,7 +237,7 @@ impl Failure {
 ///     squall::cli::main_with("my-raft", &MyRaft)
 /// }
 /// ```
-pub fn main_with(name: &'static str, software: Own) -> ExitCode {
+pub fn main_with(name: &'static str, software: SharedSoftware) -> ExitCode {
     main_with_guests(Box::leak(Box::new(OneGuest { name, software })))
 }
 
@@ -256,11 +256,11 @@ fn keep_freed_memory() {
 /// The software that a program was handed.
 struct OneGuest {
     name: &'static str,
-    software: Own,
+    software: SharedSoftware,
 }
 
 impl Guests for OneGuest {
-    fn find(&self, name: &str) -> Result<Own, (String, String)> {
+    fn find(&self, name: &str) -> Result<SharedSoftware, (String, String)> {
         let own = self.name;
         let other = || (format!("there is no implementation `{name}`"), format!("this program has `{own}`"));
         if name == own { Ok(self.software) } else { Err(other()) }

@@ -9,13 +9,13 @@ use squall::plan::Plan;
 use squall::raft::RaftSoftware;
 use squall::replica::Software;
 use squall::report::{Judges, Report};
-use squall::runner::{Hunt, Options, Own, judge};
+use squall::runner::{Hunt, Options, SharedSoftware, judge};
 use squall::trace::{Body, Record};
 use squall::world::World;
 use std::ops::Range;
 
 /// The first of these runs of `default` that fails, and why.
-fn first_failure(software: Own, mut seeds: Range<u64>) -> Option<(u64, String)> {
+fn first_failure(software: SharedSoftware, mut seeds: Range<u64>) -> Option<(u64, String)> {
     let profile = crate::hunt::shipped("default");
     let mut hunt = Hunt::new(&profile, Strategy::Blind);
     hunt.software = Some(software);

@@ -26,4 +26,6 @@ pub use crate::run::text_files::{FileError, Text, TextError, is_standard_input, 
 #[doc(hidden)]
 pub use crate::run::text_files::{MARK, error, open, read_limited};
 pub use crate::run::unreachable_coverage::out_of_reach;
+#[doc(hidden)]
 pub use squall_language::adapters::Own;
+pub use squall_language::adapters::SharedSoftware;

@@ -29,7 +29,7 @@ use squall_core::plan::{Plan, Profile};
 use squall_core::time;
 use squall_judges::report::{Report, RunVerdict};
 use squall_language::adapters;
-use squall_language::adapters::Own;
+use squall_language::adapters::SharedSoftware;
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{self, Meant};
 use std::io::Write;
@@ -53,7 +53,7 @@ const LEARNED_REPEATED: u64 = 250;
 /// Runs scenarios and random runs with one implementation.
 #[derive(Clone, Copy)]
 pub struct Storm {
-    software: Option<Own>,
+    software: Option<SharedSoftware>,
     strategy: Strategy,
     jobs: usize,
     budget: Duration,
@@ -88,7 +88,7 @@ impl Storm {
     }
 
     /// Nodes run this implementation, whatever a scenario names.
-    pub const fn over(software: Own) -> Self {
+    pub const fn over(software: SharedSoftware) -> Self {
         Self { software: Some(software), ..Self::squall() }
     }
 

@@ -6,7 +6,7 @@ use crate::module::{Loaded, Start};
 use crate::node::Node;
 use crate::self_description::{Kind, MORE_CHANGES};
 use crate::wasi::Capture;
-use squall::adapters::{Guests, Own};
+use squall::adapters::{Guests, SharedSoftware};
 use squall::ids::{Index, Term};
 use squall::replica::{
     Boot, Class, Effects, Flaw, Hidden, Replica, Rule, Silent, Software, Status, Unrecoverable,
@@ -190,7 +190,7 @@ impl Software for Guest {
 pub struct Files;
 
 impl Guests for Files {
-    fn find(&self, name: &str) -> Result<Own, (String, String)> {
+    fn find(&self, name: &str) -> Result<SharedSoftware, (String, String)> {
         if let Some(solution) = crate::lab::loaded(name) {
             return Ok(solution);
         }

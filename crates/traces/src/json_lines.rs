@@ -37,19 +37,19 @@ impl Format for JsonLines {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::Scribe;
+    use crate::TraceWriter;
     use squall_core::ids::{CallId, NodeId};
     use squall_core::time::Time;
     use squall_core::trace::{Body, Trace};
 
     #[test]
     fn a_record_is_a_line() {
-        let mut scribe = Scribe::new(Vec::new(), Box::new(JsonLines::new(|_| "AppendEntries")));
-        let mut trace = Trace::new(&mut scribe);
+        let mut writer = TraceWriter::new(Vec::new(), Box::new(JsonLines::new(|_| "AppendEntries")));
+        let mut trace = Trace::new(&mut writer);
         let (node, to) = (NodeId(1).into(), NodeId(2).into());
         trace.event(Time::from_nanos(1_500), node, None, Body::Woke);
         trace.effect(node, Body::CallFailed { to, kind: 3, call: CallId(7) });
-        let text = String::from_utf8(scribe.finish().expect("a vector takes all")).expect("JSON is text");
+        let text = String::from_utf8(writer.finish().expect("a vector takes all")).expect("JSON is text");
         let expected = "{\"id\":1,\"cause\":null,\"time_ns\":1500,\"node\":\"n1\",\"what\":\"woke\"}\n\
             {\"id\":2,\"cause\":1,\"time_ns\":1500,\"node\":\"n1\",\"what\":\"call_failed\",\"to\":\"n2\",\"kind\":3,\
             \"call\":7,\"kind_name\":\"AppendEntries\"}\n";

@@ -13,4 +13,7 @@ pub use history_lines::HistoryLines;
 pub use json_lines::JsonLines;
 pub use shiviz::ShiViz;
 pub use text_lines::TextLines;
-pub use trace_writer::{Format, KindName, Scribe};
+/// The earlier name.
+#[doc(hidden)]
+pub use trace_writer::TraceWriter as Scribe;
+pub use trace_writer::{Format, KindName, TraceWriter};

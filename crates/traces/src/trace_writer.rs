@@ -33,14 +33,14 @@ pub type KindName = fn(u8) -> &'static str;
 
 /// Writes each record as it is made.
 ///
-/// An error ends the writing, not the run. [`Scribe::finish`] returns it.
-pub struct Scribe<W> {
+/// An error ends the writing, not the run. [`TraceWriter::finish`] returns it.
+pub struct TraceWriter<W> {
     out: W,
     format: Box<dyn Format>,
     failed: Option<io::Error>,
 }
 
-impl<W: Write> Scribe<W> {
+impl<W: Write> TraceWriter<W> {
     /// Writes to `out`.
     pub fn new(mut out: W, mut format: Box<dyn Format>) -> Self {
         let failed = format.begin(&mut out).err();
@@ -61,7 +61,7 @@ impl<W: Write> Scribe<W> {
     }
 }
 
-impl<W: Write> Observer for Scribe<W> {
+impl<W: Write> Observer for TraceWriter<W> {
     fn observe(&mut self, record: &Record) {
         if self.failed.is_none() {
             self.failed = self.format.record(record, &mut self.out).err();
@@ -88,8 +88,8 @@ mod tests {
                 Ok(())
             }
         }
-        let mut scribe = Scribe::new(Full, Box::new(JsonLines::new(|_| "")));
-        Trace::new(&mut scribe).event(Time::ZERO, NodeId(1).into(), None, Body::Woke);
-        assert_eq!(scribe.finish().err().map(|error| error.kind()), Some(io::ErrorKind::StorageFull));
+        let mut writer = TraceWriter::new(Full, Box::new(JsonLines::new(|_| "")));
+        Trace::new(&mut writer).event(Time::ZERO, NodeId(1).into(), None, Body::Woke);
+        assert_eq!(writer.finish().err().map(|error| error.kind()), Some(io::ErrorKind::StorageFull));
     }
 }

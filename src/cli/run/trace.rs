@@ -3,7 +3,8 @@
 use crate::cli::{Failure, Output};
 use crate::files::NewFile;
 use crate::trace::{
-    self, ChromeTrace, Focus, HistoryLines, JsonLines, Observer, Record, Scribe, ShiViz, Stretch, TextLines,
+    self, ChromeTrace, Focus, HistoryLines, JsonLines, Observer, Record, ShiViz, Stretch, TextLines,
+    TraceWriter,
 };
 use anyhow::Context;
 use squall_core::plan::Plan;
@@ -58,7 +59,7 @@ const DRAWN: usize = 3_000;
 /// A trace being written.
 pub(super) struct Target {
     path: PathBuf,
-    scribe: Scribe<NewFile>,
+    writer: TraceWriter<NewFile>,
     content: Content,
 }
 
@@ -126,7 +127,7 @@ impl Target {
             (None, None) => (Stretch::From(Time::ZERO), "the first"),
         };
         let excerpt = runner::excerpt(plan, stretch, focus, DRAWN, &Options { until, ..Options::default() });
-        excerpt.records().for_each(|record| self.scribe.observe(record));
+        excerpt.records().for_each(|record| self.writer.observe(record));
         if excerpt.left_out() > 0 {
             let (kept, path) = (excerpt.records().len() as u64, self.path.display());
             let all = count(kept + excerpt.left_out());
@@ -145,12 +146,12 @@ impl Target {
 
     fn new(path: &Path, format: Box<dyn trace::Format>) -> Result<Self, Failure> {
         let file = NewFile::create(path)?;
-        Ok(Self { path: path.to_owned(), scribe: Scribe::new(file, format), content: Content::Records })
+        Ok(Self { path: path.to_owned(), writer: TraceWriter::new(file, format), content: Content::Records })
     }
 
     /// Finishes the file.
     pub(super) fn end(self) -> anyhow::Result<()> {
-        let file = self.scribe.finish().and_then(|mut file| match &self.content {
+        let file = self.writer.finish().and_then(|mut file| match &self.content {
             Content::Printed(lines) => file.write_all(lines.as_bytes()).map(|()| file),
             _ => Ok(file),
         });
@@ -162,7 +163,7 @@ impl Target {
 impl Observer for Target {
     fn observe(&mut self, record: &Record) {
         if matches!(self.content, Content::Records) {
-            self.scribe.observe(record);
+            self.writer.observe(record);
         }
     }
 }

@@ -4,14 +4,14 @@ use super::forwarding::Forwarding;
 use super::process::Process;
 use super::{Host, Setup};
 use crate::ids::Address;
-use crate::replica::{Class, Options, Traffic, Variations};
+use crate::replica::{Class, Options, Quirks, Traffic};
 use crate::rng::Rate;
 use crate::time::Time;
 
 /// Settings that take the place of those in the shared [`Setup`], or add to them.
 pub(crate) struct Settings {
     pub(crate) options: Options,
-    pub(crate) variations: Variations,
+    pub(crate) variations: Quirks,
     pub(crate) torn: Rate,
     pub(crate) blocking: bool,
     pub(crate) serial_calls: bool,

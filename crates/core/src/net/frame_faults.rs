@@ -21,7 +21,7 @@ const KEPT: usize = 64;
 
 /// What faults do to a message.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Plight {
+pub struct FaultEffects {
     /// Whether it is lost. Then nothing else matters.
     pub lost: bool,
     /// Its delay without faults.
@@ -101,16 +101,16 @@ impl FrameFaults {
         if link.old.len() > KEPT { link.old.pop_front() } else { None }
     }
 
-    /// Adds to `plight` what faults do to the message with this number. `latency` is that of the link, for copies.
+    /// Adds to `effects` what faults do to the message with this number. `latency` is that of the link, for copies.
     pub(super) fn apply(
         &mut self,
         id: LinkId,
         ends: (Address, Address),
         (number, latency): (u64, &Distribution),
-        mut plight: Plight,
-    ) -> Plight {
+        mut effects: FaultEffects,
+    ) -> FaultEffects {
         self.hits.clear();
-        let Some(link) = self.links.get_mut(&id) else { return plight };
+        let Some(link) = self.links.get_mut(&id) else { return effects };
         let stream = link.stream.get_or_insert_with(|| link_stream(self.seed, "frame faults", ends));
         let mut of_kind: [Option<Expansion>; FrameFault::KINDS] = [None; FrameFault::KINDS];
         for fault in &link.faults {
@@ -121,33 +121,33 @@ impl FrameFaults {
             let [hit, choice, long] = std::array::from_fn(|_| words.word());
             match *fault {
                 FrameFault::Lose(rate) if rate.hits(hit) => {
-                    plight.lost = true;
+                    effects.lost = true;
                     self.hits.push((*fault, Duration::ZERO));
                 }
-                FrameFault::Duplicate(rate) if rate.hits(hit) => plight.again.push(latency.sample(long)),
+                FrameFault::Duplicate(rate) if rate.hits(hit) => effects.again.push(latency.sample(long)),
                 FrameFault::Delay(by) => {
                     let delay = by.sample(choice);
-                    plight.delayed = plight.delayed.saturating_add(delay);
+                    effects.delayed = effects.delayed.saturating_add(delay);
                     self.hits.push((*fault, delay));
                 }
                 FrameFault::Corrupt(rate, how) if rate.hits(hit) => {
-                    plight.changes.push((how, choice));
+                    effects.changes.push((how, choice));
                     self.hits.push((*fault, Duration::ZERO));
                 }
                 FrameFault::Misdirect(rate) if rate.hits(hit) => {
-                    plight.misdirected = Some(choice);
+                    effects.misdirected = Some(choice);
                     self.hits.push((*fault, Duration::ZERO));
                 }
                 FrameFault::Replay(rate) => {
-                    plight.is_kept = true;
+                    effects.is_kept = true;
                     if rate.hits(hit) && !link.old.is_empty() {
                         let old = link.old[below(choice, link.old.len() as u64) as usize];
-                        plight.replayed.push((old, latency.sample(long)));
+                        effects.replayed.push((old, latency.sample(long)));
                     }
                 }
                 _ => {}
             }
         }
-        plight
+        effects
     }
 }

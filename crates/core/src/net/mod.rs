@@ -16,7 +16,10 @@ mod frames;
 mod wire;
 
 pub use alter::alter;
-pub use frame_faults::Plight;
+pub use frame_faults::FaultEffects;
+/// The earlier name.
+#[doc(hidden)]
+pub use frame_faults::FaultEffects as Plight;
 pub use frames::{Frame, Frames, Slot};
 pub use wire::{Outgoing, Payload, Wire};
 
@@ -38,7 +41,7 @@ pub enum Fate {
     /// It arrives after this delay. A duplicate arrives after the second one, if any.
     Arrives(Duration, Option<Duration>),
     /// Faults affect it.
-    Afflicted(Box<Plight>),
+    Afflicted(Box<FaultEffects>),
 }
 
 /// The number of a directed link.
@@ -250,8 +253,9 @@ impl Network {
         let latency = self.models[link.model as usize].latency;
         match self.fate(id, words, bytes, now) {
             Fate::Arrives(delay, second) => {
-                let plight = Plight { delay, again: second.into_iter().collect(), ..Plight::default() };
-                Fate::Afflicted(Box::new(self.frame_faults.apply(id, ends, (number, &latency), plight)))
+                let effects =
+                    FaultEffects { delay, again: second.into_iter().collect(), ..FaultEffects::default() };
+                Fate::Afflicted(Box::new(self.frame_faults.apply(id, ends, (number, &latency), effects)))
             }
             fate => fate,
         }

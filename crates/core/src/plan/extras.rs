@@ -2,7 +2,7 @@
 
 use super::{Cpu, Mix, Plan, StormTrigger};
 use crate::ids::{Address, ClientId, NodeId, NodeSet};
-use crate::replica::{Members, Options, System, Variations};
+use crate::replica::{Members, Options, Quirks, System};
 use crate::rng::{Distribution, Histogram, Rate};
 use crate::time::{Duration, Time};
 use std::collections::BTreeMap;
@@ -20,7 +20,7 @@ pub struct Extras {
     /// Whether a client asks another node when the leader is busy.
     pub leave_busy: bool,
     /// Ways in which Squall's Raft imitates other implementations.
-    pub raft: Variations,
+    pub raft: Quirks,
     /// Whether a leader serves one follower at a time, and waits for its answer or the call timeout.
     pub serial_calls: bool,
     /// Clients begin no operation before this time.

@@ -1,7 +1,7 @@
 //! Settings of Raft that change during a run.
 
 use super::{Action, Plan};
-use crate::replica::{Options, Variations};
+use crate::replica::{Options, Quirks};
 
 /// New values for some settings of Raft.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -11,7 +11,7 @@ pub struct Tuning {
     /// Their values. The other fields don't count.
     pub options: Options,
     /// Likewise.
-    pub variations: Variations,
+    pub variations: Quirks,
 }
 
 /// Lists the settings that can change: of the options, of their `flow`, and of the variations.
@@ -22,7 +22,7 @@ macro_rules! tunable {
             pub const NAMES: &[&str] = &[$(stringify!($option),)* $(stringify!($flow),)* $(stringify!($variation)),*];
 
             /// Overwrites the settings that it names.
-            pub fn apply(&self, options: &mut Options, variations: &mut Variations) {
+            pub fn apply(&self, options: &mut Options, variations: &mut Quirks) {
                 for name in &self.names {
                     match *name {
                         $(stringify!($option) => options.$option = self.options.$option,)*
@@ -48,7 +48,7 @@ tunable! {
 
 impl Plan {
     /// The cluster's settings with these changes.
-    pub fn tuned(&self, tuning: &Tuning) -> (Options, Variations) {
+    pub fn tuned(&self, tuning: &Tuning) -> (Options, Quirks) {
         let (mut options, mut variations) = (self.cluster.raft.clone(), self.extras.raft);
         tuning.apply(&mut options, &mut variations);
         (options, variations)

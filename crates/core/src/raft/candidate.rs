@@ -17,7 +17,7 @@ impl Raft {
     /// Starts an election in the next term (5.2). `is_transfer` says that the leader asked for it (3.10). After a split
     /// vote this happens again, with a new timeout.
     pub(super) fn campaign(&mut self, is_transfer: bool, out: &mut Effects) {
-        if self.variations.is_witness {
+        if self.quirks.is_witness {
             return self.restart_timer();
         }
         let Some(term) = self.term.0.checked_add(1) else {

@@ -41,7 +41,7 @@ impl Raft {
     /// How long a leader goes on leading without hearing from a majority.
     pub(super) fn quorum_timeout(&self) -> Duration {
         let least = self.options.election_timeout.0;
-        self.variations.quorum_timeout.unwrap_or(match self.timers() {
+        self.quirks.quorum_timeout.unwrap_or(match self.timers() {
             Timers::Exact | Timers::Ticks { .. } => least.saturating_mul(2),
             // hashicorp/raft's `LeaderLeaseTimeout`. A scenario may have slower heartbeats than that library.
             Timers::Polled => {
@@ -61,7 +61,7 @@ impl Raft {
         if members.is_joint() {
             contact = contact.min(self.heard_from_majority(members.outgoing));
         }
-        if matches!(self.timers(), Timers::Ticks { .. }) && self.variations.quorum_timeout.is_none() {
+        if matches!(self.timers(), Timers::Ticks { .. }) && self.quirks.quorum_timeout.is_none() {
             // These libraries check once in each minimum timeout, so a reply counts from the check before it.
             let (elected, period) = (self.contact.elected, self.options.election_timeout.0.nanos().max(1));
             contact =

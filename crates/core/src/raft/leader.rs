@@ -188,7 +188,7 @@ impl Raft {
     fn note_refused(&mut self, place: usize, prev: Index, hint: Index, hint_term: Term, out: &mut Effects) {
         self.note_match_index(place, out);
         let is_current = self.progress[place].refusal_is_current(prev);
-        if self.variations.resend_lost_entries && self.progress[place].refusal_shows_loss(prev) {
+        if self.quirks.resend_lost_entries && self.progress[place].refusal_shows_loss(prev) {
             self.progress[place].lost(self.log.last(), self.now);
             self.restart_tally();
         } else if !is_current || self.handles_gap(place, prev, (hint, hint_term), out) || !self.goes_back() {
@@ -209,7 +209,7 @@ impl Raft {
         if reached <= self.commit {
             return;
         }
-        let reached = if self.variations.wait_for_own_disk { reached.min(self.counted) } else { reached };
+        let reached = if self.quirks.wait_for_own_disk { reached.min(self.counted) } else { reached };
         let is_own = self.log.term_at(reached) == Some(self.term);
         if reached > self.commit && (is_own || self.commits_old_terms()) {
             self.commit_to(reached, out);

@@ -88,12 +88,10 @@ impl Raft {
         }
         let after = members_after(members, change)?;
         let learners = peak_learners(members, change, after);
-        if learners > members.learners.len()
-            && self.variations.max_learners.is_some_and(|most| learners > most)
-        {
+        if learners > members.learners.len() && self.quirks.max_learners.is_some_and(|most| learners > most) {
             return Err(NoChange::TooManyLearners);
         }
-        if let (Change::Promote(node), true) = (change, self.variations.refuse_early_promotion) {
+        if let (Change::Promote(node), true) = (change, self.quirks.refuse_early_promotion) {
             let matched = self.peers.place(node).map_or(0, |place| self.progress[place].matched().0);
             if matched < self.log.last().0 - self.log.last().0 / 10 {
                 return Err(NoChange::LearnerBehind);
@@ -110,7 +108,7 @@ impl Raft {
     /// Refuses a change after which the voters that have replied recently are no quorum: the cluster would stop. A new
     /// voter counts as live, since it has to catch up anyway.
     fn check_live_quorum(&self, change: Change, after: Members) -> Result<(), NoChange> {
-        if self.variations.unchecked_changes || matches!(change, Change::AddVoter(_)) {
+        if self.quirks.unchecked_changes || matches!(change, Change::AddVoter(_)) {
             return Ok(());
         }
         let (least, elected) = (self.options.election_timeout.0, self.contact.elected);
@@ -241,7 +239,7 @@ impl Raft {
             return;
         }
         let removes = matches!(self.memberships.open, Some(OpenChange { change: Change::Remove(_), .. }));
-        if self.variations.demote_old_voters && !removes {
+        if self.quirks.demote_old_voters && !removes {
             let before = self.memberships.latest().members.all();
             members.learners =
                 before.union(members.all()).iter().filter(|node| !members.votes(*node)).collect();

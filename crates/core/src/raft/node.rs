@@ -15,8 +15,8 @@ use super::window::Limits;
 use super::writes::Writes;
 use crate::ids::{Index, NodeId, NodeSet, RequestId, Term, WriteId};
 use crate::replica::{
-    Boot, Effect, Effects, HardState, Input, Options, Order, Refusal, Replica, Role, Status, Unrecoverable,
-    Variations,
+    Boot, Effect, Effects, HardState, Input, Options, Order, Quirks, Refusal, Replica, Role, Status,
+    Unrecoverable,
 };
 use crate::rng::Stream;
 use crate::time::{Duration, LocalTime};
@@ -39,7 +39,7 @@ pub struct Raft {
     pub(super) memberships: Memberships,
     pub(super) peers: Peers,
     pub(super) options: Options,
-    pub(super) variations: Variations,
+    pub(super) quirks: Quirks,
     pub(super) priority: u32,
     pub(super) stream: Stream,
 
@@ -123,7 +123,7 @@ impl Raft {
             peers: Peers::new(memberships.in_force.members.all().iter(), id),
             memberships,
             options: options.clone(),
-            variations: Variations::default(),
+            quirks: Quirks::default(),
             priority,
             stream,
             term,
@@ -187,7 +187,7 @@ impl Raft {
             return;
         }
         if matches!(message, Message::RequestVote(_) | Message::PreVote(_))
-            && self.variations.ignore_unknown_candidates
+            && self.quirks.ignore_unknown_candidates
             && !self.members().votes(from)
         {
             return;
@@ -223,9 +223,7 @@ impl Raft {
         }
         // A server that only stands in campaigns once.
         self.memberships.refresh(self.id, self.commit);
-        if self.variations.is_witness
-            || self.variations.only_voters_campaign && !self.members().votes(self.id)
-        {
+        if self.quirks.is_witness || self.quirks.only_voters_campaign && !self.members().votes(self.id) {
             self.restart_timer();
         } else if self.options.pre_vote {
             self.request_pre_votes(out);
@@ -396,9 +394,9 @@ impl Replica for Raft {
         true
     }
 
-    fn vary(&mut self, variations: Variations) {
-        self.variations = variations;
-        if variations.system.is_some() && self.timer.phase.is_none() {
+    fn vary(&mut self, quirks: Quirks) {
+        self.quirks = quirks;
+        if quirks.system.is_some() && self.timer.phase.is_none() {
             self.timer.phase = Some(self.stream.word());
         }
     }

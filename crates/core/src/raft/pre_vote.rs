@@ -35,7 +35,7 @@ impl Raft {
             Some(VoteRefusal::TermPast)
         } else {
             let counts =
-                |why: &VoteRefusal| *why != VoteRefusal::LogBehind || !self.variations.pre_vote_ignores_logs;
+                |why: &VoteRefusal| *why != VoteRefusal::LogBehind || !self.quirks.pre_vote_ignores_logs;
             self.log_refusal(&vote).filter(counts).or_else(|| self.reason_to_keep_leader(from))
         };
         if let Some(why) = refusal {

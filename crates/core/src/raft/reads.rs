@@ -151,7 +151,7 @@ impl Raft {
     #[cold]
     pub(super) fn read(&mut self, request: RequestId, out: &mut Effects) {
         let leads = self.role == Role::Leader;
-        if !(leads || self.options.reads.at_followers) || self.variations.is_witness {
+        if !(leads || self.options.reads.at_followers) || self.quirks.is_witness {
             return refuse_read(request, self.leader, out);
         }
         if self.options.reads.by == ReadBy::Local {

@@ -206,7 +206,7 @@ impl Raft {
         progress
             .iter()
             .filter_map(Progress::transfer)
-            .filter(|transfer| transfer.is_active() && !transfer.exceeds(self.variations.max_snapshots_sent))
+            .filter(|transfer| transfer.is_active() && !transfer.exceeds(self.quirks.max_snapshots_sent))
     }
 
     /// The snapshot that is being sent to a follower that still replies, if the log can continue it.
@@ -231,16 +231,16 @@ impl Raft {
     #[cold]
     fn cut_log(&mut self, out: &mut Effects) {
         let every = self.options.snapshot_every.map_or(0, |bytes| bytes.get() as usize);
-        let trailing = self.variations.trailing_bytes.map_or(every / 2, |bytes| bytes as usize);
+        let trailing = self.quirks.trailing_bytes.map_or(every / 2, |bytes| bytes as usize);
         let mut to = self.log.keeping(self.snapshots.last(), trailing);
         if let Some(sent) = self.sent_index()
-            && !self.variations.compact_during_transfers
+            && !self.quirks.compact_during_transfers
             && sent < to
             && self.log.bytes_between(sent, self.log.last()) < every.saturating_mul(4)
         {
             to = sent;
         }
-        if self.variations.keep_log_for_followers && self.role == Role::Leader {
+        if self.quirks.keep_log_for_followers && self.role == Role::Leader {
             to = self.progress.iter().map(Progress::matched).fold(to, Index::min).max(self.log.base());
         }
         self.log.cut(to);
@@ -256,12 +256,12 @@ impl Raft {
         let base = self.log.base();
         for place in 0..self.progress.len() {
             let progress = &mut self.progress[place];
-            if progress.transfer().is_some_and(|it| it.exceeds(self.variations.max_snapshots_sent)) {
+            if progress.transfer().is_some_and(|it| it.exceeds(self.quirks.max_snapshots_sent)) {
                 progress.heartbeat_during_snapshot(base);
                 progress.transfer_mut().restart(self.snapshots.last());
             } else if let Some(&SnapshotTransfer { age, elapsed, .. }) = progress.transfer() {
                 let lasted = self.options.heartbeat.saturating_mul(elapsed);
-                if self.variations.snapshot_timeout.is_some_and(|timeout| lasted >= timeout) {
+                if self.quirks.snapshot_timeout.is_some_and(|timeout| lasted >= timeout) {
                     progress.begin_snapshot(self.snapshots.last(), base);
                     self.report_snapshot(place, out);
                     self.send_chunk(place, out);
@@ -289,24 +289,22 @@ impl Raft {
     }
 
     fn report_snapshot(&self, place: usize, out: &mut Effects) {
-        let is_sent = |transfer: &SnapshotTransfer| !transfer.exceeds(self.variations.max_snapshots_sent);
-        if self.variations.reports_snapshots && self.progress[place].transfer().is_some_and(is_sent) {
+        let is_sent = |transfer: &SnapshotTransfer| !transfer.exceeds(self.quirks.max_snapshots_sent);
+        if self.quirks.reports_snapshots && self.progress[place].transfer().is_some_and(is_sent) {
             out.push(Effect::SnapshotSent { to: self.peers.ids()[place] });
         }
     }
 
     /// Whether `snapshot_transfer` still holds back the chunks of a transfer after this many heartbeats.
     fn is_in_transit(&self, age: u64) -> bool {
-        self.variations
-            .snapshot_transfer
-            .is_some_and(|time| self.options.heartbeat.saturating_mul(age) < time)
+        self.quirks.snapshot_transfer.is_some_and(|time| self.options.heartbeat.saturating_mul(age) < time)
     }
 
     /// The number of bytes that are sent before a snapshot's data: one for each extra chunk, and one that ends them.
     fn padding(&self, snapshot: &Snapshot) -> usize {
         let chunks = |bytes: u64| bytes.div_ceil(self.options.snapshot_chunk.get().into());
         let extra = |bytes| chunks(bytes).saturating_sub(chunks(snapshot.data.len() as u64));
-        self.variations.snapshot_bytes.map_or(0, |bytes| extra(bytes) as usize + 1)
+        self.quirks.snapshot_bytes.map_or(0, |bytes| extra(bytes) as usize + 1)
     }
 
     /// Follows a change of the options. Transfers start over if chunks have another size.
@@ -326,7 +324,7 @@ impl Raft {
             transfer.restart(self.snapshots.last());
         }
         let SnapshotTransfer { index, offset, age, .. } = *transfer;
-        if transfer.exceeds(self.variations.max_snapshots_sent) || self.is_in_transit(age) {
+        if transfer.exceeds(self.quirks.max_snapshots_sent) || self.is_in_transit(age) {
             return;
         }
         let snapshot = self.snapshots.get(index).expect("who has cut its log has a snapshot");
@@ -364,7 +362,7 @@ impl Raft {
             return; // It has what it needs by now, or gets another one.
         }
         let sent = progress.transfer_mut().offset.saturating_add(self.options.snapshot_chunk.get());
-        if !done && next > sent && self.variations.snapshot_timeout.is_some() {
+        if !done && next > sent && self.quirks.snapshot_timeout.is_some() {
             return; // It answers a transfer that was given up.
         }
         if done {
@@ -389,7 +387,7 @@ impl Raft {
             let needed = self.writes.write_with_entry(request.last_index);
             return self.answer_chunk(from, request, (request.size, true), needed, out);
         }
-        let begins_anew = request.offset == 0 && self.variations.snapshot_timeout.is_some();
+        let begins_anew = request.offset == 0 && self.quirks.snapshot_timeout.is_some();
         let Some(incoming) = self.incoming(request) else { return };
         if begins_anew {
             incoming.data.clear();
@@ -402,7 +400,7 @@ impl Raft {
             return self.answer_chunk(from, request, (next, false), WriteId::ZERO, out);
         }
         let mut data = self.snapshots.incoming.take().map(|incoming| incoming.data).unwrap_or_default();
-        if self.variations.snapshot_bytes.is_some() {
+        if self.quirks.snapshot_bytes.is_some() {
             data.drain(..data.iter().position(|byte| *byte != PADDING).map_or(0, |end| end + 1));
         }
         let (index, term) = (request.last_index, request.last_term);

@@ -25,7 +25,7 @@ pub(super) struct Timer {
 impl Raft {
     #[inline]
     pub(super) fn timers(&self) -> Timers {
-        self.variations.system.map_or(Timers::Exact, System::timers)
+        self.quirks.system.map_or(Timers::Exact, System::timers)
     }
 
     /// Draws a new election timeout. Random timeouts make split votes rare (5.2).
@@ -40,7 +40,7 @@ impl Raft {
     #[inline]
     pub(super) fn restart_timer(&mut self) {
         self.election_due = self.now + self.timeout.max(Duration::from_nanos(1));
-        if self.variations.system.is_some() {
+        if self.quirks.system.is_some() {
             self.align_with_ticks();
         }
     }
@@ -48,7 +48,7 @@ impl Raft {
     /// Puts the next election off, after a message from the leader or a vote for another server.
     #[inline]
     pub(super) fn postpone_election(&mut self, was_follower: bool) {
-        if self.variations.system.is_some() && self.timers() == Timers::Polled {
+        if self.quirks.system.is_some() && self.timers() == Timers::Polled {
             self.timer.contact = Some(self.now);
             if was_follower && self.memberships.campaigns {
                 return;
@@ -59,7 +59,7 @@ impl Raft {
 
     /// Starts the timer after which a candidate or pre-candidate tries again.
     pub(super) fn start_candidate_timer(&mut self) {
-        let Some((least, most)) = self.variations.candidate_timeout else { return self.restart_timer() };
+        let Some((least, most)) = self.quirks.candidate_timeout else { return self.restart_timer() };
         let timeout = Distribution::Uniform(least, most).sample(self.stream.word());
         self.election_due = self.now + timeout.max(Duration::from_nanos(1));
     }

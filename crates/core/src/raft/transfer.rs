@@ -56,7 +56,7 @@ impl Raft {
     pub(super) fn ask_target_if_ready(&mut self, out: &mut Effects) {
         let Some(transfer) = &mut self.transfer else { return };
         let is_behind = self.progress[transfer.target].matched() < self.log.last();
-        if transfer.asked || is_behind && !self.variations.unchecked_transfers {
+        if transfer.asked || is_behind && !self.quirks.unchecked_transfers {
             return;
         }
         transfer.asked = true;

@@ -84,7 +84,7 @@ impl Raft {
             return Some(VoteRefusal::TermPast);
         }
         let is_chosen =
-            request.is_transfer && (self.role == Role::Leader || !self.variations.sticky_against_transfers);
+            request.is_transfer && (self.role == Role::Leader || !self.quirks.sticky_against_transfers);
         if self.options.sticky && !is_chosen { self.reason_to_keep_leader(from) } else { None }
     }
 
@@ -100,7 +100,7 @@ impl Raft {
     /// Whether this server leads, or still relies on its leader.
     fn has_current_leader(&self, candidate: NodeId) -> bool {
         match self.role {
-            Role::Leader => !self.variations.leader_not_sticky,
+            Role::Leader => !self.quirks.leader_not_sticky,
             Role::PreCandidate | Role::Candidate => false,
             Role::Follower => self.leader.is_some() && self.relies_on_leader(candidate),
         }

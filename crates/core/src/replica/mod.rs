@@ -40,7 +40,10 @@ pub use journal::Journal;
 pub use members::{Abort, Change, ChangeStep, Changes, Members, Membership, NoChange, Voters};
 pub use node_state::NodeState;
 pub use numbers::numbers;
-pub use options::{Bug, Flow, Options, ReadBy, Reads, StateCosts, Variations};
+/// The earlier name.
+#[doc(hidden)]
+pub use options::Quirks as Variations;
+pub use options::{Bug, Flow, Options, Quirks, ReadBy, Reads, StateCosts};
 pub use system::System;
 pub(crate) use system::Timers;
 pub use votes::VoteRefusal;
@@ -209,7 +212,7 @@ pub trait Replica {
     }
 
     /// Sets the variations of the protocol. Scenarios ask only Squall's Raft for any.
-    fn vary(&mut self, _variations: Variations) {}
+    fn vary(&mut self, _variations: Quirks) {}
 
     /// Changes the options between two steps, and sets the deadline in `out`. Scenarios ask only Squall's Raft for it.
     fn reconfigure(&mut self, _now: LocalTime, _options: &Options, _out: &mut Effects) {}

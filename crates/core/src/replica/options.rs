@@ -73,7 +73,7 @@ impl Options {
 /// Ways in which Squall's Raft can imitate other implementations. All are off by default.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
-pub struct Variations {
+pub struct Quirks {
     /// The minimum and maximum time after which a candidate or pre-candidate tries again; `None` for the election
     /// timeout.
     pub candidate_timeout: Option<(Duration, Duration)>,

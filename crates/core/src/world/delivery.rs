@@ -57,7 +57,7 @@ impl<O: Observer> World<'_, O> {
                 self.report_message(slot, Impact::Dropped, Origin::Setting(Setting::Loss));
                 self.wire().lose(slot, Loss::Random);
             }
-            Fate::Afflicted(plight) => self.send_with_faults(slot, &plight),
+            Fate::Afflicted(effects) => self.send_with_faults(slot, &effects),
             Fate::Arrives(delay, second) => {
                 if delay >= self.trace.notable || self.plan.extras.raft.snapshot_bytes.is_some() {
                     self.report_slow_link(slot, delay);

@@ -2,7 +2,7 @@
 
 use super::{Event, World};
 use crate::ids::NodeId;
-use crate::net::{Plight, Slot, alter};
+use crate::net::{FaultEffects, Slot, alter};
 use crate::plan::Corruption;
 use crate::rng::below;
 use crate::time::Duration;
@@ -18,34 +18,34 @@ impl<O: Observer> World<'_, O> {
     /// Sends a message that faults affect. Its duplicates are affected in the same way; replayed messages go out as
     /// they were first sent.
     #[cold]
-    pub(super) fn send_with_faults(&mut self, slot: Slot, plight: &Plight) {
+    pub(super) fn send_with_faults(&mut self, slot: Slot, effects: &FaultEffects) {
         self.report_frame_faults(slot);
-        if plight.lost {
+        if effects.lost {
             return self.wire().lose(slot, Loss::Random);
         }
-        self.report_slow_link(slot, plight.delay);
-        for &(old, delay) in &plight.replayed {
+        self.report_slow_link(slot, effects.delay);
+        for &(old, delay) in &effects.replayed {
             self.send_copy(old, delay, |to, kind| Body::Replayed { to, kind });
         }
-        if plight.is_kept {
+        if effects.is_kept {
             let copy = self.frames.duplicate(slot);
             let link = self.frames.get(slot).link;
             if let Some(oldest) = self.network.keep(link, copy) {
                 self.frames.release(oldest);
             }
         }
-        self.alter(slot, &plight.changes);
-        if let Some(word) = plight.misdirected {
+        self.alter(slot, &effects.changes);
+        if let Some(word) = effects.misdirected {
             self.misdirect(slot, word);
         }
-        if plight.delayed > Duration::ZERO {
-            let by_ns = plight.delayed.nanos();
+        if effects.delayed > Duration::ZERO {
+            let by_ns = effects.delayed.nanos();
             self.record_fate(slot, |to, kind| Body::Delayed { to, kind, by_ns });
         }
-        let arrives = |delay: Duration| delay.saturating_add(plight.delayed);
-        let delay = arrives(plight.delay).saturating_add(self.take_disturbance());
+        let arrives = |delay: Duration| delay.saturating_add(effects.delayed);
+        let delay = arrives(effects.delay).saturating_add(self.take_disturbance());
         self.push(self.now + delay, Event::Arrival(slot));
-        for again in &plight.again {
+        for again in &effects.again {
             self.send_copy(slot, arrives(*again), |to, kind| Body::Duplicated { to, kind });
         }
     }

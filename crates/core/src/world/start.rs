@@ -13,7 +13,7 @@ use crate::ids::{ClientId, NodeId, OperationId};
 use crate::net::{Frames, Network};
 use crate::plan::{self, Clients, Plan};
 use crate::queue::Queue;
-use crate::replica::{Software, Variations};
+use crate::replica::{Quirks, Software};
 use crate::rng::{Rate, Stream};
 use crate::rpc::Integrity;
 use crate::time::Time;
@@ -149,7 +149,7 @@ pub(super) fn settings(plan: &Plan, id: NodeId) -> Settings {
         options,
         torn,
         blocking,
-        variations: Variations {
+        variations: Quirks {
             reports_snapshots: plan.counts_sent_snapshots(),
             is_witness: plan.extras.is_witness(id),
             system: plan.extras.system,

@@ -60,7 +60,7 @@ pub fn draw(profile: &Profile, seed: u64) -> Plan {
 }
 
 /// Fits a drawn plan to software that it does not name: removes what that lacks, and decides again what the run owes.
-pub(crate) fn fit(mut plan: Plan, software: Option<adapters::Own>) -> Plan {
+pub(crate) fn fit(mut plan: Plan, software: Option<adapters::SharedSoftware>) -> Plan {
     let Some(software) = software.filter(|it| !adapters::lacked(&plan, *it).is_empty()) else { return plan };
     adapters::remove_lacked(&mut plan, software);
     complete(plan)

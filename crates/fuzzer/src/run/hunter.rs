@@ -22,7 +22,7 @@ use squall_core::time::{Duration, Time};
 use squall_core::trace::{self, Body, Observer, Record};
 use squall_judges::report::format::short;
 use squall_judges::report::{Coverage, Judges, Outcome, Report};
-use squall_language::adapters::{Own, Unexpressed};
+use squall_language::adapters::{SharedSoftware, Unexpressed};
 use std::num::NonZeroU64;
 use std::ops::ControlFlow;
 
@@ -47,7 +47,7 @@ pub struct Hunt<'a> {
     /// Maximum number of events in a run, if limited.
     pub events: Option<NonZeroU64>,
     /// The software of the nodes, instead of the one that the profile names.
-    pub software: Option<Own>,
+    pub software: Option<SharedSoftware>,
     /// Whether coverage is recorded.
     pub has_coverage: bool,
     /// The time within which a leader is owed once the faults are over. By default it follows from the timers.

@@ -1,6 +1,6 @@
 //! The names of the kinds of messages.
 
-use squall_language::adapters::{self, Own};
+use squall_language::adapters::{self, SharedSoftware};
 
 /// The name of a kind of message, between nodes or between clients and nodes.
 pub fn kind_name(kind: u8) -> &'static str {
@@ -16,7 +16,7 @@ pub fn kind_name(kind: u8) -> &'static str {
 }
 
 /// The name of a kind of message if the nodes run other software, which names its own kinds.
-pub fn kind_name_in(software: Option<Own>, kind: u8) -> &'static str {
+pub fn kind_name_in(software: Option<SharedSoftware>, kind: u8) -> &'static str {
     let own = software.map_or("unknown", |software| software.kind_name(kind));
     if own == "unknown" { kind_name(kind) } else { own }
 }

@@ -13,7 +13,7 @@ use squall_judges::report::{
     Evidence, ExtendedReport, FaultSpan, Judges, LastRecords, Livelock, LostWrites, Outcome, Report,
     WriteAudit,
 };
-use squall_language::adapters::{self, Own};
+use squall_language::adapters::{self, SharedSoftware};
 use std::num::NonZeroU64;
 
 /// Options of a run besides its plan and seed.
@@ -26,12 +26,12 @@ pub struct Options {
     /// Ends the run at this time, if that is before the plan's end.
     pub until: Option<Time>,
     /// The software of the nodes, instead of the one that the plan names.
-    pub software: Option<Own>,
+    pub software: Option<SharedSoftware>,
 }
 
 impl Options {
     /// The default options, with this software if any is given.
-    pub(crate) fn over(software: Option<Own>) -> Self {
+    pub(crate) fn over(software: Option<SharedSoftware>) -> Self {
         Self { software, ..Self::default() }
     }
 

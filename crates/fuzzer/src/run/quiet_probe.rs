@@ -8,13 +8,13 @@ use squall_core::replica::{Role, Software};
 use squall_core::time::Time;
 use squall_core::trace::{Body, Hindrance, Note, Observer, Record};
 use squall_judges::report::{Judges, Report, RunVerdict};
-use squall_language::adapters::Own;
+use squall_language::adapters::SharedSoftware;
 
 /// The report of a probe, if it fails.
 ///
 /// A member may lag as far as its leader does. Without an entry of its own term a leader can't learn what is committed (Raft
 /// paper, section 5.4.2), and it need not append one by itself.
-pub(crate) fn failure(probe: &Plan, software: Option<Own>) -> Option<Report> {
+pub(crate) fn failure(probe: &Plan, software: Option<SharedSoftware>) -> Option<Report> {
     let mut watched = Watched {
         judges: Judges::new(probe),
         settles: probe.settle?.from,

@@ -9,7 +9,7 @@ use squall_core::replica::Role;
 use squall_core::rng::Rate;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
-use squall_language::adapters::Own;
+use squall_language::adapters::SharedSoftware;
 use squall_language::scenario;
 use std::num::NonZeroU64;
 use std::sync::{Mutex, PoisonError};
@@ -27,14 +27,14 @@ const MOST_EVENTS: u64 = 200_000;
 const SHORTEST: Duration = Duration::from_millis(1);
 
 /// The software that was measured. The results depend on nothing else.
-static MEASURED: Mutex<Vec<(Implementation, Option<Own>, Tested)>> = Mutex::new(Vec::new());
+static MEASURED: Mutex<Vec<(Implementation, Option<SharedSoftware>, Tested)>> = Mutex::new(Vec::new());
 
 /// What is known of this software, or else of the implementation.
-pub(crate) fn tested(implementation: Implementation, software: Option<Own>) -> Tested {
+pub(crate) fn tested(implementation: Implementation, software: Option<SharedSoftware>) -> Tested {
     if software.is_none() && !matches!(implementation, Implementation::Guest(_)) {
         return Tested { is_foreign: false, timers: Timers::Drawn, bound: None };
     }
-    let is_same = |other: Option<Own>| match (software, other) {
+    let is_same = |other: Option<SharedSoftware>| match (software, other) {
         (Some(one), Some(other)) => std::ptr::eq(one, other),
         (one, other) => one.is_none() && other.is_none(),
     };
@@ -51,7 +51,7 @@ pub(crate) fn tested(implementation: Implementation, software: Option<Own>) -> T
 }
 
 /// Measures the timers: nodes start without links, and each campaigns once its timeout is over.
-fn timers(mut plan: Plan, software: Option<Own>) -> Timers {
+fn timers(mut plan: Plan, software: Option<SharedSoftware>) -> Timers {
     plan.network.default.loss = Rate::ONE;
     let mut under = |setting| {
         (plan.cluster.raft.heartbeat, plan.cluster.raft.election_timeout) = setting;
@@ -62,7 +62,7 @@ fn timers(mut plan: Plan, software: Option<Own>) -> Timers {
 }
 
 /// The earliest and the latest time at which a node first campaigned; `None` if in some run none did.
-fn first_campaigns(plan: &Plan, software: Option<Own>) -> Option<Timeouts> {
+fn first_campaigns(plan: &Plan, software: Option<SharedSoftware>) -> Option<Timeouts> {
     let mut times = Vec::new();
     for seed in 0..SEEDS {
         let mut seen = Campaigns { waiting: plan.cluster.members().all(), times: Vec::new() };

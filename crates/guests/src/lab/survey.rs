@@ -6,7 +6,7 @@ use crate::compiled::Compiled;
 use crate::module::{Loaded, Start};
 use crate::software::Guest;
 use crate::work_budget::MOST_FUEL;
-use squall::adapters::{self, Own};
+use squall::adapters::{self, SharedSoftware};
 use squall::cli::lab::{Part, Trouble};
 use squall::plan::Implementation;
 use squall::time::Duration;
@@ -29,10 +29,10 @@ pub(super) const FIELDS: [&str; 5] = ["term", "vote", "log", "base", "commit"];
 const SURVEY_FUEL: u64 = 5 * MOST_FUEL;
 
 /// The software that this process has made of solutions, by its names in plans.
-static LOADED: Mutex<BTreeMap<String, Own>> = Mutex::new(BTreeMap::new());
+static LOADED: Mutex<BTreeMap<String, SharedSoftware>> = Mutex::new(BTreeMap::new());
 
 /// The software of a solution, by the name that a plan has for it.
-pub(crate) fn loaded(name: &str) -> Option<Own> {
+pub(crate) fn loaded(name: &str) -> Option<SharedSoftware> {
     LOADED.lock().ok()?.get(name).copied()
 }
 

@@ -15,7 +15,10 @@ pub(crate) use expressible::restrict_at;
 pub use expressible::{
     Place, Unexpressed, check_lacks, lacked, markdown, remove_lacked, restrict, unexpressed,
 };
-pub use registry::{Guests, Own, admit_no_more_guests, guest, invite, usual};
+/// The earlier name.
+#[doc(hidden)]
+pub use registry::SharedSoftware as Own;
+pub use registry::{Guests, SharedSoftware, admit_no_more_guests, guest, invite, usual};
 
 use squall_core::plan::Implementation;
 use squall_core::raft::RaftSoftware;

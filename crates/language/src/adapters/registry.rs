@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{OnceLock, PoisonError, RwLock};
 
 /// Somebody's own implementation, for any thread.
-pub type Own = &'static (dyn Software + Sync);
+pub type SharedSoftware = &'static (dyn Software + Sync);
 
 /// Finds software by the names that scenarios and command lines give it.
 pub trait Guests: Sync {
@@ -18,7 +18,7 @@ pub trait Guests: Sync {
     ///
     /// # Errors
     /// What is wrong, and what helps.
-    fn find(&self, name: &str) -> Result<Own, (String, String)>;
+    fn find(&self, name: &str) -> Result<SharedSoftware, (String, String)>;
 
     /// The implementation to run if the command line names none; `None` leaves it to the scenario.
     fn usual(&self) -> Option<&'static str> {
@@ -26,7 +26,7 @@ pub trait Guests: Sync {
     }
 }
 
-type Found = Result<Own, (String, String)>;
+type Found = Result<SharedSoftware, (String, String)>;
 
 static HOST: OnceLock<&'static dyn Guests> = OnceLock::new();
 static IS_CLOSED: AtomicBool = AtomicBool::new(false);
@@ -88,7 +88,7 @@ pub(super) fn software(name: &str) -> Found {
 }
 
 /// All that were looked up and are there.
-pub(super) fn all() -> Vec<Own> {
+pub(super) fn all() -> Vec<SharedSoftware> {
     let found = FOUND.read().unwrap_or_else(PoisonError::into_inner);
     found.values().filter_map(|(_, found)| found.as_ref().ok().copied()).collect()
 }

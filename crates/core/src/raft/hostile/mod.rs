@@ -1,7 +1,7 @@
 //! Random storms in which servers believe anything: mutated, forged and old messages in every role, and damaged disks.
 //!
 //! Such a cluster owes no safety. But no server may panic, break its own invariants or the rules of its interface
-//! (`server.rs`), or keep messages going for ever. Each seed draws its own options, variations and members, and some a
+//! (`server.rs`), or keep messages going for ever. Each seed draws its own options, quirks and members, and some a
 //! planted bug. `SQUALL_SEEDS=0..1000000` runs other seeds.
 
 mod dice;
@@ -70,8 +70,8 @@ impl Storm {
         let mut dice = Dice::new(seed);
         let count = dice.pick(&[1, 2, 3, 3, 3, 4, 5]);
         let (members, options) = (settings::members(count, &mut dice), settings::options(&mut dice));
-        let variations = settings::variations(&mut dice);
-        let servers = (1..=count).map(|id| Server::new(NodeId(id), members, options.clone(), variations));
+        let quirks = settings::quirks(&mut dice);
+        let servers = (1..=count).map(|id| Server::new(NodeId(id), members, options.clone(), quirks));
         Self {
             honesty: dice.pick(&[3, 10, 40]),
             dice,

@@ -7,7 +7,7 @@ use crate::ids::{Index, NodeId, NodeSet, Term, WriteId};
 use crate::raft::Raft;
 use crate::raft::message::{AppendEntriesReply, Message, Outcome};
 use crate::replica::{
-    Boot, Effect, Effects, Entries, Input, Members, Options, Order, Replica, Role, Variations, Write,
+    Boot, Effect, Effects, Entries, Input, Members, Options, Order, Quirks, Replica, Role, Write,
 };
 use crate::rng::Stream;
 use crate::time::LocalTime;
@@ -27,7 +27,7 @@ pub(super) struct Server {
     id: NodeId,
     initial: Members,
     options: Options,
-    variations: Variations,
+    quirks: Quirks,
     pub(super) disk: Disk,
     process: Option<Process>,
     /// The messages that have left it.
@@ -51,9 +51,9 @@ struct Process {
 }
 
 impl Server {
-    pub(super) fn new(id: NodeId, initial: Members, options: Options, variations: Variations) -> Self {
+    pub(super) fn new(id: NodeId, initial: Members, options: Options, quirks: Quirks) -> Self {
         let (disk, sent) = (Disk::new(initial), Vec::new());
-        Self { id, initial, options, variations, disk, process: None, sent, applications: 0, restorations: 0 }
+        Self { id, initial, options, quirks, disk, process: None, sent, applications: 0, restorations: 0 }
     }
 
     pub(super) fn raft(&self) -> Option<&Raft> {
@@ -78,7 +78,7 @@ impl Server {
             self.disk = Disk::new(self.initial);
             return;
         };
-        raft.vary(self.variations);
+        raft.vary(self.quirks);
         self.process = Some(Process {
             raft,
             deadline: out.deadline,
@@ -108,13 +108,12 @@ impl Server {
 
     pub(super) fn reconfigure(&mut self, now: LocalTime, dice: &mut Dice) {
         let options = settings::changed_options(&self.options, dice);
-        let variations =
-            Variations { snapshot_bytes: self.variations.snapshot_bytes, ..settings::variations(dice) };
+        let quirks = Quirks { snapshot_bytes: self.quirks.snapshot_bytes, ..settings::quirks(dice) };
         self.call(|raft, out| {
-            raft.vary(variations);
+            raft.vary(quirks);
             raft.reconfigure(now, &options, out);
         });
-        (self.options, self.variations) = (options, variations);
+        (self.options, self.quirks) = (options, quirks);
     }
 
     /// Like a host, it leaves out a server with a blank disk.

@@ -1,8 +1,8 @@
-//! Random options, variations and members. Structs are written out, so that a new field has to be drawn too.
+//! Random options, quirks and members. Structs are written out, so that a new field has to be drawn too.
 
 use super::dice::Dice;
 use crate::ids::{NodeId, NodeSet};
-use crate::replica::{Bug, Changes, Flow, Members, Options, ReadBy, Reads, System, Variations};
+use crate::replica::{Bug, Changes, Flow, Members, Options, Quirks, ReadBy, Reads, System};
 use crate::time::Duration;
 use std::num::NonZeroU32;
 
@@ -46,10 +46,10 @@ pub(super) fn changed_options(before: &Options, dice: &mut Dice) -> Options {
     Options { eager_votes, reads, changes, bug, flow, ..after }
 }
 
-pub(super) fn variations(dice: &mut Dice) -> Variations {
+pub(super) fn quirks(dice: &mut Dice) -> Quirks {
     let time = |dice: &mut Dice| dice.one_in(4).then(|| Duration::from_millis(dice.pick(&[1, 70, 400])));
     let number = |dice: &mut Dice, all: &[u32]| dice.one_in(4).then(|| dice.pick(all));
-    Variations {
+    Quirks {
         candidate_timeout: time(dice).map(|least| (least, least + least)),
         wait_for_own_disk: dice.one_in(4),
         resend_lost_entries: dice.one_in(2),

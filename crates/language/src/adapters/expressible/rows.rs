@@ -3,7 +3,7 @@
 use super::Meaning::{Means, Not, Same};
 use super::{Meaning, Place, Row};
 use squall_core::plan::{Action, Logs, Plan};
-use squall_core::replica::{Changes, MEMBERSHIP_CHANGES, ReadBy, Reads, Traffic, Variations};
+use squall_core::replica::{Changes, MEMBERSHIP_CHANGES, Quirks, ReadBy, Reads, Traffic};
 
 const NO_SNAPSHOTS: Meaning =
     Not("its snapshots are made of the log alone, and not of the state machine's contents");
@@ -20,13 +20,13 @@ const fn always(switch: &'static str, means: [Meaning; 3]) -> Row {
     Row { switch, asked: |_| Vec::new(), leave_out: |_| {}, means }
 }
 
-/// The row of a field of [`Variations`].
+/// The row of a field of [`Quirks`].
 macro_rules! variation {
     ($field:ident $(: $on:literal)?, $means:literal) => {
         Row {
             switch: concat!(stringify!($field) $(, ": ", $on)?),
-            asked: |plan| raft(plan.extras.raft.$field != Variations::default().$field, stringify!($field)),
-            leave_out: |plan| plan.extras.raft.$field = Variations::default().$field,
+            asked: |plan| raft(plan.extras.raft.$field != Quirks::default().$field, stringify!($field)),
+            leave_out: |plan| plan.extras.raft.$field = Quirks::default().$field,
             means: [Means($means), ONLY_SQUALL, ONLY_SQUALL],
         }
     };

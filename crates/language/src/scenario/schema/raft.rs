@@ -2,7 +2,7 @@
 
 use crate::scenario::described::{Entry, Group, Names, Reader, Section, Shape, Text, Value};
 use squall_core::plan::Tuning;
-use squall_core::replica::{self, Changes, Flow, Options, ReadBy, Reads, Variations};
+use squall_core::replica::{self, Changes, Flow, Options, Quirks, ReadBy, Reads};
 use squall_core::time::Duration;
 use squall_describe::describe;
 use std::num::NonZeroU32;
@@ -13,12 +13,12 @@ pub(in crate::scenario) struct Raft {
     #[value(flat)]
     pub options: Options,
     #[value(flat)]
-    pub variations: Variations,
+    pub variations: Quirks,
 }
 
 /// The ways in which Squall's Raft can imitate other implementations.
-#[describe("variations", of = Variations, non_exhaustive)]
-struct Imitations {
+#[describe("variations", of = Quirks, non_exhaustive)]
+struct QuirkFields {
     /// The shortest and the longest time after which a candidate or pre-candidate tries again.
     #[value(without = "`election_timeout`", example = ("1s", "2s"), limit = "longer than 0s")]
     candidate_timeout: Option<(Duration, Duration)>,

@@ -8,7 +8,7 @@ use crate::scenario::schema;
 use crate::scenario::schema::Scenario;
 use squall_core::ids::NodeId;
 use squall_core::plan::{Action, Extras, Overrides};
-use squall_core::replica::{Options, Variations};
+use squall_core::replica::{Options, Quirks};
 use squall_core::time::{Duration, Time};
 use std::collections::BTreeMap;
 
@@ -76,7 +76,7 @@ fn check_waits(path: &Path<'_>, who: &str, waits: Option<(Duration, Duration)>, 
 
 pub(super) fn check_variations(
     path: &Path<'_>,
-    (raft, variations): (&Options, &Variations),
+    (raft, variations): (&Options, &Quirks),
     takes_snapshots: bool,
     notes: &mut Notes<'_>,
 ) {
