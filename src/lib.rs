@@ -34,11 +34,10 @@
 //! assert_eq!(judges.metrics().counters().elections, 1);
 //! assert_eq!(World::new(&plan, &RaftSoftware, 7, ()).run().digest, end.digest);
 //! ```
-#![allow(deprecated, reason = "the internals are deprecated for other crates")]
 
 #[cfg(feature = "program")]
 #[doc(hidden)]
-#[deprecated(note = "an internal of the program: use the JSON of `squall advise`")]
+#[cfg_attr(not(test), deprecated(note = "an internal of the program: use the JSON of `squall advise`"))]
 pub mod advise;
 #[cfg(feature = "program")]
 mod campaign;
@@ -46,11 +45,12 @@ mod campaign;
 pub mod cli;
 #[cfg(feature = "program")]
 #[doc(hidden)]
-#[deprecated(note = "an internal of the program: use the JSON of `squall compare`")]
+#[cfg_attr(not(test), deprecated(note = "an internal of the program: use the JSON of `squall compare`"))]
+#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 pub mod compare;
 #[cfg(feature = "program")]
 #[doc(hidden)]
-#[deprecated(note = "an internal of the program: use the JSON of `squall diff`")]
+#[cfg_attr(not(test), deprecated(note = "an internal of the program: use the JSON of `squall diff`"))]
 pub mod diff;
 #[cfg(feature = "program")]
 mod files;
@@ -59,8 +59,10 @@ mod gallery;
 #[cfg(feature = "program")]
 mod import;
 #[cfg(feature = "program")]
+#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod incident;
 #[cfg(feature = "program")]
+#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod paired_runs;
 #[cfg(feature = "program")]
 mod render;
@@ -72,6 +74,7 @@ mod study_results;
 pub use squall_core::{check, ids, plan, property, raft, replica, rng, rpc, statistics, time, world};
 /// Internals that keep working for programs that use them.
 #[doc(hidden)]
+#[expect(deprecated, reason = "programs that use them get the warning")]
 pub use squall_core::{client, cpu, disk, host, net, queue};
 pub use squall_fuzzer::testing;
 pub use squall_language::{adapters, scenario};

@@ -6,6 +6,7 @@ mod causes;
 mod document;
 mod failure_text;
 mod failures;
+#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod help;
 pub(super) mod likelihood;
 mod outage_text;

@@ -3,6 +3,7 @@
 //! Results go to standard output, diagnostics and progress to standard error.
 
 mod access;
+#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod advise;
 mod annotations;
 mod broken_rule;
@@ -10,8 +11,11 @@ mod built_in;
 mod cases;
 mod check;
 mod check_history;
+#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod compare;
+#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod diagnose;
+#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod diff;
 mod explain;
 mod files;
@@ -25,6 +29,7 @@ mod inputs;
 mod junit;
 #[doc(hidden)]
 pub mod lab;
+#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod laboratory;
 mod learn;
 mod list;

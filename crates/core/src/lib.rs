@@ -1,5 +1,4 @@
 //! Everything that a run goes through, and the rules that judge it. See the crate `squall`.
-#![allow(deprecated, reason = "the internals are deprecated for other crates")]
 
 /// Defines an enum, and `VARIANTS`: all of its variants in order.
 macro_rules! listed {
@@ -17,22 +16,24 @@ macro_rules! listed {
 
 mod action_kind;
 pub mod check;
-#[deprecated(note = "an internal of the simulator: run plans with `world` or `runner`")]
+#[cfg_attr(not(test), deprecated(note = "an internal of the simulator: run plans with `world` or `runner`"))]
+#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 pub mod client;
 #[doc(hidden)]
 pub mod collections;
-#[deprecated(note = "an internal of the simulator: run plans with `world` or `runner`")]
+#[cfg_attr(not(test), deprecated(note = "an internal of the simulator: run plans with `world` or `runner`"))]
 pub mod cpu;
-#[deprecated(note = "an internal of the simulator: run plans with `world` or `runner`")]
+#[cfg_attr(not(test), deprecated(note = "an internal of the simulator: run plans with `world` or `runner`"))]
 pub mod disk;
 pub mod history;
+#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 pub mod host;
 pub mod ids;
-#[deprecated(note = "an internal of the simulator: run plans with `world` or `runner`")]
+#[cfg_attr(not(test), deprecated(note = "an internal of the simulator: run plans with `world` or `runner`"))]
 pub mod net;
 pub mod plan;
 pub mod property;
-#[deprecated(note = "an internal of the simulator: run plans with `world` or `runner`")]
+#[cfg_attr(not(test), deprecated(note = "an internal of the simulator: run plans with `world` or `runner`"))]
 pub mod queue;
 pub mod raft;
 pub mod replica;
@@ -43,4 +44,5 @@ pub mod time;
 pub mod trace;
 #[cfg(test)]
 mod undetected;
+#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 pub mod world;
