@@ -35,6 +35,7 @@ mod overload;
 mod own_software;
 mod partial;
 mod priorities;
+mod quirks;
 mod raft;
 mod reads;
 mod real;

@@ -10,7 +10,7 @@ const VERSION: &str = env!("CARGO_PKG_VERSION");
 const SEALED: &str = "tests/sealed.txt";
 
 /// Files with a digest and a name on a line.
-const LISTS: [&str; 2] = ["tests/digests.txt", "tests/draws.txt"];
+const LISTS: [&str; 3] = ["tests/digests.txt", "tests/draws.txt", "tests/quirks.txt"];
 
 /// Folders whose files of one type have digests somewhere in their text.
 const FOLDERS: [(&str, &str); 2] = [("scenarios/regressions", "ron"), ("reports", "json")];
