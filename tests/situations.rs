@@ -1,6 +1,8 @@
 //! Situations from production: nodes that differ, storage that hangs or forgets, hasty membership changes, and the
 //! expectations that measure them. Each is shown with and without its cause.
 
+mod table;
+
 use crate::common::{plan, records, report};
 use squall::fuzz::Resolver;
 use squall::plan::Plan;
@@ -327,70 +329,6 @@ fn only_a_leader_with_a_quorum_of_its_own_is_a_rival() {
     let rival = &in_json(forced).expect("rivals")[0];
     assert_eq!([&rival["leader"], &rival["term"], &rival["to_ns"]], [1, 1, 10_000_000_000_u64]);
     assert_eq!(in_json(""), None);
-}
-
-#[test]
-fn what_operators_report_runs_as_the_table_says() {
-    let table = std::fs::read_to_string(crate::common::path("tests/situations.txt")).expect("the table");
-    let mut wrong = Vec::new();
-    for block in table.split("\n\n") {
-        let mut parts = BTreeMap::new();
-        for line in block.lines().filter(|line| !line.starts_with('#')) {
-            let (key, value) = line.split_once(':').expect("a key");
-            parts.insert(key, value.trim());
-            if !["expect", "fails", "outage", "report", "error"].contains(&key) {
-                continue;
-            }
-            let [cluster, network, clients, faults, storm, expect] =
-                ["cluster", "network", "clients", "faults", "storm", "expect"]
-                    .map(|key| parts.get(key).copied().unwrap_or(""));
-            let expect = if key == "fails" { value } else { expect };
-            let arrival = if clients.contains("arrival:") { "" } else { "arrival: OpenLoop(rate: 100)," };
-            let text = format!(
-                r#"(format: 1, name: "test", duration: "10s", cluster: (voters: 3, first_leader: 1, {cluster}),
-                    clients: (count: 4, start: "500ms", {arrival} {clients}),
-                    network: ({network}), faults: [{faults}], storm: [{storm}], expect: [{expect}])"#
-            );
-            wrong.extend(deviation(&text, key, value.trim()).map(|found| format!("{line}\n    {found}")));
-        }
-    }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-}
-
-/// What a scenario does instead of what a line of the table says, if anything.
-fn deviation(text: &str, key: &str, wanted: &str) -> Option<String> {
-    if let Err(errors) = squall::scenario::read(text) {
-        return Some(errors.render("test", text, false))
-            .filter(|found| key != "error" || !found.contains(wanted));
-    }
-    let plan = read_back(text);
-    (0..3).map(|seed| squall::runner::extended_report(&Plan { seed, ..plan.clone() })).find_map(|report| {
-        if key == "expect" {
-            let missed = report.expectations.iter().find(|it| it.verdict != Judgement::Held);
-            let missed = missed.map(|it| format!("{}: {}", it.text, it.why));
-            return missed.or_else(|| report.failed().then(|| format!("{:?}", report.reason())));
-        }
-        if key == "fails" {
-            return report
-                .expectations
-                .iter()
-                .find(|it| it.verdict != Judgement::Failed)
-                .map(|it| format!("{}: {}", it.text, it.why));
-        }
-        if key == "report" {
-            let form =
-                squall::report::text::Form { width: 80, colour: false, kind: &|kind| kind.to_string() };
-            let text = squall::report::text::brief(&report, &form);
-            return Some(text.split_whitespace().collect::<Vec<_>>().join(" "))
-                .filter(|found| !found.contains(wanted));
-        }
-        let faults = |place| {
-            Some(report.outage_faults(place).join(", ")).filter(|it| !it.is_empty()).unwrap_or("none".into())
-        };
-        let outages =
-            report.outages.iter().enumerate().map(|(place, it)| format!("{} ({})", it.why, faults(place)));
-        Some(outages.collect::<Vec<_>>().join(" | ")).filter(|found| !found.contains(wanted))
-    })
 }
 
 /// Storms of all these faults together, under every combination of five options.
