@@ -40,6 +40,8 @@ pub mod replica;
 pub mod rng;
 pub mod rpc;
 pub mod statistics;
+#[doc(hidden)]
+pub mod text;
 pub mod time;
 pub mod trace;
 #[cfg(test)]

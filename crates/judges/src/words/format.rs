@@ -69,25 +69,15 @@ pub fn at_most(share: f64) -> String {
 
 /// Wraps text between words at `width` characters. A longer word gets its own line.
 pub fn wrap(text: &str, width: usize) -> String {
-    let mut wrapped = String::new();
-    let mut used = 0;
-    let mut words = text.split_whitespace().peekable();
-    while let Some(word) = words.next() {
-        // A per cent sign stays with its number.
-        let word =
-            &words.next_if(|next| next.starts_with('%')).map_or(word.into(), |sign| format!("{word} {sign}"));
-        let length = word.chars().count();
-        if used > 0 && used + 1 + length > width {
-            wrapped.push('\n');
-            used = 0;
-        } else if used > 0 {
-            wrapped.push(' ');
-            used += 1;
+    let mut words: Vec<String> = Vec::new();
+    for word in text.split_whitespace() {
+        match words.last_mut() {
+            // A per cent sign stays with its number.
+            Some(number) if word.starts_with('%') && !number.contains(' ') => number.extend([" ", word]),
+            _ => words.push(word.to_owned()),
         }
-        wrapped += word;
-        used += length;
     }
-    wrapped
+    squall_core::text::wrap(&mut words.iter().map(String::as_str), width, (0, 0)).join("\n")
 }
 
 /// Breaks a line at blanks into pieces of at most `width` characters. Keeps its columns, and indents all pieces but the first.

@@ -172,23 +172,13 @@ fn line_around(text: &str, at: usize) -> Range<usize> {
 /// A text broken between words, so that it fits behind the bar of a problem.
 fn folded(text: &str, width: usize) -> String {
     let most = width.saturating_sub(BAR).max(NARROWEST);
-    let mut lines: Vec<String> = Vec::new();
     // Text in backquotes is not split.
     let mut quoted = false;
-    let words = text.split(|c: char| {
+    let mut words = text.split(|c: char| {
         quoted ^= c == '`';
         c == ' ' && !quoted
     });
-    for word in words {
-        match lines.last_mut() {
-            Some(line) if line.chars().count() + 1 + word.chars().count() <= most => {
-                line.push(' ');
-                line.push_str(word);
-            }
-            _ => lines.push(word.to_string()),
-        }
-    }
-    lines.join("\n")
+    squall_core::text::wrap(&mut words, most, (0, 0)).join("\n")
 }
 
 /// The first part of a text that is quoted from a scenario.

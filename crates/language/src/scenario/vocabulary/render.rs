@@ -15,13 +15,13 @@ pub fn text(language: Language, width: usize) -> String {
         if !lines.is_empty() {
             lines.push(String::new());
         }
-        wrap(&title(section), 0, width, &mut lines);
-        wrap(section.about, 2, width, &mut lines);
+        lines.extend(paragraph(&title(section), 0, width));
+        lines.extend(paragraph(section.about, 2, width));
         for entry in section.entries {
-            wrap(&head(section, entry), 2, width, &mut lines);
-            wrap(entry.about, 6, width, &mut lines);
+            lines.extend(paragraph(&head(section, entry), 2, width));
+            lines.extend(paragraph(entry.about, 6, width));
             if entry.example != entry.name {
-                wrap(&format!("example: {}", entry.written()), 6, width, &mut lines);
+                lines.extend(paragraph(&format!("example: {}", entry.written()), 6, width));
             }
         }
     }
@@ -68,19 +68,9 @@ fn range(entry: &Entry) -> Option<String> {
     }
 }
 
-/// Adds a text, broken between words and indented.
-fn wrap(text: &str, indent: usize, width: usize, lines: &mut Vec<String>) {
-    let mut line = " ".repeat(indent);
-    for word in text.split(' ') {
-        let is_first = line.trim().is_empty();
-        if !is_first && line.chars().count() + 1 + word.chars().count() > width {
-            lines.push(std::mem::replace(&mut line, " ".repeat(indent + 2)));
-        } else if !is_first {
-            line.push(' ');
-        }
-        line.push_str(word);
-    }
-    lines.push(line);
+/// The lines of a text, of which all but the first are indented a little more.
+fn paragraph(text: &str, indent: usize, width: usize) -> Vec<String> {
+    squall_core::text::wrap(&mut text.split(' '), width, (indent, indent + 2))
 }
 
 /// The vocabulary of a language as Markdown: a heading and a table for each section.
