@@ -17,9 +17,7 @@ impl Raft {
     /// Starts an election in the next term (5.2). `is_transfer` says that the leader asked for it (3.10). After a split
     /// vote this happens again, with a new timeout.
     pub(super) fn campaign(&mut self, is_transfer: bool, out: &mut Effects) {
-        if self.quirks.is_witness {
-            return self.restart_timer();
-        }
+        quirk!(self.quirks.is_witness => return self.restart_timer());
         let Some(term) = self.term.0.checked_add(1) else {
             // The last of all terms: only forged messages bring a server here. Nobody can be elected after it.
             return self.restart_timer();
@@ -27,7 +25,9 @@ impl Raft {
         self.enter_term(Term(term));
         self.start_candidate_timer();
         self.role = Role::Candidate;
-        self.vote_for_self();
+        // It votes for itself, and so for nobody else in this term.
+        self.vote_for(self.id);
+        planted!(self, OwnVoteNotRecorded => self.vote = None);
         self.votes.reset();
         self.save_hard_state(out);
         self.request_votes(is_transfer, out);
@@ -44,11 +44,8 @@ impl Raft {
             is_transfer,
         };
         let hard_state = self.writes.hard_state_write();
-        let claimed = if self.claims_unflushed_log() {
-            WriteId::ZERO
-        } else {
-            self.writes.write_with_entry(self.log.last())
-        };
+        let claimed = self.writes.write_with_entry(self.log.last());
+        planted!(self, VoteRequestBeforeEntries => let claimed = WriteId::ZERO);
         let needed = if self.options.eager_votes { claimed } else { hard_state };
         self.send_to_all_after(needed, Message::RequestVote(request), out);
     }
@@ -68,9 +65,11 @@ impl Raft {
         }
     }
 
-    /// Counts a vote for this server. A majority of them makes it the leader (5.2).
+    /// Counts a vote for this server in this term. A majority of them makes it the leader (5.2).
     pub(super) fn receive_vote(&mut self, from: NodeId, reply: &RequestVoteReply, out: &mut Effects) {
-        if self.role == Role::Candidate && self.counts_as_vote(reply) {
+        let is_of_this_election = reply.term == self.term;
+        planted!(self, StaleVoteCounted => let is_of_this_election = true);
+        if self.role == Role::Candidate && reply.granted && is_of_this_election {
             self.votes.grant(from);
             self.lead_if_won(out);
         }
@@ -84,10 +83,12 @@ impl Raft {
         }
     }
 
-    /// Becomes leader if a majority has voted for this server and its own term and vote are durable.
+    /// Becomes leader if a majority has voted for this server and its own term and vote are durable. Otherwise
+    /// it could lead the term twice (5.2).
     fn lead_if_won(&mut self, out: &mut Effects) {
         let is_durable = self.writes.pending_hard_state().is_none();
-        if (is_durable || self.leads_before_durable()) && self.votes.won(&self.members()) {
+        planted!(self, LeadsBeforeVoteDurable => let is_durable = true);
+        if is_durable && self.votes.won(&self.members()) {
             self.become_leader(out);
         }
     }

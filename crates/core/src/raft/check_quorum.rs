@@ -8,7 +8,7 @@ use super::node::Raft;
 use super::quorum;
 use crate::collections::SortedMap;
 use crate::ids::{NodeId, NodeSet};
-use crate::replica::{Role, Timers};
+use crate::replica::Role;
 use crate::time::{Duration, LocalTime};
 
 /// When a leader last heard from a majority.
@@ -40,14 +40,8 @@ impl QuorumContact {
 impl Raft {
     /// How long a leader goes on leading without hearing from a majority.
     pub(super) fn quorum_timeout(&self) -> Duration {
-        let least = self.options.election_timeout.0;
-        self.quirks.quorum_timeout.unwrap_or(match self.timers() {
-            Timers::Exact | Timers::Ticks { .. } => least.saturating_mul(2),
-            // hashicorp/raft's `LeaderLeaseTimeout`. A scenario may have slower heartbeats than that library.
-            Timers::Polled => {
-                Duration::from_nanos(least.nanos() / 2).max(self.options.heartbeat.saturating_mul(2))
-            }
-        })
+        quirk!(Some(timeout) = self.imitated_quorum_timeout() => return timeout);
+        self.options.election_timeout.0.saturating_mul(2)
     }
 
     /// Whether this leader has not heard from a majority, itself included, for too long. Another leader may have been
@@ -61,25 +55,20 @@ impl Raft {
         if members.is_joint() {
             contact = contact.min(self.heard_from_majority(members.outgoing));
         }
-        if matches!(self.timers(), Timers::Ticks { .. }) && self.quirks.quorum_timeout.is_none() {
-            // These libraries check once in each minimum timeout, so a reply counts from the check before it.
-            let (elected, period) = (self.contact.elected, self.options.election_timeout.0.nanos().max(1));
-            contact =
-                elected + Duration::from_nanos(contact.max(elected).since(elected).nanos() / period * period);
-        }
+        quirk!(Some(check) = self.quorum_check_before(contact) => let contact = check);
         self.contact.due = contact + self.quorum_timeout();
         self.now >= self.contact.due
     }
 
     /// The time since which a majority of these voters has been heard. The leader hears itself now, if it is a voter.
     fn heard_from_majority(&mut self, voters: NodeSet) -> LocalTime {
-        let lasts = self.trusts_old_contact();
         let QuorumContact { elected, added, heard, .. } = &mut self.contact;
         let peers = self.peers.ids().iter().zip(&self.progress).filter(|(id, _)| voters.contains(**id));
         heard.clear();
         heard.extend(peers.map(|(id, progress)| {
             let since = added.get(id).copied().unwrap_or(*elected);
-            progress.last_heard().map_or(since, |at| if lasts { self.now } else { at })
+            planted!(self, QuorumNeverExpires if progress.last_heard().is_some() => return self.now);
+            progress.last_heard().unwrap_or(since)
         }));
         if voters.contains(self.id) {
             heard.push(self.now);

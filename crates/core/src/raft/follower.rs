@@ -54,7 +54,9 @@ impl Raft {
         let Some(matched) = self.take_entries(request, self.commit, out) else { return };
         let (matched, commit) = self.take_early((matched, request.commit), out);
         // Commit no further than this message has shown that the logs agree: the leader may have committed more (5.3).
-        self.commit_to(commit.min(self.shown_to_agree(matched)).max(self.commit), out);
+        let agreed = matched;
+        planted!(self, CommitBeyondMatched => let agreed = self.log.last());
+        self.commit_to(commit.min(agreed).max(self.commit), out);
         let matched = if request.count == 0 { self.durable_part(matched) } else { matched };
         let reply = AppendEntriesReply { term: self.term, outcome: Outcome::Accepted { matched } };
         self.reply(from, Message::AppendEntriesReply(reply), self.writes.write_with_entry(matched), out);
@@ -68,22 +70,23 @@ impl Raft {
         matched.min(self.writes.durable())
     }
 
-    /// Follows the leader of the current term.
+    /// Follows the leader of the current term. The vote that it gave in this term stays (5.2).
     #[inline]
     pub(super) fn follow(&mut self, leader: NodeId, out: &mut Effects) {
         let before = std::mem::replace(&mut self.role, Role::Follower);
-        self.keep_vote_while_following();
+        planted!(self, VoteNotTiedToTerm => self.vote = None);
         self.leader = Some(leader);
         self.leader_heard = self.now;
         self.postpone_election(before == Role::Follower);
         self.save_hard_state(out);
     }
 
-    /// Whether the log has an entry of this index and term. Entries that were cut off are committed, so the leader of
+    /// The consistency check (5.3): whether the log has an entry of this index and term. Entries that were cut off are committed, so the leader of
     /// the term has them too.
     #[inline]
     pub(super) fn agrees_at(&self, index: Index, term: Term) -> bool {
-        self.is_entry_before(self.log.term_at(index), term) || index < self.log.base()
+        planted!(self, PrevTermUnchecked if self.log.term_at(index).is_some() => return true);
+        self.log.term_at(index) == Some(term) || index < self.log.base()
     }
 
     /// Refuses entries: their sender's term is over, or the log lacks the entry before them. The hint is the last index
@@ -126,7 +129,9 @@ impl Raft {
             known += entry.wire_len();
             index = index.next();
         }
-        self.keep_later_entries(matched, settled, out);
+        // Entries beyond those of the message stay: nothing says that they conflict (figure 2).
+        planted!(self, TruncateAlways => self.drop_after(matched.max(settled), out));
+        planted!(self, CompactedEntriesConflict => self.drop_if_compacted(matched, settled, out));
         let news = &request.entries[known..];
         if !news.is_empty() {
             assert_eq!(self.log.last(), index, "news follow the end of the log");

@@ -5,7 +5,7 @@
 //! the commit index from those, so they get no extra message.
 
 use super::log::Log;
-use super::message::{APPEND_ENTRIES, AppendEntries, Message, Outcome};
+use super::message::{APPEND_ENTRIES, AppendEntries, AppendEntriesReply, Message, Outcome};
 use super::node::Raft;
 use super::progress::{Mode, Progress};
 use crate::ids::{Index, NodeId, RequestId, Term, WriteId};
@@ -58,14 +58,9 @@ impl Raft {
                 self.refuse_chunk(from, &request, out);
             }
             // Commit what a majority has, and send what the follower lacks (5.3).
-            Message::AppendEntriesReply(reply) if reply.term == self.term || self.counts_stale_acks() => {
-                let Some(place) = place else { return };
-                self.progress[place].heard(self.now);
-                match reply.outcome {
-                    Outcome::Accepted { matched } => self.note_accepted(place, matched, out),
-                    Outcome::Refused { prev_index, hint_index, hint_term } => {
-                        self.note_refused(place, prev_index, hint_index, hint_term, out);
-                    }
+            Message::AppendEntriesReply(reply) => {
+                if let Some(place) = place {
+                    self.note_reply(place, &reply, out);
                 }
             }
             // The follower gets the next chunk, or entries once it has the whole snapshot (7).
@@ -79,24 +74,22 @@ impl Raft {
             | Message::ReadIndex(_)
             | Message::ReadIndexReply(_) => self.receive_for_reads(from, message, out),
             // The election is over, and replies of earlier terms say nothing about this one.
-            Message::RequestVoteReply(_)
-            | Message::PreVoteReply(_)
-            | Message::AppendEntriesReply(_)
-            | Message::InstallSnapshotReply(_) => {}
+            Message::RequestVoteReply(_) | Message::PreVoteReply(_) | Message::InstallSnapshotReply(_) => {}
             // There is one leader in a term (5.2). The checkers judge a second one; this one goes on leading.
             Message::AppendEntries(_) | Message::InstallSnapshot(_) | Message::TimeoutNow(_) => {}
         }
     }
 
-    /// Appends a command to the log and sends it to all followers that are ready for it (5.3).
+    /// Appends a command to the log and sends it to all followers that are ready for it (5.3). A leader only
+    /// appends: it keeps what earlier terms have left in its log, committed or not.
     #[inline]
     pub(super) fn append_command(&mut self, request: RequestId, command: &[u8], out: &mut Effects) {
         let term = self.term;
-        self.keep_own_entries(out);
+        planted!(self, LeaderOverwrites => self.overwrite_earlier_terms(out));
         let index = self.append(&Entry { term, kind: EntryKind::Command, data: command }, out);
         out.push(Effect::Accepted { request, index, term });
         self.broadcast(Broadcast::News, out);
-        self.count_when_durable(out);
+        planted!(self, OwnEntryCountedUnflushed => self.count_own_entries(out));
     }
 
     /// The deadline has passed: for heartbeats, for the quorum check or for a leadership transfer.
@@ -137,7 +130,8 @@ impl Raft {
     /// Counts the leader's own entries towards commitment, as far as they are durable (thesis 10.2.1).
     #[inline]
     pub(super) fn count_own_entries(&mut self, out: &mut Effects) {
-        let own = self.own_entries_to_count();
+        let own = self.writes.durable();
+        planted!(self, OwnEntryCountedUnflushed => let own = self.log.last());
         let before = std::mem::replace(&mut self.counted, own);
         self.count_progress(before, own, out);
     }
@@ -151,6 +145,24 @@ impl Raft {
             self.reached_by_quorums()
         };
         self.commit_own_term(reached, out);
+    }
+
+    /// Takes a follower's reply to entries. Only replies of this term count: in an earlier one the leader may have had
+    /// another log (5.3).
+    #[inline(always)]
+    fn note_reply(&mut self, place: usize, reply: &AppendEntriesReply, out: &mut Effects) {
+        let is_stale = reply.term != self.term;
+        planted!(self, StaleAckCounted => let is_stale = false);
+        if is_stale {
+            return;
+        }
+        self.progress[place].heard(self.now);
+        match reply.outcome {
+            Outcome::Accepted { matched } => self.note_accepted(place, matched, out),
+            Outcome::Refused { prev_index, hint_index, hint_term } => {
+                self.note_refused(place, prev_index, (hint_index, hint_term), out);
+            }
+        }
     }
 
     /// A follower's log agrees up to `matched`, durably.
@@ -169,7 +181,9 @@ impl Raft {
             self.count_progress(before, matched, out);
         }
         self.send_more(place, out);
-        if self.transfer.is_some() && !self.forgets_successor() {
+        // A successor that had to catch up may be ready (thesis 3.10).
+        if self.transfer.is_some() {
+            planted!(self, TransferForgotten => return);
             self.ask_target_if_ready(out);
         }
     }
@@ -183,17 +197,19 @@ impl Raft {
         );
     }
 
-    /// A follower's log does not agree at `prev`. The logs agree at the hint or earlier; the leader's entries of later
-    /// terms than the hint's can't be the follower's, so they are skipped too.
-    fn note_refused(&mut self, place: usize, prev: Index, hint: Index, hint_term: Term, out: &mut Effects) {
+    /// A follower's log does not agree at `prev`, so the leader goes back (5.3).
+    fn note_refused(&mut self, place: usize, prev: Index, hint: (Index, Term), out: &mut Effects) {
         self.note_match_index(place, out);
-        let is_current = self.progress[place].refusal_is_current(prev);
-        if self.quirks.resend_lost_entries && self.progress[place].refusal_shows_loss(prev) {
-            self.progress[place].lost(self.log.last(), self.now);
-            self.restart_tally();
-        } else if !is_current || self.handles_gap(place, prev, (hint, hint_term), out) || !self.goes_back() {
-            return;
+        quirk!(self.forgets_lost_entries(place, prev) => return self.go_back(place, prev, hint, out));
+        if self.progress[place].refusal_is_current(prev) && !self.handles_gap(place, prev, hint, out) {
+            planted!(self, NextIndexStuck => return);
+            self.go_back(place, prev, hint, out);
         }
+    }
+
+    /// Probes a follower that has refused `prev`. The logs agree at the hint or earlier; the leader's entries of later
+    /// terms than the hint's can't be the follower's, so they are skipped too.
+    fn go_back(&mut self, place: usize, prev: Index, (hint, hint_term): (Index, Term), out: &mut Effects) {
         let hint = hint.min(prev.previous());
         // Entries that were cut off can't be compared. The logs may agree at the last of them, but not beyond the hint.
         let (agreed, _) = self.log.last_of_term_at_most(hint, hint_term);
@@ -209,9 +225,10 @@ impl Raft {
         if reached <= self.commit {
             return;
         }
-        let reached = if self.quirks.wait_for_own_disk { reached.min(self.counted) } else { reached };
+        quirk!(self.quirks.wait_for_own_disk => let reached = reached.min(self.counted));
         let is_own = self.log.term_at(reached) == Some(self.term);
-        if reached > self.commit && (is_own || self.commits_old_terms()) {
+        planted!(self, CommitOldTermByCount => let is_own = true);
+        if reached > self.commit && is_own {
             self.commit_to(reached, out);
             if self.options.announce_commits {
                 self.unannounced = Some(out.list().len());
@@ -313,7 +330,8 @@ impl Raft {
     /// (thesis 10.2.1); the leader counts itself only once they are durable.
     #[inline]
     pub(super) fn term_after(&self) -> Option<WriteId> {
-        self.writes.pending_hard_state().filter(|_| !self.leads_before_durable())
+        planted!(self, LeadsBeforeVoteDurable => return None);
+        self.writes.pending_hard_state()
     }
 }
 

@@ -202,18 +202,17 @@ impl Raft {
     /// Returns to the earlier members if the entry that named the latest ones was truncated (4.1). The first
     /// membership is not from the log, and stays whatever index it names.
     pub(super) fn roll_back_members(&mut self, from: Index, out: &mut Effects) {
-        if self.memberships.latest().index >= from && !self.keeps_truncated_members() {
+        planted!(self, MembersKeptAfterTruncation => return);
+        if self.memberships.latest().index >= from {
             let mut is_first = true;
             self.memberships.named.retain(|it| std::mem::take(&mut is_first) || it.index < from);
             self.update_members(out);
         }
     }
 
-    /// Takes over the members of a snapshot that has replaced the log.
+    /// Takes over the members of a snapshot that has replaced the log (figure 13).
     pub(super) fn restore_members(&mut self, membership: Option<Membership>, out: &mut Effects) {
-        if self.ignores_snapshot_members() {
-            return;
-        }
+        planted!(self, SnapshotMembersIgnored => return);
         let membership = membership.unwrap_or(Membership::initial(self.memberships.initial));
         self.memberships.named = vec![membership];
         self.update_members(out);
@@ -260,13 +259,14 @@ impl Raft {
         }
     }
 
-    /// The index that the quorums have reached, where some members are no voters or two majorities are needed.
+    /// The index that the quorums have reached, where some members are no voters or two majorities are needed (4.3).
     #[cold]
     pub(super) fn reached_by_quorums(&mut self) -> Index {
         self.memberships.due |= self.memberships.open.is_some();
         let members = self.members();
         let by_voters = self.reached_by_majority_of(members.voters);
-        if members.is_joint() && !self.commits_without_outgoing() {
+        planted!(self, JointCommitByNewVoters => return by_voters);
+        if members.is_joint() {
             by_voters.min(self.reached_by_majority_of(members.outgoing))
         } else {
             by_voters

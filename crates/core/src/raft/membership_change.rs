@@ -34,7 +34,7 @@ const SILENCE: u64 = 10;
 /// A change under way. Its next step follows from the members.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct OpenChange {
-    change: Change,
+    pub(super) change: Change,
     /// The leader that makes it.
     leader: NodeId,
     /// How the new voter catches up, once it has begun to.
@@ -87,28 +87,21 @@ impl Raft {
             return Err(NoChange::NoOwnCommit);
         }
         let after = members_after(members, change)?;
-        let learners = peak_learners(members, change, after);
-        if learners > members.learners.len() && self.quirks.max_learners.is_some_and(|most| learners > most) {
-            return Err(NoChange::TooManyLearners);
-        }
-        if let (Change::Promote(node), true) = (change, self.quirks.refuse_early_promotion) {
-            let matched = self.peers.place(node).map_or(0, |place| self.progress[place].matched().0);
-            if matched < self.log.last().0 - self.log.last().0 / 10 {
-                return Err(NoChange::LearnerBehind);
-            }
-        }
+        quirk!(Some(why) = self.stricter_refusal(members, change, after) => return Err(why));
+        quirk!(self.quirks.unchecked_changes => return Ok(()));
         self.check_live_quorum(change, after)
     }
 
     /// Whether an entry of this leader's term is committed, so that no earlier leader's membership can still be (4.1).
     fn has_committed_in_term(&self) -> bool {
-        self.log.term_at(self.commit) == Some(self.term) || self.changes_before_own_commit()
+        planted!(self, ChangeBeforeOwnCommit => return true);
+        self.log.term_at(self.commit) == Some(self.term)
     }
 
     /// Refuses a change after which the voters that have replied recently are no quorum: the cluster would stop. A new
     /// voter counts as live, since it has to catch up anyway.
     fn check_live_quorum(&self, change: Change, after: Members) -> Result<(), NoChange> {
-        if self.quirks.unchecked_changes || matches!(change, Change::AddVoter(_)) {
+        if matches!(change, Change::AddVoter(_)) {
             return Ok(());
         }
         let (least, elected) = (self.options.election_timeout.0, self.contact.elected);
@@ -182,7 +175,9 @@ impl Raft {
                 self.contact.added(node, self.now);
             }
         }
-        match next_step(open, members, self.options.changes.are_single(), self.skips_joint()) {
+        let step = next_step(open, members, self.options.changes.are_single());
+        planted!(self, TwoNodesInOneStep => let step = next_step_without_joint(open, members));
+        match step {
             NextStep::Append(members) => self.append_members(members, out),
             NextStep::Done => self.end_change(change, ChangeStep::Done, out),
             NextStep::Impossible => self.end_change(change, ChangeStep::Aborted(Abort::Overtaken), out),
@@ -234,16 +229,11 @@ impl Raft {
 
     /// Appends an entry that names members. During a leadership transfer the change waits instead: the successor would
     /// lack the entry (3.10).
-    fn append_members(&mut self, mut members: Members, out: &mut Effects) {
+    fn append_members(&mut self, members: Members, out: &mut Effects) {
         if self.transfer.is_some() {
             return;
         }
-        let removes = matches!(self.memberships.open, Some(OpenChange { change: Change::Remove(_), .. }));
-        if self.quirks.demote_old_voters && !removes {
-            let before = self.memberships.latest().members.all();
-            members.learners =
-                before.union(members.all()).iter().filter(|node| !members.votes(*node)).collect();
-        }
+        quirk!(self.quirks.demote_old_voters => let members = self.with_old_voters_as_learners(members));
         let index = self.append_membership_entry(members, out);
         self.memberships.named.push(Membership { index, members });
         let before = self.update_members(out);
@@ -281,15 +271,9 @@ fn members_after(members: Members, change: Change) -> Result<Members, NoChange> 
     if after.voters.is_empty() { Err(NoChange::NobodyLeft) } else { Ok(after) }
 }
 
-/// The greatest number of learners during a change. New voters are learners first, except with `AddVoter`.
-fn peak_learners(members: Members, change: Change, after: Members) -> u32 {
-    let joining =
-        after.voters.iter().filter(|node| !members.votes(*node) && change != Change::AddVoter(*node));
-    after.learners.union(joining.collect()).len()
-}
-
-/// The next step of a change once `members` are committed.
-fn next_step(open: OpenChange, members: Members, single: bool, skips_joint: bool) -> NextStep {
+/// The next step of a change once `members` are committed. Two voters change at once only through a joint
+/// configuration (4.1, figure 4.3); with `single` they change one after the other.
+fn next_step(open: OpenChange, members: Members, single: bool) -> NextStep {
     let catch_up = |node, then| {
         if open.caught_up.contains(node) { NextStep::Append(then) } else { NextStep::CatchUp(node) }
     };
@@ -304,30 +288,31 @@ fn next_step(open: OpenChange, members: Members, single: bool, skips_joint: bool
         Change::AddVoter(node) if !members.votes(node) => NextStep::Append(with_voter(members, node)),
         Change::Demote(node) if members.votes(node) => NextStep::Append(with_learner(members, node)),
         Change::AddVoter(_) | Change::Demote(_) => NextStep::Done,
-        Change::SetVoters(voters) => step_towards(voters.into(), open, members, single, skips_joint),
+        Change::SetVoters(voters) => step_towards(voters.into(), open, members, single),
         Change::Replace { old, new } => match (members.votes(old), members.votes(new)) {
             (false, true) => NextStep::Done,
             (false, false) => NextStep::Impossible,
             (true, true) => NextStep::Append(without(members, old)),
             (true, false) if !members.learns(new) => NextStep::Append(with_learner(members, new)),
-            (true, false) if single && !skips_joint => catch_up(new, with_voter(members, new)),
+            (true, false) if single => catch_up(new, with_voter(members, new)),
             (true, false) => {
                 let after = without(with_voter(members, new), old);
-                let outgoing = if skips_joint { NodeSet::EMPTY } else { members.voters };
-                catch_up(new, Members { outgoing, ..after })
+                catch_up(new, Members { outgoing: members.voters, ..after })
             }
         },
     }
 }
 
+/// The next step under a planted bug: it changes all voters at once.
+fn next_step_without_joint(open: OpenChange, members: Members) -> NextStep {
+    match next_step(open, members, false) {
+        NextStep::Append(joint) => NextStep::Append(Members { outgoing: NodeSet::EMPTY, ..joint }),
+        other => other,
+    }
+}
+
 /// The next step towards these voters. The new ones become learners and catch up before any vote changes.
-fn step_towards(
-    voters: NodeSet,
-    open: OpenChange,
-    members: Members,
-    single: bool,
-    skips_joint: bool,
-) -> NextStep {
+fn step_towards(voters: NodeSet, open: OpenChange, members: Members, single: bool) -> NextStep {
     let new = || voters.iter().filter(|node| !members.votes(*node));
     if new().any(|node| !members.learns(node)) {
         return NextStep::Append(new().fold(members, with_learner));
@@ -340,7 +325,7 @@ fn step_towards(
         members.voters.iter().filter(|node| !voters.contains(*node)).min_by_key(|node| *node == open.leader);
     NextStep::Append(match (new().next(), old) {
         (None, None) => return NextStep::Done,
-        _ if skips_joint => with_voters(members, voters),
+
         _ if !single => Members { outgoing: members.voters, ..with_voters(members, voters) },
         (Some(new), _) => with_voter(members, new),
         (None, Some(old)) => without(members, old),
@@ -480,7 +465,12 @@ mod tests {
             let then = if members.is_joint() {
                 Members { outgoing: NodeSet::EMPTY, ..members }
             } else {
-                match next_step(open, members, changes.are_single(), skips_joint) {
+                let step = if skips_joint {
+                    next_step_without_joint(open, members)
+                } else {
+                    next_step(open, members, changes.are_single())
+                };
+                match step {
                     NextStep::Append(members) => members,
                     NextStep::CatchUp(_) => unreachable!("it has"),
                     NextStep::Done => return course,

@@ -6,6 +6,9 @@
 //! version. "Thesis" is Ongaro's dissertation. `tests/raft` has a script for each rule that shows it at work, message
 //! by message; its README lists them.
 //!
+//! Two kinds of lines are not Raft, and can be skipped. `planted!(..)` is a bug that a scenario can switch on, to see
+//! which safety rule breaks without that step (`bugs.rs`). `quirk!(..)` imitates another implementation (`quirks/`).
+//!
 //! # The core
 //!
 //! **1. Terms (5.1).** Time is divided into numbered terms, each with at most one leader. Every message carries its
@@ -18,7 +21,7 @@
 //! is at least as up to date as its own (`voting.rs`): the later last term wins, then the longer log. Any two
 //! majorities share a server, so there is at most one winner. If nobody wins, the candidates try again.
 //!
-//! Timeouts are random, so that usually one server campaigns before the others. The election timer restarts when a
+//! Timeouts are random (`timer.rs`), so that usually one server campaigns before the others. The election timer restarts when a
 //! server grants a vote and when it hears from the current leader, but never when it refuses a vote. Otherwise a
 //! candidate that can't win could keep all others from trying.
 //!
@@ -48,7 +51,7 @@
 //!
 //! # What a real system needs besides
 //!
-//! **Snapshots (7; thesis 5; `snapshot.rs`).** A log can't grow for ever. Each server saves its state machine from time
+//! **Snapshots (7; thesis 5; `snapshot/`).** A log can't grow for ever. Each server saves its state machine from time
 //! to time and cuts off the entries that this snapshot covers. A follower that lacks some of them gets the snapshot, in
 //! chunks.
 //!
@@ -95,12 +98,15 @@
 //! stays silent. A server that finds some, but is not one of them, is a spare: it has promised nothing, and waits to be
 //! added.
 //!
-//! **Planted bugs (`bugs.rs`).** Each can be switched on, to see which rule breaks without a step of the protocol.
-//!
 //! Client sessions (6.3) are the state machine's business. Requests for votes are not repeated within a term: if they
 //! get lost, the next campaign follows.
 
+// These two come first, for their macros.
+#[macro_use]
+mod quirks;
+#[macro_use]
 mod bugs;
+
 mod candidate;
 mod check_quorum;
 mod early_entries;

@@ -4,12 +4,12 @@ use super::check_quorum::QuorumContact;
 use super::early_entries::Early;
 use super::log::{HIGHEST_BASE, Log};
 use super::membership::Memberships;
-use super::message::Message;
+use super::message::{Message, REQUEST_VOTE_REPLY};
 use super::progress::{Peers, Progress};
+use super::quirks::Timer;
 use super::quorum::{Tally, Votes};
 use super::reads::Reads;
 use super::snapshot::Snapshots;
-use super::timer::Timer;
 use super::transfer::Transfer;
 use super::window::Limits;
 use super::writes::Writes;
@@ -186,12 +186,7 @@ impl Raft {
         if place.is_none() && (!message.is_request() || from == self.id) {
             return;
         }
-        if matches!(message, Message::RequestVote(_) | Message::PreVote(_))
-            && self.quirks.ignore_unknown_candidates
-            && !self.members().votes(from)
-        {
-            return;
-        }
+        quirk!(self.quirks.ignore_unknown_candidates && self.is_unknown_candidate(from, &message) => return);
         if let Message::RequestVote(request) = &message
             && let Some(why) = self.reason_to_ignore_request(from, request)
         {
@@ -218,14 +213,14 @@ impl Raft {
         if self.role == Role::Leader {
             return self.wake_leader(out);
         }
-        if self.now < self.election_due || !self.memberships.campaigns || self.polls_again() {
+        if self.now < self.election_due || !self.memberships.campaigns {
             return;
         }
+        quirk!(self.polls_again() => return);
         // A server that only stands in campaigns once.
         self.memberships.refresh(self.id, self.commit);
-        if self.quirks.is_witness || self.quirks.only_voters_campaign && !self.members().votes(self.id) {
-            self.restart_timer();
-        } else if self.options.pre_vote {
+        quirk!(self.abstains() => return self.restart_timer());
+        if self.options.pre_vote {
             self.request_pre_votes(out);
         } else {
             self.campaign(false, out);
@@ -252,7 +247,10 @@ impl Raft {
         self.leader = None;
         self.transfer = None;
         self.draw_timeout();
-        if self.new_term_restarts_timer() {
+        // Only a leader has no timer running. Those of others run on (5.2).
+        let restarts_timer = self.role == Role::Leader;
+        quirk!(self.restarts_timer_with_term() => let restarts_timer = true);
+        if restarts_timer {
             self.restart_timer();
         }
         self.memberships.due |= self.role == Role::Leader;
@@ -260,12 +258,12 @@ impl Raft {
     }
 
     /// Answers a request. A reply is a promise, so the term, the vote and the write `needed` must be durable before it
-    /// leaves.
+    /// leaves (figure 2: "before responding").
     pub(super) fn reply(&mut self, to: NodeId, message: Message<'_>, needed: WriteId, out: &mut Effects) {
         self.save_hard_state(out);
-        let after = self.reply_after(needed.max(self.writes.hard_state_write()));
-        let after =
-            after.filter(|_| !(matches!(message, Message::RequestVoteReply(_)) && self.votes_before_flush()));
+        let after = self.writes.pending(needed.max(self.writes.hard_state_write()));
+        planted!(self, AckBeforeFlush => let after = None);
+        planted!(self, VoteSentBeforeFlush if message.kind() == REQUEST_VOTE_REPLY => let after = None);
         let payload = out.write(|buffer| message.encode(buffer));
         out.push(Effect::Send { to, kind: message.kind(), payload, after });
     }
@@ -276,11 +274,13 @@ impl Raft {
         out.push(Effect::Send { to, kind: message.kind(), payload, after: self.term_after() });
     }
 
-    /// Hands term and vote to the disk if they have changed. This comes before every effect that depends on them.
+    /// Hands term and vote to the disk if they have changed (figure 2, persistent state). This comes before every effect that depends on them.
     #[inline]
     pub(super) fn save_hard_state(&mut self, out: &mut Effects) {
         if std::mem::take(&mut self.unsaved) {
-            self.writes.hard_state(HardState { term: self.term, vote: self.persisted_vote() }, out);
+            let (term, vote) = (self.term, self.vote);
+            planted!(self, VoteNotPersisted => let vote = None);
+            self.writes.hard_state(HardState { term, vote }, out);
         }
     }
 
@@ -396,9 +396,7 @@ impl Replica for Raft {
 
     fn vary(&mut self, quirks: Quirks) {
         self.quirks = quirks;
-        if quirks.system.is_some() && self.timer.phase.is_none() {
-            self.timer.phase = Some(self.stream.word());
-        }
+        self.draw_phase_of_ticks();
     }
 
     fn reconfigure(&mut self, now: LocalTime, options: &Options, out: &mut Effects) {

@@ -3,6 +3,7 @@
 
 use super::message::{Message, PreVote, PreVoteReply, RequestVote};
 use super::node::Raft;
+use super::quirks::unless_log_behind;
 use crate::ids::{NodeId, Term, WriteId};
 use crate::replica::{Effects, Role, VoteRefusal};
 
@@ -34,9 +35,9 @@ impl Raft {
         let refusal = if term <= self.term {
             Some(VoteRefusal::TermPast)
         } else {
-            let counts =
-                |why: &VoteRefusal| *why != VoteRefusal::LogBehind || !self.quirks.pre_vote_ignores_logs;
-            self.log_refusal(&vote).filter(counts).or_else(|| self.reason_to_keep_leader(from))
+            let by_log = self.log_refusal(&vote);
+            quirk!(self.quirks.pre_vote_ignores_logs => let by_log = unless_log_behind(by_log));
+            by_log.or_else(|| self.reason_to_keep_leader(from))
         };
         if let Some(why) = refusal {
             self.note_refusal(from, true, why, out);

@@ -109,11 +109,6 @@ impl SnapshotTransfer {
         *self = Self { number: self.number, ..Self::new(index) };
     }
 
-    /// Whether it is one more than the leader makes, so that nothing is sent.
-    pub(super) fn exceeds(&self, most: Option<u32>) -> bool {
-        most.is_some_and(|most| self.number > most)
-    }
-
     /// Counts a heartbeat interval, in which the follower has replied or not. Returns whether the chunk has to be sent
     /// again.
     pub(super) fn heartbeat(&mut self, heard: bool) -> bool {

@@ -139,7 +139,7 @@ impl Reads {
 /// How long the answer of a majority is valid, on the clock of the server that asked: by then no clock may have reached
 /// the minimum election timeout. If a clock may be slow or fast by `d`, that is `(1 - d) / (1 + d)` of the timeout
 /// (thesis 6.4.1).
-pub(super) fn lease_within(options: &Options) -> Duration {
+fn lease_within(options: &Options) -> Duration {
     let drift = u128::from(options.reads.max_drift_ppm.min(1_000_000));
     let timeout = u128::from(options.election_timeout.0.nanos());
     let length = timeout * (1_000_000 - drift) / (1_000_000 + drift);
@@ -151,7 +151,8 @@ impl Raft {
     #[cold]
     pub(super) fn read(&mut self, request: RequestId, out: &mut Effects) {
         let leads = self.role == Role::Leader;
-        if !(leads || self.options.reads.at_followers) || self.quirks.is_witness {
+        quirk!(self.quirks.is_witness => return refuse_read(request, self.leader, out));
+        if !(leads || self.options.reads.at_followers) {
             return refuse_read(request, self.leader, out);
         }
         if self.options.reads.by == ReadBy::Local {
@@ -165,29 +166,38 @@ impl Raft {
 
     /// Serves a read under a lease, or queues it for the next round. The round begins at once if none is under way.
     fn take_read(&mut self, reader: Reader, out: &mut Effects) {
-        let at = self.read_index();
-        if self.role == Role::Leader && (self.holds_lease() || self.reads_unconfirmed()) {
-            let right = if self.holds_lease() { ReadRight::Lease } else { ReadRight::Local };
-            self.serve(reader, at, right, out);
-            return self.renew_lease(out);
+        let (at, leads) = (self.read_index(), self.role == Role::Leader);
+        if leads && self.holds_lease() {
+            return self.serve_at_once(reader, ReadRight::Lease, out);
         }
+        planted!(self, LocalRead if leads => return self.serve_at_once(reader, ReadRight::Local, out));
         let asked_under = (self.term, self.leader);
         if self.reads.is_idle() && self.reads.asked_under != asked_under {
             // A reply to a question asked under another leader is no longer needed.
             (self.reads.asked_under, self.reads.confirmed) = (asked_under, self.reads.round);
         }
-        let past = if self.joins_round() { self.reads.confirmed } else { self.reads.round };
+        // A round or question that was sent before the read arrived proves nothing for it (6.4).
+        let past = self.reads.round;
+        planted!(self, ReadJoinsRound if leads => let past = self.reads.confirmed);
+        planted!(self, FollowerReadJoinsQuestion if !leads => let past = self.reads.confirmed);
         self.reads.queue.push_back(Waiting { round: past + 1, reader, at });
         if !self.reads.is_asking() {
             self.begin_round(out);
         }
     }
 
+    /// Serves a read without a round.
+    fn serve_at_once(&mut self, reader: Reader, right: ReadRight, out: &mut Effects) {
+        self.serve(reader, self.read_index(), right, out);
+        self.renew_lease(out);
+    }
+
     /// How far a leader has to have applied its log before it answers a read: all that was committed when the read
     /// arrived. A leader knows what its predecessors have committed only once an entry of its own term is committed
     /// (6.4).
     fn read_index(&self) -> Index {
-        if self.reads_before_own_commit() { self.commit } else { self.commit.max(self.term_start) }
+        planted!(self, ReadWithoutOwnTermCommit => return self.commit);
+        self.commit.max(self.term_start)
     }
 
     /// A leader asks all others whether it still leads. A follower asks its leader for the read index.
@@ -229,8 +239,8 @@ impl Raft {
             Message::ReadIndex(request) if request.term == self.term && self.role == Role::Leader => {
                 self.take_read(Reader::Follower(from, request), out);
             }
-            Message::ReadIndex(request) if self.drops_request_of(request.term) => {}
-            Message::ReadIndex(ReadIndex { life, number, .. }) => {
+            Message::ReadIndex(ReadIndex { term, life, number }) => {
+                quirk!(self.drops_request_of(term) => return);
                 self.save_hard_state(out);
                 let reply = ReadIndexReply { term: self.term, life, number, index: None };
                 self.send(from, Message::ReadIndexReply(reply), out);
@@ -295,8 +305,9 @@ impl Raft {
     fn note_read_index(&mut self, from: NodeId, reply: ReadIndexReply, out: &mut Effects) {
         let ReadIndexReply { term, life, number, index } = reply;
         let is_asked = self.role == Role::Follower && (term, Some(from)) == (self.term, self.leader);
-        let is_own = (life == self.reads.life || self.takes_answers_of_earlier_lives())
-            && (self.reads.confirmed + 1..=self.reads.round).contains(&number);
+        let is_of_this_life = life == self.reads.life;
+        planted!(self, ReadIndexFromBeforeRestart => let is_of_this_life = true);
+        let is_own = is_of_this_life && (self.reads.confirmed + 1..=self.reads.round).contains(&number);
         if !is_asked || !is_own || self.reads.asked_under != (self.term, self.leader) {
             return;
         }
@@ -350,9 +361,16 @@ impl Raft {
     /// Whether this leader knows that nobody else has been elected (6.4.1).
     fn holds_lease(&self) -> bool {
         let reads = &self.reads;
-        let is_sole = self.transfer.is_none() && !reads.handed_over || self.keeps_lease_in_transfer();
+        let is_sole = self.transfer.is_none() && !reads.handed_over;
+        planted!(self, LeaseKeptInTransfer => let is_sole = true);
         let holds = |from: LocalTime| self.now < from + self.lease_length();
         self.options.reads.by == ReadBy::Lease && is_sole && reads.lease_from.is_some_and(holds)
+    }
+
+    /// The length of a lease: the minimum election timeout, less the possible drift of clocks (6.4.1).
+    fn lease_length(&self) -> Duration {
+        planted!(self, LeaseIgnoresDrift => return self.options.election_timeout.0);
+        lease_within(&self.options)
     }
 
     /// Begins a round if a read has used the lease in its second half.

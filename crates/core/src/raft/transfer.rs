@@ -56,7 +56,8 @@ impl Raft {
     pub(super) fn ask_target_if_ready(&mut self, out: &mut Effects) {
         let Some(transfer) = &mut self.transfer else { return };
         let is_behind = self.progress[transfer.target].matched() < self.log.last();
-        if transfer.asked || is_behind && !self.quirks.unchecked_transfers {
+        quirk!(self.quirks.unchecked_transfers => let is_behind = false);
+        if transfer.asked || is_behind {
             return;
         }
         transfer.asked = true;

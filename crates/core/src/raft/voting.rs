@@ -18,7 +18,9 @@ impl Raft {
     /// Gives this term's vote to `candidate`.
     pub(super) fn vote_for(&mut self, candidate: NodeId) {
         assert!(self.vote.is_none_or(|voted| voted == candidate), "a server votes once in a term");
-        self.unsaved |= self.vote.is_none() && !self.saves_vote_only_with_term();
+        let is_new = self.vote.is_none();
+        planted!(self, VoteSavedOnlyWithTerm => let is_new = false);
+        self.unsaved |= is_new;
         self.vote = Some(candidate);
     }
 
@@ -35,7 +37,8 @@ impl Raft {
         self.reply(from, Message::RequestVoteReply(reply), WriteId::ZERO, out);
     }
 
-    /// Reports that a vote or a pre-vote is refused. The election timer runs on.
+    /// Reports that a vote or a pre-vote is refused. The election timer runs on, or a server that can't win could
+    /// keep all others from campaigning (5.2).
     pub(super) fn note_refusal(
         &mut self,
         candidate: NodeId,
@@ -47,11 +50,10 @@ impl Raft {
         if why == VoteRefusal::LogBehind {
             self.stand_in();
         }
-        if self.refusal_restarts_timer() {
-            self.restart_timer();
-        }
+        planted!(self, TimerResetOnRefusal => self.restart_timer());
     }
 
+    /// Why this request gets no vote, if it doesn't (figure 2, RequestVote).
     fn vote_refusal(&self, from: NodeId, request: &RequestVote) -> Option<VoteRefusal> {
         if request.term != self.term {
             Some(VoteRefusal::TermPast)
@@ -74,17 +76,23 @@ impl Raft {
         }
     }
 
+    /// The election restriction (5.4.1): whether a candidate's log is at least as up to date as this server's. The
+    /// term of the last entry decides, then the length. So a leader has every committed entry.
+    fn is_up_to_date(&self, request: &RequestVote) -> bool {
+        planted!(self, LongerLogWins => return request.last_index >= self.log.last());
+        planted!(self, SnapshotIgnoredInVotes if self.log.last() == self.log.base() => return true);
+        (request.last_term, request.last_index) >= (self.log.last_term(), self.log.last())
+    }
+
     /// Why a request for a vote is ignored, with the term in it, if it is.
     pub(super) fn reason_to_ignore_request(
         &self,
         from: NodeId,
         request: &RequestVote,
     ) -> Option<VoteRefusal> {
-        if self.drops_request_of(request.term) {
-            return Some(VoteRefusal::TermPast);
-        }
-        let is_chosen =
-            request.is_transfer && (self.role == Role::Leader || !self.quirks.sticky_against_transfers);
+        quirk!(self.drops_request_of(request.term) => return Some(VoteRefusal::TermPast));
+        let is_chosen = request.is_transfer;
+        quirk!(self.quirks.sticky_against_transfers && self.role != Role::Leader => let is_chosen = false);
         if self.options.sticky && !is_chosen { self.reason_to_keep_leader(from) } else { None }
     }
 
@@ -99,8 +107,9 @@ impl Raft {
 
     /// Whether this server leads, or still relies on its leader.
     fn has_current_leader(&self, candidate: NodeId) -> bool {
+        quirk!(self.quirks.leader_not_sticky && self.role == Role::Leader => return false);
         match self.role {
-            Role::Leader => !self.quirks.leader_not_sticky,
+            Role::Leader => true,
             Role::PreCandidate | Role::Candidate => false,
             Role::Follower => self.leader.is_some() && self.relies_on_leader(candidate),
         }

@@ -7,7 +7,6 @@
 //! **What stays of the log.** The log is cut once the snapshot is durable. The entries of the last `snapshot_every / 2`
 //! bytes before the snapshot stay: a follower that is a few messages behind gets those, not the whole state machine. So
 //! a log holds at most one and a half times `snapshot_every`, plus what is not applied or durable yet.
-//! `trailing_bytes` sets another amount.
 //!
 //! **Sending one.** A follower whose next entry is cut off gets the snapshot in chunks, one at a time. If a transfer to
 //! another follower is under way, it gets the same snapshot. A leader that takes a new snapshot meanwhile keeps the old
@@ -16,11 +15,12 @@
 //! need another one right away. This ends when the log has grown to four times `snapshot_every`: such a follower is
 //! slower than the clients.
 //!
-//! **Large ones.** With `snapshot_bytes` a transfer has as many chunks as a snapshot of that size. The extra ones come
-//! first, and carry one byte of padding each. Links take each chunk for a full one.
+//! **Large ones** are only simulated; `large.rs` has that.
 //!
 //! **On disk.** A snapshot replaces a log that lacks its last entry, in one record of the write-ahead log, so no crash
 //! can come between the two. Cutting the log is a second write, requested when the first is durable.
+
+mod large;
 
 use super::log::{HIGHEST_BASE, Log};
 use super::message::{InstallSnapshot, InstallSnapshotReply, MAX_SNAPSHOT_BYTES, Message};
@@ -28,9 +28,7 @@ use super::node::Raft;
 use super::progress::{Progress, SnapshotTransfer};
 use crate::ids::{Index, NodeId, Term, WriteId};
 use crate::replica::{Effect, Effects, Membership, Options, Role, Snapshot, Unrecoverable};
-
-/// The content of a chunk that only stands for bytes. Another byte ends the padding.
-const PADDING: u8 = 1;
+use std::borrow::Cow;
 
 /// The highest index of a snapshot that a follower accepts. No cluster commits that many entries, and a log that begins
 /// here can still be cut and recovered.
@@ -168,17 +166,14 @@ impl Raft {
             return;
         }
         let term = self.log.term_at(index).expect("the log is not cut beyond the latest snapshot");
+        // It names the members as of its last entry (7).
         let mut membership = self.memberships.as_of(index);
-        if self.snapshots_latest_members() {
-            membership.members = self.memberships.latest().members;
-        }
+        planted!(self, SnapshotNamesLatestMembers => membership.members = self.memberships.latest().members);
         self.keep_latest_if_sent();
         let named = Some(membership).filter(|membership| membership.index > Index::ZERO);
         self.snapshots.latest = Some(Snapshot { index, term, membership: named, data: data.to_vec() });
         self.memberships.forget_before(index);
-        if self.cuts_before_durable() {
-            self.cut_log(out);
-        }
+        planted!(self, TruncateBeforeSnapshotDurable => self.cut_log(out));
         let membership = out.write(|buffer| membership.encode(buffer));
         let data = out.bytes(data);
         let write = self.writes.snapshot((index, term), (membership, data), false, out);
@@ -203,10 +198,10 @@ impl Raft {
     /// The snapshot transfers to followers that still reply.
     fn active_transfers(&self) -> impl Iterator<Item = &SnapshotTransfer> {
         let progress = if self.role == Role::Leader { &self.progress[..] } else { &[] };
-        progress
-            .iter()
-            .filter_map(Progress::transfer)
-            .filter(|transfer| transfer.is_active() && !transfer.exceeds(self.quirks.max_snapshots_sent))
+        progress.iter().filter_map(Progress::transfer).filter(|transfer| {
+            quirk!(self.is_one_too_many(transfer) => return false);
+            transfer.is_active()
+        })
     }
 
     /// The snapshot that is being sent to a follower that still replies, if the log can continue it.
@@ -215,7 +210,7 @@ impl Raft {
         self.active_transfers().map(|transfer| transfer.index).filter(|index| *index >= base).min()
     }
 
-    /// Cuts the log if the latest snapshot has just become durable.
+    /// Cuts the log if the latest snapshot has just become durable, and no sooner (7; thesis 5.1).
     #[inline]
     pub(super) fn cut_log_if_durable(&mut self, out: &mut Effects) {
         if let Some(write) = self.snapshots.unflushed
@@ -231,18 +226,14 @@ impl Raft {
     #[cold]
     fn cut_log(&mut self, out: &mut Effects) {
         let every = self.options.snapshot_every.map_or(0, |bytes| bytes.get() as usize);
-        let trailing = self.quirks.trailing_bytes.map_or(every / 2, |bytes| bytes as usize);
-        let mut to = self.log.keeping(self.snapshots.last(), trailing);
-        if let Some(sent) = self.sent_index()
-            && !self.quirks.compact_during_transfers
-            && sent < to
-            && self.log.bytes_between(sent, self.log.last()) < every.saturating_mul(4)
-        {
-            to = sent;
-        }
-        if self.quirks.keep_log_for_followers && self.role == Role::Leader {
-            to = self.progress.iter().map(Progress::matched).fold(to, Index::min).max(self.log.base());
-        }
+        let trailing = every / 2;
+        quirk!(Some(bytes) = self.quirks.trailing_bytes => let trailing = bytes as usize);
+        let to = self.log.keeping(self.snapshots.last(), trailing);
+        let is_near = |sent: Index| self.log.bytes_between(sent, self.log.last()) < every.saturating_mul(4);
+        let sent = self.sent_index().filter(|sent| *sent < to && is_near(*sent));
+        quirk!(self.quirks.compact_during_transfers => let sent = None);
+        let to = sent.unwrap_or(to);
+        quirk!(self.quirks.keep_log_for_followers => let to = self.held_by_all(to));
         self.log.cut(to);
         self.writes.compact_to(to, out);
     }
@@ -250,24 +241,17 @@ impl Raft {
     // ---- the leader ----
 
     /// With each heartbeat: starts to send a snapshot to followers that need one, and repeats chunks without a reply.
-    /// A transfer that has timed out begins anew.
     #[cold]
     pub(super) fn resend_chunks(&mut self, out: &mut Effects) {
         let base = self.log.base();
         for place in 0..self.progress.len() {
+            quirk!(self.gives_transfer_up(place, out) => continue);
             let progress = &mut self.progress[place];
-            if progress.transfer().is_some_and(|it| it.exceeds(self.quirks.max_snapshots_sent)) {
-                progress.heartbeat_during_snapshot(base);
-                progress.transfer_mut().restart(self.snapshots.last());
-            } else if let Some(&SnapshotTransfer { age, elapsed, .. }) = progress.transfer() {
-                let lasted = self.options.heartbeat.saturating_mul(elapsed);
-                if self.quirks.snapshot_timeout.is_some_and(|timeout| lasted >= timeout) {
-                    progress.begin_snapshot(self.snapshots.last(), base);
-                    self.report_snapshot(place, out);
-                    self.send_chunk(place, out);
-                } else if progress.heartbeat_during_snapshot(base) && !self.sends_chunks_once()
-                    || self.is_in_transit(age)
-                {
+            if let Some(&SnapshotTransfer { age, .. }) = progress.transfer() {
+                let is_due = progress.heartbeat_during_snapshot(base);
+                planted!(self, ChunkNeverResent => let is_due = false);
+                quirk!(self.is_in_transit(age) => let is_due = true);
+                if is_due {
                     self.send_chunk(place, out);
                 }
             } else if progress.next() <= base {
@@ -284,27 +268,8 @@ impl Raft {
         self.progress[place].begin_snapshot(index, self.log.base());
         self.progress[place].transfer_mut().began_late =
             self.heartbeat_due < self.now + self.options.heartbeat;
-        self.report_snapshot(place, out);
+        quirk!(self.quirks.reports_snapshots => self.report_snapshot(place, out));
         self.send_chunk(place, out);
-    }
-
-    fn report_snapshot(&self, place: usize, out: &mut Effects) {
-        let is_sent = |transfer: &SnapshotTransfer| !transfer.exceeds(self.quirks.max_snapshots_sent);
-        if self.quirks.reports_snapshots && self.progress[place].transfer().is_some_and(is_sent) {
-            out.push(Effect::SnapshotSent { to: self.peers.ids()[place] });
-        }
-    }
-
-    /// Whether `snapshot_transfer` still holds back the chunks of a transfer after this many heartbeats.
-    fn is_in_transit(&self, age: u64) -> bool {
-        self.quirks.snapshot_transfer.is_some_and(|time| self.options.heartbeat.saturating_mul(age) < time)
-    }
-
-    /// The number of bytes that are sent before a snapshot's data: one for each extra chunk, and one that ends them.
-    fn padding(&self, snapshot: &Snapshot) -> usize {
-        let chunks = |bytes: u64| bytes.div_ceil(self.options.snapshot_chunk.get().into());
-        let extra = |bytes| chunks(bytes).saturating_sub(chunks(snapshot.data.len() as u64));
-        self.quirks.snapshot_bytes.map_or(0, |bytes| extra(bytes) as usize + 1)
     }
 
     /// Follows a change of the options. Transfers start over if chunks have another size.
@@ -324,31 +289,34 @@ impl Raft {
             transfer.restart(self.snapshots.last());
         }
         let SnapshotTransfer { index, offset, age, .. } = *transfer;
-        if transfer.exceeds(self.quirks.max_snapshots_sent) || self.is_in_transit(age) {
-            return;
-        }
-        let snapshot = self.snapshots.get(index).expect("who has cut its log has a snapshot");
-        let padding = self.padding(snapshot);
-        let rest = snapshot.data.get((offset as usize).saturating_sub(padding)..).unwrap_or_default();
-        let data = &rest[..rest.len().min(self.options.snapshot_chunk.get() as usize)];
-        let chunk: &[u8] = match padding.saturating_sub(offset as usize) {
-            0 => data,
-            1 => &[&[!PADDING], &data[..data.len().min(self.options.snapshot_chunk.get() as usize - 1)]]
-                .concat(),
-            _ => &[PADDING],
-        };
+        quirk!(self.holds_chunk_back(place, age) => return);
+        let snapshot = self.snapshots.get(index).expect("a server that has cut its log has a snapshot");
+        let chunk = Cow::from(self.chunk(snapshot, offset as usize));
+        quirk!(self.quirks.snapshot_bytes.is_some() => let chunk = self.padded_chunk(snapshot, offset));
         let mut membership = Vec::new();
         snapshot.membership.iter().for_each(|it| it.encode(&mut membership));
         let message = Message::InstallSnapshot(InstallSnapshot {
             term: self.term,
             last_index: index,
             last_term: snapshot.term,
-            size: u32::try_from(padding + snapshot.data.len()).expect("a snapshot has a limit"),
+            size: u32::try_from(self.size_to_send(snapshot)).expect("a snapshot has a limit"),
             offset,
-            chunk,
+            chunk: &chunk,
             membership: &membership,
         });
         self.send(self.peers.ids()[place], message, out);
+    }
+
+    /// The chunk of a snapshot that begins at `offset`.
+    fn chunk<'a>(&self, snapshot: &'a Snapshot, offset: usize) -> &'a [u8] {
+        let rest = snapshot.data.get(offset..).unwrap_or_default();
+        &rest[..rest.len().min(self.options.snapshot_chunk.get() as usize)]
+    }
+
+    /// The number of bytes that are sent for a snapshot.
+    fn size_to_send(&self, snapshot: &Snapshot) -> usize {
+        quirk!(self.quirks.snapshot_bytes.is_some() => return self.padding(snapshot) + snapshot.data.len());
+        snapshot.data.len()
     }
 
     /// A follower says how much of a snapshot it has. It gets the next chunk, or entries if it has the whole snapshot
@@ -356,15 +324,13 @@ impl Raft {
     #[cold]
     pub(super) fn note_installed(&mut self, place: usize, reply: &InstallSnapshotReply, out: &mut Effects) {
         let InstallSnapshotReply { last_index, next, done, .. } = *reply;
-        let size = self.snapshots.get(last_index).map_or(0, |it| self.padding(it) + it.data.len());
+        let size = self.snapshots.get(last_index).map_or(0, |it| self.size_to_send(it));
+        quirk!(self.answers_transfer_given_up(place, reply) => return);
         let progress = &mut self.progress[place];
         if progress.transfer().is_none_or(|transfer| transfer.index != last_index) {
             return; // It has what it needs by now, or gets another one.
         }
-        let sent = progress.transfer_mut().offset.saturating_add(self.options.snapshot_chunk.get());
-        if !done && next > sent && self.quirks.snapshot_timeout.is_some() {
-            return; // It answers a transfer that was given up.
-        }
+
         if done {
             progress.end_snapshot();
             self.note_accepted(place, last_index, out);
@@ -382,16 +348,16 @@ impl Raft {
             return;
         }
         self.follow(from, out);
-        if !self.is_newer_snapshot(request.last_index) {
+        // An older snapshot would take the state machine back (7).
+        let is_old = request.last_index <= self.commit;
+        planted!(self, OldSnapshotAccepted => let is_old = false);
+        if is_old {
             // All of it is known to be committed, and so in this server's log or snapshot.
             let needed = self.writes.write_with_entry(request.last_index);
             return self.answer_chunk(from, request, (request.size, true), needed, out);
         }
-        let begins_anew = request.offset == 0 && self.quirks.snapshot_timeout.is_some();
+        quirk!(self.quirks.snapshot_timeout.is_some() => self.begin_anew_at_first_chunk(request));
         let Some(incoming) = self.incoming(request) else { return };
-        if begins_anew {
-            incoming.data.clear();
-        }
         if incoming.data.len() == request.offset as usize {
             incoming.data.extend_from_slice(request.chunk);
         }
@@ -399,10 +365,8 @@ impl Raft {
         if next < request.size {
             return self.answer_chunk(from, request, (next, false), WriteId::ZERO, out);
         }
-        let mut data = self.snapshots.incoming.take().map(|incoming| incoming.data).unwrap_or_default();
-        if self.quirks.snapshot_bytes.is_some() {
-            data.drain(..data.iter().position(|byte| *byte != PADDING).map_or(0, |end| end + 1));
-        }
+        let data = self.snapshots.incoming.take().map(|incoming| incoming.data).unwrap_or_default();
+        quirk!(self.quirks.snapshot_bytes.is_some() => let data = large::without_padding(data));
         let (index, term) = (request.last_index, request.last_term);
         let membership = Membership::decode(request.membership).flatten();
         let write = self.install(Snapshot { index, term, membership, data }, out);
