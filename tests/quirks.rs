@@ -1,8 +1,11 @@
 //! The quirks by which Squall's Raft imitates other implementations.
 
 use crate::common::{path, plan, run};
+use crate::hunt::{report, shipped};
+use squall::plan::Action;
 use squall::replica::Quirks;
 use squall::trace::Digest;
+use std::collections::BTreeSet;
 use std::fs;
 
 /// Each quirk that a scenario can set, with a value that matters in the storm of [`digest`].
@@ -93,4 +96,29 @@ fn no_quirk_lacks_a_digest() {
         fields.filter(|name| !DERIVED.contains(name)).collect::<Vec<_>>(),
         QUIRKS.map(|(name, _)| name)
     );
+}
+
+#[test]
+fn random_runs_draw_the_safe_quirks_and_pass() {
+    let (profile, mut drawn) = (shipped("quirks"), BTreeSet::new());
+    for seed in 0..200 {
+        let plan = squall::fuzz::draw(&profile, seed);
+        assert_eq!(report(&plan).reason(), None, "seed {seed}");
+        for fault in plan.faults {
+            if let Action::Configure { raft, .. } = fault.action {
+                drawn.extend(raft.names);
+            }
+        }
+    }
+    let left_out: Vec<_> =
+        QUIRKS.iter().map(|(name, _)| *name).filter(|name| !drawn.contains(name)).collect();
+    assert_eq!(left_out, ["candidate_timeout", "quorum_timeout", "snapshot_bytes"]);
+}
+
+#[test]
+fn a_profile_may_not_configure_timers() {
+    let text = fs::read_to_string(path("scenarios/profiles/quirks.ron")).expect("the profile");
+    let text = text.replace("max_learners: 1", r#"max_learners: 1, candidate_timeout: ("1h", "2h")"#);
+    let errors = squall::scenario::read_profile(&text).expect_err("no profile").render("test", &text, false);
+    assert!(errors.contains("can't tell how soon a cluster has to recover"), "{errors}");
 }

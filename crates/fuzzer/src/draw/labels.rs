@@ -20,6 +20,7 @@ pub(crate) fn label(action: &Action) -> String {
             format!("{name}({whom}, {}{clients})", variant(kind))
         }
         Action::Replace { new, .. } => format!("{name} {{ old: {whom}, new: {} }}", new.0),
+        Action::Configure { raft, .. } => format!("{name}({whom}, {})", raft.names.join(", ")),
         _ => format!("{name}({whom})"),
     }
 }

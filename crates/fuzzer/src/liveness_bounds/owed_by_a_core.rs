@@ -24,7 +24,9 @@ pub(crate) fn add_expectations(plan: &mut Plan) {
     let raft = &plan.cluster.raft;
     let is_protected = raft.pre_vote && raft.check_quorum && raft.sticky && !plan.members_vary();
     // A node outside the core that keeps one of these can win elections, and then serve nobody.
-    let limps = plan.actions().any(|it| matches!(it, Action::SlowDisk { .. } | Action::ApplyStall(_)));
+    let limps = plan
+        .actions()
+        .any(|it| matches!(it, Action::SlowDisk { .. } | Action::ApplyStall(_) | Action::Configure { .. }));
     if !has_core || !is_protected || limps || may_end_without_quorum(plan) || may_accept_forgeries(plan) {
         return;
     }

@@ -19,7 +19,9 @@ fn are_owed(plan: &Plan) -> bool {
     let is_excused = cluster.cpu.costs()
         || cluster.blocking
         || may_accept_forgeries(plan)
-        || plan.actions().any(|action| matches!(action, Action::Drift { .. } | Action::LoseFlush(_)));
+        || plan.actions().any(|action| {
+            matches!(action, Action::Drift { .. } | Action::LoseFlush(_) | Action::Configure { .. })
+        });
     promises && !is_excused && !plan.extras.storm_triggers.is_empty()
 }
 

@@ -96,6 +96,34 @@ fn begin(path: &Path<'_>, fault: &FaultRanges, profile: &Profile, notes: &mut No
     }
 }
 
+/// The quirks that random runs may switch on. Those that change timers are left out: the bounds of a run assume the
+/// drawn timers.
+const SAFE_QUIRKS: [&str; 18] = [
+    "wait_for_own_disk",
+    "resend_lost_entries",
+    "trailing_bytes",
+    "unchecked_changes",
+    "leader_not_sticky",
+    "sticky_against_transfers",
+    "pre_vote_ignores_logs",
+    "only_voters_campaign",
+    "ignore_unknown_candidates",
+    "unchecked_transfers",
+    "snapshot_transfer",
+    "snapshot_timeout",
+    "max_learners",
+    "keep_log_for_followers",
+    "compact_during_transfers",
+    "max_snapshots_sent",
+    "demote_old_voters",
+    "refuse_early_promotion",
+];
+
+/// Whether an action changes nothing but quirks that keep Raft safe, and delay no recovery once the fault is over.
+fn sets_safe_quirks(action: &Action) -> bool {
+    matches!(action, Action::Configure { raft, .. } if raft.names.iter().all(|name| SAFE_QUIRKS.contains(name)))
+}
+
 /// Notes an action that is impossible in some cluster with at least `least_voters` voters.
 fn possible(
     path: &Path<'_>,
@@ -111,7 +139,7 @@ fn possible(
     let path = path.field("do");
     let before = notes.count();
     check_action(&path, action, &setting(*largest, profile), notes);
-    if !action.can_be_drawn() {
+    if !action.can_be_drawn() && !sets_safe_quirks(action) {
         let help = "put it into the `storm` of a scenario, and run that with `--seeds`";
         notes.error(&path, "random runs can't tell how soon a cluster has to recover from this", help);
     }
