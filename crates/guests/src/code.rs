@@ -4,7 +4,7 @@
 //!   for the next callee. A function keeps that room less its own frame in a local, and sets the global before each call.
 //! - **No work is free of fuel.** A wide frame costs some, and a long function checks the fuel after each call.
 //! - **Forward jumps become direct.** Go wraps each function in a loop around a table of its blocks, and jumps by way of that table.
-//!   A loop that no branch is left for becomes a block, which needs no check of the fuel.
+//!   A loop without a remaining branch to it becomes a block, which needs no check of the fuel.
 //! - **Go's `File.Sync` calls Squall's package**, where a goroutine can wait. A call to the host would stop all goroutines.
 
 use crate::fuel;

@@ -1,11 +1,11 @@
-//! What an instance is once it is initialised, so that others need not do that again: the changed pages of its memory, its globals,
+//! The state of an initialised instance, from which others start: the changed pages of its memory, its globals,
 //! its clock and its descriptors.
 
 use crate::prepare::name_of_global;
 use crate::wasi::{Descriptors, Host};
 use wasmtime::{Global, Instance, Memory, Result, Store, Val};
 
-/// The pieces in which a memory is compared: pages of the machine.
+/// Memories are compared in pieces of this size, a page of the machine.
 const PIECE: usize = 1 << 12;
 
 /// The size of a page of a module's memory.
@@ -15,7 +15,7 @@ const PAGE: usize = 1 << 16;
 pub(super) struct Image {
     /// The size of its memory.
     pages: u64,
-    /// What its memory holds otherwise than that of a new instance, by its places.
+    /// The parts of its memory that differ from a new instance's, by offset.
     changes: Vec<(usize, Vec<u8>)>,
     globals: Vec<Val>,
     now: u64,
@@ -23,7 +23,7 @@ pub(super) struct Image {
 }
 
 impl Image {
-    /// What became of an instance whose memory held this when it was new.
+    /// The image of an instance, given the content of its memory when it was new.
     pub(super) fn of(store: &mut Store<Host>, (instance, memory): (&Instance, &Memory), new: &[u8]) -> Self {
         let now = memory.data(&*store);
         let pages = (now.len() / PAGE) as u64;
@@ -46,10 +46,10 @@ impl Image {
         Self { pages, changes, globals, now: host.now(), descriptors: host.descriptors.clone() }
     }
 
-    /// Makes a new instance into this one.
+    /// Copies the image into a new instance.
     ///
     /// # Errors
-    /// If it may not have so much memory.
+    /// If the image exceeds the instance's limit of memory.
     pub(super) fn put(&self, store: &mut Store<Host>, instance: &Instance, memory: &Memory) -> Result<()> {
         let more = self.pages - memory.size(&*store);
         memory.grow(&mut *store, more)?;

@@ -1,4 +1,4 @@
-//! What a guest is told, in bytes: `now: u64 | which: u8`, and what belongs to it. Little-endian.
+//! Encodes a guest's input: `now: u64 | which: u8`, then the fields of that input. Little-endian.
 
 use squall::ids::{Index, NodeSet};
 use squall::replica::{Boot, Change, Input, Members, Membership, Options, ReadBy};
@@ -16,7 +16,7 @@ const CHANGE: u8 = 8;
 const SNAPSHOT_TAKEN: u8 = 9;
 const SHUT_DOWN: u8 = 10;
 
-/// Lays an input out.
+/// Encodes an input.
 pub(super) fn input(now: LocalTime, input: &Input<'_>, out: &mut Vec<u8>) {
     out.clear();
     out.extend(now.nanos().to_le_bytes());
@@ -73,7 +73,7 @@ fn number(which: u8, number: u64, out: &mut Vec<u8>) {
     out.extend(number.to_le_bytes());
 }
 
-/// Lays out what a server starts with. Only a module that saves gets its `saved` bytes.
+/// Encodes the state that a server starts with. Only a module that saves gets its `saved` bytes.
 pub(super) fn boot(
     boot: &Boot<'_>,
     seed: u64,
@@ -140,9 +140,9 @@ fn options(options: &Options, out: &mut Vec<u8>) {
     out.extend([options.reads.at_followers, options.changes.are_single()].map(u8::from));
 }
 
-/// Members, as entries of the log have them.
+/// Encodes members as in an entry of the log.
 fn set(members: &Members, out: &mut Vec<u8>) {
-    // Nobody but a member that waits for the others has none.
+    // Only a server that waits to be added knows no voters.
     if members.voters == NodeSet::EMPTY {
         out.extend([0, 0, 0]);
     } else {

@@ -7,7 +7,7 @@ pub(super) const MIB: u64 = 1 << 20;
 /// Maximum size of a module's file, in bytes.
 pub(super) const MOST_MODULE_BYTES: u64 = 128 * MIB;
 
-/// Maximum number of memories of a module. Each takes gigabytes of addresses for each server.
+/// Maximum number of memories of a module. Each reserves gigabytes of address space for each server.
 pub(super) const MOST_MEMORIES: u32 = 16;
 
 /// Maximum size of the call stack in bytes, as `code` counts them.
@@ -27,7 +27,7 @@ const MOST_ELEMENTS: u64 = 1 << 20;
 pub(super) struct Limits {
     memory: u64,
     elements: u64,
-    /// The limit that the first refused request was above, for people.
+    /// Names the limit that the first refused request exceeded.
     pub(super) exceeded: Option<String>,
 }
 
@@ -43,7 +43,7 @@ impl ResourceLimiter for Limits {
     }
 }
 
-/// Adds the growth to `used`, if neither `most` nor the module's own maximum is in the way.
+/// Adds the growth to `used`, unless it exceeds `most` or the module's own maximum.
 fn grow(
     used: &mut u64,
     most: u64,

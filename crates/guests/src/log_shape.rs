@@ -1,4 +1,4 @@
-//! How a guest's log stands: by this it is told when what it wants done to it makes no sense.
+//! The shape of a guest's log. Squall checks the guest's effects against it, and refuses impossible ones.
 
 use squall::ids::{Index, Term};
 use squall::replica::{Entries, Recovered};
@@ -42,7 +42,7 @@ impl Shape {
     }
 
     /// # Errors
-    /// Each of these says what makes no sense.
+    /// This and the following methods say why the effect is impossible.
     pub(super) fn append(&mut self, first: Index, entries: &[u8]) -> Result<(), String> {
         if Entries::new(entries).all_valid().is_none_or(|count| count == 0) {
             return Err("it appends what is no entry".into());

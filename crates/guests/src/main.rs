@@ -9,6 +9,6 @@ fn main() -> ExitCode {
     squall::cli::lab::offer(squall_guests::lab);
     let thread = std::thread::Builder::new().name("main".into()).stack_size(STACK);
     let program = thread.spawn(|| squall::cli::main_with_guests(&squall_guests::Files));
-    // A panic that reaches this point is Squall's own bug: worlds keep theirs to themselves.
+    // A panic that reaches this point is Squall's own bug: panics within a run are caught there.
     program.expect("a thread can be started").join().unwrap_or_else(|_| ExitCode::from(6))
 }

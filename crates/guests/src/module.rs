@@ -15,7 +15,7 @@ use squall::rng::Stream;
 use std::sync::{Arc, Mutex};
 use wasmtime::{Error, Global, Instance, Memory, Result, Store, Trap, Val};
 
-/// Maximum length of what a module says of itself, in bytes.
+/// Maximum length of a module's description, in bytes.
 const LONGEST_ABOUT: usize = 1 << 16;
 
 /// How a module is initialised.
@@ -45,7 +45,7 @@ pub(super) struct Loaded {
     image: Option<Image>,
 }
 
-/// What is used of an instance.
+/// The exports of an instance that Squall uses.
 pub(super) struct Parts {
     pub(super) store: Store<Host>,
     pub(super) instance: Instance,
@@ -92,7 +92,7 @@ impl Parts {
         }
     }
 
-    /// Calls the start function, `_initialize` and `squall_about`. Returns the place of what the last one says.
+    /// Calls the start function, `_initialize` and `squall_about`. Returns the place of the description.
     fn initialise(&mut self, fuel: u64) -> Result<u64> {
         for (export, name) in [(START_EXPORT, "its start function"), ("_initialize", "its initialisation")] {
             if let Ok(function) = self.instance.get_typed_func::<(), ()>(&mut self.store, export) {
@@ -131,7 +131,7 @@ impl Loaded {
         Ok(Self { about, output: Mutex::default(), endless: Arc::default(), compiled, start, image })
     }
 
-    /// An instance that is initialised, for a server that starts at `now` with this chance and these files.
+    /// An initialised instance for a server that starts at `now`, with this random stream and these files.
     pub(super) fn start(&self, now: u64, chance: Stream, files: Option<FileSystem>) -> Result<Parts> {
         let mut parts = Parts::new(&self.compiled, &self.start)?;
         match &self.image {
@@ -146,7 +146,7 @@ impl Loaded {
     }
 }
 
-/// What a module says of itself, by the bytes that it has pointed to.
+/// Reads a module's description from the bytes that it has pointed to.
 fn about(text: Option<&[u8]>) -> Result<About> {
     let text = text.ok_or_else(|| Error::msg("it pointed outside of its memory"))?;
     if text.len() > LONGEST_ABOUT {

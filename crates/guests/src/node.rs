@@ -97,7 +97,7 @@ impl Node {
         })
     }
 
-    /// Lets the guest take the input that is laid out, and reads what it wants done.
+    /// Passes the encoded input to the guest, and reads its effects.
     fn take(&mut self, out: &mut Effects) -> std::result::Result<(), Wrong> {
         let place = self
             .call_unless_endless()
@@ -127,7 +127,7 @@ impl Node {
 
     fn call_unless_endless(&mut self) -> Result<u64> {
         self.history = xxh3_64_with_seed(&self.input, self.history);
-        // What the step prints is not kept, so it has to run if that is captured.
+        // A step's output is not remembered, so the step has to run if output is captured.
         if self.parts.store.data().output.is_none() {
             self.final_words = self.endless.get(self.history);
         }

@@ -10,7 +10,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 /// Steps that have run out of fuel, by the hash of their server's files and inputs.
 #[derive(Debug, Default)]
 pub(super) struct EndlessSteps {
-    /// Spares sound modules the lock.
+    /// Avoids the lock while no step has run out of fuel.
     has_any: AtomicBool,
     /// The number of random words that the server had drawn in the end.
     words_drawn: RwLock<BTreeMap<u64, u64>>,

@@ -1,4 +1,4 @@
-//! What a guest wants done, read from bytes that may be anything.
+//! Decodes the effects that a guest returns. The bytes may be anything.
 
 use crate::file_system::FileSystem;
 use crate::log_shape::Shape;
@@ -41,12 +41,12 @@ pub(super) struct Storage<'a> {
     pub(super) saves: bool,
 }
 
-/// Why what a guest returned can't be done.
+/// Why a guest's output can't be carried out.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Wrong {
     /// It can't start, for this reason.
     Unrecoverable(String),
-    /// This makes no sense.
+    /// The output is invalid, for this reason.
     Senseless(String),
 }
 
@@ -56,7 +56,7 @@ impl From<String> for Wrong {
     }
 }
 
-/// What of the bytes is still to be read.
+/// The bytes that are still to be read.
 struct Reader<'a>(&'a [u8]);
 
 type Read<T> = Result<T, Wrong>;
@@ -118,7 +118,7 @@ impl<'a> Reader<'a> {
         self.node()?.ok_or_else(|| Wrong::Senseless("it speaks of node 0, and nodes count from 1".into()))
     }
 
-    /// One of these, by its number.
+    /// Reads a number, and returns the choice at that place.
     fn one_of<T: Copy>(&mut self, all: &[T]) -> Read<T> {
         let number = self.u8()?;
         let unknown = || Wrong::Senseless(format!("it says {number} where there are {} choices", all.len()));

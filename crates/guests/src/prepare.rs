@@ -18,7 +18,7 @@ use wasmtime::{Error, Result};
 pub(super) const STACK_EXPORT: &str = "squall_stack";
 pub(super) const START_EXPORT: &str = "squall_start";
 
-/// The name under which a module exports one of its globals that change.
+/// The name under which a module exports a mutable global.
 pub(super) fn name_of_global(number: usize) -> String {
     format!("squall_global_{number}")
 }
@@ -26,7 +26,7 @@ pub(super) fn name_of_global(number: usize) -> String {
 /// A module that is ready to be compiled.
 pub(super) struct Prepared {
     pub(super) bytes: Vec<u8>,
-    /// Whether one memory and globals with numbers are all that it can change.
+    /// Whether it can change nothing but one memory and numeric globals.
     pub(super) fits_an_image: bool,
     /// Whether it has Squall's Go package.
     pub(super) is_go: bool,

@@ -1,4 +1,4 @@
-//! What a module says of itself: a line for each thing.
+//! A module's description of itself, one fact on each line.
 //!
 //! ```text
 //! squall 1
@@ -21,7 +21,7 @@ use crate::file_system::Naming;
 use squall::property::Property;
 use squall::replica::{Call, Function, Hidden};
 
-/// The version of what is said between Squall and modules.
+/// The version of the interface between Squall and modules.
 const VERSION: &str = "1";
 
 /// The changes of the members that a module gets only if it offers them.
@@ -30,7 +30,7 @@ pub(super) const MORE_CHANGES: &str = "AddVoter, Demote, SetVoters";
 /// Maximum length of a rule's name, in bytes.
 const LONGEST_RULE: usize = 40;
 
-/// What a module is.
+/// The description of a module.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(super) struct About {
     pub(super) package: String,
@@ -60,7 +60,7 @@ pub(super) struct Kind {
     pub(super) name: String,
     pub(super) function: Function,
     pub(super) call: Call,
-    /// Whether it holds its sender to its term.
+    /// Whether sending it commits the sender to the term in it.
     pub(super) binds: bool,
 }
 
@@ -110,7 +110,7 @@ impl About {
             return Err("it asks for files and for one save; it can have only one of them".into());
         }
         let answers = |asked: Function| about.kinds.iter().any(|kind| kind.function == asked);
-        // Parts of a snapshot that nobody answers are no calls.
+        // Without a kind of reply, chunks of a snapshot are notices, not calls.
         if !answers(Function::InstallSnapshotReply) {
             let snapshots = about.kinds.iter_mut().filter(|kind| kind.function == Function::InstallSnapshot);
             snapshots.for_each(|kind| kind.call = Call::Notice);
@@ -162,7 +162,7 @@ fn kind(text: &str) -> Option<Kind> {
         | Function::InstallSnapshotReply
         | Function::ContactReply
         | Function::ReadIndexReply => Call::Response,
-        // What clients and operators say is not the software's.
+        // A module can't declare the messages of clients and operators.
         _ => return None,
     };
     Some(Kind { number, name: words.next()?.into(), function, call, binds })

@@ -24,7 +24,7 @@ const HEAD: usize = 9;
 /// Maximum length of the description of a message, in bytes.
 const LONGEST_DESCRIPTION: usize = 500;
 
-/// A term further ahead than this no cluster can have reached.
+/// No cluster can have reached a term that is further ahead than this.
 const FURTHEST: u64 = 1 << 40;
 
 /// A module that can be run.
@@ -57,7 +57,7 @@ impl Guest {
 
     /// The software in a module with this hash.
     pub(super) fn of(mut loaded: Loaded, hash: u64) -> Result<Self, String> {
-        // Names are shown for as long as the process lasts.
+        // Names have to last as long as the process.
         let all: &'static [Kind] = std::mem::take(&mut loaded.about.kinds).leak();
         let mut kinds = [None; 256];
         for kind in all {

@@ -1,4 +1,4 @@
-//! WASI preview 1: a clock that shows the simulated time, chance from the seed, text for people, and simulated files.
+//! WASI preview 1: a simulated clock, random bytes from the seed, standard output, and simulated files.
 //!
 //! There are no arguments, sockets, signals or symbolic links, and variables only for the lab. Each call costs fuel for the work that it makes. A pointer
 //! outside of the module's memory is a trap, as the specification demands.
@@ -22,10 +22,10 @@ use wasmtime::{Caller, Error, Extern, ExternType, Linker, Memory, Module, Result
 /// The module of imports.
 const WASI: &str = "wasi_snapshot_preview1";
 
-/// When simulated time begins, for whoever asks for the date: 2001-09-09.
+/// The date at which simulated time begins: 2001-09-09.
 const EPOCH: u64 = 1_000_000_000_000_000_000;
 
-/// What is outside of an instance.
+/// The environment of an instance.
 pub(super) struct Host {
     /// The time in nanoseconds. It is ahead of the simulated time after a sleep, and stands still until that has caught up.
     now: u64,
@@ -42,7 +42,7 @@ pub(super) struct Host {
     pub(super) descriptors: Descriptors,
     /// Its files; `None` if it has not asked for any, and while the module is initialised.
     pub(super) files: Option<FileSystem>,
-    /// Whether the file that says so is readable: all of the guest is blocked.
+    /// Whether all of the guest is blocked. The guest learns this from a file that becomes readable.
     is_idle: bool,
     /// Whether Squall's Go package reports the module's syncs. It knows only those by `File.Sync`.
     is_go: bool,
@@ -50,7 +50,7 @@ pub(super) struct Host {
 }
 
 impl Host {
-    /// What a module is initialised with.
+    /// The environment in which a module is initialised.
     pub(super) fn new(is_go: bool, variables: Arc<[String]>) -> Self {
         Self {
             now: 0,
@@ -192,7 +192,7 @@ macro_rules! functions {
 }
 use functions;
 
-/// Lets a linker offer what a module imports. Functions that are not there answer that they are not supported.
+/// Defines a module's imports in a linker. Functions that Squall lacks return "not supported".
 ///
 /// # Errors
 /// If it imports anything but WASI.

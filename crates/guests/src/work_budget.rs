@@ -1,4 +1,4 @@
-//! How much work a server may do, and how much it may leave with Squall.
+//! Limits of a server's work, of its output and of its disk.
 //!
 //! Fuel and output are token buckets that fill in simulated time. A full bucket bounds one step. The rate bounds all steps together,
 //! so the time and memory of a run stay in proportion to its scenario. Each start of a server has full buckets.
@@ -38,7 +38,7 @@ const MOST_DISK: u64 = 512 * MIB;
 /// A server may sync while at most this many bytes of its earlier syncs are not durable.
 const MOST_SYNCING: u64 = 64 * MIB;
 
-/// What a server has left.
+/// The fuel, output and disk space that a server has left.
 #[derive(Debug)]
 pub(super) struct Budget {
     fuel: u64,
@@ -86,7 +86,7 @@ impl Budget {
         self.fuel = left;
     }
 
-    /// Adds what the time and this input bring, and takes what the step itself costs.
+    /// Refills the buckets for the elapsed time and for this input, and pays for the step itself.
     pub(super) fn begin_step(&mut self, now: u64, input: &Input<'_>) {
         // Ten seconds fill both buckets.
         let micros = now.saturating_sub(self.filled) / 1000;
@@ -94,7 +94,7 @@ impl Budget {
         let gained = |per_second: u64| micros.min(10_000_000) * per_second / 1_000_000;
         let (mut cost, mut fuel, mut output) = (fuel::STEP, FUEL_PER_INPUT, 0);
         match *input {
-            // The server brings these three about itself.
+            // The server causes these three inputs itself.
             Input::Wake => fuel = 0,
             Input::SnapshotTaken { data, .. } => (cost, fuel) = (cost + data.len() as u64 * fuel::BYTE, 0),
             Input::Persisted(durable) => {

@@ -171,7 +171,7 @@ pub(crate) fn draw_unmixed(
 
 /// Draws the fields of a plan.
 struct Draws<'s> {
-    /// The name of a field decides from which of these it is drawn.
+    /// Each field is drawn from one of these seeds, chosen by its name.
     seeds: &'s [u64],
 }
 
@@ -454,7 +454,7 @@ impl Draws<'_> {
         faults
     }
 
-    /// Draws what makes the moments after events more delicate, each in half of the runs whose storms wait for events.
+    /// Draws settings that make a fault right after an event more harmful. Each comes in half of the runs whose storms wait for events.
     fn sharpen(&self, plan: &mut Plan) {
         let has_triggers = !plan.extras.storm_triggers.is_empty();
         let is_drawn = |field| has_triggers && below(self.word(field), 2) == 0;

@@ -1,4 +1,4 @@
-//! What Squall knows of the election timeouts of the software under test, and faults that are long enough for them.
+//! Estimates the election timeouts of the software under test, and makes faults long enough for them.
 //!
 //! Many implementations ignore the timers that a run draws. `run/timeout_probe` measures their timeouts under two
 //! [settings](SETTINGS). Those under other settings are estimated along the line through the two, which is right for
@@ -50,11 +50,11 @@ impl Timers {
             Duration::from_nanos(nanos.max(short * (drawn / low).min(1.0)) as u64).min(LONGEST)
         };
         let least = estimate(|it| it.0);
-        // Timeouts without a spread are a mistake, not an excuse.
+        // Timeouts without a spread are the software's mistake, so they don't lengthen any bound.
         (least, estimate(|it| it.1).max(least + Duration::from_nanos(least.nanos() / 10)))
     }
 
-    /// How many times as long as those of the profile its timeouts are, rounded; at least 1.
+    /// The ratio of its timeouts to those of the profile, rounded; at least 1.
     pub(crate) fn slowness(self, profile: &Profile) -> u64 {
         let usual = usual_timeout(profile);
         let own = self.timeouts((usual, usual)).0;

@@ -77,7 +77,7 @@ fn interval(mean: Duration) -> Distribution {
 fn choose_storm<'p>(word: u64, power: u32, profile: &'p Profile, plan: &Plan) -> Option<&'p StormRanges> {
     let suits = |storm: &&StormRanges| {
         let has_effect = plan.cluster.cpu.costs() || !matches!(storm.action, Action::Slow { .. });
-        // What a run owes rests on how many disks it loses.
+        // Aimed faults take no disks: a lost disk would change what the run owes.
         storm.least_voters <= plan.cluster.voters && has_effect && !storm.action.takes_disks()
     };
     choose(

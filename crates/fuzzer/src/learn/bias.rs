@@ -1,4 +1,4 @@
-//! Leanings: a run draws some settings from one end of their ranges only.
+//! Bias: a run may lean to one end of the ranges of some settings.
 //!
 //! Many bugs need several extremes at once, such as short timeouts on slow links, which independent draws seldom give.
 //! A leaning only narrows a profile: what is impossible or certain there stays so.
@@ -70,7 +70,7 @@ pub(crate) fn make_watchful(clients: &mut Clients, ranges: &ClientRanges, word: 
 }
 
 fn load(profile: &mut Profile, lean: Lean) {
-    // Where messages always cost time, the load is what the profile is about.
+    // A profile whose messages always cost time tests overload, so its load stays as it is.
     let lean = if profile.cluster.hosts.likely.as_f64() < 1.0 { lean } else { Lean::High };
     if let Some(clients) = &mut profile.clients {
         lean.numbers(&mut clients.rate_milli);

@@ -1,6 +1,6 @@
 //! Chooses the next plan of a hunt from what earlier runs reached.
 //!
-//! A run is worth the more, the rarer its [situations](super::situations) are and the fewer events it took. The best
+//! A run is valuable if its [situations](super::situations) are rare and it took few events. The best
 //! runs are kept, and their [recipes](super::recipe) are varied. Variations reach many of the same situations, which
 //! makes these common, so the hunt moves on by itself.
 //!
@@ -101,7 +101,7 @@ struct Kept {
     worth: u64,
 }
 
-/// How a plan came about, to be handed back after its run.
+/// The origin of a plan. The hunt passes it back to the learner after the run.
 pub(crate) struct Choice {
     part: usize,
     recipe: Recipe,
@@ -144,7 +144,7 @@ impl Learner {
             let (plan, left_out) = self.parts[choice.part].plan(&choice.recipe, seed);
             return (choice, plan, left_out);
         }
-        // Small parts get more than their share, since they are there for what the others can't find.
+        // Small parts get more than their share, because they find what the others can't.
         let due = |part: &Part| ((part.events + 2 * RUN_EVENTS) << 16) / part.share.isqrt();
         let parts = self.parts.iter_mut().enumerate();
         let (place, part) = parts.min_by_key(|(_, part)| due(part)).expect("shares add up to all");
@@ -172,7 +172,7 @@ impl Learner {
         Some(Choice { part: suspect.part, recipe: suspect.recipe.watched(seed) })
     }
 
-    /// Takes what the run of a choice reached, its faults and its report.
+    /// Learns from the run of a choice: from its situations, its faults and its report.
     pub(crate) fn learn(
         &mut self,
         Choice { part: place, recipe }: Choice,

@@ -41,7 +41,7 @@ pub(crate) struct Recipe {
     aimed: Vec<Aimed>,
     /// When storms begin. Their random streams depend on it.
     storms_from: Time,
-    /// What they did before that time, in the run that this one branches off.
+    /// The faults that the storms made before that time, in the run that this one branches off.
     past: Vec<Fault>,
     /// A word for its clients, if they are [watchful](bias::make_watchful).
     watchers: Option<u64>,
@@ -64,7 +64,7 @@ impl Recipe {
         }
     }
 
-    /// A recipe with other luck, which takes one in `one_in` of its settings from another.
+    /// A recipe with another seed, which takes one in `one_in` of its settings from another recipe.
     pub(crate) fn joined(&self, other: &Self, one_in: u64, seed: u64, stream: &mut Stream) -> Self {
         let mut either = |own, other| if below(stream.word(), one_in) == 0 { other } else { own };
         let fields = std::array::from_fn(|group| either(self.fields[group], other.fields[group]));
@@ -84,7 +84,7 @@ impl Recipe {
         }
     }
 
-    /// The same cluster, storms and luck with other, watchful clients.
+    /// The same recipe, but with clients that are likelier to notice harm.
     pub(crate) fn watched(&self, word: u64) -> Self {
         Self { watchers: Some(word), ..self.clone() }
     }

@@ -150,7 +150,7 @@ impl Situations {
         *count = count.saturating_add(1);
     }
 
-    /// How a node stands in the cluster, as bits.
+    /// A node's standing in the cluster, as bits.
     fn standing(&self, node: &Node) -> u64 {
         let is_superseded = node.term < self.led;
         let lacks_commits = node.last < self.committed;

@@ -30,7 +30,7 @@ impl Serving {
         Self::with_room(plan, true)
     }
 
-    /// The same for a recovery that may take long, so that it does no harm if clients fill an inbox now and then.
+    /// The times for a recovery that may take long. Clients may then fill an inbox now and then.
     pub(crate) fn at_length(plan: &Plan) -> Option<Self> {
         Self::with_room(plan, false)
     }

@@ -298,7 +298,7 @@ impl Times {
         (0..if self.drift_apart { 6 } else { 1 }).filter_map(over).min_by(f64::total_cmp)
     }
 
-    /// That there is a leader after settling, if its bound, with `late` seconds more, fits into the seconds `left`.
+    /// Expects a leader after settling, if its bound plus `late` seconds fits into the seconds `left`.
     pub(crate) fn leader_within(&self, late: f64, left: f64) -> Option<Expectation> {
         let bound = self.elected(2.0 * self.usual_way)? + late;
         (bound <= left).then(|| Expectation::LeaderWithin { bound: duration(bound), after: Moment::Settle })

@@ -47,7 +47,7 @@ pub(crate) fn throughout(plan: &Plan) -> Vec<Expectation> {
     owed
 }
 
-/// That every member catches up, by a snapshot if it needs one. A quorum takes `served` seconds, and `left` are there.
+/// Expects every member to catch up, by a snapshot if it needs one. A quorum takes `served` seconds, and `left` seconds remain.
 pub(crate) fn catching_up(plan: &Plan, times: &Times, served: f64, left: f64) -> Option<Expectation> {
     let within = served + plan.cluster.raft.snapshot_every.map_or(0.0, |_| PATIENCE * times.heartbeat);
     let all_stay = !plan.actions().any(|action| action.takes_disks() || action.changes_members());

@@ -23,7 +23,7 @@ use squall_judges::report::{Judgement, Report, RunVerdict};
 /// The least bound for a leader, unless the user names one.
 pub(crate) const USUAL_BOUND: Duration = Duration::from_secs(120);
 
-/// Nobody waits for an election or a backlog that may take more than this many seconds and [`MOST_ROUNDS`].
+/// An election or a backlog is not awaited if its bound exceeds both this many seconds and [`MOST_ROUNDS`].
 const MOST_SECONDS: f64 = 600.0;
 
 /// The same as a multiple of the longest election timeout.
@@ -139,7 +139,7 @@ impl Recovery {
     /// Gives a drawn plan the expectations for its first attempt.
     pub(crate) fn begin(plan: &mut Plan, tested: Tested) -> Self {
         if tested.timers != Timers::Drawn || tested.bound.is_some() {
-            // Their bounds rest on the drawn timers.
+            // Their bounds assume the drawn timers.
             plan.expectations.clear();
         }
         let watched = Duration::from_millis(calm(plan).nanos() / 2_000_000);

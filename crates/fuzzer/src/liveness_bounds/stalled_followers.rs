@@ -10,7 +10,7 @@ use squall_core::replica::Role;
 use squall_core::time::Time;
 use squall_core::trace::{Body, Observer, Record};
 
-/// A follower that has sent fewer answers may just be on its way.
+/// The fewest answers that make a stall. With fewer, the follower may just be catching up.
 const ANSWERS: u32 = 8;
 
 /// Observes the longest stall of a run that the follower did not end by itself.
@@ -85,7 +85,7 @@ impl Stalls {
 impl Observer for Stalls {
     fn observe(&mut self, record: &Record) {
         if let Body::FaultEnded { .. } = record.body {
-            // The fault may explain them. One that it does not explain begins again.
+            // The fault may explain the current stalls. A stall with another cause begins again.
             self.nodes.iter_mut().for_each(|(_, stall)| *stall = None);
         } else if let Some(id) = record.node.as_node() {
             self.observe_node(id, record);

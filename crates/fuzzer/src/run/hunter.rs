@@ -26,7 +26,7 @@ use squall_language::adapters::{SharedSoftware, Unexpressed};
 use std::num::NonZeroU64;
 use std::ops::ControlFlow;
 
-/// Of this many learned runs that owe service, one is checked for it. That takes the whole run.
+/// Service is checked in one learned run out of this many, because such a run can't end early.
 const SERVICE_EVERY: u64 = 8;
 
 /// Of this many blind runs of Squall's own Raft, one is watched for probes. Watching slows down only such fast runs.

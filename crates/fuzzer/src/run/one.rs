@@ -164,7 +164,7 @@ pub(crate) fn lost_writes(plan: &Plan, report: &Report, options: &Options) -> Op
         return None;
     }
     let mut audit = WriteAudit::new(plan, report);
-    // Where the world panics, the records up to there are what counts.
+    // If the world panics, the records up to the panic still count.
     let _ = watch(plan, plan.seed, &mut audit, &options.again());
     audit.lost()
 }
@@ -173,7 +173,7 @@ pub(crate) fn lost_writes(plan: &Plan, report: &Report, options: &Options) -> Op
 /// none. The run is made once more, up to there.
 pub fn evidence(plan: &Plan, judges: &Judges, options: &Options) -> Option<Evidence> {
     let mut kept = LastRecords::up_to(judges.first_violation()?);
-    // Where the world panics, the records up to there are what counts.
+    // If the world panics, the records up to the panic still count.
     let _ = watch(plan, plan.seed, &mut kept, &options.again());
     kept.into_evidence()
 }

@@ -1,4 +1,4 @@
-//! Runs for shrinking, of which only those count that fail like the original.
+//! Runs the attempts of shrinking. An attempt counts only if it fails like the original.
 //!
 //! [`Likeness`] compares what two runs show. Control runs add what no single run can show:
 //!
@@ -37,7 +37,7 @@ struct Original {
     expectation: Expectation,
     likeness: Likeness,
     causes: Causes,
-    /// With how many of the control seeds Squall's Raft misses the expectation; all if that is the software under test.
+    /// The number of control seeds with which Squall's Raft misses the expectation; all if that is the software under test.
     reference_misses: u64,
     /// Whether the expectation fails without faults too.
     fails_calmly: bool,
@@ -83,7 +83,7 @@ impl Original {
     /// Whether a run fails in the same way. The checks that need no further run come first.
     fn is_like(&self, smaller: &Likeness, runs: &mut Runs<'_>) -> bool {
         let (original, allowed) = (&self.likeness, self.reference_misses);
-        // Faults only trigger a failure of the software, and one that needs none is the better finding.
+        // If the software is to blame, faults only trigger the failure. A failure without faults is then the better finding.
         let blames_software = allowed == 0;
         smaller.has_size_of(original)
             && smaller.has_active_faults_of(original)
@@ -122,7 +122,7 @@ impl Runs<'_> {
                 == Some(Judgement::Failed)
     }
 
-    /// With how many of the control seeds Squall's Raft misses the expectation. Counting ends above `allowed`.
+    /// The number of control seeds with which Squall's Raft misses the expectation. Counting ends above `allowed`.
     fn reference_misses(&mut self, allowed: u64) -> u64 {
         let mut misses = 0;
         for offset in 0..CONTROL_SEEDS {

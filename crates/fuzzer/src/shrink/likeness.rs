@@ -22,13 +22,13 @@ use squall_core::trace::{ActionKind, Observer, Record};
 use squall_judges::report::{Cause, FaultSpan, Metrics, Report, Shortfall};
 use std::collections::BTreeSet;
 
-/// With fewer operations in a period clients measure their own pauses, and with fewer before it their own start.
+/// The fewest operations in a period, and before it. With fewer, the result shows the clients' own pauses or their start.
 const ENOUGH_OPERATIONS: u64 = 10;
 
 /// Below this share of a period, in percent, time without a leader explains nothing.
 const NEGLIGIBLE: u64 = 10;
 
-/// The most by which the shares of time without a leader may differ, in percent.
+/// Maximum difference between the shares of time without a leader, in percent.
 const SHARES_APART: u64 = 33;
 
 /// The kinds of some faults, each with whether it hit a leader.
@@ -123,7 +123,7 @@ impl Likeness {
         self.losses.is_subset(&original.losses) && self.losses.is_empty() == original.losses.is_empty()
     }
 
-    /// Whether it has each kind of fault that was to bring about what did not happen in the original.
+    /// Whether it has each kind of fault that should have caused the event that the original missed.
     pub(crate) fn has_attempts_of(&self, original: &Self) -> bool {
         let Shortfall { is_absence, members, .. } = original.shortfall;
         let is_attempt =

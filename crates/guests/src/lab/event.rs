@@ -1,4 +1,4 @@
-//! What the harness tells of a server, read from its remarks. `go/lab/story.go` has their form.
+//! The events of a server, read from the harness's remarks. `go/lab/story.go` has their form.
 
 use squall::ids::NodeId;
 use squall::time::Time;
@@ -30,7 +30,7 @@ pub(super) enum Kind {
     Apply,
     /// It changes its term, log or commit index.
     Change,
-    /// What it is at the end of a run that has not recovered.
+    /// Its state at the end of a run that has not recovered.
     State,
     /// One of its last calls of this peer in such a run.
     Call(NodeId),

@@ -119,7 +119,7 @@ impl Lab<'_> {
     fn play(&self) -> Result<RunVerdict, Trouble> {
         let written = self.parts().map(|(part, _)| part).filter(|(part, _)| self.obstacle(*part).is_none());
         let (part, name) = written.last().unwrap_or(PARTS[0]);
-        // A network without surprises: whoever plays makes the faults.
+        // The network is calm, since the player makes the faults.
         let software = self.survey.software(part, name, Duration::ZERO)?;
         self.terminal.play(self.arguments, software, storms::objection).map(|()| RunVerdict::Pass)
     }

@@ -1,4 +1,4 @@
-//! What the harness has found out about a solution, and the software that follows from it for each part.
+//! The harness's survey of a solution, and the software that is made from it for each part.
 
 use super::solution::Solution;
 use super::storms::DEADLINE;

@@ -1,4 +1,4 @@
-//! Lines of the lab's report. Whatever comes from a solution stays text.
+//! Lines of the lab's report. Text from a solution can't control the terminal.
 
 use super::event::Event;
 use anstyle::{AnsiColor, Style};

@@ -50,7 +50,7 @@ pub struct Metrics {
     pub(crate) faults: Faults,
     service: Service,
     standstills: Standstills,
-    /// The same if only answers count as progress, and commits don't.
+    /// Spans in which no client got an answer, whether or not entries were committed.
     unanswered: Standstills,
     breakers: EachBreaker,
     inboxes: Inboxes,

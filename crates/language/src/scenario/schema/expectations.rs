@@ -477,7 +477,7 @@ enum Property {
     ExactlyOnce,
     /// The operations on a key are linearizable.
     Linearizability,
-    /// Nobody gets what it may not ask for.
+    /// A node rejects each message that its sender has no right to send.
     Access,
     /// The software under test doesn't panic.
     SoundImplementation,
