@@ -10,7 +10,7 @@
 //! | one vote | a message that grants a vote is sent; a candidate's own vote becomes durable; a node starts |
 //! | leader append-only | a leader's log changes |
 //! | log matching | an entry joins a log; a log is recovered |
-//! | committed chain (State Machine Safety) | an entry is committed or applied; a node writes an entry that it has committed |
+//! | committed chain (State Machine Safety) | an entry is committed or applied; a committed one is written |
 //! | commit order | an entry is committed or applied |
 //! | leader completeness | a node becomes leader; an entry is committed first |
 //! | term and vote | a node starts; its term changes; it sends or writes a vote |
@@ -21,7 +21,7 @@
 //! | linearizability | an operation of a client is done |
 //! | access | a message arrives that its sender may never send |
 //! | sound implementation | a guest implementation panics |
-//! | members | a snapshot is written; the members of a node, or those in its log, may have changed; a node becomes leader |
+//! | members | a snapshot is written; a node's members, or its log's, may have changed; a node is elected |
 //!
 //! `promises` finds some of these mistakes before they do harm.
 //!

@@ -1,11 +1,11 @@
 //! Promises of the protocol, judged where they are broken. The harm often needs much more bad luck.
 //!
-//! | promise | rule | judged if the software |
-//! |---|---|---|
-//! | a follower acknowledges only entries that are durable (Raft paper, figure 2) | durable commit | tells what its messages say |
-//! | a leader counts a follower only for entries that were durable there (figure 2) | durable commit | notes its match indexes |
-//! | a lease ends before a later leader answers a client (thesis, section 6.4.1) | linearizability | reads by lease |
-//! | a follower gives no vote while its leader's lease lasts, also after a restart (6.4.1) | linearizability | promises that |
+//! Each is judged only if the software shows enough:
+//!
+//! - **A follower acknowledges only entries that are durable** (Raft paper, figure 2). Part of durable commit; needs the content of messages.
+//! - **A leader counts a follower only for entries that were durable there** (figure 2). Part of durable commit; needs notes of match indexes.
+//! - **A lease ends before a later leader answers a client** (thesis, section 6.4.1). Part of linearizability; needs reads by lease.
+//! - **A follower gives no vote while its leader's lease lasts**, also after a restart (6.4.1). Part of linearizability; needs software that promises it.
 //!
 //! A broken promise is reported only if no other rule is broken. Harm is easier to understand, and its chain of
 //! records leads to the promise.

@@ -1,7 +1,7 @@
 //! The disk of a node: a write-ahead log in bytes, of which a prefix is durable.
 //!
 //! ```text
-//! record: crc u32 | length u32 | length, inverted u32 | kind u8 | body         the CRC-32C covers everything after it
+//! record: crc u32 | length u32 | length, inverted u32 | kind u8 | body     the CRC-32C covers all after it
 //! genesis 1: voters, u32 each        hard state 2: term u64, vote u32 (0: nobody)
 //! append 3: first u64, entries       truncate 4: from u64
 //! snapshot 5: base, data             compact 6: to u64, hash u64             base 7: base

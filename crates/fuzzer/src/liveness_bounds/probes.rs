@@ -1,10 +1,8 @@
 //! Probes: a run is made again up to an interesting moment, and goes on from there in another way.
 //!
-//! | from | what happens then | what is expected |
-//! |---|---|---|
-//! | the longest [stall](super::stalled_followers) of a follower | all faults end, and clients fall silent | every member catches up |
-//! | the moment at which terms and logs differ most | a bare quorum is healed and the rest crashes; each quorum in turn | a new commit |
-//! | the same moment | all faults end, and each member is asked for a write and a read | every operation succeeds |
+//! - From the longest [stall](super::stalled_followers) of a follower: all faults end, and clients fall silent. Every member has to catch up.
+//! - From the moment at which terms and logs differ most: a bare quorum is healed and the rest crashes, each quorum in turn. A new entry has to be committed.
+//! - From the same moment: all faults end, and each member is asked for a write and a read. Every operation has to succeed.
 //!
 //! With all nodes healed, any one of them can save the others. A bare quorum needs every one of its members.
 

@@ -29,7 +29,7 @@ use std::ops::ControlFlow;
 /// Service is checked in one learned run out of this many, because such a run can't end early.
 const SERVICE_EVERY: u64 = 8;
 
-/// Of this many blind runs of Squall's own Raft, one is watched for probes. Watching slows down only such fast runs.
+/// One blind run of Squall's Raft out of this many is probed, because watching for probes slows these fast runs down.
 /// Of any software, one in this many runs may have its quorums probed.
 const PROBES_EVERY: u64 = 8;
 

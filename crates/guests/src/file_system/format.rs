@@ -1,7 +1,8 @@
 //! The synced files as bytes on a server's disk:
 //!
 //! ```text
-//! inode: number u64 | 0 u64 | length u64, bytes      or      number u64 | 1 u64 | count u64, (length u64, name, inode u64) each
+//! inode: number u64 | 0 u64 | length u64, bytes
+//!    or: number u64 | 1 u64 | count u64, (length u64, name, inode u64) each
 //! ```
 
 use super::{Content, FileSystem, Item, Link, Names, Naming, ROOT, Space};

@@ -3,23 +3,28 @@
 //! A fault that breaks an assumption of Raft waives the properties that rest on it, from its beginning on: they are
 //! examined all the same, and reported as waived rather than as a failure of the protocol.
 //!
-//! | what goes wrong | safety is owed |
-//! |---|---|
-//! | links cut, clogged or flapping; messages lost, late or twice | always |
-//! | machines that crash, with their disk or without; processes that stop | always |
-//! | machines that are slow, or flooded with requests | always |
-//! | leadership transfers, membership changes | always |
-//! | one kind of message withheld from a node | always |
-//! | nodes that are deaf or mute; disks that stall, fill up or rot; torn writes | always: a node whose disk rots stops |
-//! | wall clocks that are put ahead or back | always |
-//! | disks that are slow; state machines that hang | always |
-//! | election timeouts that differ between nodes; nodes that are suspended, or made to campaign | always, but for reads by lease |
-//! | a flush that is lost; a node that takes part with an empty, old or copied disk; a forced membership; a state machine that drops writes | never, from then on |
-//! | messages misdirected or replayed, late or lost by faults | always: addresses reveal misdirection, Raft tolerates the rest |
-//! | messages that are changed | with `Crc32c` and `Keyed`; else never, once one was believed, but that processes stay alive |
-//! | messages of a stranger | with `Keyed`; else as with messages that are changed |
-//! | clocks that drift | always, but for reads by lease once two clocks are further apart than `max_drift` allows (`clocks`) |
-//! | `read: Local`, `local_reads` | always, but for reads, unless `Linearizable` is expected |
+//! Safety is always owed under these faults:
+//!
+//! - links cut, clogged or flapping; messages lost, late or twice; one kind of message withheld from a node
+//! - messages misdirected or replayed: addresses reveal misdirection, and Raft tolerates replays
+//! - machines that crash, with their disk or without; processes that stop
+//! - machines that are slow, or flooded with requests; nodes that are deaf or mute
+//! - leadership transfers and membership changes
+//! - disks that are slow, stall, fill up or rot (a node whose disk rots stops); torn writes
+//! - state machines that hang
+//! - wall clocks that are put ahead or back
+//!
+//! It is owed for all but some reads under these:
+//!
+//! - election timeouts that differ between nodes, and nodes that are suspended or made to campaign: not for reads by lease
+//! - clocks that drift: not for reads by lease, once two clocks are further apart than `max_drift` allows (`clocks`)
+//! - `read: Local` and `local_reads`: not for reads, unless `Linearizable` is expected
+//!
+//! It is waived from the moment of these:
+//!
+//! - a flush that is lost; a node that takes part with an empty, old or copied disk; a forced membership; a state machine that drops writes
+//! - a changed message that is believed, which `Crc32c` and `Keyed` prevent; processes still have to stay alive
+//! - likewise a message of a stranger that is believed, which `Keyed` prevents
 //!
 //! For liveness, `Settled` is waived under a leader outside the core that has a lasting fault: the core can't make up for it.
 

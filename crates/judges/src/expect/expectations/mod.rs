@@ -7,7 +7,7 @@
 //! | expectation | judged by |
 //! |---|---|
 //! | `LeaderWithin`, `LeaderChanges` | the effective leaders, as the elections have them |
-//! | `Progress`, `NoProgress` | requests for commands, and first commits of entries that were accepted as requests |
+//! | `Progress`, `NoProgress` | requests for commands, and first commits of their entries |
 //! | `Returns`, `Availability`, `Latency` | operations, by when they began |
 //! | `Downtime` | beginnings and successes of operations |
 //! | `Settled` | effective leaders, requests, and what each node of the core commits and applies |
