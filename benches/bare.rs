@@ -1,9 +1,10 @@
 //! Cases of the benchmark `cluster` without checkers or metrics: `bare loaded NODES SIMULATED_SECONDS`,
-//! `bare served NODES SIMULATED_SECONDS`. The difference in instructions is the cost of judging. Append a name such as `RaftRs`
-//! to run that implementation. The difference from its crate in a plain loop is then the cost of Squall's hosts and the adapter.
-//! With `warm` at the end it measures the second of two runs.
+//! `bare served NODES SIMULATED_SECONDS`. The difference in instructions is the cost of judging. Append a
+//! name such as `RaftRs` to run that implementation. The difference from its crate in a plain loop is then
+//! the cost of Squall's hosts and the adapter. With `warm` at the end it measures the second of two runs.
 //!
-//! It is a program of its own, since what the compiler inlines depends on how many kinds of observers a program has.
+//! It is a program of its own, since what the compiler inlines depends on how many kinds of observers a
+//! program has.
 
 mod load;
 

@@ -1,14 +1,15 @@
 //! How fast a cluster is simulated, with every checker, the metrics and the digest on.
 //!
-//! `cargo bench --bench cluster` runs each case several times in turn and prints the medians. With arguments it runs one case
-//! once, for comparisons and for counting instructions: `cluster loaded|announced|idle|served NODES SIMULATED_SECONDS` or
-//! `cluster elect NODES TRIALS`. Append a name such as `RaftRs` to run that implementation. With `warm` at the end it measures
-//! the second of two runs. `cluster memory NODES SIMULATED_MINUTES` prints the memory use of a cluster with clients over time, if
-//! the operating system reports it.
+//! `cargo bench --bench cluster` runs each case several times in turn and prints the medians. With arguments
+//! it runs one case once, for comparisons and for counting instructions: `cluster
+//! loaded|announced|idle|served NODES SIMULATED_SECONDS` or `cluster elect NODES
+//! TRIALS`. Append a name such as `RaftRs` to run that implementation. With `warm` at the end it measures the
+//! second of two runs. `cluster memory NODES SIMULATED_MINUTES` prints the memory use of a cluster with
+//! clients over time, if the operating system reports it.
 //!
-//! `loaded` injects 1,000 proposals of 64 bytes a second at the leader. `announced` is the same with `announce_commits`. `served`
-//! has 1,000 client operations a second. Links take 1 ms, flushes no time, and each node compacts its log after a thousand
-//! entries.
+//! `loaded` injects 1,000 proposals of 64 bytes a second at the leader. `announced` is the same with
+//! `announce_commits`. `served` has 1,000 client operations a second. Links take 1 ms, flushes no time, and
+//! each node compacts its log after a thousand entries.
 
 mod load;
 

@@ -1,8 +1,8 @@
 //! How the cost of a message grows with the number of nodes, waiting events, keys, clients and log entries.
 //!
-//! `cargo bench --bench growth` prints the medians of several interleaved rounds as a Markdown table. With a path after `--` it
-//! draws them there as an SVG. Costs are nanoseconds per message that a node or client receives; for the queue, per pop and push
-//! of an event. Checkers, metrics and the digest are on.
+//! `cargo bench --bench growth` prints the medians of several interleaved rounds as a Markdown table. With a
+//! path after `--` it draws them there as an SVG. Costs are nanoseconds per message that a node or client
+//! receives; for the queue, per pop and push of an event. Checkers, metrics and the digest are on.
 //!
 //! A logarithmic cost grows by the same amount with each tenfold increase.
 #![expect(deprecated, reason = "it measures the queue, which is an internal")]
@@ -110,8 +110,8 @@ fn of_clients(clients: u32) -> f64 {
     began.elapsed().as_nanos() as f64 / (delivered(&world) - before) as f64
 }
 
-/// The cost of a pop and a push with `waiting` events in the queue. Each is due after a microsecond per waiting event on average,
-/// or half a millisecond if that is more.
+/// The cost of a pop and a push with `waiting` events in the queue. Each is due after a microsecond per
+/// waiting event on average, or half a millisecond if that is more.
 fn of_queue(waiting: u32) -> f64 {
     const TURNS: u32 = 300_000;
     let mut stream = Stream::new(1, "growth", 0, 0);

@@ -1,4 +1,5 @@
-//! How long it takes to judge the history of a key: by witness, by the search, and by the search where many writes are open.
+//! How long it takes to judge the history of a key: by witness, by the search, and by the search where many
+//! writes are open.
 //!
 //! `cargo bench --bench history`
 
@@ -9,8 +10,8 @@ use std::time::Instant;
 /// Number of concurrent operations.
 const AT_ONCE: u64 = 8;
 
-/// Alternating writes and reads, which take effect in the order of invocation and return some operations later. One write in
-/// `one_of` never returns.
+/// Alternating writes and reads, which take effect in the order of invocation and return some operations
+/// later. One write in `one_of` never returns.
 fn history(operations: u64, one_of: u64) -> Vec<Operation> {
     let (mut state, mut version): (State, u64) = (None, 0);
     let one = |at: u64| {

@@ -1,10 +1,12 @@
 //! Testing your own protocol: a primary with backups, wrong under partitions.
 //!
 //! The primary of term `t` is node `t mod 1000`. It sends each command to all backups, and commits it once
-//! all backups that answered lately have it. A backup that hears nothing for an election timeout makes itself the primary of
-//! the next term that is its own. Nobody asks a majority, so two nodes that can't hear each other both commit.
+//! all backups that answered lately have it. A backup that hears nothing for an election timeout makes itself
+//! the primary of the next term that is its own. Nobody asks a majority, so two nodes that can't hear each
+//! other both commit.
 //!
-//! Its tests are below, and `cargo run --example primary-with-backups -- fuzz partitions` finds what breaks it.
+//! Its tests are below, and `cargo run --example primary-with-backups -- fuzz partitions` finds what breaks
+//! it.
 
 use squall::ids::{Index, NodeId, Term};
 use squall::replica::*;

@@ -1,4 +1,5 @@
-//! Squall simulates a Raft cluster under faults and reports whether it stayed safe, how long it had no leader, and why.
+//! Squall simulates a Raft cluster under faults and reports whether it stayed safe, how long it had no
+//! leader, and why.
 //!
 //! A run depends only on a scenario and a seed:
 //!
@@ -79,7 +80,8 @@ pub use squall_core::{client, cpu, disk, host, net, queue};
 pub use squall_fuzzer::testing;
 pub use squall_language::{adapters, scenario};
 
-// Each of the following public modules lists names from two crates. Code of Squall imports them from their homes.
+// Each of the following public modules lists names from two crates. Code of Squall imports them from their
+// homes.
 
 /// Random runs: drawing them, making failures small, and summing up many of them.
 pub mod fuzz {

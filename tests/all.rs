@@ -1,6 +1,8 @@
-//! All integration tests as one program, so that their shared code is built only once. `cargo test NAME::` runs the tests of one file.
+//! All integration tests as one program, so that their shared code is built only once. `cargo test NAME::`
+//! runs the tests of one file.
 //!
-//! A test that takes more than ten seconds has `#[ignore = "slow"]`, unless it writes a golden file. `.ci/run` runs these too.
+//! A test that takes more than ten seconds has `#[ignore = "slow"]`, unless it writes a golden file.
+//! `.ci/run` runs these too.
 
 mod adapters;
 mod blame;
@@ -9,6 +11,7 @@ mod catalogue;
 mod ci_guide;
 mod cli;
 mod cluster;
+mod comments;
 mod common;
 mod corruption;
 mod decisive;

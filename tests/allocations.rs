@@ -1,4 +1,5 @@
-//! Counts allocations: few for garbage, and none for a message in a running cluster. It is one test, since the counters are global.
+//! Counts allocations: few for garbage, and none for a message in a running cluster. It is one test, since
+//! the counters are global.
 
 mod common;
 
@@ -122,8 +123,8 @@ fn a_loaded_cluster_allocates_only_for_its_logs() {
     assert!(messages > 50_000 && (all as u64) < messages / 500, "{all} allocations for {messages} messages");
 }
 
-/// Hosts receive a million forged frames, many of them garbage or oversized. Only the frames themselves are allocated, and none is kept.
-/// The lengths that they claim are never trusted.
+/// Hosts receive a million forged frames, many of them garbage or oversized. Only the frames themselves are
+/// allocated, and none is kept. The lengths that they claim are never trusted.
 fn a_million_forged_frames_through_hosts_allocate_next_to_nothing() {
     use squall::trace::Body;
     let plan = plan(

@@ -21,7 +21,8 @@ fn each_pair_shows_its_difference_with_other_seeds_too() {
     }
 }
 
-/// On links that reorder, with one entry per append, buffering early appends gives at least six times the goodput.
+/// On links that reorder, with one entry per append, buffering early appends gives at least six times the
+/// goodput.
 #[test]
 fn what_comes_early_is_worth_keeping() {
     let [off, on] = pair("reordering");

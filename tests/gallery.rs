@@ -1,4 +1,5 @@
-//! The gallery of planted bugs judges the checkers: each bug is caught by its script, with the checker named for it.
+//! The gallery of planted bugs judges the checkers: each bug is caught by its script, with the checker named
+//! for it.
 
 use crate::common;
 use common::path;

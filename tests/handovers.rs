@@ -9,8 +9,8 @@ fn reports(plan: &Plan, seeds: u64) -> impl Iterator<Item = (u64, Report)> + '_ 
     (0..seeds).map(|seed| (seed, report(plan, seed)))
 }
 
-/// A leader that has asked its successor to campaign does not append the entry that leaves a joint configuration: the
-/// successor would lack it, and lose.
+/// A leader that has asked its successor to campaign does not append the entry that leaves a joint
+/// configuration: the successor would lack it, and lose.
 #[test]
 fn a_leader_hands_over_while_a_voter_is_replaced() {
     let plan = plan(
@@ -40,8 +40,8 @@ fn a_leader_whose_followers_have_stalled_disks_stays() {
     }
 }
 
-/// The disk of node 3 stalls while it is elected by the others, and it loses power. If it had led before its vote was durable it
-/// could lead the same term again, with other entries.
+/// The disk of node 3 stalls while it is elected by the others, and it loses power. If it had led before its
+/// vote was durable it could lead the same term again, with other entries.
 #[test]
 fn no_eager_candidate_leads_a_term_twice() {
     let plan = plan(

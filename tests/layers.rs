@@ -8,7 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// A module of `crates/core`, its floor, the modules on that floor that it may use, and the lower ones that it must not use.
+/// A module of `crates/core`, its floor, the modules on that floor that it may use, and the lower ones that
+/// it must not use.
 struct Module {
     name: &'static str,
     floor: u32,
@@ -81,7 +82,8 @@ fn code_only(source: &str) -> String {
                 code.push_str("\"\"");
             }
             '\'' => {
-                // A character that would otherwise open a string or a comment; lifetimes have no second quote near.
+                // A character that would otherwise open a string or a comment; lifetimes have no second quote
+                // near.
                 let ahead: String = chars.clone().take(3).collect();
                 let length = if ahead.starts_with('\\') { 3 } else { 2 };
                 if ahead.chars().nth(length - 1) == Some('\'') {
@@ -95,8 +97,8 @@ fn code_only(source: &str) -> String {
     code
 }
 
-/// The modules below `root`, such as `crate::`, that a source names: after the root, in braces after it, or by
-/// climbing up `depth` times with `super`.
+/// The modules below `root`, such as `crate::`, that a source names: after the root, in braces after it, or
+/// by climbing up `depth` times with `super`.
 fn named(source: &str, root: &str, depth: usize) -> BTreeSet<String> {
     let code = code_only(source);
     let words = |text: &str| {
@@ -159,7 +161,8 @@ fn entries(folder: &Path) -> Vec<PathBuf> {
     fs::read_dir(folder).expect("a folder").map(|entry| entry.expect("an entry").path()).collect()
 }
 
-/// The module directly below `folder` that a file belongs to, and how deep below the folder the file's module is.
+/// The module directly below `folder` that a file belongs to, and how deep below the folder the file's module
+/// is.
 fn place(folder: &Path, file: &Path) -> (String, usize) {
     let relative = file.strip_prefix(folder).expect("below the folder");
     let first = relative.iter().next().expect("a name").to_string_lossy();
@@ -210,7 +213,8 @@ fn a_wrong_path_is_found_wherever_it_stands() {
 }
 
 /// The modules directly below `folder` that import each other in a circle, and those that import these. Tests
-/// don't count. An item that is imported from the folder's own `mod.rs` counts as an import of all its modules.
+/// don't count. An item that is imported from the folder's own `mod.rs` counts as an import of all its
+/// modules.
 fn in_circles(folder: &Path, root: &str) -> Vec<String> {
     let mut imports: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
     let is_test =

@@ -33,7 +33,8 @@ fn acknowledged(records: &[Record]) -> impl Iterator<Item = (OperationId, Time)>
     })
 }
 
-/// The operations in the state machine of a node at the end. Records show them only if clients repeat operations.
+/// The operations in the state machine of a node at the end. Records show them only if clients repeat
+/// operations.
 fn executed(records: &[Record], node: NodeId) -> BTreeSet<OperationId> {
     let (mut states, mut snapshots) = (BTreeMap::new(), BTreeMap::new());
     for record in records {

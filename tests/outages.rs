@@ -1,4 +1,5 @@
-//! Outages and the fault behind each, and who lags at the end: the right answers for situations with a known cause.
+//! Outages and the fault behind each, and who lags at the end: the right answers for situations with a known
+//! cause.
 
 use crate::common::{plan, report};
 use squall::ids::NodeId;
@@ -16,7 +17,8 @@ fn run(cluster: &str, faults: &str, expect: &str, seed: u64) -> Report {
     report(&plan(&text), seed)
 }
 
-/// The longest outage, with or without a leader, has this cause and this fault, with all but one seed in twenty.
+/// The longest outage, with or without a leader, has this cause and this fault, with all but one seed in
+/// twenty.
 fn assert_cause(has_leader: bool, (cluster, faults): (&str, &str), why: &str, fault: &str) {
     let mut wrong = Vec::new();
     for seed in SEEDS {

@@ -14,8 +14,8 @@ fn shipped(name: &str) -> Plan {
     read(&text).expect("a valid one").0
 }
 
-/// One machine that nobody elects: its frames are those of a flood, 8,000 a second of 100us each. Waits are those of one
-/// server with Poisson arrivals and a constant cost (M/D/1).
+/// One machine that nobody elects: its frames are those of a flood, 8,000 a second of 100us each. Waits are
+/// those of one server with Poisson arrivals and a constant cost (M/D/1).
 #[test]
 fn a_flooded_machine_waits_as_queueing_theory_has_it() {
     let plan = plan(

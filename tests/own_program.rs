@@ -1,4 +1,5 @@
-//! A program built around a user's implementation offers all commands for it. This test is such a program when it calls itself.
+//! A program built around a user's implementation offers all commands for it. This test is such a program
+//! when it calls itself.
 
 #[path = "../examples/primary-with-backups.rs"]
 #[allow(dead_code, reason = "its tests run elsewhere")]

@@ -36,7 +36,8 @@ const QUIRKS: [(&str, &str); 21] = [
 /// The fields of [`Quirks`] that follow from other settings.
 const DERIVED: [&str; 3] = ["is_witness", "reports_snapshots", "system"];
 
-/// The digest of a storm with snapshots, transfers and membership changes, under these further settings of Raft.
+/// The digest of a storm with snapshots, transfers and membership changes, under these further settings of
+/// Raft.
 fn digest(settings: &str, seed: u64) -> Digest {
     let actions = [
         "Crash(Random)",

@@ -1,37 +1,39 @@
-//! Scripts that test the Raft core, with one claim each: `tests/raft/<claim>.txt`. `UPDATE=1` renews the expected
-//! output; review the difference like code. `tests/raft/README.md` lists the rules of the paper with their scripts.
+//! Scripts that test the Raft core, with one claim each: `tests/raft/<claim>.txt`. `UPDATE=1` renews the
+//! expected output; review the difference like code. `tests/raft/README.md` lists the rules of the paper with
+//! their scripts.
 //!
 //! A script starts with three empty nodes, whose disks flush at once. Commands:
 //!
 //! - `cluster N [OPTION ..]`: starts over with N voters. Options:
 //!   - `learners=K` `spares=K` `priorities="P P .."`: additional nodes, and the priorities of all.
 //!   - `timeouts=MIN..MAX`: the range of election timeouts; 150ms..300ms by default.
-//!   - `batch=BYTES` `inflight=N` `inflight-bytes=BYTES` `uncommitted=BYTES` `early=BYTES`: limits of messages and
-//!     windows. An entry has 13 bytes plus its command.
+//!   - `batch=BYTES` `inflight=N` `inflight-bytes=BYTES` `uncommitted=BYTES` `early=BYTES`: limits of
+//!     messages and windows. An entry has 13 bytes plus its command.
 //!   - `every=BYTES` `chunk=BYTES`: takes snapshots, and sends them in chunks.
 //!   - `pre-vote` `check-quorum` `sticky` `eager-votes` `announce`: switches of the protocol.
 //!   - `single`: never changes two voters at once. `when-applied`: members count once their entry is applied.
-//!   - `read=index|lease|local` `follower-reads` `drift=PPM`: how reads are answered, and the clock drift that leases
-//!     allow for.
+//!   - `read=index|lease|local` `follower-reads` `drift=PPM`: how reads are answered, and the clock drift
+//!     that leases allow for.
 //!   - `bug=ack-before-flush`: a planted bug.
-//! - `given nX [term=T] [vote=nY] [log="T T:DATA .."] [snapshot="T T:DATA .."] [cut=N] [blank]`: restarts a node with
-//!   this disk. An entry is its term, and after a colon its command; without one it is a no-op. `T*9` stands for nine
-//!   of them. The log begins after entry `cut`.
-//! - `timeout nX`: advances the time to the node's deadline and wakes it. `wake nX`: wakes it now. `advance 10ms`:
-//!   advances the time.
-//! - `run 500ms [nX ..]`: advances the time. Nodes are woken at their deadlines, and each time messages are delivered
-//!   among these nodes, or among all.
+//! - `given nX [term=T] [vote=nY] [log="T T:DATA .."] [snapshot="T T:DATA .."] [cut=N] [blank]`: restarts a
+//!   node with this disk. An entry is its term, and after a colon its command; without one it is a no-op.
+//!   `T*9` stands for nine of them. The log begins after entry `cut`.
+//! - `timeout nX`: advances the time to the node's deadline and wakes it. `wake nX`: wakes it now.
+//!   `advance 10ms`: advances the time.
+//! - `run 500ms [nX ..]`: advances the time. Nodes are woken at their deadlines, and each time messages are
+//!   delivered among these nodes, or among all.
 //! - `timers`: when each node wants to be woken, counted from now.
 //! - `propose nX COMMAND ..`, `read nX ..`: a client's commands and reads.
-//! - `transfer nX nY`, `change nX add|promote|remove nY`, `change nX replace nY nZ`: an operator's requests to nX.
-//! - `deliver [FROM] [TO] [nth=N]`, `drop`, `duplicate`: the messages in flight now, in order, or only the Nth; `any`
-//!   stands for any node.
+//! - `transfer nX nY`, `change nX add|promote|remove nY`, `change nX replace nY nZ`: an operator's requests
+//!   to nX.
+//! - `deliver [FROM] [TO] [nth=N]`, `drop`, `duplicate`: the messages in flight now, in order, or only the
+//!   Nth; `any` stands for any node.
 //! - `settle [nX ..]`: delivers messages among these nodes until none is in flight; those to others are lost.
 //! - `elect nX [nY ..]`: `timeout nX`, then settles among these nodes, or among all.
-//! - `forge FROM TO KIND key=value ..`: delivers a message that nobody sent. Of a snapshot with these `entries` the
-//!   chunk begins at `offset`, and has `length` bytes or all.
-//! - `disk nX slow`: the disk no longer flushes by itself. `disk nX flush [N]`: makes the oldest N writes durable, or
-//!   all. `disk nX fast`: flushes at once again.
+//! - `forge FROM TO KIND key=value ..`: delivers a message that nobody sent. Of a snapshot with these
+//!   `entries` the chunk begins at `offset`, and has `length` bytes or all.
+//! - `disk nX slow`: the disk no longer flushes by itself. `disk nX flush [N]`: makes the oldest N writes
+//!   durable, or all. `disk nX fast`: flushes at once again.
 //! - `crash nX`, `restart nX`.
 //! - `status`, `log`, `applied`, `members`: of each node. `flight`: the messages in flight.
 //!
@@ -318,7 +320,8 @@ impl Script {
         }
     }
 
-    /// Advances the time and wakes nodes at their deadlines. Messages among these nodes, or among all, arrive at once.
+    /// Advances the time and wakes nodes at their deadlines. Messages among these nodes, or among all, arrive
+    /// at once.
     fn run_for(&mut self, span: Duration, among: &[NodeId]) {
         let end = self.0.now + span;
         let runs = |node: &Node| node.replica.is_some() && (among.is_empty() || among.contains(&node.id));

@@ -1,4 +1,5 @@
-//! Holds the scenarios of `squall from` against real clusters, whose figures `tests/real/measure` has written to `tests/real`.
+//! Holds the scenarios of `squall from` against real clusters, whose figures `tests/real/measure` has written
+//! to `tests/real`.
 //!
 //! `UPDATE=1` renews the table in `docs/systems.md` and the picture in `reports/real`.
 

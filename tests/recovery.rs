@@ -267,7 +267,8 @@ fn software_without_heartbeats_recovers_from_open_breakers() {
     assert!(first_failure(hunt(&profile, Strategy::Blind, &EmptyAppends), 20).is_none());
 }
 
-/// Its window holds one entry, and often stays full until the next heartbeat. So its leader commits too slowly for its clients.
+/// Its window holds one entry, and often stays full until the next heartbeat. So its leader commits too
+/// slowly for its clients.
 #[test]
 fn a_load_above_what_a_small_window_carries_owes_progress_and_no_service() {
     let profile = shipped("default");

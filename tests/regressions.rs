@@ -1,5 +1,5 @@
-//! Findings of random runs: `scenarios/regressions/`. Correct Raft passes each with its recorded digest, and each fails again with its bug
-//! planted.
+//! Findings of random runs: `scenarios/regressions/`. Correct Raft passes each with its recorded digest, and
+//! each fails again with its bug planted.
 //!
 //! `UPDATE=1` rewrites the digests of scenarios that still find their bug.
 

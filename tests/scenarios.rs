@@ -32,8 +32,8 @@ fn a_storm_over_five_reads_and_writes_back() {
     assert_eq!(read(&written), Ok((plan, vec![])), "{written}");
 }
 
-/// Each broken scenario of `tests/scenario_errors` is explained as the text beside it says. With `UPDATE` set in the environment the texts
-/// are written anew; their difference needs a review like code.
+/// Each broken scenario of `tests/scenario_errors` is explained as the text beside it says. With `UPDATE` set
+/// in the environment the texts are written anew; their difference needs a review like code.
 #[test]
 fn broken_scenarios_are_explained() {
     assert!(explained("tests/scenario_errors", |text| read(text).map(|(_, warnings)| warnings)) >= 95);
@@ -81,7 +81,8 @@ fn explained(folder: &str, read: impl Fn(&str) -> Result<Vec<Warning>, Errors>) 
     files.len()
 }
 
-/// One mistake causes no follow-up errors: breaking one name of an action, an event or a time in a valid scenario reports only that.
+/// One mistake causes no follow-up errors: breaking one name of an action, an event or a time in a valid
+/// scenario reports only that.
 #[test]
 fn a_mistake_of_form_makes_no_others() {
     let mut broken = 0;

@@ -1,4 +1,5 @@
-//! Client sessions in running clusters: what they are good for, and that nothing changes where there are none.
+//! Client sessions in running clusters: what they are good for, and that nothing changes where there are
+//! none.
 
 use crate::common;
 use common::{plan, records, report, shipped};
@@ -40,7 +41,8 @@ fn the_planted_bug_is_seen_and_the_same_run_without_it_is_clean() {
     }
 }
 
-/// Frames that arrive twice, early and late, with and without retries; sessions that are dropped all the time.
+/// Frames that arrive twice, early and late, with and without retries; sessions that are dropped all the
+/// time.
 #[test]
 fn duplicated_requests_take_effect_once() {
     for (retries, most) in [("", 10_000), (r#"retry_after: "30ms","#, 10_000), (r#"retry_after: "30ms","#, 5)]
@@ -112,8 +114,8 @@ fn without_sessions_and_retries_nothing_is_told_of_commands() {
     assert_eq!(records.iter().find(of_commands), None);
 }
 
-/// Crashes, a wiped disk, a voter replaced, snapshots installed, everybody down at once: every acknowledged write is there in the end, and
-/// was done once.
+/// Crashes, a wiped disk, a voter replaced, snapshots installed, everybody down at once: every acknowledged
+/// write is there in the end, and was done once.
 #[test]
 fn nothing_acknowledged_is_lost_or_done_twice_through_all_that_is_tolerated() {
     let plan = shipped("sessions/through-it-all");

@@ -231,7 +231,8 @@ fn a_leader_is_owed_within_the_time_of_the_formula() {
     }
 }
 
-/// The probability of a split vote in the first term by the number of available nodes: from the Raft thesis, and as the guide assumes it.
+/// The probability of a split vote in the first term by the number of available nodes: from the Raft thesis,
+/// and as the guide assumes it.
 #[test]
 fn no_more_votes_are_split_than_the_formula_allows_for() {
     let choose =

@@ -220,7 +220,8 @@ fn the_fewer_the_faults_of_a_leap_the_sooner_it_is_tried() {
     let all = tried(&script, &failure);
     let leaps_made = leaps(&all);
     assert!(leaps_made.len() > 500 && all.len() < 3_000, "{} of {}", leaps_made.len(), all.len());
-    // Fewer nodes may have taken a fault along, so a later leap may have fewer faults, but none has more than its turn.
+    // Fewer nodes may have taken a fault along, so a later leap may have fewer faults, but none has more than
+    // its turn.
     let most = |leaps: &[Plan]| leaps.iter().map(|plan| plan.faults.len()).max();
     let (first, second) = leaps_made.split_at(leaps_made.len() / 3);
     assert!(most(first) < most(second) && leaps_made.iter().take(90).all(|plan| plan.faults.is_empty()));

@@ -1,5 +1,5 @@
-//! Situations from production: nodes that differ, storage that hangs or forgets, hasty membership changes, and the
-//! expectations that measure them. Each is shown with and without its cause.
+//! Situations from production: nodes that differ, storage that hangs or forgets, hasty membership changes,
+//! and the expectations that measure them. Each is shown with and without its cause.
 
 mod table;
 
@@ -12,7 +12,8 @@ use squall::trace::{Body, MembersPart, Outcome};
 use squall::world::World;
 use std::collections::BTreeMap;
 
-/// Ten seconds of three voters under load, of which n1 leads first. The plan has to read back from its own text.
+/// Ten seconds of three voters under load, of which n1 leads first. The plan has to read back from its own
+/// text.
 fn situation(cluster: &str, faults: &str, expect: &str) -> Plan {
     read_back(&format!(
         r#"(format: 1, name: "test", duration: "10s", cluster: (voters: 3, first_leader: 1, {cluster}),

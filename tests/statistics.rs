@@ -1,5 +1,5 @@
-//! How often intervals and comparisons are right, over figures that real runs have. The seeds are fixed, so nothing here passes or
-//! fails by luck.
+//! How often intervals and comparisons are right, over figures that real runs have. The seeds are fixed, so
+//! nothing here passes or fails by luck.
 #![expect(deprecated, reason = "it tests `diff`, which is an internal")]
 
 use crate::common;
@@ -64,7 +64,8 @@ fn some(all: &[Ran], count: usize, stream: &mut Stream) -> Vec<Ran> {
 /// Enough draws to tell 93 % from 94 %.
 const DRAWS: u64 = 8_000;
 
-/// The percentage of samples of a given size whose interval contains the true value, among those that have an interval.
+/// The percentage of samples of a given size whose interval contains the true value, among those that have an
+/// interval.
 fn held(all: &[Ran], count: usize, of: impl Fn(&[Ran]) -> Option<bool>) -> f64 {
     let held: Vec<bool> = (0..DRAWS)
         .filter_map(|seed| of(&some(all, count, &mut Stream::new(seed, "samples", 0, 0))))

@@ -1,7 +1,8 @@
 //! The shipped studies agree with the formulas and measurements of the thesis.
 //!
-//! The first timeout and the split votes of the first term have exact formulas; those for the time and the number of terms are
-//! approximations. The seeds are fixed, so nothing here passes or fails by luck. `docs/studies.md` has the whole tables.
+//! The first timeout and the split votes of the first term have exact formulas; those for the time and the
+//! number of terms are approximations. The seeds are fixed, so nothing here passes or fails by luck.
+//! `docs/studies.md` has the whole tables.
 
 use crate::common;
 use common::path;

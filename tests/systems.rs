@@ -1,4 +1,5 @@
-//! Clusters that are like a real system: what the word brings, and what overrides it. `real.rs` has the measured figures.
+//! Clusters that are like a real system: what the word brings, and what overrides it. `real.rs` has the
+//! measured figures.
 
 use crate::common::{plan, records, report};
 use squall::plan::{Action, Plan};
@@ -69,7 +70,8 @@ fn a_leader_without_a_quorum_steps_down_when_its_library_would() {
     }
 }
 
-/// hashicorp/raft 1.8.0 with Consul's timers and a transport in memory took 10.1 s in the median of 100 trials.
+/// hashicorp/raft 1.8.0 with Consul's timers and a transport in memory took 10.1 s in the median of 100
+/// trials.
 #[test]
 fn the_slower_survivor_decides_when_consul_has_a_leader() {
     let plan = like("Consul", "", r#"faults: [(at: "20s", do: Crash(Leader))]"#);

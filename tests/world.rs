@@ -180,7 +180,8 @@ fn clients_are_served_and_see_what_they_wrote() {
     assert!(late < 5, "{late} operations without an answer");
 }
 
-/// With no delay anywhere time would never pass; the world notices, and stays where it is however it is driven.
+/// With no delay anywhere time would never pass; the world notices, and stays where it is however it is
+/// driven.
 #[test]
 fn a_livelock_ends_once_and_for_all() {
     let text = r#"(format: 1, name: "test", duration: "1s",
@@ -241,7 +242,8 @@ fn a_held_frame_keeps_its_cause() {
     assert!(sent.len() > 500 && other.is_empty(), "{} of {} were sent", sent.len(), sent.len() + other.len());
 }
 
-/// A fault that has to wait starts a nanosecond after its target has come: one scripted for that time does the same.
+/// A fault that has to wait starts a nanosecond after its target has come: one scripted for that time does
+/// the same.
 #[test]
 fn a_fault_that_waited_can_be_scripted() {
     let waiting = loaded("", r#"(at: "1ms", until: "2s", do: Crash(Leader))"#);
@@ -285,8 +287,8 @@ fn what_waited_for_a_change_can_be_scripted() {
     assert_eq!(scripted.digest, common::run(&waiting, 1, &mut ()).digest);
 }
 
-/// A leader must not send the next batch for every duplicate of an acknowledgement. Each batch would bring more duplicates, and flood the
-/// cluster.
+/// A leader must not send the next batch for every duplicate of an acknowledgement. Each batch would bring
+/// more duplicates, and flood the cluster.
 #[test]
 fn duplicated_acknowledgements_do_not_multiply() {
     let text = r#"(format: 1, name: "test", duration: "2500ms",
@@ -311,8 +313,8 @@ fn duplicated_acknowledgements_do_not_multiply() {
     }
 }
 
-/// A leader that was cut off has taken requests into its log that nobody else has. When a snapshot stands for their
-/// indexes, it can't tell what became of them, and says so.
+/// A leader that was cut off has taken requests into its log that nobody else has. When a snapshot stands for
+/// their indexes, it can't tell what became of them, and says so.
 #[test]
 fn requests_below_a_snapshot_are_answered_as_unknown() {
     let text = r#"(format: 1, name: "test", duration: "6s",

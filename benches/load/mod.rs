@@ -9,7 +9,8 @@ use squall::trace::{Observer, Operation};
 use squall::world::World;
 use std::time::Instant;
 
-/// Log size in bytes, a thousand entries, at which a node compacts its log. Real servers compact too, and so does the peer.
+/// Log size in bytes, a thousand entries, at which a node compacts its log. Real servers compact too, and so
+/// does the peer.
 const CUT_AFTER: u32 = 80_000;
 
 /// The plan of a cluster with these clients. Nodes compact their logs after `cut_after` bytes, or never.

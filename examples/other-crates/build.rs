@@ -1,5 +1,5 @@
-//! The protocol of `raft-lite` is private to its crate. This finds its source files, so that a test can include them unchanged.
-//! Tests inside your own crate need no such step.
+//! The protocol of `raft-lite` is private to its crate. This finds its source files, so that a test can
+//! include them unchanged. Tests inside your own crate need no such step.
 
 use std::path::Path;
 use std::process::Command;

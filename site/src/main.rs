@@ -1,4 +1,5 @@
-//! `cargo run --manifest-path site/Cargo.toml DIR` writes the live page and its engine into a folder, for any server of static files.
+//! `cargo run --manifest-path site/Cargo.toml DIR` writes the live page and its engine into a folder, for any
+//! server of static files.
 
 use anyhow::{Context, ensure};
 use squall_page::Host;

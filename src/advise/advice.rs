@@ -24,7 +24,8 @@ pub struct OfSetting {
     pub is_present: bool,
     /// Whether its minimum election timeout follows the thesis's rule.
     pub follows_rule: bool,
-    /// Whether it had all trials and no other such setting is better in one respect and as good in the other, or found a leader more often.
+    /// Whether it had all trials and no other such setting is better in one respect and as good in the other,
+    /// or found a leader more often.
     pub on_front: bool,
     /// Whether it is recommended instead of the present setting.
     pub is_advised: bool,
@@ -87,7 +88,8 @@ pub struct Advice {
     pub ruled_out: Vec<RuledOut>,
     /// Runs of the whole scenario with the present setting; none if no setting came into question.
     pub as_it_stands: Option<AsItStands>,
-    /// The best options and timers for the scenario with its faults; none if only the calm measurement was made.
+    /// The best options and timers for the scenario with its faults; none if only the calm measurement was
+    /// made.
     pub recommendation: Option<Recommendation>,
     /// The assumed number of stalls a day that are longer than a second.
     pub(crate) stalls_per_day: f64,
@@ -106,7 +108,8 @@ fn both_in_nanos<S: Serializer>(times: &(Duration, Duration), to: S) -> Result<S
     (times.0.nanos(), times.1.nanos()).serialize(to)
 }
 
-/// The best setting by these trials, without those that are ruled out; none if none is significantly better than the present one.
+/// The best setting by these trials, without those that are ruled out; none if none is significantly better
+/// than the present one.
 pub fn better(plan: &Plan, tried: &[Tried], ruled_out: &[RuledOut]) -> Option<Setting> {
     let present = tried.iter().find(|it| it.setting == Setting::of(plan))?;
     choice(tried, present, ruled_out).map(|it| it.setting)
@@ -148,7 +151,8 @@ impl Advice {
         }
     }
 
-    /// Adds the results of the whole scenario: `advised` is the setting that held there, `ruled_out` those that did not.
+    /// Adds the results of the whole scenario: `advised` is the setting that held there, `ruled_out` those
+    /// that did not.
     pub fn rehearsed(
         mut self,
         present: &Rehearsal,
@@ -177,7 +181,8 @@ impl Advice {
         self.settings.iter().find(|it| it.is_advised)
     }
 
-    /// The best setting that follows the thesis's rule: with the fewest needless leader changes, then the shortest time without a leader.
+    /// The best setting that follows the thesis's rule: with the fewest needless leader changes, then the
+    /// shortest time without a leader.
     pub fn by_rule(&self) -> Option<&OfSetting> {
         self.settings.iter().find(|it| Some(it.setting) == self.by_rule)
     }

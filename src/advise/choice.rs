@@ -5,11 +5,12 @@ use super::rehearsal::RuledOut;
 use super::tried::Tried;
 use crate::render::paired::ERROR;
 
-/// Every setting is tried with this many seeds, the fewest that give an interval. They show which settings are promising.
+/// Every setting is tried with this many seeds, the fewest that give an interval. They show which settings
+/// are promising.
 pub const FIRST: u64 = 10;
 
-/// The places of promising settings with fewer than `trials`: the present one, the best that `follows_rule`, and those that no other clearly
-/// beats.
+/// The places of promising settings with fewer than `trials`: the present one, the best that `follows_rule`,
+/// and those that no other clearly beats.
 pub fn promising(
     tried: &[Tried],
     trials: u64,
@@ -32,8 +33,9 @@ pub(super) fn by_needless(a: &Tried, b: &Tried) -> std::cmp::Ordering {
     a.never().cmp(&b.never()).then(needless).then_with(|| a.mean_time().total_cmp(&b.mean_time()))
 }
 
-/// The recommended setting: the one with the shortest time without a leader among those that clearly beat the present one. If several tie, the
-/// closest to the present one. None if only settings that are `ruled_out` beat it.
+/// The recommended setting: the one with the shortest time without a leader among those that clearly beat the
+/// present one. If several tie, the closest to the present one. None if only settings that are `ruled_out`
+/// beat it.
 pub(super) fn choice<'a>(tried: &'a [Tried], present: &Tried, ruled_out: &[RuledOut]) -> Option<&'a Tried> {
     let whole = || tried.iter().filter(|it| it.trials() == present.trials());
     // Among many settings one would seem better by chance.

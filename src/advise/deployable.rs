@@ -19,7 +19,8 @@ pub(super) fn choices(system: System) -> impl Iterator<Item = Setting> {
     })
 }
 
-/// These timers as the system's settings, a line for each; `None` if it has no such settings, or would refuse them.
+/// These timers as the system's settings, a line for each; `None` if it has no such settings, or would refuse
+/// them.
 pub(super) fn spelt(system: System, Setting { least, most, heartbeat }: Setting) -> Option<Vec<String>> {
     let millis =
         |time: Duration| time.nanos().is_multiple_of(MILLISECOND).then(|| time.nanos() / MILLISECOND);
@@ -43,7 +44,8 @@ pub(super) fn spelt(system: System, Setting { least, most, heartbeat }: Setting)
     })
 }
 
-/// TiKV's settings for these timers in milliseconds. It starts only if its lease ends a tick before the election timeout.
+/// TiKV's settings for these timers in milliseconds. It starts only if its lease ends a tick before the
+/// election timeout.
 fn raftstore(least: u64, most: u64, heartbeat: u64) -> Vec<String> {
     let divides_all = |tick: &u64| [heartbeat, least, most].iter().all(|time| time.is_multiple_of(*tick));
     let tick = (1..=(heartbeat / 2).min(60_000)).rev().find(divides_all).unwrap_or(1);
@@ -74,7 +76,8 @@ pub(super) fn with_timers(plan: &Plan, setting: Setting) -> Plan {
     plan
 }
 
-/// Whether a change leaves alone what is built into a real system: its threads, its transport and its protocol with clients.
+/// Whether a change leaves alone what is built into a real system: its threads, its transport and its
+/// protocol with clients.
 pub(super) fn keeps_design(before: &Plan, after: &Plan) -> bool {
     let design = |plan: &Plan| {
         let (cluster, extras) = (&plan.cluster, &plan.extras);

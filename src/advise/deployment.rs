@@ -1,8 +1,9 @@
 //! Advice for a cluster that is like a real system: only settings that it accepts, in its own syntax.
 //!
-//! Each choice of timers is tried with a crash of the leader, which shows the time to fail over, and with the `stalls` of real machines,
-//! which show the needless elections a day. **The advice is the fastest choice with at most one such election a day.** The scenario's own
-//! faults can rule shorter timers out, and can call for longer ones.
+//! Each choice of timers is tried with a crash of the leader, which shows the time to fail over, and with the
+//! `stalls` of real machines, which show the needless elections a day. **The advice is the fastest choice
+//! with at most one such election a day.** The scenario's own faults can rule shorter timers out, and can
+//! call for longer ones.
 
 use super::deployable::{self, with_timers};
 use super::grid::{Setting, crash, horizon};
@@ -92,7 +93,8 @@ impl Choice {
 }
 
 impl Deployment {
-    /// Searches the settings for a plan that is like this system. With `is_calm` the scenario's faults don't count.
+    /// Searches the settings for a plan that is like this system. With `is_calm` the scenario's faults don't
+    /// count.
     pub(crate) fn search(
         (original, system): (&Plan, System),
         (stalls, is_calm): (Stalls<'_>, bool),
@@ -170,7 +172,8 @@ fn with_pre_vote(
     Some((runs[1].helps(&runs[0], 1) && runs[1].failures.len() <= runs[0].failures.len()).then_some(changed))
 }
 
-/// The plan, and its variants with the system's timers: those nearby, and longer ones until they stand the stalls.
+/// The plan, and its variants with the system's timers: those nearby, and longer ones until they stand the
+/// stalls.
 fn candidates(plan: &Plan, system: System, stalls: Stalls<'_>) -> Vec<Plan> {
     let least = Setting::of(plan).least;
     let sturdy = deployable::choices(system).find(|it| stalls.estimate(system, *it) <= TOLERATED / 2.0);
@@ -195,7 +198,8 @@ fn measure(
     let horizon = horizon(plan, &[setting]);
     let crashes =
         laboratory.trials(count, &|number| (crash(plan, setting, horizon), seeds.start + number))?;
-    // The values of an election: in all, until the first candidate, from then to a leader, until all know it, and terms.
+    // The values of an election: in all, until the first candidate, from then to a leader, until all know it,
+    // and terms.
     let failover = |trial: &Trial| Some(trial.values[1]? + trial.values[2]?);
     let times = Summary::of(crashes.iter().map(|it| failover(it).unwrap_or(horizon.nanos())).collect())?;
     let never = crashes.iter().any(|trial| failover(trial).is_none());
@@ -230,7 +234,8 @@ fn lightly_loaded(plan: &Plan) -> Plan {
     plan
 }
 
-/// Notes how each choice does in the whole scenario. Only shorter timers can fail there: a scenario may be too brief for longer ones.
+/// Notes how each choice does in the whole scenario. Only shorter timers can fail there: a scenario may be
+/// too brief for longer ones.
 fn rehearse(choices: &mut [Choice], runs: &[Runs]) {
     let Some(place) = choices.iter().position(|it| it.is_present) else { return };
     let (present, least, count) = (&runs[place], choices[place].setting.least, choices.len());

@@ -103,7 +103,8 @@ impl Deployment {
         self.choices.iter().find(|it| it.is_present).expect("the present timers are tried")
     }
 
-    /// Adds what would have helped with the scenario's faults. If these only held up the leader, that includes timers which keep it in office.
+    /// Adds what would have helped with the scenario's faults. If these only held up the leader, that
+    /// includes timers which keep it in office.
     pub(crate) fn fill_in_hindsight(&self, page: &mut Page<'_>, are_stalls: bool) {
         let present = self.present();
         let spelt = |it: &Choice| deployable::spelt(self.like, it.setting).unwrap_or_default();

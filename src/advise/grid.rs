@@ -91,7 +91,8 @@ fn mean(times: &Distribution) -> Duration {
     }
 }
 
-/// Maximum length of a trial without faults. More seeds show as much as longer trials, and the user chooses their number.
+/// Maximum length of a trial without faults. More seeds show as much as longer trials, and the user chooses
+/// their number.
 const LONGEST: Duration = Duration::from_secs(10);
 
 /// The minimum election timeout by the Raft thesis (section 9): 10 to 20 times the one-way latency.
@@ -144,8 +145,8 @@ fn calm(plan: &Plan, setting: Setting) -> Plan {
     })
 }
 
-/// How long trials wait for a new leader after the crash. It is the same for all settings, so that none seems better only because its trials
-/// are shorter.
+/// How long trials wait for a new leader after the crash. It is the same for all settings, so that none seems
+/// better only because its trials are shorter.
 pub fn horizon(plan: &Plan, settings: &[Setting]) -> Duration {
     let most = settings.iter().map(|it| it.most).max().unwrap_or(Duration::ZERO);
     let longest = most.saturating_add(slowest(plan));
@@ -157,8 +158,8 @@ fn slowest(plan: &Plan) -> Duration {
     plan.network.default.latency.max().saturating_add(plan.cluster.flush.max())
 }
 
-/// A trial of the time without a leader: the first leader crashes at a random point of its heartbeat, after all nodes know it. The trial then
-/// lasts for at most the horizon.
+/// A trial of the time without a leader: the first leader crashes at a random point of its heartbeat, after
+/// all nodes know it. The trial then lasts for at most the horizon.
 pub fn crash(plan: &Plan, setting: Setting, horizon: Duration) -> Cell {
     let slowest = slowest(plan);
     let mut plan = calm(plan, setting);

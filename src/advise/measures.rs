@@ -184,7 +184,8 @@ fn timers(plan: &Plan, add: Add<'_>) {
     });
 }
 
-/// Timers that the system accepts: about half, twice and five times as long. Shorter ones have to stand the usual stalls.
+/// Timers that the system accepts: about half, twice and five times as long. Shorter ones have to stand the
+/// usual stalls.
 fn timers_of_system(plan: &Plan, system: System, add: Add<'_>) {
     let least = plan.cluster.raft.election_timeout.0;
     let needless = |setting| stalls::Stalls::of(plan, None).cautious_estimate(system, setting);

@@ -1,7 +1,7 @@
 //! The options and timers that suit a scenario with all its faults.
 //!
-//! The search picks options first and timers second. **Its choice has to prove itself with other seeds**, because the best of many
-//! candidates looks better than it is on the seeds that chose it.
+//! The search picks options first and timers second. **Its choice has to prove itself with other seeds**,
+//! because the best of many candidates looks better than it is on the seeds that chose it.
 
 use super::stalls::{TOLERATED, estimate_for};
 use super::{Means, Measure, Runs, Setting, other_options, other_timers};
@@ -47,8 +47,9 @@ pub struct Change {
 }
 
 impl Recommendation {
-    /// Searches for the best change, and checks it with `seeds`. `calm` are the best timers without the scenario's faults. `run` runs
-    /// plans with a first seed and a number of seeds; if it returns none, so does this.
+    /// Searches for the best change, and checks it with `seeds`. `calm` are the best timers without the
+    /// scenario's faults. `run` runs plans with a first seed and a number of seeds; if it returns none, so
+    /// does this.
     pub fn search(
         plan: &Plan,
         calm: Option<Setting>,
@@ -58,7 +59,8 @@ impl Recommendation {
         Self::with_stalls(plan, (calm, 0.0), seeds, run)
     }
 
-    /// The same on machines with this number of `stalls` a day. Shorter timeouts are tried only if they stand those.
+    /// The same on machines with this number of `stalls` a day. Shorter timeouts are tried only if they stand
+    /// those.
     pub(crate) fn with_stalls(
         plan: &Plan,
         (calm, stalls): (Option<Setting>, f64),

@@ -51,7 +51,8 @@ impl Rehearsal {
         self.verdicts.iter().filter(|verdict| **verdict != RunVerdict::Pass).count() as u64
     }
 
-    /// Whether the last run failed. A run that shows nothing doesn't count if it shows nothing with the present setting either.
+    /// Whether the last run failed. A run that shows nothing doesn't count if it shows nothing with the
+    /// present setting either.
     pub fn has_failed(&self, present: &Self) -> bool {
         let same = present.verdicts.get(self.verdicts.len().wrapping_sub(1));
         match self.verdicts.last() {

@@ -1,7 +1,8 @@
 //! The results of a plan over some seeds, and whether they are better than those of another plan.
 //!
-//! **A change helps only if it clearly does**: over the same seeds outages are shorter by more than luck explains, and there are neither
-//! more elections nor more failed operations. Nor may more scripted faults be skipped: then the runs had less to cope with.
+//! **A change helps only if it clearly does**: over the same seeds outages are shorter by more than luck
+//! explains, and there are neither more elections nor more failed operations. Nor may more scripted faults be
+//! skipped: then the runs had less to cope with.
 
 use super::Trial;
 use crate::render::paired::{ERROR, Pairs};
@@ -83,13 +84,14 @@ impl Runs {
         (begun > 0).then(|| done as f64 / begun as f64)
     }
 
-    /// 95 % confidence interval for the downtime saved against `present`, over the same seeds, in nanoseconds.
+    /// 95 % confidence interval for the downtime saved against `present`, over the same seeds, in
+    /// nanoseconds.
     pub fn spared(&self, present: &Self) -> Option<Interval> {
         Pairs::new(&self.unserved, &present.unserved).interval()
     }
 
-    /// Whether these runs are clearly better than `present` over the same seeds, and worse in nothing. `measures` is the number
-    /// of measures tried, which share the chance of error.
+    /// Whether these runs are clearly better than `present` over the same seeds, and worse in nothing.
+    /// `measures` is the number of measures tried, which share the chance of error.
     pub fn helps(&self, present: &Self, measures: usize) -> bool {
         let error = ERROR / measures.max(1) as f64;
         let failed = |runs: &Self| -> Vec<u64> {

@@ -1,11 +1,11 @@
 //! The pauses and slow syncs that real machines have, whether or not a run of the scenario meets one.
 //!
-//! They are measured if the scenario has the flushes of a real disk. **Otherwise they are an assumption, and the advice says so.** A leader
-//! then stalls for over a second a given number of times a day. Stalls half as long are four times as frequent. Half of them pause the
-//! process, and half hold up its disk.
+//! They are measured if the scenario has the flushes of a real disk. **Otherwise they are an assumption, and
+//! the advice says so.** A leader then stalls for over a second a given number of times a day. Stalls half as
+//! long are four times as frequent. Half of them pause the process, and half hold up its disk.
 //!
-//! Long stalls are too rare to wait for. So trials find out how likely a stall of each length deposes the leader, and that [`Fragility`] is
-//! weighted with the number of such stalls in a day.
+//! Long stalls are too rare to wait for. So trials find out how likely a stall of each length deposes the
+//! leader, and that [`Fragility`] is weighted with the number of such stalls in a day.
 
 use super::Laboratory;
 use super::grid::{Setting, crash};
@@ -36,7 +36,8 @@ pub(crate) enum Stalls<'a> {
 }
 
 impl<'a> Stalls<'a> {
-    /// The stalls that the user gives, or else the plan's own. Flushes tell nothing about a leader that does not wait for them.
+    /// The stalls that the user gives, or else the plan's own. Flushes tell nothing about a leader that does
+    /// not wait for them.
     pub(crate) fn of(plan: &'a Plan, given: Option<f64>) -> Self {
         match (given, &plan.extras.measured_flushes) {
             (None, Some(measured)) if plan.cluster.blocking => Self::Measured(measured),
@@ -62,7 +63,8 @@ impl<'a> Stalls<'a> {
         }
     }
 
-    /// The same with what a measurement may have missed: pauses between syncs, and stalls too rare for its length.
+    /// The same with what a measurement may have missed: pauses between syncs, and stalls too rare for its
+    /// length.
     pub(super) fn cautious_estimate(self, system: System, setting: Setting) -> f64 {
         let Self::Measured(measured) = self else { return self.estimate(system, setting) };
         let slow = poisson(measured.histogram.longer_than(setting.least)).high * per_day(measured);
@@ -70,8 +72,8 @@ impl<'a> Stalls<'a> {
     }
 }
 
-/// An upper estimate of the needless elections a day for a plan with this minimum election timeout, and this number of assumed stalls.
-/// Without a system every such stall counts.
+/// An upper estimate of the needless elections a day for a plan with this minimum election timeout, and this
+/// number of assumed stalls. Without a system every such stall counts.
 pub(super) fn estimate_for(plan: &Plan, least: Duration, stalls: f64) -> f64 {
     let stalls = Stalls::Assumed(stalls);
     match plan.extras.system {
@@ -167,7 +169,8 @@ impl Fragility {
             .fold(0.0, |sum, (band, share)| sum + share * (longer(band) - longer(band + 1)))
     }
 
-    /// Their 95 % interval. Its ends take the flushes of each bucket for as short, or as long, as they can have been.
+    /// Their 95 % interval. Its ends take the flushes of each bucket for as short, or as long, as they can
+    /// have been.
     pub(crate) fn interval(&self, measured: &MeasuredFlushes) -> Interval {
         let (mut fewest, mut most, mut before) = (0.0, 0.0, 0.0);
         for (bound, count) in measured.histogram.buckets() {
@@ -205,7 +208,8 @@ fn between_writes(plan: &Plan) -> Duration {
     Duration::from_nanos((Setting::of(plan).least.nanos() / 25).max(1))
 }
 
-/// The plan for trials of one slow flush: a steady flow of writes brings it about, and the disks have no others.
+/// The plan for trials of one slow flush: a steady flow of writes brings it about, and the disks have no
+/// others.
 fn with_writes_and_no_tail(plan: &Plan) -> Plan {
     let (mut plan, least) = (plan.clone(), Setting::of(plan).least);
     let writer = r#"(format: 1, name: "writer", duration: "1s", cluster: (voters: 3), clients: (count: 1, mix: (put: 1)))"#;

@@ -14,7 +14,8 @@ use squall_judges::report::format::{count, counted, short};
 const FRONT: &str = "Best trade-offs";
 
 impl Advice {
-    /// The advice as text, for the scenario in this file. With `all` it shows every setting, not only the front.
+    /// The advice as text, for the scenario in this file. With `all` it shows every setting, not only the
+    /// front.
     pub fn render(&self, file: &str, all: bool, form: &Form<'_>) -> String {
         let mut page = Page::new(form);
         page.title(&self.scenario, file);

@@ -68,8 +68,8 @@ impl Tried {
         Pairs::new(&other.needless, &self.needless)
     }
 
-    /// Whether it is significantly better than another setting in one respect, and not worse in the others. `error` is the probability that this
-    /// is chance.
+    /// Whether it is significantly better than another setting in one respect, and not worse in the others.
+    /// `error` is the probability that this is chance.
     pub(super) fn clearly_beats(&self, other: &Self, error: f64) -> bool {
         if self.share_never() > other.share_never() {
             return false;

@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Minimum number of runs without anything new before coverage counts as complete.
 const FEW: u64 = 100;
 
-/// A missing point is given up after this multiple of the runs that all others took. If it happened in one of n runs, the
-/// probability of missing it would be e^-10.
+/// A missing point is given up after this multiple of the runs that all others took. If it happened in one of
+/// n runs, the probability of missing it would be e^-10.
 const PATIENCE: u64 = 10;
 
 /// The coverage so far.
@@ -85,7 +85,8 @@ impl Covered {
         self.runs - self.last
     }
 
-    /// Number of runs without anything new after which coverage has levelled off: as many as it took to reach everything, at least a hundred.
+    /// Number of runs without anything new after which coverage has levelled off: as many as it took to reach
+    /// everything, at least a hundred.
     pub fn level_after(&self) -> u64 {
         self.last.max(FEW)
     }

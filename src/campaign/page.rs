@@ -13,7 +13,8 @@ use std::collections::BTreeMap;
 pub type Smallest = BTreeMap<Signature, (String, String)>;
 
 impl Campaign {
-    /// The summary as a self-contained page, with the smallest scenario of each way of failing. `lacking` names missing seeds, if any.
+    /// The summary as a self-contained page, with the smallest scenario of each way of failing. `lacking`
+    /// names missing seeds, if any.
     pub fn page(&self, smallest: &Smallest, lacking: Option<&str>) -> String {
         let title = format!("{}: random runs{}", self.profile, self.scope());
         let verdict = self.verdict();

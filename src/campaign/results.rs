@@ -1,10 +1,10 @@
 //! Results files of random runs, from which the shards of several machines are merged.
 //!
-//! The first line is a [`Header`], every other line the [`Sample`] of a seed, in order, all as JSON. Merging files is a union: neither their order
-//! nor repeated files change the result.
+//! The first line is a [`Header`], every other line the [`Sample`] of a seed, in order, all as JSON. Merging
+//! files is a union: neither their order nor repeated files change the result.
 //!
-//! **Ranges of seeds that partly overlap are refused**, since the result would depend on the order of the files. Everything else about a run can
-//! be recomputed from its seed.
+//! **Ranges of seeds that partly overlap are refused**, since the result would depend on the order of the
+//! files. Everything else about a run can be recomputed from its seed.
 
 use super::sample::{Sample, number};
 use super::seeds::{Seeds, Shard};
@@ -102,7 +102,8 @@ pub enum Mismatch {
 }
 
 impl Header {
-    /// The header for runs of these seeds. `named` is the profile as written in the command, `text` its content.
+    /// The header for runs of these seeds. `named` is the profile as written in the command, `text` its
+    /// content.
     pub fn new(
         profile: &str,
         named: &str,

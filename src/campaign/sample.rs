@@ -8,7 +8,8 @@ use squall_judges::report::{Point, Report, RunVerdict};
 use squall_language::adapters::Unexpressed;
 use std::collections::BTreeSet;
 
-/// The result of a random run. It is small, so that millions fit into memory or a file; everything else can be recomputed from the seed.
+/// The result of a random run. It is small, so that millions fit into memory or a file; everything else can
+/// be recomputed from the seed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Sample {

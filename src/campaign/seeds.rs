@@ -6,7 +6,8 @@ use std::num::NonZeroU64;
 use std::ops::Range;
 use std::str::FromStr;
 
-/// One of several equal shards of the seeds, for parallel machines. Seeds are dealt out in turn, so that all shards take about as long.
+/// One of several equal shards of the seeds, for parallel machines. Seeds are dealt out in turn, so that all
+/// shards take about as long.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Shard {
     number: u64,

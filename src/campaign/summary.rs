@@ -133,7 +133,8 @@ impl Campaign {
         }
     }
 
-    /// The conclusion in one sentence. If none of n runs with a verdict fails, then with 95 % confidence at most 3 in n do (the rule of three).
+    /// The conclusion in one sentence. If none of n runs with a verdict fails, then with 95 % confidence at
+    /// most 3 in n do (the rule of three).
     pub fn statement(&self) -> String {
         let seeds = counted(self.total.runs, "seed");
         let shown = match (self.total.failed, self.telling()) {
@@ -163,7 +164,8 @@ impl Campaign {
         shown + &silent + &of("failed", |it| it.figures.failed()) + &of("stale", |it| it.stale)
     }
 
-    /// Number of runs that owed a leader, progress or service, and so could have failed without; none if no run did.
+    /// Number of runs that owed a leader, progress or service, and so could have failed without; none if no
+    /// run did.
     fn liveness(&self) -> Option<String> {
         let wants = [
             (Drawn::OwesLeader, "to elect"),
@@ -203,7 +205,8 @@ impl Campaign {
         percent(runs as f64 / self.total.runs.max(1) as f64)
     }
 
-    /// The summary as a JSON document. Only `host` depends on the machine. `files` are the files written for each group.
+    /// The summary as a JSON document. Only `host` depends on the machine. `files` are the files written for
+    /// each group.
     pub fn document(&self, files: &BTreeMap<Signature, String>, host: &Host) -> String {
         let finding = |(signature, group): (&Signature, &tally::Group)| Found {
             signature: signature.to_string(),

@@ -55,7 +55,8 @@ pub struct Regression {
     pub figures: Figures,
     /// Its failure, if it failed.
     pub failure: Option<Failure>,
-    /// Whether it passes with another digest than it was found with: the run is no longer the one that failed, so passing says little.
+    /// Whether it passes with another digest than it was found with: the run is no longer the one that
+    /// failed, so passing says little.
     pub stale: bool,
 }
 
@@ -197,8 +198,8 @@ impl Campaign {
         }
     }
 
-    /// The most serious verdict, including regressions. It is at least vacuous if no run had a verdict, if runs are missing, or if coverage is
-    /// incomplete but required.
+    /// The most serious verdict, including regressions. It is at least vacuous if no run had a verdict, if
+    /// runs are missing, or if coverage is incomplete but required.
     pub fn verdict(&self) -> RunVerdict {
         let regressions = self.regressions.iter().map(|regression| regression.figures.verdict);
         let is_empty = self.empty.is_some() && self.telling() == 0;

@@ -41,7 +41,8 @@ pub(super) struct Arguments {
     /// Compare timers only, by one crash of the leader and a run without faults.
     #[arg(long)]
     calm: bool,
-    /// How often a day the leader pauses or waits for a sync for over a second. Default: 1, or for etcd as in `disk.measured`.
+    /// How often a day the leader pauses or waits for a sync for over a second. Default: 1, or for etcd as in
+    /// `disk.measured`.
     #[arg(long, value_name = "N", value_parser = stalls)]
     stalls: Option<f64>,
     /// Show the table of all timers that were tried.
@@ -78,7 +79,8 @@ const AT_A_TIME: u64 = 8;
 /// For the estimate: one in this many settings needs all seeds.
 const USUAL_PART: u64 = 4;
 
-/// For the estimate: runs of the whole scenario for each seed, with the present setting and the recommended one. Judging them takes as long again.
+/// For the estimate: runs of the whole scenario for each seed, with the present setting and the recommended
+/// one. Judging them takes as long again.
 const AS_IT_STANDS: u64 = 4;
 
 const INTERRUPTED: Failure =
@@ -198,8 +200,8 @@ fn estimate(plan: &Plan, candidates: &[Candidate], arguments: &Arguments) -> Res
     ))
 }
 
-/// The settings that make valid scenarios, and for how many nanoseconds their trials wait for a leader. The reasons against the
-/// others go to `left_out`.
+/// The settings that make valid scenarios, and for how many nanoseconds their trials wait for a leader. The
+/// reasons against the others go to `left_out`.
 fn candidates(plan: &Plan, left_out: &mut Vec<String>) -> (Vec<Candidate>, u64) {
     let mut candidates = Vec::new();
     let settings = grid(plan);
@@ -273,8 +275,8 @@ impl Work<'_> {
         }
     }
 
-    /// Runs the whole scenario with the best setting, then with the next best, until one holds there. None if no setting is better than the
-    /// present one.
+    /// Runs the whole scenario with the best setting, then with the next best, until one holds there. None if
+    /// no setting is better than the present one.
     fn rehearse_all(&mut self) -> Result<Option<Rehearsed>, Failure> {
         let mut ruled_out: Vec<RuledOut> = Vec::new();
         let mut first: Option<Rehearsal> = None;
@@ -294,7 +296,8 @@ impl Work<'_> {
         Ok(first.map(|present| Rehearsed { present, advised: None, ruled_out }))
     }
 
-    /// Runs the whole scenario with a setting: with all seeds, or until it does worse than `present`, and why.
+    /// Runs the whole scenario with a setting: with all seeds, or until it does worse than `present`, and
+    /// why.
     fn rehearse(
         &self,
         setting: Setting,

@@ -10,7 +10,8 @@ use std::fs::File;
 use std::io::Write;
 use std::path::Path;
 
-/// Number of failures with an annotation of their own. GitHub shows ten errors of a step; the tenth says how many more there are.
+/// Number of failures with an annotation of their own. GitHub shows ten errors of a step; the tenth says how
+/// many more there are.
 const SHOWN: u64 = 9;
 
 /// GitHub drops the summary of a step that has more than 1 MiB.
@@ -59,7 +60,8 @@ impl Annotations {
         self.print(level, &[("file", file), ("line", &line), ("col", &column)], &message);
     }
 
-    /// Annotates a failure with its reason and the command that reproduces it. Scenarios that come with Squall have no file.
+    /// Annotates a failure with its reason and the command that reproduces it. Scenarios that come with
+    /// Squall have no file.
     pub(super) fn failed(&self, file: &str, title: &str, reason: Option<&str>, replay: Option<&str>) {
         self.failed.set(self.failed.get() + 1);
         if self.failed.get() <= SHOWN {

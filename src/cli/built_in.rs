@@ -1,4 +1,5 @@
-//! The folder `scenarios` that comes with Squall. Paths into it work wherever the working directory has no such folder.
+//! The folder `scenarios` that comes with Squall. Paths into it work wherever the working directory has no
+//! such folder.
 //!
 //! A real folder hides the built-in one completely, so that the two never mix.
 

@@ -133,7 +133,8 @@ impl Cases {
         self.push(file.clone(), file, 0, Duration::ZERO, Some(broken));
     }
 
-    /// Writes the JUnit file, if one is wanted, of a command whose only input can't be run. Returns the failure.
+    /// Writes the JUnit file, if one is wanted, of a command whose only input can't be run. Returns the
+    /// failure.
     pub(super) fn refuse(
         title: &str,
         input: &str,
@@ -164,7 +165,8 @@ impl Cases {
         self.push(name, file, 0, Duration::ZERO, Some(Broken::new("interrupted", interruption.to_string())));
     }
 
-    /// The cases of a campaign: one for each way of failing, one for each regression scenario, and one for all runs that passed.
+    /// The cases of a campaign: one for each way of failing, one for each regression scenario, and one for
+    /// all runs that passed.
     pub(super) fn new(campaign: &Campaign, profile: &str, times: &Times) -> Self {
         let mut cases = Self::default();
         for (regression, time) in campaign.regressions.iter().zip(&times.regressions) {

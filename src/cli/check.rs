@@ -56,7 +56,8 @@ pub(super) fn check(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     Ok(status)
 }
 
-/// Reads a text to find its mistakes. Returns the profile if it is one: its implementation may still lack what it is about.
+/// Reads a text to find its mistakes. Returns the profile if it is one: its implementation may still lack
+/// what it is about.
 fn read(
     text: &str,
     path: &Path,

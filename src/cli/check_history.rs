@@ -31,14 +31,15 @@ pub(super) struct Arguments {
     /// What reading nil means: the key held nothing (the default), or its value is unknown.
     #[arg(long, value_name = "MEANING")]
     nil: Option<Nil>,
-    /// What a failed cas means: it had no effect, for whatever reason (the default), or the key held another value than the expected
-    /// one.
+    /// What a failed cas means: it had no effect, for whatever reason (the default), or the key held another
+    /// value than the expected one.
     #[arg(long, value_name = "MEANING")]
     failed_cas: Option<Failed>,
     /// Print the verdicts, or the file's errors, as one JSON document.
     #[arg(long)]
     json: bool,
-    /// Maximum number of steps when searching for a valid order of one key; beyond it the verdict is undecided.
+    /// Maximum number of steps when searching for a valid order of one key; beyond it the verdict is
+    /// undecided.
     #[arg(long, value_name = "STEPS", value_parser = whole, default_value_t = BUDGET)]
     budget: u64,
 }

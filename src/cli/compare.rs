@@ -25,8 +25,8 @@ pub(super) struct Arguments {
     /// Scenario files, or patterns in quotes. The implementation named in them is ignored.
     #[arg(value_name = "FILE", required = true)]
     files: Vec<PathBuf>,
-    /// Two or more implementations, separated by commas: Squall, RaftRs, OmniPaxos; by default all that this build has. Each is
-    /// compared with the first.
+    /// Two or more implementations, separated by commas: Squall, RaftRs, OmniPaxos; by default all that this
+    /// build has. Each is compared with the first.
     #[arg(long, value_name = "NAMES", value_delimiter = ',', value_parser = one_of_some)]
     implementations: Vec<Implementation>,
     /// Seeds from A to B, B excluded; by default each scenario's own seed.
@@ -177,8 +177,8 @@ impl<'a> Work<'a> {
         able.count() as u64 * self.seeds()
     }
 
-    /// Makes all runs, until interrupted. Each seed is run with all implementations before the next, so that the results can be compared at
-    /// any time.
+    /// Makes all runs, until interrupted. Each seed is run with all implementations before the next, so that
+    /// the results can be compared at any time.
     fn carry_out(&self, threads: usize, quiet: bool) -> Vec<Vec<Ran>> {
         let each = self.implementations.len() as u64;
         let count = self.count();
@@ -207,7 +207,8 @@ impl<'a> Work<'a> {
         ran
     }
 
-    /// Number of seeds that every implementation has run, of those that can express the scenario; all seeds if none can.
+    /// Number of seeds that every implementation has run, of those that can express the scenario; all seeds
+    /// if none can.
     fn done(&self, pairings: &[Pairing<'_>], ran: &[Vec<Ran>]) -> u64 {
         let able = pairings.iter().zip(ran).filter(|(pairing, _)| pairing.lacking.is_empty());
         able.map(|(_, runs)| runs.len() as u64).min().unwrap_or(self.seeds())

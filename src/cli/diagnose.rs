@@ -22,7 +22,8 @@ use std::{fs, io};
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(super) struct Arguments {
-    /// Logs of one, some or all members, and scrapes of etcd's /metrics, as text or gzip; folders of them; or `-` for standard input.
+    /// Logs of one, some or all members, and scrapes of etcd's /metrics, as text or gzip; folders of them; or
+    /// `-` for standard input.
     #[arg(value_name = "FILE|FOLDER", required = true)]
     logs: Vec<PathBuf>,
     /// Print one JSON document, with every leader, outage and line of evidence.
@@ -196,8 +197,8 @@ fn read(logs: &mut Logs, path: &Path, name: &str) -> Result<(), Unreadable> {
     }
 }
 
-/// The ordinary files in a folder and below, sorted. Links to files count, as in `/var/log/containers`; links to
-/// folders don't, since they may form a loop.
+/// The ordinary files in a folder and below, sorted. Links to files count, as in `/var/log/containers`; links
+/// to folders don't, since they may form a loop.
 fn files_below(top: &Path) -> Result<Vec<PathBuf>, Failure> {
     let (mut folders, mut files, mut seen) = (vec![top.to_owned()], Vec::new(), 0);
     while let Some(folder) = folders.pop() {

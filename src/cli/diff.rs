@@ -12,14 +12,15 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(super) struct Arguments {
-    /// The old report: printed by `squall run --json`, the .json file of `--report DIR`, or the results.json of a study.
+    /// The old report: printed by `squall run --json`, the .json file of `--report DIR`, or the results.json
+    /// of a study.
     #[arg(value_name = "OLD")]
     old: PathBuf,
     /// The new report.
     #[arg(value_name = "NEW")]
     new: PathBuf,
-    /// How much worse a figure may get before it counts as a regression: in percentage points of availability, or, for times that a study
-    /// measures, relative to the old value.
+    /// How much worse a figure may get before it counts as a regression: in percentage points of
+    /// availability, or, for times that a study measures, relative to the old value.
     #[arg(long, value_name = "P%", value_parser = tolerated, default_value = "0%")]
     tolerate: f64,
     #[command(flatten)]

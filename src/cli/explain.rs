@@ -51,11 +51,12 @@ pub(super) struct Arguments {
     /// Every seed from A to B, B excluded: a table of causes instead.
     #[arg(long, value_name = "A..B", value_parser = seeds, conflicts_with = "seed")]
     seeds: Option<Range<u64>>,
-    /// Number of seeds with which to try what would have helped; 0 skips it. By default 10 to 20, and none for long runs.
+    /// Number of seeds with which to try what would have helped; 0 skips it. By default 10 to 20, and none
+    /// for long runs.
     #[arg(long, value_name = "N", value_parser = between(0, 10_000), conflicts_with_all = ["seeds", "span"])]
     trials: Option<u64>,
-    /// Prove all blame that is shown, and find when any failure was decided, however many runs that takes. By default
-    /// each gets a few seconds.
+    /// Prove all blame that is shown, and find when any failure was decided, however many runs that takes. By
+    /// default each gets a few seconds.
     #[arg(long, conflicts_with = "seeds")]
     prove: bool,
     #[command(flatten)]

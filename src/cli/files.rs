@@ -79,7 +79,8 @@ impl Files {
         }
     }
 
-    /// Registers a file that is written for an option, such as `--trace`. Pipes and devices take any number of outputs.
+    /// Registers a file that is written for an option, such as `--trace`. Pipes and devices take any number
+    /// of outputs.
     ///
     /// # Errors
     /// If the command reads the file, or writes it for another option.
@@ -156,7 +157,8 @@ impl Files {
     }
 }
 
-/// Fails if nothing can be written to the folder of this option. To be called before the runs, which may take hours.
+/// Fails if nothing can be written to the folder of this option. To be called before the runs, which may take
+/// hours.
 pub(super) fn refuse_unwritable(option: &str, folder: &Path) -> Result<(), Failure> {
     let help = format!("name a folder that can be written with `{option} DIR`");
     files::writable_folder(folder).map_err(|error| Failure::bad_input(format!("{error}\nhelp: {help}")))

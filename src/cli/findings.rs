@@ -1,4 +1,5 @@
-//! The files written for the findings of a campaign: for each way of failing, the scenario of its smallest run with a report.
+//! The files written for the findings of a campaign: for each way of failing, the scenario of its smallest
+//! run with a report.
 
 use super::Output;
 use super::files::{Files, create_folder, write_file};
@@ -29,8 +30,8 @@ pub(super) struct Findings<'a> {
 }
 
 impl<'a> Findings<'a> {
-    /// Makes the plans that are not `known` again, which takes a while if they were learned. Of another version's
-    /// runs it keeps only those that this version repeats.
+    /// Makes the plans that are not `known` again, which takes a while if they were learned. Of another
+    /// version's runs it keeps only those that this version repeats.
     pub(super) fn new(campaign: &'a Campaign, profile: &Profile, mut known: Plans) -> Self {
         let mut hunter = hunt_of(campaign, profile).hunter();
         for seed in campaign.groups.values().map(|group| group.seed).collect::<BTreeSet<_>>() {
@@ -58,8 +59,8 @@ impl<'a> Findings<'a> {
         Some(note)
     }
 
-    /// Prints the campaign's result. The text has the smallest run of the first way of failing, unless it is `brief`; then the files
-    /// written, and the summary.
+    /// Prints the campaign's result. The text has the smallest run of the first way of failing, unless it is
+    /// `brief`; then the files written, and the summary.
     pub(super) fn print(&self, json: bool, brief: bool, host: &Host, output: &Output) -> anyhow::Result<()> {
         let Self { campaign, plans, files } = self;
         self.other_version().iter().for_each(|note| output.diagnose(note));
@@ -87,9 +88,9 @@ impl<'a> Findings<'a> {
         output.print(text + &campaign.render(&form, brief))
     }
 
-    /// Writes each run's scenario, its report as text and JSON, and the page to move through it. Returns how many reports were left out
-    /// because `limit` bytes were reached. File names contain the shard, since all shards may share a folder. Files that the command
-    /// has read are never replaced.
+    /// Writes each run's scenario, its report as text and JSON, and the page to move through it. Returns how
+    /// many reports were left out because `limit` bytes were reached. File names contain the shard, since all
+    /// shards may share a folder. Files that the command has read are never replaced.
     pub(super) fn write(&mut self, folder: &Path, known: &Files, limit: u64) -> anyhow::Result<u64> {
         let campaign = self.campaign;
         let of =

@@ -29,28 +29,30 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, clap::Args)]
 #[command(after_help = EXAMPLES)]
 pub(super) struct Arguments {
-    /// Profile from which runs are drawn: a file, or a name such as quick, default or cruel; `squall list` shows all.
+    /// Profile from which runs are drawn: a file, or a name such as quick, default or cruel; `squall list`
+    /// shows all.
     #[arg(value_name = "PROFILE", default_value = "default")]
     profile: String,
     /// Seeds from A to B, B excluded; by default 0..1000, 0..10000 with --learn, or endless with --for.
     #[arg(long, value_name = "A..B", value_parser = seeds)]
     seeds: Option<Range<u64>>,
-    /// Vary the runs that reached rare situations, which finds most bugs sooner. A run then builds on the earlier ones in its series of
-    /// seeds; threads and shards take whole series.
+    /// Vary the runs that reached rare situations, which finds most bugs sooner. A run then builds on the
+    /// earlier ones in its series of seeds; threads and shards take whole series.
     #[arg(long)]
     learn: bool,
-    /// Number of seeds in a series. Longer ones reach rarer situations. By default 1,000, and up to 40,000 in a long
-    /// hunt that is no shard.
+    /// Number of seeds in a series. Longer ones reach rarer situations. By default 1,000, and up to 40,000 in
+    /// a long hunt that is no shard.
     #[arg(long, value_name = "N", value_parser = positive::<NonZeroU64>, requires = "learn")]
     series: Option<NonZeroU64>,
     #[command(flatten)]
     whose: Whose,
-    /// Use fresh seeds for each commit: those of --seeds, counted from a number derived from this hash. The same commit always gets the same
-    /// seeds.
+    /// Use fresh seeds for each commit: those of --seeds, counted from a number derived from this hash. The
+    /// same commit always gets the same seeds.
     #[arg(long, value_name = "HASH", value_parser = block)]
     commit: Option<u64>,
-    /// Run one shard of the seeds, such as 2/4, and keep its results in the folder of --out; `squall merge` combines all shards. Repeat the
-    /// command to resume after an interrupt. In a Slurm job array write slurm.
+    /// Run one shard of the seeds, such as 2/4, and keep its results in the folder of --out; `squall merge`
+    /// combines all shards. Repeat the command to resume after an interrupt. In a Slurm job array write
+    /// slurm.
     #[arg(long, value_name = "I/N", value_parser = shard::share, requires = "seeds")]
     shard: Option<Share>,
     /// Run one of N shards in an Indexed Job of Kubernetes with N completions.
@@ -59,26 +61,30 @@ pub(super) struct Arguments {
     /// Stop after this much real time, such as 60s.
     #[arg(long = "for", value_name = "TIME")]
     time: Option<Duration>,
-    /// Maximum number of events in a run; a run that needs more fails as a livelock. Unlike --for, this does not depend on the machine.
+    /// Maximum number of events in a run; a run that needs more fails as a livelock. Unlike --for, this does
+    /// not depend on the machine.
     #[arg(long, value_name = "N", value_parser = positive::<NonZeroU64>)]
     events: Option<NonZeroU64>,
-    /// Time within which a leader is owed once the faults are over, such as 30s. By default it follows from the software's timeouts;
-    /// software with its own gets at least 120s.
+    /// Time within which a leader is owed once the faults are over, such as 30s. By default it follows from
+    /// the software's timeouts; software with its own gets at least 120s.
     #[arg(long, value_name = "TIME", value_parser = bound)]
     recover_within: Option<Duration>,
     /// Stop after K failed runs.
     #[arg(long, value_name = "K", value_parser = positive::<NonZeroU64>)]
     max_failures: Option<NonZeroU64>,
-    /// Report which events, faults, role changes and refusals the runs reached, and which never. Slows runs down.
+    /// Report which events, faults, role changes and refusals the runs reached, and which never. Slows runs
+    /// down.
     #[arg(long)]
     coverage: bool,
-    /// Run until everything in the profile's `sometimes` has happened. If that took N runs, stop when N more (at least 100) reach nothing
-    /// new. It is no pass if seeds or time run out first, or if something is still missing after ten times as many runs.
+    /// Run until everything in the profile's `sometimes` has happened. If that took N runs, stop when N more
+    /// (at least 100) reach nothing new. It is no pass if seeds or time run out first, or if something is
+    /// still missing after ten times as many runs.
     #[arg(long)]
     until_covered: bool,
     #[command(flatten)]
     jobs: Jobs,
-    /// Folder for the smallest run of each way of failing: its scenario, its report as text and JSON, and an HTML page to move through it.
+    /// Folder for the smallest run of each way of failing: its scenario, its report as text and JSON, and an
+    /// HTML page to move through it.
     #[arg(long, value_name = "DIR", default_value = "target/squall/fuzz")]
     out: PathBuf,
     /// Write a JUnit XML file with a case for each way of failing.
@@ -223,7 +229,8 @@ impl Arguments {
         Ok(Seeds { range, shard })
     }
 
-    /// The length of a series, if it is not the usual one. Shards keep that, so that any number of them have work.
+    /// The length of a series, if it is not the usual one. Shards keep that, so that any number of them have
+    /// work.
     fn series(&self, range: &Range<u64>) -> Option<NonZeroU64> {
         let by_seeds = self.has_end().then(|| (range.end - range.start) / LEAST_SERIES);
         let by_time = self.time.map(|time| time.nanos() / 60_000_000_000 * SERIES_FOR_MINUTE);
@@ -349,7 +356,8 @@ fn make_run(hunter: &mut Hunter<'_>, seed: u64) -> NewRun {
     NewRun { plan: sample.failed().then(|| Box::new(plan)), sample, wall_ns }
 }
 
-/// The regression scenarios of an implementation, if there is a folder of them. With a JUnit file invalid ones don't stop the hunt.
+/// The regression scenarios of an implementation, if there is a folder of them. With a JUnit file invalid
+/// ones don't stop the hunt.
 fn regressions(
     implementation: Implementation,
     junit: Option<&Path>,

@@ -1,4 +1,5 @@
-//! `squall gallery`: plants bugs and reports which check catches each, and how soon; or runs outages whose cause is known.
+//! `squall gallery`: plants bugs and reports which check catches each, and how soon; or runs outages whose
+//! cause is known.
 
 mod outages;
 mod race;

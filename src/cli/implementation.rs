@@ -54,8 +54,8 @@ fn unknown(name: &str) -> String {
 /// The option `--implementation`, for commands that run or check scenarios.
 #[derive(Clone, Copy, Debug, Default, clap::Args)]
 pub(super) struct Whose {
-    /// Raft implementation, instead of the one named in the file: Squall, RaftRs or OmniPaxos, if this build has it, or with squall-guests OpenRaft
-    /// or a WebAssembly module (see docs/guests.md).
+    /// Raft implementation, instead of the one named in the file: Squall, RaftRs or OmniPaxos, if this build
+    /// has it, or with squall-guests OpenRaft or a WebAssembly module (see docs/guests.md).
     #[arg(long, value_name = "NAME", value_parser = implementation, default_value = adapters::usual())]
     pub(super) implementation: Option<Implementation>,
 }
@@ -66,7 +66,8 @@ impl Whose {
         self.implementation.map_or(String::new(), |it| format!(" --implementation {}", shell_word(it.name())))
     }
 
-    /// Makes a profile's runs use it. Fails if the implementation lacks what the profile is about: its runs would show nothing.
+    /// Makes a profile's runs use it. Fails if the implementation lacks what the profile is about: its runs
+    /// would show nothing.
     pub(super) fn run_profile(self, profile: &mut Profile) -> Result<(), Failure> {
         profile.implementation = self.implementation.unwrap_or(profile.implementation);
         let (lacking, help) = pointless(profile);

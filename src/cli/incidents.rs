@@ -1,7 +1,8 @@
 //! `squall list --incidents`: the incidents of real clusters, found by symptom.
 //!
-//! An incident is a pair of scenarios, `incidents/NAME` and `incidents/NAME-cured`. The comment at the top of the first gives the cause, then the lines
-//! `Symptoms:`, `Source:` and `Address:`. The comment of the second gives the cure.
+//! An incident is a pair of scenarios, `incidents/NAME` and `incidents/NAME-cured`. The comment at the top of
+//! the first gives the cause, then the lines `Symptoms:`, `Source:` and `Address:`. The comment of the second
+//! gives the cure.
 
 use super::{Failure, Output};
 use crate::render::page::{FAINT, Grid};
@@ -62,7 +63,8 @@ pub(super) fn list(words: &[String], json: bool, output: &Output) -> Result<(), 
     Ok(output.print(page.text.trim_start())?)
 }
 
-/// The incidents with a symptom that has all words of the query. If there are none, those that have them anywhere.
+/// The incidents with a symptom that has all words of the query. If there are none, those that have them
+/// anywhere.
 fn search<'a>(all: &'a [Incident], query: &str) -> Vec<&'a Incident> {
     let wanted = stems(query);
     let fits = |text: &str| wanted.is_subset(&stems(text));

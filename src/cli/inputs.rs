@@ -76,8 +76,8 @@ impl Scenario {
         Ok(Self { path: path.to_owned(), plan })
     }
 
-    /// Reads scenarios for the given implementation, or their own, and prints all errors. Invalid inputs are an error, unless
-    /// `tolerates_invalid`.
+    /// Reads scenarios for the given implementation, or their own, and prints all errors. Invalid inputs are
+    /// an error, unless `tolerates_invalid`.
     pub(super) fn read_all(
         files: &[PathBuf],
         implementation: Option<Implementation>,
@@ -203,7 +203,8 @@ fn called(name: &Path, wanted: &[Language]) -> Result<Option<Shipped>, Unread> {
     }
 }
 
-/// Adds `.ron` to a path into the folder `scenarios` that is a built-in name without it, unless such a file exists.
+/// Adds `.ron` to a path into the folder `scenarios` that is a built-in name without it, unless such a file
+/// exists.
 fn with_ending(path: &Path) -> PathBuf {
     let is_shipped = |name: &str| !is_file(name) && !shipped::find(name).is_empty();
     let is_name = built_in::inside(path).is_some() && path.to_str().is_some_and(is_shipped);

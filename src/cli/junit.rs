@@ -45,8 +45,8 @@ fn plain(text: &str) -> String {
     text.chars().filter(is_legal).collect()
 }
 
-/// The class name of a file: `scenarios.leader-crash` for `scenarios/leader-crash.ron`. Jenkins shows only what follows the last dot, so the
-/// extension has to go.
+/// The class name of a file: `scenarios.leader-crash` for `scenarios/leader-crash.ron`. Jenkins shows only
+/// what follows the last dot, so the extension has to go.
 fn class_name(file: &str) -> String {
     let path = Path::new(file).with_extension("");
     let parts = path.components().filter_map(|part| match part {

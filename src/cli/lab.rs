@@ -36,8 +36,8 @@ pub struct Arguments {
     /// Run the seeds from A to B, B excluded, in each part.
     #[arg(long, value_name = "A..B", value_parser = seeds)]
     pub seeds: Option<Range<u64>>,
-    /// Name the field of your Raft that holds its term, vote, log, base or commit, such as vote=state.votedTo. With log=none the log is not
-    /// read.
+    /// Name the field of your Raft that holds its term, vote, log, base or commit, such as
+    /// vote=state.votedTo. With log=none the log is not read.
     #[arg(long, value_name = "WHAT=FIELD")]
     pub field: Vec<String>,
     /// Report a failing run as it was found, without making it smaller.
@@ -48,7 +48,8 @@ pub struct Arguments {
     /// Folder for the page of a failing run, and for all that your code printed in it.
     #[arg(long, value_name = "DIR", default_value = "target/squall/lab")]
     pub out: PathBuf,
-    /// Instead of testing it, open your solution as a live cluster in the browser, as `squall play` does. FILE is a scenario to begin with.
+    /// Instead of testing it, open your solution as a live cluster in the browser, as `squall play` does.
+    /// FILE is a scenario to begin with.
     #[arg(long, value_name = "FILE", num_args = 0..=1, conflicts_with_all = ["time", "seed", "seeds", "no_shrink"])]
     pub play: Option<Option<PathBuf>>,
     /// With --play: only print the address, and open no browser.
@@ -127,7 +128,8 @@ impl Terminal<'_> {
         write_file(file, text).map_err(failed)
     }
 
-    /// Serves the live page with this implementation until the process is interrupted. `objection` says why it must not get a plan.
+    /// Serves the live page with this implementation until the process is interrupted. `objection` says why
+    /// it must not get a plan.
     ///
     /// # Errors
     /// If the scenario can't be used, or the server can't start.
@@ -179,7 +181,8 @@ pub(super) fn lab(arguments: &Arguments, output: &Output) -> Result<Status, Fail
     })
 }
 
-/// Runs `squall-guests` with this process's arguments: the one beside this program, or else that on the `PATH`.
+/// Runs `squall-guests` with this process's arguments: the one beside this program, or else that on the
+/// `PATH`.
 fn hand_over() -> Result<Status, Failure> {
     let name = PathBuf::from(format!("squall-guests{}", std::env::consts::EXE_SUFFIX));
     let own = std::env::current_exe().ok();

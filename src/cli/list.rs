@@ -24,7 +24,8 @@ pub(super) struct Arguments {
     /// Print the reference of the scenario language instead: every field and variant, with an example.
     #[arg(long, conflicts_with_all = ["name", "json"])]
     vocabulary: bool,
-    /// List the incidents of real clusters instead, or those with these words: a symptom such as "leader flaps", a cause, or a system.
+    /// List the incidents of real clusters instead, or those with these words: a symptom such as "leader
+    /// flaps", a cause, or a system.
     #[arg(long, value_name = "WORD", num_args = 0.., conflicts_with_all = ["name", "vocabulary"])]
     incidents: Option<Vec<String>>,
 }

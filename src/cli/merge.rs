@@ -24,8 +24,8 @@ pub(super) struct Arguments {
     /// Results files, or folders that contain them.
     #[arg(value_name = "FILE|DIR", required = true)]
     inputs: Vec<PathBuf>,
-    /// Write to this folder: all results in one file, a page about them (index.html), and for each way of failing the smallest run's
-    /// scenario and report.
+    /// Write to this folder: all results in one file, a page about them (index.html), and for each way of
+    /// failing the smallest run's scenario and report.
     #[arg(long, value_name = "DIR")]
     out: Option<PathBuf>,
     /// Print the summary as one JSON document.

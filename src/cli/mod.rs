@@ -56,7 +56,8 @@ use squall_language::adapters::{self, Guests, SharedSoftware};
 use squall_language::scenario::vocabulary::Language;
 use std::process::ExitCode;
 
-/// Simulates a Raft cluster under faults and reports whether it stayed safe, how long it had no leader, and why.
+/// Simulates a Raft cluster under faults and reports whether it stayed safe, how long it had no leader, and
+/// why.
 #[derive(Debug, Parser)]
 #[command(name = "squall", version, max_term_width = 100, after_help = EXIT_CODES)]
 struct Arguments {
@@ -233,8 +234,8 @@ impl Failure {
     }
 }
 
-/// Runs the program with software of your own, which its commands run unless `--implementation` names another. Scenarios write
-/// `implementation: Guest("NAME")` for it.
+/// Runs the program with software of your own, which its commands run unless `--implementation` names
+/// another. Scenarios write `implementation: Guest("NAME")` for it.
 ///
 /// ```no_run
 /// # use squall::raft::RaftSoftware as MyRaft;
@@ -252,8 +253,9 @@ pub fn main_with_guests(guests: &'static dyn Guests) -> ExitCode {
     main()
 }
 
-/// Lets each run reuse the memory of the one before, which saves a fifth of the time of short runs. glibc returns free
-/// memory to the system once it exceeds twice the largest mapped block that was ever freed (`man mallopt`).
+/// Lets each run reuse the memory of the one before, which saves a fifth of the time of short runs. glibc
+/// returns free memory to the system once it exceeds twice the largest mapped block that was ever freed
+/// (`man mallopt`).
 fn keep_freed_memory() {
     drop(std::hint::black_box(Vec::<u8>::with_capacity(4 << 20)));
 }

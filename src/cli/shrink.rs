@@ -1,4 +1,5 @@
-//! `squall resolve` writes a random run as a script; `squall shrink` finds the smallest scenario with the same failure.
+//! `squall resolve` writes a random run as a script; `squall shrink` finds the smallest scenario with the
+//! same failure.
 
 use super::files::is_same_file;
 use super::implementation::Whose;
@@ -69,14 +70,16 @@ pub(super) struct ResolveArguments {
 pub(super) struct ShrinkArguments {
     #[command(flatten)]
     given: Given,
-    /// Write it to this file instead of printing it. The file always contains the smallest scenario so far; to resume after an interrupt,
-    /// shrink that file.
+    /// Write it to this file instead of printing it. The file always contains the smallest scenario so far;
+    /// to resume after an interrupt, shrink that file.
     #[arg(long, short, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// Maximum number of runs. Without it shrinking stops after 40 million events, which take Squall's Raft less than a minute.
+    /// Maximum number of runs. Without it shrinking stops after 40 million events, which take Squall's Raft
+    /// less than a minute.
     #[arg(long, value_name = "N", value_parser = whole)]
     runs: Option<u64>,
-    /// Try nothing new after this much real time, such as 60s. Finishing can take some seconds more. The result then depends on the machine.
+    /// Try nothing new after this much real time, such as 60s. Finishing can take some seconds more. The
+    /// result then depends on the machine.
     #[arg(long = "for", value_name = "TIME")]
     time: Option<Duration>,
 }

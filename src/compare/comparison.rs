@@ -63,7 +63,8 @@ pub struct Comparison {
     pub planned: u64,
     /// Number of runs made; fewer after an interrupt.
     pub runs: u64,
-    /// The scenarios, in the order of the command; after an interrupt only seeds that all implementations have run.
+    /// The scenarios, in the order of the command; after an interrupt only seeds that all implementations
+    /// have run.
     pub scenarios: Vec<OfScenario>,
     /// Files of scenarios without results because of an interrupt.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -134,9 +135,11 @@ pub struct OfFigure {
     pub runs: u64,
     /// Its mean.
     pub mean: f64,
-    /// 95 % confidence interval of the mean; none with fewer than [`FEWEST`](squall_core::statistics::FEWEST) runs, or if all are the same.
+    /// 95 % confidence interval of the mean; none with fewer than [`FEWEST`](squall_core::statistics::FEWEST)
+    /// runs, or if all are the same.
     pub interval: Option<Interval>,
-    /// 95 % confidence interval of the median; none with fewer than [`FEWEST_FOR_MEDIAN`](squall_core::statistics::FEWEST_FOR_MEDIAN) runs.
+    /// 95 % confidence interval of the median; none with fewer than
+    /// [`FEWEST_FOR_MEDIAN`](squall_core::statistics::FEWEST_FOR_MEDIAN) runs.
     pub median_interval: Option<Interval>,
     /// The difference from the first implementation; none for that one itself, or without a common seed.
     pub against: Option<Against>,
@@ -149,7 +152,8 @@ pub struct Against {
     pub pairs: u64,
     /// The mean of the paired differences.
     pub difference: f64,
-    /// 95 % confidence interval of the difference; none with fewer than [`FEWEST`](crate::diff::FEWEST) pairs, or if all differ by the same.
+    /// 95 % confidence interval of the difference; none with fewer than [`FEWEST`](crate::diff::FEWEST)
+    /// pairs, or if all differ by the same.
     pub interval: Option<Interval>,
     /// The conclusion.
     pub ruling: Ruling,

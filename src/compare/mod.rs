@@ -1,10 +1,11 @@
 //! The same scenarios and seeds with several implementations, side by side.
 //!
-//! [`Ran`] is one run, [`Comparison`] the result of all, with paired differences from the first implementation. This module uses no files,
-//! threads or clocks.
+//! [`Ran`] is one run, [`Comparison`] the result of all, with paired differences from the first
+//! implementation. This module uses no files, threads or clocks.
 //!
-//! **All implementations run the same plan with the same seeds.** What an implementation can't express is marked in its cell. A comparison
-//! has no verdict of its own, since a scenario may expect the behaviour of one implementation.
+//! **All implementations run the same plan with the same seeds.** What an implementation can't express is
+//! marked in its cell. A comparison has no verdict of its own, since a scenario may expect the behaviour of
+//! one implementation.
 
 mod comparison;
 mod text;

@@ -161,7 +161,8 @@ impl Page<'_> {
         );
     }
 
-    /// The rows of a figure: its value and its difference from the first implementation, each with an interval if there is one.
+    /// The rows of a figure: its value and its difference from the first implementation, each with an
+    /// interval if there is one.
     fn figure(&self, all: &Comparison, of: &OfScenario, figure: Figure, grid: &mut Grid) {
         let cells: Vec<Option<&OfFigure>> = of.cells.iter().map(|cell| cell.figure(figure)).collect();
         let mut row = |name: &str, text: &dyn Fn(&OfFigure) -> Option<(String, Style)>, blank: &str| {

@@ -115,15 +115,16 @@ pub struct Counted {
     pub new: u64,
     /// The mean of the paired differences.
     pub difference: f64,
-    /// 95 % confidence interval of the difference; none with fewer than [`FEWEST`](super::values::FEWEST) pairs, or if all differ by the same.
+    /// 95 % confidence interval of the difference; none with fewer than [`FEWEST`](super::values::FEWEST)
+    /// pairs, or if all differ by the same.
     pub interval: Option<Interval>,
     /// The conclusion.
     pub ruling: Ruling,
 }
 
 impl Difference {
-    /// Compares two reports. `tolerated` is how much a figure may get worse before it counts as a regression: a share of the run or of
-    /// all operations, or, for times in a study, of the old value.
+    /// Compares two reports. `tolerated` is how much a figure may get worse before it counts as a regression:
+    /// a share of the run or of all operations, or, for times in a study, of the old value.
     ///
     /// # Errors
     /// If the reports have nothing in common; with a remedy.
@@ -220,7 +221,8 @@ type Verdict = (Option<String>, String);
 type Pair<'a> = (u64, &'a OfRun, &'a OfRun);
 
 impl OfScenario {
-    /// Compares the runs of a scenario, of `together` that are compared at once; none if they have no common seed.
+    /// Compares the runs of a scenario, of `together` that are compared at once; none if they have no common
+    /// seed.
     fn new(name: &str, old: &Runs, new: &Runs, tolerated: f64, together: usize) -> Option<Self> {
         let pairs: Vec<Pair<'_>> =
             old.iter().filter_map(|(seed, run)| Some((*seed, run, new.get(seed)?))).collect();

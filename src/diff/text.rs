@@ -11,7 +11,8 @@ use squall_judges::report::format::{count, counted, percent, wrap};
 const COUNTERS: usize = 20;
 
 impl Difference {
-    /// The difference as text; `names` are those of the two reports. With `brief` only the outcome and its reasons.
+    /// The difference as text; `names` are those of the two reports. With `brief` only the outcome and its
+    /// reasons.
     pub fn render(&self, names: [&str; 2], form: &Form<'_>, brief: bool) -> String {
         let mut page = Page::new(form);
         if !brief {

@@ -39,7 +39,8 @@ pub struct Values {
     pub new: f64,
     /// The mean of the paired differences.
     pub difference: f64,
-    /// 95 % confidence interval of the difference; none with fewer than [`FEWEST`] pairs, or if all differ by the same.
+    /// 95 % confidence interval of the difference; none with fewer than [`FEWEST`] pairs, or if all differ by
+    /// the same.
     pub interval: Option<Interval>,
     /// The conclusion.
     pub ruling: Ruling,
@@ -48,11 +49,11 @@ pub struct Values {
 }
 
 impl Values {
-    /// Compares old and new values; none without any. `tolerated` is how much worse the number may get before that is a
-    /// regression; none if it can't regress.
+    /// Compares old and new values; none without any. `tolerated` is how much worse the number may get before
+    /// that is a regression; none if it can't regress.
     ///
-    /// With `together` numbers compared at once, chance makes any of them seem better in at most one comparison of 20, and
-    /// worse as often.
+    /// With `together` numbers compared at once, chance makes any of them seem better in at most one
+    /// comparison of 20, and worse as often.
     pub(crate) fn new(pairs: &Pairs, wish: Wish, together: usize, tolerated: Option<f64>) -> Option<Self> {
         let error = ERROR / together.max(1) as f64;
         let is_more = pairs.rose(0.0, error);

@@ -73,8 +73,8 @@ pub fn writable_folder(folder: &Path) -> Result<(), FileError> {
     new_file_in(there).map(drop).map_err(|e| unwritable(&e))
 }
 
-/// A file that replaces an old one only when it is complete: it is written to a temporary file beside it. Terminals, pipes and devices are
-/// written directly.
+/// A file that replaces an old one only when it is complete: it is written to a temporary file beside it.
+/// Terminals, pipes and devices are written directly.
 #[derive(Debug)]
 pub struct NewFile {
     path: PathBuf,
@@ -166,7 +166,8 @@ pub fn is_stream(path: &Path) -> bool {
 const STANDARD_OUTPUT: [&str; 3] = ["/dev/stdout", "/dev/fd/1", "/proc/self/fd/1"];
 const STANDARD_ERROR: [&str; 3] = ["/dev/stderr", "/dev/fd/2", "/proc/self/fd/2"];
 
-/// The standard stream that a path names. It is written directly, since it may go to a file with other content.
+/// The standard stream that a path names. It is written directly, since it may go to a file with other
+/// content.
 #[cfg(unix)]
 fn stream(path: &Path) -> Option<io::Result<File>> {
     use std::os::fd::AsFd;

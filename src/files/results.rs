@@ -1,4 +1,5 @@
-//! Reads and writes results files of random runs. They are written line by line and can be continued after a kill.
+//! Reads and writes results files of random runs. They are written line by line and can be continued after a
+//! kill.
 
 use crate::campaign::{Header, Sample, Seeds};
 use serde::de::IgnoredAny;
@@ -15,7 +16,8 @@ pub struct ResultsFile {
 }
 
 impl ResultsFile {
-    /// Creates or continues the file for these seeds, and returns the runs already in it. Drops an incomplete last line.
+    /// Creates or continues the file for these seeds, and returns the runs already in it. Drops an incomplete
+    /// last line.
     ///
     /// # Errors
     /// If it can't be written, another process is writing it, or it has other content.

@@ -5,11 +5,12 @@ use squall_fuzzer::runner::FileError;
 use std::io::Write;
 use std::path::Path;
 
-/// The forms that not every report has. Old ones are removed then, since they would not belong to the new report.
+/// The forms that not every report has. Old ones are removed then, since they would not belong to the new
+/// report.
 const OPTIONAL: [&str; 2] = ["svg", "page.html"];
 
-/// Writes a report in several forms to a folder, each with its file extension. Old files are replaced only when all forms are complete.
-/// An old picture or page of that name is removed if the report has none.
+/// Writes a report in several forms to a folder, each with its file extension. Old files are replaced only
+/// when all forms are complete. An old picture or page of that name is removed if the report has none.
 ///
 /// # Errors
 /// If one can't be written; then no old file is changed.

@@ -2,8 +2,8 @@
 //!
 //! Checkers don't know which bug is in a run, so a bug that survives shows a gap in them.
 //!
-//! **[`GALLERY`] is the only list of bugs**; tests, measurements and `squall gallery` use it. A script counts only if the run breaks the rule
-//! named for the bug, and doesn't break it without the bug.
+//! **[`GALLERY`] is the only list of bugs**; tests, measurements and `squall gallery` use it. A script counts
+//! only if the run breaks the rule named for the bug, and doesn't break it without the bug.
 
 mod exhibits;
 mod hunt;

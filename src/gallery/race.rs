@@ -1,7 +1,8 @@
 //! Measures the median cost until a strategy catches a bug.
 //!
-//! All hunts advance together: the one that has cost least makes the next run. They stop once half of them have caught
-//! the bug and the others have cost as much. The median is then exact, whatever the others would have needed.
+//! All hunts advance together: the one that has cost least makes the next run. They stop once half of them
+//! have caught the bug and the others have cost as much. The median is then exact, whatever the others would
+//! have needed.
 
 use serde::Serialize;
 use squall_core::plan::Profile;

@@ -1,7 +1,7 @@
 //! Finds the servers that settings describe.
 //!
-//! A *part* is a file, a document of YAML, a service of Compose, a host of TiUP, or a command in a script. Parts that give the same name
-//! to a server are one member; parts that give none are shared by all.
+//! A *part* is a file, a document of YAML, a service of Compose, a host of TiUP, or a command in a script.
+//! Parts that give the same name to a server are one member; parts that give none are shared by all.
 
 use super::Mistake;
 use super::settings::{Setting, Settings};

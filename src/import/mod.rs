@@ -1,10 +1,11 @@
 //! Turns the settings of a real cluster into a scenario.
 //!
-//! `syntax` reads each file into a flat list of `settings`, from which `detect` tells the system and `members` its servers. For each server
-//! a function of `systems` takes what Squall can simulate, and `draft` writes the scenario. Only values that were taken are ever printed:
-//! configurations hold secrets.
+//! `syntax` reads each file into a flat list of `settings`, from which `detect` tells the system and
+//! `members` its servers. For each server a function of `systems` takes what Squall can simulate, and `draft`
+//! writes the scenario. Only values that were taken are ever printed: configurations hold secrets.
 //!
-//! **Files are read as their system reads them.** What it ignores is ignored with a warning, and what it refuses is refused.
+//! **Files are read as their system reads them.** What it ignores is ignored with a warning, and what it
+//! refuses is refused.
 
 mod detect;
 mod draft;
@@ -36,7 +37,8 @@ pub(crate) struct Mistake {
     help: String,
 }
 
-/// The scenario for files, each given by name and text, and warnings about them. Later files override earlier ones.
+/// The scenario for files, each given by name and text, and warnings about them. Later files override earlier
+/// ones.
 ///
 /// # Errors
 /// If a file is malformed, the system would refuse a value, or the system is neither given nor evident.

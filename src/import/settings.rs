@@ -104,7 +104,8 @@ impl Setting {
         section.is_some_and(|section| section.is_empty() || section.ends_with('.'))
     }
 
-    /// Whether its key is one slip away from this normalised name. Short names have neighbours that are no slips.
+    /// Whether its key is one slip away from this normalised name. Short names have neighbours that are no
+    /// slips.
     fn is_mistyped(&self, name: &str) -> bool {
         let (own, name) = (self.last().trim_start_matches("etcd-"), last(name));
         name.len() >= 12 && own.len().abs_diff(name.len()) <= 1 && strsim::osa_distance(own, name) == 1
@@ -242,7 +243,8 @@ impl Settings {
             .collect()
     }
 
-    /// The number of servers that a chart or an operator starts, by the first of these whole keys that has one.
+    /// The number of servers that a chart or an operator starts, by the first of these whole keys that has
+    /// one.
     pub(super) fn replicas(&self, keys: &[&str]) -> Option<Value<u64>> {
         keys.iter().find_map(|key| {
             let setting = self.own().filter(|it| it.name == *key).last()?;
@@ -307,7 +309,8 @@ impl Settings {
         self.take(key).map(drop)
     }
 
-    /// The setting with this key that counts: that of the last file, and there the member's own before a shared one.
+    /// The setting with this key that counts: that of the last file, and there the member's own before a
+    /// shared one.
     fn take(&mut self, key: &str) -> Result<Option<&Setting>, Mistake> {
         let mut found = self.read_as(key)?;
         // `--name=$NAME` stands for the variable.
@@ -367,7 +370,8 @@ impl Settings {
         Ok(found)
     }
 
-    /// Refuses a configuration within a value that could not be read: the default would silently take the place of its setting.
+    /// Refuses a configuration within a value that could not be read: the default would silently take the
+    /// place of its setting.
     fn refuse_embedded(&self, key: &str) -> Result<(), Mistake> {
         let word = normalised(last(key));
         let has_word = |setting: &&Setting| {

@@ -1,7 +1,8 @@
 //! From outages, campaigns and failed writes to the faults behind them.
 //!
-//! One fault may leave several of these: a leader that is cut off is replaced, campaigns in vain, and deposes its successor when it is
-//! back. Faults name their target by its role, since the members of a run lead in another order than the real ones.
+//! One fault may leave several of these: a leader that is cut off is replaced, campaigns in vain, and deposes
+//! its successor when it is back. Faults name their target by its role, since the members of a run lead in
+//! another order than the real ones.
 
 use super::{duration, rounded};
 use serde::Serialize;
@@ -16,7 +17,8 @@ const BEFORE: u64 = 4;
 const BETWEEN: u64 = 10;
 const AFTER: u64 = 12;
 
-/// Faults end after this many election timeouts. Stalls may last for [`LONGEST_STALL`], which no timers ride out.
+/// Faults end after this many election timeouts. Stalls may last for [`LONGEST_STALL`], which no timers ride
+/// out.
 const LONGEST: u64 = 20;
 const LONGEST_STALL: Duration = Duration::from_secs(100);
 
@@ -265,7 +267,8 @@ impl<'a> Reader<'a> {
             Cause::Link | Cause::Unknown => Kind::Link,
             _ => return None,
         };
-        // A member campaigns about one and a half timeouts after the cut, and for the last time half a timeout before its end.
+        // A member campaigns about one and a half timeouts after the cut, and for the last time half a
+        // timeout before its end.
         let lead = Duration::from_millis(self.timeout.nanos() * 3 / 2_000_000);
         let length = rounded(row.length).saturating_add(self.timeout.saturating_mul(2));
         let mut fault = self.fault(kind, (row.from, lead), length, &row.why);

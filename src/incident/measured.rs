@@ -11,8 +11,8 @@ const LONGEST: Duration = Duration::from_secs(3_600);
 
 /// The syncs of these members as those of one disk; `None` if there were none.
 ///
-/// The last bucket has no upper bound, and is taken to end at twice its lower one. A member whose buckets differ from those of the first
-/// is counted in the buckets that hold its upper bounds.
+/// The last bucket has no upper bound, and is taken to end at twice its lower one. A member whose buckets
+/// differ from those of the first is counted in the buckets that hold its upper bounds.
 pub(super) fn flushes(members: &[&Metrics]) -> Option<MeasuredFlushes> {
     let bounds = members.first()?.syncs.iter().filter_map(|it| Some(duration(it.up_to?.micros())));
     let mut buckets: Vec<(Duration, u64)> =

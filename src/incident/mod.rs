@@ -1,8 +1,9 @@
 //! Simulates the cluster that `squall diagnose` has found in logs and metrics.
 //!
-//! `faults` infers what happened to the members, and `scenario` writes it down with the cluster's settings and its `measured` disks. A
-//! [`Forecast`] says how many needless elections those disks cause. A [`Recurrence`] says whether the faults bring the symptom back, and
-//! **only then what would have helped**: advice from a scenario that misses the incident would be advice for another one.
+//! `faults` infers what happened to the members, and `scenario` writes it down with the cluster's settings
+//! and its `measured` disks. A [`Forecast`] says how many needless elections those disks cause. A
+//! [`Recurrence`] says whether the faults bring the symptom back, and **only then what would have helped**:
+//! advice from a scenario that misses the incident would be advice for another one.
 
 mod faults;
 mod forecast;
@@ -31,7 +32,8 @@ pub(crate) struct Incident<'a> {
 }
 
 impl<'a> Incident<'a> {
-    /// The incident of the cluster that the metrics are of, or else of the one that was longest without a leader.
+    /// The incident of the cluster that the metrics are of, or else of the one that was longest without a
+    /// leader.
     ///
     /// # Errors
     /// If the figures make no valid scenario.

@@ -58,8 +58,8 @@ impl Symptom {
         }
     }
 
-    /// Whether a run lost its leader about as often as the real cluster, and for about as long: within a factor of two, give or take an
-    /// election timeout.
+    /// Whether a run lost its leader about as often as the real cluster, and for about as long: within a
+    /// factor of two, give or take an election timeout.
     fn is_in(self, run: Self, timeout: Duration) -> bool {
         let is_near = |one: u64, other: u64, slack: u64| {
             one.max(other) <= one.min(other).saturating_mul(2).saturating_add(slack)

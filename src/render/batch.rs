@@ -1,6 +1,7 @@
 //! Summary of many runs.
 //!
-//! Only figures of each run are kept, so that a million seeds fit into memory, and the report of the first one that failed.
+//! Only figures of each run are kept, so that a million seeds fit into memory, and the report of the first
+//! one that failed.
 
 mod clients;
 mod document;

@@ -11,7 +11,8 @@ use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::fmt::Display;
 
-/// The table of a run's figures, with definitions wrapped to `room` characters. Features that the run did not use are left out.
+/// The table of a run's figures, with definitions wrapped to `room` characters. Features that the run did not
+/// use are left out.
 pub(super) fn table(report: &ExtendedReport, room: usize) -> Grid {
     let grid = Grid { right: vec![1], names: &["figure", "value", "definition"], ..Grid::default() };
     let mut table = Table { grid, room };

@@ -1,7 +1,7 @@
 //! Reports as JSON: one document for any number of runs.
 //!
-//! Only `host` depends on the machine. Times and durations are integers in nanoseconds; seeds are strings, since not every JSON reader keeps
-//! 64 bits.
+//! Only `host` depends on the machine. Times and durations are integers in nanoseconds; seeds are strings,
+//! since not every JSON reader keeps 64 bits.
 
 use super::batch::NotRun;
 use super::blame_json::{self, Blamed, Slow};

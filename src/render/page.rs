@@ -1,8 +1,9 @@
 //! The model of a document: headings, paragraphs and tables.
 //!
-//! **All forms of a report are made from the same blocks**, which `terminal`, `markdown` and `html` lay out. Charts need more data
-//! than the figures, such as each node's role over time; an observer of its own (`Timeline`) records them, only for a folder of reports.
-//! Charts use a palette for colour-blind readers, and also differ by height, pattern or label. Pages load nothing and have no scripts.
+//! **All forms of a report are made from the same blocks**, which `terminal`, `markdown` and `html` lay out.
+//! Charts need more data than the figures, such as each node's role over time; an observer of its own
+//! (`Timeline`) records them, only for a folder of reports. Charts use a palette for colour-blind readers,
+//! and also differ by height, pattern or label. Pages load nothing and have no scripts.
 
 use anstyle::{AnsiColor, Style};
 
@@ -161,7 +162,8 @@ impl Grid {
         self.rows.iter().map(Vec::len).max().unwrap_or(0)
     }
 
-    /// The names of the columns, and the first row of the body. The first row is the head if there is a line below it.
+    /// The names of the columns, and the first row of the body. The first row is the head if there is a line
+    /// below it.
     pub(super) fn head(&self) -> (Vec<String>, usize) {
         match self.rows.first().filter(|_| self.rules.contains(&1)) {
             Some(head) => (head.clone(), 1),

@@ -1,7 +1,8 @@
 //! Compares a number between two sets of runs, seed by seed.
 //!
-//! Chance affects two runs with the same seed alike, so the mean of their differences has a far narrower interval than the
-//! difference of the means. `advise`, `compare`, `diff` and `explain` all judge by these pairs.
+//! Chance affects two runs with the same seed alike, so the mean of their differences has a far narrower
+//! interval than the difference of the means. `advise`, `compare`, `diff` and `explain` all judge by these
+//! pairs.
 
 use squall_core::statistics::{Interval, is_above, mean};
 

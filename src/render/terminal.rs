@@ -129,7 +129,8 @@ fn broken(word: &str, width: usize) -> Vec<&str> {
     pieces
 }
 
-/// The width of each column if there is `room` for all: the widest gives way first, but only long words are broken.
+/// The width of each column if there is `room` for all: the widest gives way first, but only long words are
+/// broken.
 fn widths(grid: &Grid, room: usize) -> Vec<usize> {
     let columns = grid.columns();
     let longest = |column: usize, pieces: fn(&str) -> Vec<&str>| {

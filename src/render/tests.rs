@@ -40,8 +40,8 @@ fn reported(s: &Script, plan: &Plan, end: Time) -> Report {
     Report { evidence, ..Report::new(plan, &judges, outcome) }
 }
 
-/// Three nodes: n1 is elected at 200 ms, isolated from 500 ms on; n2 and n3 split their votes, n3 is elected at
-/// 900 ms. A client's command is done before, one after.
+/// Three nodes: n1 is elected at 200 ms, isolated from 500 ms on; n2 and n3 split their votes, n3 is elected
+/// at 900 ms. A client's command is done before, one after.
 fn leader_lost() -> Script {
     let mut s = Script::of(3);
     s.ms(180).wakes(1).writes(1, 1, Some(1)).campaigns(1, 1);

@@ -32,7 +32,8 @@ use std::collections::BTreeSet;
 /// Maximum number of rows in the tables of faults and elections.
 const SPANS: usize = 20;
 
-/// The report with all tables. Its last lines are the command that repeats a failed run, the verdict and the digest.
+/// The report with all tables. Its last lines are the command that repeats a failed run, the verdict and the
+/// digest.
 pub fn render(report: &Report, host: Option<&Host>, form: &Form<'_>) -> String {
     full(&report.clone().into(), host, form)
 }

@@ -14,7 +14,8 @@ pub(crate) fn short_mean(nanos: f64) -> String {
     short_ns(nanos.round().max(0.0) as u64)
 }
 
-/// The `most` longest periods by `length`, ordered by `start`. Of periods that are equally long the first ones stay.
+/// The `most` longest periods by `length`, ordered by `start`. Of periods that are equally long the first
+/// ones stay.
 pub(crate) fn longest<T, K: Ord>(
     all: impl IntoIterator<Item = T>,
     most: usize,

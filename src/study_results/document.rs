@@ -10,8 +10,8 @@ use squall_core::statistics::Missing;
 use squall_judges::report::Host;
 use squall_judges::report::format::{count, percent};
 
-/// The results as a JSON document. Only `host` depends on the machine. `each` has the values of single trials, for each cell and quantity; null
-/// where a trial did not show it.
+/// The results as a JSON document. Only `host` depends on the machine. `each` has the values of single
+/// trials, for each cell and quantity; null where a trial did not show it.
 pub fn json(results: &Results, host: Option<&Host>) -> String {
     #[derive(Serialize)]
     struct Document<'a> {

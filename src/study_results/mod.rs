@@ -1,7 +1,8 @@
 //! Studies: measurements of a scenario over many seeds and a grid of parameters.
 //!
-//! A [`Watch`] observes one trial and ends it once everything is measured. The [`Samples`] of a cell are the values of its trials, in the
-//! order of their seeds; [`Results`] are the figures over them. This module uses no files, threads or clocks.
+//! A [`Watch`] observes one trial and ends it once everything is measured. The [`Samples`] of a cell are the
+//! values of its trials, in the order of their seeds; [`Results`] are the figures over them. This module uses
+//! no files, threads or clocks.
 
 mod document;
 mod html;

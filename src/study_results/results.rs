@@ -1,10 +1,12 @@
 //! The results of a study.
 //!
-//! **An unfinished trial counts as longer than all others.** Percentiles include it, and a percentile that falls on one is unknown. The mean is
-//! unknown, too, since the finished trials alone would make it too short; instead there is a lower bound.
+//! **An unfinished trial counts as longer than all others.** Percentiles include it, and a percentile that
+//! falls on one is unknown. The mean is unknown, too, since the finished trials alone would make it too
+//! short; instead there is a lower bound.
 //!
-//! **A report contains the values of single trials**, so that two reports can be compared seed by seed. To keep files small there are at most
-//! 300,000 values, or 20 seeds for each cell; the folder of cells has all samples.
+//! **A report contains the values of single trials**, so that two reports can be compared seed by seed. To
+//! keep files small there are at most 300,000 values, or 20 seeds for each cell; the folder of cells has all
+//! samples.
 
 use super::quantity::{Kind, Quantity, TOTAL, quantities};
 use super::samples::Samples;
@@ -76,10 +78,11 @@ pub struct Figures {
     pub quantity: Quantity,
     /// Number of trials that showed it.
     pub count: u64,
-    /// Their mean; for yes or no the share of yes. None for times and counts if some trials did not show it: those that did are the short
-    /// ones.
+    /// Their mean; for yes or no the share of yes. None for times and counts if some trials did not show it:
+    /// those that did are the short ones.
     pub mean: Option<f64>,
-    /// Lower bound of the mean total time if some trials are unfinished: these count as the longest finished one.
+    /// Lower bound of the mean total time if some trials are unfinished: these count as the longest finished
+    /// one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub mean_at_least: Option<f64>,
     /// Lower end of the mean's 95 % confidence interval.
@@ -89,8 +92,9 @@ pub struct Figures {
     /// Why there is no interval.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub no_interval: Option<Missing>,
-    /// [`PERCENTILES`] by nearest rank. Trials that did not show the quantity count as greater than all others; a percentile that falls on one is
-    /// none, as is one beyond which there is no trial. Empty for yes or no.
+    /// [`PERCENTILES`] by nearest rank. Trials that did not show the quantity count as greater than all
+    /// others; a percentile that falls on one is none, as is one beyond which there is no trial. Empty for
+    /// yes or no.
     pub percentiles: Vec<Option<u64>>,
     /// Lower end of the median's 95 % confidence interval; none for yes or no.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -100,8 +104,8 @@ pub struct Figures {
     pub p50_high: Option<f64>,
     /// The greatest value; none if some trial did not show the quantity.
     pub max: Option<u64>,
-    /// The distribution of a time, for charts: times in order, each with the number of trials that took longer. The last one leaves those that
-    /// did not show it.
+    /// The distribution of a time, for charts: times in order, each with the number of trials that took
+    /// longer. The last one leaves those that did not show it.
     #[serde(skip)]
     pub steps: Vec<(u64, u64)>,
 }

@@ -62,8 +62,8 @@ impl Samples {
         &self.key
     }
 
-    /// At most `trials` of these samples, with the key that the cell has in a study of that size. None if some would be cut off and it is unknown
-    /// which of them panicked.
+    /// At most `trials` of these samples, with the key that the cell has in a study of that size. None if
+    /// some would be cut off and it is unknown which of them panicked.
     pub fn first(mut self, trials: u64, key: String) -> Option<Self> {
         if trials < self.trials {
             if self.panicked > 0 {

@@ -49,13 +49,14 @@ fn the_basic_scenarios_hold() {
         assert!(failed.is_empty(), "{name}: {failed:?}");
         let missed: Vec<_> =
             report.expectations.iter().filter(|expected| expected.verdict != Judgement::Held).collect();
-        // In Raft without pre-votes, a node that returns from a minority disturbs the leader. Here a node that hears of a leader does not
-        // campaign.
+        // In Raft without pre-votes, a node that returns from a minority disturbs the leader. Here a node
+        // that hears of a leader does not campaign.
         assert_eq!(missed.len(), usize::from(name == "minority-partition"), "{name}: {missed:?}");
     }
 }
 
-/// It knows what was decided before it crashed, so it is not sent the whole log, although the log has another leader by then.
+/// It knows what was decided before it crashed, so it is not sent the whole log, although the log has another
+/// leader by then.
 #[test]
 fn a_server_that_restarts_is_sent_what_it_lacks() {
     let text = r#"(format: 1, name: "x", duration: "8s", seed: 1,
@@ -120,8 +121,8 @@ fn two_processes_make_the_same_runs_and_none_breaks_a_rule() {
     assert_eq!(results(), results());
 }
 
-/// A follower lacks a megabyte, more than fits into a frame, and its link is slow. It catches up at the speed of the link. Heartbeats get
-/// through meanwhile, so the leader stays.
+/// A follower lacks a megabyte, more than fits into a frame, and its link is slow. It catches up at the speed
+/// of the link. Heartbeats get through meanwhile, so the leader stays.
 #[test]
 fn a_log_comes_over_a_thin_line() {
     let report = report(&shipped("snapshots/by-log"));

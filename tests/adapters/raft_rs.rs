@@ -124,7 +124,8 @@ fn what_it_can_not_express_is_told_at_its_place() {
     assert!(read_for(&text.replace(", bug: AckBeforeFlush", ""), Some(Implementation::Squall)).is_ok());
 }
 
-/// Random runs of all that it can express, except for known bugs: lease reads, and priorities in the first term.
+/// Random runs of all that it can express, except for known bugs: lease reads, and priorities in the first
+/// term.
 #[test]
 fn random_runs_hold() {
     let text = fs::read_to_string("scenarios/profiles/quick.ron").expect("a profile");

@@ -167,7 +167,8 @@ macro_rules! unnameable {
     };
 }
 
-/// The enum has these variants. Without `_` they are all that it has, and it can be matched without a wildcard.
+/// The enum has these variants. Without `_` they are all that it has, and it can be matched without a
+/// wildcard.
 macro_rules! variants {
     (
         $([$($generics:tt)*])? enum $type:ty {

@@ -66,7 +66,8 @@ fn the_front_is_one_and_the_present_setting_is_marked() {
         assert_eq!(is(it, "on_front"), on_front, "{it}");
         assert!(it["trials"] == 12 || it["trials"] == 10, "{it}");
         assert_eq!(is(it, "follows_rule"), rule(it), "{it}");
-        // The interval of a mean needs more seeds. An event that never happened is bounded by the rule of three.
+        // The interval of a mean needs more seeds. An event that never happened is bounded by the rule of
+        // three.
         assert!(it["without_interval"].is_null(), "{it}");
         assert_eq!(it["needless_interval"].is_null(), needless > 0.0, "{it}");
     }
@@ -103,7 +104,8 @@ fn the_present_setting_is_held_against_the_front() {
     assert!(text.contains("at most "), "nothing happened without need, which is no proof: {text}");
 }
 
-/// Short timers do best after a crash. Here processes often pause, for less time than a follower waits, and that costs no leader.
+/// Short timers do best after a crash. Here processes often pause, for less time than a follower waits, and
+/// that costs no leader.
 const PAUSES: &str = r#"(
     format: 1, name: "pauses", duration: "5s",
     cluster: (voters: 3),
@@ -318,7 +320,8 @@ fn a_change_that_keeps_a_fault_from_happening_does_not_help() {
     );
 }
 
-/// The advice for the scenario that `squall from` makes of these settings, with this fault in place of its own.
+/// The advice for the scenario that `squall from` makes of these settings, with this fault in place of its
+/// own.
 fn deployment(settings: &str, fault: Option<&str>, more: &[&str]) -> Value {
     let (_folder, file) = written(settings);
     let scenario = stdout(&squall(["from", &file]));

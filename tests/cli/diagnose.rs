@@ -1,4 +1,5 @@
-//! `squall diagnose`. The logs are lines of a real etcd whose leader's disk hung. The rules are tested in `crates/logs`.
+//! `squall diagnose`. The logs are lines of a real etcd whose leader's disk hung. The rules are tested in
+//! `crates/logs`.
 
 use super::{exits, path, squall, stderr, stdout, written};
 use std::fs::{self, File};

@@ -28,7 +28,8 @@ fn incident(logs: &str) -> (String, Value) {
     (fs::read_to_string(out).expect("a scenario"), recurrence)
 }
 
-/// The scrape of a member that has run for a day, with the syncs up to 2 ms, and in the buckets from 0.512, 1.024 and 2.048 s on.
+/// The scrape of a member that has run for a day, with the syncs up to 2 ms, and in the buckets from 0.512,
+/// 1.024 and 2.048 s on.
 fn scrape(fast: u64, slow: [u64; 3]) -> String {
     let bounds = ["0.002", "0.512", "1.024", "2.048", "4.096", "+Inf"];
     let sums = [fast, 0]

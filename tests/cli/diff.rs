@@ -187,7 +187,8 @@ fn a_run_that_passed_and_fails_is_a_regression_with_any_number_of_seeds() {
 #[test]
 fn pairs_show_what_luck_would_hide_and_a_little_is_tolerated() {
     let bench = Bench::new();
-    // The range of timeouts is 0.1 % wider. The random numbers are the same, so each timeout is a little longer.
+    // The range of timeouts is 0.1 % wider. The random numbers are the same, so each timeout is a little
+    // longer.
     let old = bench.runs("a", &scenario("x", (150, 1000), ""), "0..30");
     let new = bench.runs("b", &scenario("x", (150, 1001), ""), "0..30");
     exits(&diff(&old, &new, &[]), 3);

@@ -229,7 +229,8 @@ fn a_scenario_that_changes_while_it_runs_is_still_deterministic() {
     exits(&child.wait_with_output().expect("it ends"), 0);
 }
 
-/// Without `--out` the program chooses the folder. A changed study reuses it, and keeps the results that are still valid.
+/// Without `--out` the program chooses the folder. A changed study reuses it, and keeps the results that are
+/// still valid.
 #[test]
 fn a_study_that_was_edited_goes_on_in_its_folder() {
     let folder = tempfile::tempdir().expect("a folder");

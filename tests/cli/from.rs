@@ -4,7 +4,8 @@ use super::{common, exits, path, squall, stderr, stdout, written};
 use std::fs;
 use std::process::Output;
 
-/// Voters, heartbeat, election timeouts and pre-vote of the scenario that a command printed, and of the nodes that differ.
+/// Voters, heartbeat, election timeouts and pre-vote of the scenario that a command printed, and of the nodes
+/// that differ.
 #[track_caller]
 fn cluster(output: &Output) -> String {
     exits(output, 0);

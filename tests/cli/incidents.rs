@@ -1,4 +1,5 @@
-//! The incidents of real systems: each shows its symptom, its cure removes it, and the guide has what they measure.
+//! The incidents of real systems: each shows its symptom, its cure removes it, and the guide has what they
+//! measure.
 
 use super::{common, exits, path, squall, stderr, stdout};
 use regex::Regex;
@@ -68,7 +69,8 @@ fn incidents_are_found_by_symptom_cause_and_system() {
     assert!(stderr(&output).contains("duplicate writes"), "{}", stderr(&output));
 }
 
-/// Runs a plan, which has to hold its own expectations. Returns for each seed whether the symptom showed, and the evidence.
+/// Runs a plan, which has to hold its own expectations. Returns for each seed whether the symptom showed, and
+/// the evidence.
 fn observe(mut plan: Plan, symptom: &Expectation) -> Vec<(bool, String)> {
     plan.expectations.push(*symptom);
     let run = |seed| {

@@ -287,7 +287,8 @@ fn commands_that_run_something_take_the_implementation() {
     }
 }
 
-/// After a request for votes its sender may send other messages, and the request may cause more than its answer.
+/// After a request for votes its sender may send other messages, and the request may cause more than its
+/// answer.
 #[test]
 fn what_became_of_each_request_for_votes_is_told() {
     let asks = |file: &str, name: &str, span: &str| {

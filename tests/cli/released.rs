@@ -352,7 +352,8 @@ fn keys(value: &Value, place: &str, all: &mut BTreeSet<String>) {
     all.insert(format!("{place} {kind}"));
 }
 
-/// Whether a key is among those of a document. A null in its place or above it counts: that is a figure that a run lacks.
+/// Whether a key is among those of a document. A null in its place or above it counts: that is a figure that
+/// a run lacks.
 fn has_key(all: &BTreeSet<String>, key: &str) -> bool {
     let is_null = |(end, _): (usize, &str)| all.contains(&format!("{} null", &key[..end]));
     all.contains(key) || key.match_indices(['.', '[', ' ']).any(is_null)

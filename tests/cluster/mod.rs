@@ -1,10 +1,11 @@
-//! A cluster in memory for tests of the Raft core. Messages stay in flight until the test delivers or drops them, disks
-//! flush when the test says so, and time advances only then. What happens can be written to a transcript.
+//! A cluster in memory for tests of the Raft core. Messages stay in flight until the test delivers or drops
+//! them, disks flush when the test says so, and time advances only then. What happens can be written to a
+//! transcript.
 //!
-//! The cluster also checks that replicas keep the rules of their interface: writes are numbered from 1 without gaps, a
-//! send names no write that is durable already, entries are applied once and in order, and after a wake the next
-//! deadline lies in the future. The state machine is the list of all applied entries, and a snapshot is that list in
-//! wire form.
+//! The cluster also checks that replicas keep the rules of their interface: writes are numbered from 1
+//! without gaps, a send names no write that is durable already, entries are applied once and in order, and
+//! after a wake the next deadline lies in the future. The state machine is the list of all applied entries,
+//! and a snapshot is that list in wire form.
 
 use squall::ids::{Index, NodeId, NodeSet, RequestId, Term, WriteId};
 use squall::raft::RaftSoftware;

@@ -389,8 +389,8 @@ fn the_first_leader_is_the_one_that_was_chosen() {
     }
 }
 
-/// Paper, figure 7: whoever of (a) to (f) and the candidate at the top wins, all logs end as its log, and no rule is broken. The logs of
-/// one term share their prefixes there.
+/// Paper, figure 7: whoever of (a) to (f) and the candidate at the top wins, all logs end as its log, and no
+/// rule is broken. The logs of one term share their prefixes there.
 #[test]
 fn logs_from_before_the_run_converge() {
     let terms = |text: &str| text.chars().map(|c| Term(u64::from(c) - u64::from('0'))).collect();

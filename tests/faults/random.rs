@@ -158,7 +158,8 @@ fn anything(seed: u64) -> Plan {
     plan
 }
 
-/// Storms and targets drawn and bound in a run, written down as scripted faults, give the same run to the last record.
+/// Storms and targets drawn and bound in a run, written down as scripted faults, give the same run to the
+/// last record.
 #[test]
 #[ignore = "slow"]
 fn whatever_happens_can_be_scripted() {

@@ -1,7 +1,7 @@
 //! Random runs catch every planted bug.
 //!
-//! Hunting for all takes minutes, but one failing seed proves as much. So `tests/caught.txt` keeps a seed for each bug and profile, and
-//! a hunt begins only if that seed passes. `UPDATE=1 cargo test` rewrites the file.
+//! Hunting for all takes minutes, but one failing seed proves as much. So `tests/caught.txt` keeps a seed for
+//! each bug and profile, and a hunt begins only if that seed passes. `UPDATE=1 cargo test` rewrites the file.
 
 use crate::common::path;
 use crate::hunt::{planted, shipped};

@@ -17,8 +17,8 @@ impl Extremes {
         from[self.below(from.len() as u64) as usize]
     }
 
-    /// A range between two of these, which are in order. Mostly the first and the last are left out: with them nearly
-    /// every profile would be refused, for one reason each.
+    /// A range between two of these, which are in order. Mostly the first and the last are left out: with
+    /// them nearly every profile would be refused, for one reason each.
     fn range(&mut self, from: &[&str], quoted: bool) -> String {
         let from = if self.below(5) == 0 || from.len() < 3 { from } else { &from[1..from.len() - 1] };
         let places = [(); 2].map(|()| self.below(from.len() as u64) as usize);

@@ -31,9 +31,10 @@ fn scripted(profile: &squall::plan::Profile, seed: u64) -> Result<Vec<Drawn>, St
     }
 }
 
-/// A thousand runs. Most are of `quick`, whose runs are a third as long; the others are there for what it does not draw: every shape of
-/// partition, flapping links, wiped disks, logs of different lengths, timeouts near the delays, a hundred faults and more in a run. No run
-/// is cut short, since a small early difference may show only at the end.
+/// A thousand runs. Most are of `quick`, whose runs are a third as long; the others are there for what it
+/// does not draw: every shape of partition, flapping links, wiped disks, logs of different lengths, timeouts
+/// near the delays, a hundred faults and more in a run. No run is cut short, since a small early difference
+/// may show only at the end.
 #[test]
 #[ignore = "slow"]
 fn whatever_is_drawn_can_be_scripted() {

@@ -208,7 +208,8 @@ fn ten_entries_take_at_most_42_requests() {
             lab.require(came, "all apply it");
         }
         let sent = lab.traffic().0 - before;
-        // Three servers; one round for each entry, one for the last commit, and three for heartbeats in between.
+        // Three servers; one round for each entry, one for the last commit, and three for heartbeats in
+        // between.
         lab.require(sent <= (ENTRIES + 1 + 3) * 3, &format!("{sent} requests for ten entries"));
     });
 }

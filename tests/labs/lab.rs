@@ -1,5 +1,5 @@
-//! A cluster in a student's hands: servers are cut off and linked again, crash and start, and are given commands whether
-//! they lead or not. Virtual time passes only where a case lets it.
+//! A cluster in a student's hands: servers are cut off and linked again, crash and start, and are given
+//! commands whether they lead or not. Virtual time passes only where a case lets it.
 
 use squall::ids::{Index, NodeId, Term};
 use squall::plan::Plan;
@@ -87,7 +87,8 @@ impl Setting {
 pub(crate) struct Watch {
     judges: Judges,
     nodes: Vec<Node>,
-    /// The term of every entry that was ever applied. That all servers apply the same is for the checkers to see.
+    /// The term of every entry that was ever applied. That all servers apply the same is for the checkers to
+    /// see.
     chain: BTreeMap<Index, Term>,
     accepted: Option<(Index, Term)>,
     requests: u64,
@@ -338,7 +339,8 @@ impl Lab<'_> {
         self.applied(entry) >= servers
     }
 
-    /// Offers a new command to the leader for up to ten seconds, until enough servers have applied it. Returns its place in the log.
+    /// Offers a new command to the leader for up to ten seconds, until enough servers have applied it.
+    /// Returns its place in the log.
     pub(crate) fn agree(&mut self, servers: usize) -> Index {
         let end = self.now() + Duration::from_secs(10);
         while self.now() < end {

@@ -107,8 +107,8 @@ fn any_server(lab: &mut Lab<'_>) -> NodeId {
     servers[lab.draw(servers.len() as u64) as usize]
 }
 
-/// A thousand times a leader gets a command and crashes before long, so that entries of many terms are left behind on
-/// some servers and not on others (figure 8).
+/// A thousand times a leader gets a command and crashes before long, so that entries of many terms are left
+/// behind on some servers and not on others (figure 8).
 #[test]
 fn figure_8_for_a_thousand_rounds() {
     Setting::of(5).each(0..40, |lab| {
@@ -134,7 +134,8 @@ fn figure_8(lab: &mut Lab<'_>) {
     }
 }
 
-/// The same with leaders that are cut off rather than crashed, so that they keep what nobody else has heard of.
+/// The same with leaders that are cut off rather than crashed, so that they keep what nobody else has heard
+/// of.
 #[test]
 fn figure_8_over_unreliable_links_for_a_thousand_rounds() {
     for (network, raft) in [(UNRELIABLE, ""), (LONG_REORDERING, r#"election_timeout: ("500ms", "1s"),"#)] {
@@ -166,7 +167,8 @@ fn figure_8_cut_off(lab: &mut Lab<'_>) {
     }
 }
 
-/// These cases do detect the bug of figure 8: if leaders commit old entries by counting, those entries get lost.
+/// These cases do detect the bug of figure 8: if leaders commit old entries by counting, those entries get
+/// lost.
 #[test]
 fn figure_8_goes_wrong_where_old_entries_are_committed_by_counting() {
     let bug = Some(Bug::CommitOldTermByCount);
@@ -186,7 +188,8 @@ struct Clients {
 }
 
 impl Clients {
-    /// Each client checks on its command, or offers a new one to all servers and trusts the last that accepts it.
+    /// Each client checks on its command, or offers a new one to all servers and trusts the last that accepts
+    /// it.
     fn act(&mut self, lab: &mut Lab<'_>) {
         for (entry, waited) in self.under_way.iter_mut().zip(&mut self.waited) {
             match *entry {

@@ -114,7 +114,8 @@ pub fn members(twin: &Twin<'_>, by: Time) -> Members {
     members
 }
 
-/// Whether a node has no say at the end, since its disk was lost or is beyond recovery, or its software panicked.
+/// Whether a node has no say at the end, since its disk was lost or is beyond recovery, or its software
+/// panicked.
 fn is_lost(twin: &Twin<'_>, node: NodeId) -> bool {
     let tells = |record: &Record| match record.body {
         Body::Booted { blank, .. } => Some(blank),

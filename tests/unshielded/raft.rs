@@ -18,7 +18,8 @@ pub(super) enum Mistake {
 
 pub(super) struct PlainRaft(pub(super) Option<Mistake>);
 
-/// Each message is the sender's term, three numbers, and perhaps entries. A reply has the kind after its request.
+/// Each message is the sender's term, three numbers, and perhaps entries. A reply has the kind after its
+/// request.
 const KINDS: [Function; 6] = [
     Function::PreVote,
     Function::PreVoteReply,

@@ -32,7 +32,8 @@ impl ActionKind {
     }
 }
 
-/// The table of kinds of faults: number in the digest, name in records, noun for one such fault, and its course.
+/// The table of kinds of faults: number in the digest, name in records, noun for one such fault, and its
+/// course.
 macro_rules! kinds {
     ($($(#[$about:meta])* $kind:ident = $number:literal, $name:literal, $noun:literal, $course:ident;)*) => {
         /// The kinds of faults. Flapping links count as partitions.

@@ -15,9 +15,11 @@ listed! {
         LogMatching,
         /// No two nodes commit or apply different entries at the same index (figure 3: State Machine Safety).
         CommittedChain,
-        /// Until a node restarts, its commit index never decreases, and it applies every index once and in order.
+        /// Until a node restarts, its commit index never decreases, and it applies every index once and in
+        /// order.
         CommitOrder,
-        /// An entry that was committed in some term is in the log of the leader of every later term (figure 3).
+        /// An entry that was committed in some term is in the log of the leader of every later term (figure
+        /// 3).
         LeaderCompleteness,
         /// A node does not forget a term or vote that it has sent, and its term never decreases.
         TermAndVote,
@@ -27,19 +29,20 @@ listed! {
         DurableCommit,
         /// A write that was acknowledged to a client is never undone.
         AcknowledgedWrites,
-        /// A client's operation takes effect at most once, however often it is repeated, and by the same entry on all nodes
-        /// (thesis, section 6.3). Examined where clients may repeat commands.
+        /// A client's operation takes effect at most once, however often it is repeated, and by the same
+        /// entry on all nodes (thesis, section 6.3). Examined where clients may repeat commands.
         ExactlyOnce,
-        /// The operations on each key can be put in an order in which each finds what the one before it has left, and none
-        /// comes after one that began only when it was over. Examined where there are clients.
+        /// The operations on each key can be put in an order in which each finds what the one before it has
+        /// left, and none comes after one that began only when it was over. Examined where there are clients.
         Linearizability,
-        /// A node accepts no message that its sender may never send: from a client posing as a node, a node posing as a
-        /// client, or an unknown machine. Examined where there are such messages.
+        /// A node accepts no message that its sender may never send: from a client posing as a node, a node
+        /// posing as a client, or an unknown machine. Examined where there are such messages.
         Access,
-        /// A guest implementation does not panic. Reported only if it does. A panic of Squall's own Raft ends the run.
+        /// A guest implementation does not panic. Reported only if it does. A panic of Squall's own Raft ends
+        /// the run.
         SoundImplementation,
-        /// A node goes by the members that its log and its snapshot name, and a snapshot names those as of its last entry
-        /// (thesis, section 4.1). Reported only where members change.
+        /// A node goes by the members that its log and its snapshot name, and a snapshot names those as of
+        /// its last entry (thesis, section 4.1). Reported only where members change.
         Members,
     }
 }

@@ -1,13 +1,14 @@
 //! The event queue of a run.
 //!
-//! Events come out by time, then class, then order of insertion. The caller chooses the class; at the same instant
-//! lower classes come first. No two events compare equal, so the order never depends on the queue's implementation.
+//! Events come out by time, then class, then order of insertion. The caller chooses the class; at the same
+//! instant lower classes come first. No two events compare equal, so the order never depends on the queue's
+//! implementation.
 //!
-//! The queue is a calendar of pages, each divided into moments. Most events are due within a few milliseconds, and go
-//! unsorted to their moment on the open page. A moment is sorted when its turn comes. Events on later pages wait, also
-//! unsorted, until their page is opened. Events beyond the last page wait in a heap, and so do those added to the
-//! current moment. So an event costs about the same as long as all fit the cache, while in a single heap the cost grows
-//! with each doubling.
+//! The queue is a calendar of pages, each divided into moments. Most events are due within a few
+//! milliseconds, and go unsorted to their moment on the open page. A moment is sorted when its turn comes.
+//! Events on later pages wait, also unsorted, until their page is opened. Events beyond the last page wait in
+//! a heap, and so do those added to the current moment. So an event costs about the same as long as all fit
+//! the cache, while in a single heap the cost grows with each doubling.
 
 use crate::time::Time;
 use std::cmp::Reverse;
@@ -28,8 +29,8 @@ const CLASS_SHIFT: u32 = 60;
 ///
 /// - `current` holds the remaining events of the moment before `next_moment`, the earliest last. `late` holds
 ///   events that were added to that moment, or to an earlier one, after it was sorted.
-/// - `moments` holds the events of the open page from `next_moment` on, `pages` those of the pages after it, and `far`
-///   all later ones.
+/// - `moments` holds the events of the open page from `next_moment` on, `pages` those of the pages after it,
+///   and `far` all later ones.
 #[derive(Debug)]
 pub struct Queue<E> {
     current: Vec<Entry<E>>,
@@ -142,8 +143,8 @@ impl Places {
     }
 }
 
-/// The entries of all places, as one linked list for each place, with the last insertion first. The link that was freed
-/// last is reused first, since it is still in the cache.
+/// The entries of all places, as one linked list for each place, with the last insertion first. The link that
+/// was freed last is reused first, since it is still in the cache.
 #[derive(Debug)]
 struct Lists<E> {
     links: Vec<Link<E>>,

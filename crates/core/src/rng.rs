@@ -1,9 +1,9 @@
 //! Named random streams, and the sampling functions that Squall needs.
 //!
-//! Each purpose has its own ChaCha8 stream: every directed link, disk, replica and client, named by a label, a key and
-//! an epoch. So removing a fault from a run leaves all other streams as they were. A decision draws a *fixed number of
-//! words*, whatever the rates; everything else is derived from those words. The sampling functions are our own because
-//! those of a library may change between releases, and a digest must not.
+//! Each purpose has its own ChaCha8 stream: every directed link, disk, replica and client, named by a label,
+//! a key and an epoch. So removing a fault from a run leaves all other streams as they were. A decision draws
+//! a *fixed number of words*, whatever the rates; everything else is derived from those words. The sampling
+//! functions are our own because those of a library may change between releases, and a digest must not.
 
 mod histogram;
 
@@ -36,8 +36,8 @@ struct Source {
 }
 
 impl Stream {
-    /// The stream of `seed` for one purpose: `label` names what draws from it, `key` which one of several, and `epoch`
-    /// which of its starts.
+    /// The stream of `seed` for one purpose: `label` names what draws from it, `key` which one of several,
+    /// and `epoch` which of its starts.
     pub fn new(seed: u64, label: &str, key: u64, epoch: u64) -> Self {
         Self { seed, number: number(label, key, epoch), position: 0, source: None }
     }
@@ -119,8 +119,8 @@ fn number(label: &str, key: u64, epoch: u64) -> u64 {
     }
 }
 
-/// Many words derived from one, for choices of variable size that may draw only one word of their stream. This is the
-/// generator SplitMix64 (Steele, Lea and Flood 2014).
+/// Many words derived from one, for choices of variable size that may draw only one word of their stream.
+/// This is the generator SplitMix64 (Steele, Lea and Flood 2014).
 #[derive(Clone, Copy, Debug)]
 pub struct Expansion(u64);
 
@@ -139,8 +139,8 @@ impl Expansion {
     }
 }
 
-/// Maps a word to `0..bound`, by multiply and shift (Lemire 2019, without the rejection: the bias is below `bound /
-/// 2^64`).
+/// Maps a word to `0..bound`, by multiply and shift (Lemire 2019, without the rejection: the bias is below
+/// `bound / 2^64`).
 ///
 /// # Panics
 /// If `bound` is 0.
@@ -154,7 +154,8 @@ fn unit(word: u64) -> f64 {
     (word >> 11) as f64 / (1_u64 << 53) as f64
 }
 
-/// Maps a word to an integer from `least` to `most`, with all orders of magnitude equally likely. Rounds down.
+/// Maps a word to an integer from `least` to `most`, with all orders of magnitude equally likely. Rounds
+/// down.
 ///
 /// # Panics
 /// If `least` is 0 or above `most`.
@@ -210,8 +211,8 @@ impl Rate {
         word < self.0
     }
 
-    /// Whether `part` of `whole` is at least this rate. Rates are written as decimals and stored in binary, to 53 bits,
-    /// so a difference of that rounding is ignored.
+    /// Whether `part` of `whole` is at least this rate. Rates are written as decimals and stored in binary,
+    /// to 53 bits, so a difference of that rounding is ignored.
     pub fn is_reached(self, part: u64, whole: u64) -> bool {
         u128::from(part) << 64 >= u128::from(self.0.saturating_sub(Self::ROUNDING)) * u128::from(whole)
     }
@@ -237,7 +238,8 @@ impl fmt::Display for Rate {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let value = self.as_f64();
         let fits = |text: &String| text.parse().is_ok_and(|value| Self::new(value) == Some(*self));
-        // The nearest decimal may lie just below, and rates are rounded down. So the one above it is tried too.
+        // The nearest decimal may lie just below, and rates are rounded down. So the one above it is tried
+        // too.
         let shortest = (0..=19)
             .flat_map(|decimals: usize| {
                 let step = 1.0 / 10_u64.pow(decimals as u32) as f64;

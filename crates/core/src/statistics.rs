@@ -1,13 +1,13 @@
-//! Confidence intervals for what was estimated from some runs, and tests whether luck explains a difference. All of
-//! them are functions of the samples alone. Floats are fine here: these are figures for people, and no record depends
-//! on them.
+//! Confidence intervals for what was estimated from some runs, and tests whether luck explains a difference.
+//! All of them are functions of the samples alone. Floats are fine here: these are figures for people, and no
+//! record depends on them.
 //!
-//! The methods are those that were right most often for figures of real runs, which are skewed, with ties, and mostly
-//! zero. `tests/statistics.rs` shows how often they hold.
+//! The methods are those that were right most often for figures of real runs, which are skewed, with ties,
+//! and mostly zero. `tests/statistics.rs` shows how often they hold.
 //!
-//! - **Means** have Student's t interval with Hall's correction for skewness. For real figures it holds as often as the
-//!   bootstrap-t, and more often than the plain t, BCa and the percentile bootstrap. With fewer than 100 runs no method
-//!   holds as often as it claims, since a few runs with split votes decide the mean.
+//! - **Means** have Student's t interval with Hall's correction for skewness. For real figures it holds as
+//!   often as the bootstrap-t, and more often than the plain t, BCa and the percentile bootstrap. With fewer
+//!   than 100 runs no method holds as often as it claims, since a few runs with split votes decide the mean.
 //! - **Paired differences** have the plain t interval. Where nothing changed there is no skewness to correct.
 //! - **Medians** have an interval by ranks, which holds for any distribution. So that is what ten runs get.
 
@@ -19,13 +19,13 @@ pub const Z_95: f64 = 1.959_963_985;
 /// The number that cover 99.99 %.
 pub const Z_9999: f64 = 3.890_591_886;
 
-/// The minimum number of samples for the interval of a mean. With fewer it would hold less often than claimed:
-/// something that happens in one of twenty or thirty runs, such as a split vote, occurs in too few of them. The median
-/// does not have this problem: see [`FEWEST_FOR_MEDIAN`].
+/// The minimum number of samples for the interval of a mean. With fewer it would hold less often than
+/// claimed: something that happens in one of twenty or thirty runs, such as a split vote, occurs in too few
+/// of them. The median does not have this problem: see [`FEWEST_FOR_MEDIAN`].
 pub const FEWEST: usize = 100;
 
-/// The minimum number of paired differences for the interval of their mean. Where nothing changed they are as often
-/// above 0 as below, whatever the distribution, so fewer suffice.
+/// The minimum number of paired differences for the interval of their mean. Where nothing changed they are as
+/// often above 0 as below, whatever the distribution, so fewer suffice.
 pub const FEWEST_PAIRS: usize = 10;
 
 /// The minimum number of samples for the interval of a median.
@@ -34,16 +34,16 @@ pub const FEWEST_FOR_MEDIAN: usize = 10;
 /// The minimum number of runs for the interval of a percentile.
 const FEWEST_RUNS: usize = 20;
 
-/// The minimum number of differences other than 0 before luck is ruled out. Five in the same direction happen by luck
-/// once in 32 times.
+/// The minimum number of differences other than 0 before luck is ruled out. Five in the same direction happen
+/// by luck once in 32 times.
 const FEWEST_CHANGES: usize = 6;
 
-/// The part of the samples' skewness for which the interval of their mean is corrected. With a full correction,
-/// intervals of distributions with two modes would hold more often than claimed.
+/// The part of the samples' skewness for which the interval of their mean is corrected. With a full
+/// correction, intervals of distributions with two modes would hold more often than claimed.
 const CORRECTED: f64 = 0.7;
 
-/// The lowest rates at which something happens at least once, twice or three times in `n` trials with a probability of
-/// 5 %, times `n`. For such rare events Wilson's interval begins too high.
+/// The lowest rates at which something happens at least once, twice or three times in `n` trials with a
+/// probability of 5 %, times `n`. For such rare events Wilson's interval begins too high.
 const RARE: [f64; 3] = [0.051_293, 0.355_362, 0.817_691];
 
 /// A range that contains the true value with some confidence.
@@ -89,10 +89,10 @@ impl Interval {
         self.low <= value && value <= self.high
     }
 
-    /// The interval of the rate of something that happened in `hits` of `trials`, at a confidence of `z` standard
-    /// deviations (Wilson's score interval). At 95 % rare events have exact bounds: if it never happened the upper end
-    /// is 3 over the trials (the rule of three), and if it happened up to three times the lower end is exact. Without
-    /// trials the interval is everything from 0 to 1.
+    /// The interval of the rate of something that happened in `hits` of `trials`, at a confidence of `z`
+    /// standard deviations (Wilson's score interval). At 95 % rare events have exact bounds: if it never
+    /// happened the upper end is 3 over the trials (the rule of three), and if it happened up to three times
+    /// the lower end is exact. Without trials the interval is everything from 0 to 1.
     pub fn of_rate(hits: u64, trials: u64, z: f64) -> Self {
         if trials == 0 {
             return Self { low: 0.0, high: 1.0 };
@@ -115,15 +115,16 @@ impl Interval {
         Self { low: low.max(0.0), high: high.min(1.0) }
     }
 
-    /// The 95 % interval of the mean of these samples, each from a seed of its own. `None` for fewer than [`FEWEST`]
-    /// samples, or if all are equal.
+    /// The 95 % interval of the mean of these samples, each from a seed of its own. `None` for fewer than
+    /// [`FEWEST`] samples, or if all are equal.
     pub fn of_mean(samples: &[u64]) -> Option<Self> {
         let values: Vec<f64> = samples.iter().map(|sample| *sample as f64).collect();
         Self::of_values(&values).map(Self::at_least_zero)
     }
 
-    /// The 95 % interval of the median of these samples, for any distribution. It lies between the samples of certain
-    /// ranks, interpolated where the rank is no integer. `None` for fewer than [`FEWEST_FOR_MEDIAN`] samples.
+    /// The 95 % interval of the median of these samples, for any distribution. It lies between the samples of
+    /// certain ranks, interpolated where the rank is no integer. `None` for fewer than [`FEWEST_FOR_MEDIAN`]
+    /// samples.
     pub fn of_median(samples: &[f64]) -> Option<Self> {
         if samples.len() < FEWEST_FOR_MEDIAN {
             return None;
@@ -142,16 +143,16 @@ impl Interval {
         })
     }
 
-    /// The 95 % interval of the mean of these differences, each between two runs with the same seed, by Student's t.
-    /// `None` for fewer than [`FEWEST_PAIRS`] differences, or if all are equal.
+    /// The 95 % interval of the mean of these differences, each between two runs with the same seed, by
+    /// Student's t. `None` for fewer than [`FEWEST_PAIRS`] differences, or if all are equal.
     pub fn of_differences(samples: &[i64]) -> Option<Self> {
         let Spread { mean, error, .. } = Spread::of_differences(samples)?;
         let half = student(0.025, samples.len() - 1) * error;
         (samples.len() >= FEWEST_PAIRS && error > 0.0).then_some(Self { low: mean - half, high: mean + half })
     }
 
-    /// The 95 % interval of a share, from samples of a part and a whole each. `None` if fewer than [`FEWEST`] wholes
-    /// are above 0, or if all shares are equal.
+    /// The 95 % interval of a share, from samples of a part and a whole each. `None` if fewer than [`FEWEST`]
+    /// wholes are above 0, or if all shares are equal.
     pub fn of_share(samples: &[(u64, u64)]) -> Option<Self> {
         let Self { low, high } = Self::of_ratio(samples)?;
         Some(Self { low: low.min(1.0), high: high.min(1.0) })
@@ -172,11 +173,11 @@ impl Interval {
         Self::of_values(&values).map(Self::at_least_zero)
     }
 
-    /// The 95 % intervals of percentiles, given in tenths of a percent. `samples` come from runs with seeds of their
-    /// own, one run after the other; `runs` has the number of samples of each. Samples of the same run are related. So
-    /// the interval is derived from how much the share of samples up to the percentile varies from run to run
-    /// (Woodruff's interval). `None` if fewer than ten samples lie beyond a percentile, or if fewer than 20 runs have
-    /// samples.
+    /// The 95 % intervals of percentiles, given in tenths of a percent. `samples` come from runs with seeds
+    /// of their own, one run after the other; `runs` has the number of samples of each. Samples of the same
+    /// run are related. So the interval is derived from how much the share of samples up to the percentile
+    /// varies from run to run (Woodruff's interval). `None` if fewer than ten samples lie beyond a
+    /// percentile, or if fewer than 20 runs have samples.
     pub fn of_percentiles(runs: &[u32], samples: &[u64], tenths: &[u64]) -> Vec<Option<Self>> {
         let some = runs.iter().filter(|size| **size > 0).count();
         let mut sorted = samples.to_vec();
@@ -208,8 +209,8 @@ impl Interval {
         tenths.iter().map(|tenths| (some >= FEWEST_RUNS && is_known(*tenths)).then(|| of(*tenths))?).collect()
     }
 
-    /// The 95 % interval of a mean by Student's t, corrected for skewness (Hall's transformation). If there are only
-    /// two different values, this is the interval of a rate.
+    /// The 95 % interval of a mean by Student's t, corrected for skewness (Hall's transformation). If there
+    /// are only two different values, this is the interval of a rate.
     fn of_values(values: &[f64]) -> Option<Self> {
         let (least, most) =
             values.iter().fold((f64::MAX, f64::MIN), |(least, most), it| (least.min(*it), most.max(*it)));
@@ -242,8 +243,8 @@ impl Interval {
     }
 }
 
-/// Whether the mean of these paired differences is above `bound` by more than luck explains. This is wrong with a
-/// probability of at most `error`. False for fewer than [`FEWEST_PAIRS`] differences.
+/// Whether the mean of these paired differences is above `bound` by more than luck explains. This is wrong
+/// with a probability of at most `error`. False for fewer than [`FEWEST_PAIRS`] differences.
 pub fn is_above(differences: &[i64], bound: f64, error: f64) -> bool {
     let changed = differences.iter().filter(|difference| **difference != 0).count();
     let Some(spread) = Spread::of_differences(differences) else { return false };
@@ -258,8 +259,8 @@ pub fn mean(samples: &[u64]) -> Option<f64> {
     (!samples.is_empty()).then(|| sum as f64 / samples.len() as f64)
 }
 
-/// Whether this many samples suffice for a percentile, given in tenths of a percent: at least one sample must lie
-/// beyond it.
+/// Whether this many samples suffice for a percentile, given in tenths of a percent: at least one sample must
+/// lie beyond it.
 pub fn has_percentile(samples: u64, tenths: u64) -> bool {
     samples.saturating_mul(tenths.min(1_000_u64.saturating_sub(tenths))) >= 1_000
 }
@@ -296,8 +297,8 @@ impl Spread {
     }
 }
 
-/// The value that Student's t exceeds with this probability, by Wallace's approximation. From nine degrees of freedom
-/// on it is off by less than half a percent.
+/// The value that Student's t exceeds with this probability, by Wallace's approximation. From nine degrees of
+/// freedom on it is off by less than half a percent.
 fn student(probability: f64, degrees: usize) -> f64 {
     let degrees = degrees as f64;
     let z = normal(probability) * (8.0 * degrees + 3.0) / (8.0 * degrees + 1.0);
@@ -348,8 +349,8 @@ mod tests {
         assert!(Interval::of_rate(0, 1_000, Z_9999).high > 0.01);
     }
 
-    /// Something that happens once in 500 runs occurs in a fifth of all hundreds of runs, whose interval has to contain
-    /// its rate.
+    /// Something that happens once in 500 runs occurs in a fifth of all hundreds of runs, whose interval has
+    /// to contain its rate.
     #[test]
     fn intervals_of_rates_are_right_for_rare_events_too() {
         for (rate, trials) in [(0.0017, 100), (0.01, 100), (0.998, 50), (0.3, 50)] {
@@ -375,8 +376,8 @@ mod tests {
         }
     }
 
-    /// Skewed times, shares near 1, counts that are mostly 0, many ties, and many values, from the minimum number of
-    /// samples on.
+    /// Skewed times, shares near 1, counts that are mostly 0, many ties, and many values, from the minimum
+    /// number of samples on.
     #[test]
     fn intervals_of_means_are_right_as_often_as_claimed() {
         type Draw = fn(&mut Stream) -> f64;
@@ -511,7 +512,8 @@ mod tests {
         for runs in [FEWEST_RUNS, 300] {
             let held = |tenths: u64| {
                 share(2_000, |stream| {
-                    // Up to 12 samples in each run, which are near each other, so they say less than independent ones.
+                    // Up to 12 samples in each run, which are near each other, so they say less than
+                    // independent ones.
                     let (mut sizes, mut samples) = (Vec::new(), Vec::new());
                     for _ in 0..runs {
                         let (size, place) = (1 + below(stream.word(), 12) as u32, below(stream.word(), 500));

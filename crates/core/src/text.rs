@@ -1,7 +1,7 @@
 //! Text for people, as far as several crates need it.
 
-/// Joins words with blanks into lines of at most `width` characters. A longer word gets its own line. The first
-/// line is indented by `first` blanks, and the others by `later`.
+/// Joins words with blanks into lines of at most `width` characters. A longer word gets its own line. The
+/// first line is indented by `first` blanks, and the others by `later`.
 pub fn wrap(
     words: &mut dyn Iterator<Item = &str>,
     width: usize,

@@ -1,7 +1,7 @@
 //! Virtual time in integer nanoseconds, so that no rounding of a machine reaches a record.
 //!
-//! [`Time`] orders the world's events. [`LocalTime`] is what one machine's clock shows, and all that a replica ever
-//! sees. They are different types because confusing them is a classic source of lease bugs.
+//! [`Time`] orders the world's events. [`LocalTime`] is what one machine's clock shows, and all that a
+//! replica ever sees. They are different types because confusing them is a classic source of lease bugs.
 
 use std::fmt;
 use std::ops::{Add, AddAssign, Sub};
@@ -9,8 +9,8 @@ use std::str::FromStr;
 
 /// A length of virtual time, in nanoseconds.
 ///
-/// Written as people write it: `"150ms"`, `"1.5s"`, `"2m"`. Months and years are refused, since their length is
-/// ambiguous.
+/// Written as people write it: `"150ms"`, `"1.5s"`, `"2m"`. Months and years are refused, since their length
+/// is ambiguous.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Duration(u64);
 
@@ -135,7 +135,8 @@ impl FromStr for Duration {
     }
 }
 
-/// The exact value of a number with decimals and one unit, such as `1.234567891s`. `None` for all other forms.
+/// The exact value of a number with decimals and one unit, such as `1.234567891s`. `None` for all other
+/// forms.
 fn fractional(text: &str) -> Option<Result<u64, DurationError>> {
     let (number, unit) = text.split_at(text.find(|c: char| c.is_alphabetic())?);
     let (whole, decimals) = number.trim().split_once('.')?;

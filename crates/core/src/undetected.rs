@@ -1,5 +1,5 @@
-//! Corrupted messages that a checksum does not detect, in whole runs. With a checksum of eight bits this happens often
-//! enough to be seen.
+//! Corrupted messages that a checksum does not detect, in whole runs. With a checksum of eight bits this
+//! happens often enough to be seen.
 
 use crate::plan::plain::plain;
 use crate::plan::{Action, Arrival, Clients, Corruption, End, Fault, Plan, Shape, Start};
@@ -79,8 +79,8 @@ impl Fates {
     }
 }
 
-/// Every corrupted message is either rejected or recorded as believed. Of those that are long enough to have a
-/// checksum, one in 256 passes it by chance. Whatever passes ends no process.
+/// Every corrupted message is either rejected or recorded as believed. Of those that are long enough to have
+/// a checksum, one in 256 passes it by chance. Whatever passes ends no process.
 #[test]
 fn corrupted_messages_that_pass_a_short_checksum_end_no_process() {
     let mut believed = 0;

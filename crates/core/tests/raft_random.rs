@@ -1,6 +1,7 @@
-//! Random storms over the Raft core alone. Messages are delayed, lost, duplicated and reordered; nodes are cut off,
-//! crash and lose what they had not flushed; disks lag; clients send commands. The paper's safety properties (figure 3)
-//! must hold throughout, and after the storm a new command must be applied on every node.
+//! Random storms over the Raft core alone. Messages are delayed, lost, duplicated and reordered; nodes are
+//! cut off, crash and lose what they had not flushed; disks lag; clients send commands. The paper's safety
+//! properties (figure 3) must hold throughout, and after the storm a new command must be applied on every
+//! node.
 
 extern crate squall_core as squall;
 
@@ -353,8 +354,8 @@ impl Storm {
         }
     }
 
-    /// After the storm all nodes start, no message is lost and disks are fast. A leader must commit a new entry on all
-    /// nodes.
+    /// After the storm all nodes start, no message is lost and disks are fast. A leader must commit a new
+    /// entry on all nodes.
     fn recover(&mut self) {
         for slot in 0..self.cluster.nodes.len() {
             let id = self.cluster.nodes[slot].id;

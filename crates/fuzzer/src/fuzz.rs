@@ -1,7 +1,8 @@
 //! Random runs, and making their failures small. Pure functions of a plan and a seed: no files, no threads.
 //!
 //! - [`draw`] makes the plan of a random run from a profile and a seed.
-//! - [`Resolver`] observes a run and writes it down as a script, with every fault at a fixed time and with fixed targets.
+//! - [`Resolver`] observes a run and writes it down as a script, with every fault at a fixed time and with
+//!   fixed targets.
 //! - A [`Signature`] tells different kinds of failures apart.
 //! - [`Shrink`] finds the smallest plan that fails in the same way.
 

@@ -1,7 +1,7 @@
 //! One trial of a study.
 //!
-//! A trial is not judged: no checker runs, and it ends as soon as the values are known. All cells use the same seeds,
-//! and results are taken in order, so nothing depends on the number of threads.
+//! A trial is not judged: no checker runs, and it ends as soon as the values are known. All cells use the
+//! same seeds, and results are taken in order, so nothing depends on the number of threads.
 
 use squall_core::ids::{NodeId, Term};
 use squall_core::plan::{Measure, Plan};
@@ -106,7 +106,8 @@ impl Watch {
         vec![total, detect, elect, announce, terms, split_votes, first_split]
     }
 
-    /// Number of terms up to the leader's, number of these without a leader, and whether the first one had none.
+    /// Number of terms up to the leader's, number of these without a leader, and whether the first one had
+    /// none.
     fn votes(&self, leader: Option<Term>) -> (Option<u64>, Option<u64>, Option<u64>) {
         let up_to = |last: Term| self.terms.iter().filter(move |(term, _)| *term <= last);
         let terms = leader.map(|last| up_to(last).count() as u64);

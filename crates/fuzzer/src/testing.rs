@@ -10,11 +10,12 @@
 //! Storm::squall().learning().fuzz("default", 0..2000);
 //! ```
 //!
-//! Failed runs are repeated, and so are some that pass: software that is not deterministic fails too, because its
-//! failures can't be reproduced.
+//! Failed runs are repeated, and so are some that pass: software that is not deterministic fails too, because
+//! its failures can't be reproduced.
 //!
-//! A failed test panics with the verdict, its evidence and the command that runs it again. The environment variable
-//! `SQUALL_SEEDS=17..18` replaces the seeds of all random runs; `fuzz` does not shrink a single seed again.
+//! A failed test panics with the verdict, its evidence and the command that runs it again. The environment
+//! variable `SQUALL_SEEDS=17..18` replaces the seeds of all random runs; `fuzz` does not shrink a single seed
+//! again.
 
 use crate::draw::features::Drawn;
 use crate::learn::learner::Strategy;
@@ -38,7 +39,8 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 use std::{fmt, fs, io};
 
-/// The folder for findings of `fuzz`, relative to the working directory, which is the package's folder in a test.
+/// The folder for findings of `fuzz`, relative to the working directory, which is the package's folder in a
+/// test.
 const FOLDER: &str = "target/squall/testing";
 
 /// Maximum number of runs while shrinking; takes a few seconds.
@@ -47,7 +49,8 @@ const MOST_RUNS: u64 = 20_000;
 /// The time between two lines about the progress of a hunt.
 const PROGRESS_EVERY: Duration = Duration::from_secs(30);
 
-/// Learned runs that pass are repeated if their seed is a multiple of this, or if they are the first of a call.
+/// Learned runs that pass are repeated if their seed is a multiple of this, or if they are the first of a
+/// call.
 const LEARNED_REPEATED: u64 = 250;
 
 /// Runs scenarios and random runs with one implementation.
@@ -92,8 +95,8 @@ impl Storm {
         Self { software: Some(software), ..Self::squall() }
     }
 
-    /// Random runs learn from each other, like those of `squall fuzz --learn`. They are shorter, so give them more
-    /// seeds. Each series of 1,000 seeds runs on one thread.
+    /// Random runs learn from each other, like those of `squall fuzz --learn`. They are shorter, so give them
+    /// more seeds. Each series of 1,000 seeds runs on one thread.
     #[must_use]
     pub const fn learning(self) -> Self {
         Self { strategy: Strategy::Learning, ..self }
@@ -111,8 +114,9 @@ impl Storm {
         Self { budget, ..self }
     }
 
-    /// Sets the time within which random runs owe a leader once their faults are over, like `squall fuzz --recover-within`.
-    /// By default it is the profile's, or follows from the software's timeouts and is at least two minutes.
+    /// Sets the time within which random runs owe a leader once their faults are over, like
+    /// `squall fuzz --recover-within`. By default it is the profile's, or follows from the software's
+    /// timeouts and is at least two minutes.
     ///
     /// # Panics
     /// If the time is zero.
@@ -122,11 +126,12 @@ impl Storm {
         Self { recover_within: Some(bound), ..self }
     }
 
-    /// Runs a scenario, or all in a folder and its subfolders, each with its own seed. With an implementation of your
-    /// own each runs twice. Profiles and studies are ignored.
+    /// Runs a scenario, or all in a folder and its subfolders, each with its own seed. With an implementation
+    /// of your own each runs twice. Profiles and studies are ignored.
     ///
     /// # Panics
-    /// If a scenario fails, can't be read or asks for what the software lacks, if a second run differs, or if there is no scenario.
+    /// If a scenario fails, can't be read or asks for what the software lacks, if a second run differs, or if
+    /// there is no scenario.
     pub fn scenarios(&self, files: impl AsRef<Path>) {
         self.check_lacks();
         let files = files.as_ref();
@@ -166,11 +171,12 @@ impl Storm {
         );
     }
 
-    /// Makes random runs until one fails. `profile` is the name of a profile that comes with Squall, or a file.
+    /// Makes random runs until one fails. `profile` is the name of a profile that comes with Squall, or a
+    /// file.
     ///
     /// # Panics
-    /// If a run fails, with the smallest scenario that fails in the same way. That is also written to a file in
-    /// `target/squall/testing`. Also panics like [`hunt`](Self::hunt).
+    /// If a run fails, with the smallest scenario that fails in the same way. That is also written to a file
+    /// in `target/squall/testing`. Also panics like [`hunt`](Self::hunt).
     pub fn fuzz(&self, profile: &str, seeds: Range<u64>) {
         if let Some((seed, plan)) = self.first_failure(profile, seeds) {
             if chosen_seeds() == Some(seed..seed + 1) {
@@ -186,11 +192,12 @@ impl Storm {
         }
     }
 
-    /// Makes random runs until one fails, and returns the smallest scenario that fails in the same way. `None` if all
-    /// pass.
+    /// Makes random runs until one fails, and returns the smallest scenario that fails in the same way.
+    /// `None` if all pass.
     ///
     /// # Panics
-    /// If the profile does not exist, if no run had a leader or served a client, or if a repeated run differed.
+    /// If the profile does not exist, if no run had a leader or served a client, or if a repeated run
+    /// differed.
     pub fn hunt(&self, profile: &str, seeds: Range<u64>) -> Option<Found> {
         self.first_failure(profile, seeds).map(|(seed, plan)| self.shrink(profile, seed, plan))
     }
@@ -405,7 +412,8 @@ fn read_text(path: &Path) -> String {
     text.unwrap_or_else(|error| panic!("{error}"))
 }
 
-/// Reads the profile with this name that comes with Squall, or else from this file, with its `recover_within`.
+/// Reads the profile with this name that comes with Squall, or else from this file, with its
+/// `recover_within`.
 fn read_profile(profile: &str) -> (Profile, Option<time::Duration>) {
     let text = match scenario::shipped::profile(profile) {
         Some(text) => text.to_owned(),

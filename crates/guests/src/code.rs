@@ -1,11 +1,15 @@
 //! Changes to a module's functions before they are compiled.
 //!
-//! - **Calls use a counted stack**, and trap when it is full. So a recursion ends at the same depth on every machine. A global holds the room
-//!   for the next callee. A function keeps that room less its own frame in a local, and sets the global before each call.
-//! - **No work is free of fuel.** A wide frame costs some, and a long function checks the fuel after each call.
-//! - **Forward jumps become direct.** Go wraps each function in a loop around a table of its blocks, and jumps by way of that table.
-//!   A loop without a remaining branch to it becomes a block, which needs no check of the fuel.
-//! - **Go's `File.Sync` calls Squall's package**, where a goroutine can wait. A call to the host would stop all goroutines.
+//! - **Calls use a counted stack**, and trap when it is full. So a recursion ends at the same depth on every
+//!   machine. A global holds the room for the next callee. A function keeps that room less its own frame in a
+//!   local, and sets the global before each call.
+//! - **No work is free of fuel.** A wide frame costs some, and a long function checks the fuel after each
+//!   call.
+//! - **Forward jumps become direct.** Go wraps each function in a loop around a table of its blocks, and
+//!   jumps by way of that table. A loop without a remaining branch to it becomes a block, which needs no
+//!   check of the fuel.
+//! - **Go's `File.Sync` calls Squall's package**, where a goroutine can wait. A call to the host would stop
+//!   all goroutines.
 
 use crate::fuel;
 use crate::limits::MOST_STACK;
@@ -17,7 +21,8 @@ use wasmparser::{
 };
 use wasmtime::{Error, Result};
 
-/// The function of Go's library that syncs a file, and the one that replaces it. Both have the same signature.
+/// The function of Go's library that syncs a file, and the one that replaces it. Both have the same
+/// signature.
 const SYNC: [&str; 2] = ["syscall.fd_sync", "example.org_squall_go.syncFile"];
 
 /// The value of the stack's global after a call has found no room.
@@ -29,7 +34,8 @@ const FRAME: u64 = 64;
 /// A function that calls nothing is not counted if its frame has at most this many bytes.
 const SMALL_FRAME: u64 = 1024;
 
-/// A function of more bytes checks the fuel after each call. Otherwise the way back from a deep recursion could take minutes.
+/// A function of more bytes checks the fuel after each call. Otherwise the way back from a deep recursion
+/// could take minutes.
 const LONG_FUNCTION: usize = 1 << 16;
 
 /// Maximum product of a function's locals and blocks. The compiler needs time and memory in proportion to it.
@@ -250,7 +256,8 @@ impl Default for Jumps<'_> {
 }
 
 impl<'a> Jumps<'a> {
-    /// Takes the next instruction, at this offset. If it is such a jump, returns the depth of the direct branch.
+    /// Takes the next instruction, at this offset. If it is such a jump, returns the depth of the direct
+    /// branch.
     fn follow(&mut self, operator: Operator<'a>, at: usize) -> Option<u32> {
         let open = &mut self.open;
         let label = |depth: u32| open.iter().rev().nth(depth as usize).copied();

@@ -12,7 +12,8 @@ pub(super) fn too_deep() -> String {
     )
 }
 
-/// What the module printed before it ended with this error, or else the error. If it has hit a limit of memory, that is named first.
+/// What the module printed before it ended with this error, or else the error. If it has hit a limit of
+/// memory, that is named first.
 pub(super) fn last_words(host: &Host, error: &Error) -> String {
     let words = String::from_utf8_lossy(&host.words);
     let why = match words.lines().find(|line| is_go_panic(line.as_bytes())) {

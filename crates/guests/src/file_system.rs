@@ -1,7 +1,9 @@
-//! The files of one server. Each file and folder has two contents: the current one, and the one that was synced.
+//! The files of one server. Each file and folder has two contents: the current one, and the one that was
+//! synced.
 //!
-//! Each sync is a write of all synced contents to the server's disk (`format`). So they stall, tear and rot with that write, and a
-//! restart finds nothing that was not synced. Paths and the operations on names are in `names`.
+//! Each sync is a write of all synced contents to the server's disk (`format`). So they stall, tear and rot
+//! with that write, and a restart finds nothing that was not synced. Paths and the operations on names are in
+//! `names`.
 
 mod format;
 mod names;
@@ -70,7 +72,8 @@ pub(super) type Names = BTreeMap<String, Link>;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Link {
     pub(super) inode: Inode,
-    /// Rises with each new name. A folder is listed in this order, so a change in between makes a reader miss no other name.
+    /// Rises with each new name. A folder is listed in this order, so a change in between makes a reader miss
+    /// no other name.
     pub(super) serial: u64,
 }
 
@@ -85,7 +88,8 @@ pub(super) struct Item {
     pub(super) parent: Inode,
     /// The number of its descriptors.
     opened: u32,
-    /// The times of its last access, modification and change of status, in nanoseconds. They are 0 after a restart.
+    /// The times of its last access, modification and change of status, in nanoseconds. They are 0 after a
+    /// restart.
     pub(super) times: [u64; 3],
 }
 
@@ -101,7 +105,8 @@ pub(super) type Path<'a> = (Inode, &'a str);
 
 /// Files and folders.
 ///
-/// - `items` has all that a current or synced folder or a descriptor names. Others are freed when space is short.
+/// - `items` has all that a current or synced folder or a descriptor names. Others are freed when space is
+///   short.
 /// - `used` is the sum of their spaces.
 #[derive(Debug)]
 pub(super) struct FileSystem {

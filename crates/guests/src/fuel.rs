@@ -1,6 +1,7 @@
 //! What the work of a module costs, in units of fuel. Ten units take about a nanosecond.
 //!
-//! Wasmtime counts the module's instructions, and Squall adds what it does for the module. No cost depends on the machine.
+//! Wasmtime counts the module's instructions, and Squall adds what it does for the module. No cost depends on
+//! the machine.
 
 use wasmtime::OperatorCost;
 

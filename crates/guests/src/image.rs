@@ -1,5 +1,5 @@
-//! The state of an initialised instance, from which others start: the changed pages of its memory, its globals,
-//! its clock and its descriptors.
+//! The state of an initialised instance, from which others start: the changed pages of its memory, its
+//! globals, its clock and its descriptors.
 
 use crate::prepare::name_of_global;
 use crate::wasi::{Descriptors, Host};

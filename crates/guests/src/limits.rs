@@ -1,4 +1,5 @@
-//! The limits of a module's size, stack and memory. Those of its work are in `work_budget`, and those of its files in `file_system`.
+//! The limits of a module's size, stack and memory. Those of its work are in `work_budget`, and those of its
+//! files in `file_system`.
 
 use wasmtime::{ResourceLimiter, Result};
 
@@ -13,7 +14,8 @@ pub(super) const MOST_MEMORIES: u32 = 16;
 /// Maximum size of the call stack in bytes, as `code` counts them.
 pub(super) const MOST_STACK: u64 = MIB;
 
-/// The machine's stack that a module may use, in bytes: enough for [`MOST_STACK`], and within the 2 MiB of a Rust thread.
+/// The machine's stack that a module may use, in bytes: enough for [`MOST_STACK`], and within the 2 MiB of a
+/// Rust thread.
 pub(super) const MACHINE_STACK: usize = 3 << 19;
 
 /// Maximum size of all memories of a server together, in bytes.

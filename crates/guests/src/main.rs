@@ -2,7 +2,8 @@
 
 use std::process::ExitCode;
 
-/// The stack of the program's thread, in bytes. That of the main thread depends on the machine, and may be too small for a guest.
+/// The stack of the program's thread, in bytes. That of the main thread depends on the machine, and may be
+/// too small for a guest.
 const STACK: usize = 8 << 20;
 
 fn main() -> ExitCode {

@@ -1,4 +1,5 @@
-//! One server: an instance of the module, stepped with one input at a time. Whatever goes wrong inside ends it with a message.
+//! One server: an instance of the module, stepped with one input at a time. Whatever goes wrong inside ends
+//! it with a message.
 
 use crate::file_system::FileSystem;
 use crate::input;
@@ -30,7 +31,8 @@ pub(super) struct Node {
     /// Whether the next wake stands for the order to shut down.
     has_to_shut_down: bool,
     endless: Arc<EndlessSteps>,
-    /// The hash of its files at the start, and of all its inputs. The first input has a word of its random stream.
+    /// The hash of its files at the start, and of all its inputs. The first input has a word of its random
+    /// stream.
     history: u64,
     /// The random words drawn by the end of a step that was known to be endless.
     final_words: Option<u64>,

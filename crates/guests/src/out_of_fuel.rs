@@ -1,7 +1,7 @@
 //! The steps of a module that have run out of fuel.
 //!
-//! A run that fails is repeated several times, to check and to explain it. A step depends only on what its server has been given since its
-//! start, so one that has used up its fuel need not do so again.
+//! A run that fails is repeated several times, to check and to explain it. A step depends only on what its
+//! server has been given since its start, so one that has used up its fuel need not do so again.
 
 use std::collections::BTreeMap;
 use std::sync::RwLock;

@@ -1,7 +1,7 @@
 //! Changes to a module before it is compiled.
 //!
-//! Its functions are rewritten (`code`). Globals can be read and set only if they are exported, so it gets exports for all that change.
-//! Its start function becomes an export too, and is called like any other.
+//! Its functions are rewritten (`code`). Globals can be read and set only if they are exported, so it gets
+//! exports for all that change. Its start function becomes an export too, and is called like any other.
 
 use crate::code::Rewriter;
 use crate::limits::MOST_MEMORIES;

@@ -1,7 +1,8 @@
 //! WASI preview 1: a simulated clock, random bytes from the seed, standard output, and simulated files.
 //!
-//! There are no arguments, sockets, signals or symbolic links, and variables only for the lab. Each call costs fuel for the work that it makes. A pointer
-//! outside of the module's memory is a trap, as the specification demands.
+//! There are no arguments, sockets, signals or symbolic links, and variables only for the lab. Each call
+//! costs fuel for the work that it makes. A pointer outside of the module's memory is a trap, as the
+//! specification demands.
 
 mod descriptors;
 mod files;
@@ -27,7 +28,8 @@ const EPOCH: u64 = 1_000_000_000_000_000_000;
 
 /// The environment of an instance.
 pub(super) struct Host {
-    /// The time in nanoseconds. It is ahead of the simulated time after a sleep, and stands still until that has caught up.
+    /// The time in nanoseconds. It is ahead of the simulated time after a sleep, and stands still until that
+    /// has caught up.
     now: u64,
     pub(super) chance: Stream,
     /// When the next timer of the guest's runtime is due.

@@ -1,7 +1,8 @@
 //! Limits of a server's work, of its output and of its disk.
 //!
-//! Fuel and output are token buckets that fill in simulated time. A full bucket bounds one step. The rate bounds all steps together,
-//! so the time and memory of a run stay in proportion to its scenario. Each start of a server has full buckets.
+//! Fuel and output are token buckets that fill in simulated time. A full bucket bounds one step. The rate
+//! bounds all steps together, so the time and memory of a run stay in proportion to its scenario. Each start
+//! of a server has full buckets.
 
 use crate::fuel;
 use crate::limits::MIB;
@@ -16,14 +17,16 @@ const BILLION: u64 = 1_000_000_000;
 pub(super) const MOST_FUEL: u64 = 6 * BILLION;
 const FUEL_PER_SECOND: u64 = 3 * BILLION;
 
-/// The fuel that comes with a message or a request, so that a heavy load is not taken for a fault of the module.
+/// The fuel that comes with a message or a request, so that a heavy load is not taken for a fault of the
+/// module.
 const FUEL_PER_INPUT: u64 = 1_000_000;
 
 /// The most bytes of effects that a server can return at once.
 const MOST_OUTPUT: u64 = 256 * MIB;
 const OUTPUT_PER_SECOND: u64 = 64 * MIB;
 
-/// The output that comes with each byte of a client's command, which a leader writes, applies and sends to all others.
+/// The output that comes with each byte of a client's command, which a leader writes, applies and sends to
+/// all others.
 const OUTPUT_PER_COMMAND_BYTE: u64 = 32;
 
 /// The bytes that each effect and each entry count for, besides their content.
@@ -156,7 +159,8 @@ impl Budget {
         self.pay(items * OVERHEAD, items * fuel::EFFECT + copied * fuel::BYTE)
     }
 
-    /// Adds a write to the disk. Returns the bytes that the disk copies for it: a compaction and a sync rewrite all of it.
+    /// Adds a write to the disk. Returns the bytes that the disk copies for it: a compaction and a sync
+    /// rewrite all of it.
     fn write(&mut self, id: WriteId, write: Write, shape: &Shape) -> Result<u64, String> {
         let mut rewrites = false;
         self.disk += OVERHEAD;

@@ -1,4 +1,5 @@
-//! Tests of the program `squall-guests`. All names begin with `guests::`, so that they can be run apart from those of `squall`.
+//! Tests of the program `squall-guests`. All names begin with `guests::`, so that they can be run apart from
+//! those of `squall`.
 
 mod guests {
     mod builder;

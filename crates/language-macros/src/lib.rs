@@ -1,6 +1,7 @@
 //! `#[describe]`: one description for each struct and enum of the scenario language.
 //!
-//! From it come reading, defaults, limits, writing, and the tables of the manual. It works like the attributes of `clap`:
+//! From it come reading, defaults, limits, writing, and the tables of the manual. It works like the
+//! attributes of `clap`:
 //!
 //! ```ignore
 //! /// The load on the cluster.
@@ -16,15 +17,20 @@
 //! ```
 //!
 //! - The doc comment is the text of the manual.
-//! - `default` is what a field means if it is left out. `off` likewise, and then nothing is written for it. `unset` is an `off` that
-//!   the manual doesn't mention. Without any of them a field is required, unless it is an `Option`; a `bool` is `off = false`.
-//! - `range` limits a number, a time, or the length of a text. `> 0` excludes the 0. `limit` describes a rule that is checked elsewhere.
+//! - `default` is what a field means if it is left out. `off` likewise, and then nothing is written for it.
+//!   `unset` is an `off` that the manual doesn't mention. Without any of them a field is required, unless it
+//!   is an `Option`; a `bool` is `off = false`.
+//! - `range` limits a number, a time, or the length of a text. `> 0` excludes the 0. `limit` describes a rule
+//!   that is checked elsewhere.
 //! - `example` is a value for the manual and for errors. Where there is none, it is the default.
 //! - `inherited` lets the system that a cluster is `like` bring another default.
-//! - `flat` puts the fields of another struct beside the others. `skip` leaves out a field of the plan that the language doesn't have.
-//! - `is` names the plan's field where the language calls it otherwise, `form` describes a value for which the type's name says too little.
-//! - `#[describe("breaker", of = plan::Breaker)]` describes a type of the plan itself, with the same fields or variants.
-//!   With `non_exhaustive` such a struct is read by setting the fields of its default, and such an enum may have further variants.
+//! - `flat` puts the fields of another struct beside the others. `skip` leaves out a field of the plan that
+//!   the language doesn't have.
+//! - `is` names the plan's field where the language calls it otherwise, `form` describes a value for which
+//!   the type's name says too little.
+//! - `#[describe("breaker", of = plan::Breaker)]` describes a type of the plan itself, with the same fields
+//!   or variants. With `non_exhaustive` such a struct is read by setting the fields of its default, and such
+//!   an enum may have further variants.
 //!
 //! Values are written as in a scenario: `example = (from: "40s")`.
 
@@ -231,7 +237,8 @@ struct Described {
     writing: Vec<TokenStream>,
 }
 
-/// `entries` names the entries where they are read and written; of each field there is a variable with its value.
+/// `entries` names the entries where they are read and written; of each field there is a variable with its
+/// value.
 fn describe_fields(fields: &[Field], entries: &TokenStream, is_of_plan: bool) -> Described {
     let (mut parts, mut reading, mut writing) = (Vec::new(), Vec::new(), Vec::new());
     let mut place = quote!(0);

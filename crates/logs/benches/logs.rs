@@ -1,5 +1,5 @@
-//! Time and memory for a gigabyte of etcd's logs, and for ten. The logs are made while they are read, which counts
-//! towards the time: 20 warnings a second, and an election every ten minutes.
+//! Time and memory for a gigabyte of etcd's logs, and for ten. The logs are made while they are read, which
+//! counts towards the time: 20 warnings a second, and an election every ten minutes.
 //!
 //! `cargo bench -p squall-logs --profile release`
 

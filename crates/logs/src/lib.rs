@@ -1,8 +1,9 @@
-//! Finds leaders, outages and their causes in the logs of etcd, Consul, Nomad and Vault. This is the inside of
-//! `squall diagnose`.
+//! Finds leaders, outages and their causes in the logs of etcd, Consul, Nomad and Vault. This is the inside
+//! of `squall diagnose`.
 //!
-//! `read` streams bytes into a bounded list of events, each a fact with its time and place, and keeps what scrapes of
-//! etcd's metrics say. `judge` works out whose events they are, aligns the clocks, and applies the rules. Neither opens a file.
+//! `read` streams bytes into a bounded list of events, each a fact with its time and place, and keeps what
+//! scrapes of etcd's metrics say. `judge` works out whose events they are, aligns the clocks, and applies the
+//! rules. Neither opens a file.
 //!
 //! ```
 //! let log = "2026-01-05 10:00:00.000000 I | raft: 8e9e05c52164694d became leader at term 2\n";

@@ -21,8 +21,8 @@ pub(crate) fn start(text: &str, bytes: usize) -> &str {
     &text[..text.floor_char_boundary(bytes)]
 }
 
-/// The parts of `text` at the places of `*` in `pattern`, which has to match from the start. A `*` at the end takes
-/// one word.
+/// The parts of `text` at the places of `*` in `pattern`, which has to match from the start. A `*` at the end
+/// takes one word.
 pub(crate) fn scan<'a, const N: usize>(text: &'a str, pattern: &str) -> Option<[&'a str; N]> {
     if !pattern.starts_with('*') && text.as_bytes().first() != pattern.as_bytes().first() {
         return None;

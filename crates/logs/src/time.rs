@@ -140,8 +140,8 @@ pub(crate) struct Stamp {
 }
 
 impl Stamp {
-    /// Reads a time at the start of a text, in the forms of ISO 8601, of Go's `log` or of syslog, or as seconds since
-    /// 1970 with a fraction. Returns the rest too.
+    /// Reads a time at the start of a text, in the forms of ISO 8601, of Go's `log` or of syslog, or as
+    /// seconds since 1970 with a fraction. Returns the rest too.
     pub(crate) fn parse(text: &str) -> Option<(Self, &str)> {
         let mut cursor = Cursor(text);
         let Some(date) = cursor.date() else { return Self::parse_seconds(text) };

@@ -1,7 +1,7 @@
 //! Ballots as terms.
 //!
-//! A ballot is a number and a node, compared in this order. Terms have the same order: the number times a thousand,
-//! plus the node.
+//! A ballot is a number and a node, compared in this order. Terms have the same order: the number times a
+//! thousand, plus the node.
 
 use omnipaxos::ballot_leader_election::Ballot;
 use squall_core::ids::{NodeId, Term};

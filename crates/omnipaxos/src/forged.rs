@@ -1,5 +1,6 @@
-//! Forged messages: what an outsider who knows the protocol would send. Ballots and indexes are near those that were
-//! overheard. The messages belong to no session, as those of an attacker who can't see a TCP connection.
+//! Forged messages: what an outsider who knows the protocol would send. Ballots and indexes are near those
+//! that were overheard. The messages belong to no session, as those of an attacker who can't see a TCP
+//! connection.
 
 use super::ballots::{CONFIGURATION, ballot};
 use super::entry::Record;

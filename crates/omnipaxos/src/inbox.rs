@@ -1,8 +1,8 @@
 //! The receiving end of a session: hands frames on in order, once each, and acknowledges them, as TCP does.
 //!
-//! Frames that arrive early wait for those before them. Every frame that goes back acknowledges what has arrived. If
-//! there is none for a while, a frame without a message does. An acknowledgement is sent at once if a frame shows that
-//! something was lost, or sent again needlessly.
+//! Frames that arrive early wait for those before them. Every frame that goes back acknowledges what has
+//! arrived. If there is none for a while, a frame without a message does. An acknowledgement is sent at once
+//! if a frame shows that something was lost, or sent again needlessly.
 
 use super::links::Mark;
 use super::outbox::ROOM;
@@ -27,8 +27,8 @@ pub(super) enum Turn {
 pub(super) struct Receipt {
     /// All frames up to this one have arrived.
     pub(super) upto: u64,
-    /// When the first of the newly acknowledged frames was sent, by the sender's clock. This lets the sender measure
-    /// the round trip (RFC 7323).
+    /// When the first of the newly acknowledged frames was sent, by the sender's clock. This lets the sender
+    /// measure the round trip (RFC 7323).
     pub(super) sent: LocalTime,
 }
 

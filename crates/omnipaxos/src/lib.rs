@@ -4,20 +4,22 @@
 //!
 //! - **Terms are ballots** (`ballots`): ballot 3 of node 2 is term 3002. A server that prepares a ballot is a
 //!   candidate, a promise is a vote, and a server with the promises of a majority leads.
-//! - **The disk.** The crate treats its writes as durable at once. So messages wait until everything written before
-//!   them is durable, and a node reports itself as leader only when the log that it has taken over is durable.
-//! - **The accepted round.** The crate stores in which ballot a log was accepted, which Squall's disks have no place
-//!   for. So a server that prepares a ballot proposes an empty entry, as Raft's leaders do. It is the last entry of
-//!   each log accepted in that ballot, so after a crash the last entry's term gives the accepted round. The disk also
-//!   keeps the decided index, as the crate's own storage does: with it a leader sends a restarted server only what
-//!   follows it.
-//! - **Links.** The crate expects links that keep the order and lose nothing within a session, as TCP provides, and
-//!   wants to be told when a session is lost. Squall's messages are lost, duplicated and reordered. So the adapter
-//!   builds such sessions (`links`), sends lost messages again (`outbox`), and splits those that are too long
-//!   (`parts`).
+//! - **The disk.** The crate treats its writes as durable at once. So messages wait until everything written
+//!   before them is durable, and a node reports itself as leader only when the log that it has taken over is
+//!   durable.
+//! - **The accepted round.** The crate stores in which ballot a log was accepted, which Squall's disks have
+//!   no place for. So a server that prepares a ballot proposes an empty entry, as Raft's leaders do. It is
+//!   the last entry of each log accepted in that ballot, so after a crash the last entry's term gives the
+//!   accepted round. The disk also keeps the decided index, as the crate's own storage does: with it a leader
+//!   sends a restarted server only what follows it.
+//! - **Links.** The crate expects links that keep the order and lose nothing within a session, as TCP
+//!   provides, and wants to be told when a session is lost. Squall's messages are lost, duplicated and
+//!   reordered. So the adapter builds such sessions (`links`), sends lost messages again (`outbox`), and
+//!   splits those that are too long (`parts`).
 //! - **Time** is counted in heartbeats (`rounds`).
 //! - **Proposals** are not forwarded: a server that does not lead refers clients to its leader.
-//! - **Panics.** The crate panics when it finds an assumption violated. Only that replica's process ends (`guarded`).
+//! - **Panics.** The crate panics when it finds an assumption violated. Only that replica's process ends
+//!   (`guarded`).
 
 mod ballots;
 mod entry;

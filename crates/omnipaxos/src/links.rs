@@ -1,13 +1,13 @@
 //! Sessions over links that lose, duplicate and reorder messages, for a crate that expects TCP connections.
 //!
-//! Frames within a session are numbered. The other end hands them on in order, once each, and acknowledges them
-//! ([`super::inbox`]). Lost ones are sent again ([`super::outbox`]). If nothing gets through, the session ends and
-//! another one begins, with the next number. Both ends report that to the crate as a lost connection. A new session
-//! also begins when one end has restarted.
+//! Frames within a session are numbered. The other end hands them on in order, once each, and acknowledges
+//! them ([`super::inbox`]). Lost ones are sent again ([`super::outbox`]). If nothing gets through, the
+//! session ends and another one begins, with the next number. Both ends report that to the crate as a lost
+//! connection. A new session also begins when one end has restarted.
 //!
-//! Heartbeats are outside this order. They are not sent again, and only the newest counts. Messages that the crate
-//! itself repeats while it waits for an answer are sent once in a session: they will arrive, and the answer to a
-//! promise may be a whole log.
+//! Heartbeats are outside this order. They are not sent again, and only the newest counts. Messages that the
+//! crate itself repeats while it waits for an answer are sent once in a session: they will arrive, and the
+//! answer to a promise may be a whole log.
 
 use super::inbox::{Inbox, Receipt};
 use super::outbox::{Frame, Outbox};
@@ -83,8 +83,8 @@ impl Link {
         }
     }
 
-    /// The session data for a frame that is sent now and leaves after this write. `number` is 0 for a frame outside the
-    /// order.
+    /// The session data for a frame that is sent now and leaves after this write. `number` is 0 for a frame
+    /// outside the order.
     pub(super) fn mark(&mut self, number: u64, after: Option<WriteId>, at: LocalTime) -> Mark {
         let receipt = self.inbox.receipt_after(after);
         Mark { life: self.own, meant_for: self.other, session: self.session, number, at, receipt }
@@ -95,8 +95,8 @@ impl Link {
         self.inbox.due().filter(|due| *due <= now).map(|_| self.mark(0, None, now))
     }
 
-    /// The next frame to send now, with its session data: a lost one, or a new one if there is room. It comes with the
-    /// write that it waits for, if there is one.
+    /// The next frame to send now, with its session data: a lost one, or a new one if there is room. It comes
+    /// with the write that it waits for, if there is one.
     pub(super) fn send(
         &mut self,
         durable: WriteId,
@@ -260,7 +260,8 @@ mod tests {
         (a, b)
     }
 
-    /// Runs both ends until this time, in steps of a millisecond. Each frame arrives after two, unless it is lost.
+    /// Runs both ends until this time, in steps of a millisecond. Each frame arrives after two, unless it is
+    /// lost.
     fn run(a: &mut End, b: &mut End, from: u64, until: u64, mut is_lost: impl FnMut(&Mark) -> bool) {
         let mut on_their_way: Vec<(u64, bool, Sent)> = Vec::new();
         for now in from..until {

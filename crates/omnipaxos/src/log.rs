@@ -78,9 +78,9 @@ impl Log {
 
     /// Hands everything new to the disk, with ids after `last`. Returns the last id.
     ///
-    /// The order matters, since a crash may lose any number of the last writes. Entries that are truncated can't have
-    /// been accepted by a majority, and the new ones are appended in one write, which makes the log that of the new
-    /// ballot.
+    /// The order matters, since a crash may lose any number of the last writes. Entries that are truncated
+    /// can't have been accepted by a majority, and the new ones are appended in one write, which makes the
+    /// log that of the new ballot.
     pub(super) fn write(&mut self, mut last: WriteId, out: &mut Effects) -> WriteId {
         let mut persist = |write, out: &mut Effects| {
             last = last.next();

@@ -1,9 +1,9 @@
 //! The sending end of a session: frames that are not acknowledged, and when they are sent again, as in TCP.
 //!
-//! Only as much is in flight as the link takes; the rest waits, so that a long message does not fill the link for
-//! minutes. If the first unacknowledged frame is overdue it counts as lost and is sent again. Each time this happens to
-//! the same frame the timeout doubles. Frames that wait for the disk are not in flight, and don't become overdue. As
-//! long as acknowledgements make progress, however slowly, the session continues.
+//! Only as much is in flight as the link takes; the rest waits, so that a long message does not fill the link
+//! for minutes. If the first unacknowledged frame is overdue it counts as lost and is sent again. Each time
+//! this happens to the same frame the timeout doubles. Frames that wait for the disk are not in flight, and
+//! don't become overdue. As long as acknowledgements make progress, however slowly, the session continues.
 
 use super::inbox::Receipt;
 use super::parts::Part;
@@ -40,8 +40,8 @@ impl Frame {
 
 /// The unacknowledged frames of a session, in order.
 ///
-/// Invariant: the first frames are in flight, and `since` has their sending times. Those after them, up to `sent` in
-/// all, wait for the disk. The rest wait for room in the window.
+/// Invariant: the first frames are in flight, and `since` has their sending times. Those after them, up to
+/// `sent` in all, wait for the disk. The rest wait for room in the window.
 #[derive(Debug)]
 pub(super) struct Outbox {
     frames: VecDeque<Frame>,
@@ -54,7 +54,8 @@ pub(super) struct Outbox {
     progressed: LocalTime,
     /// When the first frame was last sent again.
     resent: Option<LocalTime>,
-    /// Whether the last frame that was sent again had really been lost. Then those sent with it may be lost too.
+    /// Whether the last frame that was sent again had really been lost. Then those sent with it may be lost
+    /// too.
     is_recovering: bool,
     /// How often the timeout has doubled for the first frame.
     doublings: u32,
@@ -139,9 +140,9 @@ impl Outbox {
         self.round_trip.note(took.min(self.patience));
     }
 
-    /// When the first frame is sent again; `None` if nothing is in flight. The time runs from its last sending or from
-    /// the last news, whichever is later (RFC 6298, 5.3). In recovery only the sending counts, since the frame is most
-    /// likely lost too (RFC 6582).
+    /// When the first frame is sent again; `None` if nothing is in flight. The time runs from its last
+    /// sending or from the last news, whichever is later (RFC 6298, 5.3). In recovery only the sending
+    /// counts, since the frame is most likely lost too (RFC 6582).
     pub(super) fn due(&self) -> Option<LocalTime> {
         let since = *self.since.front()?;
         let from = if self.is_recovering { since } else { since.max(self.progressed) };
@@ -153,7 +154,8 @@ impl Outbox {
         self.round_trip.timeout().unwrap_or(self.patience)
     }
 
-    /// The current timeout of the first frame: at most a quarter of the patience, however often it has doubled.
+    /// The current timeout of the first frame: at most a quarter of the patience, however often it has
+    /// doubled.
     fn timeout(&self) -> Duration {
         let usual = self.usual_timeout();
         let most = usual.max(Duration::from_nanos(self.patience.nanos() / ATTEMPTS));
@@ -168,8 +170,8 @@ impl Outbox {
         Some(self.acknowledged + 1)
     }
 
-    /// Whether the session is over: nothing was acknowledged for the patience and some timeouts while something was in
-    /// flight, or there was no room for a frame.
+    /// Whether the session is over: nothing was acknowledged for the patience and some timeouts while
+    /// something was in flight, or there was no room for a frame.
     pub(super) fn is_given_up(&self, now: LocalTime) -> bool {
         let most = self.patience.max(self.usual_timeout().saturating_mul(ATTEMPTS));
         let in_vain = self.since.front().map(|since| now.since(*since.max(&self.progressed)));

@@ -27,8 +27,8 @@ impl RoundTrip {
         self.smoothed = Some(Self::mixed(smoothed, took, 8));
     }
 
-    /// The time after which an acknowledgement is overdue; `None` until something was measured. It is at least twice
-    /// the usual time, where TCP has a minimum of a second: so it suits slow and fast networks.
+    /// The time after which an acknowledgement is overdue; `None` until something was measured. It is at
+    /// least twice the usual time, where TCP has a minimum of a second: so it suits slow and fast networks.
     pub(super) fn timeout(&self) -> Option<Duration> {
         let smoothed = self.smoothed?;
         Some(smoothed.saturating_add(self.variation.saturating_mul(4).max(smoothed)).max(LEAST))

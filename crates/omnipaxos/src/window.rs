@@ -8,7 +8,8 @@ const LEAST: usize = 1 << 14;
 /// The queueing delay may be this fraction of the patience.
 const QUEUE: u64 = 8;
 
-/// Grows by the acknowledged bytes as long as there is no queueing delay, and shrinks by as much when there is.
+/// Grows by the acknowledged bytes as long as there is no queueing delay, and shrinks by as much when there
+/// is.
 #[derive(Debug)]
 pub(super) struct Window {
     bytes: usize,
@@ -29,8 +30,8 @@ impl Window {
         bytes < self.bytes
     }
 
-    /// Takes the round trip of an acknowledgement of `bytes` bytes. The window grows only if it was full: otherwise
-    /// nothing is known about a larger one.
+    /// Takes the round trip of an acknowledgement of `bytes` bytes. The window grows only if it was full:
+    /// otherwise nothing is known about a larger one.
     pub(super) fn note(&mut self, bytes: usize, was_full: bool, took: Duration) {
         let quickest = self.quickest.map_or(took, |quickest| quickest.min(took));
         self.quickest = Some(quickest);

@@ -1,9 +1,9 @@
 //! The wire form of frames: a head for the session, and the crate's messages in postcard.
 //!
-//! `check: u32 | session: u32 | life: u64 | meant for: u64 | number: u64 | at: u64 | received up to: u64 | sent: u64 |
-//! term: u64 | message`. The check is a checksum of the rest of the head, as in TCP. The term is that of the ballot
-//! that the sender has promised. The highest two bits of the number say whether the frame carries only a part of its
-//! message. Sender, receiver and kind are in Squall's own message header.
+//! `check: u32 | session: u32 | life: u64 | meant for: u64 | number: u64 | at: u64 | received up to: u64 |
+//! sent: u64 | term: u64 | message`. The check is a checksum of the rest of the head, as in TCP. The term is
+//! that of the ballot that the sender has promised. The highest two bits of the number say whether the frame
+//! carries only a part of its message. Sender, receiver and kind are in Squall's own message header.
 
 use super::ballots;
 use super::entry::Record;
@@ -89,8 +89,8 @@ pub(super) fn encode_message(message: &Message<Record>, buffer: &mut Vec<u8>) ->
     })
 }
 
-/// Appends the head of a frame of a server that has promised the ballot of this term. A frame without a message has
-/// term 0, since it does not wait until the promise is durable.
+/// Appends the head of a frame of a server that has promised the ballot of this term. A frame without a
+/// message has term 0, since it does not wait until the promise is durable.
 pub(super) fn encode_head(mark: &Mark, part: Part, term: Term, buffer: &mut Vec<u8>) {
     let start = buffer.len();
     let Mark { life, meant_for, session, number, at, receipt } = *mark;
@@ -190,8 +190,8 @@ pub(super) fn all_ballots(message: &Message<Record>, passes: impl Fn(&Ballot) ->
 
 /// What a frame of this kind and payload is.
 ///
-/// No reply is tied to a role: all servers ask each other for heartbeats, a leader waits for promises as long as it
-/// leads, and a frame that was dropped for coming late would be missing in its session.
+/// No reply is tied to a role: all servers ask each other for heartbeats, a leader waits for promises as long
+/// as it leads, and a frame that was dropped for coming late would be missing in its session.
 pub(super) fn classify(kind: u8, payload: &[u8]) -> Option<Class> {
     let (_, part, term) = head(payload)?;
     let (call, function) = match kind {

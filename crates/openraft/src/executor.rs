@@ -1,7 +1,7 @@
 //! Runs the tasks of one server in simulated time.
 //!
-//! The crate reaches its runtime through functions without arguments, so the clock, the timers and the random stream
-//! of the server that is being stepped are in a thread-local variable.
+//! The crate reaches its runtime through functions without arguments, so the clock, the timers and the random
+//! stream of the server that is being stepped are in a thread-local variable.
 
 use futures_util::future::LocalBoxFuture;
 use squall_core::rng::Stream;

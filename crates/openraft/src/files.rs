@@ -9,8 +9,8 @@ use squall_core::replica::{Write, numbers};
 pub(crate) struct Files {
     /// The last vote whose candidate has won.
     pub(crate) committed: Option<Vote>,
-    /// The entries that name the members of the last two snapshots, the later one first. A crash may come between the
-    /// write of the files and that of the snapshot.
+    /// The entries that name the members of the last two snapshots, the later one first. A crash may come
+    /// between the write of the files and that of the snapshot.
     pub(crate) members_named_by: [(Index, Term); 2],
 }
 

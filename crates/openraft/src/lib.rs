@@ -1,8 +1,8 @@
 //! Runs the crate `openraft` in Squall.
 //!
-//! The crate runs unchanged, with its tasks, channels and timers. This adapter gives it a runtime in simulated time
-//! (`runtime`, `executor`), a log (`log`), a state machine (`machine`) and a network (`network`). A step hands an input
-//! to the crate, and ends when all tasks wait.
+//! The crate runs unchanged, with its tasks, channels and timers. This adapter gives it a runtime in
+//! simulated time (`runtime`, `executor`), a log (`log`), a state machine (`machine`) and a network
+//! (`network`). A step hands an input to the crate, and ends when all tasks wait.
 //!
 //! No message names a write that it has to wait for: the crate itself decides when to wait for the disk.
 

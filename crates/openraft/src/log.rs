@@ -1,8 +1,8 @@
-//! The crate's log storage on Squall's disk. As the crate demands, `save_vote` returns when the vote is durable, while
-//! `append` returns at once and calls back.
+//! The crate's log storage on Squall's disk. As the crate demands, `save_vote` returns when the vote is
+//! durable, while `append` returns at once and calls back.
 //!
-//! The crate's vote also says whether its candidate has won (`committed`). Squall's hard state has no such flag, so the
-//! last committed vote is kept in the server's files. It holds until a later term is written.
+//! The crate's vote also says whether its candidate has won (`committed`). Squall's hard state has no such
+//! flag, so the last committed vote is kept in the server's files. It holds until a later term is written.
 
 use crate::files::Files;
 use crate::server::{Server, State};
@@ -150,7 +150,8 @@ impl RaftLogStorage<Types> for Server {
         {
             let state = &mut *self.state();
             let (old, term) = (state.log.hard_state, Term(vote.leader_id.term));
-            // The crate replaces a vote by the winner's. The disk keeps the one that was given to another server.
+            // The crate replaces a vote by the winner's. The disk keeps the one that was given to another
+            // server.
             let given = old.vote.filter(|node| vote.committed && old.term == term && *node != self.id);
             let candidate = Some(NodeId(vote.leader_id.voted_for)).filter(|node| node.0 > 0);
             state.log.hard_state = HardState { term, vote: given.or(candidate) };

@@ -34,7 +34,8 @@ pub(crate) struct Machine {
 }
 
 impl Machine {
-    /// The state machine of a snapshot on disk; `None` if the files don't fit it. They forget any later snapshot.
+    /// The state machine of a snapshot on disk; `None` if the files don't fit it. They forget any later
+    /// snapshot.
     pub(crate) fn recover(
         snapshot: Option<&replica::Snapshot>,
         genesis: &Members,
@@ -119,8 +120,8 @@ impl RaftStateMachine<Types> for Server {
 }
 
 impl Server {
-    /// Puts a second change off until the next step. A step has one commit index, which the host records at the first
-    /// change, when the log may not have the entries of the second.
+    /// Puts a second change off until the next step. A step has one commit index, which the host records at
+    /// the first change, when the log may not have the entries of the second.
     async fn wait_for_turn(&self) {
         while self.state().machine.turns == 0 {
             Runtime::sleep(Duration::from_nanos(1)).await;

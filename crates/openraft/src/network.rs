@@ -1,7 +1,7 @@
 //! The crate's network on Squall's. In place of TCP, a request is repeated until its reply comes.
 //!
-//! Appends are not pipelined, as in the crate's default for `stream_append`. Their `hard_ttl`, one heartbeat interval,
-//! is not enforced: a slow disk would then never get an acknowledgement through.
+//! Appends are not pipelined, as in the crate's default for `stream_append`. Their `hard_ttl`, one heartbeat
+//! interval, is not enforced: a slow disk would then never get an acknowledgement through.
 
 use crate::runtime::{Instant, Runtime};
 use crate::server::Server;

@@ -123,7 +123,8 @@ impl Node {
         (out.status, out.deadline) = (status, deadline);
     }
 
-    /// The role follows from the vote that was written last, since the crate's metrics stand still during that write.
+    /// The role follows from the vote that was written last, since the crate's metrics stand still during
+    /// that write.
     fn status(&self) -> Status {
         let Service { server, raft } = &self.service;
         let (state, metrics) = (server.state(), raft.metrics());

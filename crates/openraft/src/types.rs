@@ -1,6 +1,7 @@
 //! The crate's types, and their conversion from and to Squall's.
 //!
-//! Indexes are the same on both sides: the crate's entry 0 names the initial members, which Squall's disk has apart.
+//! Indexes are the same on both sides: the crate's entry 0 names the initial members, which Squall's disk has
+//! apart.
 
 use openraft::type_config::alias;
 use openraft::{EmptyNode, EntryPayload};
@@ -12,7 +13,8 @@ use std::fmt;
 use std::rc::Rc;
 
 openraft::declare_raft_types!(
-    /// With standard leader ids. The crate's default allows several leaders in a term, which Raft's rules forbid.
+    /// With standard leader ids. The crate's default allows several leaders in a term, which Raft's rules
+    /// forbid.
     pub(crate) Types:
         D = Command,
         R = (),

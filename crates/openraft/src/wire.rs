@@ -1,4 +1,5 @@
-//! Messages as bytes: a [`Message`] in the format of `postcard`, followed by its data: entries or part of a snapshot.
+//! Messages as bytes: a [`Message`] in the format of `postcard`, followed by its data: entries or part of a
+//! snapshot.
 
 use crate::runtime::Instant;
 use crate::types::{LogId, SnapshotMeta, Types, Vote, decode_entries, index_and_term, log_id};

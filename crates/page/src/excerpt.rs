@@ -1,8 +1,8 @@
 //! Chooses the records of a run that is too long for a page.
 //!
-//! The page gets **all records in some periods**: around broken rules, at the end, and around faults and elections. Between these
-//! periods it gets **an outline**: roles, votes, faults, and the latest routine records of each node. Those are enough to work out
-//! the exact state when the next period begins.
+//! The page gets **all records in some periods**: around broken rules, at the end, and around faults and
+//! elections. Between these periods it gets **an outline**: roles, votes, faults, and the latest routine
+//! records of each node. Those are enough to work out the exact state when the next period begins.
 
 use super::recorder::{BLOCK, Recorder};
 use super::sheet::Proof;
@@ -195,7 +195,8 @@ impl Excerpt {
         (self.recorder, extent)
     }
 
-    /// Of the entries that a node commits or applies in one step, keeps only the last. After a restart these are all of its log.
+    /// Of the entries that a node commits or applies in one step, keeps only the last. After a restart these
+    /// are all of its log.
     fn drop_superseded(&mut self, record: &Record) {
         let routine = match record.body {
             Body::Committed { .. } => Routine::Committed,

@@ -1,14 +1,17 @@
-//! One HTML page to move through a run: who led when and why it changed, what each node was at any moment, which messages were
-//! on their way, and what led to an event. This crate is an internal of the program `squall`.
+//! One HTML page to move through a run: who led when and why it changed, what each node was at any moment,
+//! which messages were on their way, and what led to an event. This crate is an internal of the program
+//! `squall`.
 //!
-//! **The page has all records of the run**, packed, and its browser works out the rest: the state at a moment, the chain of causes,
-//! the captions. So it needs no network, and what it shows is what happened. What only a whole run tells, such as why nobody led,
-//! comes from the report. Of a very long run the page has an excerpt.
+//! **The page has all records of the run**, packed, and its browser works out the rest: the state at a
+//! moment, the chain of causes, the captions. So it needs no network, and what it shows is what happened.
+//! What only a whole run tells, such as why nobody led, comes from the report. Of a very long run the page
+//! has an excerpt.
 //!
-//! **The live page** has no run of its own. It sends a scenario and an edit to an [`Engine`], and shows the run that comes back.
+//! **The live page** has no run of its own. It sends a scenario and an edit to an [`Engine`], and shows the
+//! run that comes back.
 //!
-//! **Its code is plain JavaScript** with types in comments, taken in as it stands: nobody needs more than Rust to build Squall.
-//! `tests/page/check.sh` checks its types and tests it in a browser.
+//! **Its code is plain JavaScript** with types in comments, taken in as it stands: nobody needs more than
+//! Rust to build Squall. `tests/page/check.sh` checks its types and tests it in a browser.
 
 mod excerpt;
 mod packed;

@@ -25,13 +25,15 @@ impl Streams {
         push_number(&mut self.0[stream], number);
     }
 
-    /// Appends by how much a number differs from another one: small differences take few bits, whatever their sign.
+    /// Appends by how much a number differs from another one: small differences take few bits, whatever their
+    /// sign.
     pub(super) fn push_difference(&mut self, stream: usize, number: u64, other: u64) {
         let difference = number.wrapping_sub(other).cast_signed();
         self.push(stream, (difference << 1 ^ difference >> 63).cast_unsigned());
     }
 
-    /// All streams behind this text, each with its length before it, deflated, in letters that HTML takes as they are.
+    /// All streams behind this text, each with its length before it, deflated, in letters that HTML takes as
+    /// they are.
     pub(super) fn pack(&self, head: &str, effort: Effort) -> String {
         let mut whole = Vec::new();
         for bytes in std::iter::once(head.as_bytes()).chain(self.0.iter().map(Vec::as_slice)) {

@@ -1,7 +1,7 @@
 //! The records of a run, packed for the page.
 //!
-//! **What the page draws is stored as numbers**, by kind. Any other record is a text whose numbers are taken out, so that a
-//! thousand records which say the same are one text.
+//! **What the page draws is stored as numbers**, by kind. Any other record is a text whose numbers are taken
+//! out, so that a thousand records which say the same are one text.
 
 use super::packed::{Effort, Streams};
 use squall_core::ids::{Address, NodeId, RecordId};
@@ -71,7 +71,8 @@ pub(super) const MOST_RECORDS: u64 = 450_000;
 /// The time of one record in this many is noted, to choose an excerpt by.
 pub(super) const BLOCK: u64 = 1_024;
 
-/// Larger numbers from messages, which only corruption makes, are shown as this. Differences stay exact in JavaScript.
+/// Larger numbers from messages, which only corruption makes, are shown as this. Differences stay exact in
+/// JavaScript.
 const LARGEST: u64 = 1 << 50;
 
 /// How many numbers a record has at most, beside time, node and cause.
@@ -80,8 +81,8 @@ const NUMBERS: usize = 4;
 /// How many numbers a [`Content`] has at most, with its kind.
 const FIELDS: usize = 5;
 
-/// Where the streams are: first those that every record has, then what else it builds upon, then the fields of each message
-/// sent, then the numbers of records by kind.
+/// Where the streams are: first those that every record has, then what else it builds upon, then the fields
+/// of each message sent, then the numbers of records by kind.
 const KIND: usize = 0;
 const NODE: usize = 1;
 const TIME: usize = 2;

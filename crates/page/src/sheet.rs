@@ -160,8 +160,8 @@ struct Broken<'a> {
 }
 
 impl Sheet {
-    /// The run of this plan that the recorder has seen. It is made again for the chain to each broken rule, and for an excerpt
-    /// if the recorder has overflowed.
+    /// The run of this plan that the recorder has seen. It is made again for the chain to each broken rule,
+    /// and for an excerpt if the recorder has overflowed.
     pub fn new(plan: &Plan, report: &ExtendedReport, recorder: Recorder, additions: Additions) -> Self {
         Self::with_effort(plan, report, recorder, additions, Effort::Thorough)
     }
@@ -246,7 +246,8 @@ fn reigns(report: &Report) -> Vec<Reign> {
         .collect()
 }
 
-/// The report follows one leader of a split brain. The page shows both, so it leaves out of a time without a leader when the other led.
+/// The report follows one leader of a split brain. The page shows both, so it leaves out of a time without a
+/// leader when the other led.
 fn outages(report: &ExtendedReport) -> Vec<Span<'_>> {
     let mut rivals: Vec<_> = report.rivals.iter().map(|it| (it.from.nanos(), it.to.nanos())).collect();
     rivals.sort_unstable();

@@ -1,7 +1,7 @@
 //! Snapshots in chunks: the crate sends a snapshot as a single message, but messages have a maximum length.
 //!
-//! All chunks are sent at once, and may arrive in any order. Lost ones are not requested again: the sender reports to
-//! the crate that the snapshot has failed, and the crate sends it anew.
+//! All chunks are sent at once, and may arrive in any order. Lost ones are not requested again: the sender
+//! reports to the crate that the snapshot has failed, and the crate sends it anew.
 
 use squall_core::ids::NodeId;
 use std::collections::BTreeMap;

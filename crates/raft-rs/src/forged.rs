@@ -1,5 +1,5 @@
-//! Forged messages: what an outsider who knows the protocol would send. Terms and indexes are mostly near those that
-//! were overheard, and sometimes far off.
+//! Forged messages: what an outsider who knows the protocol would send. Terms and indexes are mostly near
+//! those that were overheard, and sometimes far off.
 
 use super::wire::{encode, kind_of};
 use raft::eraftpb::{Entry, Message, MessageType};

@@ -1,18 +1,19 @@
 //! Runs TiKV's crate `raft` in Squall.
 //!
-//! A replica is the crate's `RawNode` over a `store::Store`. What a step leaves in its `Ready` becomes effects. Each
-//! message names the write that it must wait for, and durable writes are reported back with `on_persist_ready`. Nothing
-//! else waits for the disk, as in servers that write asynchronously.
+//! A replica is the crate's `RawNode` over a `store::Store`. What a step leaves in its `Ready` becomes
+//! effects. Each message names the write that it must wait for, and durable writes are reported back with
+//! `on_persist_ready`. Nothing else waits for the disk, as in servers that write asynchronously.
 //!
 //! - **Time** is counted in ticks (`ticks`).
-//! - **Randomness.** The crate draws election timeouts from a thread-local generator. After each step the adapter
-//!   replaces the timeout by one from the replica's stream: a new one if term, role or leader have changed, otherwise
-//!   the last one. So no run depends on the crate's generator.
-//! - **Panics.** The crate panics when it finds an assumption violated. Only that replica's process ends (`guarded`).
-//! - **Snapshots** are taken by the adapter, which also cuts the log, since the crate leaves that to its user. They are
-//!   sent in chunks.
-//! - **Members** can't be changed: in the crate changes count when they are applied, and depend on a commit index that
-//!   survives crashes.
+//! - **Randomness.** The crate draws election timeouts from a thread-local generator. After each step the
+//!   adapter replaces the timeout by one from the replica's stream: a new one if term, role or leader have
+//!   changed, otherwise the last one. So no run depends on the crate's generator.
+//! - **Panics.** The crate panics when it finds an assumption violated. Only that replica's process ends
+//!   (`guarded`).
+//! - **Snapshots** are taken by the adapter, which also cuts the log, since the crate leaves that to its
+//!   user. They are sent in chunks.
+//! - **Members** can't be changed: in the crate changes count when they are applied, and depend on a commit
+//!   index that survives crashes.
 
 mod chunks;
 mod forged;
@@ -65,8 +66,8 @@ impl Software for RaftRsSoftware {
 
 #[cfg(test)]
 mod tests {
-    /// A lone voter can lose committed entries. This shows that the crate is to blame, not the adapter: it allows these
-    /// messages to be sent at once.
+    /// A lone voter can lose committed entries. This shows that the crate is to blame, not the adapter: it
+    /// allows these messages to be sent at once.
     #[test]
     fn the_crate_sends_entries_of_a_term_that_is_still_to_be_written() {
         let store = ::raft::storage::MemStorage::new_with_conf_state((vec![1], vec![2]));

@@ -19,8 +19,8 @@ use squall_core::time::LocalTime;
 use std::collections::VecDeque;
 use std::num::NonZeroU32;
 
-/// The default limit of AppendEntries in flight to a follower, which is the crate's. The crate sends all of them again
-/// whenever one arrives out of order, so a higher limit would flood the links.
+/// The default limit of AppendEntries in flight to a follower, which is the crate's. The crate sends all of
+/// them again whenever one arrives out of order, so a higher limit would flood the links.
 const USUAL_INFLIGHT: usize = 256;
 
 /// A server.
@@ -47,7 +47,8 @@ pub(super) struct Node {
     hard_state: (u64, u64),
     /// The last entry handed to the state machine.
     applied: u64,
-    /// The write of a leader's snapshot. Until it is durable no ticks pass, since the crate could not campaign.
+    /// The write of a leader's snapshot. Until it is durable no ticks pass, since the crate could not
+    /// campaign.
     installing: Option<WriteId>,
     incoming: Incoming,
     chunk: NonZeroU32,
@@ -285,7 +286,8 @@ impl Node {
         }
     }
 
-    /// Tells the crate how far entries are applied and durable. A leader's snapshot counts once its write is durable.
+    /// Tells the crate how far entries are applied and durable. A leader's snapshot counts once its write is
+    /// durable.
     fn note_applied(&mut self) {
         let applied = self.applied.min(self.raw.raft.raft_log.persisted);
         if applied > self.raw.raft.raft_log.applied {

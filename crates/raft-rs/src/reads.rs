@@ -1,7 +1,7 @@
 //! Reads without log entries, by the crate's read index.
 //!
-//! The crate may never answer, because a message is lost or the leader is deposed. So a read is refused when term, role
-//! or leader change, or after a while.
+//! The crate may never answer, because a message is lost or the leader is deposed. So a read is refused when
+//! term, role or leader change, or after a while.
 
 use super::node::node_of;
 use super::store::Store;
@@ -16,7 +16,8 @@ use std::collections::VecDeque;
 pub(super) struct Reads {
     by: ReadBy,
     at_followers: bool,
-    /// This server and its start time. The crate identifies reads by bytes that must differ between all servers.
+    /// This server and its start time. The crate identifies reads by bytes that must differ between all
+    /// servers.
     asker: [u8; 12],
     /// How long a read may wait.
     patience: Duration,

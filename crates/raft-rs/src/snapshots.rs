@@ -1,8 +1,8 @@
-//! When snapshots are taken, when the log is cut, and when a snapshot counts as lost. The crate leaves this to its
-//! user.
+//! When snapshots are taken, when the log is cut, and when a snapshot counts as lost. The crate leaves this
+//! to its user.
 //!
-//! As in Squall's own Raft, a snapshot is taken at the very entry that reaches `snapshot_every` bytes. The log is cut
-//! once the snapshot is durable, and entries of half as many bytes before it stay.
+//! As in Squall's own Raft, a snapshot is taken at the very entry that reaches `snapshot_every` bytes. The
+//! log is cut once the snapshot is durable, and entries of half as many bytes before it stay.
 
 use super::store::{Store, wire};
 use raft::eraftpb::Entry;
@@ -40,8 +40,8 @@ impl Snapshots {
         }
     }
 
-    /// The position of the entry at which a snapshot is due, among those to be applied. Counts the entries up to it, or
-    /// all, as applied.
+    /// The position of the entry at which a snapshot is due, among those to be applied. Counts the entries up
+    /// to it, or all, as applied.
     pub(super) fn due(&mut self, entries: &[Entry]) -> Option<usize> {
         let every = self.every?;
         for (place, entry) in entries.iter().enumerate() {
@@ -85,7 +85,8 @@ impl Snapshots {
         self.sent.insert(to, (now, patience));
     }
 
-    /// Reports snapshots without an answer to the crate as failed. Each time the server gets twice as long to answer.
+    /// Reports snapshots without an answer to the crate as failed. Each time the server gets twice as long to
+    /// answer.
     pub(super) fn report_failures(&mut self, node: &mut RawNode<Store>, now: LocalTime) {
         if self.sent.is_empty() {
             return;

@@ -120,7 +120,8 @@ impl Store {
         self.snapshot = Some(snapshot);
     }
 
-    /// The last entry that can be cut off so that entries of `bytes` bytes up to `before` stay. `None` if all stay.
+    /// The last entry that can be cut off so that entries of `bytes` bytes up to `before` stay. `None` if all
+    /// stay.
     pub(super) fn last_to_cut(&self, before: u64, bytes: usize) -> Option<u64> {
         let mut kept = 0;
         for index in (self.base.0 + 1..=before).rev() {

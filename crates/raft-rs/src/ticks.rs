@@ -1,9 +1,9 @@
 //! Converts time to ticks, which the crate counts.
 //!
-//! Most ticks have no effect, so nobody waits for them. The deadline is the next tick that may have one. The ticks
-//! before it are made up for with the next step, whatever causes it. Ticks with an effect happen only when the replica
-//! is woken, and one at a time: a process that was paused finds one tick due, not all that it has missed, like a ticker
-//! that drops ticks.
+//! Most ticks have no effect, so nobody waits for them. The deadline is the next tick that may have one. The
+//! ticks before it are made up for with the next step, whatever causes it. Ticks with an effect happen only
+//! when the replica is woken, and one at a time: a process that was paused finds one tick due, not all that
+//! it has missed, like a ticker that drops ticks.
 
 use raft::{RawNode, StateRole, Storage};
 use squall_core::replica::Options;
@@ -13,8 +13,8 @@ use squall_core::time::{Duration, LocalTime};
 /// The length of a tick in nanoseconds, if the heartbeat interval allows it.
 const USUAL: u64 = 1_000_000;
 
-/// The minimum and maximum number of ticks per heartbeat: enough to distinguish timeouts, and few enough to cost
-/// little.
+/// The minimum and maximum number of ticks per heartbeat: enough to distinguish timeouts, and few enough to
+/// cost little.
 const PER_HEARTBEAT: (u64, u64) = (10, 1_000);
 
 /// The protocol's times in ticks.
@@ -56,7 +56,8 @@ pub(super) struct Ticks {
     timing: Timing,
     /// When the replica started.
     began: LocalTime,
-    /// How many nanoseconds earlier its first tick began, so that servers that start together don't tick together.
+    /// How many nanoseconds earlier its first tick began, so that servers that start together don't tick
+    /// together.
     ahead: u64,
     /// The number of ticks given to the crate.
     given: u64,
@@ -117,8 +118,8 @@ impl Ticks {
         self.given = self.given.max(self.ended(now));
     }
 
-    /// When the next tick ends that may have an effect; `None` if there is none. Drops missed ticks if none is due any
-    /// longer.
+    /// When the next tick ends that may have an effect; `None` if there is none. Drops missed ticks if none
+    /// is due any longer.
     #[inline]
     pub(super) fn deadline<S: Storage>(&mut self, now: LocalTime, node: &RawNode<S>) -> Option<LocalTime> {
         let ticks_left = ticks_left(node)?;

@@ -1,4 +1,5 @@
-//! Why a server does not vote for a candidate. The crate only says that it does not, and sometimes not even that.
+//! Why a server does not vote for a candidate. The crate only says that it does not, and sometimes not even
+//! that.
 
 use super::store::Store;
 use raft::RawNode;

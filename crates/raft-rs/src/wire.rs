@@ -1,7 +1,7 @@
 //! The wire form of messages: a short head, and the crate's own encoding.
 //!
-//! `term: u64 | flags: u8 | message`. The term is the sender's own. Sender, receiver and kind are in Squall's own
-//! message header, so they are removed here. Snapshots are sent in chunks (see [`super::chunks`]).
+//! `term: u64 | flags: u8 | message`. The term is the sender's own. Sender, receiver and kind are in Squall's
+//! own message header, so they are removed here. Snapshots are sent in chunks (see [`super::chunks`]).
 
 use super::chunks;
 use protobuf::Message as _;
@@ -51,7 +51,8 @@ pub(super) fn name(kind: u8) -> &'static str {
     SENT.iter().find(|(it, _)| kind_of(*it) == kind).map_or("unknown", |(_, name)| name)
 }
 
-/// Whether the term in a message of this type is not its sender's: it is that of a future election, or missing.
+/// Whether the term in a message of this type is not its sender's: it is that of a future election, or
+/// missing.
 const fn has_separate_term(message_type: MessageType) -> bool {
     matches!(
         message_type,

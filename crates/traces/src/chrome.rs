@@ -1,8 +1,8 @@
 //! A trace for Perfetto (ui.perfetto.dev) or chrome://tracing.
 //!
-//! Every node and every client is a thread of a single process. A node's thread has spans for its roles, for pauses
-//! within them, and for the time that it is down. Messages are arrows between threads. Operations of clients and faults
-//! are asynchronous spans.
+//! Every node and every client is a thread of a single process. A node's thread has spans for its roles, for
+//! pauses within them, and for the time that it is down. Messages are arrows between threads. Operations of
+//! clients and faults are asynchronous spans.
 
 use crate::{Format, KindName};
 use serde_json::{Value, json};

@@ -9,8 +9,8 @@ use std::io::{self, Write};
 
 /// Each invocation and each return of an operation as a JSON object on a line of its own.
 ///
-/// A client may have several operations under way, but a process in a history has one. So each operation takes the
-/// lowest free process number.
+/// A client may have several operations under way, but a process in a history has one. So each operation
+/// takes the lowest free process number.
 #[derive(Clone, Debug, Default)]
 pub struct HistoryLines {
     under_way: BTreeMap<OperationId, (u32, Operation)>,

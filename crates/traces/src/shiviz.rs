@@ -1,11 +1,11 @@
 //! A log for ShiViz, which draws space-time diagrams from vector clocks.
 //!
-//! ShiViz does not know messages: an event comes after another if its vector clock says so. Here the clocks follow the
-//! causes of records. Between hosts, these are messages, from their sending to each of their arrivals, and faults, from
-//! the world to the nodes that they hit.
+//! ShiViz does not know messages: an event comes after another if its vector clock says so. Here the clocks
+//! follow the causes of records. Between hosts, these are messages, from their sending to each of their
+//! arrivals, and faults, from the world to the nodes that they hit.
 //!
-//! Vector clocks are shared: a sender's clock is copied only when the sender learns something new, so that a broadcast
-//! costs one copy.
+//! Vector clocks are shared: a sender's clock is copied only when the sender learns something new, so that a
+//! broadcast costs one copy.
 
 use crate::{Format, KindName};
 use squall_core::ids::{Address, RecordId};
@@ -33,8 +33,8 @@ struct Host {
     name: String,
     /// The number of its events.
     own: u64,
-    /// What it knows of the others' events. Shared with the messages that it has sent since it last learned something
-    /// new.
+    /// What it knows of the others' events. Shared with the messages that it has sent since it last learned
+    /// something new.
     known: Rc<Vec<u64>>,
 }
 

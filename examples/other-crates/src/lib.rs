@@ -27,7 +27,8 @@ pub fn kind_name(kind: u8) -> &'static str {
         .unwrap_or(&"unknown")
 }
 
-/// Writes the changes of a crate's log to the disk. `unapplied` has the term and data of each entry after the last applied one.
+/// Writes the changes of a crate's log to the disk. `unapplied` has the term and data of each entry after the
+/// last applied one.
 pub fn write_log(
     disk: &mut Journal,
     unapplied: impl Iterator<Item = (u64, impl AsRef<[u8]>)>,

@@ -1,6 +1,7 @@
 //! The crate `simple-raft`, through its public interface.
 //!
-//! The crate can't start from a disk, so a node that crashes stays down. It needs appends to arrive, so the adapter repeats them.
+//! The crate can't start from a disk, so a node that crashes stays down. It needs appends to arrive, so the
+//! adapter repeats them.
 
 use prost::Message;
 use rand_chacha::ChaCha8Rng;

@@ -43,7 +43,8 @@ fn verdict(rules: &Rules, assumptions: Assumptions, transcript: &Transcript) -> 
     worst
 }
 
-/// The assumptions that this verdict depends on, of those that no option sets; none if no single one makes a difference.
+/// The assumptions that this verdict depends on, of those that no option sets; none if no single one makes a
+/// difference.
 pub(super) fn find(
     arguments: &Arguments,
     rules: &Rules,

@@ -16,8 +16,8 @@ use std::process::{Command, Stdio};
 /// Arguments of `squall play`.
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
-    /// The scenario to begin with: a file, the name of one that comes with Squall, or a link copied from the page. By default five
-    /// idle servers.
+    /// The scenario to begin with: a file, the name of one that comes with Squall, or a link copied from the
+    /// page. By default five idle servers.
     #[arg(value_name = "FILE")]
     scenario: Option<PathBuf>,
     #[command(flatten)]
@@ -64,7 +64,8 @@ pub(super) fn serve(
     Ok(Status::Held)
 }
 
-/// The part of a link from its `#` on; none if this is no link. Nothing is fetched: that part has the scenario.
+/// The part of a link from its `#` on; none if this is no link. Nothing is fetched: that part has the
+/// scenario.
 fn fragment_of_link(argument: &Path) -> Option<Result<&str, Failure>> {
     let link = argument.to_str().filter(|it| it.starts_with("http://") || it.starts_with("https://"))?;
     let is_plain = |it: &&str| it[1..].chars().all(|c| c.is_ascii_alphanumeric() || "=&-_.".contains(c));

@@ -1,7 +1,8 @@
-//! The server of the live page. It has two addresses, `GET /TOKEN/` and `POST /TOKEN/run`, and touches no file.
+//! The server of the live page. It has two addresses, `GET /TOKEN/` and `POST /TOKEN/run`, and touches no
+//! file.
 //!
-//! Other users of the machine don't know the token. Other sites in the same browser fail by their `Origin`, or by their `Host` if they
-//! point a name of their own at 127.0.0.1.
+//! Other users of the machine don't know the token. Other sites in the same browser fail by their `Origin`,
+//! or by their `Host` if they point a name of their own at 127.0.0.1.
 
 use squall_page::{Engine, Host, LONGEST_QUESTION};
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -14,7 +15,8 @@ const THREADS: usize = 12;
 /// The stack of a thread, in bytes: enough for a guest.
 const STACK: usize = 8 << 20;
 
-/// The longest request line with its headers, in bytes. Other servers on 127.0.0.1 share their cookies with this one.
+/// The longest request line with its headers, in bytes. Other servers on 127.0.0.1 share their cookies with
+/// this one.
 const LONGEST_HEAD: u64 = 64 << 10;
 
 /// How long a connection may be silent.

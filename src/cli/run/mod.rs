@@ -59,11 +59,12 @@ pub(super) struct Arguments {
     /// Stop a run at its first broken rule, and stop after the first failed run.
     #[arg(long)]
     fail_fast: bool,
-    /// Also write the report to this folder as .txt, .json, .md, .html and .svg, with the page of --page, named after the scenario's file; with
-    /// --seeds a summary.
+    /// Also write the report to this folder as .txt, .json, .md, .html and .svg, with the page of --page,
+    /// named after the scenario's file; with --seeds a summary.
     #[arg(long, value_name = "DIR")]
     report: Option<PathBuf>,
-    /// Write a JUnit XML file with a case for each scenario. A missing or invalid file is then a case with an error, and the others are run.
+    /// Write a JUnit XML file with a case for each scenario. A missing or invalid file is then a case with an
+    /// error, and the others are run.
     #[arg(long, value_name = "FILE")]
     junit: Option<PathBuf>,
     /// Repeat each run in a second process and show the first record that differs, if any.
@@ -88,9 +89,9 @@ struct Closer {
     /// Show the state of every node at this virtual time instead of the report.
     #[arg(long, value_name = "T", conflicts_with_all = ["until", "json", "report", "check_determinism", "focus", "trace"])]
     at: Option<Duration>,
-    /// Print records before the report: node=3, link=1-2 (1>2 for one direction; c1 is a client), kind=RequestVote, or record=120 for a
-    /// record with its causes and direct effects. May be repeated: two kinds are alternatives, a node and a kind must both match. With --trace the
-    /// records go to that file.
+    /// Print records before the report: node=3, link=1-2 (1>2 for one direction; c1 is a client),
+    /// kind=RequestVote, or record=120 for a record with its causes and direct effects. May be repeated: two
+    /// kinds are alternatives, a node and a kind must both match. With --trace the records go to that file.
     #[arg(long, value_name = "WHAT")]
     focus: Vec<String>,
     /// Report which events, faults, role changes and refusals the run reached, and which never.
@@ -99,10 +100,12 @@ struct Closer {
     /// Write every record to a file.
     #[arg(long, value_name = "FILE")]
     trace: Option<PathBuf>,
-    /// Format of the trace; by default chosen by the file's name: .txt is text, .json chrome, .log shiviz, all others jsonl.
+    /// Format of the trace; by default chosen by the file's name: .txt is text, .json chrome, .log shiviz,
+    /// all others jsonl.
     #[arg(long, value_name = "FORMAT", value_enum, requires = "trace")]
     trace_format: Option<trace::Format>,
-    /// Write an HTML page to move through the run: who led, each message, and what led to an event. It needs no network.
+    /// Write an HTML page to move through the run: who led, each message, and what led to an event. It needs
+    /// no network.
     #[arg(long, value_name = "FILE", conflicts_with = "at")]
     page: Option<PathBuf>,
     /// Write the clients' operations to a file for `squall check-history`.

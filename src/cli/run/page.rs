@@ -41,7 +41,8 @@ pub(in crate::cli) fn of_run(plan: &Plan, report: &ExtendedReport, recorder: Rec
     with_curve(plan, report, recorder, None)
 }
 
-/// The same with the likelihood of its failure over time, if it has failed and that takes no more than a few seconds.
+/// The same with the likelihood of its failure over time, if it has failed and that takes no more than a few
+/// seconds.
 pub(in crate::cli) fn with_likelihood(plan: &Plan, report: &ExtendedReport, recorder: Recorder) -> String {
     with_curve(plan, report, recorder, likelihood::measured(plan, report, false))
 }

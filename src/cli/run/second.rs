@@ -1,5 +1,5 @@
-//! Repeats a run in a second process and compares the records. The second process gets the scenario on its standard input, since the
-//! file may have changed.
+//! Repeats a run in a second process and compares the records. The second process gets the scenario on its
+//! standard input, since the file may have changed.
 
 use super::Arguments;
 use crate::cli::{Failure, Output, Status};
@@ -51,7 +51,8 @@ impl<'a> Again<'a> {
         }
     }
 
-    /// Repeats the run in a second process and compares its checkpoints with `ours`. Returns the difference, if any.
+    /// Repeats the run in a second process and compares its checkpoints with `ours`. Returns the difference,
+    /// if any.
     pub(super) fn compare(&self, ours: &[String]) -> anyhow::Result<Option<String>> {
         let printed = self.elsewhere(None)?;
         let theirs = runner::parse_checkpoints(&printed)

@@ -90,8 +90,9 @@ impl Target {
         Ok(Self { content, ..Self::new(path, format.make())? })
     }
 
-    /// Takes what the servers have printed, before the run is repeated. Lines that are JSON objects get `seed` and `sequence`.
-    /// The sequence comes second and has a fixed width, because etcd's `validate.sh` sorts lines as text by that value.
+    /// Takes what the servers have printed, before the run is repeated. Lines that are JSON objects get
+    /// `seed` and `sequence`. The sequence comes second and has a fixed width, because etcd's `validate.sh`
+    /// sorts lines as text by that value.
     pub(super) fn take_printed(mut self, seed: u64, output: &Output) -> Self {
         let Content::Printing(printed) = &self.content else { return self };
         let bytes: Vec<u8> = printed.try_iter().flatten().collect();
@@ -107,7 +108,8 @@ impl Target {
         self
     }
 
-    /// Writes as many records as ShiViz can draw: the last before the first broken rule, or the first after the first fault.
+    /// Writes as many records as ShiViz can draw: the last before the first broken rule, or the first after
+    /// the first fault.
     pub(super) fn write_excerpt(
         &mut self,
         (plan, judges, report): (&Plan, &Judges, &Report),

@@ -1,11 +1,13 @@
 //! Which study a results folder belongs to, so that results of two studies are never mixed.
 //!
-//! **The key of a finished cell is all that it depends on**: version, seeds, measure and scenario. Its samples are kept, not its figures:
-//! those can change without new runs.
+//! **The key of a finished cell is all that it depends on**: version, seeds, measure and scenario. Its
+//! samples are kept, not its figures: those can change without new runs.
 //!
-//! **Results of another version of Squall are put aside**, into a folder named after it: none of their cells can be reused.
+//! **Results of another version of Squall are put aside**, into a folder named after it: none of their cells
+//! can be reused.
 //!
-//! **A report is written in all its forms or in none**: they are written to temporary files first, then moved into place together.
+//! **A report is written in all its forms or in none**: they are written to temporary files first, then moved
+//! into place together.
 
 use crate::cli::files::{create_folder, write_file};
 use crate::cli::{Failure, Output};
@@ -86,8 +88,8 @@ impl Held {
     }
 }
 
-/// Claims a folder for a study. Fails if it contains results of another study, unless `goes_on` says that this one is an edited version.
-/// With `fresh`, removes what Squall wrote there.
+/// Claims a folder for a study. Fails if it contains results of another study, unless `goes_on` says that
+/// this one is an edited version. With `fresh`, removes what Squall wrote there.
 pub(super) fn take(
     out: &Path,
     study: &Held,

@@ -77,7 +77,8 @@ pub struct OfCell {
 }
 
 impl OfStudy {
-    /// Compares two reports of a study. `tolerated` is how much a figure may get worse before it counts as a regression.
+    /// Compares two reports of a study. `tolerated` is how much a figure may get worse before it counts as a
+    /// regression.
     ///
     /// # Errors
     /// If the reports have nothing in common; with a remedy.
@@ -231,7 +232,8 @@ fn is_judged(quantity: &Measured) -> bool {
 }
 
 impl OfCell {
-    /// Compares a quantity in a cell; `together` is how many are compared at once. None if no common seed has it.
+    /// Compares a quantity in a cell; `together` is how many are compared at once. None if no common seed has
+    /// it.
     fn new(
         place: &[String],
         quantity: &Measured,

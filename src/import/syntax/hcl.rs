@@ -1,6 +1,7 @@
 //! HCL 1 and its JSON form, as Consul, Nomad and Vault read them.
 //!
-//! The crates for HCL read version 2, which forbids what these files often have: quoted keys in blocks, and commas between settings.
+//! The crates for HCL read version 2, which forbids what these files often have: quoted keys in blocks, and
+//! commas between settings.
 
 use super::{Entry, Form, Malformed, Syntax, check_depth, check_key, joined};
 

@@ -151,7 +151,8 @@ fn check_key(key: &str, line: usize) -> Result<(), Malformed> {
     if key.len() > 1_000 { Err(Malformed { line, message: "this key is too long".into() }) } else { Ok(()) }
 }
 
-/// A text without what copying leaves in it: Markdown fences, non-breaking spaces, and the zero bytes of `/proc/PID/cmdline`.
+/// A text without what copying leaves in it: Markdown fences, non-breaking spaces, and the zero bytes of
+/// `/proc/PID/cmdline`.
 pub(super) fn cleaned(text: &str) -> String {
     let lines: Vec<&str> = text.lines().map(|line| if line.starts_with("```") { "" } else { line }).collect();
     lines.join("\n").replace(['\u{a0}', '\0'], " ")

@@ -1,6 +1,7 @@
 //! Flags and environment variables, as in a command line, a script, an environment file or a systemd unit.
 //!
-//! Quotes are dropped, not obeyed: no value that is taken has a space, and flags often stand within quotes, as in `OPTIONS="--a 1 --b 2"`.
+//! Quotes are dropped, not obeyed: no value that is taken has a space, and flags often stand within quotes,
+//! as in `OPTIONS="--a 1 --b 2"`.
 
 use super::{Entry, Form, Syntax, system_of};
 

@@ -1,4 +1,5 @@
-//! YAML: a configuration file, Helm values, a topology of TiUP, or a manifest of Kubernetes or Compose with flags and variables.
+//! YAML: a configuration file, Helm values, a topology of TiUP, or a manifest of Kubernetes or Compose with
+//! flags and variables.
 
 use super::shell::{self, ETCD_ARGUMENT};
 use super::{Entry, Form, Malformed, Syntax, check_depth, check_key, joined};

@@ -117,7 +117,8 @@ fn take_options(settings: &mut Settings, server: &mut Server) -> Result<(), Mist
     Ok(())
 }
 
-/// With a configuration file etcd ignores flags, variables and unknown keys. Without one it refuses unknown flags.
+/// With a configuration file etcd ignores flags, variables and unknown keys. Without one it refuses unknown
+/// flags.
 fn prefer_own_file(settings: &mut Settings) -> Result<(), Mistake> {
     const TYPICAL: [&str; 7] = [
         "heartbeat-interval",

@@ -78,7 +78,8 @@ impl Batch {
         }
     }
 
-    /// The conclusion in one sentence. If none of n seeds fails, then with 95 % confidence at most 3 in n do (the rule of three).
+    /// The conclusion in one sentence. If none of n seeds fails, then with 95 % confidence at most 3 in n do
+    /// (the rule of three).
     pub(in crate::render) fn statement(&self) -> String {
         let seeds = counted(self.total.runs, "seed");
         let Interval { low, high } = self.intervals().failed;
@@ -291,7 +292,8 @@ fn range_or_why(interval: Result<Interval, Missing>, text: &dyn Fn(f64) -> Strin
     interval.map_or_else(|why| why.text().into(), |it| range(it, text))
 }
 
-/// A line for each failed run. If it is too long the command goes below it, unbroken, so that it can be copied.
+/// A line for each failed run. If it is too long the command goes below it, unbroken, so that it can be
+/// copied.
 fn failing(page: &mut Page<'_>, runs: &[Figures]) {
     let mut grid = Grid { names: &["verdict", "reason", "command to repeat it"], ..Grid::default() };
     let mut rows = Vec::new();

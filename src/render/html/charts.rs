@@ -69,8 +69,8 @@ impl<'a> Chart<'a> {
     }
 }
 
-/// The distribution of periods without a leader; none if there are too few. `marks` are confidence intervals: the share of longer periods,
-/// and two lengths.
+/// The distribution of periods without a leader; none if there are too few. `marks` are confidence intervals:
+/// the share of longer periods, and two lengths.
 pub(super) fn vacancies(
     title: &str,
     mut lengths: Vec<u64>,

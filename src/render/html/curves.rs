@@ -1,7 +1,7 @@
 //! Charts that compare distributions: for each the share that is greater than a given time.
 //!
-//! **Both axes are logarithmic, to show the tails.** Only cells that differ on one axis share a chart, and all charts of a quantity have the same
-//! scales, so that they can be compared by eye.
+//! **Both axes are logarithmic, to show the tails.** Only cells that differ on one axis share a chart, and
+//! all charts of a quantity have the same scales, so that they can be compared by eye.
 
 use super::charts::{Chart, Labels, TOP, tidy};
 use super::frame::{Drawing, Frame, LEFT, line_symbol, n, stack};

@@ -14,7 +14,8 @@ pub(super) type Drawing = (f64, Markup);
 /// An item of a legend: a symbol of at most 24 by 14 units that is centred on (0, 0), and its meaning.
 pub(super) type Key<'a> = (Markup, &'a str);
 
-/// The room for a chart. Pages have each chart in two widths, since a scaled one would be too small to read on a phone.
+/// The room for a chart. Pages have each chart in two widths, since a scaled one would be too small to read
+/// on a phone.
 #[derive(Clone, Copy)]
 pub(super) struct Frame {
     /// Its CSS class, and the suffix of ids in it.

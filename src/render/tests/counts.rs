@@ -14,7 +14,8 @@ fn clients_are_unserved_from_the_first_operation_after_a_success() {
     s.ms(500).invokes(1, 2).ms(600).invokes(2, 3).ms(700).done(2, 3);
     // The first one is still open and fails; the next one begins at 840 ms and is served at 1000 ms.
     s.ms(800).returns(1, 2, Returned::Unknown).ms(840).invokes(1, 4).ms(1000).done(1, 4);
-    // Refused, and then nobody asks: nobody knows whether anybody would have been served, but the last word was no.
+    // Refused, and then nobody asks: nobody knows whether anybody would have been served, but the last word
+    // was no.
     s.ms(1200).invokes(1, 5).ms(1210).returns(1, 5, Returned::Refused);
     let service = measured(&s, 3).service(at(2000));
     let window = |from, to| Window { from: at(from), to: at(to) };

@@ -155,7 +155,8 @@ fn a_frame_from_before_the_election_announces_nothing() {
     assert_eq!(measured(&s, 3).elections(at(2000))[0].announce, Some(ms(53)));
 }
 
-/// n3 has asked for votes in a later term before the leader's first heartbeat reaches it, and so refuses that.
+/// n3 has asked for votes in a later term before the leader's first heartbeat reaches it, and so refuses
+/// that.
 #[test]
 fn a_heartbeat_that_is_refused_announces_nothing() {
     let mut s = Script::of(3);

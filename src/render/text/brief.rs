@@ -1,4 +1,5 @@
-//! The report of one run on a screen: what came of it, who led, when nobody was served and why, and what to type next.
+//! The report of one run on a screen: what came of it, who led, when nobody was served and why, and what to
+//! type next.
 
 use super::clients::{group_line, share_done, unserved_group};
 use super::outages::{blamed_faults, failed_operations};
@@ -28,7 +29,8 @@ const CLEARLY_MORE: f64 = 0.05;
 /// The longest name of a row of the picture.
 const NAME: usize = 16;
 
-/// The report in at most 40 lines of 80 columns. Its last two lines are the verdict and the digest, as in the full one.
+/// The report in at most 40 lines of 80 columns. Its last two lines are the verdict and the digest, as in the
+/// full one.
 pub fn render_brief(report: &Report, form: &Form<'_>) -> String {
     brief(&report.clone().into(), form)
 }

@@ -13,7 +13,8 @@ pub(in crate::render) const WITHOUT_SERVICE: &str =
     "from the first operation begun after a success to the next success";
 
 impl Page<'_> {
-    /// Lost writes and a group without service, if there are any. Every form has this directly below its title.
+    /// Lost writes and a group without service, if there are any. Every form has this directly below its
+    /// title.
     pub(crate) fn harm(&mut self, report: &ExtendedReport) {
         report.lost_writes.iter().for_each(|lost| self.warning(&format!("{lost}.")));
         unserved_group(report).iter().for_each(|sentence| self.warning(sentence));
@@ -93,7 +94,8 @@ pub(super) fn group_line(group: &GroupService) -> String {
     format!("{who} had no service for {}{from}; {done} of {operations} done", short(group.downtime()))
 }
 
-/// A sentence about the worst group, if it waited over twice as long as all clients together, or else as the minimum election timeout.
+/// A sentence about the worst group, if it waited over twice as long as all clients together, or else as the
+/// minimum election timeout.
 pub(crate) fn unserved_group(report: &ExtendedReport) -> Option<String> {
     let service = &report.service;
     let usual = service.windows.iter().map(|window| window.length()).max().unwrap_or(service.threshold);

@@ -1,9 +1,9 @@
 //! Access: a node rejects messages that their sender may never send.
 //!
-//! The record of an arrival tells the kind and the sender of a message. A denial or rejection caused by it tells that
-//! the node has rejected it. So the arrival of a forbidden message is a suspicion until then. If another message
-//! arrives first, the node has accepted the forbidden one. Rights that depend on the receiver's role are not judged
-//! here: redirecting a client is no denial.
+//! The record of an arrival tells the kind and the sender of a message. A denial or rejection caused by it
+//! tells that the node has rejected it. So the arrival of a forbidden message is a suspicion until then. If
+//! another message arrives first, the node has accepted the forbidden one. Rights that depend on the
+//! receiver's role are not judged here: redirecting a client is no denial.
 
 use super::finding::{Findings, Property};
 use crate::ids::{Address, RecordId};

@@ -8,9 +8,9 @@ use crate::trace::{Body, Record};
 
 /// Watches the logs of leaders.
 ///
-/// A step's writes are recorded before its change of role: a leader that learns of a later term steps down and
-/// truncates its log in one step. So a truncation by a leader is a suspicion until the records of the step are over. It
-/// is dropped if the node steps down among them.
+/// A step's writes are recorded before its change of role: a leader that learns of a later term steps down
+/// and truncates its log in one step. So a truncation by a leader is a suspicion until the records of the
+/// step are over. It is dropped if the node steps down among them.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LeaderAppendOnly {
     suspicion: Option<Suspicion>,

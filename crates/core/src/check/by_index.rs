@@ -4,9 +4,9 @@ use crate::collections::SortedMap;
 use crate::ids::Index;
 use std::collections::VecDeque;
 
-/// Values by index. Nearly always they arrive in the order of their indexes, and are stored in one run. Others (from a
-/// faulty implementation, or one that skips what a snapshot holds) are stored apart, so that a wild index takes no
-/// room.
+/// Values by index. Nearly always they arrive in the order of their indexes, and are stored in one run.
+/// Others (from a faulty implementation, or one that skips what a snapshot holds) are stored apart, so that a
+/// wild index takes no room.
 #[derive(Clone, Debug)]
 pub(super) struct ByIndex<T> {
     /// The number of indexes, from 1 on, whose values were dropped. They get none again.

@@ -1,13 +1,15 @@
-//! Elections, judged by how they are won. Their mistakes do harm only with much bad luck, so these rules don't wait for it:
+//! Elections, judged by how they are won. Their mistakes do harm only with much bad luck, so these rules
+//! don't wait for it:
 //!
 //! - A vote that a node finds on its disk is for a candidate of that term (one vote).
-//! - A leader does not owe its quorum to a voter with a more up-to-date log (leader completeness; Raft paper, section 5.4.1).
-//! - A leader that lags two membership changes behind its own log has votes from every quorum of the latest members
-//!   (members; thesis, section 4.1). Quorums meet only across one change.
+//! - A leader does not owe its quorum to a voter with a more up-to-date log (leader completeness; Raft paper,
+//!   section 5.4.1).
+//! - A leader that lags two membership changes behind its own log has votes from every quorum of the latest
+//!   members (members; thesis, section 4.1). Quorums meet only across one change.
 //!
-//! Logs are compared when the candidate wins, because protocols like Paxos elect any log and bring it up to date before its
-//! node leads. Each doubt counts for the software: a voter has the worse of its logs when it wrote and when it sent its vote,
-//! and a candidate the best that it had when it stood or won.
+//! Logs are compared when the candidate wins, because protocols like Paxos elect any log and bring it up to
+//! date before its node leads. Each doubt counts for the software: a voter has the worse of its logs when it
+//! wrote and when it sent its vote, and a candidate the best that it had when it stood or won.
 
 use super::cluster::Node;
 use super::finding::{Findings, Property};

@@ -94,7 +94,8 @@ impl Stored {
 pub(super) struct Disk {
     /// What the disk reports as durable.
     pub(super) stored: Stored,
-    /// What would survive a crash, if that is less: the disk has lied about flushes, and no honest one has followed.
+    /// What would survive a crash, if that is less: the disk has lied about flushes, and no honest one has
+    /// followed.
     left: Option<Box<Stored>>,
     /// The number of active faults that make it lie about flushes.
     lies: u32,
@@ -214,9 +215,10 @@ impl Disk {
         *self = Self { lies: self.lies, lost: std::mem::take(&mut self.lost), ..source };
     }
 
-    /// Finds out how much of the writes under way had reached the disk when power was lost: all flushed ones, and as
-    /// many of the others as recovery has found, down to part of an append. `agrees` tells whether a log that ends with
-    /// an entry can have this hash. Returns false if recovery found something that can't have been on the disk.
+    /// Finds out how much of the writes under way had reached the disk when power was lost: all flushed ones,
+    /// and as many of the others as recovery has found, down to part of an append. `agrees` tells whether a
+    /// log that ends with an entry can have this hash. Returns false if recovery found something that can't
+    /// have been on the disk.
     pub(super) fn recover(
         &mut self,
         recovered: &Recovered,

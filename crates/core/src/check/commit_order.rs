@@ -1,4 +1,5 @@
-//! Commit order: until a node restarts, its commit index never decreases, and it applies each index once and in order.
+//! Commit order: until a node restarts, its commit index never decreases, and it applies each index once and
+//! in order.
 
 use super::cluster::Node;
 use super::finding::{Findings, Property};

@@ -6,8 +6,8 @@ use crate::collections::SortedMap;
 use crate::ids::{Index, NodeId, Term};
 use crate::trace::Record;
 
-/// The committed entry of each index, as the first node that committed it has it. All later commits, applications and
-/// acknowledgements are compared with it.
+/// The committed entry of each index, as the first node that committed it has it. All later commits,
+/// applications and acknowledgements are compared with it.
 #[derive(Clone, Debug, Default)]
 pub(super) struct CommittedChain {
     entries: ByIndex<Committed>,
@@ -66,7 +66,8 @@ impl CommittedChain {
         true
     }
 
-    /// Compares an entry that a node takes to be committed with the chain. `did` says what the node did with it.
+    /// Compares an entry that a node takes to be committed with the chain. `did` says what the node did with
+    /// it.
     #[inline(always)]
     pub(super) fn compare(
         &self,
@@ -109,8 +110,8 @@ impl CommittedChain {
         }
     }
 
-    /// A node has a snapshot of all entries up to this one, with these contents, or cuts its log there. `did` says
-    /// which, for the message.
+    /// A node has a snapshot of all entries up to this one, with these contents, or cuts its log there. `did`
+    /// says which, for the message.
     pub(super) fn covered(
         &mut self,
         node: NodeId,

@@ -8,12 +8,12 @@ use crate::collections::SortedMap;
 use crate::ids::{Index, NodeId, Term};
 use crate::trace::Record;
 
-/// This is checked from both sides. At each election the new leader's log must have what was committed in earlier
-/// terms. At each commit the leaders elected in later terms must have had the entry. A leader's log is judged as it was
-/// at its election: a deposed leader may keep that role for long without knowing.
+/// This is checked from both sides. At each election the new leader's log must have what was committed in
+/// earlier terms. At each commit the leaders elected in later terms must have had the entry. A leader's log
+/// is judged as it was at its election: a deposed leader may keep that role for long without knowing.
 ///
-/// An entry is committed *in* the term of the first node that commits it. That may be later than the entry's own term:
-/// the entry may be left over from a term in which it reached too few nodes (Raft paper, figure 8).
+/// An entry is committed *in* the term of the first node that commits it. That may be later than the entry's
+/// own term: the entry may be left over from a term in which it reached too few nodes (Raft paper, figure 8).
 #[derive(Clone, Debug, Default)]
 pub(super) struct LeaderCompleteness {
     /// The highest index committed in each term.

@@ -1,5 +1,5 @@
-//! Durability: an entry is durable on a quorum when it is committed, and acknowledged entries are still there at the
-//! end.
+//! Durability: an entry is durable on a quorum when it is committed, and acknowledged entries are still there
+//! at the end.
 
 use super::cluster::Node;
 use super::committed::CommittedChain;
@@ -10,14 +10,14 @@ use crate::ids::{Index, NodeSet, Term};
 use crate::replica::Members;
 use crate::trace::Record;
 
-/// An entry is committed for the first time: by then a quorum must have it on disk. All disks count alike. The leader's
-/// own may be missing, since a leader may commit an entry before its own disk has it (Raft thesis, section 10.2.1).
-/// What counts is what would survive a crash, whatever a disk reports. A node that lost its disk counts for what it
-/// held then, since it may have acknowledged it.
+/// An entry is committed for the first time: by then a quorum must have it on disk. All disks count alike.
+/// The leader's own may be missing, since a leader may commit an entry before its own disk has it (Raft
+/// thesis, section 10.2.1). What counts is what would survive a crash, whatever a disk reports. A node that
+/// lost its disk counts for what it held then, since it may have acknowledged it.
 ///
-/// The quorum is one of the members in force for the node that committed the entry. That is a leader: only leaders
-/// learn of a commit first. A leader may also apply new members and commit more by their quorum in one step. All commits
-/// of a step are recorded before such members, so these count as well.
+/// The quorum is one of the members in force for the node that committed the entry. That is a leader: only
+/// leaders learn of a commit first. A leader may also apply new members and commit more by their quorum in
+/// one step. All commits of a step are recorded before such members, so these count as well.
 pub(super) fn committed(
     (nodes, slot): (&[Node], usize),
     (members, written): (&NamedMembers, &WrittenMembers),
@@ -63,9 +63,9 @@ pub(super) fn committed(
     }
 }
 
-/// Judges the highest acknowledged entry at the end of the run. The nodes without it on disk must not be a quorum, or
-/// they could elect a leader without it. This covers the entries before it too, since a node that holds an entry holds
-/// those before it.
+/// Judges the highest acknowledged entry at the end of the run. The nodes without it on disk must not be a
+/// quorum, or they could elect a leader without it. This covers the entries before it too, since a node that
+/// holds an entry holds those before it.
 pub(super) fn at_the_end(
     nodes: &[Node],
     members: &NamedMembers,
@@ -100,8 +100,8 @@ pub(super) fn at_the_end(
     }
 }
 
-/// Whether the nodes `among` could elect `candidate`: those whose logs are not better than its own make a quorum of the
-/// members in force for it.
+/// Whether the nodes `among` could elect `candidate`: those whose logs are not better than its own make a
+/// quorum of the members in force for it.
 fn could_lead(candidate: &Node, among: &[&Node], members: &NamedMembers) -> bool {
     let last = |node: &Node| {
         let log = &node.disk.durable().log;

@@ -1,16 +1,17 @@
-//! Exactly once: however often a client repeats a command, its operation takes effect by at most one entry (Raft
-//! thesis, section 6.3).
+//! Exactly once: however often a client repeats a command, its operation takes effect by at most one entry
+//! (Raft thesis, section 6.3).
 
 use super::finding::{Findings, Property};
 use crate::collections::{IdMap, SortedMap};
 use crate::ids::{Index, NodeId, OperationId};
 use crate::trace::Record;
 
-/// What became of the command of each entry, and by which entry each operation took effect. A command that only reads
-/// has no effect, and no operation number.
+/// What became of the command of each entry, and by which entry each operation took effect. A command that
+/// only reads has no effect, and no operation number.
 ///
-/// Entries that no node holds individually any longer are dropped. But it is never forgotten which operations have
-/// taken effect, since a copy of a command can arrive at any time. That takes one bit for each operation.
+/// Entries that no node holds individually any longer are dropped. But it is never forgotten which operations
+/// have taken effect, since a copy of a command can arrive at any time. That takes one bit for each
+/// operation.
 #[derive(Clone, Debug, Default)]
 pub(super) struct ExactlyOnce {
     /// Entries below this one can't be executed again.

@@ -28,7 +28,8 @@ pub enum Verdict {
     Held(u64),
     /// The run gave no occasion to examine it. This is no pass.
     Vacuous,
-    /// It was examined this many times, and could not always be decided. This is neither a pass nor a violation.
+    /// It was examined this many times, and could not always be decided. This is neither a pass nor a
+    /// violation.
     Undecided(u64),
     /// It was violated.
     Violated(Violation),

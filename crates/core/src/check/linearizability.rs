@@ -1,24 +1,27 @@
-//! Linearizability: the operations on each key can be put in an order in which each one finds what the one before it
-//! has left, and no operation comes after one that began only when it was over (Herlihy and Wing, 1990).
+//! Linearizability: the operations on each key can be put in an order in which each one finds what the one
+//! before it has left, and no operation comes after one that began only when it was over (Herlihy and Wing,
+//! 1990).
 //!
-//! A client learns which entry wrote the value that its operation has found. The index of that entry is the *version*
-//! of the key, or 0 if there was none. So a run is its own witness: operations took effect in the order of their
-//! versions. Each operation that ends is compared with what the others have shown, at a constant cost:
+//! A client learns which entry wrote the value that its operation has found. The index of that entry is the
+//! *version* of the key, or 0 if there was none. So a run is its own witness: operations took effect in the
+//! order of their versions. Each operation that ends is compared with what the others have shown, at a
+//! constant cost:
 //!
-//! - **Real time**: when an operation ends, the key has at least the version that it found, or a higher one if it
-//!   wrote. An operation must find at least the highest version shown before it began.
+//! - **Real time**: when an operation ends, the key has at least the version that it found, or a higher one
+//!   if it wrote. An operation must find at least the highest version shown before it began.
 //! - **Values**: all operations that find a version find the same value, and its entry is committed.
 //! - **No lost update**: no two writes found the same version, and each found the last one before its own.
 //!
-//! **Nothing linearizable is accused.** Where the versions contradict each other, a search looks for an order of the
-//! last operations on that key by their values alone (`history::search`). If there is one, no client could have seen
-//! anything wrong. If the search takes too long, the key is undecided. The number of operations kept for a key is
-//! limited. One version and its value stand for the earlier ones, since operations on lower versions can't come after
-//! those on higher ones.
+//! **Nothing linearizable is accused.** Where the versions contradict each other, a search looks for an order
+//! of the last operations on that key by their values alone (`history::search`). If there is one, no client
+//! could have seen anything wrong. If the search takes too long, the key is undecided. The number of
+//! operations kept for a key is limited. One version and its value stand for the earlier ones, since
+//! operations on lower versions can't come after those on higher ones.
 //!
 //! Operations with an unknown outcome have nothing to prove, and may explain what others find.
 //!
-//! **A delete** is a write of [`ABSENT`]. The version of an absent key is the last entry that deleted any key.
+//! **A delete** is a write of [`ABSENT`]. The version of an absent key is the last entry that deleted any
+//! key.
 
 use super::committed::CommittedChain;
 use super::finding::{Findings, Property};
@@ -143,8 +146,8 @@ impl Linearizability {
         key.drop_oldest(is_under_way);
     }
 
-    /// The versions contradict each other: looks for another order. If there is none, the run is accused, unless
-    /// `is_incomplete` says that an operation which might explain the result was dropped.
+    /// The versions contradict each other: looks for another order. If there is none, the run is accused,
+    /// unless `is_incomplete` says that an operation which might explain the result was dropped.
     #[cold]
     fn decide(
         &self,

@@ -6,8 +6,8 @@ use crate::collections::SortedMap;
 use crate::ids::{Index, NodeId, Term};
 use crate::trace::Record;
 
-/// The chained hash up to every entry that ever was in a log. Entries that were lost unflushed in a crash stay here:
-/// correct Raft never creates another one of the same index and term.
+/// The chained hash up to every entry that ever was in a log. Entries that were lost unflushed in a crash
+/// stay here: correct Raft never creates another one of the same index and term.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LogMatching {
     /// The first entry of each index: nearly always the only one.

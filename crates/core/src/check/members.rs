@@ -1,11 +1,12 @@
 //! The members that count for each node, as named by the entries of its log.
 //!
-//! The latest entry of a node's log that names members decides, committed or not (Raft thesis, section 4.1). So this
-//! follows from the node's log, and from what was reported about each such entry when it first joined a log.
+//! The latest entry of a node's log that names members decides, committed or not (Raft thesis, section 4.1).
+//! So this follows from the node's log, and from what was reported about each such entry when it first joined
+//! a log.
 //!
-//! In some implementations members count only once their entry is applied. These are recognised: the first node to
-//! report such members already knows their entry to be committed. Then the members that a node has reported count for
-//! it.
+//! In some implementations members count only once their entry is applied. These are recognised: the first
+//! node to report such members already knows their entry to be committed. Then the members that a node has
+//! reported count for it.
 
 use super::cluster::{Node, Stored};
 use crate::collections::SortedMap;
@@ -98,8 +99,8 @@ impl NamedMembers {
             .map_or(self.initial, |it| it.1.members)
     }
 
-    /// Whether `voters` could elect `candidate` if it starts from `stored`. If it is open whether the last members
-    /// count yet, a quorum of both these and the previous ones is needed.
+    /// Whether `voters` could elect `candidate` if it starts from `stored`. If it is open whether the last
+    /// members count yet, a quorum of both these and the previous ones is needed.
     pub(super) fn could_elect(&self, stored: &Stored, candidate: NodeId, voters: NodeSet) -> bool {
         let elects = |members: Members| members.votes(candidate) && members.is_quorum(voters);
         let mut named = self.named_in(stored).map(|(_, named)| named);

@@ -1,8 +1,9 @@
-//! Safety rules, judged on the records of a run alone. So they hold any implementation to the same standard, and can't
-//! see which bug was planted.
+//! Safety rules, judged on the records of a run alone. So they hold any implementation to the same standard,
+//! and can't see which bug was planted.
 //!
-//! [`Checkers`] sees every record as it is made. It keeps what each node's log and disk hold, and apart from the nodes
-//! every entry that was ever in a log or committed. Each rule has a file here and a line in [`Property`]:
+//! [`Checkers`] sees every record as it is made. It keeps what each node's log and disk hold, and apart from
+//! the nodes every entry that was ever in a log or committed. Each rule has a file here and a line in
+//! [`Property`]:
 //!
 //! | property | judged when |
 //! |---|---|
@@ -25,12 +26,12 @@
 //!
 //! `promises` finds some of these mistakes before they do harm.
 //!
-//! Software may hide its log, or its term and vote: a rule that needs them is not observable. It may also judge rules of
-//! its own.
+//! Software may hide its log, or its term and vote: a rule that needs them is not observable. It may also
+//! judge rules of its own.
 //!
-//! The cost of a record depends neither on the number of nodes nor on the length of the run, except for the first
-//! commit of an index, which looks at every disk. A violation does not end a run: the first of each kind is kept in
-//! full, the others are counted.
+//! The cost of a record depends neither on the number of nodes nor on the length of the run, except for the
+//! first commit of an index, which looks at every disk. A violation does not end a run: the first of each
+//! kind is kept in full, the others are counted.
 
 mod access;
 mod append_only;
@@ -140,13 +141,14 @@ impl Checkers {
         }
     }
 
-    /// Treats no message except a vote as a promise, unless the software says at the beginning of a run which ones are.
+    /// Treats no message except a vote as a promise, unless the software says at the beginning of a run which
+    /// ones are.
     pub fn trust_terms(&mut self) {
         self.binding = [false; 256];
     }
 
-    /// Holds followers to their leader's lease, if the software promises that. `timeout` is the minimum election
-    /// timeout.
+    /// Holds followers to their leader's lease, if the software promises that. `timeout` is the minimum
+    /// election timeout.
     pub fn expect_leases(&mut self, timeout: Duration) {
         // Half of it has to pass on any clock that a lease allows for.
         self.promises.lease = Duration::from_nanos(timeout.nanos() / 2);
@@ -157,14 +159,15 @@ impl Checkers {
         self.written_members.initial[node.slot()] = members;
     }
 
-    /// Remembers committed entries even after all nodes have compacted them. Nodes that forget their past may commit
-    /// others at the same indexes.
+    /// Remembers committed entries even after all nodes have compacted them. Nodes that forget their past may
+    /// commit others at the same indexes.
     pub fn keep_compacted_entries(&mut self) {
         self.chain.keeps_all = true;
     }
 
-    /// The verdicts on the records up to here, in the order of [`Property::ALL`]. The soundness of the implementation
-    /// is included only if it is violated, and members only if they have changed. The software's own rules follow.
+    /// The verdicts on the records up to here, in the order of [`Property::ALL`]. The soundness of the
+    /// implementation is included only if it is violated, and members only if they have changed. The
+    /// software's own rules follow.
     pub fn verdicts(&self) -> Vec<Check> {
         let mut findings = self.findings.clone();
         self.access.clone().settle(&mut findings);

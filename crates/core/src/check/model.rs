@@ -1,5 +1,6 @@
-//! A small Raft for tests. Driven at random, it makes the records of a correct cluster under crashes, message loss,
-//! duplication and reordering, which no checker may accuse. With a known mistake built in, some checker has to notice.
+//! A small Raft for tests. Driven at random, it makes the records of a correct cluster under crashes, message
+//! loss, duplication and reordering, which no checker may accuse. With a known mistake built in, some checker
+//! has to notice.
 
 use super::Property;
 use super::script::Script;

@@ -5,8 +5,8 @@ use crate::collections::IdMap;
 use crate::ids::{NodeId, Term};
 use crate::trace::Record;
 
-/// The votes that count: those that were sent, and a candidate's own once it is durable. A vote that was lost in a
-/// crash before that was never given.
+/// The votes that count: those that were sent, and a candidate's own once it is durable. A vote that was lost
+/// in a crash before that was never given.
 #[derive(Clone, Debug, Default)]
 pub(super) struct OneVote {
     /// The candidate that each node voted for in each term, across restarts.

@@ -24,7 +24,8 @@ pub(super) struct Key {
     versions: Vec<Version>,
     /// Each written value and the version that it replaced, the latest last.
     replaced: Vec<(State, Index)>,
-    /// The values of operations under way whose effect is older than what is kept. They explain nothing later.
+    /// The values of operations under way whose effect is older than what is kept. They explain nothing
+    /// later.
     settled: SortedSet<i64>,
     /// Whether an open operation was dropped whose value may still be found.
     pub(super) has_dropped_open: bool,
@@ -123,8 +124,8 @@ impl Key {
         self.done.push((version, done));
     }
 
-    /// Drops the oldest operations, up to a version in the middle of those kept, if there are too many. `is_under_way`
-    /// tells whether the operation that writes a value has not ended.
+    /// Drops the oldest operations, up to a version in the middle of those kept, if there are too many.
+    /// `is_under_way` tells whether the operation that writes a value has not ended.
     pub(super) fn drop_oldest(&mut self, is_under_way: impl Fn(i64) -> bool) {
         if self.done.len() <= KEPT {
             return;

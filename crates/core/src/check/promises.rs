@@ -2,13 +2,17 @@
 //!
 //! Each is judged only if the software shows enough:
 //!
-//! - **A follower acknowledges only entries that are durable** (Raft paper, figure 2). Part of durable commit; needs the content of messages.
-//! - **A leader counts a follower only for entries that were durable there** (figure 2). Part of durable commit; needs notes of match indexes.
-//! - **A lease ends before a later leader answers a client** (thesis, section 6.4.1). Part of linearizability; needs reads by lease.
-//! - **A follower gives no vote while its leader's lease lasts**, also after a restart (6.4.1). Part of linearizability; needs software that promises it.
+//! - **A follower acknowledges only entries that are durable** (Raft paper, figure 2). Part of durable
+//!   commit; needs the content of messages.
+//! - **A leader counts a follower only for entries that were durable there** (figure 2). Part of durable
+//!   commit; needs notes of match indexes.
+//! - **A lease ends before a later leader answers a client** (thesis, section 6.4.1). Part of
+//!   linearizability; needs reads by lease.
+//! - **A follower gives no vote while its leader's lease lasts**, also after a restart (6.4.1). Part of
+//!   linearizability; needs software that promises it.
 //!
-//! A broken promise is reported only if no other rule is broken. Harm is easier to understand, and its chain of
-//! records leads to the promise.
+//! A broken promise is reported only if no other rule is broken. Harm is easier to understand, and its chain
+//! of records leads to the promise.
 
 use super::cluster::{Node, Stored};
 use super::finding::{Findings, Property};
@@ -23,7 +27,8 @@ type Place = (RecordId, Time);
 #[derive(Clone, Debug)]
 pub(super) struct Promises {
     nodes: Vec<Past>,
-    /// For how long after an entry has arrived a follower certainly owes its leader a lease; zero if it owes none.
+    /// For how long after an entry has arrived a follower certainly owes its leader a lease; zero if it owes
+    /// none.
     pub(super) lease: Duration,
     /// Whether a node has believed a corrupted or forged message. Promises mean nothing after that.
     pub(super) are_void: bool,

@@ -2,8 +2,9 @@
 
 use crate::ids::{Index, Term};
 
-/// The term of each entry of a log. By log matching, which is checked separately, index and term identify an entry and
-/// all before it, so this describes the whole log. Terms change rarely along a log, and lookups are near its end.
+/// The term of each entry of a log. By log matching, which is checked separately, index and term identify an
+/// entry and all before it, so this describes the whole log. Terms change rarely along a log, and lookups are
+/// near its end.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(super) struct TermRuns {
     /// The last entry that was cut off. Its term is kept: the first run begins with it or before it.
@@ -50,7 +51,8 @@ impl TermRuns {
         Some(self.starts[runs.checked_sub(1)?].1)
     }
 
-    /// Adds the entries from `first` to `last`, all of one term. They overwrite existing ones from `first` on.
+    /// Adds the entries from `first` to `last`, all of one term. They overwrite existing ones from `first`
+    /// on.
     #[inline]
     pub(super) fn append(&mut self, first: Index, last: Index, term: Term) {
         if first <= self.last {

@@ -1,7 +1,8 @@
 //! Hand-written sequences of records, for tests.
 //!
-//! A script boots its nodes at time 0. It keeps a log for each node, and what of it was flushed, so that hashes and
-//! recovered state come out as a host would record them. [`Script::record`] writes what no host would do.
+//! A script boots its nodes at time 0. It keeps a log for each node, and what of it was flushed, so that
+//! hashes and recovered state come out as a host would record them. [`Script::record`] writes what no host
+//! would do.
 
 use super::{Check, Checkers, Property, Verdict};
 use crate::ids::{

@@ -1,11 +1,12 @@
 //! Snapshots: they must cover exactly the entries that they claim to cover.
 //!
-//! They have no property of their own. A snapshot is compared with the committed chain, and its contents with other
-//! snapshots at the same index (committed chain). A state machine is never taken back (commit order). A log is cut on
-//! disk only where a durable snapshot covers the gap (recovery).
+//! They have no property of their own. A snapshot is compared with the committed chain, and its contents with
+//! other snapshots at the same index (committed chain). A state machine is never taken back (commit order). A
+//! log is cut on disk only where a durable snapshot covers the gap (recovery).
 //!
-//! **Entries that are cut off on every disk are dropped here too.** So the checkers' memory depends on how far the
-//! nodes are apart, not on the length of the run. What was dropped is no longer judged, rather than judged by guesses.
+//! **Entries that are cut off on every disk are dropped here too.** So the checkers' memory depends on how
+//! far the nodes are apart, not on the length of the run. What was dropped is no longer judged, rather than
+//! judged by guesses.
 
 use super::Checkers;
 use super::cluster::{Change, Node};
@@ -89,8 +90,8 @@ fn restored(node: &Node, index: Index, record: &Record, findings: &mut Findings)
     }
 }
 
-/// A node starts from the snapshot on its disk. This may be a later one than is known to be flushed: its write may
-/// have reached the disk before power was lost.
+/// A node starts from the snapshot on its disk. This may be a later one than is known to be flushed: its
+/// write may have reached the disk before power was lost.
 fn restored_at_start(node: &mut Node, index: Index, record: &Record, findings: &mut Findings) {
     findings.examined(Property::Recovery);
     let flushed = node.disk.stored.snapshot;

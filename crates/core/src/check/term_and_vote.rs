@@ -1,5 +1,5 @@
-//! Term and vote: a node does not forget a term or vote that it has sent, and its term never decreases. Messages that
-//! promise nothing, such as requests for votes, may show a term that a crash takes away.
+//! Term and vote: a node does not forget a term or vote that it has sent, and its term never decreases.
+//! Messages that promise nothing, such as requests for votes, may show a term that a crash takes away.
 //!
 //! A vote is compared with the node's writes at once. Whether those were flushed in time shows at a restart.
 
@@ -9,8 +9,8 @@ use crate::ids::{NodeId, Term};
 use crate::replica::HardState;
 use crate::trace::Record;
 
-/// What each node has promised to others. A node that lost its disk is not judged: it comes back blank and takes no
-/// further part. If it votes nevertheless, this shows as a second vote.
+/// What each node has promised to others. A node that lost its disk is not judged: it comes back blank and
+/// takes no further part. If it votes nevertheless, this shows as a second vote.
 #[derive(Clone, Debug)]
 pub(super) struct TermAndVote {
     /// The latest term that each node has sent in a binding message, and the vote that it sent in that term.

@@ -1,8 +1,10 @@
-//! Members: a node goes by the members that its log and its snapshot name, and a snapshot names those as of its last entry.
+//! Members: a node goes by the members that its log and its snapshot name, and a snapshot names those as of
+//! its last entry.
 //!
-//! A node is judged after each truncation, snapshot, start, entry with members and report of members. The judgement waits
-//! until a step begins while its disk is idle, because some implementations change their members only after the write.
-//! Where members count once they are applied, a node may go by any from the last applied ones on.
+//! A node is judged after each truncation, snapshot, start, entry with members and report of members. The
+//! judgement waits until a step begins while its disk is idle, because some implementations change their
+//! members only after the write. Where members count once they are applied, a node may go by any from the
+//! last applied ones on.
 
 use super::cluster::Node;
 use super::finding::{Findings, Property};

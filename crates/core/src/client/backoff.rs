@@ -24,7 +24,8 @@ pub(super) fn backoff(backoff: &Backoff, refusals: u32, previous: Duration, word
     }
 }
 
-/// A token bucket for retries: one token allows one retry. It starts full and holds at most `budget.burst` tokens.
+/// A token bucket for retries: one token allows one retry. It starts full and holds at most `budget.burst`
+/// tokens.
 #[derive(Clone, Debug)]
 pub(super) struct RetryBudget {
     /// In units of 2^-64 tokens.

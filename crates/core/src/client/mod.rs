@@ -1,12 +1,13 @@
-//! A client: it begins operations, sends them to the node that it takes for the leader, follows hints, retries and
-//! gives up.
+//! A client: it begins operations, sends them to the node that it takes for the leader, follows hints,
+//! retries and gives up.
 //!
-//! An operation that a node refused had no effect, and the client sends it again. An operation without an answer may
-//! still take effect. By default it is not sent again and ends as unknown. With `retry_after` the client sends it to
-//! another node; then it may take effect twice, unless the client has a session (`session`).
+//! An operation that a node refused had no effect, and the client sends it again. An operation without an
+//! answer may still take effect. By default it is not sent again and ends as unknown. With `retry_after` the
+//! client sends it to another node; then it may take effect twice, unless the client has a session
+//! (`session`).
 //!
-//! If messages of clients may be duplicated, no refusal is certain, because the copy may reach a leader. Then a refused
-//! operation ends as unknown too.
+//! If messages of clients may be duplicated, no refusal is certain, because the copy may reach a leader. Then
+//! a refused operation ends as unknown too.
 
 mod backoff;
 mod request;
@@ -62,7 +63,8 @@ pub struct Client<'p> {
     cluster: u64,
     /// Whether its messages may be duplicated. Then no refusal is certain.
     frames_repeat: bool,
-    /// Nodes 1 to this one may answer reads, and a random one of them is asked first. `None` if only the leader may.
+    /// Nodes 1 to this one may answer reads, and a random one of them is asked first. `None` if only the
+    /// leader may.
     readable: Option<u32>,
     /// It spreads all operations over nodes 1 to this one, unless it has nodes of its own.
     spread: Option<u32>,
@@ -78,8 +80,9 @@ pub struct Client<'p> {
     stream: Stream,
     /// The node that it takes for the leader.
     leader: NodeId,
-    /// The last node that did not answer. The next hint at it is not followed, since the node that gives the hint may
-    /// be partitioned together with it. The hint after that is followed: a single message may have been lost.
+    /// The last node that did not answer. The next hint at it is not followed, since the node that gives the
+    /// hint may be partitioned together with it. The hint after that is followed: a single message may have
+    /// been lost.
     silent: Option<NodeId>,
     last_call: CallId,
     open: VecDeque<OpenOperation>,
@@ -165,7 +168,8 @@ impl<'p> Client<'p> {
         Self { deletes, leaves_busy, ..self }
     }
 
-    /// Makes it a client of this system, which starts with this number of voters and this minimum election timeout.
+    /// Makes it a client of this system, which starts with this number of voters and this minimum election
+    /// timeout.
     pub(crate) fn like(self, system: Option<System>, voters: u32, election_timeout: Duration) -> Self {
         let Some(system) = system else { return self };
         let timeout =
@@ -203,8 +207,8 @@ impl<'p> Client<'p> {
         self.stream.position()
     }
 
-    /// Begins an operation. Four random words decide when the next one comes, what this one does, with which key, and
-    /// for a read which node is asked first.
+    /// Begins an operation. Four random words decide when the next one comes, what this one does, with which
+    /// key, and for a read which node is asked first.
     pub fn arrive<O: Observer>(&mut self, operation: OperationId, wire: &mut Wire<'_, O>) {
         let [gap, kind, key, first] = std::array::from_fn(|_| self.stream.word());
         if let Arrival::OpenLoop { mean } = self.model.arrival {
@@ -443,8 +447,8 @@ impl<'p> Client<'p> {
         self.stream.word();
     }
 
-    /// Stands in for a server that keeps a request until it has a leader: asks that node again at short intervals. This
-    /// counts as no retry.
+    /// Stands in for a server that keeps a request until it has a leader: asks that node again at short
+    /// intervals. This counts as no retry.
     fn wait_at<O: Observer>(&mut self, errand: Errand, node: NodeId, wire: &mut Wire<'_, O>) {
         self.end_call(errand);
         let is_member = self.may_ask(node);
@@ -491,14 +495,15 @@ impl<'p> Client<'p> {
         };
     }
 
-    /// Waits, then asks another node than the one that refused. Draws two random words: for the wait and for the node.
+    /// Waits, then asks another node than the one that refused. Draws two random words: for the wait and for
+    /// the node.
     fn retry_elsewhere<O: Observer>(&mut self, errand: Errand, asked: NodeId, wire: &mut Wire<'_, O>) {
         self.wait_and_retry(errand, wire);
         self.change_leader(asked);
     }
 
-    /// Takes a random other node for the leader, if the one asked in vain was taken for it. Random, because the next
-    /// one in order may be on the wrong side of a partition.
+    /// Takes a random other node for the leader, if the one asked in vain was taken for it. Random, because
+    /// the next one in order may be on the wrong side of a partition.
     fn change_leader(&mut self, asked: NodeId) {
         let word = self.stream.word();
         if asked != self.leader {
@@ -537,7 +542,8 @@ impl<'p> Client<'p> {
         }
     }
 
-    /// Records that a call was not answered in time, and takes another node for the leader. Draws one random word.
+    /// Records that a call was not answered in time, and takes another node for the leader. Draws one random
+    /// word.
     fn note_timeout<O: Observer>(
         &mut self,
         call: CallId,

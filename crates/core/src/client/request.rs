@@ -1,7 +1,7 @@
 //! What a client requests, and the state of each request.
 //!
-//! After a timeout the client asks another node, but a late answer to the first call still counts. So a timeout shorter
-//! than a commit costs messages, not operations. Late hints at a leader are ignored.
+//! After a timeout the client asks another node, but a late answer to the first call still counts. So a
+//! timeout shorter than a commit costs messages, not operations. Late hints at a leader are ignored.
 
 use crate::ids::{CallId, CommandId, NodeId, OperationId, RecordId};
 use crate::rpc::store::Reply;
@@ -49,8 +49,8 @@ pub(super) struct RequestState {
     pub(super) retries: u32,
     /// The cause of the current wait.
     pub(super) waits_since: Option<RecordId>,
-    /// Whether the last call followed a hint. Then the next hint has to wait, or two nodes that name each other would
-    /// keep the client busy for ever.
+    /// Whether the last call followed a hint. Then the next hint has to wait, or two nodes that name each
+    /// other would keep the client busy for ever.
     pub(super) followed_hint: bool,
 }
 

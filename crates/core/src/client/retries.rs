@@ -65,8 +65,8 @@ impl Client<'_> {
         self
     }
 
-    /// Schedules a retry after a wait that grows with each refusal in a row, if a retry is allowed. Draws one random
-    /// word.
+    /// Schedules a retry after a wait that grows with each refusal in a row, if a retry is allowed. Draws one
+    /// random word.
     pub(super) fn wait_and_retry<O: Observer>(&mut self, errand: Errand, wire: &mut Wire<'_, O>) {
         let word = self.stream.word();
         if !self.may_retry(errand, wire) {
@@ -102,8 +102,8 @@ impl Client<'_> {
         false
     }
 
-    /// The wanted node if its breaker lets the call through, else the next one in order that does. `None` if all
-    /// breakers are open.
+    /// The wanted node if its breaker lets the call through, else the next one in order that does. `None` if
+    /// all breakers are open.
     pub(super) fn node_to_ask<O: Observer>(
         &mut self,
         wanted: NodeId,

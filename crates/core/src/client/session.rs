@@ -1,12 +1,12 @@
 //! A client's session with the cluster (Raft thesis, section 6.3).
 //!
-//! The client opens a session before its first operation, and numbers its operations in it. An operation may then be
-//! sent any number of times, to any node, and takes effect at most once. Several operations may be in progress, so each
-//! names the lowest number that the client still waits for.
+//! The client opens a session before its first operation, and numbers its operations in it. An operation may
+//! then be sent any number of times, to any node, and takes effect at most once. Several operations may be in
+//! progress, so each names the lowest number that the client still waits for.
 //!
-//! The cluster may drop a session that was unused for long. Then the client can't know whether an operation took
-//! effect: it ends as unknown, and the next one opens a new session. If the answer to a registration is lost, nobody
-//! uses that session and it is dropped in time.
+//! The cluster may drop a session that was unused for long. Then the client can't know whether an operation
+//! took effect: it ends as unknown, and the next one opens a new session. If the answer to a registration is
+//! lost, nobody uses that session and it is dropped in time.
 
 use super::request::{Errand, RequestState};
 use super::{Client, Timer};

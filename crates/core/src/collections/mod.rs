@@ -1,7 +1,8 @@
 //! Collections that are quick to compile.
 //!
-//! The standard library compiles a B-tree anew for each type of key and value, and a sort for each type and comparison.
-//! That is about 40 kB and 20 kB of unoptimised code each time, which everybody who builds Squall waits for.
+//! The standard library compiles a B-tree anew for each type of key and value, and a sort for each type and
+//! comparison. That is about 40 kB and 20 kB of unoptimised code each time, which everybody who builds Squall
+//! waits for.
 //!
 //! | Need | Use |
 //! |---|---|

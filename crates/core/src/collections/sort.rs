@@ -2,7 +2,8 @@
 
 use std::cmp::Ordering;
 
-/// Stable sorts of slices. They sort positions instead of items, so they are slower than the standard library's.
+/// Stable sorts of slices. They sort positions instead of items, so they are slower than the standard
+/// library's.
 pub trait SharedSort<T> {
     /// Sorts by a comparison.
     fn sort_shared_by(&mut self, compare: impl Fn(&T, &T) -> Ordering);

@@ -1,15 +1,15 @@
 //! The processor of a node: a server with one thread that takes time for each message.
 //!
-//! A message that finds the server free is served at once, others wait in a bounded inbox. So delays and drops follow
-//! from the load and the cost. With two lanes, messages between nodes go ahead of those of clients, and each lane has
-//! its own bound.
+//! A message that finds the server free is served at once, others wait in a bounded inbox. So delays and
+//! drops follow from the load and the cost. With two lanes, messages between nodes go ahead of those of
+//! clients, and each lane has its own bound.
 //!
-//! The server stands still while its process is paused, and during a flush if writes are synchronous. A paused service
-//! continues where it stopped.
+//! The server stands still while its process is paused, and during a flush if writes are synchronous. A
+//! paused service continues where it stopped.
 //!
-//! A message counts as delivered when its service ends; until then it is in flight for all checks. Expired timers and
-//! finished flushes are handled next, ahead of waiting messages (`host/inbox`). If messages cost nothing there is no
-//! server, no inbox and no event.
+//! A message counts as delivered when its service ends; until then it is in flight for all checks. Expired
+//! timers and finished flushes are handled next, ahead of waiting messages (`host/inbox`). If messages cost
+//! nothing there is no server, no inbox and no event.
 
 use crate::plan::{self, Lanes, WhenFull};
 use crate::time::{Duration, Time};
@@ -186,8 +186,8 @@ impl<F: Copy> Cpu<F> {
         Duration::from_nanos(u64::try_from(cost).unwrap_or(u64::MAX))
     }
 
-    /// Begins a fault that multiplies the cost of each message by `permille` thousandths. Only the largest factor
-    /// counts.
+    /// Begins a fault that multiplies the cost of each message by `permille` thousandths. Only the largest
+    /// factor counts.
     pub fn slow_down(&mut self, permille: u32) {
         self.slowed.push(permille);
     }

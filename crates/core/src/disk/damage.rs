@@ -48,7 +48,8 @@ impl Disk {
         found.map(|(_, bytes)| bytes).take_while(|bytes| bytes.end <= self.durable).last()
     }
 
-    /// Leaves the beginning of a write for which there was no room, if this disk does so. Its node has crashed.
+    /// Leaves the beginning of a write for which there was no room, if this disk does so. Its node has
+    /// crashed.
     pub(crate) fn fail_write(&mut self) {
         if self.tears_when_full {
             self.seal_before_change();
@@ -58,8 +59,8 @@ impl Disk {
         }
     }
 
-    /// Removes a torn write, the entries from the first damaged record on, and at least the last `entries`. Keeps term,
-    /// vote and snapshot. Does nothing if there is damage outside the log. Its node is down.
+    /// Removes a torn write, the entries from the first damaged record on, and at least the last `entries`.
+    /// Keeps term, vote and snapshot. Does nothing if there is damage outside the log. Its node is down.
     pub(crate) fn truncate_log(&mut self, entries: u64) {
         let mut first_damaged = u64::MAX;
         for (kind, bytes) in self.records().filter(|(_, bytes)| self.flipped_in(bytes).next().is_some()) {
@@ -69,7 +70,8 @@ impl Disk {
             first_damaged = first_damaged.min(u64::from_le_bytes(self.as_written(bytes.start + PREFIX + 1)));
         }
         self.remove_torn_write();
-        // The records after the damage have to be read for term and vote. The damaged entries are removed below.
+        // The records after the damage have to be read for term and vote. The damaged entries are removed
+        // below.
         for place in std::mem::take(&mut self.flipped) {
             self.image[(place / 8) as usize] ^= 1 << (place % 8);
         }

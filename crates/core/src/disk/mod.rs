@@ -10,29 +10,29 @@
 //! base: index u64, term u64, hash u64
 //! ```
 //!
-//! Kinds 8 and 9 are used instead of 1 and 5 if there are members other than voters, or if they are not the initial
-//! ones.
+//! Kinds 8 and 9 are used instead of 1 and 5 if there are members other than voters, or if they are not the
+//! initial ones.
 //!
-//! Writes go to the end of the image at once, as into the operating system's cache, and become durable with a flush.
-//! There is one flush at a time, and it covers what was written before it began; later writes wait for the next one
-//! (group commit). A crash loses the unflushed writes, or all but a first part of them. Then the image ends with a torn
-//! write, which the next start removes.
+//! Writes go to the end of the image at once, as into the operating system's cache, and become durable with a
+//! flush. There is one flush at a time, and it covers what was written before it began; later writes wait for
+//! the next one (group commit). A crash loses the unflushed writes, or all but a first part of them. Then the
+//! image ends with a torn write, which the next start removes.
 //!
-//! The length of the flushed part is stored separately, as in a sector of its own. So a broken record at the end can be
-//! judged: if it was flushed it has rotted, and going on without it would break a promise; if not it is torn, and
-//! nobody relied on it ("Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018).
+//! The length of the flushed part is stored separately, as in a sector of its own. So a broken record at the
+//! end can be judged: if it was flushed it has rotted, and going on without it would break a promise; if not
+//! it is torn, and nobody relied on it ("Protocol-Aware Recovery for Consensus-Based Storage", FAST 2018).
 //!
-//! Checksums are written only before something changes the image, because nobody checks an unchanged one. Debug builds
-//! write and check them always.
+//! Checksums are written only before something changes the image, because nobody checks an unchanged one.
+//! Debug builds write and check them always.
 //!
 //! A lying disk reports a flush as done although its writes can still be lost, until an honest flush follows.
 //!
-//! On a real server a snapshot is a file of its own, and log compaction writes a new file that replaces the old one.
-//! Here both go through the image, which keeps their order. Each of them is a flush of its own, and the flush of a
-//! compaction rewrites the image without the parts that are no longer needed.
+//! On a real server a snapshot is a file of its own, and log compaction writes a new file that replaces the
+//! old one. Here both go through the image, which keeps their order. Each of them is a flush of its own, and
+//! the flush of a compaction rewrites the image without the parts that are no longer needed.
 //!
-//! Which bit rots and how a write tears is drawn from streams of the disk, not of the fault. So a storm and a script
-//! made from it do the same.
+//! Which bit rots and how a write tears is drawn from streams of the disk, not of the fault. So a storm and a
+//! script made from it do the same.
 
 mod damage;
 mod recovery;
@@ -56,8 +56,8 @@ const COMMIT: u8 = 10;
 const FILES: u8 = 11;
 /// Length of the checksum at the beginning of a record.
 const TAG: usize = 4;
-/// Length of the checksum and both lengths before a record's kind. The inverted length tells a rotten length from a
-/// torn record, which the checksum can't.
+/// Length of the checksum and both lengths before a record's kind. The inverted length tells a rotten length
+/// from a torn record, which the checksum can't.
 const PREFIX: usize = 12;
 
 /// A disk.
@@ -157,7 +157,8 @@ impl Disk {
         }
     }
 
-    /// Writes the initial content, durably: the membership, and hard state and encoded entries from before the run.
+    /// Writes the initial content, durably: the membership, and hard state and encoded entries from before
+    /// the run.
     pub fn format(&mut self, members: &Members, state: HardState, entries: &[u8]) {
         put_genesis(members, &mut self.image);
         self.seal_from(0);
@@ -185,7 +186,8 @@ impl Disk {
         self.write(id, TRUNCATE, |image| image.extend_from_slice(&from.to_le_bytes()));
     }
 
-    /// Writes a snapshot up to `last`, with the encoded membership at that point, which is empty for the initial one.
+    /// Writes a snapshot up to `last`, with the encoded membership at that point, which is empty for the
+    /// initial one.
     pub fn write_snapshot(&mut self, id: WriteId, last: Base, membership: &[u8], data: &[u8]) {
         self.may_have_snapshot = true;
         self.write(id, snapshot_kind(membership), |image| put_snapshot(last, membership, data, image));
@@ -204,8 +206,8 @@ impl Disk {
         self.write(id, FILES, |image| image.extend_from_slice(files));
     }
 
-    /// Writes the commit index. This causes no flush, because nobody waits for it: it becomes durable with another
-    /// write.
+    /// Writes the commit index. This causes no flush, because nobody waits for it: it becomes durable with
+    /// another write.
     pub fn write_commit(&mut self, commit: Index) {
         self.record(COMMIT, |image| image.extend_from_slice(&commit.0.to_le_bytes()));
         if self.instant && self.faults.lies == 0 {
@@ -263,8 +265,8 @@ impl Disk {
         self.instant
     }
 
-    /// Begins a flush if a write waits for one and none is in progress. Returns its latency, for which one word is
-    /// drawn.
+    /// Begins a flush if a write waits for one and none is in progress. Returns its latency, for which one
+    /// word is drawn.
     #[inline]
     pub fn begin_flush(&mut self) -> Option<Duration> {
         if self.flushing.is_some() || self.waiting.is_empty() {
@@ -419,8 +421,8 @@ impl Disk {
         }
     }
 
-    /// Loses all unflushed writes. If `torn` is given, a random first part of them is left, whose length that word
-    /// decides.
+    /// Loses all unflushed writes. If `torn` is given, a random first part of them is left, whose length that
+    /// word decides.
     pub fn crash(&mut self, torn: Option<u64>) {
         let unflushed = self.image.len() - self.durable;
         let left = torn.map_or(0, |word| below(word, unflushed as u64 + 1) as usize);
@@ -452,8 +454,8 @@ impl Disk {
         recovery::recover(&self.image, self.durable, self.intact).map(|(recovered, _)| recovered)
     }
 
-    /// Reads the content of the image at a start, and removes a torn write at its end. Also returns how many bytes were
-    /// removed. The rest counts as durable, because a server flushes its log before it goes on.
+    /// Reads the content of the image at a start, and removes a torn write at its end. Also returns how many
+    /// bytes were removed. The rest counts as durable, because a server flushes its log before it goes on.
     ///
     /// # Errors
     /// As [`recover`](Self::recover).

@@ -16,13 +16,14 @@ pub(super) fn recover(
     replay(image, flushed, intact).map(|(log, sound)| (log.into_recovered(), sound))
 }
 
-/// Reads the records of an image, whose first `flushed` bytes were flushed. Returns the content and the length of the
-/// valid part. Accepts any bytes. The checksums of an `intact` image, which nothing has changed, are not checked.
+/// Reads the records of an image, whose first `flushed` bytes were flushed. Returns the content and the
+/// length of the valid part. Accepts any bytes. The checksums of an `intact` image, which nothing has
+/// changed, are not checked.
 ///
-/// A record that is cut short, or the last one if its checksum is wrong, is a torn write if it was not flushed: nobody
-/// relied on it, so it is left out. In all other cases a broken record is rot. The node has to stop, because going on
-/// would forget a promise. The same holds for a length that differs from its inverted copy, since the end of that
-/// record is unknown.
+/// A record that is cut short, or the last one if its checksum is wrong, is a torn write if it was not
+/// flushed: nobody relied on it, so it is left out. In all other cases a broken record is rot. The node has
+/// to stop, because going on would forget a promise. The same holds for a length that differs from its
+/// inverted copy, since the end of that record is unknown.
 pub(super) fn replay(
     image: &[u8],
     flushed: usize,

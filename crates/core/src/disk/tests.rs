@@ -159,8 +159,8 @@ fn after_a_crash(disk: &Disk) -> Recovered {
 }
 
 proptest::proptest! {
-    /// A start after a crash at any time finds the flushed writes, with a log that fits the snapshot. Compaction
-    /// removes nothing else.
+    /// A start after a crash at any time finds the flushed writes, with a log that fits the snapshot.
+    /// Compaction removes nothing else.
     #[test]
     fn a_crash_between_any_two_writes_and_flushes_is_survived(
         steps in proptest::collection::vec((0_u64..1_000, proptest::prelude::any::<bool>()), 1..80),

@@ -1,10 +1,11 @@
-//! Contradictions that need no search: an operation found a value that can't have been there, in whatever order the
-//! others took effect.
+//! Contradictions that need no search: an operation found a value that can't have been there, in whatever
+//! order the others took effect.
 //!
-//! A value comes from a write of it, or was there initially. A write can't be the source of a value that an operation
-//! found in two cases: it began after that operation had ended; or it was overwritten, by an operation that began after
-//! the write had ended, ended before the finding one began, and wrote or found another value. If no source is left,
-//! there is no order. This checks all operations in the time that sorting takes.
+//! A value comes from a write of it, or was there initially. A write can't be the source of a value that an
+//! operation found in two cases: it began after that operation had ended; or it was overwritten, by an
+//! operation that began after the write had ended, ended before the finding one began, and wrote or found
+//! another value. If no source is left, there is no order. This checks all operations in the time that
+//! sorting takes.
 
 use super::problem::Act;
 use super::{Operation, State};
@@ -16,7 +17,8 @@ use std::collections::BTreeMap;
 pub(super) struct Contradiction {
     /// The index of that operation.
     pub(super) finder: usize,
-    /// The index of the operation that shows that the value was overwritten; `None` if the value never had a source.
+    /// The index of the operation that shows that the value was overwritten; `None` if the value never had a
+    /// source.
     pub(super) overwritten_by: Option<usize>,
 }
 
@@ -27,7 +29,8 @@ impl Contradiction {
     }
 }
 
-/// The writes of each state, in the order of their invocations, each with the latest end among those up to it.
+/// The writes of each state, in the order of their invocations, each with the latest end among those up to
+/// it.
 struct Sources(Vec<(State, u64, u64)>);
 
 impl Sources {

@@ -1,12 +1,13 @@
-//! Linearizability of histories (Herlihy and Wing, 1990): whether the operations on each key can be put in an order.
+//! Linearizability of histories (Herlihy and Wing, 1990): whether the operations on each key can be put in an
+//! order.
 //!
-//! A history is plain data, from one of our runs or from elsewhere. Each key is a register of its own. A history is
-//! linearizable if each object in it is, so each key is judged alone.
+//! A history is plain data, from one of our runs or from elsewhere. Each key is a register of its own. A
+//! history is linearizable if each object in it is, so each key is judged alone.
 //!
-//! The first attempt is a witness ([`witness`]): where operations tell which version they found, the order of the
-//! versions is tried, in linear time. If that fails, or if there are no versions, a search looks for an order
-//! ([`search`]). It may take exponential time, so it has a budget and can end undecided. If there is no order, the
-//! operations are cut down to the shortest [`window`] that shows it, and drawn ([`picture`]).
+//! The first attempt is a witness ([`witness`]): where operations tell which version they found, the order of
+//! the versions is tried, in linear time. If that fails, or if there are no versions, a search looks for an
+//! order ([`search`]). It may take exponential time, so it has a budget and can end undecided. If there is no
+//! order, the operations are cut down to the shortest [`window`] that shows it, and drawn ([`picture`]).
 
 pub mod assumptions;
 mod contradiction;
@@ -59,8 +60,8 @@ pub struct Answer {
     pub found: Option<State>,
     /// Whether it wrote.
     pub written: bool,
-    /// The version that the key had before, if that is known. Versions of a key grow with each write; 0 is that of a
-    /// key that was never written.
+    /// The version that the key had before, if that is known. Versions of a key grow with each write; 0 is
+    /// that of a key that was never written.
     pub version: Option<u64>,
 }
 
@@ -84,7 +85,8 @@ pub struct Operation {
     pub request: Request,
     /// The position of its invocation in the history. All positions differ.
     pub invoked: u64,
-    /// The position of its return. For an open operation a later position, or the maximum if it never returned.
+    /// The position of its return. For an open operation a later position, or the maximum if it never
+    /// returned.
     pub returned: u64,
     /// How it ended.
     pub outcome: Outcome,

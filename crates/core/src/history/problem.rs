@@ -1,5 +1,5 @@
-//! The history of a key in the form that the search needs: what each operation does and requires, states as small
-//! numbers, and open operations grouped by what they do.
+//! The history of a key in the form that the search needs: what each operation does and requires, states as
+//! small numbers, and open operations grouped by what they do.
 
 use super::{Answer, Operation, Outcome, Request, State};
 use crate::collections::SharedSort;
@@ -213,7 +213,8 @@ impl Problem {
     }
 }
 
-/// The states that some operation needs, in order. An open operation that writes one of them may itself need another.
+/// The states that some operation needs, in order. An open operation that writes one of them may itself need
+/// another.
 ///
 /// Also returns whether an operation has found any state but one. Every open operation may explain that.
 fn needed(acts: &[Acting<'_>]) -> (Vec<State>, bool) {
@@ -248,7 +249,8 @@ fn kinds(open: &[Acting<'_>], id: impl Fn(State) -> u32, misses: bool) -> Vec<Ki
         .collect()
 }
 
-/// The completed operations, and the open ones that may explain what was found, in the order of their invocations.
+/// The completed operations, and the open ones that may explain what was found, in the order of their
+/// invocations.
 pub(super) fn relevant(operations: &[Operation]) -> Vec<Operation> {
     let acts = acts(operations);
     let (states, misses) = needed(&acts);

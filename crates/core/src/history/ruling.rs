@@ -46,8 +46,8 @@ impl Rules {
         judge_from(&operations, initial, self.budget)
     }
 
-    /// The operations that show that a key's history has no order; `None` if nothing shows it within the budget. If
-    /// possible they do so whatever is assumed.
+    /// The operations that show that a key's history has no order; `None` if nothing shows it within the
+    /// budget. If possible they do so whatever is assumed.
     pub fn violation(&self, operations: &[Operation]) -> Option<Violation> {
         let initial = self.assumptions.initial;
         let least = Assumptions { initial, nil_read: NilRead::Unknown, failed_cas: FailedCas::NoEffect };
@@ -78,8 +78,8 @@ impl Rules {
     }
 }
 
-/// What a key may have held when the last operation of a window took effect, among the values that others have written
-/// or found.
+/// What a key may have held when the last operation of a window took effect, among the values that others
+/// have written or found.
 fn held(window: &Window, budget: u64) -> Vec<State> {
     let mut states: Vec<State> = window.from.into_iter().collect();
     for operation in &window.operations {

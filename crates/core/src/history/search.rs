@@ -1,16 +1,17 @@
-//! A search for an order of the operations on a key. It goes through the history once, from return to return, and keeps
-//! the possible orders of the operations before: its *pasts*.
+//! A search for an order of the operations on a key. It goes through the history once, from return to return,
+//! and keeps the possible orders of the operations before: its *pasts*.
 //!
-//! This is just-in-time linearization (Lowe, 2017): an operation is put in order only when it returns, unless another
-//! one needs it earlier. Three ideas keep the pasts few:
+//! This is just-in-time linearization (Lowe, 2017): an operation is put in order only when it returns, unless
+//! another one needs it earlier. Three ideas keep the pasts few:
 //!
-//! - **The seam.** Just before the last plain write of a past, any operation that had begun by then fits in unnoticed,
-//!   because the write hides its effect. So no order is tried among writes whose values nobody finds.
+//! - **The seam.** Just before the last plain write of a past, any operation that had begun by then fits in
+//!   unnoticed, because the write hides its effect. So no order is tried among writes whose values nobody
+//!   finds.
 //! - **Open operations are counted.** Those that do the same differ only in when they began.
 //! - **A past is dropped if another one can do all that it can.**
 //!
-//! A history that has an order mostly shows it with few pasts at a time. So the first attempt keeps few. A further
-//! attempt keeps more, but only if all pasts failed and some had been dropped for lack of room.
+//! A history that has an order mostly shows it with few pasts at a time. So the first attempt keeps few. A
+//! further attempt keeps more, but only if all pasts failed and some had been dropped for lack of room.
 
 use super::contradiction::find_contradiction;
 use super::problem::{Act, Event, Pending, Problem};
@@ -98,7 +99,8 @@ impl Places {
     }
 }
 
-/// How many open operations of a kind a past has used, of those that had begun before its seam and of later ones.
+/// How many open operations of a kind a past has used, of those that had begun before its seam and of later
+/// ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Used {
     kind: u32,
@@ -152,8 +154,8 @@ struct Attempt<'a> {
     has_dropped: bool,
     /// The operations that have begun and not returned, by place.
     pending: Vec<Option<Pending>>,
-    /// The places of those that write in any case, of those that require a state and write, and of those that change
-    /// nothing.
+    /// The places of those that write in any case, of those that require a state and write, and of those that
+    /// change nothing.
     writes: Places,
     swaps: Places,
     finds: Places,
@@ -305,8 +307,8 @@ impl<'a> Attempt<'a> {
         Some(())
     }
 
-    /// The past in which the key now holds this state. Operations that began before `until` and only find this state
-    /// take effect.
+    /// The past in which the key now holds this state. Operations that began before `until` and only find
+    /// this state take effect.
     fn enter(&self, mut past: Past, state: u32, until: u64) -> Past {
         past.state = self.live(state);
         let met: Vec<usize> = self
@@ -352,8 +354,8 @@ impl<'a> Attempt<'a> {
         Some(past)
     }
 
-    /// How many open operations of a kind a past has not used: of those that began before its seam, and of those that
-    /// began later but before `until`.
+    /// How many open operations of a kind a past has not used: of those that began before its seam, and of
+    /// those that began later but before `until`.
     fn unused(&self, past: &Past, kind: u32, until: u64) -> (u32, u32) {
         let begun = &self.problem.kinds[kind as usize].begun;
         let before = |position: u64| begun.partition_point(|at| *at < position) as u32;
@@ -362,8 +364,8 @@ impl<'a> Attempt<'a> {
         (early - self.spent[kind as usize] - used.early, (all - early).saturating_sub(used.late))
     }
 
-    /// The pasts that follow from this one by operations that replace the current state, up to where the operation at
-    /// `place` takes effect.
+    /// The pasts that follow from this one by operations that replace the current state, up to where the
+    /// operation at `place` takes effect.
     fn reach(&mut self, past: Past, until: u64, place: usize) -> Option<Vec<Past>> {
         if past.taken.has(place) {
             return Some(vec![past]);
@@ -371,8 +373,8 @@ impl<'a> Attempt<'a> {
         self.follow(past, until, Some(place))
     }
 
-    /// This past and those that follow from it by operations that replace the current state, without those that bring
-    /// nothing. The state at the end does not matter.
+    /// This past and those that follow from it by operations that replace the current state, without those
+    /// that bring nothing. The state at the end does not matter.
     fn ends(&mut self, past: Past, until: u64) -> Option<Vec<Past>> {
         let all = self.follow(past, until, None)?;
         if all.len() == 1 { Some(all) } else { self.distinct(all, true) }
@@ -402,8 +404,8 @@ impl<'a> Attempt<'a> {
         Some(if place.is_some() { reached } else { all })
     }
 
-    /// The pending operations that began before `until` and can still replace a state in this past: the place of each,
-    /// the state that it needs, and the one that it writes.
+    /// The pending operations that began before `until` and can still replace a state in this past: the place
+    /// of each, the state that it needs, and the one that it writes.
     fn pending_swaps<'b>(&'b self, past: &'b Past, until: u64) -> impl Iterator<Item = (usize, u32, u32)> {
         self.swaps.without(&past.taken).filter_map(move |place| {
             let Pending { act, .. } = self.pending[place].filter(|it| it.invoked < until)?;
@@ -529,8 +531,8 @@ impl<'a> Attempt<'a> {
                     && one.used.iter().all(|used| early(one, used.kind) >= early(other, used.kind)))
     }
 
-    /// Whether an operation that has not taken effect in `past` began before `seam`, and so can still take effect
-    /// there.
+    /// Whether an operation that has not taken effect in `past` began before `seam`, and so can still take
+    /// effect there.
     fn may_use_seam(&self, past: &Past, seam: u64) -> bool {
         let mut pending = self.pending.iter().enumerate();
         pending.any(|(place, it)| it.is_some_and(|it| it.invoked < seam) && !past.taken.has(place))

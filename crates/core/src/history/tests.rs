@@ -45,8 +45,8 @@ fn oracle(operations: &[Operation]) -> bool {
     actions.is_empty() || WGLChecker::<Register>::is_linearizable(Actions::from_actions(actions))
 }
 
-/// Whether there is an order, by trying all of them. `apply` returns the next state, or `None` if the operation can't
-/// follow.
+/// Whether there is an order, by trying all of them. `apply` returns the next state, or `None` if the
+/// operation can't follow.
 fn exhaustive<S: Copy + Ord>(
     operations: &[Operation],
     state: S,
@@ -417,8 +417,8 @@ fn a_value_without_a_write_needs_no_search() {
     assert_eq!(search(&emptied, Some(4), 0), Judgement::NotLinearizable, "nobody takes values away");
 }
 
-/// Concurrent compare-and-sets between each two of five values, and between two other values that nothing leads to.
-/// There are very many ways through the five, and none to the others.
+/// Concurrent compare-and-sets between each two of five values, and between two other values that nothing
+/// leads to. There are very many ways through the five, and none to the others.
 fn ways_that_lead_nowhere() -> Vec<Operation> {
     let among = |values: std::ops::Range<i64>| {
         let pairs = values.clone().flat_map(move |from| values.clone().map(move |to| (from, to)));

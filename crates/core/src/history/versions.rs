@@ -1,9 +1,9 @@
-//! Versions as evidence, where they count the writes of a key. Then they give the order of the operations, and the
-//! number of writes between two of them.
+//! Versions as evidence, where they count the writes of a key. Then they give the order of the operations,
+//! and the number of writes between two of them.
 //!
-//! A history contradicts its versions in four cases: two writes made the same version; one version had two values; an
-//! operation that began after another had ended found an earlier version; or a version needs more writes than had
-//! begun.
+//! A history contradicts its versions in four cases: two writes made the same version; one version had two
+//! values; an operation that began after another had ended found an earlier version; or a version needs more
+//! writes than had begun.
 
 use super::problem::Act;
 use super::window::Window;
@@ -163,8 +163,8 @@ impl Gaps {
         None
     }
 
-    /// Whether open operations may have made all missing versions. A fitting compare-and-set is used before a write,
-    /// which fits anywhere.
+    /// Whether open operations may have made all missing versions. A fitting compare-and-set is used before a
+    /// write, which fits anywhere.
     fn are_filled(mut self, order: &[Versioned<'_>], initial: State) -> bool {
         let (mut version, mut value) = (0, initial);
         for (at, it) in order.iter().enumerate() {

@@ -24,12 +24,13 @@ pub struct Window {
 /// The steps of all looks together, as a multiple of those of one look.
 const LOOKS: u64 = 8;
 
-/// The shortest window in the history of a key that initially holds `state`. A look at a part may take `budget` steps,
-/// and all looks together eight times as many. `None` if no single look shows that there is no order.
+/// The shortest window in the history of a key that initially holds `state`. A look at a part may take
+/// `budget` steps, and all looks together eight times as many. `None` if no single look shows that there is
+/// no order.
 ///
-/// A window that has no order whatever the key initially holds is preferred. First the operations after the first
-/// return that can't be ordered are cut off, then the beginning. Last, parts of decreasing size are removed as long as
-/// the rest has no order. If the steps run out, the window found up to then is returned.
+/// A window that has no order whatever the key initially holds is preferred. First the operations after the
+/// first return that can't be ordered are cut off, then the beginning. Last, parts of decreasing size are
+/// removed as long as the rest has no order. If the steps run out, the window found up to then is returned.
 pub fn shortest(operations: &[Operation], state: State, budget: u64) -> Option<Window> {
     let mut looks = Looks { each: budget, left: budget.saturating_mul(LOOKS), gave_up: false };
     let states = first_states(operations);
@@ -41,8 +42,8 @@ pub fn shortest(operations: &[Operation], state: State, budget: u64) -> Option<W
     }
     let any = looks.fails(operations, &states).map(|until| (None, until));
     let given = looks.fails(operations, &[state]).map(|until| (Some(state), until));
-    // If this is certain at the same position whatever the key initially holds, knowing what it holds may need fewer
-    // operations.
+    // If this is certain at the same position whatever the key initially holds, knowing what it holds may
+    // need fewer operations.
     let given = given.filter(|(_, until)| any.is_none_or(|(_, first)| first == *until));
     let windows = any.into_iter().chain(given).map(|(from, until)| {
         let operations = before(operations, until);
@@ -84,8 +85,8 @@ impl Looks {
     }
 }
 
-/// The initial states that make a difference: those that an operation needs which may come before every write, and one
-/// that no operation needs.
+/// The initial states that make a difference: those that an operation needs which may come before every
+/// write, and one that no operation needs.
 pub(super) fn first_states(operations: &[Operation]) -> Vec<State> {
     let acts = acts(operations);
     let writes = acts.iter().filter(|(act, _)| act.writes().is_some());
@@ -105,11 +106,11 @@ fn before(operations: &[Operation], until: u64) -> Vec<Operation> {
     operations
 }
 
-/// The shortest part at the end that has no order whatever the key holds before it. Returns everything if the steps run
-/// out.
+/// The shortest part at the end that has no order whatever the key holds before it. Returns everything if the
+/// steps run out.
 fn without_beginning(operations: &[Operation], looks: &mut Looks) -> Vec<Operation> {
-    // An operation under way at the beginning of the part may have taken effect before it. So it counts as open, and
-    // what it found is ignored.
+    // An operation under way at the beginning of the part may have taken effect before it. So it counts as
+    // open, and what it found is ignored.
     let last = |many: usize| -> Vec<Operation> {
         let position = operations[operations.len() - many].invoked;
         let later = operations.iter().filter(|it| it.latest() > position);
@@ -165,8 +166,8 @@ impl Window {
     }
 }
 
-/// These operations without those in `part`, except writes that a remaining operation may need. Removing a write that
-/// none needs can't make the rest harder to order.
+/// These operations without those in `part`, except writes that a remaining operation may need. Removing a
+/// write that none needs can't make the rest harder to order.
 pub(super) fn without(operations: &[Operation], part: Range<usize>) -> Vec<Operation> {
     let mut needed = Needed::by(operations);
     let mut left: Vec<Operation> = Vec::with_capacity(operations.len());
@@ -186,8 +187,8 @@ pub(super) fn without(operations: &[Operation], part: Range<usize>) -> Vec<Opera
 
 /// What operations need, each with the span in which the required write was under way.
 ///
-/// The write began before the operation ended. It was not over before the start of another write that ended before the
-/// operation began: that one would have replaced its value.
+/// The write began before the operation ended. It was not over before the start of another write that ended
+/// before the operation began: that one would have replaced its value.
 #[derive(Default)]
 struct Needed {
     /// By the state that is needed.

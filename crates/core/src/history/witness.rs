@@ -1,15 +1,16 @@
-//! Whether the versions in a history give a legal order. That suffices to pass, in the time that sorting takes.
+//! Whether the versions in a history give a legal order. That suffices to pass, in the time that sorting
+//! takes.
 //!
-//! Operations are sorted by the version of the key that they found; those that only read a version come before the one
-//! that replaced it. The order is legal if each operation found what the one before it has left, and if none comes
-//! after one that was invoked only after its return.
+//! Operations are sorted by the version of the key that they found; those that only read a version come
+//! before the one that replaced it. The order is legal if each operation found what the one before it has
+//! left, and if none comes after one that was invoked only after its return.
 
 use super::{Operation, Request, State};
 use crate::collections::SharedSort;
 use std::collections::BTreeMap;
 
-/// Whether the order of the versions is legal for a key that initially holds `state`. False also if versions are
-/// missing.
+/// Whether the order of the versions is legal for a key that initially holds `state`. False also if versions
+/// are missing.
 pub fn orders(operations: &[Operation], mut state: State) -> bool {
     let done = operations.iter().filter_map(|it| it.answer().map(|answer| (it, answer)));
     let versioned: Option<Vec<_>> = done

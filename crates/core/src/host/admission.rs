@@ -1,10 +1,11 @@
 //! Checks each message before the replica sees it: integrity, format, access rights and sense, in this order.
 //!
-//! Messages that are certainly what their sender sent are only checked for rights. Whether an implementation sends
-//! sense is for the checkers to find out.
+//! Messages that are certainly what their sender sent are only checked for rights. Whether an implementation
+//! sends sense is for the checkers to find out.
 //!
-//! Rights by role apply only to software that asks for them, which is Squall's own. Its late replies are dropped, and a
-//! client's request that only the leader may serve is redirected without a step. Any other replica gets both.
+//! Rights by role apply only to software that asks for them, which is Squall's own. Its late replies are
+//! dropped, and a client's request that only the leader may serve is redirected without a step. Any other
+//! replica gets both.
 
 use super::Setup;
 use super::answers::CurrentRequest;
@@ -258,8 +259,8 @@ mod tests {
 
     const TERM: Term = Term(5);
 
-    /// Replicas with a fixed role. A message's kind is its function, its payload the term. Each step starts a read
-    /// round, which shows in the trace.
+    /// Replicas with a fixed role. A message's kind is its function, its payload the term. Each step starts a
+    /// read round, which shows in the trace.
     #[derive(Clone, Copy)]
     struct Fixed {
         role: Role,

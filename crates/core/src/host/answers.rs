@@ -1,5 +1,5 @@
-//! Finds the call that an answer to another node belongs to, whether it is sent in the step that handles the request or
-//! later.
+//! Finds the call that an answer to another node belongs to, whether it is sent in the step that handles the
+//! request or later.
 
 use super::Setup;
 use super::process::Process;
@@ -29,8 +29,8 @@ pub(super) struct LateAnswer {
 }
 
 impl Process {
-    /// The calls of earlier steps that a message answers, if any. `rest` are the effects of the step from this message
-    /// on.
+    /// The calls of earlier steps that a message answers, if any. `rest` are the effects of the step from
+    /// this message on.
     #[cold]
     pub(super) fn late_answer(
         &mut self,

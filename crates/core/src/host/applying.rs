@@ -27,8 +27,8 @@ impl Process {
         }
     }
 
-    /// Applies entries, and answers the clients that wait for them. A client whose entry was replaced can't know
-    /// whether its request will take effect.
+    /// Applies entries, and answers the clients that wait for them. A client whose entry was replaced can't
+    /// know whether its request will take effect.
     #[inline(always)]
     pub(super) fn apply<O: Observer>(
         &mut self,
@@ -63,8 +63,8 @@ impl Process {
         }
     }
 
-    /// Refuses a request on behalf of the replica. A client comes back to a busy node, so only a leader answers a
-    /// command with `Busy`; other nodes name the leader.
+    /// Refuses a request on behalf of the replica. A client comes back to a busy node, so only a leader
+    /// answers a command with `Busy`; other nodes name the leader.
     pub(super) fn refuse<O: Observer>(
         &mut self,
         request: RequestId,

@@ -1,14 +1,14 @@
 //! Circuit breakers of a leader: a node that does not answer gets only heartbeats for a while.
 //!
-//! An open breaker drops entries and snapshots, which would fill a slow link and delay heartbeats. Heartbeats are
-//! always sent: they are the probes. Raft sends the missing entries again once a heartbeat's answer shows that they are
-//! missing.
+//! An open breaker drops entries and snapshots, which would fill a slow link and delay heartbeats. Heartbeats
+//! are always sent: they are the probes. Raft sends the missing entries again once a heartbeat's answer shows
+//! that they are missing.
 //!
-//! Many Rafts send no empty heartbeats to a follower that lags: their entries are the heartbeats. So a breaker drops
-//! entries only as long as other requests keep coming.
+//! Many Rafts send no empty heartbeats to a follower that lags: their entries are the heartbeats. So a
+//! breaker drops entries only as long as other requests keep coming.
 //!
-//! The replica does not know about breakers, so they work with any implementation that sends missing messages again.
-//! Omni-Paxos relies on reliable connections, so scenarios can't give it breakers.
+//! The replica does not know about breakers, so they work with any implementation that sends missing messages
+//! again. Omni-Paxos relies on reliable connections, so scenarios can't give it breakers.
 
 use super::Setup;
 use super::process::Process;
@@ -74,8 +74,8 @@ impl Process {
     }
 }
 
-/// Whether an open breaker drops messages with this function: entries and snapshots, unless the leader has sent nothing
-/// else for too long. [`Bug::BreakerShedsHeartbeats`]: always, and heartbeats too.
+/// Whether an open breaker drops messages with this function: entries and snapshots, unless the leader has
+/// sent nothing else for too long. [`Bug::BreakerShedsHeartbeats`]: always, and heartbeats too.
 fn can_be_dropped(function: Function, silence: Duration, setup: &Setup<'_>) -> bool {
     if setup.options.bug == Some(Bug::BreakerShedsHeartbeats) {
         return function.is_bulk() || function == Function::Heartbeat;

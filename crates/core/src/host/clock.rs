@@ -1,7 +1,7 @@
 //! The clock of a node: its local time as a function of the world's time.
 //!
-//! A clock that drifts runs evenly, but too fast or too slow. It goes on while the node is down, and never goes back
-//! unless a fault steps it. Conversions use integers and round such that no wake comes early.
+//! A clock that drifts runs evenly, but too fast or too slow. It goes on while the node is down, and never
+//! goes back unless a fault steps it. Conversions use integers and round such that no wake comes early.
 
 use crate::ids::NodeId;
 use crate::time::{LocalTime, Time};
@@ -31,8 +31,8 @@ struct Drift {
 const SLOWEST: i64 = 1;
 
 impl Clock {
-    /// The clock of this node. `drifts_ppm` lists by how many parts per million the clock of each node is fast, or slow
-    /// if negative; 0 where the list ends.
+    /// The clock of this node. `drifts_ppm` lists by how many parts per million the clock of each node is
+    /// fast, or slow if negative; 0 where the list ends.
     pub(super) fn new(node: NodeId, drifts_ppm: &[i32]) -> Self {
         let ppm = drifts_ppm.get(node.slot()).copied().unwrap_or(0);
         let (since, shown) = (Time::ZERO, LocalTime::from_nanos(0));

@@ -1,7 +1,8 @@
 //! Followers that pass the requests of clients on to their leader, and its replies back.
 //!
-//! A request is forwarded once and never repeated. It travels as over a connection to the leader's process: that process
-//! ignores copies, and a later one ignores the request. So a refusal remains certain, whatever links duplicate.
+//! A request is forwarded once and never repeated. It travels as over a connection to the leader's process:
+//! that process ignores copies, and a later one ignores the request. So a refusal remains certain, whatever
+//! links duplicate.
 
 use super::Setup;
 use super::process::Process;

@@ -1,11 +1,11 @@
 //! Nodes that take time for each message: they serve one at a time, from a bounded inbox.
 //!
-//! Such a node is a server with one thread. While it serves a message nothing else happens: expired timers and finished
-//! flushes are handled after that message, ahead of those that wait. A paused process serves nothing; new messages wait
-//! in the inbox, or are dropped if it is full.
+//! Such a node is a server with one thread. While it serves a message nothing else happens: expired timers
+//! and finished flushes are handled after that message, ahead of those that wait. A paused process serves
+//! nothing; new messages wait in the inbox, or are dropped if it is full.
 //!
-//! A flush may block the process. Real systems then write all that has arrived meanwhile in one *group*, so a slow
-//! disk costs them time but no throughput. Nodes of a cluster that is like one do the same.
+//! A flush may block the process. Real systems then write all that has arrived meanwhile in one *group*, so a
+//! slow disk costs them time but no throughput. Nodes of a cluster that is like one do the same.
 //!
 //! Only messages that waited have a record of it (`Waited`). A dropped message is recorded as lost.
 
@@ -43,8 +43,8 @@ impl Host {
         self.cpu.as_mut()?.take_fresh()
     }
 
-    /// Begins a fault that multiplies the cost of each message by `permille` thousandths. Only the largest factor
-    /// counts.
+    /// Begins a fault that multiplies the cost of each message by `permille` thousandths. Only the largest
+    /// factor counts.
     pub fn slow_down(&mut self, permille: u32) {
         self.cpu.iter_mut().for_each(|cpu| cpu.slow_down(permille));
     }
@@ -73,8 +73,8 @@ impl Host {
         self.serve(setup, wire);
     }
 
-    /// Refuses a client's request by its header alone, which takes no time: a leader answers that it is busy, other
-    /// nodes name the leader. Anything but a request gets no answer, and a paused process gives none.
+    /// Refuses a client's request by its header alone, which takes no time: a leader answers that it is busy,
+    /// other nodes name the leader. Anything but a request gets no answer, and a paused process gives none.
     fn refuse_request<O: Observer>(&mut self, slot: Slot, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
         let refused = wire.frames.get(slot);
         let (from, sent) = (refused.from, refused.sent);
@@ -120,8 +120,8 @@ impl Host {
         self.serve(setup, wire);
     }
 
-    /// While the process is free, handles what comes next: a finished flush, an expired timer, or a message from the
-    /// inbox.
+    /// While the process is free, handles what comes next: a finished flush, an expired timer, or a message
+    /// from the inbox.
     fn serve<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
         while self.is_running() && !self.is_busy() {
             if let Some(write) = self.unseen_flush.take() {

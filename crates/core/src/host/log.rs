@@ -86,8 +86,8 @@ impl Log {
         self.entries.truncate(usize::try_from(kept).expect("an index fits"));
     }
 
-    /// Removes the entries up to and including `to`, which becomes the base. Returns `None` if there is no such entry.
-    /// At the base itself nothing is removed, even if that is index 0.
+    /// Removes the entries up to and including `to`, which becomes the base. Returns `None` if there is no
+    /// such entry. At the base itself nothing is removed, even if that is index 0.
     pub(super) fn compact(&mut self, to: Index) -> Option<Base> {
         if to == self.base.index {
             return Some(self.base);

@@ -1,4 +1,5 @@
-//! A node whose storage fails, one that is suspended, one that waits to join, and one whose members an operator has set by hand.
+//! A node whose storage fails, one that is suspended, one that waits to join, and one whose members an
+//! operator has set by hand.
 
 use super::{Host, Setup};
 use crate::ids::{Index, NodeSet, Term};

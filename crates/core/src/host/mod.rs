@@ -1,8 +1,9 @@
 //! One node: a disk that survives crashes, and a process that does not.
 //!
-//! The host steps its replica and carries out the effects. It holds messages back until the writes they depend on are
-//! durable, tells the replica what is durable, applies committed entries to the state machine and answers clients. What
-//! takes time it leaves to the world: messages to deliver, the end of a flush, the next wake.
+//! The host steps its replica and carries out the effects. It holds messages back until the writes they
+//! depend on are durable, tells the replica what is durable, applies committed entries to the state machine
+//! and answers clients. What takes time it leaves to the world: messages to deliver, the end of a flush, the
+//! next wake.
 
 mod admission;
 mod answers;
@@ -137,8 +138,8 @@ pub struct Host {
 }
 
 impl Host {
-    /// A node that has not booted yet. `drifts_ppm` lists how fast the clock of each node is, in parts per million; 0
-    /// where the list ends. Without a `cpu` messages take no time to serve.
+    /// A node that has not booted yet. `drifts_ppm` lists how fast the clock of each node is, in parts per
+    /// million; 0 where the list ends. Without a `cpu` messages take no time to serve.
     pub fn new(id: NodeId, disk: Disk, cpu: Option<Cpu<Slot>>, drifts_ppm: &[i32]) -> Self {
         Self {
             id,
@@ -288,8 +289,8 @@ impl Host {
         Ok((Process::boot(self, &recovered, log, setup, wire)?, record))
     }
 
-    /// Ends the process: memory, unflushed writes and held messages are lost. Returns the messages that had arrived and
-    /// waited.
+    /// Ends the process: memory, unflushed writes and held messages are lost. Returns the messages that had
+    /// arrived and waited.
     pub fn crash<O: Observer>(&mut self, setup: &Setup<'_>, wire: &mut Wire<'_, O>) -> Vec<Slot> {
         wire.trace.effect(self.address(), Body::Crashed);
         self.disk.crash(self.torn_write(setup));
@@ -304,7 +305,8 @@ impl Host {
         waiting
     }
 
-    /// Decides whether a crash tears the unflushed writes. Returns a random word for how much of them is left.
+    /// Decides whether a crash tears the unflushed writes. Returns a random word for how much of them is
+    /// left.
     fn torn_write(&self, setup: &Setup<'_>) -> Option<u64> {
         let torn = self.settings.as_ref().map_or(setup.torn, |own| own.torn);
         if torn == Rate::ZERO {
@@ -395,8 +397,8 @@ impl Host {
         }
     }
 
-    /// Takes the messages that arrived during a pause, in order. None if the process was paused again at the same
-    /// instant.
+    /// Takes the messages that arrived during a pause, in order. None if the process was paused again at the
+    /// same instant.
     pub fn take_backlog(&mut self) -> Vec<Slot> {
         if self.is_running() { std::mem::take(&mut self.backlog) } else { Vec::new() }
     }
@@ -490,7 +492,8 @@ impl Host {
         self.process.as_ref().map(|process| process.membership.members)
     }
 
-    /// Number of membership changes that its replica has reported as done since its last boot; 0 if it is down.
+    /// Number of membership changes that its replica has reported as done since its last boot; 0 if it is
+    /// down.
     pub fn changes_done(&self) -> u64 {
         self.process.as_ref().map_or(0, |process| process.changes_done)
     }
@@ -499,8 +502,8 @@ impl Host {
         self.step_in_place(Some(input), setup, wire);
     }
 
-    /// Steps the replica until no new write is durable at once. Without an input, carries out the effects of the boot.
-    /// Inlined for the most frequent callers.
+    /// Steps the replica until no new write is durable at once. Without an input, carries out the effects of
+    /// the boot. Inlined for the most frequent callers.
     #[inline(always)]
     fn step_in_place<O: Observer>(
         &mut self,

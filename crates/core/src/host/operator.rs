@@ -17,8 +17,8 @@ impl Host {
         }
     }
 
-    /// Asks for a leadership transfer to another node, as an operator would. A process that is paused or down can't
-    /// answer, which is recorded as a refusal.
+    /// Asks for a leadership transfer to another node, as an operator would. A process that is paused or down
+    /// can't answer, which is recorded as a refusal.
     pub fn transfer<O: Observer>(&mut self, to: NodeId, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
         if self.allows_operator(Function::Transfer) {
             self.step(Input::Transfer { to }, setup, wire);
@@ -35,8 +35,8 @@ impl Host {
         }
     }
 
-    /// Asks for a membership change, as an operator would. A process that is paused or down can't answer, which is
-    /// recorded as a refusal.
+    /// Asks for a membership change, as an operator would. A process that is paused or down can't answer,
+    /// which is recorded as a refusal.
     pub fn change<O: Observer>(&mut self, change: Change, setup: &Setup<'_>, wire: &mut Wire<'_, O>) {
         if self.allows_operator(Function::ChangeMembership) {
             self.step(Input::ChangeMembership(change), setup, wire);

@@ -1,8 +1,8 @@
 //! The process of a node: a replica, its state machine, and everything else that a crash loses.
 //!
-//! A step of the replica returns effects, and the process carries them out: it writes to the disk (`writing`), sends
-//! messages (`sending`) and applies entries (`applying`). A process whose write fails stops, because to go on without
-//! the write would break promises.
+//! A step of the replica returns effects, and the process carries them out: it writes to the disk
+//! (`writing`), sends messages (`sending`) and applies entries (`applying`). A process whose write fails
+//! stops, because to go on without the write would break promises.
 
 use super::answers::CurrentRequest;
 use super::clock::Clock;
@@ -97,7 +97,8 @@ pub(super) fn has_boot_effects(effects: &Effects) -> bool {
         || effects.list().iter().any(|effect| !matches!(effect, Effect::Membership { .. }))
 }
 
-/// Whether this is a spare machine of software whose members never change. Such software does not expect to run there.
+/// Whether this is a spare machine of software whose members never change. Such software does not expect to
+/// run there.
 fn can_never_join(id: NodeId, recovered: &Recovered, setup: &Setup<'_>) -> bool {
     recovered.genesis.is_some_and(|members| !members.contains(id))
         && setup.software.lacks().iter().any(|(switch, _)| *switch == MEMBERSHIP_CHANGES)
@@ -311,8 +312,8 @@ impl Process {
         }
     }
 
-    /// Records each entry that the replica now knows to be committed. If its commit index went back, records that
-    /// entry.
+    /// Records each entry that the replica now knows to be committed. If its commit index went back, records
+    /// that entry.
     #[inline(always)]
     fn note_commit<O: Observer>(&mut self, commit: Index, wire: &mut Wire<'_, O>) {
         let known = self.status.commit;

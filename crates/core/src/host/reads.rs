@@ -1,8 +1,8 @@
 //! Reads without a log entry.
 //!
-//! The replica decides when a read may be served (`Input::Read`, `Effect::Serve`), and the host serves it from the
-//! state machine once the index that the replica named is applied. That index is at least the first one of the leader's
-//! own term, so reads right after an election wait like any other.
+//! The replica decides when a read may be served (`Input::Read`, `Effect::Serve`), and the host serves it
+//! from the state machine once the index that the replica named is applied. That index is at least the first
+//! one of the leader's own term, so reads right after an election wait like any other.
 
 use super::Setup;
 use super::process::Process;

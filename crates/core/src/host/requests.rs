@@ -54,7 +54,8 @@ impl Requests {
         self.waiting.insert(at, pending);
     }
 
-    /// Removes the next request whose entry has an index up to `applied`. Another entry may have taken its place.
+    /// Removes the next request whose entry has an index up to `applied`. Another entry may have taken its
+    /// place.
     #[inline]
     pub(super) fn take_decided_by(&mut self, applied: Index) -> Option<Pending> {
         self.waiting.pop_front_if(|pending| pending.index <= applied)

@@ -1,4 +1,5 @@
-//! Sending messages: laying them out, holding them back until a write is durable, and handing them to the network.
+//! Sending messages: laying them out, holding them back until a write is durable, and handing them to the
+//! network.
 
 use super::Setup;
 use super::answers::LateAnswer;
@@ -37,8 +38,8 @@ impl<'e> Broadcast<'e> {
 }
 
 impl Process {
-    /// Sends a message, or holds it back until the write `after` is durable. `late` names the call if this answers a
-    /// request of an earlier step.
+    /// Sends a message, or holds it back until the write `after` is durable. `late` names the call if this
+    /// answers a request of an earlier step.
     #[inline]
     pub(super) fn send<O: Observer>(
         &mut self,
@@ -87,7 +88,8 @@ impl Process {
         }
     }
 
-    /// An answer does not wait for all writes. If it is an acknowledgement, the checkers look whether it has to.
+    /// An answer does not wait for all writes. If it is an acknowledgement, the checkers look whether it has
+    /// to.
     #[cold]
     fn note_early_answer<O: Observer>(
         &self,
@@ -174,8 +176,8 @@ impl Process {
         }
     }
 
-    /// Records the calls to this peer that were not answered by their deadline. This is checked with the next message
-    /// to or from the peer, so that calls need no events of their own.
+    /// Records the calls to this peer that were not answered by their deadline. This is checked with the next
+    /// message to or from the peer, so that calls need no events of their own.
     #[inline(always)]
     pub(super) fn expire_calls<O: Observer>(
         &mut self,

@@ -1,7 +1,7 @@
 //! A leader with one sender for all followers, which waits for each before it serves the next.
 //!
-//! In its turn a follower is sent all requests that have piled up for it. The turn ends when the last of them is
-//! answered or times out. So one silent follower delays the heartbeats of all others by the call timeout.
+//! In its turn a follower is sent all requests that have piled up for it. The turn ends when the last of them
+//! is answered or times out. So one silent follower delays the heartbeats of all others by the call timeout.
 
 use super::process::Process;
 use super::{Host, Setup};

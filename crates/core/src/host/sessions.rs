@@ -1,13 +1,16 @@
-//! Client sessions: a command takes effect once, even if the client sends it twice (Raft thesis, section 6.3).
+//! Client sessions: a command takes effect once, even if the client sends it twice (Raft thesis, section
+//! 6.3).
 //!
-//! Each client opens a session and numbers its commands in it. The state machine keeps the answers of each session:
+//! Each client opens a session and numbers its commands in it. The state machine keeps the answers of each
+//! session:
 //!
 //! - Opening a session is a command in the log. The index of that entry is the session's id.
-//! - A repeated command is answered from the session and has no effect. A client may have several commands in progress,
-//!   so more than the last answer is kept. Each command names the lowest serial number that the client still waits for;
-//!   lower answers are deleted, and lower commands are no longer executed.
-//! - The number of sessions is bounded. One more session drops the one that was unused for longest, by the index of its
-//!   last command. A command of a dropped session is refused: the client can't know whether it took effect.
+//! - A repeated command is answered from the session and has no effect. A client may have several commands in
+//!   progress, so more than the last answer is kept. Each command names the lowest serial number that the
+//!   client still waits for; lower answers are deleted, and lower commands are no longer executed.
+//! - The number of sessions is bounded. One more session drops the one that was unused for longest, by the
+//!   index of its last command. A command of a dropped session is refused: the client can't know whether it
+//!   took effect.
 //!
 //! Only the log decides all this, never a clock. So all replicas agree on the sessions.
 
@@ -59,8 +62,8 @@ pub(super) enum Admission {
 }
 
 impl Sessions {
-    /// Opens the session of the entry at `index`. If there are more than `most` then, drops the one unused for longest
-    /// and returns its id.
+    /// Opens the session of the entry at `index`. If there are more than `most` then, drops the one unused
+    /// for longest and returns its id.
     pub(super) fn open(&mut self, index: Index, most: u32) -> Option<SessionId> {
         let oldest = || (0..self.sessions.len()).min_by_key(|place| self.sessions[*place].last_used);
         let place = if self.sessions.len() >= most as usize { oldest() } else { None };
@@ -166,8 +169,8 @@ impl Sessions {
         }
     }
 
-    /// Reads what [`Sessions::encode`] wrote, and returns the bytes after it too. `None` if the bytes are anything
-    /// else. Allocates no more than their length justifies.
+    /// Reads what [`Sessions::encode`] wrote, and returns the bytes after it too. `None` if the bytes are
+    /// anything else. Allocates no more than their length justifies.
     pub(super) fn decode(mut bytes: &[u8]) -> Option<(Self, &[u8])> {
         let mut sessions = Vec::new();
         for _ in 0..u32::from_le_bytes(take(&mut bytes)?) {

@@ -143,7 +143,8 @@ impl Host {
         self.process.as_ref().is_some_and(|process| matches!(process.deferred.front(), Some(Deferred::Load)))
     }
 
-    /// Lets a slow state machine begin its next work. Returns when to call [`work`](Self::work), if that is new.
+    /// Lets a slow state machine begin its next work. Returns when to call [`work`](Self::work), if that is
+    /// new.
     pub(crate) fn take_work(&mut self, now: Time) -> Option<Time> {
         let can_work = self.can_work();
         let process = self.process.as_mut().filter(|_| can_work)?;

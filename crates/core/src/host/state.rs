@@ -75,8 +75,8 @@ impl Process {
         }
     }
 
-    /// Replaces the state machine by a snapshot. Clients that wait for an entry in it can't know whether it took
-    /// effect.
+    /// Replaces the state machine by a snapshot. Clients that wait for an entry in it can't know whether it
+    /// took effect.
     #[cold]
     pub(super) fn restore<O: Observer>(
         &mut self,
@@ -99,7 +99,8 @@ impl Process {
         }
     }
 
-    /// Records the snapshot and the membership that the process started with, unless these are the initial ones.
+    /// Records the snapshot and the membership that the process started with, unless these are the initial
+    /// ones.
     pub(super) fn record_start<O: Observer>(&self, wire: &mut Wire<'_, O>) {
         if self.state.last.index > Index::ZERO {
             self.record_restored(true, wire);

@@ -1,7 +1,8 @@
 //! The state machine: a key-value store and the sessions of its clients.
 //!
-//! Its encoding for snapshots is canonical: equal states give equal bytes, so the checkers can compare snapshots of
-//! different nodes. The fate of each command is recorded only if clients may send one twice (`Setup::clients_repeat`).
+//! Its encoding for snapshots is canonical: equal states give equal bytes, so the checkers can compare
+//! snapshots of different nodes. The fate of each command is recorded only if clients may send one twice
+//! (`Setup::clients_repeat`).
 
 use super::sessions::{Admission, Sessions};
 use super::store::Store;
@@ -249,9 +250,9 @@ mod tests {
     }
 
     proptest! {
-                /// For any order of commands and repetitions, while sessions are opened and dropped: each write takes
-                /// effect at most once, repeated answers are equal, and two replicas agree, even if one is restored
-                /// from a snapshot of the other.
+                /// For any order of commands and repetitions, while sessions are opened and dropped: each
+                /// write takes effect at most once, repeated answers are equal, and two replicas agree, even
+                /// if one is restored from a snapshot of the other.
                 #[test]
                 fn each_command_takes_effect_at_most_once(
             steps in prop::collection::vec((0..8_u8, 1..20_u64, 1..5_u64, 0..4_u64), 0..100)

@@ -9,8 +9,8 @@ use std::collections::BTreeMap;
 #[derive(Debug, Default)]
 pub(super) struct Store {
     values: BTreeMap<u32, Value>,
-    /// The last entry that deleted any key. It stands for the writer of all absent keys, so that the version of a key never
-    /// goes back although a deleted one leaves no trace.
+    /// The last entry that deleted any key. It stands for the writer of all absent keys, so that the version
+    /// of a key never goes back although a deleted one leaves no trace.
     last_delete: Index,
 }
 
@@ -60,7 +60,8 @@ impl Store {
         }
     }
 
-    /// Appends the encoded values to `buffer`, ordered by key, and the index of the last delete if there was one.
+    /// Appends the encoded values to `buffer`, ordered by key, and the index of the last delete if there was
+    /// one.
     pub(super) fn write_to(&self, buffer: &mut Vec<u8>) {
         for (key, value) in &self.values {
             let length = u32::try_from(value.bytes.len()).expect("a value fits into a frame");

@@ -8,7 +8,8 @@ const LONGEST: usize = 300;
 
 static KEPT: Mutex<SortedSet<&'static str>> = Mutex::new(SortedSet::new());
 
-/// Returns the beginning of a text with a static lifetime. Each text is stored once, and there are few different ones.
+/// Returns the beginning of a text with a static lifetime. Each text is stored once, and there are few
+/// different ones.
 #[cold]
 pub fn kept(text: &[u8]) -> &'static str {
     let text: String = String::from_utf8_lossy(text).chars().take(LONGEST).collect();

@@ -62,7 +62,8 @@ counter! {
     Serial
 }
 counter! {
-    /// The number of times a host has been started, from 1. It distinguishes what belongs to an earlier start.
+    /// The number of times a host has been started, from 1. It distinguishes what belongs to an earlier
+    /// start.
     Epoch
 }
 
@@ -223,7 +224,8 @@ impl Address {
     pub const WORLD: Self = Self(0);
     const FIRST_CLIENT: u32 = 1 << 16;
 
-    /// The source of floods of requests: many clients that don't wait for answers. Messages to it leave the simulation.
+    /// The source of floods of requests: many clients that don't wait for answers. Messages to it leave the
+    /// simulation.
     pub const CROWD: Self = Self(Self::FIRST_CLIENT);
 
     /// The address of a node.

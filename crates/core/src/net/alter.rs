@@ -1,10 +1,10 @@
 //! Corruption of messages.
 //!
-//! Corruption changes real bytes, and the real decoder reads them. Each frame knows whether it is still what its sender
-//! wrote (`Frame::intact`). Nobody checks the tag of an intact frame, so it is written only before something changes
-//! the frame; debug builds write and check all tags. `Believed` is recorded for each changed or forged message that
-//! passes all checks. Misdirected and replayed messages are intact: the address reveals the former, and Raft has to
-//! tolerate the latter.
+//! Corruption changes real bytes, and the real decoder reads them. Each frame knows whether it is still what
+//! its sender wrote (`Frame::intact`). Nobody checks the tag of an intact frame, so it is written only before
+//! something changes the frame; debug builds write and check all tags. `Believed` is recorded for each
+//! changed or forged message that passes all checks. Misdirected and replayed messages are intact: the
+//! address reveals the former, and Raft has to tolerate the latter.
 
 use crate::plan::Corruption;
 use crate::rng::{Expansion, below};
@@ -12,8 +12,8 @@ use crate::rng::{Expansion, below};
 /// Maximum number of bytes added to an extended message.
 const MOST_ADDED: u64 = 64;
 
-/// Corrupts the bytes of a message; `word` decides how exactly. Returns the number of flipped bits, or of bytes
-/// removed, added or left as garbage. Adds at most 64 bytes. An empty message can only be extended.
+/// Corrupts the bytes of a message; `word` decides how exactly. Returns the number of flipped bits, or of
+/// bytes removed, added or left as garbage. Adds at most 64 bytes. An empty message can only be extended.
 pub fn alter(bytes: &mut Vec<u8>, how: Corruption, word: u64) -> u32 {
     let mut words = Expansion::new(word);
     let length = bytes.len() as u64;

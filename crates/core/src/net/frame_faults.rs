@@ -1,8 +1,8 @@
 //! Faults that affect single messages: loss, duplication, delay, corruption, misdirection and replay.
 //!
-//! Messages on a link are numbered, whatever happens to them. The number selects random words in the link's second
-//! stream, one for each kind of fault, whether active or not. If several faults of one kind hit a link, the word
-//! expands to one for each, in the order in which they began.
+//! Messages on a link are numbered, whatever happens to them. The number selects random words in the link's
+//! second stream, one for each kind of fault, whether active or not. If several faults of one kind hit a
+//! link, the word expands to one for each, in the order in which they began.
 
 use super::{LinkId, Slot, link_stream};
 use crate::collections::IdMap;
@@ -12,8 +12,8 @@ use crate::rng::{Distribution, Expansion, Stream, below};
 use crate::time::Duration;
 use std::collections::VecDeque;
 
-/// Number of words for each message in the second stream. More than there are kinds of faults, to leave room for new
-/// ones.
+/// Number of words for each message in the second stream. More than there are kinds of faults, to leave room
+/// for new ones.
 const WORDS: u64 = 8;
 
 /// Maximum number of old messages kept for each link that replays them.
@@ -101,7 +101,8 @@ impl FrameFaults {
         if link.old.len() > KEPT { link.old.pop_front() } else { None }
     }
 
-    /// Adds to `effects` what faults do to the message with this number. `latency` is that of the link, for copies.
+    /// Adds to `effects` what faults do to the message with this number. `latency` is that of the link, for
+    /// copies.
     pub(super) fn apply(
         &mut self,
         id: LinkId,

@@ -93,8 +93,8 @@ impl Frames {
         slot
     }
 
-    /// Encodes a message and returns its place and length. The tag is left to [`Frames::seal`], because nobody reads
-    /// that of an intact frame; debug builds write it at once and check it on arrival.
+    /// Encodes a message and returns its place and length. The tag is left to [`Frames::seal`], because
+    /// nobody reads that of an intact frame; debug builds write it at once and check it on arrival.
     #[inline(always)]
     pub fn lay_out(&mut self, header: &Header, payload: &[u8], hash: u64) -> (Slot, u32) {
         let slot = self.take(header.from, header.to, header.kind, header.call);

@@ -1,14 +1,14 @@
 //! The network: directed links, each with a random stream of its own, and the messages on them.
 //!
-//! For each message a link draws four words, whatever its rates: for loss, latency, duplication and the latency of the
-//! duplicate. Cuts are checked when a message is sent and again when it arrives, so they also lose messages in flight.
-//! A clogged link holds back what arrives until it is unclogged.
+//! For each message a link draws four words, whatever its rates: for loss, latency, duplication and the
+//! latency of the duplicate. Cuts are checked when a message is sent and again when it arrives, so they also
+//! lose messages in flight. A clogged link holds back what arrives until it is unclogged.
 //!
-//! On a link with limited bandwidth a message takes time by its length, and messages queue without limit. A message
-//! lost at random has taken its time too; on a cut link nothing does. Duplicates take no bandwidth.
+//! On a link with limited bandwidth a message takes time by its length, and messages queue without limit. A
+//! message lost at random has taken its time too; on a cut link nothing does. Duplicates take no bandwidth.
 //!
-//! Faults that affect single messages (`frame_faults`) draw from a second stream of the link. So they don't change what
-//! the first one decides, and cost nothing while there are none.
+//! Faults that affect single messages (`frame_faults`) draw from a second stream of the link. So they don't
+//! change what the first one decides, and cost nothing while there are none.
 
 mod alter;
 mod frame_faults;
@@ -115,8 +115,8 @@ impl Network {
         }
     }
 
-    /// The place of a link: first those between nodes, by sender and receiver, then for each client those to and from
-    /// each node.
+    /// The place of a link: first those between nodes, by sender and receiver, then for each client those to
+    /// and from each node.
     #[inline]
     fn place(&self, from: Address, to: Address) -> usize {
         match (from.as_node(), to.as_node()) {
@@ -170,8 +170,8 @@ impl Network {
         }
     }
 
-    /// The latency of a link without faults and randomness. `None` if [`send`](Self::send) has to decide, also for the
-    /// first message on a link.
+    /// The latency of a link without faults and randomness. `None` if [`send`](Self::send) has to decide,
+    /// also for the first message on a link.
     #[inline(always)]
     pub fn send_surely(&mut self, id: LinkId) -> Option<Duration> {
         let link = &mut self.links[id.0 as usize];
@@ -279,7 +279,8 @@ impl Network {
         self.frame_faults.add(id, fault);
     }
 
-    /// Ends a fault that affects the messages on this link. Returns the kept messages that no other fault needs.
+    /// Ends a fault that affects the messages on this link. Returns the kept messages that no other fault
+    /// needs.
     pub fn relieve(&mut self, from: Address, to: Address, fault: FrameFault) -> Vec<Slot> {
         self.link_mut(from, to).faults -= 1;
         let id = self.link_id(from, to);

@@ -70,7 +70,8 @@ impl<O> Wire<'_, O> {
         Outgoing { slot, to, kind, call, bytes, hash: payload.hash }
     }
 
-    /// Encodes an answer to the header's call and all earlier ones of its kind. Records name the header's call only.
+    /// Encodes an answer to the header's call and all earlier ones of its kind. Records name the header's
+    /// call only.
     #[cold]
     pub fn frame_of_several(&mut self, header: &Header, payload: &Payload<'_>) -> Outgoing {
         let frame = self.frame(&Header { call: and_earlier(header.call), ..*header }, payload);

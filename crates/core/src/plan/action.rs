@@ -58,8 +58,8 @@ pub enum Action {
     DiskStall(Target),
     /// Disks are full: a write fails and stops the node. It boots when the fault ends.
     DiskFull(Target),
-    /// Disks report flushes as done although a crash still loses the writes. The first flush after the fault makes all
-    /// of them durable.
+    /// Disks report flushes as done although a crash still loses the writes. The first flush after the fault
+    /// makes all of them durable.
     LoseFlush(Target),
     /// One durable bit flips on each disk. This is not undone at the end.
     Rot(Target),
@@ -109,8 +109,8 @@ pub enum Action {
         /// The length of the value that each request writes, at least 8 bytes.
         bytes: u32,
     },
-    /// Asks the leader to transfer leadership to this node. This and the next four wait for a leader, and are not
-    /// undone at the end.
+    /// Asks the leader to transfer leadership to this node. This and the next four wait for a leader, and are
+    /// not undone at the end.
     Transfer(Target),
     /// Asks the leader to add this node as a learner.
     AddLearner(Target),
@@ -188,7 +188,8 @@ pub enum Action {
         /// Whether a leader first transfers its leadership, for at most its minimum election timeout.
         hand_over: bool,
     },
-    /// Nodes restart as the only members, without asking a leader. Those that are down do so at their next boot.
+    /// Nodes restart as the only members, without asking a leader. Those that are down do so at their next
+    /// boot.
     ForceVoters(Target),
     /// Nodes keep running, but store no commands of clients, and no entries or snapshots of leaders.
     WriteErrors(Target),
@@ -223,7 +224,8 @@ pub enum Action {
         /// The greatest length that arrives.
         bytes: u32,
     },
-    /// Nodes have other settings of Raft, also after a restart. Of several values for one setting the latest counts.
+    /// Nodes have other settings of Raft, also after a restart. Of several values for one setting the latest
+    /// counts.
     Configure {
         /// The nodes.
         target: Target,
@@ -241,7 +243,8 @@ pub enum Action {
         /// The part.
         part: DiskPart,
     },
-    /// Like `Stop`, and the logs lose their tails: a torn write, and all entries from the first damaged one on.
+    /// Like `Stop`, and the logs lose their tails: a torn write, and all entries from the first damaged one
+    /// on.
     TruncateLog {
         /// The nodes.
         target: Target,

@@ -43,8 +43,8 @@ pub enum Expectation {
         /// The span.
         during: Span,
     },
-    /// The number of changes of the effective leader in the span. The same node in a later term counts as another
-    /// leader.
+    /// The number of changes of the effective leader in the span. The same node in a later term counts as
+    /// another leader.
     LeaderChanges {
         /// At least this number.
         at_least: Option<u64>,
@@ -56,8 +56,8 @@ pub enum Expectation {
     /// The core for which the run settles works like a cluster without faults:
     ///
     /// - Within this time there is a leader, and every node of the core has all earlier commits.
-    /// - Within this time after a new command reaches the core, every node of the core has applied one. From then on
-    ///   the term does not change.
+    /// - Within this time after a new command reaches the core, every node of the core has applied one. From
+    ///   then on the term does not change.
     /// - At the end, every node of the core has applied what was committed or requested longer ago than this.
     Settled {
         /// The maximum time for each.
@@ -88,8 +88,8 @@ pub enum Expectation {
     Linearizable,
     /// It was examined that no operation takes effect twice, and that holds.
     ExactlyOnce,
-    /// This property is violated, by a planted bug or a broken assumption. Later violations count as consequences, not
-    /// as failures.
+    /// This property is violated, by a planted bug or a broken assumption. Later violations count as
+    /// consequences, not as failures.
     Violates(Property),
     /// A percentile of the latency of operations begun in the span. One that fails is slower than any limit.
     Latency {
@@ -267,7 +267,8 @@ listed! {
         ChangeBegun,
         /// A leader finds that a learner has caught up and can become a voter.
         LearnerCaughtUp,
-        /// A leader commits a membership change that it began. One that a later leader completes does not count.
+        /// A leader commits a membership change that it began. One that a later leader completes does not
+        /// count.
         ChangeDone,
         /// A leader aborts a membership change.
         ChangeAborted,

@@ -249,7 +249,8 @@ impl Plan {
         self.extras.nodes.keys().any(|node| self.initial_members(*node) != self.cluster.members())
     }
 
-    /// Whether snapshots that are sent are recorded: if they can time out, an expectation counts them, or a fault waits for them.
+    /// Whether snapshots that are sent are recorded: if they can time out, an expectation counts them, or a
+    /// fault waits for them.
     pub fn counts_sent_snapshots(&self) -> bool {
         self.extras.raft.snapshot_timeout.is_some()
             || self.triggers().any(|event| event == super::Trigger::SnapshotSent)
@@ -261,7 +262,8 @@ impl Plan {
         (1..=self.cluster.nodes()).map(|id| self.machine(NodeId(id)))
     }
 
-    /// Whether the minimum election timeouts of nodes differ. A lease may then outlast the promises that it rests on.
+    /// Whether the minimum election timeouts of nodes differ. A lease may then outlast the promises that it
+    /// rests on.
     pub fn timeouts_differ(&self) -> bool {
         let first = self.machine(NodeId(1)).raft.election_timeout.0;
         self.all_options().any(|options| options.election_timeout.0 != first)

@@ -35,8 +35,8 @@ impl Fault {
 pub enum Start {
     /// At this time.
     At(Time),
-    /// This long after a milestone, and one nanosecond more, so that a fault scripted for that time does the same.
-    /// Without the milestone the fault never begins.
+    /// This long after a milestone, and one nanosecond more, so that a fault scripted for that time does the
+    /// same. Without the milestone the fault never begins.
     When {
         /// The milestone.
         milestone: Milestone,
@@ -54,7 +54,8 @@ pub enum End {
     Until(Time),
     /// This long after its beginning.
     For(Duration),
-    /// One nanosecond after a milestone that follows its beginning, from which events are counted. Without it, like `Never`.
+    /// One nanosecond after a milestone that follows its beginning, from which events are counted. Without
+    /// it, like `Never`.
     When(Milestone),
 }
 

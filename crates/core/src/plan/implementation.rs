@@ -52,7 +52,8 @@ impl Implementation {
         }
     }
 
-    /// The version of all code in a run: that of Squall, and a guest's package. It fits into `found` of a scenario.
+    /// The version of all code in a run: that of Squall, and a guest's package. It fits into `found` of a
+    /// scenario.
     pub fn version(self) -> String {
         let squall = env!("CARGO_PKG_VERSION");
         self.guest_package().map_or(squall.into(), |package| format!("{squall} with {package:.85}"))

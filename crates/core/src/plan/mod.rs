@@ -176,14 +176,16 @@ impl Cluster {
     }
 }
 
-/// The initial logs, which are durable. All nodes have seen the highest term in them, and know of no committed entry.
+/// The initial logs, which are durable. All nodes have seen the highest term in them, and know of no
+/// committed entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Logs {
     /// Empty.
     Same,
     /// Entries of term 1. The lengths are 0, 1, 2 and so on, in random order.
     Shuffled,
-    /// The terms of the entries of each voter. Logs with an entry of the same index and term agree up to there.
+    /// The terms of the entries of each voter. Logs with an entry of the same index and term agree up to
+    /// there.
     Each(Vec<Vec<Term>>),
 }
 
@@ -228,8 +230,8 @@ pub struct Clients {
     pub timeout: Duration,
     /// Waits and limits for retries.
     pub backoff: Backoff,
-    /// Time after which a client without an answer asks another node; `None` if it waits until `timeout`. Without
-    /// sessions the operation may then take effect twice.
+    /// Time after which a client without an answer asks another node; `None` if it waits until `timeout`.
+    /// Without sessions the operation may then take effect twice.
     pub retry_after: Option<Duration>,
     /// Sessions, with which an operation takes effect once however often it is sent.
     pub sessions: Option<Sessions>,
@@ -288,7 +290,8 @@ pub struct Backoff {
     pub jitter: Jitter,
     /// Whether a client also waits after a call without an answer.
     pub after_silence: bool,
-    /// Maximum number of attempts for an operation, if limited. Following a hint at the leader is no new attempt.
+    /// Maximum number of attempts for an operation, if limited. Following a hint at the leader is no new
+    /// attempt.
     pub attempts: Option<NonZeroU32>,
     /// A budget for retries, if limited.
     pub budget: Option<Budget>,

@@ -220,7 +220,8 @@ pub struct ClientRanges {
     pub timeout: Between<Duration>,
     /// Share of these runs with random rules for retries.
     pub restraint: Rate,
-    /// Maximum number of attempts for an operation under these rules; `None` if only some of the runs have a limit.
+    /// Maximum number of attempts for an operation under these rules; `None` if only some of the runs have a
+    /// limit.
     pub attempts: Option<Between<u32>>,
     /// Share of these runs in which clients have circuit breakers.
     pub breakers: Rate,

@@ -42,10 +42,11 @@ pub struct Cell {
 pub enum Measure {
     /// The first election. The run ends with it.
     FirstLeader,
-    /// The election of the first stable leader. The run ends once it has led for [`STAYS`](Self::STAYS) heartbeats.
+    /// The election of the first stable leader. The run ends once it has led for [`STAYS`](Self::STAYS)
+    /// heartbeats.
     StableLeader,
-    /// The next election after this fault begins. The run ends when every node that the new leader can reach has heard
-    /// from it.
+    /// The next election after this fault begins. The run ends when every node that the new leader can reach
+    /// has heard from it.
     Election {
         /// The fault's place in the plan.
         after: u32,

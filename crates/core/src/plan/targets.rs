@@ -20,12 +20,13 @@ pub enum Shape {
         /// The receivers.
         to: Vec<Target>,
     },
-    /// All links between two halves of the other nodes, which only this node connects. The first half is the smaller
-    /// one.
+    /// All links between two halves of the other nodes, which only this node connects. The first half is the
+    /// smaller one.
     Bridge(Target),
     /// All links except those between neighbours in this order. Nodes that are left out follow by number.
     Chain(Vec<Target>),
-    /// All links except those between near neighbours in a ring. Each node reaches a majority, and no two the same one.
+    /// All links except those between near neighbours in a ring. Each node reaches a majority, and no two the
+    /// same one.
     Ring(Vec<Target>),
 }
 

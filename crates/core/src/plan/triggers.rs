@@ -6,7 +6,8 @@ use crate::replica::{NodeState, Traffic};
 use crate::rng::Distribution;
 use crate::time::Duration;
 
-/// Something that a node does, and that a fault or a storm can wait for. The names of variants name random streams.
+/// Something that a node does, and that a fault or a storm can wait for. The names of variants name random
+/// streams.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Trigger {
     /// A node starts a pre-vote.
@@ -77,7 +78,8 @@ pub enum Trigger {
     CallFailed,
     /// A node begins to follow a leader, the peer.
     LeaderFollowed,
-    /// The number of nodes in a state has been within limits for a time. It happens again each time that as long has passed.
+    /// The number of nodes in a state has been within limits for a time. It happens again each time that as
+    /// long has passed.
     InState {
         /// The state.
         state: NodeState,
@@ -124,7 +126,8 @@ impl Trigger {
     }
 }
 
-/// What each fault of a storm waits for. The storm's `every` is then the time for which it ignores further events.
+/// What each fault of a storm waits for. The storm's `every` is then the time for which it ignores further
+/// events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct StormTrigger {
     /// The event.

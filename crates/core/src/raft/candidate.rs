@@ -1,12 +1,13 @@
 //! The candidate: campaigns and counts votes.
 //!
-//! **Eager candidates** (`eager_votes`) request votes while their own term and vote are still being written, as leaders
-//! send entries before these are on their own disk (thesis 10.2.1). A request commits the candidate to nothing. Two
-//! things must be durable all the same:
+//! **Eager candidates** (`eager_votes`) request votes while their own term and vote are still being written,
+//! as leaders send entries before these are on their own disk (thesis 10.2.1). A request commits the
+//! candidate to nothing. Two things must be durable all the same:
 //!
-//! - The log that the request claims. Votes for it may arrive after a crash, when the server is a candidate in that
-//!   term again.
-//! - Its own vote, before it leads. Otherwise it could lead the same term again after a crash, with other entries.
+//! - The log that the request claims. Votes for it may arrive after a crash, when the server is a candidate
+//!   in that term again.
+//! - Its own vote, before it leads. Otherwise it could lead the same term again after a crash, with other
+//!   entries.
 
 use super::message::{Message, RequestVote, RequestVoteReply};
 use super::node::Raft;
@@ -14,12 +15,13 @@ use crate::ids::{NodeId, Term, WriteId};
 use crate::replica::{Effect, Effects, Role};
 
 impl Raft {
-    /// Starts an election in the next term (5.2). `is_transfer` says that the leader asked for it (3.10). After a split
-    /// vote this happens again, with a new timeout.
+    /// Starts an election in the next term (5.2). `is_transfer` says that the leader asked for it (3.10).
+    /// After a split vote this happens again, with a new timeout.
     pub(super) fn campaign(&mut self, is_transfer: bool, out: &mut Effects) {
         quirk!(self.quirks.is_witness => return self.restart_timer());
         let Some(term) = self.term.0.checked_add(1) else {
-            // The last of all terms: only forged messages bring a server here. Nobody can be elected after it.
+            // The last of all terms: only forged messages bring a server here. Nobody can be elected after
+            // it.
             return self.restart_timer();
         };
         self.enter_term(Term(term));
@@ -33,8 +35,8 @@ impl Raft {
         self.request_votes(is_transfer, out);
     }
 
-    /// Requests the votes of all other voters. The requests wait until the new term is durable; those of an eager
-    /// candidate wait only for the log that they claim.
+    /// Requests the votes of all other voters. The requests wait until the new term is durable; those of an
+    /// eager candidate wait only for the log that they claim.
     fn request_votes(&mut self, is_transfer: bool, out: &mut Effects) {
         let request = RequestVote {
             term: self.term,
@@ -83,8 +85,8 @@ impl Raft {
         }
     }
 
-    /// Becomes leader if a majority has voted for this server and its own term and vote are durable. Otherwise
-    /// it could lead the term twice (5.2).
+    /// Becomes leader if a majority has voted for this server and its own term and vote are durable.
+    /// Otherwise it could lead the term twice (5.2).
     fn lead_if_won(&mut self, out: &mut Effects) {
         let is_durable = self.writes.pending_hard_state().is_none();
         planted!(self, LeadsBeforeVoteDurable => let is_durable = true);

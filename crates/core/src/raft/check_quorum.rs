@@ -1,8 +1,8 @@
 //! Whether a leader still hears from a quorum (thesis 6.2).
 //!
-//! A follower waits the minimum election timeout for a heartbeat. The leader waits for the heartbeat and its reply, so
-//! for twice as long: it does not step down while a majority still hears it in time. Any reply of the leader's term
-//! counts, also those to the rounds of contact that reads need.
+//! A follower waits the minimum election timeout for a heartbeat. The leader waits for the heartbeat and its
+//! reply, so for twice as long: it does not step down while a majority still hears it in time. Any reply of
+//! the leader's term counts, also those to the rounds of contact that reads need.
 
 use super::node::Raft;
 use super::quorum;
@@ -44,11 +44,11 @@ impl Raft {
         self.options.election_timeout.0.saturating_mul(2)
     }
 
-    /// Whether this leader has not heard from a majority, itself included, for too long. Another leader may have been
-    /// elected by then.
+    /// Whether this leader has not heard from a majority, itself included, for too long. Another leader may
+    /// have been elected by then.
     ///
-    /// This is checked with each heartbeat, so that a leader that gets replies is never woken for it alone, and at the
-    /// time when it is due.
+    /// This is checked with each heartbeat, so that a leader that gets replies is never woken for it alone,
+    /// and at the time when it is due.
     pub(super) fn has_lost_quorum(&mut self) -> bool {
         let members = self.members();
         let mut contact = self.heard_from_majority(members.voters);
@@ -60,7 +60,8 @@ impl Raft {
         self.now >= self.contact.due
     }
 
-    /// The time since which a majority of these voters has been heard. The leader hears itself now, if it is a voter.
+    /// The time since which a majority of these voters has been heard. The leader hears itself now, if it is
+    /// a voter.
     fn heard_from_majority(&mut self, voters: NodeSet) -> LocalTime {
         let QuorumContact { elected, added, heard, .. } = &mut self.contact;
         let peers = self.peers.ids().iter().zip(&self.progress).filter(|(id, _)| voters.contains(**id));

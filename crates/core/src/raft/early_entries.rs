@@ -1,11 +1,11 @@
 //! Keeping entries that arrive before those they follow (thesis 10.2.2).
 //!
-//! Where links reorder messages, an AppendEntries that overtakes another is refused: the follower lacks the entry
-//! before it. A follower that keeps what it refuses can append it as soon as the gap is filled.
+//! Where links reorder messages, an AppendEntries that overtakes another is refused: the follower lacks the
+//! entry before it. A follower that keeps what it refuses can append it as soon as the gap is filled.
 //!
-//! It still sends the refusal. That names the append that came and the end of the follower's log, which is all that a
-//! selective acknowledgement would say. The leader does not go back while the missing entries may still arrive
-//! (`flow_control.rs`).
+//! It still sends the refusal. That names the append that came and the end of the follower's log, which is
+//! all that a selective acknowledgement would say. The leader does not go back while the missing entries may
+//! still arrive (`flow_control.rs`).
 
 use super::message::AppendEntries;
 use super::node::Raft;
@@ -16,7 +16,8 @@ use crate::replica::{Effects, Flow};
 /// AppendEntries that wait for the entries before them.
 ///
 /// Invariants:
-/// - All are of the term `term`, and so from one leader. Unless one was corrupted or forged, its log has all of them.
+/// - All are of the term `term`, and so from one leader. Unless one was corrupted or forged, its log has all
+///   of them.
 /// - `bytes` is the sum of their lengths, and at most `most`.
 #[derive(Debug, Default)]
 pub(super) struct Early {
@@ -47,8 +48,8 @@ impl Early {
         self.appends.is_empty()
     }
 
-    /// Keeps an append. If there is no room for all, those with lower indexes stay. Of two that begin at the same index
-    /// the longer one stays.
+    /// Keeps an append. If there is no room for all, those with lower indexes stay. Of two that begin at the
+    /// same index the longer one stays.
     fn keep(&mut self, request: &AppendEntries<'_>) {
         if self.term != request.term {
             self.clear();
@@ -102,9 +103,9 @@ impl Raft {
         }
     }
 
-    /// Appends what was kept and fits by now. Takes and returns how far the log agrees with the leader's, and how far
-    /// the leader has committed. An append that contradicts the part that agrees is dropped: a leader never changes its
-    /// entries, and this step is about to acknowledge and commit them.
+    /// Appends what was kept and fits by now. Takes and returns how far the log agrees with the leader's, and
+    /// how far the leader has committed. An append that contradicts the part that agrees is dropped: a leader
+    /// never changes its entries, and this step is about to acknowledge and commit them.
     #[inline]
     pub(super) fn take_early(&mut self, known: (Index, Index), out: &mut Effects) -> (Index, Index) {
         if self.early.is_empty() { known } else { self.take_fitting(known, out) }
@@ -140,8 +141,8 @@ mod tests {
     use crate::replica::{Entry, EntryKind};
     use std::num::NonZeroU32;
 
-    /// The terms in a follower's log and its commit index, after it has kept an append with the entries `early` after
-    /// entry 1, and then received and committed three entries of term 2.
+    /// The terms in a follower's log and its commit index, after it has kept an append with the entries
+    /// `early` after entry 1, and then received and committed three entries of term 2.
     fn after_early(early: &[u64]) -> (Vec<u64>, Index) {
         let (mut raft, now, mut out) = server_with((1..=3).map(NodeId).collect());
         raft.options.flow.max_early_bytes = NonZeroU32::new(100);

@@ -1,16 +1,17 @@
 //! Flow control: how much a leader sends, and how much it accepts (thesis 10.2.2).
 //!
-//! **Windows.** `window.rs` bounds what is in flight to a follower. Each reply lets the leader send two appends until
-//! the window is full, so that what is in flight doubles with each round trip. After a loss each reply brings one.
+//! **Windows.** `window.rs` bounds what is in flight to a follower. Each reply lets the leader send two
+//! appends until the window is full, so that what is in flight doubles with each round trip. After a loss
+//! each reply brings one.
 //!
-//! **Gaps.** A follower that keeps early entries (`early_entries.rs`) refuses them nonetheless. Each refusal tells the leader
-//! how far the follower's log goes, and which append has arrived. An append that should have arrived by now, and was
-//! sent before one that has, is lost: the leader sends it again, and nothing else. Like selective acknowledgements in
-//! TCP (RFC 2018), this fills several gaps at once. Where nothing is known to have arrived after the gap, the leader
-//! goes back to the end of the follower's log.
+//! **Gaps.** A follower that keeps early entries (`early_entries.rs`) refuses them nonetheless. Each refusal
+//! tells the leader how far the follower's log goes, and which append has arrived. An append that should have
+//! arrived by now, and was sent before one that has, is lost: the leader sends it again, and nothing else.
+//! Like selective acknowledgements in TCP (RFC 2018), this fills several gaps at once. Where nothing is known
+//! to have arrived after the gap, the leader goes back to the end of the follower's log.
 //!
-//! **Back pressure.** Commands that can't be committed would grow the log without bound. Beyond a number of uncommitted
-//! bytes the leader refuses commands as busy.
+//! **Back pressure.** Commands that can't be committed would grow the log without bound. Beyond a number of
+//! uncommitted bytes the leader refuses commands as busy.
 
 use super::leader::Batch;
 use super::message::APPEND_ENTRIES;
@@ -21,8 +22,8 @@ use crate::ids::{Index, Term};
 use crate::replica::{Effect, Effects, Entry, EntryKind};
 
 impl Raft {
-    /// Whether this command would exceed the limit of uncommitted bytes. One command always fits, and entries of
-    /// earlier leaders don't count: they are committed with the first entry of this term.
+    /// Whether this command would exceed the limit of uncommitted bytes. One command always fits, and entries
+    /// of earlier leaders don't count: they are committed with the first entry of this term.
     #[inline]
     pub(super) fn exceeds_uncommitted_limit(&self, command: &[u8]) -> bool {
         let Some(most) = self.options.flow.max_uncommitted_bytes else { return false };
@@ -55,8 +56,8 @@ impl Raft {
         }
     }
 
-    /// Handles a refusal of the append after `prev` by a follower whose log ends at `hint`, where followers keep early
-    /// entries. Returns false if the leader has to go back instead.
+    /// Handles a refusal of the append after `prev` by a follower whose log ends at `hint`, where followers
+    /// keep early entries. Returns false if the leader has to go back instead.
     #[inline]
     pub(super) fn handles_gap(
         &mut self,

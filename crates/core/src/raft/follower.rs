@@ -1,7 +1,8 @@
-//! Followers and candidates: how a server that does not lead handles messages, and keeps its log like the leader's.
+//! Followers and candidates: how a server that does not lead handles messages, and keeps its log like the
+//! leader's.
 //!
-//! **Heartbeats are answered while the disk is busy**, with what is durable. So `check_quorum` judges links and
-//! processes, not disks.
+//! **Heartbeats are answered while the disk is busy**, with what is durable. So `check_quorum` judges links
+//! and processes, not disks.
 
 use super::message::{AppendEntries, AppendEntriesReply, Message, Outcome};
 use super::node::Raft;
@@ -23,7 +24,8 @@ impl Raft {
             }
             // From the leader of the term: a candidate has lost the election, and follows it (5.2).
             Message::AppendEntries(request) => self.accept_entries(from, &request, out),
-            // The leader wants this server to succeed it: it campaigns at once, without pre-votes (thesis 3.10).
+            // The leader wants this server to succeed it: it campaigns at once, without pre-votes (thesis
+            // 3.10).
             Message::TimeoutNow(request) => {
                 if request.term == self.term && self.leader == Some(from) && self.memberships.campaigns {
                     self.campaign(true, out);
@@ -53,7 +55,8 @@ impl Raft {
         }
         let Some(matched) = self.take_entries(request, self.commit, out) else { return };
         let (matched, commit) = self.take_early((matched, request.commit), out);
-        // Commit no further than this message has shown that the logs agree: the leader may have committed more (5.3).
+        // Commit no further than this message has shown that the logs agree: the leader may have committed
+        // more (5.3).
         let agreed = matched;
         planted!(self, CommitBeyondMatched => let agreed = self.log.last());
         self.commit_to(commit.min(agreed).max(self.commit), out);
@@ -62,9 +65,9 @@ impl Raft {
         self.reply(from, Message::AppendEntriesReply(reply), self.writes.write_with_entry(matched), out);
     }
 
-    /// How much the reply to a heartbeat acknowledges: only what is durable. So the reply never waits for the disk, and
-    /// the leader hears at once that its heartbeat arrived (thesis 6.2). New entries are acknowledged by the reply to
-    /// the append that brought them.
+    /// How much the reply to a heartbeat acknowledges: only what is durable. So the reply never waits for the
+    /// disk, and the leader hears at once that its heartbeat arrived (thesis 6.2). New entries are
+    /// acknowledged by the reply to the append that brought them.
     #[inline]
     fn durable_part(&self, matched: Index) -> Index {
         matched.min(self.writes.durable())
@@ -81,16 +84,17 @@ impl Raft {
         self.save_hard_state(out);
     }
 
-    /// The consistency check (5.3): whether the log has an entry of this index and term. Entries that were cut off are committed, so the leader of
-    /// the term has them too.
+    /// The consistency check (5.3): whether the log has an entry of this index and term. Entries that were
+    /// cut off are committed, so the leader of the term has them too.
     #[inline]
     pub(super) fn agrees_at(&self, index: Index, term: Term) -> bool {
         planted!(self, PrevTermUnchecked if self.log.term_at(index).is_some() => return true);
         self.log.term_at(index) == Some(term) || index < self.log.base()
     }
 
-    /// Refuses entries: their sender's term is over, or the log lacks the entry before them. The hint is the last index
-    /// at which the logs may agree: entries of a later term than the leader's at `prev_index` can't be the leader's.
+    /// Refuses entries: their sender's term is over, or the log lacks the entry before them. The hint is the
+    /// last index at which the logs may agree: entries of a later term than the leader's at `prev_index`
+    /// can't be the leader's.
     pub(super) fn refuse_entries(&mut self, to: NodeId, request: &AppendEntries<'_>, out: &mut Effects) {
         let AppendEntries { prev_index, prev_term, .. } = *request;
         let (hint_index, hint_term) = self.log.last_of_term_at_most(prev_index, prev_term);
@@ -99,9 +103,10 @@ impl Raft {
         self.reply(to, Message::AppendEntriesReply(reply), WriteId::ZERO, out);
     }
 
-    /// Appends the entries after `prev_index`, where the logs agree. Entries that the log has stay; the first that
-    /// conflicts is removed with all after it (5.3). Returns the last index that is now known to agree, or `None` if an
-    /// entry up to `settled` would be removed, which no correct leader asks for. `settled` is at least the commit index.
+    /// Appends the entries after `prev_index`, where the logs agree. Entries that the log has stay; the first
+    /// that conflicts is removed with all after it (5.3). Returns the last index that is now known to agree,
+    /// or `None` if an entry up to `settled` would be removed, which no correct leader asks for. `settled` is
+    /// at least the commit index.
     #[inline(always)]
     pub(super) fn take_entries(
         &mut self,

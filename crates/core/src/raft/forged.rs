@@ -1,7 +1,7 @@
 //! Forged messages: what an outsider who knows the protocol would send.
 //!
-//! Each could have been sent by some server. Terms and indexes are mostly near those that were overheard, and sometimes
-//! far off.
+//! Each could have been sent by some server. Terms and indexes are mostly near those that were overheard, and
+//! sometimes far off.
 
 use super::message::{
     AppendEntries, AppendEntriesReply, Contact, ContactReply, InstallSnapshot, InstallSnapshotReply, Message,

@@ -1,8 +1,8 @@
 //! The leader: appends commands, replicates its log and decides what is committed.
 //!
-//! **Announcing commits at once** (`announce_commits`) is an extra heartbeat: the same message, so inboxes and circuit
-//! breakers treat it as one, and it takes no room in a window. Followers that are sent entries in the same step learn
-//! the commit index from those, so they get no extra message.
+//! **Announcing commits at once** (`announce_commits`) is an extra heartbeat: the same message, so inboxes
+//! and circuit breakers treat it as one, and it takes no room in a window. Followers that are sent entries in
+//! the same step learn the commit index from those, so they get no extra message.
 
 use super::log::Log;
 use super::message::{APPEND_ENTRIES, AppendEntries, AppendEntriesReply, Message, Outcome};
@@ -13,8 +13,9 @@ use crate::replica::{Bytes, Effect, Effects, Entry, EntryKind, Role, Topic};
 use crate::time::{Duration, LocalTime};
 
 impl Raft {
-    /// Starts leading, after a majority has voted for this server. A no-op entry begins the term (thesis 6.4), so that
-    /// entries of earlier leaders are committed soon. It is sent to all at once, so that nobody else campaigns (5.2).
+    /// Starts leading, after a majority has voted for this server. A no-op entry begins the term (thesis
+    /// 6.4), so that entries of earlier leaders are committed soon. It is sent to all at once, so that nobody
+    /// else campaigns (5.2).
     pub(super) fn become_leader(&mut self, out: &mut Effects) {
         assert_eq!(self.role, Role::Candidate, "only a candidate is elected");
         self.role = Role::Leader;
@@ -28,7 +29,8 @@ impl Raft {
         self.broadcast(Broadcast::Election, out);
     }
 
-    /// Starts from scratch with each follower: nothing is known of its log, and it is assumed to equal the leader's.
+    /// Starts from scratch with each follower: nothing is known of its log, and it is assumed to equal the
+    /// leader's.
     pub(super) fn forget_progress(&mut self) {
         let last = self.log.last();
         self.progress.truncate(self.peers.ids().len());
@@ -116,8 +118,8 @@ impl Raft {
         due
     }
 
-    /// Sends heartbeats, so that no follower campaigns (5.2). They also reveal lost messages: each names the entry
-    /// before the next one to be sent, and a follower that lacks that entry refuses.
+    /// Sends heartbeats, so that no follower campaigns (5.2). They also reveal lost messages: each names the
+    /// entry before the next one to be sent, and a follower that lacks that entry refuses.
     fn send_heartbeats(&mut self, out: &mut Effects) {
         self.schedule_heartbeat();
         self.memberships.due |= self.memberships.open.is_some();
@@ -147,8 +149,8 @@ impl Raft {
         self.commit_own_term(reached, out);
     }
 
-    /// Takes a follower's reply to entries. Only replies of this term count: in an earlier one the leader may have had
-    /// another log (5.3).
+    /// Takes a follower's reply to entries. Only replies of this term count: in an earlier one the leader may
+    /// have had another log (5.3).
     #[inline(always)]
     fn note_reply(&mut self, place: usize, reply: &AppendEntriesReply, out: &mut Effects) {
         let is_stale = reply.term != self.term;
@@ -207,19 +209,20 @@ impl Raft {
         }
     }
 
-    /// Probes a follower that has refused `prev`. The logs agree at the hint or earlier; the leader's entries of later
-    /// terms than the hint's can't be the follower's, so they are skipped too.
+    /// Probes a follower that has refused `prev`. The logs agree at the hint or earlier; the leader's entries
+    /// of later terms than the hint's can't be the follower's, so they are skipped too.
     fn go_back(&mut self, place: usize, prev: Index, (hint, hint_term): (Index, Term), out: &mut Effects) {
         let hint = hint.min(prev.previous());
-        // Entries that were cut off can't be compared. The logs may agree at the last of them, but not beyond the hint.
+        // Entries that were cut off can't be compared. The logs may agree at the last of them, but not beyond
+        // the hint.
         let (agreed, _) = self.log.last_of_term_at_most(hint, hint_term);
         self.progress[place].probe_after(agreed.min(hint));
         self.send_next(place, out);
     }
 
-    /// Commits what a majority has reached if that entry is of the leader's own term, and all entries before it.
-    /// Entries of earlier terms are never committed by counting alone: figure 8 shows how they could still be lost
-    /// (5.4.2).
+    /// Commits what a majority has reached if that entry is of the leader's own term, and all entries before
+    /// it. Entries of earlier terms are never committed by counting alone: figure 8 shows how they could
+    /// still be lost (5.4.2).
     #[inline]
     pub(super) fn commit_own_term(&mut self, reached: Index, out: &mut Effects) {
         if reached <= self.commit {
@@ -236,8 +239,8 @@ impl Raft {
         }
     }
 
-    /// Sends the commit index to followers that don't learn it from entries sent in this step. Followers that are being
-    /// probed or get a snapshot have to catch up first.
+    /// Sends the commit index to followers that don't learn it from entries sent in this step. Followers that
+    /// are being probed or get a snapshot have to catch up first.
     #[inline(never)]
     pub(super) fn announce_commit(&mut self, out: &mut Effects) {
         let Some(since) = self.unannounced.take() else { return };
@@ -298,8 +301,8 @@ impl Raft {
                 progress.heartbeat();
             }
             let next = progress.next();
-            // Probes and chunks go one at a time: the reply or the next heartbeat brings more. A follower that lacks
-            // entries which were cut off gets a snapshot at the next heartbeat.
+            // Probes and chunks go one at a time: the reply or the next heartbeat brings more. A follower
+            // that lacks entries which were cut off gets a snapshot at the next heartbeat.
             if next <= self.log.base()
                 || purpose == Broadcast::News
                     && (progress.mode() != Mode::Replicate
@@ -326,8 +329,8 @@ impl Raft {
         }
     }
 
-    /// The write that has to be durable before this term may be shown. Entries need not wait for the leader's own disk
-    /// (thesis 10.2.1); the leader counts itself only once they are durable.
+    /// The write that has to be durable before this term may be shown. Entries need not wait for the leader's
+    /// own disk (thesis 10.2.1); the leader counts itself only once they are durable.
     #[inline]
     pub(super) fn term_after(&self) -> Option<WriteId> {
         planted!(self, LeadsBeforeVoteDurable => return None);
@@ -351,7 +354,8 @@ pub(super) enum Broadcast {
     Heartbeat,
 }
 
-/// The entries of one AppendEntries: from `next` to `last`, which is the index before `next` if there are none.
+/// The entries of one AppendEntries: from `next` to `last`, which is the index before `next` if there are
+/// none.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Batch {
     pub(super) next: Index,

@@ -6,16 +6,16 @@ use crate::replica::{Entries, Entry, EntryKind};
 /// The highest base of a log. Entries take memory, so no log grows from here to where an index overflows.
 pub(super) const HIGHEST_BASE: Index = Index(1 << 63);
 
-/// The log, as one run of bytes in wire form and a place for each entry in it. Appending, sending and persisting a run
-/// of entries is one copy each.
+/// The log, as one run of bytes in wire form and a place for each entry in it. Appending, sending and
+/// persisting a run of entries is one copy each.
 ///
 /// Invariants:
-/// - Indexes are contiguous, from the one after the base to [`Log::last`]. The base is the last entry that was cut off
-///   (section 7), or 0. Only its index and term are kept.
+/// - Indexes are contiguous, from the one after the base to [`Log::last`]. The base is the last entry that
+///   was cut off (section 7), or 0. Only its index and term are kept.
 /// - Place `i` ends where place `i + 1` begins. The last one ends with the bytes.
 ///
-/// Terms never decrease along the log of a correct replica. That is not asserted: a planted bug can break it, and the
-/// checkers have to find that.
+/// Terms never decrease along the log of a correct replica. That is not asserted: a planted bug can break it,
+/// and the checkers have to find that.
 #[derive(Debug, Default)]
 pub(super) struct Log {
     base: Index,
@@ -121,7 +121,8 @@ impl Log {
         (self.base, self.base_term) = (to, term);
     }
 
-    /// The entries from `first` to `last`, both included, in wire form. Empty if `first` is the index after `last`.
+    /// The entries from `first` to `last`, both included, in wire form. Empty if `first` is the index after
+    /// `last`.
     #[inline(always)]
     pub(super) fn slice(&self, first: Index, last: Index) -> &[u8] {
         &self.bytes[self.start(first)..self.start(last.next())]
@@ -149,8 +150,8 @@ impl Log {
         self.start(upto.next()) - self.start(after.next())
     }
 
-    /// The first entry at which the entries after `after` add up to `bytes`; at least the one after `after`, and the
-    /// last of the log if they are fewer.
+    /// The first entry at which the entries after `after` add up to `bytes`; at least the one after `after`,
+    /// and the last of the log if they are fewer.
     pub(super) fn first_to_fill(&self, after: Index, bytes: usize) -> Index {
         let goal = self.start(after.next()) + bytes.max(1);
         let rest = &self.places[self.place(after.next())..];
@@ -167,9 +168,10 @@ impl Log {
         Index(self.base.0 + cut as u64 + 1)
     }
 
-    /// The last entry at or before `index` whose term is at most `term`: its index and term. Both sides use it to find
-    /// where their logs agree. Terms don't decrease along the log, so a binary search finds it. The base is returned if
-    /// no entry qualifies: what was cut off is committed, and agrees with the log of any leader.
+    /// The last entry at or before `index` whose term is at most `term`: its index and term. Both sides use
+    /// it to find where their logs agree. Terms don't decrease along the log, so a binary search finds it.
+    /// The base is returned if no entry qualifies: what was cut off is committed, and agrees with the log of
+    /// any leader.
     pub(super) fn last_of_term_at_most(&self, index: Index, term: Term) -> (Index, Term) {
         let upto = index.min(self.last()).0.saturating_sub(self.base.0) as usize;
         let count = self.places[..upto].partition_point(|place| place.term <= term);

@@ -1,22 +1,24 @@
-//! The members of the cluster, as the log names them (thesis, chapter 4). `membership_change.rs` has how a leader changes them.
+//! The members of the cluster, as the log names them (thesis, chapter 4). `membership_change.rs` has how a
+//! leader changes them.
 //!
-//! The latest entry of the log that names members decides who they are, committed or not (4.1): they count as soon as
-//! that entry is appended, and no longer once it is truncated. So each server remembers all memberships that its log
-//! names since its snapshot.
+//! The latest entry of the log that names members decides who they are, committed or not (4.1): they count as
+//! soon as that entry is appended, and no longer once it is truncated. So each server remembers all
+//! memberships that its log names since its snapshot.
 //!
-//! Requests are answered whoever sends them: a server may be behind, and not know a new member yet. Replies count only
-//! from members.
+//! Requests are answered whoever sends them: a server may be behind, and not know a new member yet. Replies
+//! count only from members.
 //!
-//! **Members may count later**, with [`Changes::count_once_applied`], as in etcd's raft: once a server knows that their
-//! entry is committed. Until then the previous members elect and commit, so an entry that removes a server may need
-//! that server's reply. A leader names no new members before the last ones are committed. So only the last membership
-//! in a log can be waiting, and a majority of the members that count for one server overlaps with that of any other
-//! server that could lead. A removed server may learn of its removal before the others, who still need its vote. If
-//! their logs are too short to win that vote, it has to lead once more (`Raft::stand_in`).
+//! **Members may count later**, with [`Changes::count_once_applied`], as in etcd's raft: once a server knows
+//! that their entry is committed. Until then the previous members elect and commit, so an entry that removes
+//! a server may need that server's reply. A leader names no new members before the last ones are committed.
+//! So only the last membership in a log can be waiting, and a majority of the members that count for one
+//! server overlaps with that of any other server that could lead. A removed server may learn of its removal
+//! before the others, who still need its vote. If their logs are too short to win that vote, it has to lead
+//! once more (`Raft::stand_in`).
 //!
-//! **Removed servers** may disturb the others. One that does not know of its removal campaigns. So does one that knows
-//! of it but not that it is committed: its vote may be needed for that (4.2.2). Sticky servers and pre-votes keep it
-//! from deposing a leader (4.2.3, 9.6).
+//! **Removed servers** may disturb the others. One that does not know of its removal campaigns. So does one
+//! that knows of it but not that it is committed: its vote may be needed for that (4.2.2). Sticky servers and
+//! pre-votes keep it from deposing a leader (4.2.3, 9.6).
 
 use super::membership_change::OpenChange;
 use super::node::Raft;
@@ -30,7 +32,8 @@ use crate::replica::{
 /// The memberships that a server's log names, and what follows from the one in force.
 ///
 /// Invariants:
-/// - `named` is never empty, and its indexes rise. The first is the initial membership or that of the snapshot.
+/// - `named` is never empty, and its indexes rise. The first is the initial membership or that of the
+///   snapshot.
 #[derive(Debug)]
 pub(super) struct Memberships {
     initial: Members,
@@ -38,16 +41,16 @@ pub(super) struct Memberships {
     /// The last one named, or the one before it while the last has yet to be applied.
     pub(super) in_force: Membership,
     pub(super) changes: Changes,
-    /// Up to where the log is known to be committed, maybe from before a restart. Kept only where members count once
-    /// they are applied.
+    /// Up to where the log is known to be committed, maybe from before a restart. Kept only where members
+    /// count once they are applied.
     committed: Index,
-    /// Whether all members are voters of one configuration, and this server is one of them. Then a simple count finds
-    /// majorities.
+    /// Whether all members are voters of one configuration, and this server is one of them. Then a simple
+    /// count finds majorities.
     pub(super) all_vote: bool,
     /// Whether this server campaigns when it hears from no leader.
     pub(super) campaigns: bool,
-    /// Whether a commit may change something: the latest membership is not committed, it is joint, or this server is
-    /// not a voter of it.
+    /// Whether a commit may change something: the latest membership is not committed, it is joint, or this
+    /// server is not a voter of it.
     pub(super) unsettled: bool,
     /// Whether `Raft::advance_membership` has something to do at the end of this step.
     pub(super) due: bool,
@@ -128,8 +131,8 @@ impl Memberships {
         self.named.drain(..self.place_as_of(snapshot));
     }
 
-    /// Whether this server campaigns: it is a voter of the membership in force, or of an earlier one that may still
-    /// count because no later one is known to be committed (4.2.2).
+    /// Whether this server campaigns: it is a voter of the membership in force, or of an earlier one that may
+    /// still count because no later one is known to be committed (4.2.2).
     fn may_campaign(&self, own: NodeId, commit: Index) -> bool {
         if self.changes.count_once_applied() {
             return self.in_force.members.votes(own);
@@ -185,7 +188,8 @@ impl Raft {
         self.append(&Entry { term: self.term, kind: EntryKind::Membership, data: &data }, out)
     }
 
-    /// Appends an entry of no leader that names these voters, in a new term of at least `term`. They count at once.
+    /// Appends an entry of no leader that names these voters, in a new term of at least `term`. They count at
+    /// once.
     pub(super) fn append_forced(&mut self, voters: NodeSet, term: Term, out: &mut Effects) {
         let Some(next) = self.term.0.checked_add(1) else { return };
         self.enter_term(term.max(Term(next)));
@@ -218,8 +222,8 @@ impl Raft {
         self.update_members(out);
     }
 
-    /// Puts the right members in force after a change of the log or of the commit index. Peers that stay keep their
-    /// progress. Returns the previous peers if the members have changed.
+    /// Puts the right members in force after a change of the log or of the commit index. Peers that stay keep
+    /// their progress. Returns the previous peers if the members have changed.
     pub(super) fn update_members(&mut self, out: &mut Effects) -> Option<Peers> {
         if !self.memberships.update_in_force(self.commit) {
             self.memberships.refresh(self.id, self.commit);
@@ -259,7 +263,8 @@ impl Raft {
         }
     }
 
-    /// The index that the quorums have reached, where some members are no voters or two majorities are needed (4.3).
+    /// The index that the quorums have reached, where some members are no voters or two majorities are needed
+    /// (4.3).
     #[cold]
     pub(super) fn reached_by_quorums(&mut self) -> Index {
         self.memberships.due |= self.memberships.open.is_some();
@@ -284,9 +289,9 @@ impl Raft {
         quorum::reached_by_majority(reached).unwrap_or(Index::ZERO)
     }
 
-    /// A server with a shorter log has asked for this server's vote. Where members count once they are applied, it may
-    /// not know yet that this server is no longer a voter, and may be unable to win without it. So this server
-    /// campaigns once, to lead again.
+    /// A server with a shorter log has asked for this server's vote. Where members count once they are
+    /// applied, it may not know yet that this server is no longer a voter, and may be unable to win without
+    /// it. So this server campaigns once, to lead again.
     pub(super) fn stand_in(&mut self) {
         if self.memberships.changes.count_once_applied() && !self.memberships.campaigns {
             self.memberships.campaigns = true;

@@ -1,24 +1,26 @@
 //! Membership changes: how a leader adds, removes and replaces members (thesis, chapter 4).
 //!
-//! A leader makes one change at a time, and none before an entry of its own term is committed. Otherwise changes of two
-//! leaders could each be committed by majorities that don't overlap (the mistake found in 2015).
+//! A leader makes one change at a time, and none before an entry of its own term is committed. Otherwise
+//! changes of two leaders could each be committed by majorities that don't overlap (the mistake found in
+//! 2015).
 //!
-//! **One voter** is added or removed in one step, since any majorities before and after overlap (4.1). **Replacing a
-//! voter** changes two at once. That takes a joint configuration, in which elections and commits need both majorities
-//! (4.3); the leader leaves it by a second entry as soon as the first is committed. With
-//! [`Changes::Single`](crate::replica::Changes::Single) the new voter is added first, then the old one removed.
+//! **One voter** is added or removed in one step, since any majorities before and after overlap (4.1).
+//! **Replacing a voter** changes two at once. That takes a joint configuration, in which elections and
+//! commits need both majorities (4.3); the leader leaves it by a second entry as soon as the first is
+//! committed. With [`Changes::Single`](crate::replica::Changes::Single) the new voter is added first, then
+//! the old one removed.
 //!
-//! **A new voter is a learner first**, until it has caught up (4.2.1). The leader sends it the log in rounds: each one
-//! ends when the learner has all that the log had at its beginning. The learner has caught up when a round takes less
-//! than the minimum election timeout. The leader gives the change up after [`ROUNDS`] slower rounds, or after
-//! [`SILENCE`] minimum election timeouts without a reply. A learner does not campaign. It grants votes, but a candidate
-//! that knows it as a learner does not count them.
+//! **A new voter is a learner first**, until it has caught up (4.2.1). The leader sends it the log in rounds:
+//! each one ends when the learner has all that the log had at its beginning. The learner has caught up when a
+//! round takes less than the minimum election timeout. The leader gives the change up after [`ROUNDS`] slower
+//! rounds, or after [`SILENCE`] minimum election timeouts without a reply. A learner does not campaign. It
+//! grants votes, but a candidate that knows it as a learner does not count them.
 //!
-//! **`AddVoter` skips all that**, and the check that a quorum would be left: it is the change that stops a cluster if
-//! the new voter never starts.
+//! **`AddVoter` skips all that**, and the check that a quorum would be left: it is the change that stops a
+//! cluster if the new voter never starts.
 //!
-//! **A leader that removes itself** leads until that is committed, without counting itself, and then steps down
-//! (4.2.2).
+//! **A leader that removes itself** leads until that is committed, without counting itself, and then steps
+//! down (4.2.2).
 
 use super::leader::Broadcast;
 use super::node::Raft;
@@ -92,14 +94,15 @@ impl Raft {
         self.check_live_quorum(change, after)
     }
 
-    /// Whether an entry of this leader's term is committed, so that no earlier leader's membership can still be (4.1).
+    /// Whether an entry of this leader's term is committed, so that no earlier leader's membership can still
+    /// be (4.1).
     fn has_committed_in_term(&self) -> bool {
         planted!(self, ChangeBeforeOwnCommit => return true);
         self.log.term_at(self.commit) == Some(self.term)
     }
 
-    /// Refuses a change after which the voters that have replied recently are no quorum: the cluster would stop. A new
-    /// voter counts as live, since it has to catch up anyway.
+    /// Refuses a change after which the voters that have replied recently are no quorum: the cluster would
+    /// stop. A new voter counts as live, since it has to catch up anyway.
     fn check_live_quorum(&self, change: Change, after: Members) -> Result<(), NoChange> {
         if matches!(change, Change::AddVoter(_)) {
             return Ok(());
@@ -124,8 +127,8 @@ impl Raft {
             self.memberships.due = false;
             return;
         }
-        // With fewer voters more may be committed. But what newly applied members commit waits for the next step: the
-        // host reports the commits of a step before its members.
+        // With fewer voters more may be committed. But what newly applied members commit waits for the next
+        // step: the host reports the commits of a step before its members.
         if !are_new {
             let reached = self.reached_by_quorums();
             self.commit_own_term(reached, out);
@@ -156,7 +159,8 @@ impl Raft {
         let is_removed =
             index <= self.commit && !members.voters_hold(self.id) && self.has_committed_in_term();
         if is_removed && !self.is_updating_successor() {
-            // This server has removed itself, and that is committed: the others can elect a leader without it (4.2.2).
+            // This server has removed itself, and that is committed: the others can elect a leader without it
+            // (4.2.2).
             self.announce_commit(out);
             if self.memberships.changes.count_once_applied() {
                 // The others can elect one only once they know that it is committed.
@@ -227,8 +231,8 @@ impl Raft {
         }
     }
 
-    /// Appends an entry that names members. During a leadership transfer the change waits instead: the successor would
-    /// lack the entry (3.10).
+    /// Appends an entry that names members. During a leadership transfer the change waits instead: the
+    /// successor would lack the entry (3.10).
     fn append_members(&mut self, members: Members, out: &mut Effects) {
         if self.transfer.is_some() {
             return;

@@ -1,8 +1,8 @@
-//! The messages between servers: those of figures 2 and 13 of the paper, and those for pre-votes (thesis 9.6), reads
-//! (6.4) and leadership transfer (3.10). `wire.rs` has their encoding.
+//! The messages between servers: those of figures 2 and 13 of the paper, and those for pre-votes (thesis
+//! 9.6), reads (6.4) and leadership transfer (3.10). `wire.rs` has their encoding.
 //!
-//! A heartbeat is an AppendEntries without entries. It counts as a [`Function`](crate::replica::Function) of its own,
-//! so that an overloaded server can drop entries and still answer heartbeats.
+//! A heartbeat is an AppendEntries without entries. It counts as a [`Function`](crate::replica::Function) of
+//! its own, so that an overloaded server can drop entries and still answer heartbeats.
 
 mod wire;
 
@@ -129,8 +129,8 @@ pub struct PreVoteReply {
     pub candidacy: Term,
 }
 
-/// A leader's request to campaign without waiting for the election timer (3.10). The receiver has all of the leader's
-/// entries. It answers by requesting votes.
+/// A leader's request to campaign without waiting for the election timer (3.10). The receiver has all of the
+/// leader's entries. It answers by requesting votes.
 ///
 /// `term: u64`
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -139,8 +139,8 @@ pub struct TimeoutNow {
     pub term: Term,
 }
 
-/// A leader's question whether it still leads, for the sake of reads (thesis 6.4). For its followers this is also a
-/// heartbeat.
+/// A leader's question whether it still leads, for the sake of reads (thesis 6.4). For its followers this is
+/// also a heartbeat.
 ///
 /// `term: u64 | round: u64`
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -241,7 +241,8 @@ pub enum Outcome {
 
 /// A chunk of a leader's snapshot (7, figure 13).
 ///
-/// `term: u64 | last_index: u64 | last_term: u64 | size: u32 | offset: u32 | length: u32 | chunk | membership`
+/// `term: u64 | last_index: u64 | last_term: u64 | size: u32 | offset: u32 | length: u32 | chunk |
+/// membership`
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct InstallSnapshot<'a> {
     /// The leader's term.
@@ -256,8 +257,8 @@ pub struct InstallSnapshot<'a> {
     pub offset: u32,
     /// The chunk. It is empty only if the snapshot is.
     pub chunk: &'a [u8],
-    /// The members as of the last entry, as [`Membership::encode`](crate::replica::Membership::encode) writes them.
-    /// Empty for the initial members.
+    /// The members as of the last entry, as [`Membership::encode`](crate::replica::Membership::encode) writes
+    /// them. Empty for the initial members.
     pub membership: &'a [u8],
 }
 
@@ -318,8 +319,8 @@ impl Message<'_> {
         }
     }
 
-    /// Whether this is a request or an announcement, which any server may send. Otherwise it is a reply, which only a
-    /// server that was asked has a reason to send.
+    /// Whether this is a request or an announcement, which any server may send. Otherwise it is a reply,
+    /// which only a server that was asked has a reason to send.
     #[inline]
     pub const fn is_request(&self) -> bool {
         matches!(

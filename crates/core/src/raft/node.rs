@@ -29,8 +29,9 @@ use crate::time::{Duration, LocalTime};
 /// - At the end of a step, the term and vote in memory have been handed to the disk.
 /// - A leader knows itself as the leader of its term. A candidate knows of no leader.
 ///
-/// `votes` is used by candidates only. `progress`, `tally`, `heartbeat_due`, `contact` and `transfer` are used by a
-/// leader only; their buffers are kept from one election to the next, so that an election allocates nothing.
+/// `votes` is used by candidates only. `progress`, `tally`, `heartbeat_due`, `contact` and `transfer` are
+/// used by a leader only; their buffers are kept from one election to the next, so that an election allocates
+/// nothing.
 #[derive(Debug)]
 pub struct Raft {
     pub(super) id: NodeId,
@@ -71,8 +72,8 @@ pub struct Raft {
     pub(super) heartbeat_due: LocalTime,
     pub(super) contact: QuorumContact,
     pub(super) transfer: Option<Transfer>,
-    /// Set when a leader has committed something in this step that it has to announce at once: the number of effects at
-    /// that moment. AppendEntries among the later effects carry the new commit index already.
+    /// Set when a leader has committed something in this step that it has to announce at once: the number of
+    /// effects at that moment. AppendEntries among the later effects carry the new commit index already.
     pub(super) unannounced: Option<usize>,
     pub(super) limits: Limits,
     pub(super) early: Early,
@@ -87,15 +88,16 @@ impl Raft {
     /// Starts a server as a follower (5.2), from what its disk holds.
     ///
     /// # Errors
-    /// [`Unrecoverable`] if the log can't be read or begins at an impossible index, if it holds an entry of a later term
-    /// than the saved one (the server has then forgotten a term, and maybe a vote), or if log and snapshot don't fit
-    /// together (it has then forgotten entries).
+    /// [`Unrecoverable`] if the log can't be read or begins at an impossible index, if it holds an entry of a
+    /// later term than the saved one (the server has then forgotten a term, and maybe a vote), or if log and
+    /// snapshot don't fit together (it has then forgotten entries).
     pub fn boot(boot: Boot<'_>, out: &mut Effects) -> Result<Self, Unrecoverable> {
         Self::boot_with_commit(boot, Index::ZERO, out)
     }
 
-    /// Like [`boot`](Self::boot), with the commit index that the disk has kept. It is used only to find the members in
-    /// force where members count once their entry is applied. Entries are applied from the snapshot on in any case.
+    /// Like [`boot`](Self::boot), with the commit index that the disk has kept. It is used only to find the
+    /// members in force where members count once their entry is applied. Entries are applied from the
+    /// snapshot on in any case.
     ///
     /// # Errors
     /// As [`boot`](Self::boot).
@@ -167,8 +169,8 @@ impl Raft {
         Ok(raft)
     }
 
-    /// When this leader last received a reply of its term from `peer`. `None` if never, or if this server does not
-    /// lead.
+    /// When this leader last received a reply of its term from `peer`. `None` if never, or if this server
+    /// does not lead.
     pub fn last_heard(&self, peer: NodeId) -> Option<LocalTime> {
         match self.role {
             Role::Leader => self.progress[self.peers.place(peer)?].last_heard(),
@@ -181,8 +183,8 @@ impl Raft {
     fn receive(&mut self, from: NodeId, kind: u8, payload: &[u8], out: &mut Effects) {
         let Some((term, message)) = Message::decode_with_term(kind, payload) else { return };
         let place = self.peers.place(from);
-        // A request may come from a member that this server does not know of yet. A reply comes from a server that it
-        // has asked (thesis 4.1).
+        // A request may come from a member that this server does not know of yet. A reply comes from a server
+        // that it has asked (thesis 4.1).
         if place.is_none() && (!message.is_request() || from == self.id) {
             return;
         }
@@ -192,8 +194,8 @@ impl Raft {
         {
             return out.push(Effect::VoteRefused { candidate: from, pre_vote: false, why });
         }
-        // A server that sees a higher term adopts it and becomes a follower (5.1). The term in a pre-vote is one that
-        // nobody has entered yet (9.6).
+        // A server that sees a higher term adopts it and becomes a follower (5.1). The term in a pre-vote is
+        // one that nobody has entered yet (9.6).
         if term > self.term && !matches!(message, Message::PreVote(_)) {
             self.enter_term(term);
         }
@@ -257,8 +259,8 @@ impl Raft {
         self.role = Role::Follower;
     }
 
-    /// Answers a request. A reply is a promise, so the term, the vote and the write `needed` must be durable before it
-    /// leaves (figure 2: "before responding").
+    /// Answers a request. A reply is a promise, so the term, the vote and the write `needed` must be durable
+    /// before it leaves (figure 2: "before responding").
     pub(super) fn reply(&mut self, to: NodeId, message: Message<'_>, needed: WriteId, out: &mut Effects) {
         self.save_hard_state(out);
         let after = self.writes.pending(needed.max(self.writes.hard_state_write()));
@@ -274,7 +276,8 @@ impl Raft {
         out.push(Effect::Send { to, kind: message.kind(), payload, after: self.term_after() });
     }
 
-    /// Hands term and vote to the disk if they have changed (figure 2, persistent state). This comes before every effect that depends on them.
+    /// Hands term and vote to the disk if they have changed (figure 2, persistent state). This comes before
+    /// every effect that depends on them.
     #[inline]
     pub(super) fn save_hard_state(&mut self, out: &mut Effects) {
         if std::mem::take(&mut self.unsaved) {
@@ -296,8 +299,8 @@ impl Raft {
         }
     }
 
-    /// Takes a command from a client if this server leads (thesis 6.2), is not transferring leadership (3.10), and has
-    /// not reached its limit of uncommitted bytes.
+    /// Takes a command from a client if this server leads (thesis 6.2), is not transferring leadership
+    /// (3.10), and has not reached its limit of uncommitted bytes.
     fn propose(&mut self, request: RequestId, command: &[u8], out: &mut Effects) {
         if self.role != Role::Leader {
             out.push(Effect::Refuse { request, reason: Refusal::NotLeader { hint: self.leader } });

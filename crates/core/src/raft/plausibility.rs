@@ -1,14 +1,15 @@
 //! Whether a message that may have been corrupted or forged makes sense.
 //!
-//! This finds contradictions that no server ever sends, and numbers that no run can reach. What passes is a message
-//! that some server might have sent: only its checksum could tell that none did. Raft itself copes with any message;
-//! but a server that has believed a corrupted one may go on to send intact nonsense.
+//! This finds contradictions that no server ever sends, and numbers that no run can reach. What passes is a
+//! message that some server might have sent: only its checksum could tell that none did. Raft itself copes
+//! with any message; but a server that has believed a corrupted one may go on to send intact nonsense.
 
 use super::message::{AppendEntries, Message, Outcome, fails_before_entries};
 use crate::ids::{Index, Term};
 use crate::replica::{Entries, Flaw, Status};
 
-/// How far terms and indexes can be ahead of a server's own. A million new ones a second take twelve days to get there.
+/// How far terms and indexes can be ahead of a server's own. A million new ones a second take twelve days to
+/// get there.
 const FARTHEST: u64 = 1 << 40;
 
 /// What is wrong with a message to a server of this status.

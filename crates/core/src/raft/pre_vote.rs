@@ -1,5 +1,5 @@
-//! Pre-vote (thesis 9.6): a server asks whether it would be elected before it becomes a candidate. So a server that was
-//! cut off does not come back with a higher term and depose a leader.
+//! Pre-vote (thesis 9.6): a server asks whether it would be elected before it becomes a candidate. So a
+//! server that was cut off does not come back with a higher term and depose a leader.
 
 use super::message::{Message, PreVote, PreVoteReply, RequestVote};
 use super::node::Raft;
@@ -8,8 +8,8 @@ use crate::ids::{NodeId, Term, WriteId};
 use crate::replica::{Effects, Role, VoteRefusal};
 
 impl Raft {
-    /// Asks all other voters whether they would vote for this server in the next term. It enters no term and gives no
-    /// vote. Without a majority it asks again after a new timeout.
+    /// Asks all other voters whether they would vote for this server in the next term. It enters no term and
+    /// gives no vote. Without a majority it asks again after a new timeout.
     pub(super) fn request_pre_votes(&mut self, out: &mut Effects) {
         self.draw_timeout();
         self.start_candidate_timer();
@@ -26,9 +26,9 @@ impl Raft {
         self.send_to_all(Message::PreVote(request), out);
     }
 
-    /// Answers whether this server would vote for the sender in the term that it asks about: that term is later than
-    /// its own, the sender's log is at least as up to date (5.4.1), and no leader is current. The answer is no promise,
-    /// and the election timer runs on.
+    /// Answers whether this server would vote for the sender in the term that it asks about: that term is
+    /// later than its own, the sender's log is at least as up to date (5.4.1), and no leader is current. The
+    /// answer is no promise, and the election timer runs on.
     pub(super) fn answer_pre_vote(&mut self, from: NodeId, request: &PreVote, out: &mut Effects) {
         let PreVote { term, last_index, last_term, priority } = *request;
         let vote = RequestVote { term, last_index, last_term, priority, is_transfer: false };

@@ -41,8 +41,8 @@ impl Peers {
 /// How a leader sends entries to a follower.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Mode {
-    /// It is not known where the logs agree. One AppendEntries is sent at a time, the next one on its reply or at a
-    /// heartbeat.
+    /// It is not known where the logs agree. One AppendEntries is sent at a time, the next one on its reply
+    /// or at a heartbeat.
     Probe,
     /// The logs agree as far as is known. Entries are sent at once, without waiting for replies.
     Replicate,
@@ -52,9 +52,9 @@ pub(super) enum Mode {
 
 /// A snapshot on its way to a follower, one chunk at a time.
 ///
-/// A chunk without a reply is sent again, each time after twice as many heartbeats: on a slow link it may still be on
-/// its way, and copies would only delay it. A follower that does not even answer heartbeats gets nothing else. When it
-/// answers again it gets the chunk at once.
+/// A chunk without a reply is sent again, each time after twice as many heartbeats: on a slow link it may
+/// still be on its way, and copies would only delay it. A follower that does not even answer heartbeats gets
+/// nothing else. When it answers again it gets the chunk at once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct SnapshotTransfer {
     /// The last entry that the snapshot covers.
@@ -83,8 +83,8 @@ pub(super) struct SnapshotTransfer {
 const PATIENCE: (u32, u32) = (2, 64);
 /// After this many heartbeats without a reply a follower counts as gone until the next one.
 const SILENCE: u32 = 3;
-/// After this many heartbeats without a reply the leader keeps no snapshot for the follower. Replies may have to queue
-/// behind a long chunk.
+/// After this many heartbeats without a reply the leader keeps no snapshot for the follower. Replies may have
+/// to queue behind a long chunk.
 const GIVEN_UP: u32 = 64;
 
 impl SnapshotTransfer {
@@ -109,8 +109,8 @@ impl SnapshotTransfer {
         *self = Self { number: self.number, ..Self::new(index) };
     }
 
-    /// Counts a heartbeat interval, in which the follower has replied or not. Returns whether the chunk has to be sent
-    /// again.
+    /// Counts a heartbeat interval, in which the follower has replied or not. Returns whether the chunk has
+    /// to be sent again.
     pub(super) fn heartbeat(&mut self, heard: bool) -> bool {
         self.waited += 1;
         let intervals = u64::from(!std::mem::take(&mut self.began_late));
@@ -130,15 +130,16 @@ impl SnapshotTransfer {
         true
     }
 
-    /// Takes a reply that asks for the chunk at `next`. Returns whether to send it: it is a later one; or an earlier
-    /// one in reply to a chunk that was sent again, since the follower has lost what it had. Other replies are late.
+    /// Takes a reply that asks for the chunk at `next`. Returns whether to send it: it is a later one; or an
+    /// earlier one in reply to a chunk that was sent again, since the follower has lost what it had. Other
+    /// replies are late.
     pub(super) fn answered(&mut self, next: u32) -> bool {
         self.silent = 0;
         let is_news = next > self.offset || (self.repeated && next < self.offset);
         if is_news {
             if !self.repeated {
-                // Twice as long as this reply took. If the chunk was sent twice, it is not known which copy was
-                // answered.
+                // Twice as long as this reply took. If the chunk was sent twice, it is not known which copy
+                // was answered.
                 self.patience = (2 * (self.waited + 1)).clamp(PATIENCE.0, PATIENCE.1);
             }
             (self.offset, self.waited, self.repeated) = (next, 0, false);
@@ -156,9 +157,10 @@ impl SnapshotTransfer {
 ///
 /// Invariants:
 /// - `matched < next`, and `matched` never decreases.
-/// - In mode [`Mode::Replicate`] `window` holds what was sent between `matched` and `next`. In the other modes it is
-///   empty.
-/// - In mode [`Mode::Snapshot`] `next` is the index after the base of the leader's log, as of the last heartbeat.
+/// - In mode [`Mode::Replicate`] `window` holds what was sent between `matched` and `next`. In the other
+///   modes it is empty.
+/// - In mode [`Mode::Snapshot`] `next` is the index after the base of the leader's log, as of the last
+///   heartbeat.
 #[derive(Debug)]
 pub(super) struct Progress {
     matched: Index,
@@ -230,7 +232,8 @@ impl Progress {
         self.heard = true;
     }
 
-    /// Records that entries up to `last` were sent. In mode [`Mode::Replicate`] later ones may follow without a reply.
+    /// Records that entries up to `last` were sent. In mode [`Mode::Replicate`] later ones may follow without
+    /// a reply.
     #[inline]
     pub(super) fn sent(
         &mut self,
@@ -250,9 +253,9 @@ impl Progress {
 
     /// The follower's log agrees up to `matched`. Returns whether to send it more.
     ///
-    /// News is a reason to send more. A reply without news is one only once per heartbeat, and only if it answers a
-    /// probe or the next entries have not been sent yet. Otherwise each copy of a duplicated reply would cause another
-    /// batch, each batch more replies, and so on without bound.
+    /// News is a reason to send more. A reply without news is one only once per heartbeat, and only if it
+    /// answers a probe or the next entries have not been sent yet. Otherwise each copy of a duplicated reply
+    /// would cause another batch, each batch more replies, and so on without bound.
     #[inline(always)]
     pub(super) fn accepted(&mut self, matched: Index, now: LocalTime) -> bool {
         if self.mode == Mode::Snapshot && matched.next() < self.next {
@@ -292,8 +295,8 @@ impl Progress {
         (self.nudged, self.has_lost) = (false, false);
     }
 
-    /// Whether a refusal of `prev` is still relevant. It is not if the logs are known to agree there, or if `next` has
-    /// moved since.
+    /// Whether a refusal of `prev` is still relevant. It is not if the logs are known to agree there, or if
+    /// `next` has moved since.
     #[inline]
     pub(super) fn refusal_is_current(&self, prev: Index) -> bool {
         match self.mode {
@@ -303,9 +306,9 @@ impl Progress {
         }
     }
 
-    /// Whether the follower refuses the very entry that it acknowledged last. A late refusal may look the same;
-    /// believing it only costs a probe. It counts once per heartbeat: a follower that has committed other entries than
-    /// the leader acknowledges and refuses in turn, without end.
+    /// Whether the follower refuses the very entry that it acknowledged last. A late refusal may look the
+    /// same; believing it only costs a probe. It counts once per heartbeat: a follower that has committed
+    /// other entries than the leader acknowledges and refuses in turn, without end.
     pub(super) fn refusal_shows_loss(&self, prev: Index) -> bool {
         let is_last_acknowledged = prev > Index::ZERO && prev == self.matched && prev.next() == self.next;
         self.mode != Mode::Snapshot && !self.has_lost && is_last_acknowledged

@@ -9,8 +9,8 @@ pub(super) const fn majority(voters: usize) -> usize {
     voters / 2 + 1
 }
 
-/// The highest value that a majority has reached, given the index or time that each voter has reached. `None` without
-/// voters.
+/// The highest value that a majority has reached, given the index or time that each voter has reached. `None`
+/// without voters.
 pub(super) fn reached_by_majority<T: Ord + Copy>(reached: &mut [T]) -> Option<T> {
     if reached.is_empty() {
         return None;
@@ -36,8 +36,8 @@ impl Votes {
         self.granted.insert(voter);
     }
 
-    /// Whether a majority of the voters has voted for the candidate, and in a joint configuration also one of the
-    /// outgoing voters.
+    /// Whether a majority of the voters has voted for the candidate, and in a joint configuration also one of
+    /// the outgoing voters.
     pub(super) fn won(&self, members: &Members) -> bool {
         members.is_quorum(self.granted)
     }
@@ -45,9 +45,10 @@ impl Votes {
 
 /// The highest index that a majority has reached, found by counting instead of sorting.
 ///
-/// For each index above the answer there is a counter of the voters that have reached *exactly* that index. `beyond` is
-/// the sum of the counters. Once it is a majority, the answer moves up by one index, and that index's counter leaves
-/// the sum. So an acknowledgement changes two counters, and each index is passed once, whatever the number of voters.
+/// For each index above the answer there is a counter of the voters that have reached *exactly* that index.
+/// `beyond` is the sum of the counters. Once it is a majority, the answer moves up by one index, and that
+/// index's counter leaves the sum. So an acknowledgement changes two counters, and each index is passed once,
+/// whatever the number of voters.
 ///
 /// Invariants:
 /// - `beyond` is the sum of the counters.

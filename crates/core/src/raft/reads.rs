@@ -1,36 +1,39 @@
 //! Reads without log entries (thesis 6.4): when a server may answer from its own state machine.
 //!
-//! A read must see every command that was completed before the read began. A leader can miss one for two reasons: it
-//! may have been deposed without knowing, or it may not know yet what its predecessors have committed.
+//! A read must see every command that was completed before the read began. A leader can miss one for two
+//! reasons: it may have been deposed without knowing, or it may not know yet what its predecessors have
+//! committed.
 //!
-//! **The read index.** A read waits until everything that was committed when it arrived is applied: the entries up to
-//! the commit index, and at least the first entry of the leader's own term, since all that earlier leaders have
-//! committed comes before that ([`Raft::read_index`]).
+//! **The read index.** A read waits until everything that was committed when it arrived is applied: the
+//! entries up to the commit index, and at least the first entry of the leader's own term, since all that
+//! earlier leaders have committed comes before that ([`Raft::read_index`]).
 //!
-//! **Rounds of contact.** After the read has arrived, the leader asks all others whether it still leads. A server that
-//! answers in the leader's term has not entered a later one. So if a majority answers, no other leader had been elected
-//! when the read arrived, nor had any other leader committed anything. A round serves all reads that came before it;
-//! reads that arrive during a round wait for the next. Rounds are numbered, and a reply to a round also confirms all
-//! earlier ones. A round without enough replies within a heartbeat is repeated under a new number; late replies to the
-//! old one still count for the reads that wait for it.
+//! **Rounds of contact.** After the read has arrived, the leader asks all others whether it still leads. A
+//! server that answers in the leader's term has not entered a later one. So if a majority answers, no other
+//! leader had been elected when the read arrived, nor had any other leader committed anything. A round serves
+//! all reads that came before it; reads that arrive during a round wait for the next. Rounds are numbered,
+//! and a reply to a round also confirms all earlier ones. A round without enough replies within a heartbeat
+//! is repeated under a new number; late replies to the old one still count for the reads that wait for it.
 //!
-//! **Followers** ask their leader for the read index, once for all reads that have arrived, and answer when they have
-//! applied the log up to it. A question carries the time at which the follower started, so that replies to a question
-//! from before a restart are recognised.
+//! **Followers** ask their leader for the read index, once for all reads that have arrived, and answer when
+//! they have applied the log up to it. A question carries the time at which the follower started, so that
+//! replies to a question from before a restart are recognised.
 //!
-//! **Leases (6.4.1).** With sticky servers, a server that has answered a round votes for nobody within the minimum
-//! election timeout. So the answer of a majority stays valid for that long after the round was sent, less the possible
-//! clock drift ([`Raft::lease_length`]). Servers must not forget this promise: after a restart they wait as if they had
-//! just heard from a leader, and a later term does not release them ([`Raft::is_bound_by_lease`]). Only a leadership
-//! transfer elects a leader past these promises. So no lease holds during a transfer, nor for the rest of the term once
-//! the successor was asked to campaign, since it may do so at any later time. Reads in the second half of a lease renew
-//! it, so an idle leader sends nothing for it.
+//! **Leases (6.4.1).** With sticky servers, a server that has answered a round votes for nobody within the
+//! minimum election timeout. So the answer of a majority stays valid for that long after the round was sent,
+//! less the possible clock drift ([`Raft::lease_length`]). Servers must not forget this promise: after a
+//! restart they wait as if they had just heard from a leader, and a later term does not release them
+//! ([`Raft::is_bound_by_lease`]). Only a leadership transfer elects a leader past these promises. So no lease
+//! holds during a transfer, nor for the rest of the term once the successor was asked to campaign, since it
+//! may do so at any later time. Reads in the second half of a lease renew it, so an idle leader sends nothing
+//! for it.
 //!
-//! Reads leave no trace on disk. Waiting reads are lost in a crash, and refused when the leader under which they
-//! arrived is gone.
+//! Reads leave no trace on disk. Waiting reads are lost in a crash, and refused when the leader under which
+//! they arrived is gone.
 //!
-//! **By default reads go through the log** (`read: Log`), so that the savings of the other ways can be seen by
-//! comparison. `Index` and `Lease` are described above. `Local` asks nobody, and is there to be seen failing.
+//! **By default reads go through the log** (`read: Log`), so that the savings of the other ways can be seen
+//! by comparison. `Index` and `Lease` are described above. `Local` asks nobody, and is there to be seen
+//! failing.
 
 use super::message::{Contact, ContactReply, Message, ReadIndex, ReadIndexReply};
 use super::node::Raft;
@@ -41,7 +44,8 @@ use crate::replica::{Effect, Effects, Members, Options, ReadBy, ReadRight, Refus
 use crate::time::{Duration, LocalTime};
 use std::collections::VecDeque;
 
-/// The number of rounds whose sending time is kept. Replies to older rounds count for reads, but not for the lease.
+/// The number of rounds whose sending time is kept. Replies to older rounds count for reads, but not for the
+/// lease.
 const REMEMBERED: usize = 64;
 
 /// Clocks show whole nanoseconds, so two clocks at the same speed may differ by one.
@@ -136,9 +140,9 @@ impl Reads {
     }
 }
 
-/// How long the answer of a majority is valid, on the clock of the server that asked: by then no clock may have reached
-/// the minimum election timeout. If a clock may be slow or fast by `d`, that is `(1 - d) / (1 + d)` of the timeout
-/// (thesis 6.4.1).
+/// How long the answer of a majority is valid, on the clock of the server that asked: by then no clock may
+/// have reached the minimum election timeout. If a clock may be slow or fast by `d`, that is
+/// `(1 - d) / (1 + d)` of the timeout (thesis 6.4.1).
 fn lease_within(options: &Options) -> Duration {
     let drift = u128::from(options.reads.max_drift_ppm.min(1_000_000));
     let timeout = u128::from(options.election_timeout.0.nanos());
@@ -164,7 +168,8 @@ impl Raft {
         self.take_read(Reader::Client(request), out);
     }
 
-    /// Serves a read under a lease, or queues it for the next round. The round begins at once if none is under way.
+    /// Serves a read under a lease, or queues it for the next round. The round begins at once if none is
+    /// under way.
     fn take_read(&mut self, reader: Reader, out: &mut Effects) {
         let (at, leads) = (self.read_index(), self.role == Role::Leader);
         if leads && self.holds_lease() {
@@ -192,9 +197,9 @@ impl Raft {
         self.renew_lease(out);
     }
 
-    /// How far a leader has to have applied its log before it answers a read: all that was committed when the read
-    /// arrived. A leader knows what its predecessors have committed only once an entry of its own term is committed
-    /// (6.4).
+    /// How far a leader has to have applied its log before it answers a read: all that was committed when the
+    /// read arrived. A leader knows what its predecessors have committed only once an entry of its own term
+    /// is committed (6.4).
     fn read_index(&self) -> Index {
         planted!(self, ReadWithoutOwnTermCommit => return self.commit);
         self.commit.max(self.term_start)
@@ -226,7 +231,8 @@ impl Raft {
         match message {
             // There is one leader in a term. The checkers judge a second one.
             Message::Contact(request) if request.term == self.term && self.role == Role::Leader => {}
-            // The leader of this term is followed. One of an earlier term learns from the reply that it is deposed.
+            // The leader of this term is followed. One of an earlier term learns from the reply that it is
+            // deposed.
             Message::Contact(request) => {
                 if request.term == self.term {
                     self.follow(from, out);
@@ -266,8 +272,8 @@ impl Raft {
         }
     }
 
-    /// The last round that a majority of the voters has answered, in a joint configuration also a majority of the
-    /// outgoing ones. The leader itself counts if it is a voter.
+    /// The last round that a majority of the voters has answered, in a joint configuration also a majority of
+    /// the outgoing ones. The leader itself counts if it is a voter.
     fn answered_by_quorum(&self) -> u64 {
         let Reads { round, answered, .. } = &self.reads;
         let by = |id: NodeId| if id == self.id { *round } else { answered.get(&id).copied().unwrap_or(0) };
@@ -278,8 +284,8 @@ impl Raft {
         by_majority(outgoing).map_or(by_voters, |by_outgoing| by_voters.min(by_outgoing))
     }
 
-    /// Other members are in force. Earlier answers don't support a lease any longer, since a majority of the members
-    /// after the next change need not overlap with the majority that gave them.
+    /// Other members are in force. Earlier answers don't support a lease any longer, since a majority of the
+    /// members after the next change need not overlap with the majority that gave them.
     pub(super) fn end_lease(&mut self) {
         self.reads.lease_from = None;
         self.reads.sent.clear();
@@ -336,8 +342,8 @@ impl Raft {
         }
     }
 
-    /// At the end of each step in which reads wait: refuses them if the leader has changed, and repeats a round or
-    /// question that has gone without an answer for a heartbeat.
+    /// At the end of each step in which reads wait: refuses them if the leader has changed, and repeats a
+    /// round or question that has gone without an answer for a heartbeat.
     #[cold]
     pub(super) fn retry_reads(&mut self, out: &mut Effects) {
         if self.reads.asked_under != (self.term, self.leader) {
@@ -383,8 +389,9 @@ impl Raft {
         }
     }
 
-    /// Whether this server may have confirmed a leader within the minimum election timeout, and so must not help to
-    /// elect another. This holds across restarts and terms. A server that has never seen a term has confirmed nobody.
+    /// Whether this server may have confirmed a leader within the minimum election timeout, and so must not
+    /// help to elect another. This holds across restarts and terms. A server that has never seen a term has
+    /// confirmed nobody.
     pub(super) fn is_bound_by_lease(&self) -> bool {
         self.options.reads.by == ReadBy::Lease
             && self.role != Role::Leader

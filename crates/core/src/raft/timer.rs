@@ -37,8 +37,8 @@ impl Raft {
         self.timer.forget_contact();
     }
 
-    /// Whether a follower still relies on its leader when this candidate asks for its vote: it has heard from the
-    /// leader within the minimum election timeout (thesis 4.2.3).
+    /// Whether a follower still relies on its leader when this candidate asks for its vote: it has heard from
+    /// the leader within the minimum election timeout (thesis 4.2.3).
     pub(super) fn relies_on_leader(&self, candidate: NodeId) -> bool {
         quirk!(Some(relies) = self.imitated_reliance(candidate) => return relies);
         self.now < self.leader_heard + self.options.election_timeout.0

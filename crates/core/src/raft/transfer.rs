@@ -1,9 +1,9 @@
 //! Leadership transfer: a leader makes another server its successor (thesis 3.10).
 //!
-//! The successor can win only if its log is as good as any, so it needs all of the leader's entries. During a transfer
-//! the leader therefore appends nothing: it refuses commands and new membership changes, and a change under way waits
-//! (`Raft::append_members`), as in etcd's raft. If the transfer succeeds, the successor completes a joint
-//! configuration. If not, the old leader goes on with the change.
+//! The successor can win only if its log is as good as any, so it needs all of the leader's entries. During a
+//! transfer the leader therefore appends nothing: it refuses commands and new membership changes, and a
+//! change under way waits (`Raft::append_members`), as in etcd's raft. If the transfer succeeds, the
+//! successor completes a joint configuration. If not, the old leader goes on with the change.
 
 use super::message::{Message, TimeoutNow};
 use super::node::Raft;
@@ -24,8 +24,8 @@ pub(super) struct Transfer {
 }
 
 impl Raft {
-    /// Starts a transfer to `to`. The leader refuses commands from here on, so that the successor can catch up. If it
-    /// still leads after the minimum election timeout it gives up and accepts commands again.
+    /// Starts a transfer to `to`. The leader refuses commands from here on, so that the successor can catch
+    /// up. If it still leads after the minimum election timeout it gives up and accepts commands again.
     pub(super) fn begin_transfer(&mut self, to: NodeId, out: &mut Effects) {
         let target = match self.successor(to) {
             Ok(target) => target,
@@ -51,8 +51,8 @@ impl Raft {
         self.peers.place(to).filter(|_| self.members().voters_hold(to)).ok_or(NoTransfer::NoVoter)
     }
 
-    /// Asks the successor to campaign as soon as it has all entries. It does not wait for its election timer, so it is
-    /// likely to win before any other server campaigns.
+    /// Asks the successor to campaign as soon as it has all entries. It does not wait for its election timer,
+    /// so it is likely to win before any other server campaigns.
     pub(super) fn ask_target_if_ready(&mut self, out: &mut Effects) {
         let Some(transfer) = &mut self.transfer else { return };
         let is_behind = self.progress[transfer.target].matched() < self.log.last();
@@ -67,8 +67,8 @@ impl Raft {
         self.send(to, Message::TimeoutNow(TimeoutNow { term: self.term }), out);
     }
 
-    /// The members have changed by an entry from before the transfer: the successor has another place, or is no longer
-    /// a voter.
+    /// The members have changed by an entry from before the transfer: the successor has another place, or is
+    /// no longer a voter.
     pub(super) fn redirect_transfer(&mut self, before: &Peers, out: &mut Effects) {
         let Some(transfer) = &mut self.transfer else { return };
         let to = before.ids()[transfer.target];

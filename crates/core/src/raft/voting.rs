@@ -1,13 +1,14 @@
 //! The rules for granting votes.
 //!
-//! A server grants one vote in each term, to the first candidate that asks (5.2) and whose log is at least as up to
-//! date as its own (5.4.1). Two options make it refuse more:
+//! A server grants one vote in each term, to the first candidate that asks (5.2) and whose log is at least as
+//! up to date as its own (5.4.1). Two options make it refuse more:
 //!
-//! - **Sticky servers** (thesis 4.2.3) ignore requests while they hear from a leader, so that a removed or half cut off
-//!   server can't depose it. A candidate that the leader itself asked to campaign is heard (3.10).
-//! - **Priorities** (as in raft-rs) decide between equal logs: a server does not vote for a candidate of a lower
-//!   priority than its own. A better log counts for more, or a server that can't win could keep others from winning.
-//!   (raft-rs compares only the lengths of the logs.)
+//! - **Sticky servers** (thesis 4.2.3) ignore requests while they hear from a leader, so that a removed or
+//!   half cut off server can't depose it. A candidate that the leader itself asked to campaign is heard
+//!   (3.10).
+//! - **Priorities** (as in raft-rs) decide between equal logs: a server does not vote for a candidate of a
+//!   lower priority than its own. A better log counts for more, or a server that can't win could keep others
+//!   from winning. (raft-rs compares only the lengths of the logs.)
 
 use super::message::{Message, RequestVote, RequestVoteReply};
 use super::node::Raft;
@@ -37,8 +38,8 @@ impl Raft {
         self.reply(from, Message::RequestVoteReply(reply), WriteId::ZERO, out);
     }
 
-    /// Reports that a vote or a pre-vote is refused. The election timer runs on, or a server that can't win could
-    /// keep all others from campaigning (5.2).
+    /// Reports that a vote or a pre-vote is refused. The election timer runs on, or a server that can't win
+    /// could keep all others from campaigning (5.2).
     pub(super) fn note_refusal(
         &mut self,
         candidate: NodeId,
@@ -76,8 +77,8 @@ impl Raft {
         }
     }
 
-    /// The election restriction (5.4.1): whether a candidate's log is at least as up to date as this server's. The
-    /// term of the last entry decides, then the length. So a leader has every committed entry.
+    /// The election restriction (5.4.1): whether a candidate's log is at least as up to date as this
+    /// server's. The term of the last entry decides, then the length. So a leader has every committed entry.
     fn is_up_to_date(&self, request: &RequestVote) -> bool {
         planted!(self, LongerLogWins => return request.last_index >= self.log.last());
         planted!(self, SnapshotIgnoredInVotes if self.log.last() == self.log.base() => return true);

@@ -1,13 +1,14 @@
-//! What is in flight to a follower: a window of AppendEntries without a reply (thesis 10.2.2; as in etcd's raft).
+//! What is in flight to a follower: a window of AppendEntries without a reply (thesis 10.2.2; as in etcd's
+//! raft).
 //!
-//! A window is full when it holds the maximum number of appends, or of bytes of entries. Its follower then gets only
-//! heartbeats. A reply frees all appends up to the entry that it names, so any later reply, even to a heartbeat, makes
-//! up for a lost one. After a lost append the next refusal empties the window (`Progress::probe_after`). So no window
-//! stays full for ever.
+//! A window is full when it holds the maximum number of appends, or of bytes of entries. Its follower then
+//! gets only heartbeats. A reply frees all appends up to the entry that it names, so any later reply, even to
+//! a heartbeat, makes up for a lost one. After a lost append the next refusal empties the window
+//! (`Progress::probe_after`). So no window stays full for ever.
 //!
-//! **There are no limits unless a scenario sets them** (`max_inflight` and others), so that their effect can be seen by
-//! comparison. The last append is cut to the room that is left: on a slow link, one long append costs a leader more
-//! than many short ones, each of which is also a heartbeat.
+//! **There are no limits unless a scenario sets them** (`max_inflight` and others), so that their effect can
+//! be seen by comparison. The last append is cut to the room that is left: on a slow link, one long append
+//! costs a leader more than many short ones, each of which is also a heartbeat.
 
 use crate::ids::Index;
 use crate::replica::{Flow, Options};
@@ -61,10 +62,11 @@ pub(super) struct Window {
     freed: u64,
     /// Whether the follower has received any of them before those it follows.
     has_early: bool,
-    /// The slowest recent reply, measured from the sending of the append that it acknowledges. It fades with each
-    /// faster one.
+    /// The slowest recent reply, measured from the sending of the append that it acknowledges. It fades with
+    /// each faster one.
     slowest: Option<Duration>,
-    /// When something was last sent again. The time that replies to earlier appends took says nothing about the link.
+    /// When something was last sent again. The time that replies to earlier appends took says nothing about
+    /// the link.
     resent: Option<LocalTime>,
 }
 
@@ -86,8 +88,8 @@ struct Flight {
 pub(super) struct Patience {
     /// Before the first reply: two heartbeats.
     first: Duration,
-    /// At most: the minimum election timeout. A follower whose messages take longer would campaign. Without this limit
-    /// the slow replies after an outage would make each later loss cost as long as the outage.
+    /// At most: the minimum election timeout. A follower whose messages take longer would campaign. Without
+    /// this limit the slow replies after an outage would make each later loss cost as long as the outage.
     most: Duration,
 }
 
@@ -156,8 +158,8 @@ impl Window {
         self.has_early = false;
     }
 
-    /// Records that the follower has refused the append after `prev` because it lacks `prev`. So it has received that
-    /// append.
+    /// Records that the follower has refused the append after `prev` because it lacks `prev`. So it has
+    /// received that append.
     pub(super) fn mark_early(&mut self, prev: Index) {
         let place = self.place(prev.next());
         if let Some(flight) = self.flights.get_mut(place).filter(|flight| flight.first == prev.next()) {
@@ -183,8 +185,8 @@ impl Window {
         }
     }
 
-    /// The next lost append with entries after `after`: it should have arrived by now, and a later one has. Returns its
-    /// first missing entry and its last. It counts as sent again now.
+    /// The next lost append with entries after `after`: it should have arrived by now, and a later one has.
+    /// Returns its first missing entry and its last. It counts as sent again now.
     pub(super) fn take_lost(
         &mut self,
         after: Index,
@@ -201,8 +203,8 @@ impl Window {
         Some((flight.first.max(after.next()), flight.last))
     }
 
-    /// Whether the append should have arrived by now: it was sent longer ago than one and a half times the slowest
-    /// recent reply, within the limits of `patience`.
+    /// Whether the append should have arrived by now: it was sent longer ago than one and a half times the
+    /// slowest recent reply, within the limits of `patience`.
     fn is_overdue(&self, flight: &Flight, patience: Patience, now: LocalTime) -> bool {
         let waits = match self.slowest {
             Some(slowest) => slowest.nanos().saturating_add(slowest.nanos() / 2).min(patience.most.nanos()),

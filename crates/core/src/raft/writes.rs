@@ -55,7 +55,8 @@ impl Writes {
         }
     }
 
-    /// Writes a snapshot. If it `replaces` the log on disk, all entries up to its index become durable with it.
+    /// Writes a snapshot. If it `replaces` the log on disk, all entries up to its index become durable with
+    /// it.
     pub(super) fn snapshot(
         &mut self,
         (index, term): (Index, Term),

@@ -66,8 +66,8 @@ pub enum Topic {
     Remark,
     /// What the replica printed.
     Printed,
-    /// A leader takes it that a follower has its log up to this entry, durably. Checkers compare that with the
-    /// follower's disk.
+    /// A leader takes it that a follower has its log up to this entry, durably. Checkers compare that with
+    /// the follower's disk.
     Matched {
         /// The follower.
         follower: NodeId,

@@ -66,8 +66,8 @@ pub enum Effect {
         /// The last entry applied.
         at: Index,
     },
-    /// Replace the contents of the state machine. Everything up to this index is committed and won't be applied one by
-    /// one. Later entries follow.
+    /// Replace the contents of the state machine. Everything up to this index is committed and won't be
+    /// applied one by one. Later entries follow.
     RestoreSnapshot {
         /// The last entry that the snapshot covers.
         index: Index,
@@ -104,7 +104,8 @@ pub enum Effect {
         /// The number of reads that wait for it.
         reads: u32,
     },
-    /// For information: a vote or pre-vote is refused. If there is a message that says so, it is an effect of its own.
+    /// For information: a vote or pre-vote is refused. If there is a message that says so, it is an effect of
+    /// its own.
     VoteRefused {
         /// The candidate.
         candidate: NodeId,
@@ -120,8 +121,8 @@ pub enum Effect {
         /// The step that it has reached.
         step: TransferStep,
     },
-    /// For information: these members are in force for this replica. An entry that names them has joined its log, or
-    /// one that named others was removed (Raft thesis, section 4.1). With
+    /// For information: these members are in force for this replica. An entry that names them has joined its
+    /// log, or one that named others was removed (Raft thesis, section 4.1). With
     /// [`Changes::count_once_applied`](super::Changes::count_once_applied) the entry was applied.
     Membership {
         /// The entry that names them; 0 for the initial ones.
@@ -129,8 +130,8 @@ pub enum Effect {
         /// The members in wire form.
         members: Bytes,
     },
-    /// The implementation has panicked and takes no more steps: its process ends. Reported only by guards around other
-    /// people's software.
+    /// The implementation has panicked and takes no more steps: its process ends. Reported only by guards
+    /// around other people's software.
     Panicked {
         /// The message of the panic.
         message: Bytes,
@@ -199,8 +200,9 @@ pub enum Write {
     },
     /// Remove this entry and all after it.
     TruncateFrom(Index),
-    /// A snapshot that replaces the previous one. If the log has no entry of this index and term, it is replaced too:
-    /// it becomes empty and begins after the snapshot (figure 13). So log and snapshot on disk always fit together.
+    /// A snapshot that replaces the previous one. If the log has no entry of this index and term, it is
+    /// replaced too: it becomes empty and begins after the snapshot (figure 13). So log and snapshot on disk
+    /// always fit together.
     Snapshot {
         /// The last entry that it covers.
         index: Index,
@@ -262,8 +264,9 @@ impl Effects {
         &self.bytes[bytes.start as usize..bytes.end as usize]
     }
 
-    /// Has the disk keep the commit index, for [`Software::boot_with_commit`](super::Software::boot_with_commit). This
-    /// causes no flush: after a crash the disk may have the index of an earlier step.
+    /// Has the disk keep the commit index, for
+    /// [`Software::boot_with_commit`](super::Software::boot_with_commit). This causes no flush: after a crash
+    /// the disk may have the index of an earlier step.
     pub fn keep_commit(&mut self, commit: Index) {
         self.commit = Some(commit);
     }
@@ -291,7 +294,8 @@ impl Effects {
         &self.list
     }
 
-    /// Removes the effects, the notes and their bytes. Keeps the deadline, the status and the allocated memory.
+    /// Removes the effects, the notes and their bytes. Keeps the deadline, the status and the allocated
+    /// memory.
     #[inline]
     pub fn clear(&mut self) {
         self.list.clear();

@@ -1,7 +1,7 @@
 //! Log entries in wire form, the only form that they have in messages, on disk and in memory.
 //!
-//! `term: u64 | kind: u8 | length: u32 | data`, little-endian. Thanks to the single form an entry is only copied, never
-//! encoded again, on its way from the leader's log to a follower's disk.
+//! `term: u64 | kind: u8 | length: u32 | data`, little-endian. Thanks to the single form an entry is only
+//! copied, never encoded again, on its way from the leader's log to a follower's disk.
 
 use crate::ids::Term;
 
@@ -55,8 +55,8 @@ impl<'a> Entry<'a> {
         buffer.extend_from_slice(self.data);
     }
 
-    /// Decodes one entry, and returns it with the bytes after it. `None` if the bytes don't begin with an entry. Never
-    /// allocates.
+    /// Decodes one entry, and returns it with the bytes after it. `None` if the bytes don't begin with an
+    /// entry. Never allocates.
     #[inline]
     pub fn decode(bytes: &'a [u8]) -> Option<(Self, &'a [u8])> {
         let (header, rest) = bytes.split_first_chunk::<HEADER>()?;

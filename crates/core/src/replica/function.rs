@@ -1,4 +1,5 @@
-//! What can be asked of a server, whatever the implementation of Raft. Access rights are defined on these functions.
+//! What can be asked of a server, whatever the implementation of Raft. Access rights are defined on these
+//! functions.
 
 use serde::Serialize;
 

@@ -6,8 +6,8 @@ use crate::time::LocalTime;
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-/// A replica that only refuses requests: for a server that is no member, or whose disk is blank, so that it may have
-/// forgotten what it promised.
+/// A replica that only refuses requests: for a server that is no member, or whose disk is blank, so that it
+/// may have forgotten what it promised.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Silent;
 
@@ -21,8 +21,8 @@ impl Replica for Silent {
     }
 }
 
-/// The replica that `make` returns, with a guard: if it panics, only its process ends, with the panic's message.
-/// Without the guard a panic ends the run.
+/// The replica that `make` returns, with a guard: if it panics, only its process ends, with the panic's
+/// message. Without the guard a panic ends the run.
 ///
 /// # Errors
 /// [`Unrecoverable`] if `make` returns it, or panics.

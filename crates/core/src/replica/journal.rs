@@ -1,5 +1,5 @@
-//! A copy in memory of what a server has on disk, for replicas without a log of their own: the term, the vote and the
-//! whole log, and how much of it is durable and applied.
+//! A copy in memory of what a server has on disk, for replicas without a log of their own: the term, the vote
+//! and the whole log, and how much of it is durable and applied.
 
 use super::{Effect, Effects, Entries, Entry, EntryKind, HardState, Recovered, Role, Status, Write};
 use crate::ids::{Index, NodeId, RequestId, Term, WriteId};
@@ -95,9 +95,9 @@ impl Journal {
         self.last()
     }
 
-    /// Takes over a leader's entries, which come after the entry `before`. They replace the log from the first
-    /// difference on. Returns up to where the log is the leader's. If the log lacks the entry `before`, it stays as it
-    /// is, and its end is returned.
+    /// Takes over a leader's entries, which come after the entry `before`. They replace the log from the
+    /// first difference on. Returns up to where the log is the leader's. If the log lacks the entry `before`,
+    /// it stays as it is, and its end is returned.
     pub fn follow(&mut self, before: Index, entries: Entries<'_>, out: &mut Effects) -> Index {
         let Some(old) = usize::try_from(before.0).ok().and_then(|start| self.entries.get(start..)) else {
             return self.last();

@@ -5,8 +5,8 @@ use serde::Serialize;
 
 /// The members of a cluster.
 ///
-/// In wire form, as in a log entry: the voters, the outgoing voters and the learners, each as `count: u8 | ids, u32
-/// each`, little-endian and rising.
+/// In wire form, as in a log entry: the voters, the outgoing voters and the learners, each as
+/// `count: u8 | ids, u32 each`, little-endian and rising.
 ///
 /// Invariants:
 /// - There is at least one voter.
@@ -57,8 +57,8 @@ impl Members {
         self.voters.union(self.outgoing).union(self.learners)
     }
 
-    /// Whether these nodes suffice to elect or to commit: a majority of the voters, and in a joint configuration also
-    /// one of the outgoing voters.
+    /// Whether these nodes suffice to elect or to commit: a majority of the voters, and in a joint
+    /// configuration also one of the outgoing voters.
     #[inline]
     pub fn is_quorum(&self, nodes: NodeSet) -> bool {
         let majority = |of: NodeSet| of.intersection(nodes).len() > of.len() / 2;
@@ -75,8 +75,8 @@ impl Members {
         }
     }
 
-    /// Decodes members. `None` unless the bytes are exactly what [`encode`](Self::encode) writes. Never panics or
-    /// allocates, whatever the bytes.
+    /// Decodes members. `None` unless the bytes are exactly what [`encode`](Self::encode) writes. Never
+    /// panics or allocates, whatever the bytes.
     pub fn decode(bytes: &[u8]) -> Option<Self> {
         let (voters, rest) = decode_set(bytes)?;
         let (outgoing, rest) = decode_set(rest)?;
@@ -124,7 +124,8 @@ impl Membership {
         Self { index: Index::ZERO, members }
     }
 
-    /// Appends it as in a snapshot: `index: u64 | members`, or nothing for the initial members, which every disk has.
+    /// Appends it as in a snapshot: `index: u64 | members`, or nothing for the initial members, which every
+    /// disk has.
     pub fn encode(&self, buffer: &mut Vec<u8>) {
         if self.index > Index::ZERO {
             buffer.extend_from_slice(&self.index.0.to_le_bytes());
@@ -132,8 +133,8 @@ impl Membership {
         }
     }
 
-    /// Decodes the members in a snapshot. The outer `None` stands for invalid bytes, the inner one for the initial
-    /// members. Never panics or allocates.
+    /// Decodes the members in a snapshot. The outer `None` stands for invalid bytes, the inner one for the
+    /// initial members. Never panics or allocates.
     pub fn decode(bytes: &[u8]) -> Option<Option<Self>> {
         if bytes.is_empty() {
             return Some(None);
@@ -148,7 +149,8 @@ impl Membership {
 /// How members are changed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Changes {
-    /// One voter at a time (Raft thesis, 4.1): to replace a voter, the new one is added and then the old one removed.
+    /// One voter at a time (Raft thesis, 4.1): to replace a voter, the new one is added and then the old one
+    /// removed.
     Single,
     /// Replacing a voter goes through a joint configuration (4.3). A single change needs none.
     #[default]
@@ -206,7 +208,8 @@ pub enum Change {
     SetVoters(Voters),
 }
 
-/// The voters that a change asks for. A [`NodeSet`] in its place would make every input, effect and record larger.
+/// The voters that a change asks for. A [`NodeSet`] in its place would make every input, effect and record
+/// larger.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(into = "NodeSet")]
 pub struct Voters([u32; 2]);

@@ -1,18 +1,19 @@
 //! The interface between Squall and an implementation of Raft.
 //!
-//! A [`Replica`] is a state machine without input or output of its own. The host steps it with one [`Input`] at a time,
-//! and the replica answers by filling [`Effects`]: messages to send, bytes to write, entries to apply. It never sees a
-//! network, a disk, a thread, or a clock other than the time that it is given. So its behaviour is a function of its
-//! inputs and of one random stream.
+//! A [`Replica`] is a state machine without input or output of its own. The host steps it with one [`Input`]
+//! at a time, and the replica answers by filling [`Effects`]: messages to send, bytes to write, entries to
+//! apply. It never sees a network, a disk, a thread, or a clock other than the time that it is given. So its
+//! behaviour is a function of its inputs and of one random stream.
 //!
 //! Three rules:
 //!
-//! - **A send names the write that it must wait for** ([`Effect::Send`]'s `after`). The host holds the message until
-//!   that write is durable. Writes become durable in order: [`Input::Persisted`] covers all earlier ones.
-//! - **Deadlines instead of ticks**: after each step [`Effects::deadline`] says when the replica wants [`Input::Wake`].
-//!   After a wake it lies beyond `now`.
-//! - **Requests are tied to entries**: [`Effect::Accepted`] names the index and term of the entry for a request. The
-//!   host answers the client when that index is applied.
+//! - **A send names the write that it must wait for** ([`Effect::Send`]'s `after`). The host holds the
+//!   message until that write is durable. Writes become durable in order: [`Input::Persisted`] covers all
+//!   earlier ones.
+//! - **Deadlines instead of ticks**: after each step [`Effects::deadline`] says when the replica wants
+//!   [`Input::Wake`]. After a wake it lies beyond `now`.
+//! - **Requests are tied to entries**: [`Effect::Accepted`] names the index and term of the entry for a
+//!   request. The host answers the client when that index is applied.
 
 mod content;
 mod declarations;
@@ -54,20 +55,21 @@ use crate::time::LocalTime;
 use serde::Serialize;
 use std::fmt;
 
-/// The switch for [`Software::lacks`] if the members never change. Such software is not started on spare machines.
+/// The switch for [`Software::lacks`] if the members never change. Such software is not started on spare
+/// machines.
 pub const MEMBERSHIP_CHANGES: &str = "AddLearner, Promote, Remove, Replace";
 
 /// An implementation of Raft: starts replicas and interprets their messages.
 pub trait Software {
-    /// Starts a replica from what its disk holds, and sets status and deadline in `out`. Effects are carried out like
-    /// those of a step.
+    /// Starts a replica from what its disk holds, and sets status and deadline in `out`. Effects are carried
+    /// out like those of a step.
     ///
     /// # Errors
     /// [`Unrecoverable`] if no replica can be started from this. The node then stays down.
     fn boot(&self, boot: Boot<'_>, out: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable>;
 
-    /// Like [`boot`](Self::boot), for software that has its disk keep the commit index ([`Effects::keep_commit`]):
-    /// `commit` is the last durable one, or 0. By default it calls `boot`.
+    /// Like [`boot`](Self::boot), for software that has its disk keep the commit index
+    /// ([`Effects::keep_commit`]): `commit` is the last durable one, or 0. By default it calls `boot`.
     ///
     /// # Errors
     /// [`Unrecoverable`] if no replica can be started from this. The node then stays down.
@@ -80,8 +82,8 @@ pub trait Software {
         self.boot(boot, out)
     }
 
-    /// Like [`boot_with_commit`](Self::boot_with_commit), for software with files of its own: `files` is the last
-    /// [`Write::Files`] on the disk, or empty. Hosts call this; by default it calls `boot_with_commit`.
+    /// Like [`boot_with_commit`](Self::boot_with_commit), for software with files of its own: `files` is the
+    /// last [`Write::Files`] on the disk, or empty. Hosts call this; by default it calls `boot_with_commit`.
     ///
     /// # Errors
     /// [`Unrecoverable`] if no replica can be started from this. The node then stays down.
@@ -95,25 +97,28 @@ pub trait Software {
         self.boot_with_commit(boot, commit, out)
     }
 
-    /// What a message of this kind and payload is; `None` if that can't be told. Must not panic, whatever the bytes.
+    /// What a message of this kind and payload is; `None` if that can't be told. Must not panic, whatever the
+    /// bytes.
     fn classify(&self, kind: u8, payload: &[u8]) -> Option<Class>;
 
-    /// Whether messages of this kind commit their sender to its term: after a crash it has to come back in that term or
-    /// a later one. Return false for messages that may leave before their term is durable and promise nothing, such as
-    /// the replies to heartbeats in etcd's raft. A vote always binds.
+    /// Whether messages of this kind commit their sender to its term: after a crash it has to come back in
+    /// that term or a later one. Return false for messages that may leave before their term is durable and
+    /// promise nothing, such as the replies to heartbeats in etcd's raft. A vote always binds.
     fn binds(&self, _kind: u8) -> bool {
         true
     }
 
-    /// Whether the host applies the [rights of each role](crate::rpc::access) before a replica sees a message: it drops
-    /// replies that the role does not wait for, and redirects requests that are meant for the leader. Squall's own
-    /// server works this way. By default a replica gets every message in every role, so that its own checks are tested.
+    /// Whether the host applies the [rights of each role](crate::rpc::access) before a replica sees a
+    /// message: it drops replies that the role does not wait for, and redirects requests that are meant for
+    /// the leader. Squall's own server works this way. By default a replica gets every message in every role,
+    /// so that its own checks are tested.
     fn has_access_by_role(&self) -> bool {
         false
     }
 
-    /// Checks whether a message makes sense for a replica of this status. Called if the message may have been corrupted
-    /// or forged. The replica has to cope with everything that passes. Must not panic, whatever the bytes.
+    /// Checks whether a message makes sense for a replica of this status. Called if the message may have been
+    /// corrupted or forged. The replica has to cope with everything that passes. Must not panic, whatever the
+    /// bytes.
     ///
     /// # Errors
     /// The first flaw.
@@ -121,8 +126,8 @@ pub trait Software {
         Ok(())
     }
 
-    /// Forges a message for an attacker who has overheard this status of the cluster: appends its payload and returns
-    /// its kind. The default is random bytes.
+    /// Forges a message for an attacker who has overheard this status of the cluster: appends its payload and
+    /// returns its kind. The default is random bytes.
     fn forge(&self, _overheard: Status, words: &mut Expansion, payload: &mut Vec<u8>) -> u8 {
         payload.extend_from_slice(&words.word().to_le_bytes());
         words.word() as u8 % 16
@@ -131,7 +136,8 @@ pub trait Software {
     /// The name of a kind of message.
     fn kind_name(&self, kind: u8) -> &'static str;
 
-    /// What a message says, for the chains of records that explain a broken rule. Must not panic, whatever the bytes.
+    /// What a message says, for the chains of records that explain a broken rule. Must not panic, whatever
+    /// the bytes.
     fn content(&self, _kind: u8, _payload: &[u8]) -> Option<Content> {
         None
     }
@@ -141,8 +147,9 @@ pub trait Software {
         None
     }
 
-    /// Whether, with reads by lease, a follower gives no vote for the minimum election timeout after it has heard
-    /// its leader, also if it restarts. Only a leadership transfer frees it sooner. Checkers then hold it to that.
+    /// Whether, with reads by lease, a follower gives no vote for the minimum election timeout after it has
+    /// heard its leader, also if it restarts. Only a leadership transfer frees it sooner. Checkers then hold
+    /// it to that.
     fn promises_leases(&self) -> bool {
         false
     }
@@ -162,18 +169,21 @@ pub trait Software {
         &[]
     }
 
-    /// What scenarios may ask for and this software can't do: the switch, as the table in `docs/implementations.md` writes it, and why
-    /// not. A scenario that asks for it is refused, and random runs go without.
+    /// What scenarios may ask for and this software can't do: the switch, as the table in
+    /// `docs/implementations.md` writes it, and why not. A scenario that asks for it is refused, and random
+    /// runs go without.
     fn lacks(&self) -> &[(&'static str, &'static str)] {
         &[]
     }
 
-    /// The switches that this software has although other software is taken to lack them, such as `AddVoter, Demote, SetVoters`.
+    /// The switches that this software has although other software is taken to lack them, such as
+    /// `AddVoter, Demote, SetVoters`.
     fn offers(&self) -> &[&'static str] {
         &[]
     }
 
-    /// Collects what its replicas write to standard output, until the receiver is dropped. `None` if it can't.
+    /// Collects what its replicas write to standard output, until the receiver is dropped. `None` if it
+    /// can't.
     fn capture_output(&self) -> Option<std::sync::mpsc::Receiver<Vec<u8>>> {
         None
     }
@@ -214,11 +224,12 @@ pub trait Replica {
     /// Sets the variations of the protocol. Scenarios ask only Squall's Raft for any.
     fn vary(&mut self, _variations: Quirks) {}
 
-    /// Changes the options between two steps, and sets the deadline in `out`. Scenarios ask only Squall's Raft for it.
+    /// Changes the options between two steps, and sets the deadline in `out`. Scenarios ask only Squall's
+    /// Raft for it.
     fn reconfigure(&mut self, _now: LocalTime, _options: &Options, _out: &mut Effects) {}
 
-    /// Makes these nodes the only members without a leader, by an entry of at least this term, before the first step.
-    /// Scenarios ask only Squall's Raft for it.
+    /// Makes these nodes the only members without a leader, by an entry of at least this term, before the
+    /// first step. Scenarios ask only Squall's Raft for it.
     fn force_voters(&mut self, _voters: NodeSet, _term: Term, _out: &mut Effects) {}
 
     /// Obeys an operator. [`Input::Wake`] follows at once. Other software than Squall's Raft gets only
@@ -236,7 +247,8 @@ pub enum Order {
     Campaign,
     /// Take a snapshot.
     TakeSnapshot,
-    /// End its work in order, since its process is about to stop. Only for software that [asks](Software::shuts_down).
+    /// End its work in order, since its process is about to stop. Only for software that
+    /// [asks](Software::shuts_down).
     ShutDown,
 }
 
@@ -262,15 +274,16 @@ pub struct Boot<'a> {
 /// What was read from a disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Recovered {
-    /// The initial members, written before time 0. `None` on a blank disk: a replica that boots from one grants no
-    /// vote, acknowledges nothing and never campaigns. A replica that is not among the members waits to be added. It
-    /// has forgotten nothing, so it may answer.
+    /// The initial members, written before time 0. `None` on a blank disk: a replica that boots from one
+    /// grants no vote, acknowledges nothing and never campaigns. A replica that is not among the members
+    /// waits to be added. It has forgotten nothing, so it may answer.
     pub genesis: Option<Members>,
     /// The last term and vote written; the initial ones if none were.
     pub hard_state: HardState,
     /// The latest snapshot, if there is one.
     pub snapshot: Option<Snapshot>,
-    /// The last entry that was cut off before the log. A correct replica's disk has a snapshot of at least that index.
+    /// The last entry that was cut off before the log. A correct replica's disk has a snapshot of at least
+    /// that index.
     pub base: Base,
     /// The log after `base`, in wire form (see [`Entries`]).
     pub entries: Vec<u8>,
@@ -330,7 +343,8 @@ pub struct Class {
     pub term: Term,
     /// Whether it gives the receiver the sender's vote in that term.
     pub grants_vote: bool,
-    /// What it asks for, for faults that withhold a kind of traffic and for access rights. `None` if none fits.
+    /// What it asks for, for faults that withhold a kind of traffic and for access rights. `None` if none
+    /// fits.
     pub function: Option<Function>,
 }
 
@@ -350,7 +364,8 @@ pub enum Call {
 pub enum Input<'a> {
     /// The deadline has passed.
     Wake,
-    /// A message from another node has arrived. It may be late, a copy, or meant for a role that the replica has left.
+    /// A message from another node has arrived. It may be late, a copy, or meant for a role that the replica
+    /// has left.
     Receive {
         /// The sender.
         from: NodeId,
@@ -378,12 +393,13 @@ pub enum Input<'a> {
         /// The new leader.
         to: NodeId,
     },
-    /// Campaign at once, as if a leader had asked for it: without pre-votes, and heard by servers that hear from a
-    /// leader (3.10). Used only to find out what delayed a leader, never in a run that is judged.
+    /// Campaign at once, as if a leader had asked for it: without pre-votes, and heard by servers that hear
+    /// from a leader (3.10). Used only to find out what delayed a leader, never in a run that is judged.
     Campaign,
     /// An operator wants to change the members (thesis, chapter 4).
     ChangeMembership(Change),
-    /// The contents of the state machine that [`Effect::TakeSnapshot`] asked for. They may come later, but in order.
+    /// The contents of the state machine that [`Effect::TakeSnapshot`] asked for. They may come later, but in
+    /// order.
     SnapshotTaken {
         /// The last entry applied to it.
         index: Index,
@@ -422,8 +438,8 @@ pub enum Refusal {
         /// The leader of the current term, if known (Raft thesis, section 6.2).
         hint: Option<NodeId>,
     },
-    /// The leader accepts none for now: it is transferring its leadership, or has reached its limit of uncommitted
-    /// commands.
+    /// The leader accepts none for now: it is transferring its leadership, or has reached its limit of
+    /// uncommitted commands.
     Busy,
 }
 

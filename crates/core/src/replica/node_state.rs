@@ -10,11 +10,13 @@ use std::fmt;
 pub enum NodeState {
     /// Its process exists, paused or not.
     Up,
-    /// It has no process. Of the other states it can then be only `Behind`, `NeedsSnapshot`, `Voter`, `Learner` or `NoMember`.
+    /// It has no process. Of the other states it can then be only `Behind`, `NeedsSnapshot`, `Voter`,
+    /// `Learner` or `NoMember`.
     Down,
     /// Its process is paused.
     Paused,
-    /// Since its start it has yet to load its snapshot, or to apply what was committed before: at least one entry.
+    /// Since its start it has yet to load its snapshot, or to apply what was committed before: at least one
+    /// entry.
     Starting,
     /// It takes itself for the leader, rightly or not.
     Leading,
@@ -42,7 +44,8 @@ pub enum NodeState {
     LogLength(u32),
     /// It is a member, and the leader has compacted entries that it lacks.
     NeedsSnapshot,
-    /// It is up and applies nothing: each entry that it applies interrupts the state. A health check that writes would fail.
+    /// It is up and applies nothing: each entry that it applies interrupts the state. A health check that
+    /// writes would fail.
     NoProgress,
     /// Its log lacks entries that it knew to be committed before a restart.
     LostEntries,

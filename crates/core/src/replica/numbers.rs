@@ -2,7 +2,8 @@
 
 use super::{Bytes, Effects};
 
-/// The numbers at the beginning of a message, 8 bytes each and little-endian, and the rest. `None` if it is too short.
+/// The numbers at the beginning of a message, 8 bytes each and little-endian, and the rest. `None` if it is
+/// too short.
 pub fn numbers<const N: usize>(payload: &[u8]) -> Option<([u64; N], &[u8])> {
     let (mut numbers, mut rest) = ([0; N], payload);
     for number in &mut numbers {

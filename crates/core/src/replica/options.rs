@@ -10,27 +10,28 @@ use std::num::NonZeroU32;
 pub struct Options {
     /// The interval between a leader's heartbeats.
     pub heartbeat: Duration,
-    /// The minimum and maximum election timeout (Raft paper, section 5.2: 150-300 ms). Each one is drawn uniformly.
+    /// The minimum and maximum election timeout (Raft paper, section 5.2: 150-300 ms). Each one is drawn
+    /// uniformly.
     pub election_timeout: (Duration, Duration),
     /// The maximum number of bytes of entries in one AppendEntries. A single entry always fits.
     pub max_batch_bytes: u32,
-    /// The number of bytes of applied entries after which a server takes a snapshot and cuts its log (Raft paper,
-    /// section 7). `None` for never.
+    /// The number of bytes of applied entries after which a server takes a snapshot and cuts its log (Raft
+    /// paper, section 7). `None` for never.
     pub snapshot_every: Option<NonZeroU32>,
     /// The maximum number of bytes of a snapshot in one message.
     pub snapshot_chunk: NonZeroU32,
     /// Whether a server asks if it would get votes before it becomes a candidate (thesis 9.6).
     pub pre_vote: bool,
-    /// Whether a leader steps down if it has not heard from a majority for twice the minimum election timeout (thesis
-    /// 6.2).
+    /// Whether a leader steps down if it has not heard from a majority for twice the minimum election timeout
+    /// (thesis 6.2).
     pub check_quorum: bool,
-    /// Whether a server ignores requests for votes if it has heard from a leader within the minimum election timeout
-    /// (thesis 4.2.3).
+    /// Whether a server ignores requests for votes if it has heard from a leader within the minimum election
+    /// timeout (thesis 4.2.3).
     pub sticky: bool,
     /// Whether a candidate requests votes while its own is still being written.
     pub eager_votes: bool,
-    /// Whether a leader announces commits at once, by messages without entries, instead of with its next entries or
-    /// heartbeat (Raft paper, section 5.3).
+    /// Whether a leader announces commits at once, by messages without entries, instead of with its next
+    /// entries or heartbeat (Raft paper, section 5.3).
     pub announce_commits: bool,
     /// Limits of the messages in flight.
     pub flow: Flow,
@@ -74,17 +75,18 @@ impl Options {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Quirks {
-    /// The minimum and maximum time after which a candidate or pre-candidate tries again; `None` for the election
-    /// timeout.
+    /// The minimum and maximum time after which a candidate or pre-candidate tries again; `None` for the
+    /// election timeout.
     pub candidate_timeout: Option<(Duration, Duration)>,
     /// Whether a leader commits only entries that are durable on its own disk.
     pub wait_for_own_disk: bool,
     /// Whether a leader sends entries again that a follower has acknowledged and then lost.
     pub resend_lost_entries: bool,
-    /// With `check_quorum`, how long a leader goes on without hearing from a majority; `None` for twice the minimum
-    /// election timeout.
+    /// With `check_quorum`, how long a leader goes on without hearing from a majority; `None` for twice the
+    /// minimum election timeout.
     pub quorum_timeout: Option<Duration>,
-    /// The number of bytes of entries before a snapshot that stay in the log; `None` for half of `snapshot_every`.
+    /// The number of bytes of entries before a snapshot that stay in the log; `None` for half of
+    /// `snapshot_every`.
     pub trailing_bytes: Option<u32>,
     /// Whether a leader makes a membership change even if the voters that answer would be no quorum.
     pub unchecked_changes: bool,
@@ -110,13 +112,16 @@ pub struct Quirks {
     pub keep_log_for_followers: bool,
     /// Whether a leader compacts entries that a follower will need after the snapshot that it is being sent.
     pub compact_during_transfers: bool,
-    /// How many snapshots a leader begins to send to one follower. If that needs another, it gets only heartbeats until the next leader.
+    /// How many snapshots a leader begins to send to one follower. If that needs another, it gets only
+    /// heartbeats until the next leader.
     pub max_snapshots_sent: Option<u32>,
-    /// How large a snapshot is for `bandwidth` and `SizeLimit`, and so how many chunks it has. This takes no memory.
+    /// How large a snapshot is for `bandwidth` and `SizeLimit`, and so how many chunks it has. This takes no
+    /// memory.
     pub snapshot_bytes: Option<u64>,
     /// Whether voters that are replaced stay as learners.
     pub demote_old_voters: bool,
-    /// Whether a leader refuses at once to promote a learner that has less than nine tenths of its log, instead of waiting for it.
+    /// Whether a leader refuses at once to promote a learner that has less than nine tenths of its log,
+    /// instead of waiting for it.
     pub refuse_early_promotion: bool,
     /// Whether this node never campaigns, and answers no reads.
     pub(crate) is_witness: bool,
@@ -140,16 +145,17 @@ pub struct StateCosts {
 /// Limits of the messages in flight. `None` means no limit.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Flow {
-    /// The maximum number of AppendEntries to one follower without a reply (thesis 10.2.2; `MaxInflightMsgs` in etcd's
-    /// raft). Beyond it the follower gets only heartbeats.
+    /// The maximum number of AppendEntries to one follower without a reply (thesis 10.2.2; `MaxInflightMsgs`
+    /// in etcd's raft). Beyond it the follower gets only heartbeats.
     pub max_inflight: Option<NonZeroU32>,
     /// The maximum number of bytes of entries in them; a single entry always fits (`MaxInflightBytes`).
     pub max_inflight_bytes: Option<NonZeroU32>,
-    /// The maximum number of bytes of commands that a leader has accepted but not committed. Beyond it the leader
-    /// answers [`Refusal::Busy`](super::Refusal::Busy). A single command always fits (`MaxUncommittedEntriesSize`).
+    /// The maximum number of bytes of commands that a leader has accepted but not committed. Beyond it the
+    /// leader answers [`Refusal::Busy`](super::Refusal::Busy). A single command always fits
+    /// (`MaxUncommittedEntriesSize`).
     pub max_uncommitted_bytes: Option<NonZeroU32>,
-    /// The maximum number of bytes of entries that a follower keeps although it lacks the entries before them (thesis
-    /// 10.2.2). With `None` it keeps no such entries, and the leader sends them again.
+    /// The maximum number of bytes of entries that a follower keeps although it lacks the entries before them
+    /// (thesis 10.2.2). With `None` it keeps no such entries, and the leader sends them again.
     pub max_early_bytes: Option<NonZeroU32>,
 }
 
@@ -160,19 +166,20 @@ pub struct Reads {
     pub by: ReadBy,
     /// Whether followers answer too. Otherwise they name the leader.
     pub at_followers: bool,
-    /// The maximum deviation of any server's clock from true time, in parts per million; below 1,000,000. Only leases
-    /// depend on it.
+    /// The maximum deviation of any server's clock from true time, in parts per million; below 1,000,000.
+    /// Only leases depend on it.
     pub max_drift_ppm: u32,
 }
 
 impl Reads {
-    /// Whether leases end in time if all clocks run within these deviations from true time, in parts per million.
+    /// Whether leases end in time if all clocks run within these deviations from true time, in parts per
+    /// million.
     ///
-    /// A server that has confirmed a leader votes for no other one until its own clock has advanced by the minimum
-    /// election timeout `T`. The leader relies on that for `T (1 - d) / (1 + d)` on its own clock, counted from when it
-    /// asked; `d` is the maximum drift (thesis 6.4.1). So its lease outlasts the promise only if the other clock runs
-    /// faster than its own by more than the factor `(1 + d) / (1 - d)`. Only the difference between two clocks counts:
-    /// one may be fast by more than `d` if no other is slow.
+    /// A server that has confirmed a leader votes for no other one until its own clock has advanced by the
+    /// minimum election timeout `T`. The leader relies on that for `T (1 - d) / (1 + d)` on its own clock,
+    /// counted from when it asked; `d` is the maximum drift (thesis 6.4.1). So its lease outlasts the promise
+    /// only if the other clock runs faster than its own by more than the factor `(1 + d) / (1 - d)`. Only the
+    /// difference between two clocks counts: one may be fast by more than `d` if no other is slow.
     pub fn leases_hold(&self, slowest_ppm: i64, fastest_ppm: i64) -> bool {
         const RIGHT: i64 = 1_000_000;
         // No clock stands still.
@@ -201,8 +208,8 @@ listed! {
     /// A planted bug: a known mistake of Raft implementations, built in on purpose and chosen at run time.
     #[derive(Clone, Copy, Debug, PartialEq, Eq)]
     pub enum Bug {
-        /// Replies are sent before what they promise is durable (section 5 of the Raft paper, "persistent state": updated
-        /// on stable storage before responding to RPCs).
+        /// Replies are sent before what they promise is durable (section 5 of the Raft paper, "persistent
+        /// state": updated on stable storage before responding to RPCs).
         AckBeforeFlush,
         /// The term is written to disk without the vote (figure 2, persistent state).
         VoteNotPersisted,
@@ -220,52 +227,55 @@ listed! {
         OldSnapshotAccepted,
         /// The log is cut before the snapshot that covers it is durable (7; thesis 5.1).
         TruncateBeforeSnapshotDurable,
-        /// A repeated command is executed again, whatever its session remembers (Raft thesis, section 6.3). This bug is in
-        /// the state machine, not in Raft.
+        /// A repeated command is executed again, whatever its session remembers (Raft thesis, section 6.3).
+        /// This bug is in the state machine, not in Raft.
         NoSessions,
-        /// A leader answers reads before an entry of its own term is committed, so it may not know of all commits (thesis
-        /// 6.4).
+        /// A leader answers reads before an entry of its own term is committed, so it may not know of all
+        /// commits (thesis 6.4).
         ReadWithoutOwnTermCommit,
         /// A leader answers reads without confirming that it still leads (6.4).
         LocalRead,
-        /// A lease lasts for the minimum election timeout on the leader's own clock, however fast other clocks run (6.4.1).
+        /// A lease lasts for the minimum election timeout on the leader's own clock, however fast other
+        /// clocks run (6.4.1).
         LeaseIgnoresDrift,
-        /// A follower accepts entries if it has an entry at the index before them, whatever its term (5.3, the consistency
-        /// check of AppendEntries).
+        /// A follower accepts entries if it has an entry at the index before them, whatever its term (5.3,
+        /// the consistency check of AppendEntries).
         PrevTermUnchecked,
-        /// A follower removes entries beyond those of a message although nothing conflicts (figure 2, AppendEntries 3).
+        /// A follower removes entries beyond those of a message although nothing conflicts (figure 2,
+        /// AppendEntries 3).
         TruncateAlways,
-        /// A follower commits as far as its leader has, including entries that may not be the leader's (figure 2,
-        /// AppendEntries 5).
+        /// A follower commits as far as its leader has, including entries that may not be the leader's
+        /// (figure 2, AppendEntries 5).
         CommitBeyondMatched,
         /// A leader counts its own entries towards a majority before they are durable (thesis 10.2.1).
         OwnEntryCountedUnflushed,
-        /// A leader's first command replaces uncommitted entries of earlier terms in its log (5.3, leader append-only).
+        /// A leader's first command replaces uncommitted entries of earlier terms in its log (5.3, leader
+        /// append-only).
         LeaderOverwrites,
         /// A server restarts its election timer also when it refuses a vote or pre-vote (5.2).
         TimerResetOnRefusal,
         /// A server draws its election timeout when it starts, and never again (5.2).
         TimeoutDrawnOnce,
-        /// A leader changes the members before it has committed an entry of its own term (thesis 4.1; the mistake found in
-        /// 2015).
+        /// A leader changes the members before it has committed an entry of its own term (thesis 4.1; the
+        /// mistake found in 2015).
         ChangeBeforeOwnCommit,
         /// Two voters are changed in one step, without a joint configuration (thesis 4.1, figure 4.3).
         TwoNodesInOneStep,
-        /// A leader whose entries are refused sends the same ones again (5.3 has it step back). Nothing is lost, but a
-        /// follower whose log differs from the leader's never gets anything more.
+        /// A leader whose entries are refused sends the same ones again (5.3 has it step back). Nothing is
+        /// lost, but a follower whose log differs from the leader's never gets anything more.
         NextIndexStuck,
         /// A host accepts any message, whatever its sender's role in the cluster. This bug is in the host.
         RoleUnchecked,
-        /// The circuit breaker for a leader's calls to a node also holds back heartbeats, so the leader never learns that
-        /// the node is back. This bug is in the host.
+        /// The circuit breaker for a leader's calls to a node also holds back heartbeats, so the leader never
+        /// learns that the node is back. This bug is in the host.
         BreakerShedsHeartbeats,
-        /// Timers and leases use the wall clock, which operators and daemons move forward and back, instead of a monotonic
-        /// one (thesis 6.4.1 requires bounded drift). This bug is in the host.
+        /// Timers and leases use the wall clock, which operators and daemons move forward and back, instead
+        /// of a monotonic one (thesis 6.4.1 requires bounded drift). This bug is in the host.
         TimersByWallClock,
         /// A receiver does not check the checksum of a message. This bug is in the host.
         ChecksumIgnored,
-        /// A client retries every millisecond, without growing intervals, limit of attempts, retry budget or circuit
-        /// breaker. This bug is in clients.
+        /// A client retries every millisecond, without growing intervals, limit of attempts, retry budget or
+        /// circuit breaker. This bug is in clients.
         RetryWithoutBackoff,
         /// With `eager_votes`, a candidate leads by the votes of others before its own term is durable.
         LeadsBeforeVoteDurable,

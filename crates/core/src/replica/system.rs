@@ -1,6 +1,7 @@
 //! The real systems that a cluster can be like, and what each does that no setting describes.
 //!
-//! The settings that they bring are in the language, `scenario/schema/systems`. `docs/systems.md` names the sources.
+//! The settings that they bring are in the language, `scenario/schema/systems`. `docs/systems.md` names the
+//! sources.
 
 use crate::time::Duration;
 
@@ -54,7 +55,8 @@ impl System {
         }
     }
 
-    /// Whether clients spread their operations over all voters, and a voter without a leader keeps them waiting.
+    /// Whether clients spread their operations over all voters, and a voter without a leader keeps them
+    /// waiting.
     pub(crate) const fn spreads_requests(self) -> bool {
         matches!(self, Self::Etcd)
     }

@@ -1,7 +1,7 @@
 //! Why a server does not vote for a candidate.
 //!
-//! The reason is recorded, but is not part of the digest: the server's answer already is. An implementation may report
-//! it or not.
+//! The reason is recorded, but is not part of the digest: the server's answer already is. An implementation
+//! may report it or not.
 
 use serde::Serialize;
 use std::fmt;

@@ -5,8 +5,8 @@ use crate::time::Duration;
 
 /// Delays that were counted in buckets, as Prometheus does.
 ///
-/// Within a bucket the number of longer delays falls as a power of the length, so a steep tail stays steep. A bucket that begins at 0 is
-/// filled evenly, and the last one evenly in the logarithm.
+/// Within a bucket the number of longer delays falls as a power of the length, so a steep tail stays steep. A
+/// bucket that begins at 0 is filled evenly, and the last one evenly in the logarithm.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Histogram {
     /// Upper bounds, each with the number of delays between the bound before it and itself.
@@ -23,8 +23,8 @@ struct Slope {
 }
 
 impl Histogram {
-    /// A histogram of upper bounds, each with the number of delays since the bound before it. `None` unless the bounds are above 0 and
-    /// rise, and the counts add up to between 1 and 2^53.
+    /// A histogram of upper bounds, each with the number of delays since the bound before it. `None` unless
+    /// the bounds are above 0 and rise, and the counts add up to between 1 and 2^53.
     pub fn new(buckets: Vec<(Duration, u64)>) -> Option<Self> {
         let total = buckets.iter().try_fold(0_u64, |sum, (_, count)| sum.checked_add(*count))?;
         let rises =

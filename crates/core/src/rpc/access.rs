@@ -1,11 +1,13 @@
 //! Access rights: what a server in each role does with each function.
 //!
-//! The right is looked up after a message is decoded and before the replica sees it. Unknown senders are denied, and
-//! known ones that ask for something not meant for their kind. Membership is no reason to deny a message between nodes:
-//! a lagging voter has to hear from a leader that it does not know yet (Raft thesis, section 4.1).
+//! The right is looked up after a message is decoded and before the replica sees it. Unknown senders are
+//! denied, and known ones that ask for something not meant for their kind. Membership is no reason to deny a
+//! message between nodes: a lagging voter has to hear from a leader that it does not know yet (Raft thesis,
+//! section 4.1).
 //!
-//! The rights by role are a feature of Squall's own server. Other implementations get every message of a known sender,
-//! so that their own checks are tested: see [`Software::has_access_by_role`](crate::replica::Software::has_access_by_role).
+//! The rights by role are a feature of Squall's own server. Other implementations get every message of a
+//! known sender, so that their own checks are tested: see
+//! [`Software::has_access_by_role`](crate::replica::Software::has_access_by_role).
 
 use crate::ids::Address;
 use crate::replica::{Caller, Function, ReadBy, Reads, Role};
@@ -91,8 +93,8 @@ pub struct Known {
 }
 
 impl Known {
-    /// Why to deny a message, if its sender is not known. It names `cluster` and `says` in its header, and came over
-    /// the link from `link`.
+    /// Why to deny a message, if its sender is not known. It names `cluster` and `says` in its header, and
+    /// came over the link from `link`.
     #[inline(always)]
     pub fn denies(&self, cluster: u64, says: Address, link: Address) -> Option<Denial> {
         if cluster != self.cluster {
@@ -168,8 +170,8 @@ mod tests {
     use super::*;
     use crate::ids::{ClientId, NodeId};
 
-    /// The table written by hand, in another order of roles: leader, follower, candidate, pre-candidate. The letters
-    /// stand for allow, redirect, stale and deny.
+    /// The table written by hand, in another order of roles: leader, follower, candidate, pre-candidate. The
+    /// letters stand for allow, redirect, stale and deny.
     const BY_HAND: [(&str, &str, &str); 25] = [
         ("RequestVote", "node", "AAAA"),
         ("RequestVoteReply", "node", "SSAS"),

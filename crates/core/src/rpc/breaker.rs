@@ -8,10 +8,11 @@
 //!      └────────────────────────────── as many probes as asked for succeeded ─────────────┘
 //! ```
 //!
-//! It uses no randomness. Call ids rise, so calls made before the end of the cool-down can be told from probes.
+//! It uses no randomness. Call ids rise, so calls made before the end of the cool-down can be told from
+//! probes.
 //!
-//! The result of a probe may never arrive, because the operation has ended. So a half-open breaker allows the same
-//! number of probes again after another cool-down.
+//! The result of a probe may never arrive, because the operation has ended. So a half-open breaker allows the
+//! same number of probes again after another cool-down.
 
 use crate::ids::CallId;
 use crate::rng::Rate;
@@ -36,7 +37,8 @@ pub type Change = (BreakerState, BreakerState);
 
 /// The breaker of the calls to one peer.
 ///
-/// - While it is closed, `failed` has a bit for each of the last `window` calls, which is 1 if the call failed.
+/// - While it is closed, `failed` has a bit for each of the last `window` calls, which is 1 if the call
+///   failed.
 /// - While it is half-open, only calls from `first_probe` on count.
 #[derive(Clone, Debug, Default)]
 pub struct Breaker {
@@ -81,8 +83,8 @@ impl Breaker {
         matches!(self.state, State::Open { until } if now < until)
     }
 
-    /// Whether this call may be made now, because the breaker is closed or the call is a probe. Also returns the change
-    /// of state, if any.
+    /// Whether this call may be made now, because the breaker is closed or the call is a probe. Also returns
+    /// the change of state, if any.
     pub fn may_probe(&mut self, call: CallId, limits: &Limits, now: Time) -> (bool, Option<Change>) {
         let round = |first_probe, succeeded| State::HalfOpen {
             first_probe,

@@ -1,8 +1,8 @@
 //! Open calls between nodes.
 //!
-//! The host gives each request a call id, which the reply repeats. A call without an answer at its deadline has failed.
-//! That is noticed with the next message to or from the peer, so that calls need no events. A late reply still reaches
-//! the replica, because Raft has to tolerate late messages.
+//! The host gives each request a call id, which the reply repeats. A call without an answer at its deadline
+//! has failed. That is noticed with the next message to or from the peer, so that calls need no events. A
+//! late reply still reaches the replica, because Raft has to tolerate late messages.
 
 use crate::ids::{CallId, RecordId};
 use crate::time::Time;
@@ -93,7 +93,8 @@ impl Calls {
         self.open.front().is_some_and(|oldest| oldest.deadline < now)
     }
 
-    /// Removes the oldest call if its deadline has passed. Returns its id, kind and the record of its request.
+    /// Removes the oldest call if its deadline has passed. Returns its id, kind and the record of its
+    /// request.
     pub fn expired(&mut self, now: Time) -> Option<(CallId, u8, RecordId)> {
         let oldest = self.open.pop_front_if(|oldest| oldest.deadline < now)?;
         Some((oldest.call, oldest.kind, oldest.sent))

@@ -4,8 +4,8 @@
 //! magic u16 | version u8 | kind u8 | length u32 | cluster u64 | from u32 | to u32 | call u64 | payload | tag
 //! ```
 //!
-//! Little-endian. The tag covers everything before it. Its length depends on the cluster's [`Integrity`], on which all
-//! nodes agree; the frame itself does not say, because it could lie.
+//! Little-endian. The tag covers everything before it. Its length depends on the cluster's [`Integrity`], on
+//! which all nodes agree; the frame itself does not say, because it could lie.
 
 use super::integrity::Integrity;
 use crate::ids::{Address, CallId};
@@ -79,8 +79,8 @@ pub fn seal(integrity: &Integrity, frame: &mut [u8]) {
     integrity.seal(covered, tag);
 }
 
-/// Decodes a frame without allocating. Accepts any bytes. The tag of an `intact` frame, which nothing has changed on
-/// its way, is checked in debug builds only.
+/// Decodes a frame without allocating. Accepts any bytes. The tag of an `intact` frame, which nothing has
+/// changed on its way, is checked in debug builds only.
 ///
 /// # Errors
 /// The first thing wrong with it: first its integrity, then its format.

@@ -2,8 +2,8 @@
 //!
 //! - Unchecked: no tag.
 //! - CRC-32C: 4 bytes. It finds random changes, except for one in 2^32. Anybody can compute it.
-//! - Keyed: the first 16 bytes of an HMAC-SHA-256 with a key derived from the cluster's secret. Without the secret a
-//!   forged message passes with a probability of 2^-128.
+//! - Keyed: the first 16 bytes of an HMAC-SHA-256 with a key derived from the cluster's secret. Without the
+//!   secret a forged message passes with a probability of 2^-128.
 
 use hmac_sha256::HMAC;
 

@@ -1,5 +1,5 @@
-//! Remote procedure calls: encoded messages, requests and replies of clients, access rights, calls with deadlines, and
-//! circuit breakers.
+//! Remote procedure calls: encoded messages, requests and replies of clients, access rights, calls with
+//! deadlines, and circuit breakers.
 
 pub mod access;
 pub mod breaker;

@@ -1,11 +1,11 @@
 //! Requests of clients to the key-value store, and its replies.
 //!
-//! The payload of a request is also the command in the log, without another encoding: `operation u8 | key u32 |
-//! has_expected u8 | expected u64 | value`. A value begins with 8 bytes that make it unique in the run, and is padded
-//! to the length that the scenario asks for.
+//! The payload of a request is also the command in the log, without another encoding: `operation u8 | key
+//! u32 | has_expected u8 | expected u64 | value`. A value begins with 8 bytes that make it unique in the run,
+//! and is padded to the length that the scenario asks for.
 //!
-//! With sessions (Raft thesis, section 6.3) a client first registers with `3 u8`. Its operations then have a prefix:
-//! `4 u8 | session u64 | serial u64 | awaited u64 | operation`.
+//! With sessions (Raft thesis, section 6.3) a client first registers with `3 u8`. Its operations then have a
+//! prefix: `4 u8 | session u64 | serial u64 | awaited u64 | operation`.
 
 use crate::ids::{CommandId, Index, NodeId, Serial, SessionId};
 use crate::trace::{Operation, Outcome};
@@ -109,7 +109,8 @@ fn append_operation(operation: Operation, value_bytes: usize, buffer: &mut Vec<u
     }
 }
 
-/// Decodes an operation and the whole value that it writes, without allocating. `None` if the bytes are invalid.
+/// Decodes an operation and the whole value that it writes, without allocating. `None` if the bytes are
+/// invalid.
 #[inline]
 pub fn decode_operation(bytes: &[u8]) -> Option<(Operation, &[u8])> {
     let (head, value) = bytes.split_first_chunk::<HEADER>()?;
@@ -145,11 +146,13 @@ pub enum Reply {
         /// The leader, if this node knows one.
         hint: Option<NodeId>,
     },
-    /// This node does not know whether the operation had an effect: its entry was replaced, or its answer is deleted.
+    /// This node does not know whether the operation had an effect: its entry was replaced, or its answer is
+    /// deleted.
     Unknown,
     /// A session was opened.
     Registered(SessionId),
-    /// The session does not exist. The operation is not executed, but may have been before the session was dropped.
+    /// The session does not exist. The operation is not executed, but may have been before the session was
+    /// dropped.
     NoSession,
     /// This node leads, but accepts no requests at the moment. The operation had and will have no effect.
     Busy,

@@ -1,13 +1,14 @@
 //! Requests of other nodes without an answer yet.
 //!
-//! If a replica answers in the step that handles the request, the host knows which call the answer belongs to. If it
-//! answers later, for example after a write, only the order tells.
+//! If a replica answers in the step that handles the request, the host knows which call the answer belongs
+//! to. If it answers later, for example after a write, only the order tells.
 
 use crate::ids::{CallId, NodeId, WriteId};
 use crate::replica::{Function, Traffic};
 use std::collections::VecDeque;
 
-/// Maximum number of requests kept. Some never get an answer, such as those of candidates that a server ignores.
+/// Maximum number of requests kept. Some never get an answer, such as those of candidates that a server
+/// ignores.
 const MOST: usize = 1 << 10;
 
 /// The requests without an answer, in order of arrival.
@@ -42,10 +43,10 @@ impl Owed {
         self.0.push_back(request);
     }
 
-    /// Removes the requests that an answer to this node belongs to: the oldest that fits and, for the last answer of a
-    /// step, all others whose writes are durable, because one answer may stand for several. `answers` is the number of
-    /// such answers left in the step, including this one. Returns the latest of these calls, and whether there are
-    /// others.
+    /// Removes the requests that an answer to this node belongs to: the oldest that fits and, for the last
+    /// answer of a step, all others whose writes are durable, because one answer may stand for several.
+    /// `answers` is the number of such answers left in the step, including this one. Returns the latest of
+    /// these calls, and whether there are others.
     pub fn settle(
         &mut self,
         to: NodeId,
@@ -69,7 +70,8 @@ impl Owed {
     }
 }
 
-/// Whether a message with one function may answer a request with another. A message without a function may answer any.
+/// Whether a message with one function may answer a request with another. A message without a function may
+/// answer any.
 pub fn is_answer(answer: Option<Function>, request: Option<Function>) -> bool {
     let subject = |function: Function| match function.traffic() {
         Some(Traffic::Entries | Traffic::Heartbeats | Traffic::Snapshots) => Some(Traffic::Answers),

@@ -114,7 +114,8 @@ pub enum Body {
         /// Whether it is over for good. Flapping links are cut again.
         last: bool,
     },
-    /// A fault was skipped because its milestone or its target never came. It has a cause only if the milestone came.
+    /// A fault was skipped because its milestone or its target never came. It has a cause only if the
+    /// milestone came.
     FaultSkipped {
         /// Its place in the plan.
         source: FaultSource,
@@ -123,8 +124,8 @@ pub enum Body {
     },
     /// There are no more faults from now on.
     Settled,
-    /// There are no more faults within this core: on these nodes and the links among them. Elsewhere they last for
-    /// good.
+    /// There are no more faults within this core: on these nodes and the links among them. Elsewhere they
+    /// last for good.
     SettledFor {
         /// The core.
         nodes: NodeSet,
@@ -468,7 +469,8 @@ pub enum Body {
         /// The session that was dropped for it, which was unused for longest.
         dropped: Option<SessionId>,
     },
-    /// The command of the last applied entry was executed. Recorded only if clients may send operations twice.
+    /// The command of the last applied entry was executed. Recorded only if clients may send operations
+    /// twice.
     Executed {
         /// The entry's index.
         index: Index,
@@ -477,8 +479,8 @@ pub enum Body {
         /// Its number in the session, if it has one.
         command: Option<CommandId>,
     },
-    /// The command of the last applied entry had been executed before. It was answered from the session, without
-    /// effect.
+    /// The command of the last applied entry had been executed before. It was answered from the session,
+    /// without effect.
     Repeated {
         /// The entry's index.
         index: Index,
@@ -528,8 +530,8 @@ pub enum Body {
         /// The step.
         step: TransferStep,
     },
-    /// The membership in force for a node changed. Up to three records describe it: learners and outgoing voters, if
-    /// there are any, and last the voters, with which it takes effect.
+    /// The membership in force for a node changed. Up to three records describe it: learners and outgoing
+    /// voters, if there are any, and last the voters, with which it takes effect.
     Membership {
         /// The part of the members.
         part: MembersPart,
@@ -550,8 +552,9 @@ pub enum Body {
         /// The size of all that it has synced.
         bytes: u32,
     },
-    /// The members that an entry or a snapshot names, in parts like `Membership`. These records follow `Appended`, and come
-    /// before `SnapshotWritten` unless that has the initial members. Not part of the digest.
+    /// The members that an entry or a snapshot names, in parts like `Membership`. These records follow
+    /// `Appended`, and come before `SnapshotWritten` unless that has the initial members. Not part of the
+    /// digest.
     MembersWritten {
         /// The part of the members.
         part: MembersPart,

@@ -1,8 +1,8 @@
 //! The digest of a run, and the chained hashes of its logs.
 //!
-//! Both fold words by a 64x64 to 128-bit multiplication and add the old state after the product, so that a zero factor
-//! can't erase it. The result is the same on every platform. Any change here changes all digests. They tell runs apart,
-//! but are no cryptographic hashes.
+//! Both fold words by a 64x64 to 128-bit multiplication and add the old state after the product, so that a
+//! zero factor can't erase it. The result is the same on every platform. Any change here changes all digests.
+//! They tell runs apart, but are no cryptographic hashes.
 
 use crate::ids::Term;
 use serde::Serialize;
@@ -28,8 +28,8 @@ impl Default for Digest {
 }
 
 impl Digest {
-    /// Folds in words, in pairs. A missing last word counts as 0, so the first word has to determine the number of
-    /// words.
+    /// Folds in words, in pairs. A missing last word counts as 0, so the first word has to determine the
+    /// number of words.
     #[inline(always)]
     pub fn fold(&mut self, words: &[u64]) {
         for pair in words.chunks(2) {
@@ -66,8 +66,8 @@ pub fn content(bytes: &[u8]) -> u64 {
     xxh3_64(bytes)
 }
 
-/// The chained hash of a log that ends with this entry: `H(i) = h(H(i-1), term, data)`. Logs with equal hashes have
-/// equal entries.
+/// The chained hash of a log that ends with this entry: `H(i) = h(H(i-1), term, data)`. Logs with equal
+/// hashes have equal entries.
 #[inline]
 pub fn chain(previous: u64, term: Term, data: &[u8]) -> u64 {
     chain_content(previous, term, content(data))

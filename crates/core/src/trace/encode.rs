@@ -34,9 +34,9 @@ impl Words {
         self.and(a).and(b).and(c).and(d)
     }
 
-    /// The words, and how many there are; `None` if the record is not part of the digest. A fault's number and place in
-    /// the plan are left out, so that a random fault and the same one in a script give the same digest. Where this is
-    /// inlined, only the code for one kind of record is left.
+    /// The words, and how many there are; `None` if the record is not part of the digest. A fault's number
+    /// and place in the plan are left out, so that a random fault and the same one in a script give the same
+    /// digest. Where this is inlined, only the code for one kind of record is left.
     #[inline(always)]
     #[expect(clippy::too_many_lines, reason = "one flat match over all bodies")]
     pub(super) fn encode(body: &Body) -> Option<([u64; 6], usize)> {

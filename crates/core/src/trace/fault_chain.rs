@@ -1,7 +1,8 @@
 //! The shortest chain of records from a fault to a given record.
 //!
-//! Causes alone seldom lead to a fault: a node that lost its vote in a crash answers a request that no fault caused. So
-//! some records have another link, to an earlier record that they build upon. docs/causes.md lists these links.
+//! Causes alone seldom lead to a fault: a node that lost its vote in a crash answers a request that no fault
+//! caused. So some records have another link, to an earlier record that they build upon. docs/causes.md lists
+//! these links.
 
 #[cfg(test)]
 mod tests;
@@ -63,12 +64,14 @@ struct Past {
     leaders: IdMap<Address, NodeId>,
     terms: IdMap<Address, Term>,
     logs: IdMap<Address, Log>,
-    /// The record that removed an entry from a log, by the entry's index and the chained hash of the log up to it.
+    /// The record that removed an entry from a log, by the entry's index and the chained hash of the log up
+    /// to it.
     dropped: IdMap<(Index, u64), RecordId>,
     granted: IdMap<(Address, Term), Vec<RecordId>>,
     /// The beginning of each operation, and its key.
     invoked: IdMap<OperationId, (RecordId, u32)>,
-    /// The answers for each key: the entry that had written the previous value, and whether the operation wrote.
+    /// The answers for each key: the entry that had written the previous value, and whether the operation
+    /// wrote.
     returned: IdMap<u32, Vec<(RecordId, Index, bool)>>,
     firsts: Firsts,
 }
@@ -113,8 +116,8 @@ pub struct Chain {
     pub built_upon: BTreeMap<RecordId, RecordId>,
     /// The fault, if one was involved. It may lead to the record that the target contradicts.
     pub fault: Option<RecordId>,
-    /// Whether records connect the fault with the target or with the record that it contradicts. If not, it is only the
-    /// last fault that hit one of the nodes.
+    /// Whether records connect the fault with the target or with the record that it contradicts. If not, it
+    /// is only the last fault that hit one of the nodes.
     pub linked: bool,
 }
 
@@ -131,7 +134,8 @@ impl Trail {
         }
     }
 
-    /// What records build upon beside their causes: pairs of a record and an earlier one, ordered by the first.
+    /// What records build upon beside their causes: pairs of a record and an earlier one, ordered by the
+    /// first.
     pub fn links(&self) -> &[(RecordId, RecordId)] {
         &self.links
     }
@@ -353,8 +357,8 @@ impl Trail {
         (known != fate).then_some(first)
     }
 
-    /// The first answer before this operation began that shows a later write of the key than the one found: a stale
-    /// read.
+    /// The first answer before this operation began that shows a later write of the key than the one found: a
+    /// stale read.
     fn missed(&self, (invoked, key): (RecordId, u32), found: Index) -> Option<RecordId> {
         let earlier = self.past.returned.get(&key)?.iter().take_while(|(returned, ..)| *returned < invoked);
         let later =

@@ -4,8 +4,8 @@ use super::{Body, Observer, Record, Story};
 use crate::ids::Address;
 use crate::replica::Software;
 
-/// A filter for records. A record has to meet one condition of each sort: two nodes are alternatives, but a node and a
-/// kind both have to match.
+/// A filter for records. A record has to meet one condition of each sort: two nodes are alternatives, but a
+/// node and a kind both have to match.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Focus {
     /// The conditions.

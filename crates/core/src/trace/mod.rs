@@ -1,8 +1,8 @@
 //! The trace of a run: records with their causes, shown to an observer and folded into the digest.
 //!
-//! The trace keeps no records. Checkers, metrics and files observe them as they are made; the digest does not depend on
-//! the observer. An observer can end the run ([`Observer::is_done`]), for example at the first violation. The crate
-//! `squall-traces` writes traces to files.
+//! The trace keeps no records. Checkers, metrics and files observe them as they are made; the digest does not
+//! depend on the observer. An observer can end the run ([`Observer::is_done`]), for example at the first
+//! violation. The crate `squall-traces` writes traces to files.
 
 mod body;
 mod cause_chain;
@@ -46,7 +46,8 @@ pub trait Observer {
     /// Takes the next record.
     fn observe(&mut self, record: &Record);
 
-    /// A replica has made a message. Its records follow; they have the [hash](digest::content) of this payload.
+    /// A replica has made a message. Its records follow; they have the [hash](digest::content) of this
+    /// payload.
     #[inline(always)]
     fn payload(&mut self, _software: &dyn Software, _kind: u8, _payload: &[u8]) {}
 
@@ -106,9 +107,9 @@ impl<O: Observer + ?Sized> Observer for &mut O {
 
 /// Makes records: gives them ids and causes, folds them into the digest and shows them to the observer.
 ///
-/// For speed, the few kinds of records that nearly every message causes are made *in place*: the code is inlined, and
-/// only what concerns their kind is left. That works only if observers pass copies to functions that are not inlined
-/// ([`Record::apart`]). All other records share one copy of the code.
+/// For speed, the few kinds of records that nearly every message causes are made *in place*: the code is
+/// inlined, and only what concerns their kind is left. That works only if observers pass copies to functions
+/// that are not inlined ([`Record::apart`]). All other records share one copy of the code.
 pub struct Trace<O> {
     observer: O,
     digest: Digest,

@@ -215,8 +215,8 @@ pub enum FaultSource {
 }
 
 impl FaultSource {
-    /// Why a fault from this source is skipped. A scripted fault waits for its milestone and target, one of a storm
-    /// does not.
+    /// Why a fault from this source is skipped. A scripted fault waits for its milestone and target, one of a
+    /// storm does not.
     pub const fn why_skipped(self) -> &'static str {
         match self {
             Self::Fault(_) => "what it waited for never came",

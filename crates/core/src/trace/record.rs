@@ -1,7 +1,7 @@
 //! Records: everything that happens in a run, each with its cause.
 //!
-//! Checkers, metrics and reports see nothing but records. So these have to contain everything that matters, and nothing
-//! that depends on the machine.
+//! Checkers, metrics and reports see nothing but records. So these have to contain everything that matters,
+//! and nothing that depends on the machine.
 
 use super::encode::Words;
 use super::{Body, Digest};
@@ -26,7 +26,8 @@ pub const FORWARDED_REPLY: u8 = 131;
 pub struct Record {
     /// Its number.
     pub id: RecordId,
-    /// The record that caused it. `None` for the start, the plan's faults, arrivals of an open loop, and the end.
+    /// The record that caused it. `None` for the start, the plan's faults, arrivals of an open loop, and the
+    /// end.
     pub cause: Option<RecordId>,
     /// The time.
     #[serde(rename = "time_ns")]
@@ -39,9 +40,9 @@ pub struct Record {
 }
 
 impl Record {
-    /// Copies the record, for functions that are not inlined. If a record is only copied and never borrowed, its fields
-    /// can stay in registers where it is made (see [`Trace`](super::Trace)). The black box keeps the compiler from
-    /// borrowing it after all.
+    /// Copies the record, for functions that are not inlined. If a record is only copied and never borrowed,
+    /// its fields can stay in registers where it is made (see [`Trace`](super::Trace)). The black box keeps
+    /// the compiler from borrowing it after all.
     #[inline(always)]
     pub fn apart(&self) -> Self {
         std::hint::black_box(*self)
@@ -79,8 +80,8 @@ impl Record {
         }
     }
 
-    /// Adds time, node and body to a digest. Some kinds of records are left out: skipped faults, because a plan
-    /// without them gives the same run, and those that follow from the other records.
+    /// Adds time, node and body to a digest. Some kinds of records are left out: skipped faults, because a
+    /// plan without them gives the same run, and those that follow from the other records.
     #[inline(always)]
     pub fn fold_into(&self, digest: &mut Digest) {
         if let Some((words, count)) = Words::encode(&self.body) {

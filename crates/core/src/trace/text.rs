@@ -12,7 +12,8 @@ use crate::time::Duration;
 use std::fmt;
 
 impl fmt::Display for Record {
-    /// One line like `#17 <- #12  1.204ms  n3  sent kind 3 to n1`. [`Record::line`] can name the kinds of messages.
+    /// One line like `#17 <- #12  1.204ms  n3  sent kind 3 to n1`. [`Record::line`] can name the kinds of
+    /// messages.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.line(&|kind| format!("kind {kind}")))
     }

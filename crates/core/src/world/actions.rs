@@ -38,7 +38,8 @@ impl<O: Observer> World<'_, O> {
         self.report(Channel::Link(from, to), Impact::Blocked, Origin::Fault(self.faults.latest()));
     }
 
-    /// Undoes an action on these links. If it affects all links of clients, also on those to the nodes `served`.
+    /// Undoes an action on these links. If it affects all links of clients, also on those to the nodes
+    /// `served`.
     pub(super) fn mend_links(&mut self, links: &Links, action: &Action, served: NodeSet) {
         for (from, to) in self.affected_links(links, action, served) {
             if let Some((_, fault)) = action.on_frames() {
@@ -77,8 +78,9 @@ impl<O: Observer> World<'_, O> {
         others.map(|other| if incoming { (other, node) } else { (node, other) }).collect()
     }
 
-    /// These links between nodes, and the links of clients that the action affects: if it loses or delays messages,
-    /// those of the clients beside their ends; if it corrupts those of all clients, their links with the nodes `served`.
+    /// These links between nodes, and the links of clients that the action affects: if it loses or delays
+    /// messages, those of the clients beside their ends; if it corrupts those of all clients, their links
+    /// with the nodes `served`.
     fn affected_links(&self, links: &Links, action: &Action, served: NodeSet) -> Vec<(Address, Address)> {
         let mut all: Vec<_> = links.iter().map(|&(from, to)| (from.into(), to.into())).collect();
         if matches!(action.on_frames(), None | Some((_, FrameFault::Lose(_) | FrameFault::Delay(_)))) {
@@ -211,8 +213,8 @@ impl<O: Observer> World<'_, O> {
         self.with_host(node.slot(), |host, setup, wire| host.put_clock(by_ns, setup, wire));
     }
 
-    /// Ends one fault that fills a disk. A node that stopped for lack of room boots, unless a crash still holds it
-    /// down.
+    /// Ends one fault that fills a disk. A node that stopped for lack of room boots, unless a crash still
+    /// holds it down.
     fn make_room_on_disk(&mut self, node: NodeId) {
         let host = &mut self.hosts[node.slot()];
         host.disk_mut().fill(false);

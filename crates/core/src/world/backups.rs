@@ -1,4 +1,5 @@
-//! Nodes that come back with less than they had promised: a shorter log, an old disk, another's, or an empty one.
+//! Nodes that come back with less than they had promised: a shorter log, an old disk, another's, or an empty
+//! one.
 
 use super::World;
 use super::fault_schedule::Step;

@@ -1,7 +1,7 @@
 //! Faults and proposals by hand, for code that runs a world step by step instead of writing a plan.
 //!
-//! Their records have no cause. They add up with the faults of the plan: a link is whole, and a node up, once nothing
-//! holds it any more.
+//! Their records have no cause. They add up with the faults of the plan: a link is whole, and a node up, once
+//! nothing holds it any more.
 
 use super::World;
 use crate::ids::NodeId;
@@ -13,8 +13,8 @@ impl<O: Observer> World<'_, O> {
         self.trace.observer()
     }
 
-    /// Proposes a command to this node, without a client. Returns false if its process is down or paused. A node that
-    /// does not lead refuses, which is recorded.
+    /// Proposes a command to this node, without a client. Returns false if its process is down or paused. A
+    /// node that does not lead refuses, which is recorded.
     pub fn propose_to(&mut self, node: NodeId, command: &[u8]) -> bool {
         if !self.hosts[node.slot()].is_running() {
             return false;
@@ -23,7 +23,8 @@ impl<O: Observer> World<'_, O> {
         true
     }
 
-    /// Cuts the link from one node to another. It loses all messages until it is healed as often as it was cut.
+    /// Cuts the link from one node to another. It loses all messages until it is healed as often as it was
+    /// cut.
     pub fn cut(&mut self, from: NodeId, to: NodeId) {
         let whole = self.network.cut(from.into(), to.into());
         let to = to.into();

@@ -1,7 +1,8 @@
-//! Counterfactuals: the same run with an obstacle removed from some moment on, to see whether that was the cause.
+//! Counterfactuals: the same run with an obstacle removed from some moment on, to see whether that was the
+//! cause.
 //!
-//! Nothing is drawn anew, so the run is the same up to that moment, to the last record. Removing the fault from the
-//! plan instead would also change everything that waits for it.
+//! Nothing is drawn anew, so the run is the same up to that moment, to the last record. Removing the fault
+//! from the plan instead would also change everything that waits for it.
 
 use super::World;
 use super::fault_schedule::Step;
@@ -29,7 +30,8 @@ pub struct Remedy {
     pub closed_breakers: bool,
     /// Stop all requests of clients.
     pub no_load: bool,
-    /// Have the electable node with the most up-to-date log campaign at once, and let no other election timeout end.
+    /// Have the electable node with the most up-to-date log campaign at once, and let no other election
+    /// timeout end.
     pub campaign: bool,
 }
 
@@ -53,8 +55,9 @@ impl<O: Observer> World<'_, O> {
         }
     }
 
-    /// Goes on as another run that could have followed from here: with the other luck of [`Self::change_luck`],
-    /// and with other faults of storms. No clock drifts for it, since that could break a lease.
+    /// Goes on as another run that could have followed from here: with the other luck of
+    /// [`Self::change_luck`], and with other faults of storms. No clock drifts for it, since that could break
+    /// a lease.
     pub fn branch(&mut self, number: u64) {
         let seed = self.reseed_all_but_hosts(number);
         self.hosts.iter_mut().for_each(|host| _ = host.reseed(seed));
@@ -94,9 +97,9 @@ impl<O: Observer> World<'_, O> {
         self.wakes_only_leaders |= remedy.campaign;
     }
 
-    /// Has a node campaign: of those that run and are linked to a running quorum, the one with the most up-to-date log.
-    /// As in a leadership transfer, voters do not refuse because they heard from a leader (Raft thesis, section 3.10).
-    /// Returns false if there is no such node.
+    /// Has a node campaign: of those that run and are linked to a running quorum, the one with the most
+    /// up-to-date log. As in a leadership transfer, voters do not refuse because they heard from a leader
+    /// (Raft thesis, section 3.10). Returns false if there is no such node.
     pub fn have_the_best_campaign(&mut self) -> bool {
         let members = self.members();
         let able =

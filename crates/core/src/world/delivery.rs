@@ -1,5 +1,5 @@
-//! The way of a message: `route` hands it to the network, `arrive` finds the state of its link, `deliver` hands it to
-//! the receiver.
+//! The way of a message: `route` hands it to the network, `arrive` finds the state of its link, `deliver`
+//! hands it to the receiver.
 
 use super::{Event, World};
 use crate::ids::{Address, NodeId};
@@ -35,7 +35,8 @@ impl<O: Observer> World<'_, O> {
         self.out.clear();
     }
 
-    /// The length of a message for links and size limits. A chunk of a snapshot may stand for more bytes than it has.
+    /// The length of a message for links and size limits. A chunk of a snapshot may stand for more bytes than
+    /// it has.
     #[inline]
     pub(super) fn length(&self, slot: Slot) -> usize {
         let frame = self.frames.get(slot);
@@ -77,7 +78,8 @@ impl<O: Observer> World<'_, O> {
         self.trace.because(frame.from, frame.sent, body(frame.to, frame.kind));
     }
 
-    /// Lets a copy of a message arrive after `delay`, and records that as [`record_fate`](Self::record_fate) does.
+    /// Lets a copy of a message arrive after `delay`, and records that as [`record_fate`](Self::record_fate)
+    /// does.
     pub(super) fn send_copy(&mut self, slot: Slot, delay: Duration, body: fn(Address, u8) -> Body) {
         self.record_fate(slot, body);
         let copy = self.frames.duplicate(slot);

@@ -4,9 +4,9 @@ use crate::ids::NodeId;
 use crate::time::Time;
 use std::collections::BTreeSet;
 
-/// One step in the life of a fault. Steps of the same instant are taken in this order: first faults end, in the order
-/// in which they began; then scripted faults begin, in the order of the plan; then those of storms. So a storm's
-/// faults, written down as a script in the order in which they began, give the same run.
+/// One step in the life of a fault. Steps of the same instant are taken in this order: first faults end, in
+/// the order in which they began; then scripted faults begin, in the order of the plan; then those of storms.
+/// So a storm's faults, written down as a script in the order in which they began, give the same run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Step {
     /// The fault with this number ends.

@@ -162,8 +162,8 @@ impl Faults<'_> {
     }
 }
 
-/// Draws two words for each scripted fault. Its stream is named by what the fault is, not by its place, so removing
-/// another fault from the plan leaves it unchanged.
+/// Draws two words for each scripted fault. Its stream is named by what the fault is, not by its place, so
+/// removing another fault from the plan leaves it unchanged.
 fn scripted(faults: &[Fault], seed: u64) -> Vec<Scripted> {
     let mut names = SortedMap::new();
     let draw = |fault: &Fault| {
@@ -350,8 +350,8 @@ impl<'p, O: Observer> World<'p, O> {
         }
     }
 
-    /// The end of a fault that should last until `until`. If the run settles for all nodes, every fault ends at that time at the
-    /// latest. If it settles for a core, faults that are still active are handled then.
+    /// The end of a fault that should last until `until`. If the run settles for all nodes, every fault ends
+    /// at that time at the latest. If it settles for a core, faults that are still active are handled then.
     fn end_before_settling(&self, until: Option<Time>) -> Option<Time> {
         let Some(settle) = self.plan.settle else { return until };
         match settle.core {
@@ -407,8 +407,8 @@ impl<'p, O: Observer> World<'p, O> {
         }
     }
 
-    /// At the end of the run, skips the faults that still wait for a target or a milestone. One whose time has not come
-    /// is no skipped fault: the run was cut short.
+    /// At the end of the run, skips the faults that still wait for a target or a milestone. One whose time
+    /// has not come is no skipped fault: the run was cut short.
     pub(super) fn give_up_waiting(&mut self) {
         for place in 0..self.faults.scripted.len() {
             let is_ahead = self.faults.scripted[place].state == State::Ahead;
@@ -424,8 +424,8 @@ impl<'p, O: Observer> World<'p, O> {
         (0..self.faults.scripted.len()).for_each(|place| self.give_up(place as u32));
     }
 
-    /// Starts the waiting faults whose targets have appeared, one nanosecond after the event that brought these. A
-    /// fault scripted for that time then does the same.
+    /// Starts the waiting faults whose targets have appeared, one nanosecond after the event that brought
+    /// these. A fault scripted for that time then does the same.
     pub(super) fn start_waiting_faults(&mut self) {
         if self.faults.waiting == 0 {
             return;

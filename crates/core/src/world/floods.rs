@@ -1,8 +1,8 @@
 //! Floods: a Poisson process of client requests to each target, for whose answers nobody waits.
 //!
-//! The requests come from outside the simulated network, so no link delays or cuts them. To the host they are like
-//! requests of clients: they cost as much, the leader appends an entry for each, and other nodes redirect them. Each
-//! writes a value of its own to a key that no client uses. The answers are dropped.
+//! The requests come from outside the simulated network, so no link delays or cuts them. To the host they are
+//! like requests of clients: they cost as much, the leader appends an entry for each, and other nodes
+//! redirect them. Each writes a value of its own to a key that no client uses. The answers are dropped.
 
 use super::{CLUSTER, Event, World};
 use crate::collections::SortedMap;
@@ -55,8 +55,8 @@ impl Floods {
 }
 
 impl<O: Observer> World<'_, O> {
-    /// Begins to flood these nodes. Random streams are named by time and target, so removing another fault leaves them
-    /// unchanged.
+    /// Begins to flood these nodes. Random streams are named by time and target, so removing another fault
+    /// leaves them unchanged.
     pub(super) fn start_flood(&mut self, fault: u32, nodes: NodeSet, (mean, bytes): (Duration, u32)) {
         for node in nodes.iter() {
             let alike = |flow: &&Flow| flow.began == self.now && flow.node == node;

@@ -1,8 +1,8 @@
 //! A forger: someone outside the cluster who sends its nodes made-up messages.
 //!
-//! The forger knows the protocol, the cluster's term and the length of its logs, but not its secret. So it can seal
-//! messages with a checksum, but not with a key. When messages come and what they are is drawn from one stream for each
-//! node, whichever fault they belong to.
+//! The forger knows the protocol, the cluster's term and the length of its logs, but not its secret. So it
+//! can seal messages with a checksum, but not with a key. When messages come and what they are is drawn from
+//! one stream for each node, whichever fault they belong to.
 
 use super::fault_schedule::Step;
 use super::faults::Active;

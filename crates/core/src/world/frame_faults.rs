@@ -15,8 +15,8 @@ impl<O: Observer> World<'_, O> {
         self.frames.integrity = crate::rpc::Integrity::Weak;
     }
 
-    /// Sends a message that faults affect. Its duplicates are affected in the same way; replayed messages go out as
-    /// they were first sent.
+    /// Sends a message that faults affect. Its duplicates are affected in the same way; replayed messages go
+    /// out as they were first sent.
     #[cold]
     pub(super) fn send_with_faults(&mut self, slot: Slot, effects: &FaultEffects) {
         self.report_frame_faults(slot);

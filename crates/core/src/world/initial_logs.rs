@@ -1,10 +1,12 @@
 //! The logs that nodes start with.
 //!
-//! Entries from before the run are no-ops, and every node has seen their highest term. So nobody can be elected in a
-//! term of the past, and two logs with an entry of the same index and term are equal up to there.
+//! Entries from before the run are no-ops, and every node has seen their highest term. So nobody can be
+//! elected in a term of the past, and two logs with an entry of the same index and term are equal up to
+//! there.
 //!
-//! A spare node that waits to be added has an empty disk with the initial membership: it has promised nothing and
-//! answers. A wiped disk lacks even that; its node stays silent for good and can only come back under a new number.
+//! A spare node that waits to be added has an empty disk with the initial membership: it has promised nothing
+//! and answers. A wiped disk lacks even that; its node stays silent for good and can only come back under a
+//! new number.
 
 use crate::ids::{NodeId, Term};
 use crate::plan::{Logs, Plan};

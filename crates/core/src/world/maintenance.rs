@@ -1,5 +1,5 @@
-//! What operators do without a leader's consent: they choose whom to ask, change settings, stop nodes, and force a
-//! membership or a cluster id on them.
+//! What operators do without a leader's consent: they choose whom to ask, change settings, stop nodes, and
+//! force a membership or a cluster id on them.
 
 use super::World;
 use super::fault_schedule::Step;
@@ -19,8 +19,8 @@ const POLL: Duration = Duration::from_millis(1);
 const SHUTDOWN: Duration = Duration::from_millis(10);
 
 impl<O: Observer> World<'_, O> {
-    /// The node that is asked for membership changes and transfers: that of the latest `OperatorAt`, or the leader.
-    /// A node that forwards passes them on to its leader. `None` while they have to wait.
+    /// The node that is asked for membership changes and transfers: that of the latest `OperatorAt`, or the
+    /// leader. A node that forwards passes them on to its leader. `None` while they have to wait.
     pub(super) fn operator_endpoint(&self) -> Option<NodeId> {
         let chosen = self.faults.active.values().rfind(|fault| matches!(fault.action, Action::OperatorAt(_)));
         let asked = chosen.and_then(|fault| fault.affected_nodes().pop()).or_else(|| self.highest_leader());
@@ -46,7 +46,8 @@ impl<O: Observer> World<'_, O> {
         self.with_host(node.slot(), |host, _, wire| host.reconfigure(settings, wire.now));
     }
 
-    /// Gives these nodes a cluster id of their own. A rejected message has no effect, so their links count as cut.
+    /// Gives these nodes a cluster id of their own. A rejected message has no effect, so their links count as
+    /// cut.
     pub(super) fn change_cluster_id(&mut self, nodes: NodeSet, target: Target) {
         for node in nodes.iter() {
             self.faults.cluster_ids.push((node, target, nodes));
@@ -85,7 +86,8 @@ impl<O: Observer> World<'_, O> {
         }
     }
 
-    /// If this node leads: the voter with the best log, among those that it reaches and that are not `leaving`.
+    /// If this node leads: the voter with the best log, among those that it reaches and that are not
+    /// `leaving`.
     fn successor(&self, node: NodeId, leaving: NodeSet) -> Option<NodeId> {
         let leader = &self.hosts[node.slot()];
         let voters = leader.leads_in().and(leader.members())?.voters;
@@ -144,8 +146,8 @@ impl<O: Observer> World<'_, O> {
 
     /// Restarts these nodes as the only members.
     ///
-    /// Each appends an entry that says so. Their logs may differ, so each entry gets a term that no node has seen. A
-    /// better log gets a later term, and so remains the better one.
+    /// Each appends an entry that says so. Their logs may differ, so each entry gets a term that no node has
+    /// seen. A better log gets a later term, and so remains the better one.
     pub(super) fn force_voters(&mut self, voters: NodeSet) {
         let mut views: Vec<NodeView> = voters.iter().map(|node| self.hosts[node.slot()].view()).collect();
         views.sort_shared_by_key(|view| (view.last.1, view.last.0));

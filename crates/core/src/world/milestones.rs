@@ -1,6 +1,7 @@
 //! Milestones: events that a fault can wait for, instead of a time.
 //!
-//! They are recognised after each act of a host, from its status, its records and the messages that it has sent.
+//! They are recognised after each act of a host, from its status, its records and the messages that it has
+//! sent.
 
 use super::World;
 use crate::collections::SortedSet;

@@ -2,22 +2,23 @@
 //!
 //! How a run goes:
 //!
-//! 1. [`World::new`] makes a host for each node and a client for each client of the plan, boots the hosts at time 0
-//!    and schedules the plan's faults.
-//! 2. [`World::run_until`] takes the next event from the queue, moves time forward to it, and lets the host or client
-//!    concerned act.
-//! 3. A host steps its replica and carries out the effects. It leaves to the world what takes time: messages to send, a
-//!    flush, and the time at which it wants to be woken.
+//! 1. [`World::new`] makes a host for each node and a client for each client of the plan, boots the hosts at
+//!    time 0 and schedules the plan's faults.
+//! 2. [`World::run_until`] takes the next event from the queue, moves time forward to it, and lets the host
+//!    or client concerned act.
+//! 3. A host steps its replica and carries out the effects. It leaves to the world what takes time: messages
+//!    to send, a flush, and the time at which it wants to be woken.
 //! 4. The world turns these into events. The network decides when each message arrives, or that it is lost
 //!    (`delivery`).
-//! 5. Faults are events too (`faults`): they cut links, crash hosts and stall disks, and take that back when they end.
+//! 5. Faults are events too (`faults`): they cut links, crash hosts and stall disks, and take that back when
+//!    they end.
 //! 6. [`World::finish`] records the final state of each node and returns the digest of all records.
 //!
 //! Whoever wants to know what happens observes the records: the world knows no checker and no report.
 //!
-//! Events of the same instant are handled by class: first faults, then ends of flushes, delayed messages and finished
-//! services, arrivals, wakes, and last clients and floods. So a message that arrives at the instant of an election
-//! timeout is seen before it, and a fault affects everything else at its instant.
+//! Events of the same instant are handled by class: first faults, then ends of flushes, delayed messages and
+//! finished services, arrivals, wakes, and last clients and floods. So a message that arrives at the instant
+//! of an election timeout is seen before it, and a fault affects everything else at its instant.
 
 mod actions;
 mod backups;
@@ -152,14 +153,16 @@ pub struct End {
     pub events: u64,
     /// The time at which the run ended.
     pub time: Time,
-    /// Whether it was stopped because time no longer passed, or because it reached the plan's limit of events.
+    /// Whether it was stopped because time no longer passed, or because it reached the plan's limit of
+    /// events.
     pub livelock: bool,
     /// Number of messages left in the inbox of each node; empty if nodes have no inboxes.
     pub waiting: Vec<u64>,
 }
 
 impl<'p, O: Observer> World<'p, O> {
-    /// Delays one message by this much more than plan and seed say. The check of determinism tests itself with this.
+    /// Delays one message by this much more than plan and seed say. The check of determinism tests itself
+    /// with this.
     pub fn disturb(&mut self, delay: Duration) {
         self.disturbance = Some(delay);
     }
@@ -175,8 +178,8 @@ impl<'p, O: Observer> World<'p, O> {
         self.finish()
     }
 
-    /// Handles all events before `end`. Returns whether the run can go on: it stops for good when time no longer
-    /// passes, or when the observer is done.
+    /// Handles all events before `end`. Returns whether the run can go on: it stops for good when time no
+    /// longer passes, or when the observer is done.
     pub fn run_until(&mut self, end: Time) -> bool {
         while !self.livelock
             && !self.trace.observer().is_done()
@@ -264,9 +267,9 @@ impl<'p, O: Observer> World<'p, O> {
         }
     }
 
-    /// Schedules a wake at the host's deadline, unless one is pending at that time or before. If the deadline moves to
-    /// a later time, the pending wake stays and schedules the next one, so a heartbeat that resets a timeout costs no
-    /// event.
+    /// Schedules a wake at the host's deadline, unless one is pending at that time or before. If the deadline
+    /// moves to a later time, the pending wake stays and schedules the next one, so a heartbeat that resets a
+    /// timeout costs no event.
     #[inline(always)]
     fn arm(&mut self, slot: usize) {
         if !self.hosts[slot].is_armed() {

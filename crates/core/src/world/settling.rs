@@ -1,8 +1,9 @@
-//! How a run settles: from some time on there are no more faults, either for all nodes or within a core of them.
+//! How a run settles: from some time on there are no more faults, either for all nodes or within a core of
+//! them.
 //!
-//! A link is within the core if both its ends are, or if it joins a client and a node of the core. Faults within the
-//! core end. Outside of it everything stays for good as it is at that moment, whatever the plan says: a node that is
-//! down stays down, and a flapping link that is cut stays cut. No more faults begin.
+//! A link is within the core if both its ends are, or if it joins a client and a node of the core. Faults
+//! within the core end. Outside of it everything stays for good as it is at that moment, whatever the plan
+//! says: a node that is down stays down, and a flapping link that is cut stays cut. No more faults begin.
 
 use super::fault_schedule::Step;
 use super::faults::{Active, Bound};
@@ -34,8 +35,8 @@ impl<O: Observer> World<'_, O> {
         self.trace.event(self.now, Address::WORLD, None, Body::Settled);
     }
 
-    /// Draws a quorum of the members in force. Nodes whose disks are blank or beyond recovery are taken only if it
-    /// can't be reached without them.
+    /// Draws a quorum of the members in force. Nodes whose disks are blank or beyond recovery are taken only
+    /// if it can't be reached without them.
     fn draw_core(&self) -> NodeSet {
         let views: Vec<NodeView> = self.hosts.iter().map(Host::view).collect();
         let members = self.current_members(&views);
@@ -52,8 +53,8 @@ impl<O: Observer> World<'_, O> {
         core
     }
 
-    /// The members in force for the leader of the highest term. Without a leader, those of the node with the most
-    /// up-to-date log.
+    /// The members in force for the leader of the highest term. Without a leader, those of the node with the
+    /// most up-to-date log.
     fn current_members(&self, views: &[NodeView]) -> Members {
         let leader = self.highest_leader().and_then(|leader| self.hosts[leader.slot()].members());
         let best = || views.iter().filter(|view| !view.blank).max_by_key(|view| (view.last.1, view.last.0));
@@ -84,8 +85,8 @@ impl<O: Observer> World<'_, O> {
             .retain(|step| matches!(step, Step::Forge(fault, node) if stays(fault) && !core.contains(*node)));
     }
 
-    /// Undoes what a fault does within the core. Returns true, and does nothing, if it has no effect outside: then it
-    /// has to end as a whole.
+    /// Undoes what a fault does within the core. Returns true, and does nothing, if it has no effect outside:
+    /// then it has to end as a whole.
     fn restrict_to_outside(&mut self, fault: u32, core: NodeSet) -> bool {
         let Some(active) = self.faults.active.get_mut(&fault) else { return false };
         active.flap = None;

@@ -154,7 +154,8 @@ impl Facts {
 }
 
 impl<O: Observer> World<'_, O> {
-    /// Records the states that nodes have entered and left, and tells clients that discover members about them.
+    /// Records the states that nodes have entered and left, and tells clients that discover members about
+    /// them.
     #[cold]
     pub(super) fn update_states(&mut self) {
         let Some(mut states) = self.states.take() else { return };

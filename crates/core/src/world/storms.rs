@@ -1,10 +1,10 @@
 //! Faults that repeat: storms, whose times and targets are random, and flapping links.
 //!
-//! Random streams are named by what a storm is, not by its place, so removing one storm from the plan leaves the others
-//! unchanged.
+//! Random streams are named by what a storm is, not by its place, so removing one storm from the plan leaves
+//! the others unchanged.
 //!
-//! Flapping links are partitioned again and again, each time as a fault of its own. So causes and scripts need no
-//! special case for them. Reports show one row from the first cut to the last.
+//! Flapping links are partitioned again and again, each time as a fault of its own. So causes and scripts
+//! need no special case for them. Reports show one row from the first cut to the last.
 
 use super::World;
 use super::fault_schedule::Step;
@@ -18,8 +18,8 @@ use crate::rng::{Distribution, Expansion, Stream};
 use crate::time::Time;
 use crate::trace::{FaultSource, Observer};
 
-/// The random faults of one storm. Three words are drawn for each: the time before it, its length, its targets.
-/// With a trigger, one more decides how long further events are ignored.
+/// The random faults of one storm. Three words are drawn for each: the time before it, its length, its
+/// targets. With a trigger, one more decides how long further events are ignored.
 #[derive(Debug)]
 pub(super) struct StormFaults {
     stream: Stream,
@@ -81,7 +81,8 @@ pub(super) struct Flap<'p> {
     pub(super) words: Expansion,
     /// When the fault ends, if the plan says so.
     pub(super) until: Option<Time>,
-    /// The links are not cut again from this time on: `until`, or the settling or end of the run if that is earlier.
+    /// The links are not cut again from this time on: `until`, or the settling or end of the run if that is
+    /// earlier.
     pub(super) over: Time,
     /// When the links are cut next.
     pub(super) next: Time,
@@ -101,8 +102,8 @@ impl<'p, O: Observer> World<'p, O> {
         }
     }
 
-    /// Draws the faults of storms that have not begun anew, from the streams of another seed. Only an exponential
-    /// wait is drawn again, since the time that it has lasted says nothing about the rest.
+    /// Draws the faults of storms that have not begun anew, from the streams of another seed. Only an
+    /// exponential wait is drawn again, since the time that it has lasted says nothing about the rest.
     pub(super) fn redraw_storms(&mut self, seed: u64) {
         let plan = self.plan;
         if plan.settle.is_some_and(|settle| settle.from <= self.now) {

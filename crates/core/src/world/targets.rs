@@ -29,8 +29,9 @@ pub(super) enum Hit {
 }
 
 impl<O: Observer> World<'_, O> {
-    /// The node that [proposals](Self::propose) go to: the leader of the highest term, if it is not paused and is
-    /// linked both ways to a quorum of nodes that are up. Reports find the effective leader from records instead.
+    /// The node that [proposals](Self::propose) go to: the leader of the highest term, if it is not paused
+    /// and is linked both ways to a quorum of nodes that are up. Reports find the effective leader from
+    /// records instead.
     pub fn effective_leader(&self) -> Option<NodeId> {
         let leader = self.highest_leader()?;
         let linked = |other: &&Host| {
@@ -235,7 +236,8 @@ impl<O: Observer> Binder<'_, '_, O> {
         Some(links)
     }
 
-    /// The nodes of several lists of targets. `Rest` stands for the nodes that no list names, wherever it is written.
+    /// The nodes of several lists of targets. `Rest` stands for the nodes that no list names, wherever it is
+    /// written.
     fn lists(&mut self, lists: &[&[Target]]) -> Option<Vec<Vec<NodeId>>> {
         let is_rest = |target: &Target| *target == Target::Rest;
         let mut bound = Vec::new();
@@ -251,8 +253,8 @@ impl<O: Observer> Binder<'_, '_, O> {
         lists.iter().map(list).collect()
     }
 
-    /// The links between nodes of different groups. A node in no group is isolated; one in several belongs to the
-    /// first.
+    /// The links between nodes of different groups. A node in no group is isolated; one in several belongs to
+    /// the first.
     fn links_between(&mut self, groups: &[Vec<Target>]) -> Option<Links> {
         let groups: Vec<&[Target]> = groups.iter().map(Vec::as_slice).collect();
         let mut group_of: Vec<Option<usize>> = vec![None; self.world.hosts.len()];

@@ -1,12 +1,12 @@
 //! Names of the random streams from which faults and storms are drawn.
 //!
-//! A stream is named by what its faults do, so that a new storm in a profile does not change the others. Renaming a
-//! variant of `Action`, `Target`, `Traffic` or `Corruption` changes its draws.
+//! A stream is named by what its faults do, so that a new storm in a profile does not change the others.
+//! Renaming a variant of `Action`, `Target`, `Traffic` or `Corruption` changes its draws.
 
 use squall_core::plan::{Action, Edge, Hits, Shape, Target};
 
-/// The kind and the targets of an action. Other numbers, such as rates, are left out, so that changing them does not
-/// change when faults happen.
+/// The kind and the targets of an action. Other numbers, such as rates, are left out, so that changing them
+/// does not change when faults happen.
 pub(crate) fn label(action: &Action) -> String {
     let name = variant(action);
     let whom = match action.hits() {

@@ -1,5 +1,5 @@
-//! Random membership changes: nodes are added, promoted, removed and replaced. Impossible changes are drawn too, since
-//! leaders have to refuse them.
+//! Random membership changes: nodes are added, promoted, removed and replaced. Impossible changes are drawn
+//! too, since leaders have to refuse them.
 
 use super::plan::{draw_duration, draw_evenly, fault, rounded};
 use squall_core::ids::NodeId;
@@ -25,8 +25,8 @@ const CUTS: Between<Duration> = Between { least: Duration::from_millis(100), mos
 /// Minimum time between a change and the end of all faults.
 const SHORTEST: Duration = Duration::from_millis(1);
 
-/// Draws learners, spare nodes, the kind of changes (single or joint) and the changes themselves, in some runs. Draws
-/// nothing in the others.
+/// Draws learners, spare nodes, the kind of changes (single or joint) and the changes themselves, in some
+/// runs. Draws nothing in the others.
 pub(crate) fn draw(
     ranges: &ChangeRanges,
     sizes: &[(u32, u32)],
@@ -80,7 +80,8 @@ impl Episode<'_> {
             6..8 => self.push(start, Action::Replace { old: leaving, new: newcomer }, LATER.most),
             _ => return self.two_leaders(newcomer),
         }
-        // In half of the cases a partition lets only some nodes hear of the change: a bare majority, or any few.
+        // In half of the cases a partition lets only some nodes hear of the change: a bare majority, or any
+        // few.
         if does_cut % 2 == 0 {
             let at = self.later(start, draw_duration(cut, AT_ONCE));
             let some = if does_cut % 4 == 0 { self.followers_for_majority() } else { below(cut, 3) as u32 };
@@ -88,8 +89,8 @@ impl Episode<'_> {
         }
     }
 
-    /// Two leaders in a row each change the membership, and each reaches few other nodes. This found the bug in
-    /// single-server changes of 2015.
+    /// Two leaders in a row each change the membership, and each reaches few other nodes. This found the bug
+    /// in single-server changes of 2015.
     fn two_leaders(&mut self, newcomer: NodeId) {
         let [when, _, _, who, whom, later, _, cut, ..] = self.words;
         let election = 1 + below(when, 6);

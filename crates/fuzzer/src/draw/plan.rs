@@ -1,11 +1,13 @@
 //! Draws the plan of a random run from a profile and a seed.
 //!
-//! Each field has a random stream of its own, named by the field. So a new field in a profile, or one fault less,
-//! leaves all other draws as they are. The names are written out here, and tests/draws.txt has what they draw.
+//! Each field has a random stream of its own, named by the field. So a new field in a profile, or one fault
+//! less, leaves all other draws as they are. The names are written out here, and tests/draws.txt has what
+//! they draw.
 //!
-//! The default profile is a mixture: some bugs show only where few others would (equal timers, clusters of two, forged
-//! messages that are accepted), and a profile with all of that at once would find each of them less often. So a share
-//! of its runs is drawn from other profiles, which give the same run for the same seed.
+//! The default profile is a mixture: some bugs show only where few others would (equal timers, clusters of
+//! two, forged messages that are accepted), and a profile with all of that at once would find each of them
+//! less often. So a share of its runs is drawn from other profiles, which give the same run for the same
+//! seed.
 
 use super::labels::label;
 use super::{membership_changes, retries};
@@ -50,16 +52,18 @@ const LONGEST_MADE_LONGER: Duration = Duration::from_secs(60);
 /// Number of seeds from which [`always_left_out`] concludes what all runs have in common.
 const SAMPLE: u64 = 100;
 
-/// The plan of the random run with this seed, with what is expected of it after settling. The run lasts up to twice as
-/// long as the profile says if more can be expected then. What the profile's implementation does not support is [left
-/// out](left_out).
+/// The plan of the random run with this seed, with what is expected of it after settling. The run lasts up to
+/// twice as long as the profile says if more can be expected then. What the profile's implementation does not
+/// support is [left out](left_out).
 ///
-/// The plan expects only what fits into its length. A hunt also waits for a late recovery: `Hunter::plan` has its run.
+/// The plan expects only what fits into its length. A hunt also waits for a late recovery: `Hunter::plan` has
+/// its run.
 pub fn draw(profile: &Profile, seed: u64) -> Plan {
     complete(draw_everything(profile.implementation, profile, seed))
 }
 
-/// Fits a drawn plan to software that it does not name: removes what that lacks, and decides again what the run owes.
+/// Fits a drawn plan to software that it does not name: removes what that lacks, and decides again what the
+/// run owes.
 pub(crate) fn fit(mut plan: Plan, software: Option<adapters::SharedSoftware>) -> Plan {
     let Some(software) = software.filter(|it| !adapters::lacked(&plan, *it).is_empty()) else { return plan };
     adapters::remove_lacked(&mut plan, software);
@@ -104,8 +108,8 @@ pub(crate) fn unsupported(plan: &Plan) -> Vec<Unexpressed> {
     found
 }
 
-/// What is left out of every run of the profile, judged by the first hundred seeds. Such a profile misses part of its
-/// purpose.
+/// What is left out of every run of the profile, judged by the first hundred seeds. Such a profile misses
+/// part of its purpose.
 pub fn always_left_out(profile: &Profile) -> Vec<Unexpressed> {
     let all: Vec<Vec<Unexpressed>> = (0..SAMPLE).map(|seed| left_out(profile, seed)).collect();
     let is_always =
@@ -124,7 +128,8 @@ fn draw_everything(implementation: Implementation, profile: &Profile, seed: u64)
     }
 }
 
-/// The same from the profile's own ranges. `seed` is that of the run; each field is drawn from one of `seeds`.
+/// The same from the profile's own ranges. `seed` is that of the run; each field is drawn from one of
+/// `seeds`.
 pub(crate) fn draw_unmixed(
     implementation: Implementation,
     profile: &Profile,
@@ -216,8 +221,8 @@ impl Draws<'_> {
         uniform(&mut self.stream(field, 0), range)
     }
 
-    /// When the run settles, and for which nodes. Most runs that settle for a core get the switches that protect it
-    /// from other nodes, because next to nothing can be expected otherwise.
+    /// When the run settles, and for which nodes. Most runs that settle for a core get the switches that
+    /// protect it from other nodes, because next to nothing can be expected otherwise.
     fn settle(&self, profile: &Profile, raft: &mut Options) -> Settle {
         let [likely, protected] = self.words("core");
         if !profile.core.hits(likely) {
@@ -344,8 +349,8 @@ impl Draws<'_> {
         likely.then(|| self.number("drift", ranges.drift_ppm))
     }
 
-    /// Draws the drift of each clock. Half of them have the maximum drift, because bugs show at the limits. Node 1 has
-    /// the slowest clock, so that faults can target it.
+    /// Draws the drift of each clock. Half of them have the maximum drift, because bugs show at the limits.
+    /// Node 1 has the slowest clock, so that faults can target it.
     fn drifts(&self, ranges: ClockRanges, nodes: u32) -> Vec<i32> {
         let Some(most) = self.most_drift(ranges) else { return Vec::new() };
         let mut stream = self.stream("drifts", 0);
@@ -454,7 +459,8 @@ impl Draws<'_> {
         faults
     }
 
-    /// Draws settings that make a fault right after an event more harmful. Each comes in half of the runs whose storms wait for events.
+    /// Draws settings that make a fault right after an event more harmful. Each comes in half of the runs
+    /// whose storms wait for events.
     fn sharpen(&self, plan: &mut Plan) {
         let has_triggers = !plan.extras.storm_triggers.is_empty();
         let is_drawn = |field| has_triggers && below(self.word(field), 2) == 0;

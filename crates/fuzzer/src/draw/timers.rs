@@ -1,8 +1,8 @@
 //! Estimates the election timeouts of the software under test, and makes faults long enough for them.
 //!
-//! Many implementations ignore the timers that a run draws. `run/timeout_probe` measures their timeouts under two
-//! [settings](SETTINGS). Those under other settings are estimated along the line through the two, which is right for
-//! timeouts that are fixed, or a multiple of the drawn ones, or both together.
+//! Many implementations ignore the timers that a run draws. `run/timeout_probe` measures their timeouts under
+//! two [settings](SETTINGS). Those under other settings are estimated along the line through the two, which
+//! is right for timeouts that are fixed, or a multiple of the drawn ones, or both together.
 
 use super::plan::LONGEST;
 use squall_core::plan::{Action, Between, Profile, StartRanges};
@@ -63,8 +63,9 @@ impl Timers {
         slowness.min(LONGEST.nanos() / 4 / profile.duration.nanos().max(1)).max(1)
     }
 
-    /// The profile in slow motion, so that its faults last as many of the software's timeouts as they would of the
-    /// drawn ones. Clients slow down too, which keeps the cost of a run. Links and disks stay as fast as they are.
+    /// The profile in slow motion, so that its faults last as many of the software's timeouts as they would
+    /// of the drawn ones. Clients slow down too, which keeps the cost of a run. Links and disks stay as fast
+    /// as they are.
     pub(crate) fn stretched(self, profile: &Profile) -> Cow<'_, Profile> {
         let mut profile = Cow::Borrowed(profile);
         if let Self::Own(_) = self {

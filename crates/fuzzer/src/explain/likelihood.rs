@@ -1,8 +1,9 @@
-//! When was a failure decided? The run goes on from earlier moments with other luck, and the failures are counted.
+//! When was a failure decided? The run goes on from earlier moments with other luck, and the failures are
+//! counted.
 //!
-//! Their share is low as long as the failure needs more bad luck, and high once nothing can avert it. Where it
-//! jumps, the run was lost. The moments lie between events, and a steep part of the curve is halved until one event
-//! is left in it.
+//! Their share is low as long as the failure needs more bad luck, and high once nothing can avert it. Where
+//! it jumps, the run was lost. The moments lie between events, and a steep part of the curve is halved until
+//! one event is left in it.
 
 use crate::run::one::{self, Options, outcome, watch};
 use crate::run::panics::contain;
@@ -30,8 +31,8 @@ const MOMENTS: usize = 32;
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Likelihood {
-    /// Moments in order, each with the number of runs from there that failed in the same way. The last one is the
-    /// failure itself.
+    /// Moments in order, each with the number of runs from there that failed in the same way. The last one is
+    /// the failure itself.
     pub curve: Vec<(Time, u32)>,
     /// The steep parts of the curve, in order.
     pub jumps: Vec<Jump>,
@@ -99,7 +100,8 @@ impl Likelihood {
     }
 }
 
-/// The failures at up to `most` of these times: first evenly, then where they rise most. At the last all runs fail.
+/// The failures at up to `most` of these times: first evenly, then where they rise most. At the last all runs
+/// fail.
 fn sampled(times: &[Time], most: usize, failures: impl Fn(Time) -> u32) -> Vec<(Time, u32)> {
     let last = times.len() - 1;
     let mut places: Vec<usize> =

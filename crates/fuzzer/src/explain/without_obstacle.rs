@@ -47,7 +47,8 @@ const MADE_UP: &[ActionKind] =
 /// Faults that keep hosts busy.
 const BUSY: &[ActionKind] = &[ActionKind::Slow, ActionKind::Flood];
 
-/// The remedy for a cause, and its wording to follow "the same run again, but"; none if there is nothing to remove.
+/// The remedy for a cause, and its wording to follow "the same run again, but"; none if there is nothing to
+/// remove.
 pub fn remedy(cause: Cause) -> Option<(Remedy, &'static str)> {
     let nothing = Remedy::default();
     let remedy = match cause {
@@ -107,7 +108,8 @@ pub struct Tried {
     pub helps: bool,
 }
 
-/// Runs a plan again, and removes this span's cause when the span begins. None if nothing can be removed, or the world panicked.
+/// Runs a plan again, and removes this span's cause when the span begins. None if nothing can be removed, or
+/// the world panicked.
 pub fn without_cause(plan: &Plan, span: &Election) -> Option<Tried> {
     let (remedy, _) = remedy(span.why.cause)?;
     let (least, most) = plan.cluster.raft.election_timeout;
@@ -121,7 +123,8 @@ pub fn without_cause(plan: &Plan, span: &Election) -> Option<Tried> {
         world.take_away(&remedy);
         world.run_until(span.from + Duration::from_nanos(1));
         if remedy.campaign {
-            // Campaign until there is a leader. The wait doubles each time, so that it outgrows any round trip.
+            // Campaign until there is a leader. The wait doubles each time, so that it outgrows any round
+            // trip.
             let mut pause = Duration::from_nanos((least.nanos() / 2).max(1));
             while world.now() < end {
                 if judges.borrow().metrics().effective_leader().is_none() {

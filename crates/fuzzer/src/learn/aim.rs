@@ -1,7 +1,8 @@
-//! Aims faults at delicate moments: at each event of a kind, at other faults, or at one situation of an earlier run.
+//! Aims faults at delicate moments: at each event of a kind, at other faults, or at one situation of an
+//! earlier run.
 //!
-//! Actions and lengths are those of the profile's storms, which may strike at any time. So an aimed fault is one that
-//! a blind run could have had by luck.
+//! Actions and lengths are those of the profile's storms, which may strike at any time. So an aimed fault is
+//! one that a blind run could have had by luck.
 
 use super::situations::Situation;
 use crate::draw::plan::{LONGEST, choose, draw_duration, fault, magnitude, storm_trigger};

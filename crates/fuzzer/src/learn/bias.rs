@@ -1,7 +1,7 @@
 //! Bias: a run may lean to one end of the ranges of some settings.
 //!
-//! Many bugs need several extremes at once, such as short timeouts on slow links, which independent draws seldom give.
-//! A leaning only narrows a profile: what is impossible or certain there stays so.
+//! Many bugs need several extremes at once, such as short timeouts on slow links, which independent draws
+//! seldom give. A leaning only narrows a profile: what is impossible or certain there stays so.
 
 use crate::draw::plan::{draw_duration, draw_number, open_loop};
 use squall_core::plan::{Arrival, Between, ClientRanges, Clients, Profile, StartRanges};
@@ -21,7 +21,8 @@ type Leaning = (u64, u64, fn(&mut Profile, Lean));
 /// Number of leanings.
 pub(crate) const COUNT: usize = 19;
 
-/// Most events of a run are spent on clients, and most bugs need elections. So light loads and short timeouts prevail.
+/// Most events of a run are spent on clients, and most bugs need elections. So light loads and short timeouts
+/// prevail.
 const LEANINGS: [Leaning; COUNT] = [
     (70, 8, load),
     (40, 15, |it, lean| lean.times(&mut it.cluster.heartbeat)),

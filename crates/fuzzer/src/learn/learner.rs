@@ -1,8 +1,8 @@
 //! Chooses the next plan of a hunt from what earlier runs reached.
 //!
-//! A run is valuable if its [situations](super::situations) are rare and it took few events. The best
-//! runs are kept, and their [recipes](super::recipe) are varied. Variations reach many of the same situations, which
-//! makes these common, so the hunt moves on by itself.
+//! A run is valuable if its [situations](super::situations) are rare and it took few events. The best runs
+//! are kept, and their [recipes](super::recipe) are varied. Variations reach many of the same situations,
+//! which makes these common, so the hunt moves on by itself.
 //!
 //! The profiles of a mixture share events, not runs, so that one with long runs does not starve the others.
 //!
@@ -152,7 +152,8 @@ impl Learner {
         loop {
             let recipe = part.next_recipe(seed, stream);
             let (plan, left_out) = part.plan(&recipe, seed);
-            // Overload costs many events and mostly harms liveness, so it is seldom worth a run that owes none.
+            // Overload costs many events and mostly harms liveness, so it is seldom worth a run that owes
+            // none.
             let is_wasteful = plan.cluster.cpu.costs() && plan.expectations.is_empty();
             if !is_wasteful || below(stream.word(), 10) == 0 {
                 return (Choice { part: place, recipe }, plan, left_out);
@@ -240,7 +241,8 @@ impl Part {
         }
     }
 
-    /// A recipe that repeats a run up to a rare situation and goes another way there; `None` if no fault can do that.
+    /// A recipe that repeats a run up to a rare situation and goes another way there; `None` if no fault can
+    /// do that.
     fn branch(&self, parent: &Kept, stream: &mut Stream) -> Option<Recipe> {
         if self.profile.storms.is_empty() {
             return None;

@@ -1,8 +1,9 @@
 //! Recipes: how a hunt that learns makes a plan, and the ways to vary one.
 //!
-//! A recipe changes the random numbers from which a plan is drawn, not the plan. So each setting stays within the
-//! profile's ranges, and new fields of profiles are varied without a change here. The only faults that a recipe adds
-//! are those that a storm of the profile could have made. What a run owes is computed from the finished plan.
+//! A recipe changes the random numbers from which a plan is drawn, not the plan. So each setting stays within
+//! the profile's ranges, and new fields of profiles are varied without a change here. The only faults that a
+//! recipe adds are those that a storm of the profile could have made. What a run owes is computed from the
+//! finished plan.
 
 use super::aim::{Aimed, add_pairs, add_storm};
 use super::bias;
@@ -98,7 +99,8 @@ impl Recipe {
         recipe
     }
 
-    /// The same run up to a time, with other luck in its storms from then on. `run` has observed this recipe's run.
+    /// The same run up to a time, with other luck in its storms from then on. `run` has observed this
+    /// recipe's run.
     pub(crate) fn branched(&self, at: Time, run: &Resolver, profile: &Profile) -> Self {
         let mut recipe = Self { storms_from: at, ..self.clone() };
         recipe.aimed.retain(|earlier| earlier.situation.time <= at);
@@ -107,7 +109,8 @@ impl Recipe {
         recipe
     }
 
-    /// The same run with another kind, delay, length or target of the fault that was aimed last, if there is one.
+    /// The same run with another kind, delay, length or target of the fault that was aimed last, if there is
+    /// one.
     pub(crate) fn adjusted(&self, stream: &mut Stream) -> Option<Self> {
         let mut recipe = self.clone();
         let words = &mut recipe.aimed.last_mut()?.words;

@@ -1,8 +1,9 @@
 //! The situations that a run reaches: the feedback of a hunt that learns.
 //!
-//! A situation is an event together with its circumstances, such as "a candidate crashed with unflushed writes" or "a
-//! snapshot was installed right after a restart". Situations are read from records alone, so they are the same for all
-//! implementations. They name no node, term or index, so different runs can reach the same ones.
+//! A situation is an event together with its circumstances, such as "a candidate crashed with unflushed
+//! writes" or "a snapshot was installed right after a restart". Situations are read from records alone, so
+//! they are the same for all implementations. They name no node, term or index, so different runs can reach
+//! the same ones.
 //!
 //! *Close calls* count more: situations that break no rule, but are one step away from it.
 
@@ -160,7 +161,8 @@ impl Situations {
         facts.into_iter().fold(node.role as u64, |bits, fact| bits << 1 | u64::from(fact))
     }
 
-    /// The order of magnitude of a time: 0 below a sixteenth of the election timeout, up to 6 from twice the timeout on.
+    /// The order of magnitude of a time: 0 below a sixteenth of the election timeout, up to 6 from twice the
+    /// timeout on.
     fn magnitude(&self, time: Duration) -> u64 {
         let sixteenths = time.nanos() / (self.timeout.nanos() / 16).max(1);
         sixteenths.checked_ilog2().map_or(0, |log| u64::from(log + 1).min(6))
@@ -192,8 +194,8 @@ impl Situations {
         })
     }
 
-    /// How the nodes stand to each other, as bits: how many terms they are in, with how many terms their logs end,
-    /// how many take themselves for leaders, and how many have this node's log.
+    /// How the nodes stand to each other, as bits: how many terms they are in, with how many terms their logs
+    /// end, how many take themselves for leaders, and how many have this node's log.
     fn constellation(&self, node: &Node) -> u64 {
         let different = |of: fn(&Node) -> Term| {
             let is_first =

@@ -1,10 +1,10 @@
 //! How the cost of messages affects what can be expected of a random run.
 //!
-//! Nothing is expected of a cluster that is busy with its usual load, or whose inboxes may overflow from messages that
-//! arrive at once: there messages wait for each other, timers expire meanwhile, and elections cause more messages.
-//! Otherwise a message may have to wait for everything that arrives at once: the answers of all nodes to a broadcast,
-//! twice, and the open requests of clients. After the last fault, nodes first have to work off what floods and slowness
-//! have left behind.
+//! Nothing is expected of a cluster that is busy with its usual load, or whose inboxes may overflow from
+//! messages that arrive at once: there messages wait for each other, timers expire meanwhile, and elections
+//! cause more messages. Otherwise a message may have to wait for everything that arrives at once: the answers
+//! of all nodes to a broadcast, twice, and the open requests of clients. After the last fault, nodes first
+//! have to work off what floods and slowness have left behind.
 
 use super::owed_after_settling::{seconds, until_settled};
 use squall_core::plan::{Action, Arrival, Clients, Jitter, Lanes, Plan};

@@ -1,36 +1,39 @@
-//! What can be expected of a random run once it has settled: a leader, progress and service, each within a time that
-//! follows from the parameters drawn. What does not fit into the run is left to `owed_recovery`.
+//! What can be expected of a random run once it has settled: a leader, progress and service, each within a
+//! time that follows from the parameters drawn. What does not fit into the run is left to `owed_recovery`.
 //!
-//! **Leader.** In a round every node without a leader times out once, so it takes at most the maximum timeout `T2`. At
-//! least one node that is up has a log as up to date as that of any majority. Its campaign succeeds if no other timer
-//! ends so close to its own that the requests cross. A request takes a time `d`: a latency and a flush, since term and
-//! vote have to be durable first, and on average half a flush more, because another one may be in progress. So no other
-//! timer may end within `d` before or after. Each does with a probability of at most `2d / (T2 - T1)`, with the mean of
-//! `d`, since timers and delays are independent. So with `n` nodes a round succeeds with a probability of at least
-//! `(1 - 2d / (T2 - T1))^(n-1)` (Raft paper, section 9.3: the spread of the timeouts decides). The bound allows enough
-//! rounds that a false alarm is rarer than one in a million.
+//! **Leader.** In a round every node without a leader times out once, so it takes at most the maximum timeout
+//! `T2`. At least one node that is up has a log as up to date as that of any majority. Its campaign succeeds
+//! if no other timer ends so close to its own that the requests cross. A request takes a time `d`: a latency
+//! and a flush, since term and vote have to be durable first, and on average half a flush more, because
+//! another one may be in progress. So no other timer may end within `d` before or after. Each does with a
+//! probability of at most `2d / (T2 - T1)`, with the mean of `d`, since timers and delays are independent. So
+//! with `n` nodes a round succeeds with a probability of at least `(1 - 2d / (T2 - T1))^(n-1)` (Raft paper,
+//! section 9.3: the spread of the timeouts decides). The bound allows enough rounds that a false alarm is
+//! rarer than one in a million.
 //!
-//! No leader is expected if requests cross for certain, or if candidates may give up before the slowest answer arrives.
-//! With pre-votes (thesis, section 9.6) `d` is longer by their round trip. If servers ignore candidates while a leader
-//! is current, the minimum timeout is added.
+//! No leader is expected if requests cross for certain, or if candidates may give up before the slowest
+//! answer arrives. With pre-votes (thesis, section 9.6) `d` is longer by their round trip. If servers ignore
+//! candidates while a leader is current, the minimum timeout is added.
 //!
-//! **Progress** needs a stable leader: heartbeats that arrive in time, and a wider window, since votes have to return
-//! and the leader has to reach all nodes before the next timer ends. Then the leader brings a majority up to date, in
-//! the worst case with everything ever requested. Only one batch for each round trip is counted, because pipelined
-//! batches are refused and sent again if links reorder them. If clients request more than that, the backlog may grow
-//! for ever, and only a leader is expected. The same holds if circuit breakers of leaders may stay open because a
-//! normal call may not be answered in time; otherwise their cool-down is added.
+//! **Progress** needs a stable leader: heartbeats that arrive in time, and a wider window, since votes have
+//! to return and the leader has to reach all nodes before the next timer ends. Then the leader brings a
+//! majority up to date, in the worst case with everything ever requested. Only one batch for each round trip
+//! is counted, because pipelined batches are refused and sent again if links reorder them. If clients request
+//! more than that, the backlog may grow for ever, and only a leader is expected. The same holds if circuit
+//! breakers of leaders may stay open because a normal call may not be answered in time; otherwise their
+//! cool-down is added.
 //!
-//! **Service** has returned when the last operation that began before is over. It is not expected if a disk was wiped,
-//! since a blank node stays silent and a client may ask it first. Nor is it expected if a leader may often be busy, if
-//! clients may give up early, or if the membership changes, since clients may ask a node that is no member.
+//! **Service** has returned when the last operation that began before is over. It is not expected if a disk
+//! was wiped, since a blank node stays silent and a client may ask it first. Nor is it expected if a leader
+//! may often be busy, if clients may give up early, or if the membership changes, since clients may ask a
+//! node that is no member.
 //!
-//! **Cost of messages**: each message waits for others (`overload`). Nothing is expected if the usual load may be too
-//! much.
+//! **Cost of messages**: each message waits for others (`overload`). Nothing is expected if the usual load
+//! may be too much.
 //!
-//! **Membership changes**: a leader and progress are expected too, with every node counted as a possible candidate,
-//! because all voters are up once the faults are over. They are not expected if a quorum of wiped disks may be left, or
-//! if removed servers may disturb the others for ever.
+//! **Membership changes**: a leader and progress are expected too, with every node counted as a possible
+//! candidate, because all voters are up once the faults are over. They are not expected if a quorum of wiped
+//! disks may be left, or if removed servers may disturb the others for ever.
 
 use super::overload::{Serving, flooded};
 use super::owed_by_leaders;
@@ -113,8 +116,8 @@ pub(crate) fn may_accept_forgeries(plan: &Plan) -> bool {
     })
 }
 
-/// How long messages that faults delayed may still be in flight after the last fault. Until then nodes may hear from an
-/// old candidate or leader. Several faults of a storm may delay the same message.
+/// How long messages that faults delayed may still be in flight after the last fault. Until then nodes may
+/// hear from an old candidate or leader. Several faults of a storm may delay the same message.
 pub(crate) fn late_messages(plan: &Plan) -> f64 {
     let delay = |action: &Action| match action {
         Action::Delay { by, .. } => seconds(by.max()),
@@ -131,15 +134,15 @@ pub(crate) fn may_end_without_quorum(plan: &Plan) -> bool {
     may_lose_quorum(plan) || may_be_disturbed(plan)
 }
 
-/// Whether no quorum of intact disks may be left. A leader removes a node only if enough others have answered lately,
-/// but one of their disks may be wiped right after. Disks that lie may lose anything.
+/// Whether no quorum of intact disks may be left. A leader removes a node only if enough others have answered
+/// lately, but one of their disks may be wiped right after. Disks that lie may lose anything.
 pub(crate) fn may_lose_quorum(plan: &Plan) -> bool {
     plan.actions().any(Action::changes_members) && plan.actions().any(Action::takes_disks)
         || plan.actions().any(|action| matches!(action, Action::LoseFlush(_)))
 }
 
-/// Whether a removed server that does not know it may depose one leader after the other. Sticky servers and pre-votes
-/// prevent that (thesis, section 4.2.3).
+/// Whether a removed server that does not know it may depose one leader after the other. Sticky servers and
+/// pre-votes prevent that (thesis, section 4.2.3).
 pub(crate) fn may_be_disturbed(plan: &Plan) -> bool {
     let raft = &plan.cluster.raft;
     !raft.pre_vote && !raft.sticky && plan.actions().any(Action::changes_members)
@@ -163,7 +166,8 @@ pub(crate) fn has_usual_retries(clients: &Clients) -> bool {
     clients.breaker.is_none() && !is_bounded && !backoff.after_silence && backoff.cap <= USUAL_BACKOFF.cap
 }
 
-/// Whether a healthy leader is rarely busy: it accepts several times as many commands as arrive while it commits one.
+/// Whether a healthy leader is rarely busy: it accepts several times as many commands as arrive while it
+/// commits one.
 fn is_leader_rarely_busy(load: &Load, times: &Times, plan: &Plan) -> bool {
     let Some(most) = plan.cluster.raft.flow.max_uncommitted_bytes else { return true };
     let value = plan.clients.as_ref().map_or(0, |clients| clients.value_bytes);
@@ -172,16 +176,16 @@ fn is_leader_rarely_busy(load: &Load, times: &Times, plan: &Plan) -> bool {
     room >= 4.0 * meanwhile + 6.0 * libm::sqrt(meanwhile) + 4.0
 }
 
-/// Whether sessions may be dropped while they are in use. A registration without an answer leaves an unused session
-/// behind. Each client begins at most one within the time of an operation, and one more.
+/// Whether sessions may be dropped while they are in use. A registration without an answer leaves an unused
+/// session behind. Each client begins at most one within the time of an operation, and one more.
 fn may_expire(clients: &Clients, plan: &Plan) -> bool {
     let rounds = plan.duration.as_secs_f64() / seconds(clients.timeout) + 1.0;
     let registrations = f64::from(clients.count) * rounds * entries_per_request(clients, plan);
     clients.sessions.is_some_and(|sessions| f64::from(sessions.most) < registrations)
 }
 
-/// Maximum number of log entries for one request: one for each retry, and twice as many if clients' messages are
-/// duplicated.
+/// Maximum number of log entries for one request: one for each retry, and twice as many if clients' messages
+/// are duplicated.
 fn entries_per_request(clients: &Clients, plan: &Plan) -> f64 {
     let times =
         clients.retry_after.map_or(1.0, |wait| 1.0 + libm::floor(seconds(clients.timeout) / seconds(wait)));
@@ -206,7 +210,8 @@ pub(crate) struct Times {
     current: f64,
     /// Probability that the first candidate of a round is one that can win.
     share: f64,
-    /// Whether timers that end together drift apart from round to round. They don't if each campaign restarts them.
+    /// Whether timers that end together drift apart from round to round. They don't if each campaign restarts
+    /// them.
     drift_apart: bool,
 }
 
@@ -240,7 +245,8 @@ impl Times {
         }
     }
 
-    /// The times for software whose nodes may restart their timers when they see a later term. Pre-votes raise no term.
+    /// The times for software whose nodes may restart their timers when they see a later term. Pre-votes
+    /// raise no term.
     pub(crate) fn of_restarted_timers(self, plan: &Plan) -> Self {
         if self.pre_vote { self } else { Self { share: best_first(plan), drift_apart: false, ..self } }
     }
@@ -285,8 +291,9 @@ impl Times {
         self.at_length(self.shown()).filter(|_| self.heartbeats_come_in_time())
     }
 
-    /// Like [`elected`](Self::elected), also if the spread is so small that requests cross in the first rounds. Each
-    /// round adds a random time to each timer, so over `m` rounds they spread `sqrt(m)` times as far, up to a timeout.
+    /// Like [`elected`](Self::elected), also if the spread is so small that requests cross in the first
+    /// rounds. Each round adds a random time to each timer, so over `m` rounds they spread `sqrt(m)` times as
+    /// far, up to a timeout.
     fn at_length(&self, window: f64) -> Option<f64> {
         let over = |doublings: i32| {
             let wider = f64::from(1 << doublings);
@@ -304,16 +311,16 @@ impl Times {
         (bound <= left).then(|| Expectation::LeaderWithin { bound: duration(bound), after: Moment::Settle })
     }
 
-    /// Time until the breakers of leaders are closed: one that is open when the faults end has to cool down, and its
-    /// probe has to be answered. `None` if they may stay open.
+    /// Time until the breakers of leaders are closed: one that is open when the faults end has to cool down,
+    /// and its probe has to be answered. `None` if they may stay open.
     pub(crate) fn breakers_closed(&self, plan: &Plan) -> Option<f64> {
         let Some(breaker) = &plan.cluster.breaker else { return Some(0.0) };
         let timeout = seconds(plan.cluster.call_timeout);
         (1.5 * self.round_trip() < timeout).then(|| 2.0 * (seconds(breaker.cool_down) + timeout))
     }
 
-    /// Bound for a leader, if no other timer may end within a window of this mean length around its campaign. `None` if
-    /// there is none.
+    /// Bound for a leader, if no other timer may end within a window of this mean length around its campaign.
+    /// `None` if there is none.
     fn elected(&self, window: f64) -> Option<f64> {
         let waits = self.nodes == 1 || self.timeout.0 >= 2.0 * self.on_its_way();
         self.elected_with(window, self.spread, self.share).filter(|_| waits)
@@ -346,8 +353,8 @@ impl Times {
         Some(current + (rounds + 1.0) * (most + asked + 2.0 * on_its_way))
     }
 
-    /// Whether heartbeats arrive before any follower times out, although their latency varies. A leader that checks its
-    /// quorum needs the answers in time too.
+    /// Whether heartbeats arrive before any follower times out, although their latency varies. A leader that
+    /// checks its quorum needs the answers in time too.
     fn heartbeats_come_in_time(&self) -> bool {
         let answer = if self.check_quorum { self.round_trip() } else { 0.0 };
         self.timeout.0 > self.heartbeat + self.latency.1 - self.latency.0 + answer
@@ -370,21 +377,22 @@ impl Times {
         (gained > 0.0).then(|| installed + (load.entries + terms + behind) / gained + rounds)
     }
 
-    /// Like [`caught_up`](Self::caught_up), if a full window may stay full until the next heartbeat. That happens where
-    /// messages overtake each other, and limits a leader to one batch for each heartbeat.
+    /// Like [`caught_up`](Self::caught_up), if a full window may stay full until the next heartbeat. That
+    /// happens where messages overtake each other, and limits a leader to one batch for each heartbeat.
     pub(crate) fn caught_up_slowly(&self, load: &Load, plan: &Plan) -> Option<f64> {
         let flow = &plan.cluster.raft.flow;
         let wait = if flow.max_inflight.or(flow.max_inflight_bytes).is_some() { self.heartbeat } else { 0.0 };
         Self { usual_way: self.usual_way + wait, ..*self }.caught_up(load, plan)
     }
 
-    /// Time to find where two logs differ by going back one entry in each round trip, as the paper's Raft does.
+    /// Time to find where two logs differ by going back one entry in each round trip, as the paper's Raft
+    /// does.
     pub(crate) fn backed_up(&self, load: &Load) -> f64 {
         load.entries * self.round_trip()
     }
 
-    /// Time to send a snapshot of all keys to a follower, chunk by chunk. A follower that is needed for a majority
-    /// needs at most one, because without it nothing is committed, and no log is compacted further.
+    /// Time to send a snapshot of all keys to a follower, chunk by chunk. A follower that is needed for a
+    /// majority needs at most one, because without it nothing is committed, and no log is compacted further.
     fn installed(&self, value: u32, plan: &Plan) -> f64 {
         let raft = &plan.cluster.raft;
         if raft.snapshot_every.is_none() {
@@ -403,9 +411,9 @@ fn clock_rates(plan: &Plan) -> (f64, f64) {
     rates.fold((1.0_f64, 1.0_f64), |(slowest, fastest), rate| (slowest.min(rate), fastest.max(rate)))
 }
 
-/// Probability that the node with the most up-to-date log campaigns first in a round. By the paper's rules other
-/// candidates don't reset its timer, so this is not needed. In etcd's and TiKV's Raft a node that sees a later term
-/// restarts its timer, so each round is a new draw, and its clock may be the slowest.
+/// Probability that the node with the most up-to-date log campaigns first in a round. By the paper's rules
+/// other candidates don't reset its timer, so this is not needed. In etcd's and TiKV's Raft a node that sees
+/// a later term restarts its timer, so each round is a new draw, and its clock may be the slowest.
 fn best_first(plan: &Plan) -> f64 {
     let (least, most) = plan.cluster.raft.election_timeout;
     let (least, most, (slowest, fastest)) = (seconds(least), seconds(most), clock_rates(plan));

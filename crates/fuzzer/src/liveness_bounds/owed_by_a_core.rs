@@ -1,14 +1,15 @@
 //! What can be expected of a random run that settles for a core of its nodes only.
 //!
-//! The core is a quorum without faults. The other nodes may campaign for ever. If one of them can get pre-votes but not
-//! lead, a node of the core has to campaign first, which happens by chance: a round then succeeds as often as with all
-//! nodes, times the core's share of them. Nothing is expected unless servers use pre-votes, check their quorum and
-//! ignore candidates while a leader is current, because otherwise a node outside can depose one leader after the other.
-//! Nor is anything expected if membership changes, or if retries of clients are limited.
+//! The core is a quorum without faults. The other nodes may campaign for ever. If one of them can get
+//! pre-votes but not lead, a node of the core has to campaign first, which happens by chance: a round then
+//! succeeds as often as with all nodes, times the core's share of them. Nothing is expected unless servers
+//! use pre-votes, check their quorum and ignore candidates while a leader is current, because otherwise a
+//! node outside can depose one leader after the other. Nor is anything expected if membership changes, or if
+//! retries of clients are limited.
 //!
-//! The bound for each step of `Settled` includes the time for a stable leader and for catching up (see `owed_after_settling`). A
-//! client may also try all nodes outside the core first, each until its timeout. If there is time, clients are quiet
-//! for that long first.
+//! The bound for each step of `Settled` includes the time for a stable leader and for catching up (see
+//! `owed_after_settling`). A client may also try all nodes outside the core first, each until its timeout. If
+//! there is time, clients are quiet for that long first.
 
 use super::overload::Serving;
 use super::owed_after_settling::{
@@ -51,9 +52,9 @@ pub(crate) fn add_expectations(plan: &mut Plan) {
     }
 }
 
-/// Whether a node outside the core may get pre-votes from a quorum but no votes: if messages are lost or late at
-/// random, a kind of them is withheld, or a node lags behind. Nodes that are down or partitioned get neither, and a
-/// node that reaches a quorum leads.
+/// Whether a node outside the core may get pre-votes from a quorum but no votes: if messages are lost or late
+/// at random, a kind of them is withheld, or a node lags behind. Nodes that are down or partitioned get
+/// neither, and a node that reaches a quorum leads.
 fn may_waste_rounds(plan: &Plan) -> bool {
     let wastes = |action: &Action| {
         action.on_frames().is_some()

@@ -1,6 +1,8 @@
-//! What leaders owe in random runs whose storms wait for events, besides what all runs owe (`owed_after_settling`).
+//! What leaders owe in random runs whose storms wait for events, besides what all runs owe
+//! (`owed_after_settling`).
 //!
-//! Only Squall's Raft and raft-rs are known to promise this, and only where nodes take no time to serve a message.
+//! Only Squall's Raft and raft-rs are known to promise this, and only where nodes take no time to serve a
+//! message.
 
 use super::overload::Serving;
 use super::owed_after_settling::{Times, duration, may_accept_forgeries, seconds};
@@ -10,7 +12,8 @@ use squall_core::replica::Flow;
 /// The most heartbeats for which a leader waits before it sends a chunk of a snapshot again.
 pub(crate) const PATIENCE: f64 = 64.0;
 
-/// Round trips that a transfer may take: for the entries that the target lacks, for the request and for the votes.
+/// Round trips that a transfer may take: for the entries that the target lacks, for the request and for the
+/// votes.
 const ROUND_TRIPS: f64 = 6.0;
 
 fn are_owed(plan: &Plan) -> bool {
@@ -47,7 +50,8 @@ pub(crate) fn throughout(plan: &Plan) -> Vec<Expectation> {
     owed
 }
 
-/// Expects every member to catch up, by a snapshot if it needs one. A quorum takes `served` seconds, and `left` seconds remain.
+/// Expects every member to catch up, by a snapshot if it needs one. A quorum takes `served` seconds, and
+/// `left` seconds remain.
 pub(crate) fn catching_up(plan: &Plan, times: &Times, served: f64, left: f64) -> Option<Expectation> {
     let within = served + plan.cluster.raft.snapshot_every.map_or(0.0, |_| PATIENCE * times.heartbeat);
     let all_stay = !plan.actions().any(|action| action.takes_disks() || action.changes_members());

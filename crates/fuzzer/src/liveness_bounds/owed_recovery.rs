@@ -1,12 +1,13 @@
-//! Every random run owes recovery once its faults are over: a leader, a new commit, and service for its clients.
+//! Every random run owes recovery once its faults are over: a leader, a new commit, and service for its
+//! clients.
 //!
-//! A drawn plan expects these only if their bounds fit into it (`owed_after_settling`). For the rest it gets *provisional*
-//! expectations, whose bounds end with the run. Most runs meet them, and cost nothing more. A run that misses one is
-//! made again with a later end, until it has recovered or the full bound has passed. So each run is a plain scenario,
-//! and only one that has had its full time fails.
+//! A drawn plan expects these only if their bounds fit into it (`owed_after_settling`). For the rest it gets
+//! *provisional* expectations, whose bounds end with the run. Most runs meet them, and cost nothing more. A
+//! run that misses one is made again with a later end, until it has recovered or the full bound has passed.
+//! So each run is a plain scenario, and only one that has had its full time fails.
 //!
-//! The bounds are generous, since they cost time only where software fails to recover. The [exemptions](Exemption) are
-//! conditions under which a correct Raft may never recover.
+//! The bounds are generous, since they cost time only where software fails to recover. The
+//! [exemptions](Exemption) are conditions under which a correct Raft may never recover.
 
 use super::overload::Serving;
 use super::owed_after_settling::{
@@ -29,7 +30,8 @@ const MOST_SECONDS: f64 = 600.0;
 /// The same as a multiple of the longest election timeout.
 const MOST_ROUNDS: f64 = 500.0;
 
-/// An election that may take more rounds is slowed down by split votes. A bound of the user does not allow for that.
+/// An election that may take more rounds is slowed down by split votes. A bound of the user does not allow
+/// for that.
 const USUAL_ROUNDS: f64 = 200.0;
 
 /// Factor by which the time after settling grows from one attempt to the next.
@@ -100,7 +102,8 @@ impl Exemption {
 struct Bounds {
     leader: f64,
     progress: Result<f64, Exemption>,
-    /// For the longest time without service; `None` if the load may be too much, or if clients give up too soon.
+    /// For the longest time without service; `None` if the load may be too much, or if clients give up too
+    /// soon.
     service: Option<f64>,
 }
 
@@ -177,8 +180,9 @@ impl Recovery {
         plan.expectations = self.drawn.iter().copied().chain(owed).collect();
     }
 
-    /// Decides what follows from the report on an attempt. Returns whether another one is due, and prepares the plan
-    /// for it. A run that has failed for good loses its provisional expectations, in plan and report.
+    /// Decides what follows from the report on an attempt. Returns whether another one is due, and prepares
+    /// the plan for it. A run that has failed for good loses its provisional expectations, in plan and
+    /// report.
     pub(crate) fn goes_on(&self, plan: &mut Plan, report: &mut Report) -> bool {
         let calm = calm(plan);
         let needed = |expectation: &Expectation| {
@@ -278,7 +282,8 @@ fn bounds(plan: &Plan, tested: Tested) -> Result<Bounds, Exemption> {
     Ok(Bounds { leader, progress, service: progress.ok().and(ready.ok()).zip(caught_up).map(|(a, b)| a + b) })
 }
 
-/// The plan with the timers that the software really has. Its heartbeat is taken to be a third of its timeout.
+/// The plan with the timers that the software really has. Its heartbeat is taken to be a third of its
+/// timeout.
 fn as_run(plan: &Plan, timers: Timers) -> Plan {
     let mut plan = plan.clone();
     if let Timers::Own(_) = timers {

@@ -1,8 +1,11 @@
 //! Probes: a run is made again up to an interesting moment, and goes on from there in another way.
 //!
-//! - From the longest [stall](super::stalled_followers) of a follower: all faults end, and clients fall silent. Every member has to catch up.
-//! - From the moment at which terms and logs differ most: a bare quorum is healed and the rest crashes, each quorum in turn. A new entry has to be committed.
-//! - From the same moment: all faults end, and each member is asked for a write and a read. Every operation has to succeed.
+//! - From the longest [stall](super::stalled_followers) of a follower: all faults end, and clients fall
+//!   silent. Every member has to catch up.
+//! - From the moment at which terms and logs differ most: a bare quorum is healed and the rest crashes, each
+//!   quorum in turn. A new entry has to be committed.
+//! - From the same moment: all faults end, and each member is asked for a write and a read. Every operation
+//!   has to succeed.
 //!
 //! With all nodes healed, any one of them can save the others. A bare quorum needs every one of its members.
 
@@ -59,8 +62,8 @@ impl Probes {
         })
     }
 
-    /// The probes from the greatest disarray, for every `n`th `turn` if there are `n` quorums. So their cost does
-    /// not depend on the size of the cluster.
+    /// The probes from the greatest disarray, for every `n`th `turn` if there are `n` quorums. So their cost
+    /// does not depend on the size of the cluster.
     pub(crate) fn of_disarray(&self, plan: &Plan, tested: Tested, turn: u64) -> Vec<Plan> {
         let quorums = quorums(plan.cluster.voters, turn);
         let moment = self.disarray.filter(|_| turn.is_multiple_of(quorums.len() as u64));
@@ -71,7 +74,8 @@ impl Probes {
         alone.chain(asking_all(&healed)).collect()
     }
 
-    /// The observed run as a script whose faults end at this time. `None` if not every member can be relied on.
+    /// The observed run as a script whose faults end at this time. `None` if not every member can be relied
+    /// on.
     fn healed(&self, plan: &Plan, at: Time, about: &str) -> Option<Plan> {
         if plan.actions().any(|action| action.takes_disks() || action.changes_members()) {
             return None;
@@ -164,8 +168,8 @@ fn with_quorum_alone(healed: &Plan, quorum: NodeSet, tested: Tested) -> Option<P
     })
 }
 
-/// A healed run in which each member is asked first for a write and a read. `None` unless it owes service for every
-/// operation.
+/// A healed run in which each member is asked first for a write and a read. `None` unless it owes service for
+/// every operation.
 fn asking_all(healed: &Plan) -> Option<Plan> {
     let (returns, within) = healed.expectations.iter().find_map(|it| match it {
         Expectation::Returns { within, .. } => Some((*it, *within)),

@@ -1,8 +1,8 @@
 //! Finds a follower that may have caught up only by luck.
 //!
-//! A follower *stalls* if it keeps answering its leader, and applies none of the committed entries that it lacks. Under load
-//! nearly every stall ends: a later snapshot skips the entry in question, another leader starts afresh, or the follower
-//! restarts. A [probe](super::probes) denies it that luck.
+//! A follower *stalls* if it keeps answering its leader, and applies none of the committed entries that it
+//! lacks. Under load nearly every stall ends: a later snapshot skips the entry in question, another leader
+//! starts afresh, or the follower restarts. A [probe](super::probes) denies it that luck.
 
 use squall_core::ids::{Index, NodeId};
 use squall_core::plan::Plan;

@@ -1,7 +1,7 @@
 //! Compares two runs, and finds the first record that differs.
 //!
-//! Each run yields a digest after every thousand records, and one at its end. The first pair that differs says which
-//! thousand records to compare in a second run of each.
+//! Each run yields a digest after every thousand records, and one at its end. The first pair that differs
+//! says which thousand records to compare in a second run of each.
 
 use squall_core::time::Time;
 use squall_core::trace::{Digest, Observer, Record};

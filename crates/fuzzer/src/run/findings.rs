@@ -32,8 +32,8 @@ pub fn find_with(plan: &Plan, options: &Options) -> Finding {
     Finding { failure: Failure::of(&report), report, script: resolver.script(plan, plan.seed) }
 }
 
-/// Runs a plan with its seed up to its first violation, for [`Shrink`](crate::shrink::search::Shrink). Only a run that fails is
-/// made again to write it down as a script, because most don't fail. Any failure counts;
+/// Runs a plan with its seed up to its first violation, for [`Shrink`](crate::shrink::search::Shrink). Only a
+/// run that fails is made again to write it down as a script, because most don't fail. Any failure counts;
 /// [`attempts_like`](super::shrink_attempts::attempts_like) also compares the cause of a failed expectation.
 pub fn attempt(plan: &Plan) -> Trial {
     attempt_with(plan, &Options::default())
@@ -47,7 +47,8 @@ pub fn attempt_with(plan: &Plan, options: &Options) -> Trial {
 /// [`attempt_with`], with the report and the judges of the run.
 pub(crate) fn judged_attempt(plan: &Plan, options: &Options) -> (Trial, Report, Judges) {
     let mut judges = Judges::new(plan).stopping_at_violation(true);
-    // A run with expectations is long, and likely to fail again: a second run would cost more than observing the first.
+    // A run with expectations is long, and likely to fail again: a second run would cost more than observing
+    // the first.
     let mut resolver = (!plan.expectations.is_empty()).then(Resolver::default);
     let mut others = resolver.as_mut().map(|resolver| resolver as &mut dyn Observer);
     let outcome = judge(plan, &mut judges, others.as_mut_slice(), options);
@@ -59,7 +60,8 @@ pub(crate) fn judged_attempt(plan: &Plan, options: &Options) -> (Trial, Report, 
     (Trial { failed, events: report.events }, report, judges)
 }
 
-/// The failure of a plan with its seed, up to the first violation. `None` if it does not fail, or is no valid scenario.
+/// The failure of a plan with its seed, up to the first violation. `None` if it does not fail, or is no valid
+/// scenario.
 pub fn fails(plan: &Plan) -> Option<Failure> {
     attempt(plan).failed.map(|(failure, _)| failure)
 }

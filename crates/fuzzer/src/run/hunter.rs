@@ -1,9 +1,8 @@
 //! Makes the random run of a seed, blindly or with what earlier runs have shown.
 //!
 //! **A run depends only on profile, strategy and seed.** A hunt that learns begins anew at each multiple of
-//! [`Hunt::series`],
-//! and a run builds on those before it in its series. Series are independent, so threads and shards take whole series,
-//! and any run can be made again from the beginning of its series.
+//! [`Hunt::series`], and a run builds on those before it in its series. Series are independent, so threads
+//! and shards take whole series, and any run can be made again from the beginning of its series.
 
 use super::one::{Options, judge, outcome, watch};
 use super::pool::{in_order, in_turns};
@@ -29,8 +28,8 @@ use std::ops::ControlFlow;
 /// Service is checked in one learned run out of this many, because such a run can't end early.
 const SERVICE_EVERY: u64 = 8;
 
-/// One blind run of Squall's Raft out of this many is probed, because watching for probes slows these fast runs down.
-/// Of any software, one in this many runs may have its quorums probed.
+/// One blind run of Squall's Raft out of this many is probed, because watching for probes slows these fast
+/// runs down. Of any software, one in this many runs may have its quorums probed.
 const PROBES_EVERY: u64 = 8;
 
 /// A thread that has made twice this many runs ahead of their turn waits, since their results take memory.
@@ -50,10 +49,11 @@ pub struct Hunt<'a> {
     pub software: Option<SharedSoftware>,
     /// Whether coverage is recorded.
     pub has_coverage: bool,
-    /// The time within which a leader is owed once the faults are over. By default it follows from the timers.
+    /// The time within which a leader is owed once the faults are over. By default it follows from the
+    /// timers.
     pub recover_within: Option<Duration>,
-    /// Number of consecutive seeds whose runs learn from each other; [`SERIES`] by default. Longer series reach
-    /// rarer situations, but each takes one thread.
+    /// Number of consecutive seeds whose runs learn from each other; [`SERIES`] by default. Longer series
+    /// reach rarer situations, but each takes one thread.
     pub series: NonZeroU64,
 }
 
@@ -97,8 +97,9 @@ impl<'a> Hunt<'a> {
         Hunter { hunt: self, learned: None }
     }
 
-    /// Calls `work` for `count` seeds on `threads` threads, and passes the results to `take` in order, until it breaks.
-    /// `nth` gives the seeds in rising order. For learning it should leave out only whole series, or runs are made twice.
+    /// Calls `work` for `count` seeds on `threads` threads, and passes the results to `take` in order, until
+    /// it breaks. `nth` gives the seeds in rising order. For learning it should leave out only whole series,
+    /// or runs are made twice.
     pub fn for_seeds<R: Send>(
         self,
         threads: usize,
@@ -147,8 +148,8 @@ impl<'a> Hunt<'a> {
         Some(format!("{measured}. After the faults it has {bound} to elect a leader"))
     }
 
-    /// A warning for a hunt from this seed on in which no run owed a leader, or none progress: why, and what to do.
-    /// `leaders` and `progress` are the numbers of runs that did.
+    /// A warning for a hunt from this seed on in which no run owed a leader, or none progress: why, and what
+    /// to do. `leaders` and `progress` are the numbers of runs that did.
     pub fn unjudged(&self, seed: u64, leaders: u64, progress: u64) -> Option<String> {
         if progress > 0 {
             return None;
@@ -212,8 +213,8 @@ impl<'a> Hunt<'a> {
         self.probed(self.until_recovered(run, &recovery), probes.as_ref(), turn)
     }
 
-    /// The run itself, unless it has passed and one of its probes fails: then that probe. Only a run with a `turn`
-    /// may have its quorums probed.
+    /// The run itself, unless it has passed and one of its probes fails: then that probe. Only a run with a
+    /// `turn` may have its quorums probed.
     fn probed(&self, run: RandomRun, probes: Option<&Probes>, turn: Option<u64>) -> RandomRun {
         let Some(probes) = probes.filter(|_| Failure::of(&run.report).is_none()) else { return run };
         let others = turn.map(|turn| probes.of_disarray(&run.plan, self.tested(), turn));
@@ -246,7 +247,8 @@ impl<'a> Hunt<'a> {
         let mut scout = Scout::new(&plan, self.coverage(&plan));
         let options = Options::over(self.software);
         let ended = watch(&plan, plan.seed, &mut scout, &options);
-        // Expectations about the end of the run can't be judged early. The scout has seen that the others hold.
+        // Expectations about the end of the run can't be judged early. The scout has seen that the others
+        // hold.
         let cut = scout.has_recovered
             && plan.expectations.iter().any(|it| matches!(it, Expectation::LeaderWithin { .. }));
         let report = Report::new(&plan, &scout.judges, Outcome { cut, ..outcome(&plan, ended, &options) });
@@ -255,7 +257,8 @@ impl<'a> Hunt<'a> {
             return self.run_broken(plan, report.simulated, left_out);
         }
         if scout.has_recovered && Failure::of(&report).is_some() {
-            // Some rules are checked at the end. A finding has to fail as a scenario, which does not end early.
+            // Some rules are checked at the end. A finding has to fail as a scenario, which does not end
+            // early.
             return self.until_recovered(self.run_whole(plan, left_out), &recovery);
         }
         let run = RandomRun { plan, report, left_out, coverage: scout.coverage };
@@ -264,7 +267,8 @@ impl<'a> Hunt<'a> {
 }
 
 impl Hunter<'_> {
-    /// Makes the run of a seed. For learning it first makes the earlier runs of the series, unless it just has.
+    /// Makes the run of a seed. For learning it first makes the earlier runs of the series, unless it just
+    /// has.
     pub fn run(&mut self, seed: u64) -> RandomRun {
         let hunt = self.hunt;
         if hunt.strategy == Strategy::Blind {
@@ -283,7 +287,8 @@ impl Hunter<'_> {
         run
     }
 
-    /// The plan of a seed. This takes as long as [`run`](Self::run), since a run lasts until it has recovered.
+    /// The plan of a seed. This takes as long as [`run`](Self::run), since a run lasts until it has
+    /// recovered.
     pub fn plan(&mut self, seed: u64) -> Plan {
         self.run(seed).plan
     }
@@ -293,7 +298,8 @@ const fn is_service(expectation: &Expectation) -> bool {
     matches!(expectation, Expectation::Returns { .. })
 }
 
-/// Observes a learned run, and ends it when a rule is broken, or once the faults are over and all that it owes has held.
+/// Observes a learned run, and ends it when a rule is broken, or once the faults are over and all that it
+/// owes has held.
 struct Scout {
     judges: Judges,
     situations: Situations,

@@ -86,8 +86,8 @@ pub fn watch(
     simulate(plan, seed, observer, options)
 }
 
-/// Runs a plan and judges it. `others` observe the records too. Returns what a report needs to know about the end of
-/// the run.
+/// Runs a plan and judges it. `others` observe the records too. Returns what a report needs to know about the
+/// end of the run.
 pub fn judge(
     plan: &Plan,
     judges: &mut Judges,
@@ -97,7 +97,8 @@ pub fn judge(
     let ended = if !others.is_empty() {
         watch(plan, plan.seed, &mut Both(&mut *judges, others), options)
     } else if cfg!(debug_assertions) {
-        // Such a build makes no records in place, so a second copy of the world would only take time to compile.
+        // Such a build makes no records in place, so a second copy of the world would only take time to
+        // compile.
         watch(plan, plan.seed, judges, options)
     } else {
         simulate(plan, plan.seed, &mut *judges, options)
@@ -152,13 +153,15 @@ pub fn extended_report(plan: &Plan) -> ExtendedReport {
     extend(report, plan, &judges, &options)
 }
 
-/// Adds lost writes and groups of clients to the report that was made from these judges, in a run with these options.
+/// Adds lost writes and groups of clients to the report that was made from these judges, in a run with these
+/// options.
 pub fn extend(report: Report, plan: &Plan, judges: &Judges, options: &Options) -> ExtendedReport {
     let lost = lost_writes(plan, &report, options);
     ExtendedReport::new(report, plan, judges, lost)
 }
 
-/// The acknowledged writes that a run with these options lost. If there may be any, the run is made once more.
+/// The acknowledged writes that a run with these options lost. If there may be any, the run is made once
+/// more.
 pub(crate) fn lost_writes(plan: &Plan, report: &Report, options: &Options) -> Option<LostWrites> {
     if report.nondeterminism.is_some() || !WriteAudit::is_needed(report) {
         return None;
@@ -169,8 +172,8 @@ pub(crate) fn lost_writes(plan: &Plan, report: &Report, options: &Options) -> Op
     audit.lost()
 }
 
-/// The last records before the first violation that these judges saw in a run with these options; none if they saw
-/// none. The run is made once more, up to there.
+/// The last records before the first violation that these judges saw in a run with these options; none if
+/// they saw none. The run is made once more, up to there.
 pub fn evidence(plan: &Plan, judges: &Judges, options: &Options) -> Option<Evidence> {
     let mut kept = LastRecords::up_to(judges.first_violation()?);
     // If the world panics, the records up to the panic still count.

@@ -1,15 +1,16 @@
 //! Distributes pieces of work over threads, and returns the results in order.
 //!
-//! Results are taken in order, and no thread runs far ahead of the first missing one. So the output does not depend on
-//! the number of threads, and memory hardly depends on the number of seeds: some hundred bytes for each seed, and 8 for
-//! each span without a leader, for exact percentiles and intervals.
+//! Results are taken in order, and no thread runs far ahead of the first missing one. So the output does not
+//! depend on the number of threads, and memory hardly depends on the number of seeds: some hundred bytes for
+//! each seed, and 8 for each span without a leader, for exact percentiles and intervals.
 
 use squall_core::collections::SortedSet;
 use std::ops::ControlFlow;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Condvar, Mutex, mpsc};
 
-/// Maximum number of pieces for each thread that may begin beyond the first unfinished one. Their results need memory.
+/// Maximum number of pieces for each thread that may begin beyond the first unfinished one. Their results
+/// need memory.
 const AHEAD: u64 = 64;
 
 /// The next piece to begin, and the number of results taken.
@@ -19,8 +20,8 @@ struct Position {
     taken: u64,
 }
 
-/// Calls `work` for the pieces from 0 to `count` on `threads` threads, and passes each result to `take`, on this thread
-/// and in order. When `take` breaks, later results are dropped and no more pieces begin.
+/// Calls `work` for the pieces from 0 to `count` on `threads` threads, and passes each result to `take`, on
+/// this thread and in order. When `take` breaks, later results are dropped and no more pieces begin.
 ///
 /// # Panics
 /// If a piece of work does.
@@ -100,8 +101,8 @@ fn distribute(
     });
 }
 
-/// Like [`in_order`], for long pieces with many results each. Results are passed on while their piece is still under
-/// way. Threads take the pieces in turn, and each keeps at most `ahead` results waiting.
+/// Like [`in_order`], for long pieces with many results each. Results are passed on while their piece is
+/// still under way. Threads take the pieces in turn, and each keeps at most `ahead` results waiting.
 pub(crate) fn in_turns<I: Iterator<Item: Send>>(
     threads: usize,
     count: u64,

@@ -4,7 +4,8 @@ use indicatif::{HumanCount, HumanDuration, ProgressBar, ProgressDrawTarget, Prog
 use std::io::Write;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-/// A progress bar that vanishes at the end. If standard error is no terminal, prints a line now and then instead.
+/// A progress bar that vanishes at the end. If standard error is no terminal, prints a line now and then
+/// instead.
 #[derive(Debug)]
 pub struct Progress {
     bar: ProgressBar,
@@ -121,8 +122,8 @@ impl Drop for Progress {
     }
 }
 
-/// The time left at the mean pace so far; `None` before the first step. The bar's own estimate follows the latest steps,
-/// and gives years after one slow one.
+/// The time left at the mean pace so far; `None` before the first step. The bar's own estimate follows the
+/// latest steps, and gives years after one slow one.
 fn time_left(elapsed: std::time::Duration, done: u64, all: Option<u64>) -> Option<HumanDuration> {
     let seconds = elapsed.as_secs_f64() * all?.saturating_sub(done) as f64 / done as f64;
     std::time::Duration::try_from_secs_f64(seconds).ok().map(HumanDuration)

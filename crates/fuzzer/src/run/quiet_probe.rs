@@ -12,8 +12,8 @@ use squall_language::adapters::SharedSoftware;
 
 /// The report of a probe, if it fails.
 ///
-/// A member may lag as far as its leader does. Without an entry of its own term a leader can't learn what is committed (Raft
-/// paper, section 5.4.2), and it need not append one by itself.
+/// A member may lag as far as its leader does. Without an entry of its own term a leader can't learn what is
+/// committed (Raft paper, section 5.4.2), and it need not append one by itself.
 pub(crate) fn failure(probe: &Plan, software: Option<SharedSoftware>) -> Option<Report> {
     let mut watched = Watched {
         judges: Judges::new(probe),

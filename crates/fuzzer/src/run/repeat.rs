@@ -22,8 +22,8 @@ pub const fn is_repeated(number: u64, seed: u64) -> bool {
     number == 0 || seed.is_multiple_of(EVERY)
 }
 
-/// Repeats a run if it has failed, or if `is_chosen`. If the second run differs, the verdict is nondeterminism, because
-/// no other verdict is reliable then. `options` is called for each run.
+/// Repeats a run if it has failed, or if `is_chosen`. If the second run differs, the verdict is
+/// nondeterminism, because no other verdict is reliable then. `options` is called for each run.
 ///
 /// A run of Squall's own Raft that passes is not repeated: Squall's tests show that it is deterministic.
 pub fn repeat(

@@ -2,8 +2,8 @@
 //!
 //! [`Likeness`] compares what two runs show. Control runs add what no single run can show:
 //!
-//! - **With Squall's Raft and no planted bug.** If that meets the expectation, the software is to blame, and it has to
-//!   meet it in the smaller scenario too. Otherwise any Raft might fail there.
+//! - **With Squall's Raft and no planted bug.** If that meets the expectation, the software is to blame, and
+//!   it has to meet it in the smaller scenario too. Otherwise any Raft might fail there.
 //! - **Without faults.** If that meets the expectation, the faults are to blame, and have to remain so.
 
 use super::findings::{attempt_with, judged_attempt};
@@ -18,11 +18,12 @@ use squall_judges::report::{Judgement, Judges, Report};
 /// Number of seeds for the control runs with Squall's Raft. One may pass by luck.
 const CONTROL_SEEDS: u64 = 3;
 
-/// Returns the function with which [`Shrink`](crate::shrink::search::Shrink) runs the smaller plans of this script.
+/// Returns the function with which [`Shrink`](crate::shrink::search::Shrink) runs the smaller plans of this
+/// script.
 ///
-/// It is [`attempt_with`], unless the script fails an expectation. Then a plan counts as failed only if it fails by
-/// about as much, for the same cause, and with a quorum if the script had one. If other software or a planted bug fails
-/// where Squall's Raft does not, that has to stay so.
+/// It is [`attempt_with`], unless the script fails an expectation. Then a plan counts as failed only if it
+/// fails by about as much, for the same cause, and with a quorum if the script had one. If other software or
+/// a planted bug fails where Squall's Raft does not, that has to stay so.
 pub fn attempts_like<'a>(script: &Plan, options: &'a Options) -> impl FnMut(&Plan) -> Trial + use<'a> {
     let original = Original::new(script, options);
     move |plan| match &original {
@@ -37,7 +38,8 @@ struct Original {
     expectation: Expectation,
     likeness: Likeness,
     causes: Causes,
-    /// The number of control seeds with which Squall's Raft misses the expectation; all if that is the software under test.
+    /// The number of control seeds with which Squall's Raft misses the expectation; all if that is the
+    /// software under test.
     reference_misses: u64,
     /// Whether the expectation fails without faults too.
     fails_calmly: bool,
@@ -83,7 +85,8 @@ impl Original {
     /// Whether a run fails in the same way. The checks that need no further run come first.
     fn is_like(&self, smaller: &Likeness, runs: &mut Runs<'_>) -> bool {
         let (original, allowed) = (&self.likeness, self.reference_misses);
-        // If the software is to blame, faults only trigger the failure. A failure without faults is then the better finding.
+        // If the software is to blame, faults only trigger the failure. A failure without faults is then the
+        // better finding.
         let blames_software = allowed == 0;
         smaller.has_size_of(original)
             && smaller.has_active_faults_of(original)
@@ -122,7 +125,8 @@ impl Runs<'_> {
                 == Some(Judgement::Failed)
     }
 
-    /// The number of control seeds with which Squall's Raft misses the expectation. Counting ends above `allowed`.
+    /// The number of control seeds with which Squall's Raft misses the expectation. Counting ends above
+    /// `allowed`.
     fn reference_misses(&mut self, allowed: u64) -> u64 {
         let mut misses = 0;
         for offset in 0..CONTROL_SEEDS {

@@ -75,7 +75,8 @@ pub fn read_text(path: &Path, limit: u64, what: &str) -> Result<String, TextErro
     if text.starts_with(MARK) {
         text.drain(..MARK.len_utf8());
     }
-    // Some programs end lines with a carriage return only. A comment would then continue to the end of the text.
+    // Some programs end lines with a carriage return only. A comment would then continue to the end of the
+    // text.
     if text.contains('\r') && !text.contains('\n') {
         text = text.replace('\r', "\n");
     }
@@ -130,7 +131,8 @@ pub fn open_text(path: &Path, what: &str) -> Result<Text, FileError> {
     let mut source = open(path, what)?;
     let mut head = Vec::new();
     (&mut source).take(4).read_to_end(&mut head).map_err(|e| error(path, e))?;
-    // Without a mark, the zeros of ASCII characters reveal UTF-16: all texts here begin with ASCII, and none has a NUL.
+    // Without a mark, the zeros of ASCII characters reveal UTF-16: all texts here begin with ASCII, and none
+    // has a NUL.
     let (units, mark) = match head[..] {
         [0xff, 0xfe, ..] => (Some(false), 2),
         [0xfe, 0xff, ..] => (Some(true), 2),

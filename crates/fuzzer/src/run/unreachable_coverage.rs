@@ -7,7 +7,8 @@ use squall_judges::report::Point;
 use squall_language::scenario::is_possible;
 use std::collections::BTreeSet;
 
-/// The points that no run of this plan can reach, as far as known: it lacks the fault, the clients or the switch.
+/// The points that no run of this plan can reach, as far as known: it lacks the fault, the clients or the
+/// switch.
 pub fn out_of_reach(plan: &Plan) -> BTreeSet<Point> {
     let mut points = Point::all();
     points.retain(|point| !is_reachable(*point, plan));

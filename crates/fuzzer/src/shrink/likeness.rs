@@ -1,14 +1,14 @@
 //! Whether two runs fail an expectation in the same way.
 //!
-//! Almost any expectation fails in a cluster without a quorum, or in a run that ends too soon. So a smaller run has to
-//! show the same as the original:
+//! Almost any expectation fails in a cluster without a quorum, or in a run that ends too soon. So a smaller
+//! run has to show the same as the original:
 //!
-//! - **About as much.** Each amount is within a third of the original's. A failure that ended still ends, and one that
-//!   lasted is watched for about as long.
-//! - **The same faults.** The faults in the period of the failure are among the original's, by their kind and by whether
-//!   they hit a leader.
-//! - **The same cause.** Leaders are lost for the same [`Cause`]. If much of the period had no leader, the same one
-//!   takes most of that time.
+//! - **About as much.** Each amount is within a third of the original's. A failure that ended still ends, and
+//!   one that lasted is watched for about as long.
+//! - **The same faults.** The faults in the period of the failure are among the original's, by their kind and
+//!   by whether they hit a leader.
+//! - **The same cause.** Leaders are lost for the same [`Cause`]. If much of the period had no leader, the
+//!   same one takes most of that time.
 //! - **A quorum**, in the period and in the whole run, if the original had one.
 //!
 //! Each run is compared with the original, so that small differences don't add up.
@@ -22,7 +22,8 @@ use squall_core::trace::{ActionKind, Observer, Record};
 use squall_judges::report::{Cause, FaultSpan, Metrics, Report, Shortfall};
 use std::collections::BTreeSet;
 
-/// The fewest operations in a period, and before it. With fewer, the result shows the clients' own pauses or their start.
+/// The fewest operations in a period, and before it. With fewer, the result shows the clients' own pauses or
+/// their start.
 const ENOUGH_OPERATIONS: u64 = 10;
 
 /// Below this share of a period, in percent, time without a leader explains nothing.
@@ -44,7 +45,8 @@ pub(crate) struct Likeness {
     active: Faults,
     /// The same, with those that were over less than an election timeout before.
     recent: Faults,
-    /// Those that were active an election timeout before the period and at its beginning, and so did not set it off.
+    /// Those that were active an election timeout before the period and at its beginning, and so did not set
+    /// it off.
     older: Faults,
     all_faults: Faults,
     /// Why leaders were lost in the period, or less than an election timeout before.
@@ -113,7 +115,8 @@ impl Likeness {
         self.active.is_subset(&original.active)
     }
 
-    /// The same for the faults whose effects may last into the period. A failure that set in with a fault still does.
+    /// The same for the faults whose effects may last into the period. A failure that set in with a fault
+    /// still does.
     pub(crate) fn has_recent_faults_of(&self, original: &Self) -> bool {
         self.recent.is_subset(&original.recent) && self.older.is_subset(&original.older)
     }
@@ -187,8 +190,8 @@ pub(crate) struct Causes {
     earlier_operations: u64,
 }
 
-/// Observes a run to find the [`Causes`] of a period. A report has them only for whole spans without a leader, which may
-/// begin long before.
+/// Observes a run to find the [`Causes`] of a period. A report has them only for whole spans without a
+/// leader, which may begin long before.
 pub(crate) struct Probe {
     metrics: Metrics,
     period: [Time; 2],

@@ -1,5 +1,6 @@
-//! Makes failures small. `resolve` writes a random run down as a script, and `search` tries the smaller plans that the other
-//! modules propose. `signature` and `likeness` tell whether one of these fails in the same way.
+//! Makes failures small. `resolve` writes a random run down as a script, and `search` tries the smaller plans
+//! that the other modules propose. `signature` and `likeness` tell whether one of these fails in the same
+//! way.
 
 pub(crate) mod likeness;
 pub(crate) mod remove;

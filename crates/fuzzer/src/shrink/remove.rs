@@ -296,8 +296,8 @@ fn plainer_reads(by: ReadBy) -> ReadBy {
     }
 }
 
-/// Proposes simpler settings one by one: equal links without loss, disks without latency, the usual timers, empty logs
-/// and so on.
+/// Proposes simpler settings one by one: equal links without loss, disks without latency, the usual timers,
+/// empty logs and so on.
 pub(crate) fn plainer_models(plan: &Plan, _: Time) -> Vec<Plan> {
     let ms = Duration::from_millis;
     let at_once = Distribution::Constant(Duration::ZERO);

@@ -37,7 +37,8 @@ fn fewer_expectations(plan: &Plan, _: Time) -> Vec<Plan> {
         .collect()
 }
 
-/// Ends the run sooner, without the faults that would begin later. It never ends during a fault that has an end.
+/// Ends the run sooner, without the faults that would begin later. It never ends during a fault that has an
+/// end.
 fn shorter_run(plan: &Plan, _: Time) -> Vec<Plan> {
     let shorter = |eighths: u64| {
         let duration = Duration::from_millis(plan.duration.nanos() / 8_000_000 * eighths);

@@ -1,7 +1,7 @@
 //! Rerolls: a plan with random faults, made shorter and thinner, with other luck.
 //!
-//! In a script, faults no longer follow their targets, such as each new leader. So a late failure is often easier to find
-//! again early in another run than to cut down.
+//! In a script, faults no longer follow their targets, such as each new leader. So a late failure is often
+//! easier to find again early in another run than to cut down.
 
 use super::remove::{drop_events_after_end, drop_recovery};
 use super::subset::lighten_load;

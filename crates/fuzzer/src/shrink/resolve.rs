@@ -1,9 +1,9 @@
 //! Writes a random run down as a script.
 //!
-//! Records say when each fault began and ended and what it hit, even if targets and times were random. Written as
-//! faults with fixed times, nodes and links they give the same run, to the last record. For that the world starts a
-//! fault that waited for a target or a milestone one nanosecond later, and handles faults of the same instant in a
-//! fixed order (`world/fault_schedule`).
+//! Records say when each fault began and ended and what it hit, even if targets and times were random.
+//! Written as faults with fixed times, nodes and links they give the same run, to the last record. For that
+//! the world starts a fault that waited for a target or a milestone one nanosecond later, and handles faults
+//! of the same instant in a fixed order (`world/fault_schedule`).
 
 use super::remove::target_for;
 use squall_core::collections::SharedSort;
@@ -63,9 +63,9 @@ impl Observer for Resolver {
 }
 
 impl Resolver {
-    /// The observed run of this plan and seed as a script: every fault has a fixed time and fixed targets, in order of
-    /// beginning. The script gives the same digest. Expectations about a fault refer to its times instead. Those about
-    /// a fault that never began, or about skipped faults, are left out.
+    /// The observed run of this plan and seed as a script: every fault has a fixed time and fixed targets, in
+    /// order of beginning. The script gives the same digest. Expectations about a fault refer to its times
+    /// instead. Those about a fault that never began, or about skipped faults, are left out.
     pub fn script(&self, plan: &Plan, seed: u64) -> Plan {
         let faults = self.faults.iter().map(|observed| self.fault(observed, plan)).collect();
         let settle = plan.settle.map(|settle| {

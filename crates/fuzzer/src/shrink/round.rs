@@ -16,8 +16,8 @@ const DIGITS: [usize; 2] = [1, 2];
 /// Numbers with so few significant digits are not rounded.
 const ROUND_ENOUGH: usize = 2;
 
-/// For each number of a plan that fails at this time: the plans with that number rounded, the roundest first. All
-/// faults of the plan are scripted. The last proposals sort them by time.
+/// For each number of a plan that fails at this time: the plans with that number rounded, the roundest first.
+/// All faults of the plan are scripted. The last proposals sort them by time.
 pub(crate) fn rounded(plan: &Plan, at: Time) -> Vec<Vec<Plan>> {
     let to_digits = |round: &dyn Fn(&mut Plan, usize)| -> Vec<Plan> {
         DIGITS.iter().filter_map(|digits| changed(plan, |plan| round(plan, *digits))).collect()

@@ -1,20 +1,21 @@
 //! Shrinks a plan that fails to the smallest one that fails in the same way.
 //!
-//! The script of a random run gets a few quick cuts first, so that a smaller plan is there at once. If many faults are
-//! left, [rerolls](super::reseed) look for a run that fails sooner.
+//! The script of a random run gets a few quick cuts first, so that a smaller plan is there at once. If many
+//! faults are left, [rerolls](super::reseed) look for a run that fails sooner.
 //!
 //! Two steps alternate until neither finds a smaller plan:
 //!
-//! - [Leaps](super::subset) try much smaller plans, with no fault at all, then with one, with two, and so on. A single
-//!   leap seldom fails, so there are very many.
-//! - [Cuts](super::remove) remove one thing after the other, large ones first. The first proposal that still fails is
-//!   kept, and the pass begins again.
+//! - [Leaps](super::subset) try much smaller plans, with no fault at all, then with one, with two, and so on.
+//!   A single leap seldom fails, so there are very many.
+//! - [Cuts](super::remove) remove one thing after the other, large ones first. The first proposal that still
+//!   fails is kept, and the pass begins again.
 //!
-//! A failed expectation refers to times, so it gets no rerolls or leaps, and [cuts of its own](super::remove_for_expectations).
+//! A failed expectation refers to times, so it gets no rerolls or leaps, and [cuts of its
+//! own](super::remove_for_expectations).
 //!
-//! A smaller plan gives a different run, so each cut is tried with several seeds. The number of leaps and seeds is
-//! limited by the events they cost: short runs are tried often. At the end numbers are rounded. The result depends on
-//! nothing but the plan.
+//! A smaller plan gives a different run, so each cut is tried with several seeds. The number of leaps and
+//! seeds is limited by the events they cost: short runs are tried often. At the end numbers are rounded. The
+//! result depends on nothing but the plan.
 
 use super::remove::{FOR_VIOLATIONS, Pass, Passes};
 use super::remove_for_expectations::FOR_EXPECTATIONS;
@@ -98,9 +99,9 @@ impl<'a> Shrink<'a> {
     /// A limit for [`within`](Self::within) with which Squall's Raft takes less than a minute.
     pub const USUAL_EVENTS: u64 = 40_000_000;
 
-    /// Prepares shrinking a plan with this failure. `run` runs a plan with its seed; `kept` is called with each smaller
-    /// plan that is found. With [`attempts_like`](crate::run::shrink_attempts::attempts_like) as `run`, a failed expectation keeps
-    /// its cause and its size.
+    /// Prepares shrinking a plan with this failure. `run` runs a plan with its seed; `kept` is called with
+    /// each smaller plan that is found. With [`attempts_like`](crate::run::shrink_attempts::attempts_like) as
+    /// `run`, a failed expectation keeps its cause and its size.
     pub fn new(
         plan: Plan,
         failure: Failure,
@@ -140,8 +141,8 @@ impl<'a> Shrink<'a> {
         Self { must_stop, ..self }
     }
 
-    /// Names the plan whose run was written down as the script. Shrinking then begins with quick cuts, and with
-    /// other seeds for its random faults.
+    /// Names the plan whose run was written down as the script. Shrinking then begins with quick cuts, and
+    /// with other seeds for its random faults.
     #[must_use]
     pub fn resolved_from(self, origin: &Plan) -> Self {
         Self { origin: Some(origin.clone()), ..self }
@@ -175,7 +176,8 @@ impl<'a> Shrink<'a> {
         if self.is_timeless()
             && let Some((failure, _)) = (self.run)(&self.plan).failed
         {
-            // Trials end at the first violation. The checks at the end of a run may then name another rule first.
+            // Trials end at the first violation. The checks at the end of a run may then name another rule
+            // first.
             self.failure = failure;
         }
         let most_events = self.most_events;
@@ -211,12 +213,14 @@ impl<'a> Shrink<'a> {
         if self.is_timeless() { FOR_VIOLATIONS } else { FOR_EXPECTATIONS }
     }
 
-    /// The last moment that the run needs. A failed expectation shows at the end, which is no part of the run.
+    /// The last moment that the run needs. A failed expectation shows at the end, which is no part of the
+    /// run.
     fn last_needed(&self) -> Time {
         Time::from_nanos(self.failure.at.nanos().saturating_sub(u64::from(!self.is_timeless())))
     }
 
-    /// Tries leaps from a plan that fails at this time, those with the fewest faults first. Returns whether one was kept.
+    /// Tries leaps from a plan that fails at this time, those with the fewest faults first. Returns whether
+    /// one was kept.
     fn leap(&mut self, from: &Plan, at: Time) -> bool {
         let (size, faults) = (size(from), self.plan.faults.len());
         if !self.is_timeless() || self.leapt == Some(size) {

@@ -1,7 +1,7 @@
 //! Kinds of failures, to tell one finding from another.
 //!
-//! A signature contains no times: the bounds of random runs depend on what was drawn, so the same missing leader would
-//! be another finding with each seed.
+//! A signature contains no times: the bounds of random runs depend on what was drawn, so the same missing
+//! leader would be another finding with each seed.
 
 use serde::{Deserialize, Serialize};
 use squall_core::check::{Verdict, Violation};
@@ -16,13 +16,13 @@ use std::fmt;
 pub enum Signature {
     /// This safety property was violated first.
     Safety(Property),
-    /// The run panicked with this message, in which numbers are left out. A rule of the software's own is stored
-    /// here too: see [`Signature::of_rule`].
+    /// The run panicked with this message, in which numbers are left out. A rule of the software's own is
+    /// stored here too: see [`Signature::of_rule`].
     Panicked(String),
     /// Time no longer passed.
     Livelock,
-    /// This expectation of the scenario failed. It is written as in a scenario, without its bound. If it has several
-    /// steps, a colon and the failed step follow.
+    /// This expectation of the scenario failed. It is written as in a scenario, without its bound. If it has
+    /// several steps, a colon and the failed step follow.
     Expectation(String),
 }
 
@@ -30,7 +30,8 @@ pub enum Signature {
 const OWN_RULE: &str = "own rule: ";
 
 impl Signature {
-    /// The signature of a run that broke the rule of this name first: one of Squall's, or of the software's own.
+    /// The signature of a run that broke the rule of this name first: one of Squall's, or of the software's
+    /// own.
     pub fn of_rule(name: &str) -> Self {
         let property = Property::ALL.into_iter().find(|it| it.name() == name);
         property.map_or_else(|| Self::Panicked(format!("{OWN_RULE}{name}")), Self::Safety)
@@ -115,8 +116,8 @@ impl Failure {
         Some(Self { signature, at, faults: report.faults.iter().filter(begun).count() as u64 })
     }
 
-    /// Whether the failure of a script is that of the original run. Expectations of a script may refer to times instead
-    /// of faults.
+    /// Whether the failure of a script is that of the original run. Expectations of a script may refer to
+    /// times instead of faults.
     pub fn is_alike(&self, original: &Self) -> bool {
         match (&self.signature, &original.signature) {
             (Signature::Expectation(scripted), Signature::Expectation(original)) => {

@@ -1,9 +1,9 @@
 //! Leaps: much smaller plans, made of a few faults of the one that failed.
 //!
-//! A failure found at random needs few of the run's faults, but needs them at the right moments. Without the other
-//! faults these moments change. So a leap keeps some faults in order, and draws everything else anew: the time between
-//! them, their lengths, their targets, the seed. A single leap rarely fails in the wanted way, but leaps are short, so
-//! thousands can be tried.
+//! A failure found at random needs few of the run's faults, but needs them at the right moments. Without the
+//! other faults these moments change. So a leap keeps some faults in order, and draws everything else anew:
+//! the time between them, their lengths, their targets, the seed. A single leap rarely fails in the wanted
+//! way, but leaps are short, so thousands can be tried.
 
 use super::remove::{begin, drop_recovery, finish, switch_off, with_voters, without_groups};
 use squall_core::collections::SharedSort;

@@ -1,4 +1,5 @@
-//! The report on a failing run: the rule, the departures from the paper before it, and the few events that led there.
+//! The report on a failing run: the rule, the departures from the paper before it, and the few events that
+//! led there.
 
 use super::event::{Event, Kind};
 use super::run::{Failure, Run};
@@ -22,7 +23,8 @@ const PRINTS: usize = 12;
 /// The most characters of a printed line in a report.
 const LONGEST_PRINT: usize = 200;
 
-/// The harness's rules, each with the title of its failure and the areas of the departures that may explain it.
+/// The harness's rules, each with the title of its failure and the areas of the departures that may explain
+/// it.
 const OWN_RULES: [(&str, &str, &[&str]); 4] = [
     ("order on applyCh", "wrong order on applyCh", &["apply"]),
     ("content of applyCh", "wrong content on applyCh", &["apply", "log"]),
@@ -266,7 +268,8 @@ impl Finding<'_> {
         first.chain(last(all.clone(), EVENTS)).collect()
     }
 
-    /// The state of all nodes, the last calls that should have helped, and the goroutines of the nodes in question.
+    /// The state of all nodes, the last calls that should have helped, and the goroutines of the nodes in
+    /// question.
     fn final_states(&self) -> Vec<&Event> {
         let Failure::Stalled { lagging } = self.failure else { return Vec::new() };
         let events = &self.run.events;
@@ -379,7 +382,8 @@ fn split_at_panic(printed: &str) -> (&str, &str) {
     printed.split_at(start.unwrap_or(printed.len()))
 }
 
-/// The solution's calls in the stack of a goroutine. Go gives each a line for its function, and one for its place.
+/// The solution's calls in the stack of a goroutine. Go gives each a line for its function, and one for its
+/// place.
 fn calls(stack: &str) -> Vec<String> {
     let pairs =
         stack.lines().zip(stack.lines().skip(1)).filter(|(function, _)| !function.starts_with("created by"));

@@ -4,8 +4,8 @@
 //! solution -> copy (source, tokens) -> module (toolchain) -> survey -> hunt (storms, run) -> finding
 //! ```
 //!
-//! The harness in `go/lab` runs inside the module. It finds the solution's state, mirrors it for Squall's checkers, and tells what each
-//! server does in the student's terms (`event`).
+//! The harness in `go/lab` runs inside the module. It finds the solution's state, mirrors it for Squall's
+//! checkers, and tells what each server does in the student's terms (`event`).
 
 mod event;
 mod finding;

@@ -168,7 +168,8 @@ impl Watch {
         self.run.failure = broken.min_by_key(|(record, _)| *record).map(|(_, failure)| failure);
     }
 
-    /// The nodes that have not applied a command since the faults ended; without clients, those outside a leader's term.
+    /// The nodes that have not applied a command since the faults ended; without clients, those outside a
+    /// leader's term.
     fn lagging(&self) -> Vec<NodeId> {
         let led = self.nodes.iter().filter(|it| it.leads).map(|it| it.term).max();
         let lags = |it: &Node| match self.has_clients {

@@ -139,7 +139,8 @@ impl Solution {
         }
     }
 
-    /// Copies the Raft's package and the user's packages that it needs. Returns whether they need other modules.
+    /// Copies the Raft's package and the user's packages that it needs. Returns whether they need other
+    /// modules.
     fn copy(&mut self, mut files: Files, imports: &Imports) -> Result<bool, String> {
         let (mut loops, mut needs_others, mut annotations) = (0, false, BTreeSet::new());
         for number in 0.. {

@@ -1,4 +1,5 @@
-//! One file of a solution: what it declares and imports, and its copy for a module. Every line of the copy keeps its number.
+//! One file of a solution: what it declares and imports, and its copy for a module. Every line of the copy
+//! keeps its number.
 
 use super::tokens::{Kind, Token, tokens};
 use std::ops::Range;
@@ -84,7 +85,8 @@ impl<'a> Source<'a> {
         })
     }
 
-    /// A file with only the constants, and the functions of a wanted name that need no tester; `None` if there are none.
+    /// A file with only the constants, and the functions of a wanted name that need no tester; `None` if
+    /// there are none.
     pub(super) fn helpers(&self, is_wanted: impl Fn(&str) -> bool) -> Option<String> {
         let uses = |tokens: &[Token<'_>], name: &str| {
             tokens.windows(2).any(|it| it[0].text == name && it[1].text == ".")
@@ -135,7 +137,8 @@ impl<'a> Source<'a> {
         self.tokens.windows(4).filter(is_send).map(|it| it[0].line)
     }
 
-    /// The copy for a module. `redirect` gives the new path of an import, and `loops` counts the loops of all files.
+    /// The copy for a module. `redirect` gives the new path of an import, and `loops` counts the loops of all
+    /// files.
     pub(super) fn copy(&self, redirect: impl Fn(&Import<'_>) -> Option<String>, loops: &mut usize) -> String {
         let mut edits: Vec<(Range<usize>, String)> = Vec::new();
         for (package, function, replacement) in REPLACED {

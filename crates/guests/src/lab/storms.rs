@@ -1,7 +1,8 @@
 //! The random runs of each part.
 //!
-//! Two of three seeds keep to what the course's network does: it cuts servers off, loses messages, delays requests by at most 27 ms, and
-//! never duplicates. The harness adds late replies and preemption. The third seed also cuts single links and delays requests.
+//! Two of three seeds keep to what the course's network does: it cuts servers off, loses messages, delays
+//! requests by at most 27 ms, and never duplicates. The harness adds late replies and preemption. The third
+//! seed also cuts single links and delays requests.
 
 use squall::cli::lab::Part;
 use squall::plan::{Action, Implementation, Mix, Plan, Profile, Shape};
@@ -121,7 +122,8 @@ pub(super) fn objection(plan: &Plan) -> Option<&'static str> {
         .then_some("the lab has no transfers, membership changes or floods\nhelp: remove that fault")
 }
 
-/// Whether a smaller plan still asks only what the lab does: a cluster of three or more, messages that take time, and puts.
+/// Whether a smaller plan still asks only what the lab does: a cluster of three or more, messages that take
+/// time, and puts.
 pub(super) fn suits_the_lab(plan: &Plan) -> bool {
     let is_instant = plan.network.default.latency == Distribution::Constant(Duration::ZERO);
     let only_puts =

@@ -135,7 +135,8 @@ impl Survey {
         needed.iter().all(|name| self.finding(name).is_some())
     }
 
-    /// The software for the runs of a part. Until `calm` its harness makes replies late, and preempts goroutines.
+    /// The software for the runs of a part. Until `calm` its harness makes replies late, and preempts
+    /// goroutines.
     ///
     /// # Errors
     /// If the module can't be initialised.

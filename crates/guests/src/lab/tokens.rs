@@ -1,4 +1,5 @@
-//! Go source as tokens: enough to find imports, declarations and loops, and to change them without moving a line.
+//! Go source as tokens: enough to find imports, declarations and loops, and to change them without moving a
+//! line.
 
 /// The kind of a token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

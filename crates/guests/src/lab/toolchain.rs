@@ -105,7 +105,8 @@ fn minor(version: &str) -> Option<u32> {
     rest.split(|it: char| !it.is_ascii_digit()).next()?.parse().ok()
 }
 
-/// Writes a workspace of two modules. So the solution keeps its own version of the language and of the library's behaviour.
+/// Writes a workspace of two modules. So the solution keeps its own version of the language and of the
+/// library's behaviour.
 fn write_workspace(folder: &Path, solution: &Solution) -> io::Result<()> {
     let own = minor(&solution.go_version).unwrap_or(OLDEST_GO);
     let version = if own >= HARNESS_GO && solution.go_version.matches('.').count() > 1 {

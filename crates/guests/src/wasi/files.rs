@@ -118,7 +118,8 @@ impl Call<'_> {
         .map(|()| open)
     }
 
-    /// Calls `copy` with the running total of bytes and each buffer, until it copies only a part. Returns the total.
+    /// Calls `copy` with the running total of bytes and each buffer, until it copies only a part. Returns the
+    /// total.
     fn transfer(
         &mut self,
         (buffers, count): Slice,
@@ -141,7 +142,8 @@ impl Call<'_> {
         Ok(done)
     }
 
-    /// Tells the module how many bytes were done, and moves the descriptor's offset past them if they began at `start`.
+    /// Tells the module how many bytes were done, and moves the descriptor's offset past them if they began
+    /// at `start`.
     fn end_transfer(&mut self, file: u32, start: Option<u64>, count: u32, at: u32) -> Outcome {
         let open = self.host.descriptors.get(file)?;
         if let (Some(start), Target::File(_)) = (start, open.target) {
@@ -172,7 +174,8 @@ impl Call<'_> {
         }
     }
 
-    /// Lists a folder from a cookie on: `.` at 0, `..` at 1, and each name at its serial number. The last one may be cut short.
+    /// Lists a folder from a cookie on: `.` at 0, `..` at 1, and each name at its serial number. The last one
+    /// may be cut short.
     fn list(&mut self, file: u32, (buffer, room): Slice, cookie: u64, at: u32) -> Outcome {
         let folder = self.host.descriptors.folder(file, right::READDIR)?;
         let files = self.host.files()?;

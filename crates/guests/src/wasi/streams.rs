@@ -10,7 +10,8 @@ use std::sync::mpsc::Sender;
 /// The most bytes that are kept of what a module prints in a step.
 const MOST_WORDS: usize = 1 << 16;
 
-/// The most bytes of standard output that are captured. Each write counts for [`PIECE`] bytes more than it has.
+/// The most bytes of standard output that are captured. Each write counts for [`PIECE`] bytes more than it
+/// has.
 const MOST_CAPTURED: u64 = 128 * MIB;
 const PIECE: u64 = 64;
 

@@ -35,7 +35,8 @@ pub(super) fn offer(linker: &mut Linker<Host>) -> Result<()> {
     Ok(())
 }
 
-/// What a clock shows at time 0. The real and the monotonic clock show the date, and those of processor time the simulated time.
+/// What a clock shows at time 0. The real and the monotonic clock show the date, and those of processor time
+/// the simulated time.
 fn origin(clock: u32) -> Outcome<u64> {
     Ok(*[EPOCH, EPOCH, 0, 0].get(clock as usize).ok_or(Errno::Invalid)?)
 }
@@ -43,8 +44,9 @@ fn origin(clock: u32) -> Outcome<u64> {
 impl Call<'_> {
     /// Waits for the first event, and returns the number of those that have occurred then.
     ///
-    /// A runtime polls when nothing of the guest can go on. If it waits for standard input beside its next timer, it gets the input and the
-    /// clock stands still: the step ends. If it waits for clocks alone, its clock jumps.
+    /// A runtime polls when nothing of the guest can go on. If it waits for standard input beside its next
+    /// timer, it gets the input and the clock stands still: the step ends. If it waits for clocks alone, its
+    /// clock jumps.
     fn poll(&mut self, subscriptions: u32, events: u32, count: u32) -> Outcome<u32> {
         if count == 0 {
             return Err(Errno::Invalid.into());

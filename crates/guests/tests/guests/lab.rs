@@ -1,4 +1,5 @@
-//! `squall-guests lab` on etcd's library in the lab's shape, and on a skeleton. Each plants its mistakes by an environment variable.
+//! `squall-guests lab` on etcd's library in the lab's shape, and on a skeleton. Each plants its mistakes by
+//! an environment variable.
 
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::TcpStream;

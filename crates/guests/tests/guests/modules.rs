@@ -10,7 +10,8 @@ use xxhash_rust::xxh3::xxh3_64;
 const ABOUT: &str = "squall 1\npackage test\n";
 const WASI: &str = "wasi_snapshot_preview1";
 
-/// A module that describes itself by `about`, imports a function from `library`, and runs `step` for each input.
+/// A module that describes itself by `about`, imports a function from `library`, and runs `step` for each
+/// input.
 fn module(about: &str, library: &str, step: impl Fn(&mut InstructionSink<'_>)) -> Vec<u8> {
     let mut types = TypeSection::new();
     types.ty().function([], [ValType::I64]);

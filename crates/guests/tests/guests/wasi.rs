@@ -1,4 +1,5 @@
-//! WASI preview 1. A module makes calls and checks their results. Its exit code is the number of the first check that fails.
+//! WASI preview 1. A module makes calls and checks their results. Its exit code is the number of the first
+//! check that fails.
 
 use super::builder::{Code, Guest, code, word};
 use super::modules::assert_ends;

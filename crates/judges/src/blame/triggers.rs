@@ -241,7 +241,8 @@ impl<'a> Inquiry<'a> {
         sources
     }
 
-    /// Why a leader stepped down by itself: it had an order to, had lost its vote, or had heard from no quorum.
+    /// Why a leader stepped down by itself: it had an order to, had lost its vote, or had heard from no
+    /// quorum.
     fn resignation(&'a self, leader: NodeId, at: Time) -> Sources {
         let history = self.history;
         let (least, most) = history.timeouts();

@@ -71,8 +71,8 @@ impl Ways {
         both
     }
 
-    /// The ways to hear from a quorum. `path` returns the sources that hinder a voter, or `None` if that voter
-    /// can't count at all.
+    /// The ways to hear from a quorum. `path` returns the sources that hinder a voter, or `None` if that
+    /// voter can't count at all.
     pub(super) fn to_quorum(members: &Members, path: impl Fn(NodeId) -> Option<Sources>) -> Self {
         let ways = Self::to_majority(members.voters, &path);
         if members.is_joint() { ways.and(&Self::to_majority(members.outgoing, &path)) } else { ways }

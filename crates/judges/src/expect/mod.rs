@@ -1,4 +1,5 @@
-//! What is expected of a run: the expectations of its scenario, the safety rules that its faults waive, and that it shows something.
+//! What is expected of a run: the expectations of its scenario, the safety rules that its faults waive, and
+//! that it shows something.
 
 pub(crate) mod expectations;
 pub(crate) mod vacuity;

@@ -1,7 +1,7 @@
 //! Whether a run in which nothing went wrong shows anything.
 //!
-//! A run without any leader, or without any completed operation, tests hardly a rule. It does not pass, unless that is the
-//! scenario's purpose.
+//! A run without any leader, or without any completed operation, tests hardly a rule. It does not pass,
+//! unless that is the scenario's purpose.
 //!
 //! **Some random runs show nothing by chance**, so a hunt is vacuous only if all its runs are.
 
@@ -41,7 +41,8 @@ pub(crate) fn lacking(
     }
 }
 
-/// Whether this holds only if something happens, or says that nothing does. The others hold in a cluster that never starts.
+/// Whether this holds only if something happens, or says that nothing does. The others hold in a cluster that
+/// never starts.
 const fn shows_something(expectation: &Expectation) -> bool {
     match expectation {
         Expectation::TermAtMost(_)

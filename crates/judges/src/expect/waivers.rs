@@ -1,7 +1,7 @@
 //! The guarantees that still apply under each fault.
 //!
-//! A fault that breaks an assumption of Raft waives the properties that rest on it, from its beginning on: they are
-//! examined all the same, and reported as waived rather than as a failure of the protocol.
+//! A fault that breaks an assumption of Raft waives the properties that rest on it, from its beginning on:
+//! they are examined all the same, and reported as waived rather than as a failure of the protocol.
 //!
 //! Safety is always owed under these faults:
 //!
@@ -16,17 +16,22 @@
 //!
 //! It is owed for all but some reads under these:
 //!
-//! - election timeouts that differ between nodes, and nodes that are suspended or made to campaign: not for reads by lease
-//! - clocks that drift: not for reads by lease, once two clocks are further apart than `max_drift` allows (`clocks`)
+//! - election timeouts that differ between nodes, and nodes that are suspended or made to campaign: not for
+//!   reads by lease
+//! - clocks that drift: not for reads by lease, once two clocks are further apart than `max_drift` allows
+//!   (`clocks`)
 //! - `read: Local` and `local_reads`: not for reads, unless `Linearizable` is expected
 //!
 //! It is waived from the moment of these:
 //!
-//! - a flush that is lost; a node that takes part with an empty, old or copied disk; a forced membership; a state machine that drops writes
-//! - a changed message that is believed, which `Crc32c` and `Keyed` prevent; processes still have to stay alive
+//! - a flush that is lost; a node that takes part with an empty, old or copied disk; a forced membership; a
+//!   state machine that drops writes
+//! - a changed message that is believed, which `Crc32c` and `Keyed` prevent; processes still have to stay
+//!   alive
 //! - likewise a message of a stranger that is believed, which `Keyed` prevents
 //!
-//! For liveness, `Settled` is waived under a leader outside the core that has a lasting fault: the core can't make up for it.
+//! For liveness, `Settled` is waived under a leader outside the core that has a lasting fault: the core can't
+//! make up for it.
 
 use crate::measure::elections::Reign;
 use crate::measure::faults::FaultSpan;
@@ -78,8 +83,8 @@ impl fmt::Display for Waived {
 }
 
 impl Waiver {
-    /// Whether this waiver covers a check. Earlier violations are not covered, except lost writes under `SafetyAndEarlierWrites`
-    /// and `SafetyOfTheLiving`: a forged snapshot can replace any log.
+    /// Whether this waiver covers a check. Earlier violations are not covered, except lost writes under
+    /// `SafetyAndEarlierWrites` and `SafetyOfTheLiving`: a forged snapshot can replace any log.
     pub fn covers(&self, check: &Check) -> bool {
         let is_meant = match self.what {
             // Access rules don't depend on the other nodes.
@@ -104,8 +109,8 @@ impl Waiver {
     }
 }
 
-/// The waivers of a run, given its faults and since when clocks were too far `apart` for leases. Rejected messages break nothing,
-/// so corruption and forgery count only from when a message was first `believed`.
+/// The waivers of a run, given its faults and since when clocks were too far `apart` for leases. Rejected
+/// messages break nothing, so corruption and forgery count only from when a message was first `believed`.
 pub(crate) fn waivers(
     plan: &Plan,
     faults: &[FaultSpan],
@@ -141,9 +146,9 @@ pub(crate) fn waivers(
     waivers
 }
 
-/// Why a healthy core is excused, given the nodes with lasting faults and the leaders; none if it is not. Raft tolerates failures
-/// that cost a leader its quorum. A leader that keeps its quorum stays, even if it is slow, loses messages or does not reach
-/// every node.
+/// Why a healthy core is excused, given the nodes with lasting faults and the leaders; none if it is not.
+/// Raft tolerates failures that cost a leader its quorum. A leader that keeps its quorum stays, even if it is
+/// slow, loses messages or does not reach every node.
 pub(crate) fn not_held_up_to((core, beset): (NodeSet, NodeSet), reigns: &[Reign]) -> Option<String> {
     let is_beset = |leader: &(NodeId, Term)| beset.contains(leader.0) && !core.contains(leader.0);
     let (from, (node, term)) =

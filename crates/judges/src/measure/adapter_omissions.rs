@@ -1,4 +1,5 @@
-//! Effects that a new adapter forgets. Without them a working Raft looks broken, or a broken one is not checked.
+//! Effects that a new adapter forgets. Without them a working Raft looks broken, or a broken one is not
+//! checked.
 
 use super::counters::Counters;
 use squall_core::plan::{Logs, Plan};

@@ -1,4 +1,5 @@
-//! Messages that faults are certain to block without cutting a link: by a rate of 1, or by withholding a kind of traffic.
+//! Messages that faults are certain to block without cutting a link: by a rate of 1, or by withholding a kind
+//! of traffic.
 
 use super::fault_sources;
 use squall_core::collections::SortedMap;
@@ -11,8 +12,8 @@ use squall_core::trace::FaultSource;
 /// The messages that a fault blocks, on a link or to a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Taking {
-    /// All messages of a link: they get lost, go elsewhere, or are refused as altered. Old ones that are replayed may arrive;
-    /// they say nothing of the present.
+    /// All messages of a link: they get lost, go elsewhere, or are refused as altered. Old ones that are
+    /// replayed may arrive; they say nothing of the present.
     Frames,
     /// A node gets none of this traffic.
     Withheld(Traffic),

@@ -1,7 +1,9 @@
-//! The service that each group of clients got. A group can be cut off while the cluster serves the others, and that is no outage.
+//! The service that each group of clients got. A group can be cut off while the cluster serves the others,
+//! and that is no outage.
 //!
-//! A single client counts as **cut off** if it went without service for more than twice as long as its group, and for more than two
-//! maximum election timeouts. A client that failed once or twice and then stopped asking for a while is not cut off.
+//! A single client counts as **cut off** if it went without service for more than twice as long as its group,
+//! and for more than two maximum election timeouts. A client that failed once or twice and then stopped
+//! asking for a while is not cut off.
 
 use super::downtime::{Wait, Window};
 use super::statistics::{Samples, Summary};
@@ -145,8 +147,8 @@ impl Groups {
         }
     }
 
-    /// The groups of a run that ended at `end`, then the clients that were cut off, the worst first. `downtime` is the longest time
-    /// in which no client at all was served.
+    /// The groups of a run that ended at `end`, then the clients that were cut off, the worst first.
+    /// `downtime` is the longest time in which no client at all was served.
     pub(crate) fn all(&self, end: Time, downtime: Duration) -> Vec<GroupService> {
         let service = |group: &Group| GroupService {
             name: group.name,

@@ -6,8 +6,8 @@ use serde::Serialize;
 use squall_core::replica::{ChangeStep, ReadRight, TransferStep};
 use squall_core::trace::{BreakerState, Denial, Loss, Rejection};
 
-/// Counts of a whole run. `frames_*` counts messages between nodes; those of clients, floods and strangers are counted
-/// separately.
+/// Counts of a whole run. `frames_*` counts messages between nodes; those of clients, floods and strangers
+/// are counted separately.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Counters {
     /// Records made.
@@ -64,7 +64,8 @@ pub struct Counters {
     pub sessions_opened: u64,
     /// Client sessions that were evicted as least recently used.
     pub sessions_expired: u64,
-    /// Commands that were answered from their session, without effect, since they had been carried out before.
+    /// Commands that were answered from their session, without effect, since they had been carried out
+    /// before.
     pub repeats_answered: u64,
     /// Commands that were not carried out, since their session was gone or their client no longer waited.
     pub commands_disowned: u64,

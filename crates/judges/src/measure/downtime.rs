@@ -18,8 +18,8 @@ impl Window {
     }
 }
 
-/// The current time without service: from the first operation begun after a success to the next success. This is the one definition,
-/// for all clients, for groups, and for `Downtime`.
+/// The current time without service: from the first operation begun after a success to the next success. This
+/// is the one definition, for all clients, for groups, and for `Downtime`.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Wait(Option<Time>);
 

@@ -21,7 +21,8 @@ pub struct Election {
     pub elect: Option<Duration>,
     /// Time from the leader becoming effective until every reachable, unpaused member had a message from it.
     pub announce: Option<Duration>,
-    /// Time from the leader becoming effective until it committed a client's command that it accepted then or later.
+    /// Time from the leader becoming effective until it committed a client's command that it accepted then or
+    /// later.
     pub recover: Option<Duration>,
     /// In how many terms nodes asked for votes.
     pub terms: u64,
@@ -78,8 +79,8 @@ pub struct Announced {
 /// Records spans as they begin and end.
 #[derive(Clone, Debug)]
 pub(crate) struct Elections {
-    /// Finished spans, with the terms in which nodes asked for votes. Any of these terms may still get a leader, so split votes
-    /// are counted at the end.
+    /// Finished spans, with the terms in which nodes asked for votes. Any of these terms may still get a
+    /// leader, so split votes are counted at the end.
     closed: Vec<(Election, SortedSet<Term>)>,
     open: Option<Span>,
     leader: Option<(NodeId, Term)>,
@@ -114,7 +115,8 @@ struct Instant {
     delivered: Vec<Arrival>,
 }
 
-/// A message that a node in this term receives. A node that knows a later term than the leader's refuses its messages.
+/// A message that a node in this term receives. A node that knows a later term than the leader's refuses its
+/// messages.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Arrival {
     pub(crate) node: NodeId,

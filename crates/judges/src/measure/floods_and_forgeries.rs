@@ -1,5 +1,5 @@
-//! Messages from outside the cluster and its clients: floods and forgeries. They are counted separately, so that they don't
-//! distort the figures of nodes and clients.
+//! Messages from outside the cluster and its clients: floods and forgeries. They are counted separately, so
+//! that they don't distort the figures of nodes and clients.
 
 use serde::Serialize;
 use squall_core::collections::IdMap;
@@ -7,7 +7,8 @@ use squall_core::ids::{Address, RecordId, RequestId};
 use squall_core::trace::{Body, Record};
 use std::collections::BTreeSet;
 
-/// The requests of floods, by outcome. Some have none: they were in an inbox when the run ended or the machine lost power.
+/// The requests of floods, by outcome. Some have none: they were in an inbox when the run ended or the
+/// machine lost power.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Flooded {
     /// How many were sent.

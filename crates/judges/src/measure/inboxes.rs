@@ -1,4 +1,5 @@
-//! The inboxes of hosts that serve messages at a cost: how long messages waited there, and what found no room.
+//! The inboxes of hosts that serve messages at a cost: how long messages waited there, and what found no
+//! room.
 
 use super::statistics::{Samples, Summary};
 use serde::Serialize;
@@ -132,7 +133,8 @@ impl Inboxes {
         }
     }
 
-    /// The queue length after a message arrives behind `ahead` others. It does not grow if the oldest is dropped to make room.
+    /// The queue length after a message arrives behind `ahead` others. It does not grow if the oldest is
+    /// dropped to make room.
     fn with_it(&self, ahead: u32) -> u32 {
         let has_taken_room = self.drops_oldest && self.bound.is_some_and(|bound| ahead >= bound);
         ahead + u32::from(!has_taken_room)

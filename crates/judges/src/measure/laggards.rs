@@ -27,7 +27,8 @@ pub(crate) struct Laggards {
     applied: Vec<Index>,
     /// The highest committed entry.
     highest: Index,
-    /// Samples of the commit index, at least `apart` from one another. When there are too many, every second one is dropped.
+    /// Samples of the commit index, at least `apart` from one another. When there are too many, every second
+    /// one is dropped.
     moments: Vec<(Time, Index)>,
     apart: Duration,
     /// A member lags if it has not applied a committed entry within this time.

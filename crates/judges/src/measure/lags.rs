@@ -1,7 +1,9 @@
-//! Periods in which a member lagged: it had not applied entries that had been committed an election timeout before.
+//! Periods in which a member lagged: it had not applied entries that had been committed an election timeout
+//! before.
 //!
-//! To keep runs fast, members are compared with the commit index only at *marks*, about half an election timeout apart. That only
-//! decides which lags are noticed. Their beginnings are exact, and their entries are counted as the expectation `Lag` counts them.
+//! To keep runs fast, members are compared with the commit index only at *marks*, about half an election
+//! timeout apart. That only decides which lags are noticed. Their beginnings are exact, and their entries are
+//! counted as the expectation `Lag` counts them.
 
 use super::laggards::Laggard;
 use serde::Serialize;
@@ -55,10 +57,11 @@ struct Member {
     kept: Index,
     /// The last instant at which its distance was measured.
     measured: Time,
-    /// Its greatest distances from the commit index between the last marks, the current one last. Those of a lag that has ended are
-    /// left out.
+    /// Its greatest distances from the commit index between the last marks, the current one last. Those of a
+    /// lag that has ended are left out.
     peaks: [u64; 3],
-    /// The first entry that it lacked at the last mark at which it lagged, and when that was committed, if known.
+    /// The first entry that it lacked at the last mark at which it lagged, and when that was committed, if
+    /// known.
     missed: Option<(Index, Time)>,
     /// When each of its lags was noticed, and when it began.
     beginnings: Vec<(Time, Time)>,
@@ -146,8 +149,8 @@ impl Lags {
         }
     }
 
-    /// Notes how far a node was behind just before this instant. Its distance only grows until it applies an entry, so no peak is
-    /// missed.
+    /// Notes how far a node was behind just before this instant. Its distance only grows until it applies an
+    /// entry, so no peak is missed.
     #[inline]
     fn measure(&mut self, now: Time, node: NodeId) -> Option<&mut Member> {
         let commit = if self.committed_at < now { self.commit } else { self.earlier };
@@ -246,7 +249,8 @@ impl Lags {
         self.next = now + self.apart;
     }
 
-    /// The first committed entry that a member has not applied, and when it was committed; none if that is not known.
+    /// The first committed entry that a member has not applied, and when it was committed; none if that is
+    /// not known.
     fn first_missed(&self, member: &Member) -> Option<(Index, Time)> {
         let first = member.applied.next();
         if first <= self.forgotten {
@@ -291,7 +295,8 @@ impl Lags {
             let member @ &Member { applied, joined, .. } = &self.nodes[node.slot()];
             match all.iter_mut().rfind(|lag| lag.node == node) {
                 Some(lag) if lag.to.is_none() => {}
-                // After the last commit there is no mark. A node that has restarted may only have forgotten what is committed.
+                // After the last commit there is no mark. A node that has restarted may only have forgotten
+                // what is committed.
                 _ if applied < self.highest() => {
                     let missed = self.marks.iter().find(|mark| mark.commit > applied);
                     let from = since.max(missed.map_or(self.committed_at, |mark| mark.at)).max(joined);

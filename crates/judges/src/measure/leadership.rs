@@ -1,12 +1,13 @@
 //! Finds the effective leader from the nodes' states, roles and links.
 //!
-//! **An effective leader has a quorum that can answer.** Only faults with a certain effect count: cuts, clogs, rates of 1,
-//! withholding all of a leader's messages (`blocked_traffic`), pauses, and stalled disks that block a process. This module has the
-//! only definition, based on records. Random loss shows in the figures on progress; a leader that hears no answers is still
-//! heard. Faults that target `Leader` use none of this: they take the leader of the highest term.
+//! **An effective leader has a quorum that can answer.** Only faults with a certain effect count: cuts,
+//! clogs, rates of 1, withholding all of a leader's messages (`blocked_traffic`), pauses, and stalled disks
+//! that block a process. This module has the only definition, based on records. Random loss shows in the
+//! figures on progress; a leader that hears no answers is still heard. Faults that target `Leader` use none
+//! of this: they take the leader of the highest term.
 //!
-//! **An effective leader may be overloaded.** Only its links and its process matter here. The service required under load follows
-//! from the parameters (`liveness_bounds/overload` in `crates/fuzzer`).
+//! **An effective leader may be overloaded.** Only its links and its process matter here. The service
+//! required under load follows from the parameters (`liveness_bounds/overload` in `crates/fuzzer`).
 
 use super::blocked_traffic::{Taking, Withheld, step, takings};
 use squall_core::collections::SortedMap;
@@ -142,13 +143,13 @@ impl Places {
         places
     }
 
-    /// The effective leader: the live leader with the highest term, if its process runs and a quorum of its members, counting
-    /// itself, can answer it.
+    /// The effective leader: the live leader with the highest term, if its process runs and a quorum of its
+    /// members, counting itself, can answer it.
     ///
-    /// A node can answer if its process runs, it has its disk, heartbeats or entries reach it, and messages pass both ways. A
-    /// process does not run while it is down or paused. Nor does a blocking process run while its disk is stalled: its next write
-    /// would hold it up, so it can take no command. Messages pass unless the link is cut or clogged, or loses or alters all of
-    /// them.
+    /// A node can answer if its process runs, it has its disk, heartbeats or entries reach it, and messages
+    /// pass both ways. A process does not run while it is down or paused. Nor does a blocking process run
+    /// while its disk is stalled: its next write would hold it up, so it can take no command. Messages pass
+    /// unless the link is cut or clogged, or loses or alters all of them.
     ///
     /// This is the one definition: all figures, expectations and causes go by it.
     pub(crate) fn effective_leader(&self) -> Option<(NodeId, Term)> {
@@ -156,7 +157,8 @@ impl Places {
         self.is_answered(leader, Term(u64::MAX)).then(|| (leader, self.term(leader)))
     }
 
-    /// Whether this node leads beside the leader of the highest term, with a quorum that has seen no term above its own.
+    /// Whether this node leads beside the leader of the highest term, with a quorum that has seen no term
+    /// above its own.
     pub(crate) fn is_rival(&self, node: NodeId) -> bool {
         self.leads(node) && self.highest_leader() != Some(node) && self.is_answered(node, self.term(node))
     }
@@ -166,7 +168,8 @@ impl Places {
         self.ids().filter(|node| self.is_rival(*node))
     }
 
-    /// The leader that can commit: the effective leader unless its quorum has seen a higher term, or else a rival.
+    /// The leader that can commit: the effective leader unless its quorum has seen a higher term, or else a
+    /// rival.
     pub(crate) fn serving_leader(&self) -> Option<NodeId> {
         let highest = self.highest_leader().filter(|leader| self.is_answered(*leader, self.term(*leader)));
         highest.or_else(|| self.rivals().next())
@@ -256,8 +259,9 @@ impl Places {
         self.ids().filter(|node| self.can_act(*node))
     }
 
-    /// For each node in order, whether `from` knows it as another member and can reach its replica. For that its process has to
-    /// run, messages have to pass both ways, and leaders' traffic must not all be withheld.
+    /// For each node in order, whether `from` knows it as another member and can reach its replica. For that
+    /// its process has to run, messages have to pass both ways, and leaders' traffic must not all be
+    /// withheld.
     pub(crate) fn hearing(&self, from: NodeId) -> impl Iterator<Item = bool> {
         let members = self.members(from).all();
         (1..).map(NodeId).zip(&self.nodes).map(move |(node, place)| {

@@ -39,8 +39,8 @@ impl Believed {
     }
 }
 
-/// The measurements of a run. Common records are only counted. The effective leader is determined once per instant, when time
-/// moves on: if several links are cut at one instant, only the end result matters.
+/// The measurements of a run. Common records are only counted. The effective leader is determined once per
+/// instant, when time moves on: if several links are cut at one instant, only the end result matters.
 #[derive(Clone, Debug)]
 pub struct Metrics {
     counters: Counters,
@@ -69,15 +69,16 @@ pub struct Metrics {
     stopped: SortedSet<Address>,
     /// The last delivery of a forged message.
     forged: Option<RecordId>,
-    /// The highest entry whose session event was counted. Every node reports each; only the first report counts.
+    /// The highest entry whose session event was counted. Every node reports each; only the first report
+    /// counts.
     told: Index,
     /// The instant whose changes are not evaluated yet.
     unsettled: Option<Time>,
 }
 
 impl Metrics {
-    /// The measurements of a run of this plan, before its first record. Clients count as unserved after the least
-    /// election timeout: no fault-free operation should take that long, and every election does.
+    /// The measurements of a run of this plan, before its first record. Clients count as unserved after the
+    /// least election timeout: no fault-free operation should take that long, and every election does.
     pub fn new(plan: &Plan) -> Self {
         let threshold = plan.cluster.raft.election_timeout.0;
         Self {

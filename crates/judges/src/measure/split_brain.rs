@@ -1,6 +1,7 @@
 //! Split brains: leaders that keep a quorum beside the leader of the highest term.
 //!
-//! In Raft any two quorums share a node, so this happens only after members were forced, data was lost, or a rule was broken.
+//! In Raft any two quorums share a node, so this happens only after members were forced, data was lost, or a
+//! rule was broken.
 
 use super::leadership::{Leadership, Places};
 use squall_core::time::Time;

@@ -6,14 +6,16 @@ use squall_core::ids::{Address, Index, NodeId, NodeSet};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Body};
 
-/// A span in which there was an effective leader and clients waited, but no entry was committed and no operation done.
-/// Reads that are done don't end it while the leader can't commit its commands, or refuses them for a fault.
+/// A span in which there was an effective leader and clients waited, but no entry was committed and no
+/// operation done. Reads that are done don't end it while the leader can't commit its commands, or refuses
+/// them for a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Standstill {
-    /// The latest of: a new commit, an operation done, the leader's arrival, an operation begun while none was open.
+    /// The latest of: a new commit, an operation done, the leader's arrival, an operation begun while none
+    /// was open.
     pub from: Time,
-    /// The next new commit, operation done, loss of the leader or end of the run. If no operation was open then, the end of the
-    /// last one.
+    /// The next new commit, operation done, loss of the leader or end of the run. If no operation was open
+    /// then, the end of the last one.
     pub to: Time,
     /// Whether the leader had commands for at least half of that time, and could not commit them.
     pub is_stuck: bool,
@@ -75,7 +77,8 @@ pub(crate) struct Standstills {
     accepted: Index,
     /// The highest committed entry.
     commit: Index,
-    /// The nodes whose state machines hang or are slow, by the number of the fault. Commits under such a leader serve nobody.
+    /// The nodes whose state machines hang or are slow, by the number of the fault. Commits under such a
+    /// leader serve nobody.
     hung: SortedMap<u32, NodeSet>,
     /// The nodes that refuse commands, by the number of the fault.
     read_only: SortedMap<u32, NodeSet>,

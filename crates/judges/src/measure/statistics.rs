@@ -1,13 +1,13 @@
 //! Figures over samples.
 //!
-//! **Up to 131,072 times of a kind are kept exactly**; beyond that only their ten highest bits. So percentiles are exact in all
-//! but very long runs, and memory does not grow with a run's length.
+//! **Up to 131,072 times of a kind are kept exactly**; beyond that only their ten highest bits. So
+//! percentiles are exact in all but very long runs, and memory does not grow with a run's length.
 
 use serde::Serialize;
 use squall_core::collections::SortedMap;
 
-/// Mean, percentiles and maximum of some samples. Percentiles are by nearest rank: `p90` is the least sample that nine in ten
-/// don't exceed. They are exact, but rounded down if there are very many samples.
+/// Mean, percentiles and maximum of some samples. Percentiles are by nearest rank: `p90` is the least sample
+/// that nine in ten don't exceed. They are exact, but rounded down if there are very many samples.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Summary {
     /// How many samples.
@@ -49,7 +49,8 @@ const KEPT: usize = 1 << 17;
 /// Number of high bits kept of each sample beyond that. The rounding error is below one part in 512.
 const BITS: u32 = 10;
 
-/// A growing set of samples. Beyond `KEPT` it becomes a histogram, so that memory does not grow with the length of a run.
+/// A growing set of samples. Beyond `KEPT` it becomes a histogram, so that memory does not grow with the
+/// length of a run.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Samples {
     exact: Vec<u64>,

@@ -1,9 +1,10 @@
 //! Coverage: which of the possible events, faults, refusals and role changes happened in runs.
 //!
-//! **Coverage is tracked only on request**, beside the judges. The points are a fixed list: the events that scenarios may expect,
-//! faults, role changes and reasons for refusals. A hunt has levelled off when it reaches nothing new for as many runs as it took
-//! to get there, and at least a hundred. A profile's `sometimes` names points that it has to reach. Points still missing after
-//! ten times as many runs are given up, because there is no list of what each implementation never does.
+//! **Coverage is tracked only on request**, beside the judges. The points are a fixed list: the events that
+//! scenarios may expect, faults, role changes and reasons for refusals. A hunt has levelled off when it
+//! reaches nothing new for as many runs as it took to get there, and at least a hundred. A profile's
+//! `sometimes` names points that it has to reach. Points still missing after ten times as many runs are given
+//! up, because there is no list of what each implementation never does.
 
 use crate::expect::expectations::{Happening, Happenings, What};
 use crate::measure::counters::Rejections;
@@ -69,8 +70,8 @@ impl Group {
     }
 }
 
-/// The protocol's role changes (Raft paper, figure 4; thesis, section 9.6). A candidate that times out becomes a candidate of the
-/// next term.
+/// The protocol's role changes (Raft paper, figure 4; thesis, section 9.6). A candidate that times out
+/// becomes a candidate of the next term.
 const TURNS: [(Role, Role); 9] = [
     (Role::Follower, Role::PreCandidate),
     (Role::Follower, Role::Candidate),

@@ -1,4 +1,5 @@
-//! The records before a violation. They come from a second, identical run, so runs without violations need not keep any.
+//! The records before a violation. They come from a second, identical run, so runs without violations need
+//! not keep any.
 
 use serde::Serialize;
 use squall_core::ids::RecordId;

@@ -15,7 +15,8 @@ use squall_core::time::Time;
 use std::cmp::Ordering;
 use std::ops::Deref;
 
-/// A [`Report`] and further facts about its run. Programs may write out a `Report` field by field, so new facts go here.
+/// A [`Report`] and further facts about its run. Programs may write out a `Report` field by field, so new
+/// facts go here.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ExtendedReport {
@@ -23,7 +24,8 @@ pub struct ExtendedReport {
     pub report: Report,
     /// The acknowledged writes that were lost; none if there are none, or if they were not counted.
     pub lost_writes: Option<LostWrites>,
-    /// The service of each named group of clients, then of the clients in no group, then of single clients that were cut off.
+    /// The service of each named group of clients, then of the clients in no group, then of single clients
+    /// that were cut off.
     pub groups: Vec<GroupService>,
     /// The blame for each of the report's outages, in their order; empty if it was not looked for.
     pub blames: Vec<Blame>,
@@ -42,8 +44,8 @@ pub struct ExtendedReport {
 }
 
 impl ExtendedReport {
-    /// Extends the report that was made from this plan and these judges. A [`WriteAudit`](super::lost_writes::WriteAudit)
-    /// finds the lost writes.
+    /// Extends the report that was made from this plan and these judges. A
+    /// [`WriteAudit`](super::lost_writes::WriteAudit) finds the lost writes.
     pub fn new(mut report: Report, plan: &Plan, judges: &Judges, lost_writes: Option<LostWrites>) -> Self {
         let (metrics, end) = (judges.metrics(), report.end());
         let Blamed { outages, lags, slow_periods } = report.to_blame(plan, metrics).blamed(true);
@@ -69,7 +71,8 @@ impl ExtendedReport {
         }
     }
 
-    /// Whether the software reports the state that a check needs. If not, its verdict is vacuous in every run.
+    /// Whether the software reports the state that a check needs. If not, its verdict is vacuous in every
+    /// run.
     pub fn is_observable(&self, check: &Check) -> bool {
         !Property::ALL.into_iter().any(|it| it.name() == check.name && self.hidden.hides(it))
     }
@@ -97,7 +100,8 @@ impl ExtendedReport {
         names(self.lag_blames.get(place), self.lags.get(place).and_then(|it| it.fault.as_deref()))
     }
 
-    /// The group with the longest time without service; of several, the one with the lowest share of operations done.
+    /// The group with the longest time without service; of several, the one with the lowest share of
+    /// operations done.
     pub fn worst_group(&self) -> Option<&GroupService> {
         let asked = self.groups.iter().filter(|group| group.invoked > 0);
         asked.min_by(|a, b| b.downtime().cmp(&a.downtime()).then_with(|| by_share(a, b)))

@@ -58,13 +58,14 @@ impl Judges {
         }
     }
 
-    /// Sets whether to stop at the first safety violation. Has no effect if the plan expects or may waive one.
+    /// Sets whether to stop at the first safety violation. Has no effect if the plan expects or may waive
+    /// one.
     pub fn stopping_at_violation(self, stops: bool) -> Self {
         Self { stops_at_violation: stops, ..self }
     }
 
-    /// Sets how long clients have to wait under a leader before it is an outage. The default is the minimum election timeout, so
-    /// set it to compare runs with different timers.
+    /// Sets how long clients have to wait under a leader before it is an outage. The default is the minimum
+    /// election timeout, so set it to compare runs with different timers.
     pub fn with_outage_threshold(mut self, threshold: Duration) -> Self {
         self.metrics.set_outage_threshold(threshold);
         self

@@ -82,7 +82,8 @@ pub struct Report {
     pub rivals: Vec<Leadership>,
     /// The periods in which no client could be served or none was, with their causes.
     pub outages: Vec<Outage>,
-    /// The members that lacked, at the end, entries that had been committed for longer than the maximum election timeout.
+    /// The members that lacked, at the end, entries that had been committed for longer than the maximum
+    /// election timeout.
     pub laggards: Vec<Laggard>,
     /// The periods in which members lagged.
     pub lags: Vec<Lag>,
@@ -90,8 +91,8 @@ pub struct Report {
     pub skipped: Vec<(String, &'static str)>,
     /// The service as clients saw it.
     pub service: Served,
-    /// Spans with an effective leader in which clients waited for longer than the threshold of the service, and nothing was
-    /// committed or done.
+    /// Spans with an effective leader in which clients waited for longer than the threshold of the service,
+    /// and nothing was committed or done.
     pub standstills: Vec<Standstill>,
     /// The circuit breakers that ever opened, longest open first.
     pub breakers: Vec<OneBreaker>,
@@ -267,7 +268,8 @@ impl Report {
         ))
     }
 
-    /// Why the violation that this check found is no failure of the run; none if it found none, or if it is one.
+    /// Why the violation that this check found is no failure of the run; none if it found none, or if it is
+    /// one.
     pub fn excuse(&self, check: &Check) -> Option<Excuse> {
         excuse(check, &self.checks, &self.expectations, &self.waivers)
     }

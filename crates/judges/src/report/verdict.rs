@@ -47,7 +47,8 @@ pub enum Livelock {
 pub enum RunVerdict {
     /// All checks and expectations held.
     Pass,
-    /// Nothing happened that could show whether an expectation holds, or the run shows nothing at all: nobody led or was served.
+    /// Nothing happened that could show whether an expectation holds, or the run shows nothing at all: nobody
+    /// led or was served.
     Vacuous,
     /// It could not be decided whether a safety property that is owed held.
     Undecided,

@@ -80,7 +80,8 @@ pub fn wrap(text: &str, width: usize) -> String {
     squall_core::text::wrap(&mut words.iter().map(String::as_str), width, (0, 0)).join("\n")
 }
 
-/// Breaks a line at blanks into pieces of at most `width` characters. Keeps its columns, and indents all pieces but the first.
+/// Breaks a line at blanks into pieces of at most `width` characters. Keeps its columns, and indents all
+/// pieces but the first.
 pub fn folded(line: &str, width: usize) -> Vec<String> {
     const INDENT: &str = "        ";
     let mut pieces = Vec::new();

@@ -13,8 +13,8 @@ const LISTED: usize = 8;
 /// More nodes than this are not sorted into groups.
 const GROUPED: u32 = 15;
 
-/// Describes the links that were hit: as all links, a partition, a list, all links from some nodes to others, or all but a few.
-/// Otherwise gives their number.
+/// Describes the links that were hit: as all links, a partition, a list, all links from some nodes to others,
+/// or all but a few. Otherwise gives their number.
 pub(crate) fn words(links: &Links, nodes: u32) -> String {
     let of_all = || pairs(nodes).filter(|(from, to)| from != to);
     if links.is_empty() {
@@ -72,7 +72,8 @@ pub(crate) fn subject(links: &Links, nodes: u32) -> (String, bool) {
     (subject, is_one)
 }
 
-/// Two groups of nodes such that these are exactly the links between them, both ways; none if there are no such groups.
+/// Two groups of nodes such that these are exactly the links between them, both ways; none if there are no
+/// such groups.
 fn two_sides(links: &Links) -> Option<(SortedSet<NodeId>, SortedSet<NodeId>)> {
     let (first, _) = links.first()?;
     let beyond = |node: NodeId| links.iter().filter(move |link| link.0 == node).map(|link| link.1).collect();
@@ -106,7 +107,8 @@ fn joined(parts: impl Iterator<Item = String>, between: &str) -> String {
     parts.collect::<Vec<_>>().join(between)
 }
 
-/// The groups of the partition that these links make; none unless they are exactly a partition's links, both ways.
+/// The groups of the partition that these links make; none unless they are exactly a partition's links, both
+/// ways.
 pub fn kept_apart(links: &BTreeSet<(NodeId, NodeId)>, voters: u32) -> Option<Vec<Vec<NodeId>>> {
     if links.is_empty() {
         return None;

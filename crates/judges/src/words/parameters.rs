@@ -1,6 +1,7 @@
 //! The parameters of a run, in words.
 //!
-//! `squall diff` compares these texts with those of stored reports, so a new wording would show as a changed parameter.
+//! `squall diff` compares these texts with those of stored reports, so a new wording would show as a changed
+//! parameter.
 
 use squall_core::ids::Term;
 use squall_core::plan::{

@@ -1,7 +1,7 @@
 //! What scenarios may ask of each implementation: one table, a row for each switch.
 //!
-//! From it come the errors where a scenario asks for what its implementation can't express, what random plans leave out for
-//! it, and the table in `docs/implementations.md`.
+//! From it come the errors where a scenario asks for what its implementation can't express, what random plans
+//! leave out for it, and the table in `docs/implementations.md`.
 
 mod rows;
 
@@ -104,7 +104,8 @@ pub fn unexpressed(plan: &Plan) -> Vec<Unexpressed> {
     found
 }
 
-/// Takes out of a plan what its implementation can't express. Nothing in the plan may refer to a fault by its place.
+/// Takes out of a plan what its implementation can't express. Nothing in the plan may refer to a fault by its
+/// place.
 pub fn restrict(plan: &mut Plan) {
     restrict_at(plan, |_| true);
 }

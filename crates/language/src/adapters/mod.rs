@@ -1,11 +1,12 @@
-//! Other people's implementations behind the seam, each behind a feature of the build, and what they can express of a
-//! scenario.
+//! Other people's implementations behind the seam, each behind a feature of the build, and what they can
+//! express of a scenario.
 //!
-//! **Third-party implementations stay behind the interface**, each with its own feature, so the default build has none of them.
-//! One table says what a scenario may ask of each (`adapters/expressible`). It drives the errors for unsupported switches, the
-//! switches that random runs leave out and report, and the table in `docs/implementations.md`. So no switch is silently replaced
-//! by another. A profile is refused if all its runs ask for an unsupported switch. A hundred draws decide that, so no other code
-//! has to know what a profile is about. Each implementation has its own numbers for kinds of messages, so that a number has one
+//! **Third-party implementations stay behind the interface**, each with its own feature, so the default build
+//! has none of them. One table says what a scenario may ask of each (`adapters/expressible`). It drives the
+//! errors for unsupported switches, the switches that random runs leave out and report, and the table in
+//! `docs/implementations.md`. So no switch is silently replaced by another. A profile is refused if all its
+//! runs ask for an unsupported switch. A hundred draws decide that, so no other code has to know what a
+//! profile is about. Each implementation has its own numbers for kinds of messages, so that a number has one
 //! name.
 
 mod expressible;
@@ -63,7 +64,8 @@ pub const fn package(implementation: Implementation) -> &'static str {
     }
 }
 
-/// The name of a kind of message. No two implementations that come with Squall number theirs alike; guests may, and are asked first.
+/// The name of a kind of message. No two implementations that come with Squall number theirs alike; guests
+/// may, and are asked first.
 pub fn kind_name(kind: u8) -> &'static str {
     let all = Implementation::ALL.into_iter().filter_map(software);
     let guests = registry::all().into_iter().map(|own| own.kind_name(kind));

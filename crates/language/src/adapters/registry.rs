@@ -1,7 +1,7 @@
 //! Software that does not come with Squall: whoever runs the program hands it in, or a way to load it.
 //!
-//! A plan names it by text alone, so that plans stay data. Each name is looked up once per process, so later changes to a file
-//! have no effect.
+//! A plan names it by text alone, so that plans stay data. Each name is looked up once per process, so later
+//! changes to a file have no effect.
 
 use squall_core::collections::SortedMap;
 use squall_core::plan::Guest;
@@ -40,7 +40,8 @@ pub fn invite(host: &'static dyn Guests) {
     let _ = HOST.set(host);
 }
 
-/// Keeps this process from looking up further guests. It can then read scenarios that must not make it open a file.
+/// Keeps this process from looking up further guests. It can then read scenarios that must not make it open a
+/// file.
 #[doc(hidden)]
 pub fn admit_no_more_guests() {
     IS_CLOSED.store(true, Ordering::SeqCst);

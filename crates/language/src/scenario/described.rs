@@ -1,4 +1,5 @@
-//! What `#[describe]` makes of a struct or an enum: a type of the language, which is read, written and explained in the manual.
+//! What `#[describe]` makes of a struct or an enum: a type of the language, which is read, written and
+//! explained in the manual.
 
 pub(super) use super::document::Value;
 pub(super) use super::reader::{Fields, Reader};

@@ -1,4 +1,5 @@
-//! The text of a file as a tree of values, each with its place, so that errors can point at what they are about.
+//! The text of a file as a tree of values, each with its place, so that errors can point at what they are
+//! about.
 
 use super::help::Help;
 use super::path::{Step, display};
@@ -176,8 +177,8 @@ impl<'t> Document<'t> {
         Some(item.place.clone())
     }
 
-    /// Where a field can be put into the struct that these steps lead to, or into the one that it wraps, and whether it is the
-    /// first there: otherwise a comma goes before it.
+    /// Where a field can be put into the struct that these steps lead to, or into the one that it wraps, and
+    /// whether it is the first there: otherwise a comma goes before it.
     pub(super) fn room(&self, steps: &[Step<'_>]) -> Option<(usize, bool)> {
         let mut value = self.value(steps)?;
         while let Some(inner) = value.wrapped() {

@@ -1,4 +1,5 @@
-//! The help of a problem: words for people and, where the remedy is a change of the text, that change as data.
+//! The help of a problem: words for people and, where the remedy is a change of the text, that change as
+//! data.
 
 use super::document::Value;
 use std::ops::Range;
@@ -29,7 +30,8 @@ impl Replacement {
         &self.text
     }
 
-    /// The file with this change. None if it has no such place, and so is not the file in which the problem was found.
+    /// The file with this change. None if it has no such place, and so is not the file in which the problem
+    /// was found.
     pub fn apply(&self, file: &str) -> Option<String> {
         Some([file.get(..self.place.start)?, &self.text, file.get(self.place.end..)?].concat())
     }
@@ -97,7 +99,8 @@ impl From<&str> for Help {
     }
 }
 
-/// A new text on one line. Of a long one only the surroundings of its first and last change, with `..` for the rest.
+/// A new text on one line. Of a long one only the surroundings of its first and last change, with `..` for
+/// the rest.
 fn abridged(old: &str, new: &str) -> String {
     let line = |text: &str| -> Vec<char> {
         let lines = text.lines().map(|line| without_comment(line).trim()).filter(|line| !line.is_empty());

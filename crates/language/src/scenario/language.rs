@@ -1,4 +1,5 @@
-//! Which of the languages a text is written in. They look alike, so one is easily given where another is needed.
+//! Which of the languages a text is written in. They look alike, so one is easily given where another is
+//! needed.
 //!
 //! **Scenarios, profiles and studies have one reader**: only their descriptions differ.
 
@@ -37,8 +38,8 @@ pub(super) fn other(document: &Document<'_>, wanted: Language) -> Option<Problem
     Some(Problem::new(String::new(), Some(start..start + 1), message, help.to_string()))
 }
 
-/// The language by its fields: a profile has a time to `settle` and numbers of voters with weights, a scenario one
-/// number of voters, and a study has a scenario or something to measure.
+/// The language by its fields: a profile has a time to `settle` and numbers of voters with weights, a
+/// scenario one number of voters, and a study has a scenario or something to measure.
 fn sign(document: &Document<'_>) -> Option<Language> {
     let file = &document.root;
     let beginning = |value: &Value<'_>| -> String {

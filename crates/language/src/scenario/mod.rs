@@ -1,9 +1,10 @@
 //! Scenario files: RON text in, a [`Plan`] or a list of errors out; and back. Profiles and studies likewise.
 //!
-//! A text is read in three steps. `document` has its tree of values, each with its place. `reader` makes of them the structs and enums
-//! that are described in `schema`. `validate` checks what these say together, and makes the plan. Each step
-//! collects as many mistakes as it can, with their places and remedies; only the first mistake of syntax, since it hides what follows.
-//! `rewrite` finds the remedy for a value of the wrong form.
+//! A text is read in three steps. `document` has its tree of values, each with its place. `reader` makes of
+//! them the structs and enums that are described in `schema`. `validate` checks what these say together, and
+//! makes the plan. Each step collects as many mistakes as it can, with their places and remedies; only the
+//! first mistake of syntax, since it hides what follows. `rewrite` finds the remedy for a value of the wrong
+//! form.
 //!
 //! ```
 //! # use squall_language as squall;

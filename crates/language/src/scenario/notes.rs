@@ -1,7 +1,7 @@
 //! Errors and warnings about a file.
 //!
-//! **Warnings are reported beside errors**, unless they are about what is wrong: they may follow from that. Likewise an error that touches
-//! a value for which a stand-in was read.
+//! **Warnings are reported beside errors**, unless they are about what is wrong: they may follow from that.
+//! Likewise an error that touches a value for which a stand-in was read.
 
 use super::document::Document;
 use super::help::Help;

@@ -1,7 +1,8 @@
-//! From text to a tree of values, each with its place, and mistakes of syntax with a remedy. Only the first is reported, since what
-//! follows it may only seem wrong because of it.
+//! From text to a tree of values, each with its place, and mistakes of syntax with a remedy. Only the first
+//! is reported, since what follows it may only seem wrong because of it.
 //!
-//! The library `ron` decides what is valid: it reads every text that seems right here, and all texts in quotes.
+//! The library `ron` decides what is valid: it reads every text that seems right here, and all texts in
+//! quotes.
 
 use super::document::{Content, Document, Mistake, Value};
 use super::help::Help;
@@ -303,7 +304,8 @@ impl<'t> Parser<'t> {
         })
     }
 
-    /// A text whose closing quote is missing ends at the opening quote of the next one, which something follows at once.
+    /// A text whose closing quote is missing ends at the opening quote of the next one, which something
+    /// follows at once.
     fn check_end_of_text(&mut self, start: usize) {
         let follows =
             |c: char| c.is_alphanumeric() || matches!(c, '"' | '\\' | '{' | '[' | '(' | '#' | '+' | '-');
@@ -357,8 +359,8 @@ fn is_of_word(c: char) -> bool {
     c.is_ascii_alphanumeric() || !is_blank(c) && !c.is_control() && !"()[]{},:;=\"'/#".contains(c)
 }
 
-/// How long the word is that a text begins with. A number takes its unit along, as in `5 s` and `1 Gbit/s`, so that the reader can
-/// convert it.
+/// How long the word is that a text begins with. A number takes its unit along, as in `5 s` and `1 Gbit/s`,
+/// so that the reader can convert it.
 fn word_length(text: &str) -> usize {
     let end = |from: usize| from + text[from..].find(|c| !is_of_word(c)).unwrap_or(text.len() - from);
     let mut length = end(0);

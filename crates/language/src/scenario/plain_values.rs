@@ -78,7 +78,8 @@ numbered! {
     Index, u64, "index", |number| Some(Self(number)), |index| index.0;
 }
 
-/// A whole number as RON writes it: `65_536`, `0x2A`, `-3`. One with too many digits is as large as there can be.
+/// A whole number as RON writes it: `65_536`, `0x2A`, `-3`. One with too many digits is as large as there can
+/// be.
 fn whole(text: &str) -> Option<i128> {
     let text = text.replace('_', "");
     let (sign, digits) = match text.strip_prefix('-') {

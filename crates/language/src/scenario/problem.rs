@@ -80,7 +80,8 @@ impl Problem {
         &self.help
     }
 
-    /// The change of the text that the help asks for. None if the remedy takes a decision, or if the help only shows an example.
+    /// The change of the text that the help asks for. None if the remedy takes a decision, or if the help
+    /// only shows an example.
     pub fn replacement(&self) -> Option<&Replacement> {
         self.change().filter(|change| change.is_certain)
     }
@@ -212,7 +213,8 @@ pub struct Errors {
 }
 
 impl Errors {
-    /// The problems of a text of another kind, in its order, and how many others there are. None if there are none.
+    /// The problems of a text of another kind, in its order, and how many others there are. None if there are
+    /// none.
     pub fn of_text(problems: Vec<Problem>, more: usize) -> Option<Self> {
         (!problems.is_empty()).then_some(Self { problems, more, warnings: Vec::new() })
     }
@@ -232,8 +234,8 @@ impl Errors {
         &self.problems
     }
 
-    /// All of them as a compiler shows them, for the text they were found in, on lines of 140 characters. After the
-    /// first hundred only the number of the rest is given.
+    /// All of them as a compiler shows them, for the text they were found in, on lines of 140 characters.
+    /// After the first hundred only the number of the rest is given.
     pub fn render(&self, file: &str, text: &str, colour: bool) -> String {
         self.render_to(USUAL_WIDTH, file, text, colour)
     }

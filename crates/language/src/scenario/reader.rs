@@ -1,8 +1,11 @@
-//! Reads the types of the language from the values of a file, and explains what is wrong with those that it can't read.
+//! Reads the types of the language from the values of a file, and explains what is wrong with those that it
+//! can't read.
 //!
-//! A mistake doesn't end the reading: a stand-in takes the value's place, and the next mistake is found as well.
+//! A mistake doesn't end the reading: a stand-in takes the value's place, and the next mistake is found as
+//! well.
 //!
-//! Generic functions here are compiled for more than a hundred types, so they leave the work to functions that are not generic.
+//! Generic functions here are compiled for more than a hundred types, so they leave the work to functions
+//! that are not generic.
 
 use super::described::Shape;
 use super::document::{Content, Document, Value};
@@ -34,7 +37,8 @@ pub(super) struct Reader<'t> {
     system: Option<System>,
 }
 
-/// The names that a file defines, whether they have been read or not, each with its index; and what examples have to fit.
+/// The names that a file defines, whether they have been read or not, each with its index; and what examples
+/// have to fit.
 #[derive(Debug, Default)]
 pub(super) struct References<'t> {
     /// The faults that have an id.
@@ -221,7 +225,8 @@ impl<'t> Reader<'t> {
         Some(Fields { around: value, entries, values })
     }
 
-    /// Reads the field at this place of a struct. If it is left out or can't be read, something else takes its place.
+    /// Reads the field at this place of a struct. If it is left out or can't be read, something else takes
+    /// its place.
     pub(super) fn field<T: Shape>(&mut self, fields: &Fields<'_>, place: usize) -> T {
         let mut read = None;
         self.visit_field(fields, place, &mut |value, reader| read = reader.read(value));

@@ -56,7 +56,8 @@ fn collect(folder: &'static Dir<'_>, language: Language, all: &mut Vec<Shipped>)
     }
 }
 
-/// The files that a name means: `leader-crash`, `reads/by-log`, or a path as lists have it. Several if files in different folders have this name.
+/// The files that a name means: `leader-crash`, `reads/by-log`, or a path as lists have it. Several if files
+/// in different folders have this name.
 pub fn find(name: &str) -> Vec<Shipped> {
     let all = all().into_iter();
     all.filter(|shipped| shipped.name() == name || shipped.full_name() == bare(name)).collect()

@@ -26,7 +26,8 @@ const IN_FAULTS: &[(&[&str], &[&str])] = &[
     (&["with"], &["new"]),
 ];
 
-/// The names that `found` was most likely meant to be, perhaps among the fields of a fault; none if none is close.
+/// The names that `found` was most likely meant to be, perhaps among the fields of a fault; none if none is
+/// close.
 pub(super) fn meant<'a>(found: &str, expected: &[&'a str], is_of_fault: bool) -> Vec<&'a str> {
     let known = |here: &&str| expected.iter().copied().find(|name| name == here);
     let elsewhere = ELSEWHERE.iter().filter(|(word, _)| word.eq_ignore_ascii_case(found));
@@ -54,7 +55,8 @@ pub(super) fn for_single_nodes(field: &str) -> Option<String> {
     Some(format!("single nodes differ in `cluster`, for example `nodes: [(node: 1, {example})]`"))
 }
 
-/// Which names are possible where `found` stands; of many the most likely ones. Those that were `meant` come first.
+/// Which names are possible where `found` stands; of many the most likely ones. Those that were `meant` come
+/// first.
 pub(super) fn candidates(found: &str, expected: &[&str], meant: &[&str]) -> String {
     let all = quoted(expected, ", ");
     let is_long = all.chars().count() > LONGEST_LIST;

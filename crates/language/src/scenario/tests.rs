@@ -223,8 +223,8 @@ fn circle(count: usize) -> String {
     (0..count).map(fault).collect::<Vec<_>>().join(",")
 }
 
-/// Texts of the greatest size, made to take long. Each took well under a second when this was written; a quadratic
-/// pass over a mebibyte would take an hour.
+/// Texts of the greatest size, made to take long. Each took well under a second when this was written; a
+/// quadratic pass over a mebibyte would take an hour.
 #[test]
 fn a_hostile_text_is_refused_at_once() {
     let head = r#"(format: 1, name: "x", duration: "10s", cluster: (voters: 3), "#;

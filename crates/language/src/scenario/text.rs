@@ -59,7 +59,8 @@ impl Text {
         }
     }
 
-    /// On several lines: the fields of the file and those of its largest structs have their own, and so have faults and the like.
+    /// On several lines: the fields of the file and those of its largest structs have their own, and so have
+    /// faults and the like.
     pub(super) fn file(&self) -> String {
         let mut text = String::new();
         self.lay_out(0, &mut text);

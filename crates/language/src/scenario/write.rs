@@ -1,4 +1,5 @@
-//! From a plan back to the text of a scenario: complete, so that no default matters, and always the same for one plan.
+//! From a plan back to the text of a scenario: complete, so that no default matters, and always the same for
+//! one plan.
 
 use super::described::{Names, Shape};
 use super::schema::{
@@ -12,8 +13,8 @@ use std::num::NonZeroU64;
 /// Writes a plan as a scenario that reads back as exactly this plan.
 ///
 /// # Panics
-/// If the plan breaks its own rules: a link that ends at many nodes, a name or a fault that is not there, a fault that
-/// something refers to and that has no id.
+/// If the plan breaks its own rules: a link that ends at many nodes, a name or a fault that is not there, a
+/// fault that something refers to and that has no id.
 pub fn write(plan: &Plan) -> String {
     let (overlapping, refused) = (overlapping(plan), refused(plan));
     let fault = |(place, fault): (usize, &plan::Fault)| Fault {

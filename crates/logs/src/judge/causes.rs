@@ -1,7 +1,7 @@
 //! Why a leader was lost. The rules are tried in order; those that rest on the leader's own words come first.
 //!
-//! A cause is *shown* only if no other cause leaves the same lines. So `slow fdatasync` alone does not show a slow disk:
-//! a process that is paused during a sync logs it too.
+//! A cause is *shown* only if no other cause leaves the same lines. So `slow fdatasync` alone does not show a
+//! slow disk: a process that is paused during a sync logs it too.
 
 use super::history::{History, NEAR};
 use super::outages::Gap;
@@ -150,7 +150,8 @@ impl<'a> Case<'a> {
         // A process logs a few lines before the one that is taken for its start.
         let back = restart.map_or(Time::LAST, |restart| restart.time - SECOND * 3);
         let went_on = history.by(leader, gone + history.slack(), back).next().is_some();
-        // Proxies and firewalls close connections too, so a leader that steps down or wins again has not ended.
+        // Proxies and firewalls close connections too, so a leader that steps down or wins again has not
+        // ended.
         let is_back = gap.stepped_down.is_some() || gap.new.is_some_and(|new| new.leader == leader);
         if went_on || restart.is_none() && (is_back || closed.is_none()) {
             return None;
@@ -170,7 +171,8 @@ impl<'a> Case<'a> {
             }
             (None, _) => format!("{name} crashed, lost power or hung, and started again"),
         };
-        // A shutdown is only in the leader's last lines, or else in the line of the heir that etcd hands over to.
+        // A shutdown is only in the leader's last lines, or else in the line of the heir that etcd hands over
+        // to.
         let heir =
             gap.new.filter(|new| history.system == System::Etcd && history.covers(new.leader, gap.noticed));
         let verdict = match has_last_lines || heir.is_some() && gap.timed_out.is_some() {
@@ -269,8 +271,8 @@ impl<'a> Case<'a> {
         ))
     }
 
-    /// A leader that runs steps down when it hears no quorum: etcd's within two timeouts of the fault, HashiCorp's
-    /// before any follower campaigns. This one was silent for longer.
+    /// A leader that runs steps down when it hears no quorum: etcd's within two timeouts of the fault,
+    /// HashiCorp's before any follower campaigns. This one was silent for longer.
     fn froze(&self) -> Option<Answer> {
         let Self { gap, history, leader, name } = *self;
         let stepped_down = gap.stepped_down.filter(|event| event.fact != Fact::Started)?;

@@ -1,7 +1,8 @@
 //! Notices clocks that disagree, and corrects them.
 //!
-//! Within a term some lines of different members have a fixed order: a campaign, a vote, its receipt, the win, the
-//! news of it. Each such pair bounds the difference of two clocks. A clock is moved only if the bounds demand it.
+//! Within a term some lines of different members have a fixed order: a campaign, a vote, its receipt, the
+//! win, the news of it. Each such pair bounds the difference of two clocks. A clock is moved only if the
+//! bounds demand it.
 
 use super::history::History;
 use crate::event::{Event, Fact, Id};
@@ -55,8 +56,8 @@ impl Bounds {
         }
     }
 
-    /// The limits between these members, with those that follow from chains. So a clock that fits some others leaves room
-    /// for the rest. A guess that contradicts is dropped: the news was late.
+    /// The limits between these members, with those that follow from chains. So a clock that fits some others
+    /// leaves room for the rest. A guess that contradicts is dropped: the news was late.
     fn combined(self, members: &[Id]) -> Limits {
         let is_between = |((from, to), _): &((Id, Id), Span)| members.contains(from) && members.contains(to);
         let mut guessed: Vec<_> = self.guessed.0.into_iter().filter(is_between).collect();
@@ -96,7 +97,8 @@ pub(super) fn align(history: &mut History) {
         };
         let edge = if most.is_some_and(|most| most < Span(0)) { most } else { least }.unwrap_or_default();
         let zone = Some(edge.nearest_zone()).filter(|zone| (*zone - edge).abs() < SECOND * 20);
-        // Most messages are prompt, so of the clocks that it may share, the one nearest to a bound is likeliest.
+        // Most messages are prompt, so of the clocks that it may share, the one nearest to a bound is
+        // likeliest.
         let offsets = || placed.iter().map(|(_, ahead)| *ahead);
         let shared = offsets().filter(fits).min_by_key(|ahead| {
             let slack = least.into_iter().chain(most).map(|bound| (bound - *ahead).abs()).min();
@@ -147,7 +149,8 @@ fn correct(history: &mut History, placed: &[(Id, Span)]) {
 }
 
 fn by_terms(events: &[Event]) -> Bounds {
-    // A term is campaigned for again and again with pre-vote, and comes again after a restore: the first counts.
+    // A term is campaigned for again and again with pre-vote, and comes again after a restore: the first
+    // counts.
     let mut first = BTreeMap::new();
     for event in events.iter().filter(|event| event.fact.term().is_some()) {
         first.entry((event.own, event.fact)).or_insert(event);
@@ -172,7 +175,8 @@ fn by_terms(events: &[Event]) -> Bounds {
             _ => {}
         }
     }
-    // News may come late, to a member that was away. It is the clock if it is always equally late, or late by a zone.
+    // News may come late, to a member that was away. It is the clock if it is always equally late, or late by
+    // a zone.
     for ((leader, follower), mut delays) in news {
         delays.sort();
         let agree = delays.len() > 2 && delays[2] - delays[0] < MILLISECOND * 100;

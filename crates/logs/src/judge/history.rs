@@ -78,7 +78,8 @@ impl History {
         self.is_cut_short = true;
     }
 
-    /// A member that starts with a lower term than it had is in a new cluster, such as one restored from a backup.
+    /// A member that starts with a lower term than it had is in a new cluster, such as one restored from a
+    /// backup.
     pub(super) fn split_where_terms_restart(mut self) -> Vec<Self> {
         const MOST: usize = 20;
         let (mut cuts, mut seen) = (Vec::new(), BTreeMap::<Id, (u64, Option<Time>)>::new());
@@ -130,7 +131,8 @@ impl History {
         self.timeout = logged.unwrap_or_else(|| self.estimated_timeout());
     }
 
-    /// A member waits one to two timeouts between campaigns. HashiCorp's leader complains after half a timeout.
+    /// A member waits one to two timeouts between campaigns. HashiCorp's leader complains after half a
+    /// timeout.
     fn estimated_timeout(&self) -> Span {
         let usual = if matches!(self.system, System::Etcd | System::Nomad) { SECOND } else { SECOND * 5 };
         let mut waits = Vec::new();
@@ -157,8 +159,8 @@ impl History {
         }
     }
 
-    /// Whether this many members are half of the cluster or more. The logs may not name all, and few clusters have
-    /// fewer than three.
+    /// Whether this many members are half of the cluster or more. The logs may not name all, and few clusters
+    /// have fewer than three.
     pub(super) fn is_half(&self, members: usize) -> bool {
         members * 2 >= self.members.len().max(3)
     }

@@ -1,7 +1,8 @@
 //! Whose line is it, and of which cluster?
 //!
-//! Only some lines name their member. The others take it from their stream. If a stream has several members one after
-//! the other, they take it from their neighbours; if the members are interleaved, they stay without one.
+//! Only some lines name their member. The others take it from their stream. If a stream has several members
+//! one after the other, they take it from their neighbours; if the members are interleaved, they stay without
+//! one.
 
 use super::history::{History, Known};
 use crate::diagnosis::System;
@@ -289,8 +290,8 @@ fn widen(period: &mut Option<(Time, Time)>, (from, until): (Time, Time)) {
     *period = Some(period.map_or((from, until), |(first, last)| (first.min(from), last.max(until))));
 }
 
-/// Turns a stream around that has its newest line first, as `journalctl -r` and many viewers show it. In one without any
-/// order, the kinds of facts settle ties.
+/// Turns a stream around that has its newest line first, as `journalctl -r` and many viewers show it. In one
+/// without any order, the kinds of facts settle ties.
 fn put_in_order(stream: &mut [Event]) {
     let steps = |order| stream.windows(2).filter(|pair| pair[1].time.cmp(&pair[0].time) == order).count();
     let (forwards, backwards) = (steps(Ordering::Greater), steps(Ordering::Less));
@@ -344,7 +345,8 @@ fn by_next_line(stream: &mut [Event]) {
     }
 }
 
-/// Splits events into clusters, whose members name each other. Members that name nobody go to the first cluster.
+/// Splits events into clusters, whose members name each other. Members that name nobody go to the first
+/// cluster.
 fn clusters(events: Vec<Event>) -> Vec<Vec<Event>> {
     let mut parents = BTreeMap::<Id, Id>::new();
     let root = |parents: &BTreeMap<Id, Id>, member| {

@@ -1,7 +1,7 @@
 //! When the cluster had no leader.
 //!
-//! One member's campaign is no outage: the others may still hear the leader. An outage begins when the leader steps
-//! down, or when the followers whose logs there are give up on it.
+//! One member's campaign is no outage: the others may still hear the leader. An outage begins when the leader
+//! steps down, or when the followers whose logs there are give up on it.
 
 use super::history::{History, NEAR};
 use super::reigns::Reign;
@@ -79,8 +79,8 @@ fn after_reign(
     let stepped_down = step_down(history, old, from, events.len());
     let in_time = stepped_down.filter(|event| event.time <= end);
     let losses = losses(events, old);
-    // Followers that heard the same last heartbeat give up within two timeouts of each other. What came before that
-    // is one member's own trouble.
+    // Followers that heard the same last heartbeat give up within two timeouts of each other. What came
+    // before that is one member's own trouble.
     let refused = events.iter().rfind(|event| event.fact == Fact::Refused && !event.is_by(old.leader));
     let refused = refused.map(|event| event.time).filter(|time| in_time.is_none_or(|it| *time <= it.time));
     let last_loss = losses.values().filter(|loss| !loss.restarted).map(|loss| loss.first.time).max();

@@ -39,7 +39,8 @@ pub(super) fn lost(case: &Case<'_>) -> Option<Answer> {
     if let Some(answer) = followers_down(case, line) {
         return Some((answer, start));
     }
-    // HashiCorp's leader checks as soon as its lease ends, and that is a multiple of 500 ms. Later, it was held up.
+    // HashiCorp's leader checks as soon as its lease ends, and that is a multiple of 500 ms. Later, it was
+    // held up.
     let lease = SECOND / 2;
     if let Some((time, _)) = unheard.filter(|(time, _)| Span(time.0 % lease.0) > MILLISECOND * 100) {
         let summary = format!("{name} was held up, and then found that it had heard no quorum for {time}");
@@ -63,8 +64,8 @@ pub(super) fn lost(case: &Case<'_>) -> Option<Answer> {
     Some((case.explain(verdict, summary, &[lines[0], lines[1], rival, timed_out]), start))
 }
 
-/// A follower's campaign while the leader's requests reached nobody, and a campaign of the old leader well after the
-/// others had elected a new one. The second shows that both sides ran and did not hear each other.
+/// A follower's campaign while the leader's requests reached nobody, and a campaign of the old leader well
+/// after the others had elected a new one. The second shows that both sides ran and did not hear each other.
 fn signs_of_a_cut<'a>(case: &Case<'a>, gave_up: &Event) -> (Option<&'a Event>, Option<&'a Event>) {
     let Case { gap, history, leader, .. } = *case;
     let (timeout, slack) = (history.timeout, history.slack());

@@ -1,7 +1,7 @@
 //! Who led when.
 //!
-//! The best source is the winner's own line, then a follower's line with the term. Without those, a leader is inferred
-//! from gossip, or from a member that names it later.
+//! The best source is the winner's own line, then a follower's line with the term. Without those, a leader is
+//! inferred from gossip, or from a member that names it later.
 
 use super::history::History;
 use crate::diagnosis::System;
@@ -141,8 +141,8 @@ fn with_inferred(history: &History, stated: Vec<Reign>) -> Vec<Reign> {
     reigns
 }
 
-/// A member that gives up on its leader campaigns at once, for the term after the leader's. A leader that meets a higher
-/// term logs its own.
+/// A member that gives up on its leader campaigns at once, for the term after the leader's. A leader that
+/// meets a higher term logs its own.
 fn term_of_lost_leader(history: &History, event: &Event) -> Option<u64> {
     let own = event.own.filter(|_| event.fact == Fact::Lost)?;
     let around = history.by(own, event.time - history.slack(), event.time + history.slack());
@@ -157,7 +157,8 @@ fn term_of_lost_leader(history: &History, event: &Event) -> Option<u64> {
     })
 }
 
-/// Whether gossip tells of a new reign. A member that joins is told old news, and a leader's own log knows better.
+/// Whether gossip tells of a new reign. A member that joins is told old news, and a leader's own log knows
+/// better.
 fn is_news(history: &History, event: &Event, leader: Id, current: Option<Reign>) -> bool {
     let own = |from| event.own.into_iter().flat_map(move |own| history.by(own, from, event.time));
     let has_joined = own(event.time - SECOND * 3).any(|it| it.fact == Fact::Started);

@@ -1,7 +1,7 @@
 //! Writes that failed while the cluster had a leader.
 //!
-//! HashiCorp's leader sends heartbeats from other threads than the one that writes its log. If its disk hangs it stays in office, and the
-//! only trace is that writes give up waiting for that thread.
+//! HashiCorp's leader sends heartbeats from other threads than the one that writes its log. If its disk hangs
+//! it stays in office, and the only trace is that writes give up waiting for that thread.
 
 use super::history::History;
 use super::reigns::Reign;

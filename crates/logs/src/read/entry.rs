@@ -1,7 +1,7 @@
 //! Takes a line apart: what collectors of logs put around it, and the entry that the program wrote.
 //!
-//! Prefixes are not matched against a list of tools. A line is read as times and words up to the first thing that
-//! begins an entry: a JSON object, or a level in one of the loggers' styles. The words name the source.
+//! Prefixes are not matched against a list of tools. A line is read as times and words up to the first thing
+//! that begins an entry: a JSON object, or a level in one of the loggers' styles. The words name the source.
 
 use super::json::Fields;
 use crate::text::{scan, start};

@@ -1,5 +1,5 @@
-//! The lines of etcd. Those of Raft are from `raft.go` and `node.go` of its library. The others have two wordings: that
-//! of zap, with fields, and that of capnslog, the default up to 3.4.
+//! The lines of etcd. Those of Raft are from `raft.go` and `node.go` of its library. The others have two
+//! wordings: that of zap, with fields, and that of capnslog, the default up to 3.4.
 
 use super::entry::{Entry, Style};
 use super::meaning::Meaning;

@@ -1,5 +1,5 @@
-//! The lines of Consul, Nomad and Vault. Those of Raft are from `raft.go` and `replication.go` of HashiCorp's library,
-//! which has values in fields since 1.1.2, and in sentences before.
+//! The lines of Consul, Nomad and Vault. Those of Raft are from `raft.go` and `replication.go` of HashiCorp's
+//! library, which has values in fields since 1.1.2, and in sentences before.
 
 use super::entry::Entry;
 use super::meaning::Meaning;

@@ -22,8 +22,8 @@ const FOREIGN: [(&[u8], &str, &str); 5] = [
     (b"LPKSHHRH", "a binary journal", "journalctl -o short-iso-precise --file FILE"),
 ];
 
-/// Calls `each` with every line, and whether a line break ends it. Returns the error that cut the input short, if
-/// there were lines before it.
+/// Calls `each` with every line, and whether a line break ends it. Returns the error that cut the input
+/// short, if there were lines before it.
 pub(super) fn lines(
     input: impl Read,
     mut each: impl FnMut(&str, bool) -> Result<(), Unreadable>,

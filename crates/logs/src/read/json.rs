@@ -1,4 +1,5 @@
-//! The fields of a JSON object as text. A line that a pager or a crash cut short keeps the fields that are whole.
+//! The fields of a JSON object as text. A line that a pager or a crash cut short keeps the fields that are
+//! whole.
 
 use serde::de::{Deserialize, Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use std::borrow::Cow;

@@ -1,7 +1,7 @@
 //! Collects scrapes of etcd's metrics among the lines of any file, and works out what each process counted.
 //!
-//! A scrape ends with its file, at the `Date` header of the next, or where a series comes again. Scrapes that Prometheus has joined are
-//! told apart by the label `instance`.
+//! A scrape ends with its file, at the `Date` header of the next, or where a series comes again. Scrapes that
+//! Prometheus has joined are told apart by the label `instance`.
 
 use super::entry::uncoloured;
 use super::scrape::{Metric, Sample, Scrape};
@@ -135,7 +135,8 @@ impl Process {
             earlier_slow_syncs: before.windows(2).filter(is_slow).map(|pair| pair[1].count).sum(),
             // There are only a few probes a minute, so all of them count.
             round_trip: last.buckets(Metric::RoundTrips, None).and_then(|buckets| median(&buckets)),
-            // The number of commits is the index of the last entry, which does not begin anew with the process.
+            // The number of commits is the index of the last entry, which does not begin anew with the
+            // process.
             writes: earlier.and(count(Metric::Commits)).or(count(Metric::Puts)),
             reads: count(Metric::Reads),
             leader_changes: count(Metric::LeaderChanges)

@@ -275,8 +275,8 @@ impl Stream {
         Some((time, stamp.coarse))
     }
 
-    /// The member's own name, if this line gives it away: a server sees itself join when it starts, and announces
-    /// itself when it has won.
+    /// The member's own name, if this line gives it away: a server sees itself join when it starts, and
+    /// announces itself when it has won.
     fn own_name<'a>(&mut self, meaning: &Meaning<'a>, time: Time) -> Option<&'a str> {
         let cue = self.cue.filter(|(_, at)| (*at..*at + SECOND).contains(&time)).map(|(fact, _)| fact);
         let name = match (meaning.facts.first(), cue) {

@@ -128,8 +128,8 @@ impl Scrape {
         self.value(Metric::Started).map(moment)
     }
 
-    /// When it was made, and how far that may be off. Without a time of its own, it was made between Go's last garbage collection and
-    /// the next, which comes after two minutes at the latest.
+    /// When it was made, and how far that may be off. Without a time of its own, it was made between Go's
+    /// last garbage collection and the next, which comes after two minutes at the latest.
     pub(super) fn made(&self) -> Option<(Time, Span)> {
         if let Some(time) = self.time {
             return Some((time, SECOND));
@@ -140,7 +140,8 @@ impl Scrape {
         (interval > Span(0)).then(|| (last + interval / 2, interval / 2))
     }
 
-    /// The buckets of a histogram, without what an earlier scrape had counted. `None` if some are missing or the counts fall.
+    /// The buckets of a histogram, without what an earlier scrape had counted. `None` if some are missing or
+    /// the counts fall.
     pub(super) fn buckets(&self, metric: Metric, earlier: Option<&Self>) -> Option<Vec<Bucket>> {
         let mut sums = BTreeMap::<Span, u64>::new();
         for (series, value) in self.of(metric) {

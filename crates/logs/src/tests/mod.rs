@@ -8,8 +8,8 @@ mod metrics;
 use crate::time::{SECOND, Stamp};
 use crate::{Cause, Certainty, Cluster, Logs, Span, Time};
 
-/// A story has a line for each entry: seconds, the member, the message, and perhaps `|` and fields as `key=value,..`.
-/// `A`, `B` and `C` after a `$` stand for members.
+/// A story has a line for each entry: seconds, the member, the message, and perhaps `|` and fields as
+/// `key=value,..`. `A`, `B` and `C` after a `$` stand for members.
 struct Line {
     time: Time,
     member: char,

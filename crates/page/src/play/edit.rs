@@ -91,7 +91,8 @@ const WITH_CLIENT: &str = r#"(format: 1, name: "client", duration: "1s", cluster
     clients: (count: 1, arrival: Scripted, keys: 1, value_bytes: 8))"#;
 
 impl Edit {
-    /// Changes a plan. The result has to be written and read before it is run, since that is what validates it.
+    /// Changes a plan. The result has to be written and read before it is run, since that is what validates
+    /// it.
     pub(super) fn apply(self, plan: &mut Plan) -> Result<(), String> {
         if self.at >= plan.duration.nanos() {
             return Err("the run is over at this moment\nhelp: go back in time first".into());
@@ -136,10 +137,12 @@ impl Edit {
     }
 }
 
-/// A fault that lasts until it is ended. One that hits a message lasts only for the instant at which that is sent.
+/// A fault that lasts until it is ended. One that hits a message lasts only for the instant at which that is
+/// sent.
 fn fault(at: Time, action: Action) -> Fault {
     let (start, end) = match action {
-        // It begins a nanosecond earlier, since the message may be the effect of another fault at its instant.
+        // It begins a nanosecond earlier, since the message may be the effect of another fault at its
+        // instant.
         Action::Lose { .. } | Action::Delay { .. } => {
             (Time::from_nanos(at.nanos().saturating_sub(1)), End::Until(at + Duration::from_nanos(1)))
         }

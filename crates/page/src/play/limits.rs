@@ -5,7 +5,8 @@ use squall_core::plan::{Action, Plan};
 
 pub(super) const SCENARIO_BYTES: usize = 256 << 10;
 
-/// A run is stopped at this number of events. Most events make several records, so [`MOST_RECORDS`] is reached first.
+/// A run is stopped at this number of events. Most events make several records, so [`MOST_RECORDS`] is
+/// reached first.
 pub(super) const EVENTS: u64 = MOST_RECORDS;
 
 const HELP: &str = "help: make it smaller, or watch a recording of it: `squall run FILE --page run.html`";

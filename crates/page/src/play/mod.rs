@@ -1,7 +1,8 @@
 //! The engine of the live page: a scenario and an edit in, the new scenario and its run out.
 //!
-//! **The scenario is the whole state.** The engine keeps nothing between questions, and runs the very text that it returns. So a
-//! link, a saved file and the page show the same run. Questions and answers are JSON, whether a server or a worker carries them.
+//! **The scenario is the whole state.** The engine keeps nothing between questions, and runs the very text
+//! that it returns. So a link, a saved file and the page show the same run. Questions and answers are JSON,
+//! whether a server or a worker carries them.
 
 mod edit;
 mod lessons;
@@ -83,7 +84,8 @@ impl Default for Engine {
 }
 
 impl Engine {
-    /// An engine whose page opens with this plan, or else with five idle servers. All runs use `implementation`, if one is given.
+    /// An engine whose page opens with this plan, or else with five idle servers. All runs use
+    /// `implementation`, if one is given.
     ///
     /// # Errors
     /// If the first run is beyond the limits or the implementation: a message with its remedy.

@@ -10,7 +10,8 @@ fn ask(question: &Value) -> Value {
     serde_json::from_str(&answer).expect("JSON")
 }
 
-/// The answer after some edits, written as `MILLISECOND ACTION NUMBER` between commas. The number is a node, or a fault to end.
+/// The answer after some edits, written as `MILLISECOND ACTION NUMBER` between commas. The number is a node,
+/// or a fault to end.
 fn play(lesson: Option<usize>, edits: &str) -> Value {
     let mut answer = ask(&json!({ "lesson": lesson }));
     for edit in edits.split_terminator(", ") {

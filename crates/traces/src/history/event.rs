@@ -233,7 +233,8 @@ impl<'a> Fields<'a> {
             EventType::Invoke(arguments)
         } else {
             let mut response = self.response(kind, value.value, values)?;
-            // The version of a write is the one that it has made, which is one above the version that it found.
+            // The version of a write is the one that it has made, which is one above the version that it
+            // found.
             let found = match kind {
                 Kind::Read => value.version,
                 Kind::Write | Kind::Cas => value.version.and_then(|it| it.checked_sub(1)),

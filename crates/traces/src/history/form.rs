@@ -7,8 +7,8 @@ use super::lines;
 pub enum Form {
     /// Jepsen's histories: maps in EDN, such as `{:process 0, :type :invoke, :f :write, :value 1}`.
     Edn,
-    /// Jepsen's logs, with lines such as `INFO jepsen.util - 4 :invoke :read nil`, and its `history.txt`, which has
-    /// only the part about operations.
+    /// Jepsen's logs, with lines such as `INFO jepsen.util - 4 :invoke :read nil`, and its `history.txt`,
+    /// which has only the part about operations.
     JepsenLog,
     /// Squall's own form: JSON objects, one per line or in an array.
     JsonLines,
@@ -47,8 +47,8 @@ impl Form {
 
     /// Whether a process ends with an operation of unknown outcome.
     ///
-    /// In Jepsen it does, and a new process continues. In Squall's own histories a process is only a slot for an
-    /// operation.
+    /// In Jepsen it does, and a new process continues. In Squall's own histories a process is only a slot for
+    /// an operation.
     pub(super) const fn ends_processes(self) -> bool {
         matches!(self, Self::Edn | Self::JepsenLog)
     }

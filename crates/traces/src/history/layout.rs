@@ -1,7 +1,8 @@
 //! The layout of the values in a history: with a key, with a version, with both or plain.
 //!
-//! Jepsen writes `[key value]` for independent keys. Its test of etcd writes `[version value]`, or `[key [version
-//! value]]`. A plain value may itself be a vector, so only an operation that has no other reading decides.
+//! Jepsen writes `[key value]` for independent keys. Its test of etcd writes `[version value]`, or
+//! `[key [version value]]`. A plain value may itself be a vector, so only an operation that has no other
+//! reading decides.
 
 use super::event::{Fields, Kind};
 use super::mistake::{Mistake, Place};

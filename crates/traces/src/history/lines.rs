@@ -1,5 +1,5 @@
-//! Jepsen's logs and `history.txt`: one line of words for each event. The beginning of a log line has changed over the
-//! years:
+//! Jepsen's logs and `history.txt`: one line of words for each event. The beginning of a log line has changed
+//! over the years:
 //!
 //! ```text
 //! INFO  jepsen.util - 4   :invoke :cas    [0 3]
@@ -7,8 +7,9 @@
 //! 2021-02-26 23:39:01,300{GMT}    INFO    [jepsen worker 4] jepsen.util: 4        :invoke :read   nil
 //! ```
 //!
-//! In `history.txt` the line begins with the process. Lines of other parts of Jepsen, of the nemesis and free text are
-//! skipped. But a line that mentions an operation and can't be read is a mistake: an incomplete history is not judged.
+//! In `history.txt` the line begins with the process. Lines of other parts of Jepsen, of the nemesis and free
+//! text are skipped. But a line that mentions an operation and can't be read is a mistake: an incomplete
+//! history is not judged.
 
 use super::event::Refused;
 use super::mistake::{Mistake, Place};

@@ -1,11 +1,12 @@
-//! Sorting events that are not in the order of their lines, as in a file joined from those of several clients.
+//! Sorting events that are not in the order of their lines, as in a file joined from those of several
+//! clients.
 
 use super::event::{Event, EventType};
 use super::mistake::Mistake;
 use std::collections::BTreeSet;
 
-/// Sorts events by `:index`, or by `:time` if not all have different indexes. Returns a warning if that is not the
-/// order of their lines.
+/// Sorts events by `:index`, or by `:time` if not all have different indexes. Returns a warning if that is
+/// not the order of their lines.
 pub(super) fn sort(events: &mut [Event]) -> Option<Mistake> {
     if events.iter().all(|event| event.index.is_some()) {
         let at = first_out_of_order(events, |event| event.index)?;
@@ -34,8 +35,8 @@ fn first_out_of_order<T: Ord>(events: &[Event], order: impl Fn(&Event) -> T) -> 
     events.windows(2).position(|pair| order(&pair[0]) > order(&pair[1])).map(|before| before + 1)
 }
 
-/// Orders events of the same time, of which the real order is unknown: invocations come before returns, except that a
-/// process's next operation comes after the return of its last.
+/// Orders events of the same time, of which the real order is unknown: invocations come before returns,
+/// except that a process's next operation comes after the return of its last.
 fn put_invocations_first(events: &mut [Event]) {
     let mut ended = BTreeSet::new();
     events.sort_by_cached_key(|event| match event.event_type {

@@ -33,8 +33,8 @@ impl<'a> Parser<'a> {
         Self { text, at, line, has_colons: is_json, begun, ends: Vec::new() }
     }
 
-    /// Continues after a mistake: at the next line that begins with a map and is indented no deeper than the value with
-    /// the mistake. Returns whether there is one.
+    /// Continues after a mistake: at the next line that begins with a map and is indented no deeper than the
+    /// value with the mistake. Returns whether there is one.
     pub(super) fn resume(&mut self, mistake: Place) -> bool {
         let Place { mut line, start: mut rest, .. } = self.begun;
         if mistake.start == rest && self.text[rest..].starts_with(['}', ']', ')']) {

@@ -18,8 +18,8 @@ pub struct Transcript {
     pub history: History,
     /// The names of its values.
     pub values: Values,
-    /// Whether versions count the writes of a key, as in Jepsen's test of etcd. Otherwise they only help to find an
-    /// order.
+    /// Whether versions count the writes of a key, as in Jepsen's test of etcd. Otherwise they only help to
+    /// find an order.
     pub counts_writes: bool,
     /// Warnings about the text.
     pub warnings: Vec<Mistake>,
@@ -59,8 +59,8 @@ impl Transcript {
 /// Reads a history of any form. Reading continues after a mistake, so that all are reported.
 ///
 /// # Errors
-/// If a line can't be read, if lines contradict each other, or if there are no operations. Such a history must not be
-/// judged.
+/// If a line can't be read, if lines contradict each other, or if there are no operations. Such a history
+/// must not be judged.
 pub fn read(text: &str) -> Result<History, Mistakes> {
     transcribe(text).map(|transcript| transcript.history)
 }
@@ -190,8 +190,8 @@ struct Reader {
     ended: BTreeMap<u64, Place>,
     places: Vec<Place>,
     mistakes: Mistakes,
-    /// The number of unreadable events by process; under `None` those whose process is unknown. Each explains one
-    /// missing invocation or return.
+    /// The number of unreadable events by process; under `None` those whose process is unknown. Each explains
+    /// one missing invocation or return.
     missing: BTreeMap<Option<u64>, u64>,
 }
 
@@ -210,7 +210,8 @@ impl Reader {
         }
     }
 
-    /// Takes all events. `refused` has those that could not be read, each with the number of events before it.
+    /// Takes all events. `refused` has those that could not be read, each with the number of events before
+    /// it.
     fn take(&mut self, events: &[Event], refused: Vec<(usize, Refused)>) {
         let mut refused = refused.into_iter().peekable();
         for (at, event) in events.iter().enumerate() {
@@ -326,7 +327,8 @@ impl Reader {
 
     /// Notes a mistake in an event of this process, if that is known.
     ///
-    /// The event may be the invocation or return that seems to be missing later, so one such consequence is ignored.
+    /// The event may be the invocation or return that seems to be missing later, so one such consequence is
+    /// ignored.
     fn refuse(&mut self, process: Option<u64>, mut mistake: Mistake) {
         let follows = mistake.may_follow && (self.is_missing(process) || self.is_missing(None));
         if !mistake.may_follow

@@ -1,5 +1,5 @@
-//! Any text is either read or refused with mistakes that point into it. Equivalent texts in different forms give the
-//! same history.
+//! Any text is either read or refused with mistakes that point into it. Equivalent texts in different forms
+//! give the same history.
 
 use super::read::{read, transcribe};
 use proptest::prelude::*;

@@ -155,8 +155,8 @@ impl Names {
         }
     }
 
-    /// The values by the numbers that stand for them in a history. `integers` stand for themselves. Nil gets a number
-    /// only if it is written.
+    /// The values by the numbers that stand for them in a history. `integers` stand for themselves. Nil gets
+    /// a number only if it is written.
     pub(super) fn values(self, integers: &BTreeSet<i64>, writes_nil: bool) -> Values {
         let mut free = (i64::MIN..).filter(|number| !integers.contains(number));
         let mut texts = BTreeMap::new();
@@ -196,8 +196,8 @@ impl Values {
         self.nil
     }
 
-    /// The state of a key that holds this value, written in EDN or JSON; a bare word may also stand for a string. All
-    /// values that no operation has written or found count as one.
+    /// The state of a key that holds this value, written in EDN or JSON; a bare word may also stand for a
+    /// string. All values that no operation has written or found count as one.
     pub fn state(&self, text: &str) -> State {
         let value = super::parser::value(text, false);
         match value {

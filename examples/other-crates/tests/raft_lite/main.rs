@@ -1,6 +1,7 @@
 //! The protocol of the crate `raft-lite`, unchanged.
 //!
-//! The crate waits until its term and vote are durable, but writes its log in the background (`persister.rs`). So does this adapter.
+//! The crate waits until its term and vote are durable, but writes its log in the background
+//! (`persister.rs`). So does this adapter.
 
 include!(concat!(env!("OUT_DIR"), "/raft_lite.rs"));
 mod runner;

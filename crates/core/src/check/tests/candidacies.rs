@@ -52,7 +52,8 @@ fn a_log_may_grow_while_a_vote_waits_for_the_disk() {
     s.is_innocent(LeaderCompleteness);
 }
 
-/// Of five nodes the first three vote. Node 1 has entries that add more voters, applies none, and is elected by node 2.
+/// Of five nodes the first three vote. Node 1 has entries that add more voters, applies none, and is elected
+/// by node 2.
 fn elected_with_changes(voters: &[u32]) -> Verdict {
     let mut s = Script::of(5);
     for (index, &count) in (1..).zip(voters) {

@@ -89,8 +89,8 @@ fn members_are_gone_with_the_entry_that_named_them() {
     s.is_guilty_of(&[DurableCommit]);
 }
 
-/// A node that reports members only after their entry is committed uses the previous members until then, and so do all
-/// others.
+/// A node that reports members only after their entry is committed uses the previous members until then, and
+/// so do all others.
 #[test]
 fn members_may_count_once_their_entry_is_applied() {
     let mut s = settled();

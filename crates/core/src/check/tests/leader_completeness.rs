@@ -52,8 +52,8 @@ fn a_deposed_leader_in_its_role_is_not_asked_for_later_commits() {
 
 #[test]
 fn an_entry_of_an_earlier_term_committed_by_counting() {
-    // Figure 8 without the restriction of section 5.4.2: in term 3 entry 2 of term 1 reaches a majority and counts as
-    // committed; n3, whose log ends in term 2, is elected in term 4 nevertheless.
+    // Figure 8 without the restriction of section 5.4.2: in term 3 entry 2 of term 1 reaches a majority and
+    // counts as committed; n3, whose log ends in term 2, is elected in term 4 nevertheless.
     let mut s = settled();
     s.wakes(1).stores(1, 1, "b").crashes(1);
     elect(&mut s, 3, 2, 2);
@@ -71,8 +71,8 @@ fn an_entry_of_an_earlier_term_committed_by_counting() {
 
 #[test]
 fn a_leader_of_an_earlier_term_may_lack_what_a_later_one_commits() {
-    // Figure 8, with the restriction of section 5.4.2: entry 2 of term 1 reaches a majority only in term 3, which
-    // commits it with an entry of its own. The leader of term 2 never had it, and need not.
+    // Figure 8, with the restriction of section 5.4.2: entry 2 of term 1 reaches a majority only in term 3,
+    // which commits it with an entry of its own. The leader of term 2 never had it, and need not.
     let mut s = settled();
     s.wakes(1).stores(1, 1, "b").crashes(1);
     elect(&mut s, 3, 2, 2);

@@ -7,7 +7,8 @@ const EDGES: [u64; 8] = [0, 1 << 30, 1 << 32, 1 << 40, 1 << 62, 1 << 63, u64::MA
 
 pub(super) struct Dice {
     words: Expansion,
-    /// One in this many numbers is extreme. A cluster in the last term elects nobody, so most storms have few.
+    /// One in this many numbers is extreme. A cluster in the last term elects nobody, so most storms have
+    /// few.
     moderation: u64,
 }
 

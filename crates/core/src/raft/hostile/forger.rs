@@ -1,4 +1,5 @@
-//! Mutates and forges messages. It reads the receiver's state, so that most of them get past the first checks.
+//! Mutates and forges messages. It reads the receiver's state, so that most of them get past the first
+//! checks.
 
 use super::dice::Dice;
 use super::server::Frame;

@@ -1,8 +1,9 @@
-//! Random storms in which servers believe anything: mutated, forged and old messages in every role, and damaged disks.
+//! Random storms in which servers believe anything: mutated, forged and old messages in every role, and
+//! damaged disks.
 //!
-//! Such a cluster owes no safety. But no server may panic, break its own invariants or the rules of its interface
-//! (`server.rs`), or keep messages going for ever. Each seed draws its own options, quirks and members, and some a
-//! planted bug. `SQUALL_SEEDS=0..1000000` runs other seeds.
+//! Such a cluster owes no safety. But no server may panic, break its own invariants or the rules of its
+//! interface (`server.rs`), or keep messages going for ever. Each seed draws its own options, quirks and
+//! members, and some a planted bug. `SQUALL_SEEDS=0..1000000` runs other seeds.
 
 mod dice;
 mod disk;

@@ -1,9 +1,9 @@
 //! The wire form of messages.
 //!
-//! Each message is a fixed little-endian layout, described at its type. All begin with a term. Two vary in length:
-//! [`AppendEntries`] counts its entries, so that a message cut between two entries is recognised, and
-//! [`InstallSnapshot`] gives the length of its chunk. Decoding borrows from the payload, and neither panics nor
-//! allocates, whatever the bytes.
+//! Each message is a fixed little-endian layout, described at its type. All begin with a term. Two vary in
+//! length: [`AppendEntries`] counts its entries, so that a message cut between two entries is recognised, and
+//! [`InstallSnapshot`] gives the length of its chunk. Decoding borrows from the payload, and neither panics
+//! nor allocates, whatever the bytes.
 
 use super::*;
 use crate::replica::{Call, Class, Entries, EntryKind, Function, Members, Membership};

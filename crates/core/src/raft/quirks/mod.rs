@@ -1,6 +1,7 @@
 //! Quirks: where Squall's Raft imitates other implementations. [`Quirks`](crate::replica::Quirks) lists them.
 //!
-//! Each is one line in the rule that it bends. Whatever needs more is here, in `timers`, or in `snapshot/large.rs`.
+//! Each is one line in the rule that it bends. Whatever needs more is here, in `timers`, or in
+//! `snapshot/large.rs`.
 
 mod timers;
 
@@ -15,8 +16,8 @@ use crate::replica::{Change, Members, NoChange, Role, VoteRefusal};
 
 /// An imitation of another implementation. Skip these lines to read Squall's own Raft.
 ///
-/// `quirk!(condition => statement)` runs the statement if the condition holds, and `Some(name) = option` if there is
-/// a value. A `let` replaces the value of the variable before it.
+/// `quirk!(condition => statement)` runs the statement if the condition holds, and `Some(name) = option` if
+/// there is a value. A `let` replaces the value of the variable before it.
 macro_rules! quirk {
     (Some($some:ident) = $option:expr => let $name:ident = $value:expr) => {
         let $name = if let Some($some) = $option { $value } else { $name };
@@ -37,18 +38,20 @@ macro_rules! quirk {
 }
 
 impl Raft {
-    /// Whether the message asks for a vote or a pre-vote, and its sender is no voter as far as this server knows.
+    /// Whether the message asks for a vote or a pre-vote, and its sender is no voter as far as this server
+    /// knows.
     pub(super) fn is_unknown_candidate(&self, from: NodeId, message: &Message<'_>) -> bool {
         matches!(message, Message::RequestVote(_) | Message::PreVote(_)) && !self.members().votes(from)
     }
 
-    /// Whether this server lets its timer run out without a campaign: as a witness, or by `only_voters_campaign`.
+    /// Whether this server lets its timer run out without a campaign: as a witness, or by
+    /// `only_voters_campaign`.
     pub(super) fn abstains(&self) -> bool {
         self.quirks.is_witness || self.quirks.only_voters_campaign && !self.members().votes(self.id)
     }
 
-    /// `resend_lost_entries`: if a follower refuses an entry that it has acknowledged, the leader forgets what it knew
-    /// of that log. Returns whether it did.
+    /// `resend_lost_entries`: if a follower refuses an entry that it has acknowledged, the leader forgets
+    /// what it knew of that log. Returns whether it did.
     pub(super) fn forgets_lost_entries(&mut self, place: usize, refused: Index) -> bool {
         let forgets = self.quirks.resend_lost_entries && self.progress[place].refusal_shows_loss(refused);
         if forgets {
@@ -58,7 +61,8 @@ impl Raft {
         forgets
     }
 
-    /// `keep_log_for_followers`: how far the log may be cut, at most to `to`, so that no member needs a snapshot.
+    /// `keep_log_for_followers`: how far the log may be cut, at most to `to`, so that no member needs a
+    /// snapshot.
     pub(super) fn held_by_all(&self, to: Index) -> Index {
         if self.role != Role::Leader {
             return to;
@@ -66,7 +70,8 @@ impl Raft {
         self.progress.iter().map(Progress::matched).fold(to, Index::min).max(self.log.base())
     }
 
-    /// Why `max_learners` or `refuse_early_promotion` refuses a change from `members` to `after`, if one does.
+    /// Why `max_learners` or `refuse_early_promotion` refuses a change from `members` to `after`, if one
+    /// does.
     pub(super) fn stricter_refusal(
         &self,
         members: Members,
@@ -82,7 +87,8 @@ impl Raft {
         (matched < self.log.last().0 - self.log.last().0 / 10).then_some(NoChange::LearnerBehind)
     }
 
-    /// `demote_old_voters`: these members, with the voters that leave as learners, unless their removal was asked for.
+    /// `demote_old_voters`: these members, with the voters that leave as learners, unless their removal was
+    /// asked for.
     pub(super) fn with_old_voters_as_learners(&self, members: Members) -> Members {
         if matches!(self.memberships.open, Some(OpenChange { change: Change::Remove(_), .. })) {
             return members;

@@ -1,11 +1,12 @@
 //! The timers of the system that the cluster is like.
 //!
-//! - **Ticks** (etcd's raft, raft-rs). Timeouts are whole ticks, and each server ticks in its own phase. A tick that has
-//!   begun counts, so a timeout ends up to one tick early. Every higher term restarts the timer, even if the vote is
-//!   refused: a candidate that can't win delays those that can.
-//! - **Polled** (hashicorp/raft). Messages don't restart a follower's timer. When it runs out, the follower campaigns
-//!   if it has heard nothing for the minimum timeout, and otherwise starts it again. Until then it keeps its leader and
-//!   refuses to vote, so the slowest server of a majority decides when there is a new leader.
+//! - **Ticks** (etcd's raft, raft-rs). Timeouts are whole ticks, and each server ticks in its own phase. A
+//!   tick that has begun counts, so a timeout ends up to one tick early. Every higher term restarts the
+//!   timer, even if the vote is refused: a candidate that can't win delays those that can.
+//! - **Polled** (hashicorp/raft). Messages don't restart a follower's timer. When it runs out, the follower
+//!   campaigns if it has heard nothing for the minimum timeout, and otherwise starts it again. Until then it
+//!   keeps its leader and refuses to vote, so the slowest server of a majority decides when there is a new
+//!   leader.
 
 use crate::ids::{NodeId, Term};
 use crate::raft::node::Raft;
@@ -66,8 +67,8 @@ impl Raft {
         }
     }
 
-    /// Whether a request of this term for a vote or a read index gets no answer. Its sender does not learn of the later
-    /// term then, so its timer runs on.
+    /// Whether a request of this term for a vote or a read index gets no answer. Its sender does not learn of
+    /// the later term then, so its timer runs on.
     pub(in crate::raft) fn drops_request_of(&self, term: Term) -> bool {
         term < self.term && matches!(self.timers(), Timers::Ticks { .. })
     }
@@ -87,7 +88,8 @@ impl Raft {
         is_recent
     }
 
-    /// Whether a follower of the imitated system still relies on its leader; `None` if it does as the thesis says.
+    /// Whether a follower of the imitated system still relies on its leader; `None` if it does as the thesis
+    /// says.
     pub(in crate::raft) fn imitated_reliance(&self, candidate: NodeId) -> Option<bool> {
         match self.timers() {
             Timers::Exact => None,
@@ -108,8 +110,8 @@ impl Raft {
         self.quirks.quorum_timeout.or_else(|| (self.timers() == Timers::Polled).then(leader_lease))
     }
 
-    /// Libraries with ticks check their quorum once in each minimum timeout, so a reply counts from the check before
-    /// it. Returns the time of that check; `None` without ticks, or with a `quorum_timeout`.
+    /// Libraries with ticks check their quorum once in each minimum timeout, so a reply counts from the check
+    /// before it. Returns the time of that check; `None` without ticks, or with a `quorum_timeout`.
     pub(in crate::raft) fn quorum_check_before(&self, reply: LocalTime) -> Option<LocalTime> {
         let checks = matches!(self.timers(), Timers::Ticks { .. }) && self.quirks.quorum_timeout.is_none();
         let (elected, period) = (self.contact.elected, self.options.election_timeout.0.nanos().max(1));
@@ -136,7 +138,8 @@ impl Raft {
         Some(Duration::from_nanos((self.options.heartbeat.nanos() / per_heartbeat).max(1)))
     }
 
-    /// When the whole ticks of a timeout that began at `start` are over. They cover at least the minimum timeout.
+    /// When the whole ticks of a timeout that began at `start` are over. They cover at least the minimum
+    /// timeout.
     fn end_of_ticks(&self, start: LocalTime, timeout: Duration) -> LocalTime {
         let tick = self.tick().map_or(1, Duration::nanos);
         let ticks =

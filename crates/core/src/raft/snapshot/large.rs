@@ -1,10 +1,10 @@
 //! Quirks that simulate large snapshots without taking their memory. None of this is part of Raft.
 //!
-//! - **Size** (`snapshot_bytes`). A transfer has as many chunks as a snapshot of that size. The extra ones come first,
-//!   and carry one byte of padding each. Links take each chunk for a full one.
+//! - **Size** (`snapshot_bytes`). A transfer has as many chunks as a snapshot of that size. The extra ones
+//!   come first, and carry one byte of padding each. Links take each chunk for a full one.
 //! - **Time in transit** (`snapshot_transfer`). The leader holds the chunks back for that long.
-//! - **Limits** (`snapshot_timeout`, `max_snapshots_sent`). The leader gives a slow transfer up, and begins only a
-//!   number of them.
+//! - **Limits** (`snapshot_timeout`, `max_snapshots_sent`). The leader gives a slow transfer up, and begins
+//!   only a number of them.
 
 use crate::raft::message::{InstallSnapshot, InstallSnapshotReply};
 use crate::raft::node::Raft;
@@ -16,7 +16,8 @@ use std::borrow::Cow;
 const PADDING: u8 = 1;
 
 impl Raft {
-    /// The number of bytes that are sent before a snapshot's data: one for each extra chunk, and one that ends them.
+    /// The number of bytes that are sent before a snapshot's data: one for each extra chunk, and one that
+    /// ends them.
     pub(super) fn padding(&self, snapshot: &Snapshot) -> usize {
         let chunks = |bytes: u64| bytes.div_ceil(self.options.snapshot_chunk.get().into());
         let extra = |bytes| chunks(bytes).saturating_sub(chunks(snapshot.data.len() as u64));
@@ -50,8 +51,8 @@ impl Raft {
         self.progress[place].transfer().is_some_and(|it| self.is_one_too_many(it)) || self.is_in_transit(age)
     }
 
-    /// Applies the limits to a follower's transfer, at a heartbeat. One that has timed out begins anew. Returns whether
-    /// a limit applied.
+    /// Applies the limits to a follower's transfer, at a heartbeat. One that has timed out begins anew.
+    /// Returns whether a limit applied.
     pub(super) fn gives_transfer_up(&mut self, place: usize, out: &mut Effects) -> bool {
         let Some(transfer) = self.progress[place].transfer() else { return false };
         let lasted = self.options.heartbeat.saturating_mul(transfer.elapsed);

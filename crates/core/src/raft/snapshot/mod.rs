@@ -1,24 +1,25 @@
 //! Snapshots and log compaction (section 7; thesis 5).
 //!
-//! **When.** Each server takes its own snapshot, once `snapshot_every` bytes of entries have been applied since the
-//! last one. It is taken at the very entry that reaches this number, so servers with the same history take the same
-//! snapshots.
+//! **When.** Each server takes its own snapshot, once `snapshot_every` bytes of entries have been applied
+//! since the last one. It is taken at the very entry that reaches this number, so servers with the same
+//! history take the same snapshots.
 //!
-//! **What stays of the log.** The log is cut once the snapshot is durable. The entries of the last `snapshot_every / 2`
-//! bytes before the snapshot stay: a follower that is a few messages behind gets those, not the whole state machine. So
-//! a log holds at most one and a half times `snapshot_every`, plus what is not applied or durable yet.
+//! **What stays of the log.** The log is cut once the snapshot is durable. The entries of the last
+//! `snapshot_every / 2` bytes before the snapshot stay: a follower that is a few messages behind gets those,
+//! not the whole state machine. So a log holds at most one and a half times `snapshot_every`, plus what is
+//! not applied or durable yet.
 //!
-//! **Sending one.** A follower whose next entry is cut off gets the snapshot in chunks, one at a time. If a transfer to
-//! another follower is under way, it gets the same snapshot. A leader that takes a new snapshot meanwhile keeps the old
-//! one until all followers that still reply have it. So there are at most two in memory, and no slow transfer starts
-//! over with each new snapshot. The log is not cut beyond a snapshot that is being sent either, or the follower would
-//! need another one right away. This ends when the log has grown to four times `snapshot_every`: such a follower is
-//! slower than the clients.
+//! **Sending one.** A follower whose next entry is cut off gets the snapshot in chunks, one at a time. If a
+//! transfer to another follower is under way, it gets the same snapshot. A leader that takes a new snapshot
+//! meanwhile keeps the old one until all followers that still reply have it. So there are at most two in
+//! memory, and no slow transfer starts over with each new snapshot. The log is not cut beyond a snapshot that
+//! is being sent either, or the follower would need another one right away. This ends when the log has grown
+//! to four times `snapshot_every`: such a follower is slower than the clients.
 //!
 //! **Large ones** are only simulated; `large.rs` has that.
 //!
-//! **On disk.** A snapshot replaces a log that lacks its last entry, in one record of the write-ahead log, so no crash
-//! can come between the two. Cutting the log is a second write, requested when the first is durable.
+//! **On disk.** A snapshot replaces a log that lacks its last entry, in one record of the write-ahead log, so
+//! no crash can come between the two. Cutting the log is a second write, requested when the first is durable.
 
 mod large;
 
@@ -30,8 +31,8 @@ use crate::ids::{Index, NodeId, Term, WriteId};
 use crate::replica::{Effect, Effects, Membership, Options, Role, Snapshot, Unrecoverable};
 use std::borrow::Cow;
 
-/// The highest index of a snapshot that a follower accepts. No cluster commits that many entries, and a log that begins
-/// here can still be cut and recovered.
+/// The highest index of a snapshot that a follower accepts. No cluster commits that many entries, and a log
+/// that begins here can still be cut and recovered.
 const HIGHEST_ACCEPTED: Index = Index(HIGHEST_BASE.0 / 2);
 
 /// The snapshots of a server.
@@ -61,7 +62,8 @@ impl Snapshots {
         Self { latest: recovered.cloned(), ..Self::default() }
     }
 
-    /// Checks that the log from the same disk fits: it has the snapshot's last entry, or begins right after it.
+    /// Checks that the log from the same disk fits: it has the snapshot's last entry, or begins right after
+    /// it.
     ///
     /// # Errors
     /// [`Unrecoverable`] if not.
@@ -119,7 +121,8 @@ struct Incoming {
 }
 
 impl Raft {
-    /// Applies the entries from `first` to the commit index, and has a snapshot taken on the way if one is due.
+    /// Applies the entries from `first` to the commit index, and has a snapshot taken on the way if one is
+    /// due.
     #[inline]
     pub(super) fn apply_from(&mut self, first: Index, out: &mut Effects) {
         match self.snapshots.due(&self.options, &self.log, self.commit) {
@@ -156,8 +159,8 @@ impl Raft {
         out.push(Effect::Apply { first, entries });
     }
 
-    /// Writes a snapshot of the state machine as of `index` to disk. It is dropped if a snapshot of the leader has
-    /// overtaken it, or if it is too long to be sent: followers that need it would be left behind.
+    /// Writes a snapshot of the state machine as of `index` to disk. It is dropped if a snapshot of the
+    /// leader has overtaken it, or if it is too long to be sent: followers that need it would be left behind.
     #[cold]
     pub(super) fn snapshot_taken(&mut self, index: Index, data: &[u8], out: &mut Effects) {
         if self.snapshots.asked.take_if(|asked| *asked == index).is_none()
@@ -180,8 +183,8 @@ impl Raft {
         self.snapshots.unflushed = Some(write);
     }
 
-    /// Keeps the latest snapshot, which is about to be replaced, if it is being sent to a follower that still replies.
-    /// All others get the new one.
+    /// Keeps the latest snapshot, which is about to be replaced, if it is being sent to a follower that still
+    /// replies. All others get the new one.
     fn keep_latest_if_sent(&mut self) {
         if self.snapshots.older.as_ref().is_some_and(|older| self.is_sent(older.index)) {
             return;
@@ -221,8 +224,8 @@ impl Raft {
         }
     }
 
-    /// Cuts off the entries that the latest snapshot covers, except those kept for followers that are a little behind.
-    /// This also goes to the disk if nothing is cut, so that it removes the previous snapshot.
+    /// Cuts off the entries that the latest snapshot covers, except those kept for followers that are a
+    /// little behind. This also goes to the disk if nothing is cut, so that it removes the previous snapshot.
     #[cold]
     fn cut_log(&mut self, out: &mut Effects) {
         let every = self.options.snapshot_every.map_or(0, |bytes| bytes.get() as usize);
@@ -240,7 +243,8 @@ impl Raft {
 
     // ---- the leader ----
 
-    /// With each heartbeat: starts to send a snapshot to followers that need one, and repeats chunks without a reply.
+    /// With each heartbeat: starts to send a snapshot to followers that need one, and repeats chunks without
+    /// a reply.
     #[cold]
     pub(super) fn resend_chunks(&mut self, out: &mut Effects) {
         let base = self.log.base();
@@ -260,8 +264,8 @@ impl Raft {
         }
     }
 
-    /// Starts to send a snapshot, since the follower's next entry is cut off. If one is being sent to other followers
-    /// it gets the same.
+    /// Starts to send a snapshot, since the follower's next entry is cut off. If one is being sent to other
+    /// followers it gets the same.
     #[cold]
     pub(super) fn begin_snapshot(&mut self, place: usize, out: &mut Effects) {
         let index = self.sent_index().unwrap_or(self.snapshots.last());
@@ -281,8 +285,8 @@ impl Raft {
         }
     }
 
-    /// Sends the next chunk. If the snapshot was dropped because the follower had not replied for long, it starts over
-    /// with the latest one.
+    /// Sends the next chunk. If the snapshot was dropped because the follower had not replied for long, it
+    /// starts over with the latest one.
     fn send_chunk(&mut self, place: usize, out: &mut Effects) {
         let transfer = self.progress[place].transfer_mut();
         if self.snapshots.get(transfer.index).is_none() {
@@ -319,8 +323,8 @@ impl Raft {
         snapshot.data.len()
     }
 
-    /// A follower says how much of a snapshot it has. It gets the next chunk, or entries if it has the whole snapshot
-    /// durably.
+    /// A follower says how much of a snapshot it has. It gets the next chunk, or entries if it has the whole
+    /// snapshot durably.
     #[cold]
     pub(super) fn note_installed(&mut self, place: usize, reply: &InstallSnapshotReply, out: &mut Effects) {
         let InstallSnapshotReply { last_index, next, done, .. } = *reply;
@@ -341,7 +345,8 @@ impl Raft {
 
     // ---- the follower ----
 
-    /// Takes a chunk of the current leader's snapshot, and installs the snapshot once it is complete (figure 13).
+    /// Takes a chunk of the current leader's snapshot, and installs the snapshot once it is complete (figure
+    /// 13).
     #[cold]
     pub(super) fn accept_chunk(&mut self, from: NodeId, request: &InstallSnapshot<'_>, out: &mut Effects) {
         if request.last_index > HIGHEST_ACCEPTED {
@@ -373,8 +378,8 @@ impl Raft {
         self.answer_chunk(from, request, (next, true), write, out);
     }
 
-    /// The chunks received of this snapshot. A later snapshot or one of another leader replaces them. `None` for a late
-    /// chunk of an earlier snapshot.
+    /// The chunks received of this snapshot. A later snapshot or one of another leader replaces them. `None`
+    /// for a late chunk of an earlier snapshot.
     fn incoming(&mut self, request: &InstallSnapshot<'_>) -> Option<&mut Incoming> {
         let last = (request.last_index, request.last_term);
         let key = (request.term, last, request.size);
@@ -390,8 +395,9 @@ impl Raft {
         self.snapshots.incoming.as_mut()
     }
 
-    /// Installs a complete snapshot: it replaces the state machine, and covers the log up to its index. If the log has
-    /// the snapshot's last entry, the entries after it stay. Otherwise the log is replaced (figure 13).
+    /// Installs a complete snapshot: it replaces the state machine, and covers the log up to its index. If
+    /// the log has the snapshot's last entry, the entries after it stay. Otherwise the log is replaced
+    /// (figure 13).
     fn install(&mut self, snapshot: Snapshot, out: &mut Effects) -> WriteId {
         let Snapshot { index, term, membership, .. } = snapshot;
         let replaces = self.log.term_at(index) != Some(term);
@@ -413,7 +419,8 @@ impl Raft {
         write
     }
 
-    /// Replies how much of a snapshot this server has, and whether that is all. The reply waits for the write `needed`.
+    /// Replies how much of a snapshot this server has, and whether that is all. The reply waits for the write
+    /// `needed`.
     fn answer_chunk(
         &mut self,
         to: NodeId,

@@ -57,8 +57,8 @@ pub(crate) enum Ending {
 pub(crate) struct Happenings {
     nodes: Vec<Standing>,
     highest: Term,
-    /// Entries that were accepted as requests, and are neither committed nor overtaken. A cluster that has lost its
-    /// disks uses indexes again, so they may lie below `committed`.
+    /// Entries that were accepted as requests, and are neither committed nor overtaken. A cluster that has
+    /// lost its disks uses indexes again, so they may lie below `committed`.
     accepted: BTreeSet<(Index, Term)>,
     committed: Index,
     /// The clients' operations and requests.
@@ -86,8 +86,8 @@ impl Happenings {
         }
     }
 
-    /// Whether records of this kind can show a happening or a moment. The most common kinds can't. The kind is known where a
-    /// record is made, so this check compiles away.
+    /// Whether records of this kind can show a happening or a moment. The most common kinds can't. The kind
+    /// is known where a record is made, so this check compiles away.
     #[inline(always)]
     #[expect(clippy::too_many_lines, reason = "one flat match over all bodies")]
     pub(crate) fn concern(body: &Body) -> bool {
@@ -258,7 +258,8 @@ impl Happenings {
 }
 
 impl Standing {
-    /// Sets the node's role and term. Returns the events for the end of the old role and the start of the new one.
+    /// Sets the node's role and term. Returns the events for the end of the old role and the start of the new
+    /// one.
     fn turn(&mut self, role: Role, term: Term) -> [Option<Event>; 2] {
         let before = std::mem::replace(self, Self { role, term, ..*self });
         let deposed = before.role == Role::Leader && role != Role::Leader;

@@ -18,7 +18,8 @@ pub(super) struct Lag {
     limits: Limits<u64>,
     roster: Roster,
     committed: Index,
-    /// The last entry that each node has applied and still has. Applying its own log again after a restart is no lag.
+    /// The last entry that each node has applied and still has. Applying its own log again after a restart is
+    /// no lag.
     applied: Vec<Index>,
     /// The time of the last record. A state counts only once all records of its instant are in.
     since: Time,

@@ -17,8 +17,8 @@ pub(super) struct LeaderWithin {
 }
 
 impl LeaderWithin {
-    /// A reign gives the leader after all records of an instant. So a leader present at the moment counts, and one lost in that
-    /// very instant doesn't.
+    /// A reign gives the leader after all records of an instant. So a leader present at the moment counts,
+    /// and one lost in that very instant doesn't.
     pub(super) fn judge(&self, run: &Run<'_>) -> Judged {
         let (bound, end) = (self.bound, run.end);
         let after = run.moments.came(self.after, end)?;
@@ -55,8 +55,8 @@ impl LeaderWithin {
     }
 }
 
-/// Counts the changes of the effective leader or its term in a span, as the report does for the whole run. The first leader of a
-/// run is not a change.
+/// Counts the changes of the effective leader or its term in a span, as the report does for the whole run.
+/// The first leader of a run is not a change.
 #[derive(Clone, Debug)]
 pub(super) struct LeaderChanges(pub(super) Limits<u64>);
 

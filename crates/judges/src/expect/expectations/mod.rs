@@ -1,8 +1,9 @@
 //! Judges a run's expectations by its records alone.
 //!
-//! Records become [happenings](happenings), which every expectation may count; the totals are known at the end. The happenings of
-//! an instant are counted when time moves on: only then is it known which faults began and ended in it. A span contains its
-//! beginning and not its end, so an instant lies in it or doesn't, whatever the order of the records.
+//! Records become [happenings](happenings), which every expectation may count; the totals are known at the
+//! end. The happenings of an instant are counted when time moves on: only then is it known which faults began
+//! and ended in it. A span contains its beginning and not its end, so an instant lies in it or doesn't,
+//! whatever the order of the records.
 //!
 //! | expectation | judged by |
 //! |---|---|
@@ -19,8 +20,9 @@
 //! | `TermAtMost`, `Sometimes`, `Never`, `Count` | events |
 //! | `Linearizable`, `ExactlyOnce`, `Violates` | the checkers' verdicts |
 //!
-//! **An expected violation excuses its consequences.** A property first violated by the same record or a later one does not fail
-//! the run, since a cluster that broke one rule can't be held to the others. Earlier violations are failures.
+//! **An expected violation excuses its consequences.** A property first violated by the same record or a
+//! later one does not fail the run, since a cluster that broke one rule can't be held to the others. Earlier
+//! violations are failures.
 
 mod downtime;
 mod event_stream;
@@ -181,7 +183,8 @@ enum Watch {
 /// The facts of a finished run.
 struct Run<'a> {
     end: Time,
-    /// The time within which a healthy cluster answers: no fault-free operation takes longer than the minimum election timeout.
+    /// The time within which a healthy cluster answers: no fault-free operation takes longer than the minimum
+    /// election timeout.
     patience: Duration,
     moments: &'a Moments,
     requests: &'a Requests,
@@ -221,7 +224,8 @@ impl Expectations {
         })
     }
 
-    /// The result of each expectation in a run that ended at `end`, given its effective leaders and the checkers' verdicts.
+    /// The result of each expectation in a run that ended at `end`, given its effective leaders and the
+    /// checkers' verdicts.
     pub(crate) fn judged(&self, end: Time, reigns: &[Reign], checks: &[Check]) -> Vec<Expected> {
         let mut settled = self.clone();
         settled.settle();

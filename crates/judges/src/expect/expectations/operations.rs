@@ -1,8 +1,9 @@
 //! Whether clients were served.
 //!
-//! An operation that is open when the run ends may have just begun, and then it is ignored. It counts as not done if it has
-//! waited longer than the minimum election timeout, and longer than every counted operation that was done. If nobody was served
-//! since it began, it is enough to exceed that timeout and the latency of the last one done.
+//! An operation that is open when the run ends may have just begun, and then it is ignored. It counts as not
+//! done if it has waited longer than the minimum election timeout, and longer than every counted operation
+//! that was done. If nobody was served since it began, it is enough to exceed that timeout and the latency of
+//! the last one done.
 
 use super::event_stream::{Ending, Happening, What};
 use super::limits::Limits;
@@ -53,7 +54,8 @@ impl Tally {
         }
     }
 
-    /// The span, and the tally with those of its operations that count as unanswered. Vacuous if there are no operations.
+    /// The span, and the tally with those of its operations that count as unanswered. Vacuous if there are no
+    /// operations.
     fn at_end(&self, during: Span, run: &Run<'_>) -> Result<(Stretch, Self), Miss> {
         let span = run.moments.lasted(during, run.end)?;
         let open = self.unanswered(run, |began| run.moments.contains(during, began)).count() as u64;
@@ -75,7 +77,8 @@ impl Tally {
         bursts
     }
 
-    /// The operations still open at the end that count as not done. `is_counted` selects them by when they began.
+    /// The operations still open at the end that count as not done. `is_counted` selects them by when they
+    /// began.
     fn unanswered<'a>(
         &self,
         run: &'a Run<'_>,
@@ -215,7 +218,8 @@ impl Returns {
         )))
     }
 
-    /// Compares the goodput of operations that began after `due` with that of those before the reference moment.
+    /// Compares the goodput of operations that began after `due` with that of those before the reference
+    /// moment.
     fn judge_goodput(&self, goodput: Goodput, due: Time, run: &Run<'_>) -> Judged {
         let before = run.moments.came(goodput.before, run.end)?;
         if self.base == 0 {
@@ -334,7 +338,8 @@ impl Latency {
         }
     }
 
-    /// The percentile of `all` operations by nearest rank; none if it is one that was not done. Those rank last.
+    /// The percentile of `all` operations by nearest rank; none if it is one that was not done. Those rank
+    /// last.
     fn percentile(&self, all: u64) -> Option<Duration> {
         let rank = (all * u64::from(self.thousandths)).div_ceil(100_000).max(1);
         (rank <= self.tally.done).then(|| *self.done.clone().select_nth_unstable(rank as usize - 1).1)

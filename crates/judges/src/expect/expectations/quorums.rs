@@ -1,7 +1,8 @@
 //! Whether leaders that hear from no quorum step down (Raft thesis, section 6.2).
 //!
-//! Any message of a node counts as hearing from it. A leader is accused only when it is woken for the second time after its
-//! time has run out, so it had a chance to step down. Its time starts anew after a pause and with other members.
+//! Any message of a node counts as hearing from it. A leader is accused only when it is woken for the second
+//! time after its time has run out, so it had a chance to step down. Its time starts anew after a pause and
+//! with other members.
 
 use super::roster::Roster;
 use super::shortfall::Shortfall;

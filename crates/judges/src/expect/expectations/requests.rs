@@ -1,7 +1,7 @@
 //! The requests of clients, and how long they wait.
 //!
-//! A command takes a log entry, so reads are commands only with `read: Log`. An operation's first request is recognised by its
-//! cause. A retry counts as a command's if its client waits only for commands.
+//! A command takes a log entry, so reads are commands only with `read: Log`. An operation's first request is
+//! recognised by its cause. A retry counts as a command's if its client waits only for commands.
 
 use super::event_stream::{Happening, What};
 use squall_core::collections::IdMap;
@@ -77,8 +77,8 @@ impl Requests {
         self.open.sorted().map(|(operation, open)| (operation, open.began))
     }
 
-    /// Handles a sent request. Returns a happening for a flood's request and for the retry of a command. The first request
-    /// of an operation is none: its beginning is already counted.
+    /// Handles a sent request. Returns a happening for a flood's request and for the retry of a command. The
+    /// first request of an operation is none: its beginning is already counted.
     pub(super) fn sent(&mut self, record: &Record) -> Option<What> {
         let latest = self.latest.filter(|(began, _)| record.cause == Some(*began));
         let (what, is_command) = match latest {

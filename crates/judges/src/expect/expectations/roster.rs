@@ -47,7 +47,8 @@ impl Roster {
         *self.told.get(&node).unwrap_or(&self.initial)
     }
 
-    /// Forgets what a node has reported. After a start it reports its members, unless they are the initial ones.
+    /// Forgets what a node has reported. After a start it reports its members, unless they are the initial
+    /// ones.
     pub(super) fn forget(&mut self, node: NodeId) {
         self.told.remove(&node);
     }

@@ -3,16 +3,17 @@
 //! The steps, each within the bound:
 //! - There is a leader.
 //! - Every node of the core has applied all entries known to be committed when the run settled.
-//! - Every node of the core has applied a new command. This is timed from the first command that reaches the core after clients
-//!   resume and there is a leader.
+//! - Every node of the core has applied a new command. This is timed from the first command that reaches the
+//!   core after clients resume and there is a leader.
 //! - From then on no node of the core changes its term.
-//! - At the end nothing is overdue by more than the bound: committed entries are applied on the whole core, the leader's accepted
-//!   entries are committed, and no message has waited longer in an inbox of the core.
+//! - At the end nothing is overdue by more than the bound: committed entries are applied on the whole core,
+//!   the leader's accepted entries are committed, and no message has waited longer in an inbox of the core.
 //!
-//! If a run settles for all nodes, the core is the voters and learners that stay members from then to the end.
+//! If a run settles for all nodes, the core is the voters and learners that stay members from then to the
+//! end.
 //!
-//! A node with a lost or unreadable disk has lost its vote and is left out. If the others are no quorum, the expectation is
-//! waived.
+//! A node with a lost or unreadable disk has lost its vote and is left out. If the others are no quorum, the
+//! expectation is waived.
 
 use super::event_stream::{Happening, What};
 use super::roster::Roster;

@@ -13,11 +13,13 @@ use squall_core::time::{Duration, Time};
 pub struct Shortfall {
     /// The beginning and the end of the period that shows the failure; the worst, if there are several.
     pub period: (Time, Time),
-    /// What was measured, in units that depend on the expectation: nanoseconds, entries, events, or millionths.
+    /// What was measured, in units that depend on the expectation: nanoseconds, entries, events, or
+    /// millionths.
     pub amounts: Vec<u64>,
     /// Whether the failure lasted to the end of the run.
     pub is_lasting: bool,
-    /// Whether something did not happen that was to happen, so that a run in which nothing happens may fail as well.
+    /// Whether something did not happen that was to happen, so that a run in which nothing happens may fail
+    /// as well.
     pub is_absence: bool,
     /// The members at the end, if they are not the expected ones.
     pub members: Option<Members>,
@@ -94,7 +96,8 @@ impl Bursts {
         }
     }
 
-    /// The largest burst. It lasts if no good operation follows it, or if one of its own is open at the `end` of the run.
+    /// The largest burst. It lasts if no good operation follows it, or if one of its own is open at the `end`
+    /// of the run.
     pub(super) fn largest(&self, end: Time) -> Shortfall {
         let Burst { from, last_begun, to, .. } = self.largest;
         Shortfall::between(from, to).lasting(self.good < last_begun || to >= end)

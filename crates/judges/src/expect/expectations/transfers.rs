@@ -1,7 +1,8 @@
 //! Whether leadership transfers succeed that could (Raft thesis, section 3.10).
 //!
-//! A transfer could succeed if its target is nearly up to date, no role has changed for a while before it, and the cluster is
-//! calm from then until the transfer is due: no fault, no lost or late message, no change of members, no lost disk.
+//! A transfer could succeed if its target is nearly up to date, no role has changed for a while before it,
+//! and the cluster is calm from then until the transfer is due: no fault, no lost or late message, no change
+//! of members, no lost disk.
 
 use super::shortfall::Shortfall;
 use super::{Judged, Miss, Run, words};

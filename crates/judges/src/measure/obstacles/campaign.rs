@@ -56,8 +56,8 @@ struct Request {
     call: Option<CallId>,
     /// Its latest record, which the next one names as its cause.
     last: RecordId,
-    /// Records of messages that the voter has held back since the request came. They cause the later sends; one may be the
-    /// answer.
+    /// Records of messages that the voter has held back since the request came. They cause the later sends;
+    /// one may be the answer.
     held_back: Vec<RecordId>,
     /// Since when it has waited for a disk.
     held_since: Option<Time>,
@@ -153,7 +153,8 @@ impl Campaign {
         }
     }
 
-    /// The part of its time in which it had been refused, and the cluster only waited for the timer of a voter that could win.
+    /// The part of its time in which it had been refused, and the cluster only waited for the timer of a
+    /// voter that could win.
     pub(super) fn time_after_refusal(&self, places: &Places) -> Duration {
         let can_win = |(voter, request): &(NodeId, Request)| {
             matches!(request.answer, Answer::Refused(Some(VoteRefusal::LogBehind | VoteRefusal::Outranked)))
@@ -167,8 +168,8 @@ impl Campaign {
         self.requests.iter().map(|(voter, request)| Reply { voter: *voter, answer: request.answer }).collect()
     }
 
-    /// Handles a record of a message between the candidate and this voter. Returns whether it belongs to this candidacy, so that
-    /// the receiver's reaction matters.
+    /// Handles a record of a message between the candidate and this voter. Returns whether it belongs to this
+    /// candidacy, so that the receiver's reaction matters.
     pub(super) fn frame(&mut self, voter: NodeId, record: &Record) -> bool {
         let by_candidate = record.node.as_node() == Some(self.node);
         let Some(request) = self.requests.get_mut(&voter) else {

@@ -1,10 +1,12 @@
 //! Why nobody led: the cause of each span without an effective leader.
 //!
-//! At each moment of a span there is one obstacle: too few voters are up, they can't reach one another, a candidacy is under way,
-//! or all wait for a timer. The time of a failed candidacy is attributed to whatever kept the votes away. Waiting and successful
-//! candidacies are attributed to whatever removed the last leader. The cause with the most time is the span's cause.
+//! At each moment of a span there is one obstacle: too few voters are up, they can't reach one another, a
+//! candidacy is under way, or all wait for a timer. The time of a failed candidacy is attributed to whatever
+//! kept the votes away. Waiting and successful candidacies are attributed to whatever removed the last
+//! leader. The cause with the most time is the span's cause.
 //!
-//! No record shows a wait on a link or behind a disk. These and the waits in inboxes come from the simulator's hindrances.
+//! No record shows a wait on a link or behind a disk. These and the waits in inboxes come from the
+//! simulator's hindrances.
 
 mod campaign;
 mod cause;
@@ -136,7 +138,8 @@ impl Span {
         }
     }
 
-    /// The cause of waiting for a timer: the loss of the leader. A missing quorum counts only for as long as it is missing.
+    /// The cause of waiting for a timer: the loss of the leader. A missing quorum counts only for as long as
+    /// it is missing.
     const fn waiting(&self) -> Cause {
         match self.loss {
             Cause::NoQuorumUp => Cause::LeaderDown,

@@ -31,8 +31,8 @@ struct Call {
     entries: Vec<EntryId>,
 }
 
-/// Follows acknowledgements from the node that applied an entry to the client. Nothing comes between the records of a step, so one
-/// `answering` serves all nodes.
+/// Follows acknowledgements from the node that applied an entry to the client. Nothing comes between the
+/// records of a step, so one `answering` serves all nodes.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Answers {
     /// In the order of their acknowledgements.

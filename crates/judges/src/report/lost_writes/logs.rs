@@ -1,7 +1,7 @@
 //! The entries that each node has.
 //!
-//! Index and term don't identify an entry once nodes have forgotten their terms, but its chained hash does. All entries of a run form
-//! a tree by these hashes, and a log or a snapshot is the path to one of them.
+//! Index and term don't identify an entry once nodes have forgotten their terms, but its chained hash does.
+//! All entries of a run form a tree by these hashes, and a log or a snapshot is the path to one of them.
 
 use super::answers::Write;
 use crate::measure::leadership::Places;
@@ -63,8 +63,8 @@ pub(super) struct History<'a> {
 }
 
 impl History<'_> {
-    /// Whether it has this entry of a write, or the same command at the same index after other entries. An entry that is not known
-    /// counts as there.
+    /// Whether it has this entry of a write, or the same command at the same index after other entries. An
+    /// entry that is not known counts as there.
     pub(super) fn has(&self, write: &Write, entry: EntryId) -> bool {
         let Some(own) = self.entries.get(entry.index.0 as usize - 1) else { return false };
         let is_same = |own: Entry| {

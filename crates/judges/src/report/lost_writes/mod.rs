@@ -1,14 +1,15 @@
 //! Counts the acknowledged writes that a run lost, whatever rules were broken or waived.
 //!
-//! A write is **acknowledged** once its client has the answer that the key was written. Reads, a compare-and-set that found another
-//! value, and answers that never arrived don't count.
+//! A write is **acknowledged** once its client has the answer that the key was written. Reads, a
+//! compare-and-set that found another value, and answers that never arrived don't count.
 //!
-//! It is **lost** if the last leader lacks it at the end of the run: in its log and snapshot, or because its state machine dropped it.
-//! The last leader is the one that a quorum follows at the end, or else the last one that committed. In that second case a write is
-//! also lost if no node has it. A node that is down counts with the log that it had, unless its disk was emptied.
+//! It is **lost** if the last leader lacks it at the end of the run: in its log and snapshot, or because its
+//! state machine dropped it. The last leader is the one that a quorum follows at the end, or else the last
+//! one that committed. In that second case a write is also lost if no node has it. A node that is down counts
+//! with the log that it had, unless its disk was emptied.
 //!
-//! The audit keeps every entry and every write. So it is no part of the judges, and watches a second run if the first one
-//! [may have lost writes](WriteAudit::is_needed).
+//! The audit keeps every entry and every write. So it is no part of the judges, and watches a second run if
+//! the first one [may have lost writes](WriteAudit::is_needed).
 
 mod answers;
 mod logs;
@@ -110,7 +111,8 @@ impl WriteAudit {
         }
     }
 
-    /// Whether the run may have lost a write. That takes a broken rule, or a fault that destroys data without breaking one.
+    /// Whether the run may have lost a write. That takes a broken rule, or a fault that destroys data without
+    /// breaking one.
     pub fn is_needed(report: &Report) -> bool {
         use ActionKind::{Amnesia, CopyDisk, Diverge, Reinstall, Wipe};
         let is_broken = |check: &Check| {
@@ -152,7 +154,8 @@ impl WriteAudit {
         })
     }
 
-    /// Notes the commit of an entry of this term. A deposed leader may still commit, but its successor has more.
+    /// Notes the commit of an entry of this term. A deposed leader may still commit, but its successor has
+    /// more.
     fn committed(&mut self, node: NodeId, term: Term) {
         // A leader that removes itself steps down before its last commit is recorded.
         let led = self.led[node.slot()].filter(|led| self.places.leads(node) || *led == term);

@@ -59,7 +59,8 @@ fn cluster(is_asked: bool, field: &'static str) -> Vec<Place> {
     at(is_asked, Place::Cluster(field))
 }
 
-/// Whether followers answer reads that an entry of the log does not stand for, by what their leader tells them.
+/// Whether followers answer reads that an entry of the log does not stand for, by what their leader tells
+/// them.
 fn reads_at_followers(plan: &Plan) -> bool {
     let reads = &plan.cluster.raft.reads;
     reads.at_followers && matches!(reads.by, ReadBy::Index | ReadBy::Lease)

@@ -1,9 +1,11 @@
 //! Rewrites a value that can't be read, so that the remedy is the user's own value in the right form.
 //!
-//! **A rewriting is proposed, then tried**: the reader of the expected type reads it, and only what that accepts is offered. Mistakes within
-//! a proposal are mended by their own remedies, so small steps compose: `Crash(["n1", "n3"])` becomes `Crash(Nodes([1, 3]))`.
+//! **A rewriting is proposed, then tried**: the reader of the expected type reads it, and only what that
+//! accepts is offered. Mistakes within a proposal are mended by their own remedies, so small steps compose:
+//! `Crash(["n1", "n3"])` becomes `Crash(Nodes([1, 3]))`.
 //!
-//! A rewriting that adds something, such as the unit of a time, or that is one of several, is a guess. It is shown as an example.
+//! A rewriting that adds something, such as the unit of a time, or that is one of several, is a guess. It is
+//! shown as an example.
 
 mod brackets;
 mod fields;
@@ -103,7 +105,8 @@ impl<'t> Reader<'t> {
         self.mistake(value.place.clone(), message, self.help(value, rewrite));
     }
 
-    /// The first proposal that is read as it is; else the first that can be mended. A certain one goes before a guess.
+    /// The first proposal that is read as it is; else the first that can be mended. A certain one goes before
+    /// a guess.
     pub(super) fn best(&mut self, value: &Value<'_>, proposals: Vec<Rewrite>) -> Option<Rewrite> {
         let mut fitting = Vec::new();
         for proposal in proposals {
@@ -116,8 +119,8 @@ impl<'t> Reader<'t> {
         fitting.into_iter().min_by_key(|rewrite| !rewrite.is_certain)
     }
 
-    /// The only one of these texts that is read as it is; else the only one of the first `mendable` that can be mended. Of several, the
-    /// first is a guess.
+    /// The only one of these texts that is read as it is; else the only one of the first `mendable` that can
+    /// be mended. Of several, the first is a guess.
     fn only(&mut self, value: &Value<'_>, texts: &[String], mendable: usize) -> Option<Rewrite> {
         let fits = |text: &&String| self.try_out(text, 0).is_some_and(|problems| problems.is_empty());
         let mut fitting: Vec<Rewrite> = texts.iter().filter(fits).take(2).map(Rewrite::certain).collect();
@@ -133,7 +136,8 @@ impl<'t> Reader<'t> {
         fitting.into_iter().next().map(|first| Rewrite { is_certain: first.is_certain && is_alone, ..first })
     }
 
-    /// A proposal for this value with the remedies for its own mistakes applied. None if one of them has none.
+    /// A proposal for this value with the remedies for its own mistakes applied. None if one of them has
+    /// none.
     fn mended(&mut self, value: &Value<'_>, mut proposal: Rewrite) -> Option<Rewrite> {
         for _ in 0..MOST_ROUNDS {
             if proposal.text == self.text(value) {
@@ -164,7 +168,8 @@ impl<'t> Reader<'t> {
         self.allowance.depth > 0 && self.allowance.tries > 0
     }
 
-    /// The errors of a text in the place of the value that is being read. None if it is no single value, or no tries are left.
+    /// The errors of a text in the place of the value that is being read. None if it is no single value, or
+    /// no tries are left.
     fn try_out(&mut self, text: &str, depth: usize) -> Option<Vec<Problem>> {
         if !self.may_try() {
             return None;

@@ -55,7 +55,8 @@ impl Reader<'_> {
         })
     }
 
-    /// Whether the value of an item of a struct can be read, or rewritten, as the field of this name. True if that can't be tried.
+    /// Whether the value of an item of a struct can be read, or rewritten, as the field of this name. True if
+    /// that can't be tried.
     pub(super) fn fits_field(&mut self, around: &Value<'_>, item: &Value<'_>, name: &str) -> bool {
         if !self.may_try() {
             return true;
@@ -87,7 +88,8 @@ impl Reader<'_> {
         (!edits.is_empty()).then(|| Rewrite { text: self.edited(value, &edits), is_certain })
     }
 
-    /// The struct with brackets around each field's value and the values without a name that follow it, if there are any.
+    /// The struct with brackets around each field's value and the values without a name that follow it, if
+    /// there are any.
     fn gathered(&self, value: &Value<'_>) -> Option<Rewrite> {
         let runs = value.items().chunk_by(|_, next| next.key.is_none());
         let edit = |run: &[Value<'_>]| {
@@ -98,7 +100,8 @@ impl Reader<'_> {
         (!edits.is_empty()).then(|| Rewrite::certain(self.edited(value, &edits)))
     }
 
-    /// The ways to name the values in the order of the fields, and how many of them use only the usual fields. These come first.
+    /// The ways to name the values in the order of the fields, and how many of them use only the usual
+    /// fields. These come first.
     fn namings(&self, value: &Value<'_>, entries: &[Entry]) -> (Vec<String>, usize) {
         let unnamed: Vec<&Value<'_>> = value.items().iter().filter(|item| item.key.is_none()).collect();
         let is_written =

@@ -104,7 +104,8 @@ fn prefixed(number: f64, unit: &str) -> (f64, &str) {
     }
 }
 
-/// A size in bytes, and whether its unit has only one meaning. Links are measured in bits, so there `Mb` is a megabit.
+/// A size in bytes, and whether its unit has only one meaning. Links are measured in bits, so there `Mb` is a
+/// megabit.
 fn bytes(number: f64, unit: &str, is_of_link: bool) -> Option<(f64, bool)> {
     let lower = unit.to_lowercase();
     let names = [("kilo", "k"), ("mega", "m"), ("giga", "g"), ("kibi", "ki"), ("mebi", "mi"), ("gibi", "gi")];
@@ -132,7 +133,8 @@ fn per_second(number: f64, unit: &str) -> Option<f64> {
     Some(number / time.as_secs_f64())
 }
 
-/// Digits without separators of thousands, and with a point for a decimal comma; and whether that is the only way to read them.
+/// Digits without separators of thousands, and with a point for a decimal comma; and whether that is the only
+/// way to read them.
 pub(super) fn without_commas(digits: &str) -> (String, bool) {
     let groups: Vec<&str> = digits.split(',').collect();
     let are_thousands = groups[0] != "0" && groups[1..].iter().all(|group| group.len() == 3);
@@ -212,7 +214,8 @@ impl Reader<'_> {
         proposals
     }
 
-    /// The unit that a time without one most likely has: that of the field's example, unless the run would be over by then.
+    /// The unit that a time without one most likely has: that of the field's example, unless the run would be
+    /// over by then.
     fn usual_unit(&self, number: f64) -> &'static str {
         let example = self.entry.example.split_once('"').map_or("", |(_, example)| example);
         let unit = example.trim_start_matches(|c: char| !c.is_alphabetic()).split('"').next();

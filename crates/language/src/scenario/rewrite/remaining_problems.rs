@@ -1,7 +1,8 @@
 //! What is still wrong once the remedies are applied.
 //!
-//! A value that can't be read hides what is wrong with its meaning: `Crash(9)` may name a node that doesn't exist. So the file is read once
-//! more with all remedies, and a help tells of the error that its remedy leads to. Such a remedy is no replacement.
+//! A value that can't be read hides what is wrong with its meaning: `Crash(9)` may name a node that doesn't
+//! exist. So the file is read once more with all remedies, and a help tells of the error that its remedy
+//! leads to. Such a remedy is no replacement.
 
 use crate::scenario::help::{Help, Replacement};
 use crate::scenario::problem::{Errors, Problem};
@@ -26,7 +27,8 @@ pub(in crate::scenario) fn with_consequences(
         return errors;
     }
     let mut later = read(&(mended + &text[copied..])).map_or(Vec::new(), |later| later.problems);
-    // What is reported already needs no second mention, and what has a remedy of its own form is a mistake of its own.
+    // What is reported already needs no second mention, and what has a remedy of its own form is a mistake of
+    // its own.
     later.retain(|later| {
         later.change().is_none() && errors.problems.iter().all(|it| it.message() != later.message())
     });

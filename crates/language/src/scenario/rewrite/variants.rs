@@ -38,7 +38,8 @@ impl Reader<'_> {
         }
     }
 
-    /// The variant that a value stands for: the first certain one of several kinds of proposals, else the first guess.
+    /// The variant that a value stands for: the first certain one of several kinds of proposals, else the
+    /// first guess.
     fn variant_for(&mut self, value: &Value<'_>, section: &Section, renamed: &[String]) -> Option<Rewrite> {
         if !self.may_try() {
             return None;

@@ -58,7 +58,8 @@ enum Kind {
         #[value(example = Uniform("100ms", "300ms"), limit = "never 0s, at least 1ms on average")]
         up: Distribution,
     },
-    /// Machines lose power, and with it their memory and everything that was not flushed. At the end of the fault they start again.
+    /// Machines lose power, and with it their memory and everything that was not flushed. At the end of the
+    /// fault they start again.
     #[value(example = Crash(Leader))]
     Crash(Target),
     /// Nodes shut down cleanly, and lose no write. At the end of the fault they start again.
@@ -67,11 +68,13 @@ enum Kind {
         /// Which nodes.
         #[value(example = Leader)]
         target: Target,
-        /// Whether a leader first transfers its leadership. It waits for at most its shortest election timeout.
+        /// Whether a leader first transfers its leadership. It waits for at most its shortest election
+        /// timeout.
         #[value(inherited)]
         hand_over: bool,
     },
-    /// Nodes have new addresses, which the others learn at the end of the fault. Until then only answers and clients reach them.
+    /// Nodes have new addresses, which the others learn at the end of the fault. Until then only answers and
+    /// clients reach them.
     #[value(example = NewAddress(Node(1)))]
     NewAddress(Target),
     /// Like `NewAddress`, but only some nodes still call the old address.
@@ -84,19 +87,23 @@ enum Kind {
         #[value(example = [1], limit = "nodes of the cluster")]
         callers: NodeSet,
     },
-    /// Nodes share another cluster id: they and the other nodes reject each other's messages. Clients reach both.
+    /// Nodes share another cluster id: they and the other nodes reject each other's messages. Clients reach
+    /// both.
     #[value(example = NewClusterId(Node(1)))]
     NewClusterId(Target),
-    /// Machines lose power and their disks. At the end of the fault they start with an empty disk, and take no part.
+    /// Machines lose power and their disks. At the end of the fault they start with an empty disk, and take
+    /// no part.
     #[value(example = Wipe(Node(1)))]
     Wipe(Target),
     /// As `Wipe`, but the nodes vote and accept entries again. Safety is not required then.
     #[value(example = Amnesia(Node(1)))]
     Amnesia(Target),
-    /// Nodes go down and their data is deleted. At the end of the fault they start as `joiners`. Safety is not required then.
+    /// Nodes go down and their data is deleted. At the end of the fault they start as `joiners`. Safety is
+    /// not required then.
     #[value(example = Reinstall(Node(1)))]
     Reinstall(Target),
-    /// Nodes go down. At the end of the fault they start, under their own ids, from a copy of another node's disk. Safety is not required then.
+    /// Nodes go down. At the end of the fault they start, under their own ids, from a copy of another node's
+    /// disk. Safety is not required then.
     #[value(example = CopyDisk(from: 1, to: Node(2)))]
     CopyDisk {
         /// Whose disk is copied, when the fault begins.
@@ -116,7 +123,8 @@ enum Kind {
         #[value(example = 1500, range = 128..=4_294_967_295)]
         bytes: u32,
     },
-    /// Machines lose power. At the end of the fault they start from an old copy of their disks. Safety is not required then.
+    /// Machines lose power. At the end of the fault they start from an old copy of their disks. Safety is not
+    /// required then.
     #[value(example = Restore(target: Node(1), copy_at: "1s"))]
     Restore {
         /// Which machines.
@@ -145,10 +153,12 @@ enum Kind {
         #[value(example = Uniform("100ms", "900ms"))]
         flush: Distribution,
     },
-    /// State machines hang: they apply nothing, answer no read and receive no snapshot. Heartbeats, votes and commits go on.
+    /// State machines hang: they apply nothing, answer no read and receive no snapshot. Heartbeats, votes and
+    /// commits go on.
     #[value(example = ApplyStall(Leader))]
     ApplyStall(Target),
-    /// State machines take time for their work, one thing after the other. Heartbeats, votes and commits go on.
+    /// State machines take time for their work, one thing after the other. Heartbeats, votes and commits go
+    /// on.
     #[value(form = "SlowStateMachine(target, apply, save, load)", example = SlowStateMachine(target: All, apply: "20ms"))]
     SlowStateMachine {
         /// Whose state machines.
@@ -157,7 +167,8 @@ enum Kind {
         #[value(flat)]
         costs: StateCosts,
     },
-    /// Logs can't grow, but the nodes keep running: a leader refuses commands, a follower drops entries and snapshots. Heartbeats and elections go on.
+    /// Logs can't grow, but the nodes keep running: a leader refuses commands, a follower drops entries and
+    /// snapshots. Heartbeats and elections go on.
     #[value(example = WriteErrors(Leader))]
     WriteErrors(Target),
     /// Nodes refuse the commands of clients. Replication, elections and reads that need no entry go on.
@@ -182,7 +193,8 @@ enum Kind {
         #[value(example = LogTail)]
         part: replica::DiskPart,
     },
-    /// Nodes stop, and their logs lose a torn write and all entries from the first damaged one on. Term, vote and snapshot are kept. At the end of the fault they start. Safety is not required then.
+    /// Nodes stop, and their logs lose a torn write and all entries from the first damaged one on. Term, vote
+    /// and snapshot are kept. At the end of the fault they start. Safety is not required then.
     #[value(example = TruncateLog(target: Node(1), entries: 100))]
     TruncateLog {
         /// Whose logs.
@@ -236,10 +248,12 @@ enum Kind {
     /// Like `Pause`, but clocks stop too, as in a suspended VM: timers and leases go on where they were.
     #[value(example = Suspend(Leader))]
     Suspend(Target),
-    /// Raft is stuck, but looks alive: nodes send and answer heartbeats. They take no requests or entries, and neither vote nor campaign.
+    /// Raft is stuck, but looks alive: nodes send and answer heartbeats. They take no requests or entries,
+    /// and neither vote nor campaign.
     #[value(example = Hang(Leader))]
     Hang(Target),
-    /// State machines silently drop the writes that they apply, so their data differs. Logs stay equal. Safety is not required then.
+    /// State machines silently drop the writes that they apply, so their data differs. Logs stay equal.
+    /// Safety is not required then.
     #[value(example = Diverge(Node(3)))]
     Diverge(Target),
     /// Nodes have other settings of Raft until the fault ends: at once, and also after a restart.
@@ -252,7 +266,8 @@ enum Kind {
         #[value(example = (pre_vote: true))]
         raft: Box<Tuning>,
     },
-    /// Machines are slow: each message costs them more. Needs a cost in `cluster.host`. Of several such faults the greatest factor counts.
+    /// Machines are slow: each message costs them more. Needs a cost in `cluster.host`. Of several such
+    /// faults the greatest factor counts.
     #[value(example = Slow(target: Leader, factor: 20))]
     Slow {
         /// Which machines.
@@ -275,7 +290,8 @@ enum Kind {
         #[value(default = 64, range = 8..=134_217_728)]
         bytes: u32,
     },
-    /// While it lasts, membership changes and transfers are asked of this node, not of the leader. A follower refuses them, unless it has `rpc.forward`.
+    /// While it lasts, membership changes and transfers are asked of this node, not of the leader. A follower
+    /// refuses them, unless it has `rpc.forward`.
     #[value(example = OperatorAt(Follower(1)))]
     OperatorAt(Target),
     /// The leader is asked to transfer its leadership to this node.
@@ -284,7 +300,8 @@ enum Kind {
     /// Those of these nodes that lead become followers at once, without a successor.
     #[value(example = StepDown(Leader))]
     StepDown(Target),
-    /// Followers give their leader up, as if their election timeout had run out. Voters campaign; learners know no leader until they hear from one.
+    /// Followers give their leader up, as if their election timeout had run out. Voters campaign; learners
+    /// know no leader until they hear from one.
     #[value(example = Campaign(Follower(1)))]
     Campaign(Target),
     /// Nodes take a snapshot at once, and compact their logs up to `trailing_bytes`.
@@ -302,10 +319,12 @@ enum Kind {
     /// The leader is asked to make this voter a learner.
     #[value(example = Demote(Follower(1)))]
     Demote(Target),
-    /// The leader is asked to make these nodes the voters, once they have caught up, and to remove all other voters.
+    /// The leader is asked to make these nodes the voters, once they have caught up, and to remove all other
+    /// voters.
     #[value(example = SetVoters(Nodes([1, 2, 3])), limit = "nodes by number, up to node 63")]
     SetVoters(Target),
-    /// These nodes restart as the only members, with the logs that they have. No leader is asked. Safety is not required then.
+    /// These nodes restart as the only members, with the logs that they have. No leader is asked. Safety is
+    /// not required then.
     #[value(example = ForceVoters(Node(1)))]
     ForceVoters(Target),
     /// The leader is asked to remove this member.
@@ -344,7 +363,8 @@ enum Kind {
         #[value(example = 0.01, range = > 0..=1)]
         rate: Rate,
     },
-    /// With some messages an old one arrives again: one of the last 64 that the link has carried during the fault.
+    /// With some messages an old one arrives again: one of the last 64 that the link has carried during the
+    /// fault.
     #[value(example = Replay(links: All, rate: 0.1))]
     Replay {
         #[value(flat)]
@@ -374,7 +394,8 @@ struct Costs {
     /// How long it takes to make a snapshot. It applies nothing and answers no read meanwhile.
     #[value(off = "0s", example = "2s")]
     save: Duration,
-    /// How long it takes to load a snapshot, from the leader or at a start. The node answers no read and accepts no entries meanwhile.
+    /// How long it takes to load a snapshot, from the leader or at a start. The node answers no read and
+    /// accepts no entries meanwhile.
     #[value(off = "0s", example = "5s")]
     load: Duration,
 }

@@ -39,12 +39,14 @@ pub(in crate::scenario) struct Clients {
     /// How long a refused client waits before it asks again.
     #[value(default = (), example = (base: "20ms", cap: "2s"))]
     pub backoff: plan::Backoff,
-    /// How long a client waits for an answer before it asks the next node. Without `sessions` an operation may then take effect twice.
+    /// How long a client waits for an answer before it asks the next node. Without `sessions` an operation
+    /// may then take effect twice.
     #[value(without = "for the whole `timeout`", example = "150ms", range = "100us"..)]
     pub retry_after: Option<Duration>,
     /// Whether a client that finds the leader busy asks another node next, instead of the same one.
     pub leave_busy: bool,
-    /// Whether clients know the current members and ask these, also for `follower_reads`. Groups keep their `nodes`.
+    /// Whether clients know the current members and ask these, also for `follower_reads`. Groups keep their
+    /// `nodes`.
     #[value(inherited)]
     pub discover_members: bool,
     /// Whether clients open sessions and number their operations, so that none takes effect twice.
@@ -116,13 +118,15 @@ struct SomeClients {
     /// The only nodes that they ask. Followers serve them only with `rpc.forward` or `follower_reads`.
     #[value(without = "all", example = [1], limit = "nodes of the cluster")]
     nodes: Option<NodeSet>,
-    /// The node at whose site they run. They share its latencies, losses and partitions towards the other nodes.
+    /// The node at whose site they run. They share its latencies, losses and partitions towards the other
+    /// nodes.
     #[value(example = 1, limit = "a node of the cluster")]
     beside: Option<NodeId>,
     /// How often each kind of operation comes.
     #[value(without = "as for the other clients", example = (get: 1.0))]
     mix: Option<plan::Mix>,
-    /// Whether any node answers their reads from its own state, as with `read: Local`. The answers may be out of date.
+    /// Whether any node answers their reads from its own state, as with `read: Local`. The answers may be out
+    /// of date.
     local_reads: bool,
 }
 
@@ -163,7 +167,8 @@ pub(in crate::scenario) enum Arrival {
     Scripted,
 }
 
-/// The mean time between two operations of one client when `count` of them begin `rate` operations per second.
+/// The mean time between two operations of one client when `count` of them begin `rate` operations per
+/// second.
 pub(in crate::scenario) fn mean_between(count: u32, rate: f64) -> Duration {
     Duration::from_nanos((f64::from(count) * 1e9 / rate).round() as u64)
 }
@@ -232,8 +237,8 @@ impl Shape for plan::Mix {
     }
 }
 
-/// Turns weights, not all of them 0, into parts of 2^32 that add up to exactly that: rounded down, and what is then missing goes to the
-/// largest remainders.
+/// Turns weights, not all of them 0, into parts of 2^32 that add up to exactly that: rounded down, and what
+/// is then missing goes to the largest remainders.
 pub(in crate::scenario) fn shares(weights: [f64; 3]) -> plan::Mix {
     const WHOLE: f64 = 4_294_967_296.0;
     let sum: f64 = weights.iter().sum();
@@ -261,7 +266,8 @@ struct Backoff {
     /// How waits are randomised.
     #[value(default = Full)]
     jitter: plan::Jitter,
-    /// Whether a client that gets no answer for `retry_after` also waits like this before it asks the next node.
+    /// Whether a client that gets no answer for `retry_after` also waits like this before it asks the next
+    /// node.
     after_silence: bool,
     /// How often a client asks for one operation. Following a hint at the leader doesn't count.
     #[value(without = "until the `timeout`", example = 4, range = 1..=1_000_000)]

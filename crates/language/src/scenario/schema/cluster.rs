@@ -84,8 +84,8 @@ enum Software {
     RaftRs,
     /// The crate `omnipaxos`, in builds with the feature `omnipaxos`.
     OmniPaxos,
-    /// A WebAssembly module, by its file from the working directory on, as `squall-guests` runs it (see [guests.md](guests.md)), or the software
-    /// that a program of your own was handed.
+    /// A WebAssembly module, by its file from the working directory on, as `squall-guests` runs it (see
+    /// [guests.md](guests.md)), or the software that a program of your own was handed.
     #[value(form = "Guest(text)", example = Guest("node.wasm"))]
     Guest(&'static squall_core::plan::Guest),
 }
@@ -95,9 +95,11 @@ enum Software {
 enum FirstLogs {
     /// Nothing.
     Same,
-    /// Entries of term 1. One log is empty and each other is one entry longer than the next, in an order drawn from the seed.
+    /// Entries of term 1. One log is empty and each other is one entry longer than the next, in an order
+    /// drawn from the seed.
     Shuffled,
-    /// For each voter the terms of its entries. Logs with the same term at the same index are equal up to there.
+    /// For each voter the terms of its entries. Logs with the same term at the same index are equal up to
+    /// there.
     #[value(
         form = "Each([[term, ..], ..])", example = Each([[1, 1, 2], [1, 1], [], [1], [1]]), range = 1..=4_294_967_296,
         limit = "terms that never fall, from 1 to 4294967296; up to 10000 entries"
@@ -143,24 +145,31 @@ pub(in crate::scenario) struct Rpc {
     /// When a call without an answer counts as failed.
     #[value(default = "150ms", range = > "0s"..)]
     pub timeout: Duration,
-    /// When a leader sends only heartbeats for a while to a node that doesn't answer: no entries and no snapshots.
+    /// When a leader sends only heartbeats for a while to a node that doesn't answer: no entries and no
+    /// snapshots.
     #[value(without = "never", example = (window: 20))]
     pub breaker: Option<Breaker>,
-    /// Whether a leader serves one follower at a time, and waits for its answer or the `timeout` before the next.
+    /// Whether a leader serves one follower at a time, and waits for its answer or the `timeout` before the
+    /// next.
     pub serial: bool,
-    /// Whether a follower forwards the requests of clients and operators to its leader. Otherwise it tells them who leads.
+    /// Whether a follower forwards the requests of clients and operators to its leader. Otherwise it tells
+    /// them who leads.
     #[value(inherited)]
     pub forward: bool,
-    /// How many requests to one peer may wait for their answer or `timeout`. Further ones are dropped, also heartbeats.
+    /// How many requests to one peer may wait for their answer or `timeout`. Further ones are dropped, also
+    /// heartbeats.
     #[value(without = "any number", example = 64, range = 1..=1_000_000)]
     pub send_queue: Option<u32>,
-    /// Whether a node that is down refuses connections, so that calls of nodes and clients fail at once. Otherwise they time out.
+    /// Whether a node that is down refuses connections, so that calls of nodes and clients fail at once.
+    /// Otherwise they time out.
     #[value(inherited)]
     pub refuse_when_down: bool,
-    /// The first and the longest wait before a node calls a peer again that was down or cut off. It doubles with each failure.
+    /// The first and the longest wait before a node calls a peer again that was down or cut off. It doubles
+    /// with each failure.
     #[value(without = "no wait", example = ("1s", "120s"), limit = "longer than 0s")]
     pub reconnect_backoff: Option<(Duration, Duration)>,
-    /// Whether Squall's Raft gets every message in every role, without the table of `squall access`. Other implementations always do.
+    /// Whether Squall's Raft gets every message in every role, without the table of `squall access`. Other
+    /// implementations always do.
     pub skip_role_checks: bool,
 }
 
@@ -216,7 +225,8 @@ enum Lanes {
     Two,
 }
 
-/// A circuit breaker: after failed calls to a node none are made for a while, and then a few, to see whether it answers again.
+/// A circuit breaker: after failed calls to a node none are made for a while, and then a few, to see whether
+/// it answers again.
 #[describe("breaker", of = Breaker)]
 struct CircuitBreaker {
     /// How many of the last calls count.

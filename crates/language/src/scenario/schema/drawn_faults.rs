@@ -103,7 +103,8 @@ pub(in crate::scenario) struct DrawnStorm {
     /// Each fault begins after its event by any time between two draws from this range.
     #[value(without = "at once", example = ("10us", "5ms"), range = > "0s"..)]
     pub after: Option<Between<Duration>>,
-    /// The mean time between the beginnings of two faults, exponentially distributed. With `on`, how long further events are ignored after one.
+    /// The mean time between the beginnings of two faults, exponentially distributed. With `on`, how long
+    /// further events are ignored after one.
     #[value(example = ("300ms", "20s"), range = "1ms"..)]
     every: Between<Duration>,
     /// Each fault lasts any time between two draws from this range.

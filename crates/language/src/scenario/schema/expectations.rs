@@ -48,7 +48,8 @@ enum Expected {
         #[value(flat)]
         to: Restored,
     },
-    /// A share of the operations that begin in a span of time succeeds, sooner or later. Needs one limit or both.
+    /// A share of the operations that begin in a span of time succeeds, sooner or later. Needs one limit or
+    /// both.
     #[value(example = Availability(at_least: 0.95, during: Run))]
     Availability {
         /// The smallest share.
@@ -77,7 +78,8 @@ enum Expected {
         #[value(default = Run, example = Settle)]
         during: plan::Span,
     },
-    /// How often another node becomes leader in a span of time, or the same one in a later term. Needs one limit or both.
+    /// How often another node becomes leader in a span of time, or the same one in a later term. Needs one
+    /// limit or both.
     #[value(example = LeaderChanges(at_most: 2))]
     LeaderChanges {
         /// At least this often.
@@ -109,7 +111,8 @@ enum Expected {
         #[value(default = Run, example = Settle)]
         during: plan::Span,
     },
-    /// The longest time within a span in which clients ask and no operation succeeds. Needs one limit or both.
+    /// The longest time within a span in which clients ask and no operation succeeds. Needs one limit or
+    /// both.
     #[value(example = Downtime(at_most: "2s"))]
     Downtime {
         /// For which group of clients.
@@ -125,7 +128,8 @@ enum Expected {
         #[value(default = Run, example = Settle)]
         during: plan::Span,
     },
-    /// The most committed entries that a member, up or not, has yet to apply at any time in a span. Needs one limit or both.
+    /// The most committed entries that a member, up or not, has yet to apply at any time in a span. Needs one
+    /// limit or both.
     #[value(example = Lag(at_most: 100))]
     Lag {
         /// Which member.
@@ -141,7 +145,8 @@ enum Expected {
         #[value(default = Run, example = Settle)]
         during: plan::Span,
     },
-    /// How many nodes are in a state at the same time, throughout a span or for a while. Without a limit, all of `nodes` are.
+    /// How many nodes are in a state at the same time, throughout a span or for a while. Without a limit, all
+    /// of `nodes` are.
     #[value(example = InState(state: Leading, at_least: 2, lasting: "1s"))]
     InState {
         /// Which state.
@@ -182,14 +187,16 @@ enum Expected {
         #[value(default = Run, example = Settle)]
         during: plan::Span,
     },
-    /// After the run settles, its core elects a leader, agrees, serves clients, stays in its term and empties its queues.
+    /// After the run settles, its core elects a leader, agrees, serves clients, stays in its term and empties
+    /// its queues.
     #[value(example = Settled(within: "2s"))]
     Settled {
         /// How long each of these may take.
         #[value(example = "2s", range = > "0s"..)]
         within: Duration,
     },
-    /// Every leadership transfer that could succeed does: its target lacks at most three entries, and no fault, lost message or election disturbs it.
+    /// Every leadership transfer that could succeed does: its target lacks at most three entries, and no
+    /// fault, lost message or election disturbs it.
     #[value(example = NoFailedTransfer(within: "300ms"))]
     NoFailedTransfer {
         /// How soon the target leads. The cluster has to be calm for as long before the transfer.

@@ -156,7 +156,8 @@ enum Whom {
     /// These nodes.
     #[value(form = "Nodes([number, ..])", example = Nodes([1, 3]), limit = "nodes of the cluster, each once")]
     Nodes(NodeSet),
-    /// The leader: of the nodes that are up and lead, the one with the highest term. While there is none, the fault waits.
+    /// The leader: of the nodes that are up and lead, the one with the highest term. While there is none, the
+    /// fault waits.
     Leader,
     /// The k-th voter, by number, that is up and not the leader. While there is none, the fault waits.
     #[value(example = Follower(1), limit = "from 1 to the number of other nodes")]
@@ -174,7 +175,8 @@ enum Whom {
     /// The node or nodes that have this name in `names`.
     #[value(example = Named("slowpoke"))]
     Named(TargetName),
-    /// The node whose event the fault has waited for: the candidate, the sender, the new leader. In a link: `event_node`.
+    /// The node whose event the fault has waited for: the candidate, the sender, the new leader. In a link:
+    /// `event_node`.
     EventNode,
     /// The peer of that event, if it has one: the receiver, the successor. In a link: `event_peer`.
     EventPeer,

@@ -1,8 +1,9 @@
 //! The scenario language: every struct and enum, each described once.
 //!
-//! From a description come reading, defaults, limits, writing and the tables of the manual. The crate `squall-describe` lists what can be
-//! said of a field. Where the plan has the same type, that type is described itself (`of = ..`): adding a kind of fault takes its variant
-//! in the plan and its row in [`actions`], and a switch of Raft its field there and its row in [`raft`].
+//! From a description come reading, defaults, limits, writing and the tables of the manual. The crate
+//! `squall-describe` lists what can be said of a field. Where the plan has the same type, that type is
+//! described itself (`of = ..`): adding a kind of fault takes its variant in the plan and its row in
+//! [`actions`], and a switch of Raft its field there and its row in [`raft`].
 //!
 //! What a value means together with others is checked in `validate`.
 
@@ -126,8 +127,8 @@ struct Found {
     digest: references::Digest,
 }
 
-/// The time from which nothing goes wrong: every fault ends, and links neither lose nor duplicate messages. With a `core` that holds only
-/// for these nodes and the links between them.
+/// The time from which nothing goes wrong: every fault ends, and links neither lose nor duplicate messages.
+/// With a `core` that holds only for these nodes and the links between them.
 #[describe("settle", of = Settle)]
 struct Settled {
     /// When that is.

@@ -43,7 +43,8 @@ pub(in crate::scenario) struct Link {
     /// How likely a message arrives twice. For clients only with `sessions`.
     #[value(without = "0", example = 0.001, limit = "0 to 1")]
     pub duplicate: Option<Rate>,
-    /// How many bytes it carries per second, one message after the other. Without it, or with the greatest number, there is no limit.
+    /// How many bytes it carries per second, one message after the other. Without it, or with the greatest
+    /// number, there is no limit.
     #[value(example = 1000000, range = 1..=1_099_511_627_776)]
     pub bandwidth: Option<NonZeroU64>,
 }
@@ -100,10 +101,12 @@ enum Distribution {
     },
 }
 
-/// An exponential distribution whose `max` is left out is cut off at this many times its mean: one draw in 485 million is cut.
+/// An exponential distribution whose `max` is left out is cut off at this many times its mean: one draw in
+/// 485 million is cut.
 const USUAL_MOST: u64 = 20;
 
-/// A distribution in the form in which it is described, if it is written in the other: with names for values that have none, or the reverse.
+/// A distribution in the form in which it is described, if it is written in the other: with names for values
+/// that have none, or the reverse.
 fn as_described<'t>(value: &Value<'t>) -> Option<Value<'t>> {
     let Content::Round(items) = &value.content else { return None };
     let (names, are_described): (&[&'static str], bool) = match (value.word, items.len()) {

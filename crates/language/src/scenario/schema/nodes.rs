@@ -31,9 +31,11 @@ pub(in crate::scenario) struct Node {
     /// Whether it asks for pre-votes. Every node answers them.
     #[value(example = true)]
     pre_vote: Option<bool>,
-    /// Whether it is a witness, or arbiter: it votes and acknowledges entries, but never leads and answers no reads.
+    /// Whether it is a witness, or arbiter: it votes and acknowledges entries, but never leads and answers no
+    /// reads.
     witness: bool,
-    /// The voters that it is started with, until its log names others. Safety is not required if they are not the cluster's.
+    /// The voters that it is started with, until its log names others. Safety is not required if they are not
+    /// the cluster's.
     #[value(example = [1, 2, 3], limit = "nodes of the cluster")]
     voters: Option<NodeSet>,
 }

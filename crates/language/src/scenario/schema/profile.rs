@@ -24,7 +24,8 @@ pub(in crate::scenario) struct Profile {
     /// What it is for, for people.
     #[value(default = "", example = "A bit of everything.", limit = "up to 4000 characters")]
     pub about: String,
-    /// When each run ends. Runs of up to a minute last up to twice as long if more can be checked then, and any run goes on until it has recovered.
+    /// When each run ends. Runs of up to a minute last up to twice as long if more can be checked then, and
+    /// any run goes on until it has recovered.
     #[value(example = "30s", range = > "0s"..)]
     pub duration: Duration,
     /// When all faults of a run are over.
@@ -115,7 +116,8 @@ struct Nodes {
     /// What it costs nodes to serve messages. Without it, nothing.
     #[value(unset = (likely: 0, cost_per_frame: ("0s", "0s"), inbox: (1, 1)), example = (likely: 0.3, cost_per_frame: ("1us", "50us")))]
     hosts: HostRanges,
-    /// In what share of the runs leaders have circuit breakers, with a window from 1 to 32 and a cool-down from 20ms to 2s.
+    /// In what share of the runs leaders have circuit breakers, with a window from 1 to 32 and a cool-down
+    /// from 20ms to 2s.
     #[value(default = 0, example = 0.1, limit = "0 to 1")]
     breakers: Rate,
     /// Flushes take any time between two draws from this range.
@@ -161,12 +163,14 @@ struct Clocks {
     /// In what share of the runs.
     #[value(default = 1, example = 0.3, limit = "0 to 1")]
     likely: Rate,
-    /// The greatest drift in parts per million. Each clock is fast or slow by up to that, and leases allow for it.
+    /// The greatest drift in parts per million. Each clock is fast or slow by up to that, and leases allow
+    /// for it.
     #[value(example = (100, 50000), range = 1..=500_000, is = drift_ppm)]
     drift: Between<u32>,
 }
 
-/// What the costs of messages are drawn from. What happens to a message that finds an inbox full is drawn as well.
+/// What the costs of messages are drawn from. What happens to a message that finds an inbox full is drawn as
+/// well.
 #[describe("hosts", of = HostRanges)]
 struct Hosts {
     /// In what share of the runs.
@@ -300,10 +304,12 @@ struct Load {
     /// How long a client tries an operation.
     #[value(default = ("500ms", "500ms"), example = ("200ms", "2s"), range = > "0s"..)]
     timeout: Between<Duration>,
-    /// In what share of the runs `backoff` is random: the jitter, the waits, and limits of `attempts` or a `budget`.
+    /// In what share of the runs `backoff` is random: the jitter, the waits, and limits of `attempts` or a
+    /// `budget`.
     #[value(default = 0, example = 0.3, limit = "0 to 1")]
     restraint: Rate,
-    /// How often clients with random `backoff` ask for one operation. Without it, a third of them ask at most 1 to 20 times.
+    /// How often clients with random `backoff` ask for one operation. Without it, a third of them ask at most
+    /// 1 to 20 times.
     #[value(example = (1, 3), range = 1..=1_000_000)]
     attempts: Option<Between<u32>>,
     /// In what share of the runs clients have circuit breakers.
@@ -314,7 +320,8 @@ struct Load {
     sessions: Option<SessionRanges>,
 }
 
-/// What clients with sessions are drawn from. In runs without sessions, messages of clients are neither late nor lost.
+/// What clients with sessions are drawn from. In runs without sessions, messages of clients are neither late
+/// nor lost.
 #[describe("sessions", of = SessionRanges)]
 struct Sessions {
     /// In what share of the runs.

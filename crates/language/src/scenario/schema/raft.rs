@@ -1,4 +1,5 @@
-//! The parameters of Raft, and the bugs that can be planted. A new switch is a field of [`Options`] and a row here.
+//! The parameters of Raft, and the bugs that can be planted. A new switch is a field of [`Options`] and a row
+//! here.
 
 use crate::scenario::described::{Entry, Group, Names, Reader, Section, Shape, Text, Value};
 use squall_core::plan::Tuning;
@@ -53,7 +54,8 @@ struct QuirkFields {
     /// How long a snapshot takes to send, besides the time of its bytes on the link. Heartbeats go on.
     #[value(example = "20s", range = > "0s"..)]
     snapshot_transfer: Option<Duration>,
-    /// After this time a leader gives a snapshot transfer up, and begins anew. Chunks on their way still arrive.
+    /// After this time a leader gives a snapshot transfer up, and begins anew. Chunks on their way still
+    /// arrive.
     #[value(example = "10s", range = > "0s"..)]
     snapshot_timeout: Option<Duration>,
     /// A leader refuses a change that needs more learners than this, also for the time of catching up.
@@ -63,15 +65,18 @@ struct QuirkFields {
     keep_log_for_followers: bool,
     /// Whether a leader compacts entries that a follower will need after the snapshot that it is being sent.
     compact_during_transfers: bool,
-    /// How many snapshots a leader begins to send to one follower. If that needs another, it gets only heartbeats until the next leader.
+    /// How many snapshots a leader begins to send to one follower. If that needs another, it gets only
+    /// heartbeats until the next leader.
     #[value(without = "any number", example = 3, range = 0..=1_000_000)]
     max_snapshots_sent: Option<u32>,
-    /// How large a snapshot is for `bandwidth` and `SizeLimit`, and so how many chunks it has. This takes no memory.
+    /// How large a snapshot is for `bandwidth` and `SizeLimit`, and so how many chunks it has. This takes no
+    /// memory.
     #[value(without = "the size of the keys and values", example = 2000000000, range = 1..=1_000_000_000_000)]
     snapshot_bytes: Option<u64>,
     /// Whether the voters that `Replace` and `SetVoters` take out stay as learners.
     demote_old_voters: bool,
-    /// Whether a leader refuses at once to promote a learner that has less than nine tenths of its log, instead of waiting for it.
+    /// Whether a leader refuses at once to promote a learner that has less than nine tenths of its log,
+    /// instead of waiting for it.
     #[value(inherited)]
     refuse_early_promotion: bool,
 }
@@ -122,7 +127,8 @@ struct Common {
     /// The most bytes of entries in one message. One entry is always allowed.
     #[value(default = 65536, range = 1..=1_073_741_824)]
     max_batch_bytes: u32,
-    /// After how many bytes of applied entries a node takes a snapshot and compacts its log. Without it, never.
+    /// After how many bytes of applied entries a node takes a snapshot and compacts its log. Without it,
+    /// never.
     #[value(example = 1000000, range = 1..=1_073_741_824)]
     snapshot_every: Option<NonZeroU32>,
     /// The most bytes of a snapshot in one message.
@@ -136,12 +142,15 @@ struct Common {
     /// Whether a leader steps down when it has heard from no majority for `quorum_timeout`.
     #[value(inherited)]
     check_quorum: bool,
-    /// Whether a node that has heard from a leader within the shortest election timeout ignores requests for its vote.
+    /// Whether a node that has heard from a leader within the shortest election timeout ignores requests for
+    /// its vote.
     #[value(inherited)]
     sticky: bool,
-    /// Whether a candidate asks for votes while its own is still being written. Its own vote counts once it is durable.
+    /// Whether a candidate asks for votes while its own is still being written. Its own vote counts once it
+    /// is durable.
     eager_votes: bool,
-    /// Whether a leader tells its followers at once what it has committed. Otherwise they hear it with the next entries or heartbeat.
+    /// Whether a leader tells its followers at once what it has committed. Otherwise they hear it with the
+    /// next entries or heartbeat.
     #[value(inherited)]
     announce_commits: bool,
     #[value(flat)]
@@ -155,16 +164,19 @@ struct Common {
 /// The limits of what a leader sends and accepts.
 #[describe("flow", of = Flow)]
 struct Limits {
-    /// The most messages with entries to one follower that wait for an answer. At the limit it gets heartbeats only.
+    /// The most messages with entries to one follower that wait for an answer. At the limit it gets
+    /// heartbeats only.
     #[value(example = 64, range = 1..=1_073_741_824, inherited)]
     max_inflight: Option<NonZeroU32>,
     /// The most bytes of entries in these messages. One entry is always allowed.
     #[value(example = 100000, range = 1..=1_073_741_824)]
     max_inflight_bytes: Option<NonZeroU32>,
-    /// The most bytes of commands that a leader accepts before they are committed. At the limit it is busy; one command is always allowed.
+    /// The most bytes of commands that a leader accepts before they are committed. At the limit it is busy;
+    /// one command is always allowed.
     #[value(example = 1000000, range = 1..=1_073_741_824)]
     max_uncommitted_bytes: Option<NonZeroU32>,
-    /// The most bytes of entries that a follower keeps until the entries before them arrive. Without it, it keeps none.
+    /// The most bytes of entries that a follower keeps until the entries before them arrive. Without it, it
+    /// keeps none.
     #[value(example = 100000, range = 1..=1_073_741_824)]
     max_early_bytes: Option<NonZeroU32>,
 }
@@ -190,16 +202,19 @@ enum Read {
     Log,
     /// By the leader's own state, once a majority has confirmed that it still leads.
     Index,
-    /// As `Index`, but a confirmation is valid for a while, in which nobody else can be elected. Needs `sticky`.
+    /// As `Index`, but a confirmation is valid for a while, in which nobody else can be elected. Needs
+    /// `sticky`.
     Lease,
-    /// From the node's own state, at once; at followers only with `follower_reads`. The answer may be out of date.
+    /// From the node's own state, at once; at followers only with `follower_reads`. The answer may be out of
+    /// date.
     Local,
 }
 
 /// How voters are changed.
 #[describe("membership")]
 pub(super) struct Membership {
-    /// Whether new members count once a node knows their entry to be committed, as in etcd's raft. Otherwise they count once it is in the log.
+    /// Whether new members count once a node knows their entry to be committed, as in etcd's raft. Otherwise
+    /// they count once it is in the log.
     #[value(inherited)]
     membership_when_applied: bool,
     /// How voters are changed.
@@ -257,7 +272,8 @@ enum Bug {
     ReadWithoutOwnTermCommit,
     /// A leader answers reads without making sure that it still leads.
     LocalRead,
-    /// A lease lasts for the shortest election timeout on the leader's own clock, however fast other clocks are.
+    /// A lease lasts for the shortest election timeout on the leader's own clock, however fast other clocks
+    /// are.
     LeaseIgnoresDrift,
     /// A follower accepts entries after one of the same index, whatever its term.
     PrevTermUnchecked,
@@ -287,7 +303,8 @@ enum Bug {
     TimersByWallClock,
     /// Receivers don't check whether the bytes of a message have changed.
     ChecksumIgnored,
-    /// A client repeats an operation every millisecond without end: no wait, limit, budget or breaker holds it back.
+    /// A client repeats an operation every millisecond without end: no wait, limit, budget or breaker holds
+    /// it back.
     RetryWithoutBackoff,
     /// With `eager_votes`, a candidate leads by the votes of others before its own term is durable.
     LeadsBeforeVoteDurable,

@@ -1,4 +1,5 @@
-//! Values that stand for something else in the file: the id of a fault, the name of a target, an end of a link.
+//! Values that stand for something else in the file: the id of a fault, the name of a target, an end of a
+//! link.
 
 use crate::scenario::described::{Names, Reader, Section, Shape, Text, Value};
 use crate::scenario::document::Content;

@@ -5,7 +5,8 @@ use squall_core::ids::NodeSet;
 use squall_core::plan::GroupName;
 use squall_describe::describe;
 
-/// A data centre or a zone. Faults name its nodes as `Named("east")`. Links within it are as `network.default` says.
+/// A data centre or a zone. Faults name its nodes as `Named("east")`. Links within it are as
+/// `network.default` says.
 #[describe("sites")]
 pub(in crate::scenario) struct Site {
     /// Its name.
@@ -19,7 +20,8 @@ pub(in crate::scenario) struct Site {
     pub clients: u32,
 }
 
-/// All links between the nodes of two sites, in both directions. What it leaves out is as in `network.default`.
+/// All links between the nodes of two sites, in both directions. What it leaves out is as in
+/// `network.default`.
 #[describe("between")]
 pub(in crate::scenario) struct Between {
     /// The two sites.

@@ -40,7 +40,8 @@ pub(in crate::scenario) struct Axis {
     /// The path of a field of the scenario.
     #[value(example = "cluster.raft.heartbeat")]
     pub field: Option<String>,
-    /// The paths of several fields, instead of `field`. Then each value is a list in `(` and `)`, with one for each of them.
+    /// The paths of several fields, instead of `field`. Then each value is a list in `(` and `)`, with one
+    /// for each of them.
     #[value(default = [], example = ["cluster.raft.heartbeat", "cluster.raft.election_timeout"])]
     pub fields: Vec<String>,
     /// The values that the field takes, written as in the scenario.
@@ -58,7 +59,8 @@ pub(in crate::scenario) enum Measure {
     FirstLeader,
     /// The election of the first leader that stays. The run ends once it has led for 16 heartbeats.
     StableLeader,
-    /// The first election after a fault. The run ends once every node that the new leader can reach has heard from it.
+    /// The first election after a fault. The run ends once every node that the new leader can reach has heard
+    /// from it.
     #[value(example = Election(after: "crash"))]
     Election {
         /// The id of the fault. Time is measured from its beginning.

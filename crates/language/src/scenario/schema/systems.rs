@@ -1,4 +1,5 @@
-//! The real systems that a cluster can be like, and the settings that each brings. `docs/systems.md` names the sources.
+//! The real systems that a cluster can be like, and the settings that each brings. `docs/systems.md` names
+//! the sources.
 
 use crate::scenario::vocabulary::Entry;
 use squall_core::plan::System;

@@ -68,7 +68,8 @@ pub(in crate::scenario) struct Storm {
     /// How long after its event each fault begins.
     #[value(without = "at once", example = Uniform("0ms", "5ms"))]
     pub after: Option<Distribution>,
-    /// The time between the beginnings of two faults. With `on`, how long further events are ignored after one.
+    /// The time between the beginnings of two faults. With `on`, how long further events are ignored after
+    /// one.
     #[value(without = "with `on` 1ms for each node, else required", example = Exponential(mean: "10s"), limit = "at least 1ms on average")]
     pub every: Option<Distribution>,
     /// How long each fault lasts. Some may last longer than the storm.
@@ -153,7 +154,8 @@ enum Deed {
     CallFailed,
     /// A node begins to follow a leader, the peer.
     LeaderFollowed,
-    /// A number of nodes have been in a state together. It happens again each time that as long has passed. There is no `EventNode`.
+    /// A number of nodes have been in a state together. It happens again each time that as long has passed.
+    /// There is no `EventNode`.
     #[value(example = InState(state: Leading, at_least: 2, lasting: "1s"), limit = "not in profiles")]
     InState {
         /// Which state.
@@ -179,11 +181,13 @@ enum Deed {
 enum State {
     /// Its process exists, paused or not.
     Up,
-    /// It has no process. Of the other states it can then be only `Behind`, `NeedsSnapshot`, `Voter`, `Learner` or `NoMember`.
+    /// It has no process. Of the other states it can then be only `Behind`, `NeedsSnapshot`, `Voter`,
+    /// `Learner` or `NoMember`.
     Down,
     /// Its process is paused.
     Paused,
-    /// Since its start it has yet to load its snapshot, or to apply what was committed before: at least one entry.
+    /// Since its start it has yet to load its snapshot, or to apply what was committed before: at least one
+    /// entry.
     Starting,
     /// It takes itself for the leader, rightly or not.
     Leading,
@@ -216,7 +220,8 @@ enum State {
     LogLength(u32),
     /// It is a member, and the leader has compacted entries that it lacks.
     NeedsSnapshot,
-    /// It is up and applies nothing: each entry that it applies interrupts the state. A health check that writes would fail.
+    /// It is up and applies nothing: each entry that it applies interrupts the state. A health check that
+    /// writes would fail.
     NoProgress,
     /// Its log lacks entries that it knew to be committed before a restart.
     LostEntries,

@@ -1,8 +1,8 @@
-//! Studies. The scenario of each cell of the grid is read like any other; what is wrong with it is reported with the cell, at its place in
-//! the study.
+//! Studies. The scenario of each cell of the grid is read like any other; what is wrong with it is reported
+//! with the cell, at its place in the study.
 //!
-//! **Cells are texts**: values are put into the text of the scenario by their paths, and the result is read. So every field can vary, and
-//! errors are the same as everywhere.
+//! **Cells are texts**: values are put into the text of the scenario by their paths, and the result is read.
+//! So every field can vary, and errors are the same as everywhere.
 
 mod substitute;
 mod warnings;
@@ -69,7 +69,8 @@ struct Reading<'a, 't, 'n> {
     /// The one that all cells are read for, if it is named.
     implementation: Option<Implementation>,
     notes: &'n mut Notes<'t>,
-    /// The errors of cells that were reported, with their places. Each is reported for the first cell that has it.
+    /// The errors of cells that were reported, with their places. Each is reported for the first cell that
+    /// has it.
     reported: SortedSet<(usize, String)>,
     /// The warnings about cells.
     doubts: Doubts,

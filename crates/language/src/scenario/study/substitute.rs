@@ -1,5 +1,5 @@
-//! The text of a cell's scenario: that of the study's scenario with values put in, and the way back to the places in the
-//! study from which its parts come.
+//! The text of a cell's scenario: that of the study's scenario with values put in, and the way back to the
+//! places in the study from which its parts come.
 
 use crate::scenario::document::Document;
 use crate::scenario::path::{Step, display};
@@ -32,9 +32,9 @@ impl Patchwork {
         &self.text
     }
 
-    /// Puts a value, which stands in the study from `at` on, in the place of the field that these steps lead to. A field
-    /// that is not written is written, in a struct that is, or in one that is made for it; `named` is where the study
-    /// names it.
+    /// Puts a value, which stands in the study from `at` on, in the place of the field that these steps lead
+    /// to. A field that is not written is written, in a struct that is, or in one that is made for it;
+    /// `named` is where the study names it.
     ///
     /// # Errors
     /// Why there is no such place, and what would help.

@@ -5,8 +5,9 @@ use crate::scenario::notes::Notes;
 use crate::scenario::path::{CLUSTER, FAULTS, STORM};
 use squall_core::plan::Plan;
 
-/// In a cluster that is like a real system, takes out the settings of Raft that the implementation can't express: it stands for that
-/// system's library, and follows its own rules. Warns of those that the scenario gives itself.
+/// In a cluster that is like a real system, takes out the settings of Raft that the implementation can't
+/// express: it stands for that system's library, and follows its own rules. Warns of those that the scenario
+/// gives itself.
 pub(super) fn leave_to_library(plan: &mut Plan, notes: &mut Notes<'_>) {
     if plan.extras.system.is_none() {
         return;
@@ -24,8 +25,8 @@ pub(super) fn leave_to_library(plan: &mut Plan, notes: &mut Notes<'_>) {
     adapters::restrict_at(plan, |place| matches!(place, Place::Raft(_)));
 }
 
-/// Notes an implementation that this build has no adapter for, and whatever it can't express. What helps depends on whether the caller has
-/// named it, or the scenario.
+/// Notes an implementation that this build has no adapter for, and whatever it can't express. What helps
+/// depends on whether the caller has named it, or the scenario.
 pub(super) fn check(plan: &Plan, is_named_by_caller: bool, notes: &mut Notes<'_>) {
     let implementation = plan.cluster.implementation;
     let name = implementation.name();

@@ -12,8 +12,8 @@ struct Changes<'a> {
     setting: Setting<'a>,
 }
 
-/// Notes an error for each scripted change or transfer that is certainly refused, unless it is `meant` to be; and for each that is meant to
-/// be refused where that isn't certain.
+/// Notes an error for each scripted change or transfer that is certainly refused, unless it is `meant` to be;
+/// and for each that is meant to be refused where that isn't certain.
 pub(super) fn check(plan: &Plan, meant: &[bool], notes: &mut Notes<'_>) {
     for (place, problem) in problems(plan).into_iter().enumerate() {
         match (problem, meant[place]) {

@@ -103,7 +103,8 @@ fn first_leader(cluster: &schema::Cluster, notes: &mut Notes<'_>) {
     }
 }
 
-/// Notes timers of the cluster or of one node that don't fit together. Returns whether the timeout is above the heartbeat.
+/// Notes timers of the cluster or of one node that don't fit together. Returns whether the timeout is above
+/// the heartbeat.
 pub(super) fn check_timers(
     path: &Path<'_>,
     heartbeat: Duration,
@@ -174,7 +175,8 @@ pub(super) fn election_margin(cluster: &Cluster, network: &Network, notes: &mut 
     }
 }
 
-/// Warns of reads that may be out of date, unless that is what the scenario is about. `written` is `cluster.nodes`.
+/// Warns of reads that may be out of date, unless that is what the scenario is about. `written` is
+/// `cluster.nodes`.
 pub(super) fn doubtful_reads(plan: &Plan, written: &[schema::Node], notes: &mut Notes<'_>) {
     if plan.expectations.contains(&Expectation::Violates(Property::Linearizability)) {
         return;

@@ -1,8 +1,9 @@
-//! Estimates a run's time and memory. An absurd scenario, such as a heartbeat each nanosecond for a month, is reported at once
-//! rather than run for ever. The rates were measured on one core of a 2024 server; a factor of two does not matter.
+//! Estimates a run's time and memory. An absurd scenario, such as a heartbeat each nanosecond for a month, is
+//! reported at once rather than run for ever. The rates were measured on one core of a 2024 server; a factor
+//! of two does not matter.
 //!
-//! **A scenario that nobody can wait for is refused** by an estimate of its messages and bytes. A world in which a million events
-//! happen at one instant ends as a livelock.
+//! **A scenario that nobody can wait for is refused** by an estimate of its messages and bytes. A world in
+//! which a million events happen at one instant ends as a livelock.
 
 use super::mean;
 use super::setting::Setting;
@@ -44,7 +45,8 @@ const ENTRY_OVERHEAD: f64 = 140.0;
 /// Bytes per key besides its value, in a state machine.
 const KEY_OVERHEAD: f64 = 40.0;
 
-/// Maximum number of copies of a node's state: in use, as a snapshot in memory and on disk, and being sent or rewritten.
+/// Maximum number of copies of a node's state: in use, as a snapshot in memory and on disk, and being sent or
+/// rewritten.
 const COPIES: f64 = 6.0;
 
 /// Bytes that the checkers keep of an entry while an absent node still has it on disk.
@@ -53,7 +55,8 @@ const CHECKED: f64 = 30.0;
 /// Bytes kept of each fault for the report.
 const FAULT: f64 = 700.0;
 
-/// Notes an error if a run of this plan would take too long or too much memory, and a warning if it takes long.
+/// Notes an error if a run of this plan would take too long or too much memory, and a warning if it takes
+/// long.
 pub(in crate::scenario) fn limit(plan: &Plan, notes: &mut Notes<'_>) {
     let load = Load::new(plan);
     let seconds = time(plan, &load, LONGEST, notes);
@@ -242,8 +245,8 @@ fn floods(plan: &Plan) -> (f64, f64) {
     (requests, bytes)
 }
 
-/// How often faults and storms change links and nodes. Notes an error if one of them takes longer than `longest`, or has more faults than can
-/// be kept.
+/// How often faults and storms change links and nodes. Notes an error if one of them takes longer than
+/// `longest`, or has more faults than can be kept.
 fn faults(plan: &Plan, longest: f64, notes: &mut Notes<'_>) -> f64 {
     let nodes = f64::from(plan.cluster.nodes());
     let stop = Setting::of_plan(plan).stop().as_secs_f64();
@@ -301,7 +304,8 @@ fn steps(action: &Action, seconds: f64, nodes: f64) -> f64 {
     }
 }
 
-/// How often clients retry per second, at most: without a leader each open operation is repeated after each wait.
+/// How often clients retry per second, at most: without a leader each open operation is repeated after each
+/// wait.
 fn retries_per_second(plan: &Plan) -> f64 {
     let Some(clients) = &plan.clients else { return 0.0 };
     let open = match clients.arrival {
@@ -315,8 +319,9 @@ fn retries_per_second(plan: &Plan) -> f64 {
     2.0 * f64::from(clients.count) * open * waits / clients.timeout.as_secs_f64()
 }
 
-/// The expected number of times that an operation gets into the log. A client that retries before an answer can come adds it many
-/// times. Otherwise an outage and each lost message add it once more. Each try may be duplicated.
+/// The expected number of times that an operation gets into the log. A client that retries before an answer
+/// can come adds it many times. Otherwise an outage and each lost message add it once more. Each try may be
+/// duplicated.
 fn tries(plan: &Plan) -> f64 {
     let Some(clients) = &plan.clients else { return 1.0 };
     let link = &plan.network.clients;
@@ -333,8 +338,8 @@ fn tries(plan: &Plan) -> f64 {
     (1.0 + asked) * (1.0 + link.duplicate.as_f64())
 }
 
-/// How many operations begin in a second, at most. Closed loops that wait for nothing at all count as none: they are a
-/// livelock, and end as one.
+/// How many operations begin in a second, at most. Closed loops that wait for nothing at all count as none:
+/// they are a livelock, and end as one.
 fn operations_per_second(plan: &Plan) -> f64 {
     let Some(clients) = &plan.clients else { return 0.0 };
     let cycle = match clients.arrival {

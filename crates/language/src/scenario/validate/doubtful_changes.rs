@@ -55,7 +55,8 @@ pub(super) fn warn(plan: &Plan, meant: &[bool], notes: &mut Notes<'_>) {
     }
 }
 
-/// The changes and transfers in the order of their times; nothing unless all have times, since otherwise the members aren't known.
+/// The changes and transfers in the order of their times; nothing unless all have times, since otherwise the
+/// members aren't known.
 fn in_order(faults: &[Fault]) -> Vec<(Time, usize)> {
     let mut ordered = Vec::new();
     if faults.iter().any(|fault| matches!(fault.action, Action::ForceVoters(_) | Action::OperatorAt(_))) {

@@ -20,8 +20,8 @@ pub(super) fn warn(plan: &Plan, may: &[bool], notes: &mut Notes<'_>) {
     }
 }
 
-/// The places of pairs of faults that do the same at the same time, the later one first. Only faults whose times and nodes are known
-/// count.
+/// The places of pairs of faults that do the same at the same time, the later one first. Only faults whose
+/// times and nodes are known count.
 pub(super) fn find(plan: &Plan, may: &[bool]) -> Vec<(usize, usize)> {
     let (faults, setting) = (&plan.faults, &Setting::of_plan(plan));
     let counts = |place: usize| {
@@ -44,7 +44,8 @@ pub(super) fn find(plan: &Plan, may: &[bool]) -> Vec<(usize, usize)> {
     found
 }
 
-/// Whether it lasts until its end, and doing it twice changes nothing. Crashes, pauses and clocks have checks of their own.
+/// Whether it lasts until its end, and doing it twice changes nothing. Crashes, pauses and clocks have checks
+/// of their own.
 const fn lasts(action: &Action) -> bool {
     !action.takes_down()
         && !action.is_done_at_once()

@@ -1,4 +1,5 @@
-//! The links that a fault hits: whether there are such links, and whether the nodes at their ends can be told apart.
+//! The links that a fault hits: whether there are such links, and whether the nodes at their ends can be told
+//! apart.
 
 use super::setting::Setting;
 use super::targets::{listed, mark, same, several, single};
@@ -134,7 +135,8 @@ fn groups(path: &Path<'_>, groups: &[Vec<Target>], setting: &Setting<'_>, notes:
     }
 }
 
-/// Warns of groups that leave two nodes or more out: each of them is alone, where they are most likely meant to stay together.
+/// Warns of groups that leave two nodes or more out: each of them is alone, where they are most likely meant
+/// to stay together.
 fn left_alone(path: &Path<'_>, groups: &[Vec<Target>], setting: &Setting<'_>, notes: &mut Notes<'_>) {
     let named: u32 = groups.iter().flatten().map(|target| setting.size(*target)).sum();
     let left = setting.nodes.saturating_sub(named);
@@ -188,9 +190,9 @@ fn enough_nodes(path: &Path<'_>, links: &Shape, setting: &Setting<'_>, notes: &m
     notes.error(path, message, help);
 }
 
-/// How many different nodes some targets name at least. Roles and numbers may be the same nodes; what is drawn is
-/// drawn from those that are left. A name may be bound long before, so of those that it stands for by role nothing is
-/// known.
+/// How many different nodes some targets name at least. Roles and numbers may be the same nodes; what is
+/// drawn is drawn from those that are left. A name may be bound long before, so of those that it stands for
+/// by role nothing is known.
 fn named(targets: &[Target], setting: &Setting<'_>) -> u32 {
     let (mut numbers, mut roles, mut names) = (SortedSet::new(), SortedSet::new(), SortedSet::new());
     let mut drawn = 0;

@@ -7,8 +7,8 @@ use crate::scenario::schema;
 use crate::scenario::schema::mean_between;
 use squall_core::plan::{Arrival, Clients, Expectation, Plan, Property, Sessions};
 
-/// Default number of sessions kept. A client that asks again for a session leaves one behind, so this is far more than most
-/// scenarios have clients.
+/// Default number of sessions kept. A client that asks again for a session leaves one behind, so this is far
+/// more than most scenarios have clients.
 const USUAL_SESSIONS: u32 = 10_000;
 
 pub(super) fn clients(clients: schema::Clients, notes: &mut Notes<'_>) -> Clients {

@@ -34,8 +34,9 @@ pub(super) fn check(path: &Path<'_>, logs: &Logs, voters: u32, notes: &mut Notes
     }
 }
 
-/// Holds the logs against each other: where two have the same term at the same index, they agree up to there (Raft
-/// paper, figure 3). It is enough to compare the entry before: the earlier ones were compared with that.
+/// Holds the logs against each other: where two have the same term at the same index, they agree up to there
+/// (Raft paper, figure 3). It is enough to compare the entry before: the earlier ones were compared with
+/// that.
 fn matching(path: &Path<'_>, logs: &[Vec<Term>], notes: &mut Notes<'_>) {
     let mut first_with: SortedMap<(usize, Term), usize> = SortedMap::new();
     for (node, log) in logs.iter().enumerate() {

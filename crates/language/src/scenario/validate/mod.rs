@@ -1,5 +1,5 @@
-//! Checks what the parts of a file say together, and makes the plan or the profile. It goes on after an error, so that all of them are
-//! reported at once; the plan is thrown away then.
+//! Checks what the parts of a file say together, and makes the plan or the profile. It goes on after an
+//! error, so that all of them are reported at once; the plan is thrown away then.
 
 mod adapters;
 mod changes;

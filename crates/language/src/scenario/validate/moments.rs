@@ -26,8 +26,8 @@ pub(super) fn in_order(
     ordered
 }
 
-/// The earliest beginning of each fault: its own time, or counted from another fault whose times are known exactly. None where only the run
-/// shows it.
+/// The earliest beginning of each fault: its own time, or counted from another fault whose times are known
+/// exactly. None where only the run shows it.
 fn beginnings(faults: &[Fault], setting: &Setting<'_>) -> Vec<Option<Time>> {
     let mut known: Vec<Option<Time>> = vec![None; faults.len()];
     for _ in 0..LONGEST_CHAIN {

@@ -1,7 +1,8 @@
 //! Scripted faults that exclude each other: a node that is down can't be taken down again.
 //!
-//! **Two scripted faults that take the same node down are an error unless one has `overlap: true`.** The simulator can handle them,
-//! since faults of storms overlap too, but in a file written by hand it is nearly always a slip.
+//! **Two scripted faults that take the same node down are an error unless one has `overlap: true`.** The
+//! simulator can handle them, since faults of storms overlap too, but in a file written by hand it is nearly
+//! always a slip.
 
 use super::moments::{called, in_order};
 use super::setting::Setting;
@@ -116,8 +117,8 @@ pub(in crate::scenario) fn overlapping(plan: &Plan) -> Vec<bool> {
     }
 }
 
-/// Finds faults that overlap, as far as their times and nodes are known. Those that `may` overlap are left out: it is enough if one of two
-/// says so.
+/// Finds faults that overlap, as far as their times and nodes are known. Those that `may` overlap are left
+/// out: it is enough if one of two says so.
 fn find(faults: &[Fault], may: &[bool], setting: &Setting<'_>) -> Vec<Overlap> {
     let state = || State { nodes: vec![None; setting.nodes as usize], ..State::default() };
     let (mut down, mut paused, mut full) = (state(), state(), state());

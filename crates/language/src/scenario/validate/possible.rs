@@ -198,7 +198,8 @@ pub(super) fn impossible(event: Event, plan: &Plan) -> Option<(&'static str, &'s
             "clients only hear from their own cluster",
             "change their messages: `integrity: Unchecked`, and a `Corrupt(.., clients: true)` in `faults`",
         ),
-        // A stranger's messages are rejected even where nobody else sends any, and those of clients if they are changed.
+        // A stranger's messages are rejected even where nobody else sends any, and those of clients if they
+        // are changed.
         Event::FrameRejected
         | Event::LengthWrong
         | Event::ChecksumWrong

@@ -47,7 +47,8 @@ pub(super) fn quorum(plan: &Plan, notes: &mut Notes<'_>) {
     }
 }
 
-/// A time at which the run can settle: after its faults, and early enough for what is expected then. None if there is none.
+/// A time at which the run can settle: after its faults, and early enough for what is expected then. None if
+/// there is none.
 pub(super) fn possible_time(plan: &Plan) -> Option<Time> {
     let end = Time::ZERO + plan.duration;
     let over = |fault: &Fault| {

@@ -121,7 +121,8 @@ fn check_trigger(
     }
 }
 
-/// Notes an event in `field` that no node causes, and targets that the event doesn't have. `help` says how to add an event.
+/// Notes an event in `field` that no node causes, and targets that the event doesn't have. `help` says how to
+/// add an event.
 pub(super) fn check_event(
     (path, field): (&Path<'_>, &'static str),
     event: Option<Trigger>,

@@ -4,8 +4,8 @@ use crate::scenario::notes::Notes;
 use crate::scenario::path::FAULTS;
 use squall_core::plan::{Fault, Milestone, Plan, Start};
 
-/// Notes an error for each of them. A scripted change is done at most once, and one that is `meant` to be refused never; storms can make any
-/// number.
+/// Notes an error for each of them. A scripted change is done at most once, and one that is `meant` to be
+/// refused never; storms can make any number.
 pub(super) fn changes(plan: &Plan, meant: &[bool], notes: &mut Notes<'_>) {
     let Plan { faults, storms, .. } = plan;
     let makes = |place: usize| faults[place].action.changes_members() && !meant[place];

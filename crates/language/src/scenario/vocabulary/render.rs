@@ -6,8 +6,8 @@ use super::entry::{Default, Entry, Kind, Range, Section};
 /// The narrowest text that is laid out; in less nobody could read it.
 const NARROWEST: usize = 40;
 
-/// The vocabulary of a language as plain text whose lines have at most `width` characters, where words allow it; of a width
-/// below 40 as for 40.
+/// The vocabulary of a language as plain text whose lines have at most `width` characters, where words allow
+/// it; of a width below 40 as for 40.
 pub fn text(language: Language, width: usize) -> String {
     let width = width.max(NARROWEST);
     let mut lines = Vec::new();

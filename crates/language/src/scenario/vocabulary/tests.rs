@@ -19,7 +19,8 @@ fn mistakes(language: Language, text: &str) -> Vec<String> {
     errors.map_or(Vec::new(), |errors| errors.problems().iter().map(ToString::to_string).collect())
 }
 
-/// Calls a function with every entry of a file, each written with its example, and with what stands around it.
+/// Calls a function with every entry of a file, each written with its example, and with what stands around
+/// it.
 fn each_example(
     section: &'static Section,
     around: &str,

@@ -6,7 +6,8 @@ use squall_core::trace::MembersPart;
 
 const SETTLED: Expectation = Expectation::Settled { within: Duration::from_millis(1000) };
 
-/// n1 leads and serves commands; the run settles at 5 s with two entries committed, the second of which n3 lacks.
+/// n1 leads and serves commands; the run settles at 5 s with two entries committed, the second of which n3
+/// lacks.
 fn before() -> Script {
     let mut s = Script::of(3);
     s.ms(100).wakes(1).appends(1, 1, "no-op a").leads(1, 1).follows(2, 1, Some(1)).follows(3, 1, Some(1));

@@ -1,4 +1,5 @@
-//! Remedies are applied, and have to mend the file and keep the user's value. Every problem has to point at a place of its file.
+//! Remedies are applied, and have to mend the file and keep the user's value. Every problem has to point at a
+//! place of its file.
 
 mod cases;
 mod mutations;
@@ -10,7 +11,8 @@ use squall_core::plan::{Measure, Plan};
 use std::fs;
 use std::path::Path;
 
-/// What a valid file means. The labels of a study's cells are left out, since they repeat how values are spelt.
+/// What a valid file means. The labels of a study's cells are left out, since they repeat how values are
+/// spelt.
 #[derive(Debug, PartialEq)]
 enum Meaning {
     File(Meant),
@@ -63,7 +65,8 @@ fn apply_each(text: &str, language: Language) -> usize {
         let is_known =
             |after: &Problem| before.iter().any(|it| it != problem && it.message() == after.message());
         for after in meaning(&mended, language).err().unwrap_or_default() {
-            // A value that can't be read hides what is wrong elsewhere, but nothing may be wrong with the new text.
+            // A value that can't be read hides what is wrong elsewhere, but nothing may be wrong with the new
+            // text.
             let is_here = after.place().is_some_and(|place| changed.contains(&place.start));
             assert!(!is_here || is_known(&after), "then {after}: {about}");
         }

@@ -1,4 +1,5 @@
-//! The files that come with Squall, each with one mistake that people make. Its remedy has to restore the meaning.
+//! The files that come with Squall, each with one mistake that people make. Its remedy has to restore the
+//! meaning.
 
 use super::{Meaning, meaning};
 use crate::scenario::document::{Content, Document, Value};
@@ -178,7 +179,8 @@ fn misspelt(name: &str) -> String {
     format!("{name}{}", &name[name.len() - 1..])
 }
 
-/// Applies replacements until a file is valid, and compares its meaning with that of the original. Returns whether any was applied.
+/// Applies replacements until a file is valid, and compares its meaning with that of the original. Returns
+/// whether any was applied.
 fn mend(
     mut text: String,
     original: &str,

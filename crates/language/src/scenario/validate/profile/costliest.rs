@@ -1,4 +1,5 @@
-//! The most expensive plans of a profile, so that a profile is refused if some of its runs would take too long.
+//! The most expensive plans of a profile, so that a profile is refused if some of its runs would take too
+//! long.
 
 use squall_core::plan::{
     Arrival, Backoff, Chance, Clients, Cluster, ClusterRanges, Cpu, End, Fault, FaultRanges, Implementation,
@@ -10,8 +11,8 @@ use squall_core::rng::{Distribution, Rate};
 use squall_core::time::{Duration, Time};
 use std::num::NonZeroU32;
 
-/// Plans of which at least one takes as long as any that can be drawn: with the fewest and the most nodes, with clients that wait and that
-/// don't, and that give up soon or late.
+/// Plans of which at least one takes as long as any that can be drawn: with the fewest and the most nodes,
+/// with clients that wait and that don't, and that give up soon or late.
 pub(super) fn plans(profile: &Profile) -> Vec<Plan> {
     let numbers = || profile.cluster.voters.iter().map(|(voters, _)| *voters);
     let voters = [numbers().min(), numbers().max()];

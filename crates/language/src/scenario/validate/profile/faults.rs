@@ -1,4 +1,5 @@
-//! What can go wrong in random runs: in every cluster that can be drawn its targets exist, and a quorum keeps its disks.
+//! What can go wrong in random runs: in every cluster that can be drawn its targets exist, and a quorum keeps
+//! its disks.
 
 use crate::scenario::notes::Notes;
 use crate::scenario::path::{FAULTS, Path, STORM};
@@ -96,8 +97,8 @@ fn begin(path: &Path<'_>, fault: &FaultRanges, profile: &Profile, notes: &mut No
     }
 }
 
-/// The quirks that random runs may switch on. Those that change timers are left out: the bounds of a run assume the
-/// drawn timers.
+/// The quirks that random runs may switch on. Those that change timers are left out: the bounds of a run
+/// assume the drawn timers.
 const SAFE_QUIRKS: [&str; 18] = [
     "wait_for_own_disk",
     "resend_lost_entries",
@@ -119,7 +120,8 @@ const SAFE_QUIRKS: [&str; 18] = [
     "refuse_early_promotion",
 ];
 
-/// Whether an action changes nothing but quirks that keep Raft safe, and delay no recovery once the fault is over.
+/// Whether an action changes nothing but quirks that keep Raft safe, and delay no recovery once the fault is
+/// over.
 fn sets_safe_quirks(action: &Action) -> bool {
     matches!(action, Action::Configure { raft, .. } if raft.names.iter().all(|name| SAFE_QUIRKS.contains(name)))
 }
@@ -177,8 +179,8 @@ fn setting(voters: u32, profile: &Profile) -> Setting<'static> {
     Setting { run: profile.duration, settle: Some(profile.settle.from), ..Setting::of_voters(voters) }
 }
 
-/// Notes faults that may take the disks of more nodes than a quorum can spare: what was committed would be lost, and
-/// no protocol could help it.
+/// Notes faults that may take the disks of more nodes than a quorum can spare: what was committed would be
+/// lost, and no protocol could help it.
 fn wipes(profile: &Profile, notes: &mut Notes<'_>) {
     for voters in sizes(profile, 1) {
         let spared = (voters - 1) / 2;

@@ -1,5 +1,5 @@
-//! Profiles: ranges from which every draw is a valid scenario. What could be drawn wrong is reported here, not at the one seed in
-//! thousands that draws it.
+//! Profiles: ranges from which every draw is a valid scenario. What could be drawn wrong is reported here,
+//! not at the one seed in thousands that draws it.
 
 mod costliest;
 mod elections;
