@@ -203,7 +203,7 @@ impl Process {
             self.carry_out(effects, disk, setup, wire);
         }
         if !effects.notes().is_empty() {
-            wire.trace.notes(self.id, effects);
+            wire.trace.notes(self.id, effects, self.failed.is_none());
         }
         if let Some(commit) = effects.kept_commit().filter(|_| !disk.is_full()) {
             disk.write_commit(commit);

@@ -213,11 +213,13 @@ impl<O: Observer> Trace<O> {
         self.observer.hindered(&Hindrance { record: hindrance.record.or(self.current), ..hindrance });
     }
 
-    /// Shows the observer the notes of a replica's step.
+    /// Shows the observer the notes of a replica's step. One that broke off has acknowledged nothing.
     #[inline(never)]
-    pub(crate) fn notes(&mut self, node: NodeId, effects: &Effects) {
+    pub(crate) fn notes(&mut self, node: NodeId, effects: &Effects, is_complete: bool) {
         for &(topic, text) in effects.notes() {
-            self.note(node, topic, effects.get(text));
+            if is_complete || !matches!(topic, Topic::Acknowledges { .. }) {
+                self.note(node, topic, effects.get(text));
+            }
         }
     }
 
