@@ -61,6 +61,10 @@ pub(crate) struct Deployment {
     pub(super) settings: Vec<String>,
     /// Whether these turn pre-vote on.
     pub(super) adds_pre_vote: bool,
+    /// Whether pre-vote is off on some member, also with these settings.
+    pub(super) lacks_pre_vote: bool,
+    /// Whether members have different timers at present.
+    pub(super) timers_differ: bool,
     /// The timers that were tried, the shortest first.
     pub(super) choices: Vec<Choice>,
 }
@@ -80,6 +84,8 @@ pub(super) struct Choice {
     pub(super) needless_interval: Option<Interval>,
     /// The share of the scenario's runs in which the first leader stays, if it has faults.
     pub(super) keeps_leader: Option<f64>,
+    /// The mean outages in a run of the scenario, if it has faults.
+    pub(super) outages_ns: Option<u64>,
     /// Why it can't be advised, apart from its needless elections.
     pub(super) ruled_out: Option<String>,
     /// The mean outages in a run of the scenario, if they are clearly shorter than with the present timers.
@@ -145,6 +151,11 @@ impl Deployment {
             seeds: seeds.end - seeds.start,
             settings,
             adds_pre_vote: with_pre_vote.is_some(),
+            lacks_pre_vote: !plan.machines().all(|machine| machine.raft.pre_vote),
+            timers_differ: plan.machines().any(|machine| {
+                let (own, usual) = (machine.raft, &plan.cluster.raft);
+                (own.heartbeat, own.election_timeout) != (usual.heartbeat, usual.election_timeout)
+            }),
             choices,
         })
     }
@@ -217,6 +228,7 @@ fn measure(
             None
         },
         keeps_leader: None,
+        outages_ns: None,
         ruled_out: never.then(|| "after some crashes no leader was elected".into()),
         shorter_outages_ns: None,
     })
@@ -249,6 +261,7 @@ fn rehearse(choices: &mut [Choice], runs: &[Runs]) {
         }
         let kept = runs.elections.iter().filter(|elections| **elections == 1).count();
         choice.keeps_leader = Some(kept as f64 / runs.elections.len() as f64);
+        choice.outages_ns = Some(runs.mean_unserved().nanos());
         choice.shorter_outages_ns =
             (!fails_more && runs.helps(present, count)).then(|| runs.mean_unserved().nanos());
     }

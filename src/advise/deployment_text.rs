@@ -10,6 +10,9 @@ use anstyle::Style;
 use squall_core::plan::System;
 use squall_judges::report::format::counted;
 
+/// Outages are mentioned if they take more than this many slow failovers.
+const LONG_OUTAGES: u64 = 3;
+
 impl Deployment {
     /// The advice as text, for the scenario in this file.
     pub(crate) fn render(&self, file: &str, form: &Form<'_>) -> String {
@@ -47,6 +50,7 @@ impl Deployment {
                 Style::new(),
             );
         }
+        self.caveats().iter().for_each(|text| page.paragraph(text, ODD));
         if self.like == System::Tikv {
             page.paragraph("This is for one region. Shorter ticks cost processor time for each of your regions, which is not simulated.", ODD);
         }
@@ -55,7 +59,7 @@ impl Deployment {
         let mut grid = Grid::with_head(head).numbers([0, 2, 3, 4]);
         for it in &self.choices {
             let marks = [
-                (it.is_present, "present"),
+                (it.is_present, if self.timers_differ { "present, mixed" } else { "present" }),
                 (it.is_advised, "advised"),
                 (it.ruled_out.is_some(), "ruled out"),
             ];
@@ -82,6 +86,33 @@ impl Deployment {
              The advice allows one a day.",
             FAINT,
         );
+    }
+
+    /// What the advice does not cure.
+    fn caveats(&self) -> Vec<String> {
+        let mut all = Vec::new();
+        let advised = self.choices.iter().find(|it| it.is_advised);
+        let is_long = |it: &&Choice| it.outages_ns.is_some_and(|ns| ns > LONG_OUTAGES * it.failover_p90_ns);
+        all.extend(advised.filter(is_long).and_then(|it| it.outages_ns).map(|outages| {
+            format!(
+                "The scenario still has {} of outages a run, far more than one failover. `squall explain` names \
+                 their causes.",
+                short_ns(outages)
+            )
+        }));
+        if self.lacks_pre_vote && deployable::pre_vote(self.like).is_some() {
+            all.push(
+                "Pre-vote is off. This scenario does not need it, but without it a member that was cut off \
+                 deposes the leader when it is back."
+                    .into(),
+            );
+        }
+        if self.timers_differ {
+            all.push(
+                "Members have different timers now. The row marked mixed shows those of the cluster.".into(),
+            );
+        }
+        all
     }
 
     /// Where the stalls come from.

@@ -372,6 +372,16 @@ fn the_faults_of_the_scenario_can_call_for_pre_vote_or_rule_timers_out() {
 }
 
 #[test]
+fn advice_says_what_it_does_not_cure() {
+    let (_folder, file) = written(
+        r#"(format: 1, name: "t", duration: "40s", cluster: (like: Etcd, voters: 3, raft: (pre_vote: false)),
+            clients: (count: 1, arrival: OpenLoop(rate: 5)), faults: [(at: "5s", for: "30s", do: Crash(Majority))])"#,
+    );
+    let text = stdout(&squall(["advise", &file, "--seeds", "0..10", "--quiet"]));
+    assert!(text.contains("The scenario still has 3") && text.contains("Pre-vote is off."), "{text}");
+}
+
+#[test]
 fn each_system_reads_its_advice_back() {
     for (settings, system, before) in [
         ("etcd --heartbeat-interval 20 --election-timeout 200", "etcd", "etcd "),
