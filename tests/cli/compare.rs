@@ -129,7 +129,7 @@ mod with_all {
         let arguments = [OUTLIVED, "--seeds", "0..4", "--implementations", "Squall,RaftRs"];
         let text = compared(&arguments);
         assert!(
-            text.contains("RaftRs: safety violated with 3 seeds, 0, 1, 2; with 0: linearizability at "),
+            text.contains("RaftRs: safety violated with 4 seeds, 0, 1, 2, 3; with 0: linearizability at "),
             "{text}"
         );
         let replay = format!("squall run {OUTLIVED} --seed 0 --implementation RaftRs");
@@ -138,7 +138,7 @@ mod with_all {
         let came = &json["scenarios"][0]["cells"][1]["runs"]["verdicts"][0];
         assert_eq!(
             (&came["verdict"], &came["seeds"]),
-            (&"safety".into(), &serde_json::json!(["0", "1", "2"]))
+            (&"safety".into(), &serde_json::json!(["0", "1", "2", "3"]))
         );
         assert_eq!(came["replay"], *replay);
         // It does what it says.

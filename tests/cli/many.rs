@@ -5,12 +5,12 @@ use std::fs;
 
 const BROKEN: &str = "tests/fixtures/ack-before-flush.ron";
 
-/// A scenario in which some seeds fail: the bug only shows when an answer is faster than the disk.
+/// A scenario in which some seeds fail: the bug only shows when an answer is faster than the leader's disk.
 fn sometimes() -> (tempfile::TempDir, String) {
     written(
         r#"(format: 1, name: "sometimes", about: "Some fail.", duration: "1s",
-            cluster: (voters: 3, disk: (flush: Constant("500us")), bug: AckBeforeFlush),
-            network: (default: (latency: Uniform("100us", "10ms"))),
+            cluster: (voters: 3, disk: (flush: Uniform("100us", "3ms")), bug: OwnEntryCountedUnflushed),
+            network: (default: (latency: Uniform("100us", "2ms"))),
             clients: (count: 1, arrival: OpenLoop(rate: 10.0)))"#,
     )
 }

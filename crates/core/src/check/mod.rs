@@ -67,7 +67,6 @@ pub use finding::{Check, Property, Verdict, Violation};
 
 use crate::ids::{Epoch, Index, NodeId, NodeSet, RecordId, Term};
 use crate::replica::{HardState, Hidden, Members, Role, Software, Topic};
-use crate::time::Duration;
 use crate::trace::{ActionKind, Body, Note, Observer, Record};
 use access::Access;
 use append_only::LeaderAppendOnly;
@@ -145,13 +144,6 @@ impl Checkers {
     /// ones are.
     pub fn trust_terms(&mut self) {
         self.binding = [false; 256];
-    }
-
-    /// Holds followers to their leader's lease, if the software promises that. `timeout` is the minimum
-    /// election timeout.
-    pub fn expect_leases(&mut self, timeout: Duration) {
-        // Half of it has to pass on any clock that a lease allows for.
-        self.promises.lease = Duration::from_nanos(timeout.nanos() / 2);
     }
 
     /// Lets a node go by these members until its log names others. Quorums are still those of the cluster.
@@ -297,6 +289,7 @@ impl Checkers {
             self.candidacies.stands(node, term);
         }
         if role == Role::Leader && !node.leads(term) {
+            self.promises.elected(term);
             self.election_safety.elected(node, term, record, &mut self.findings);
             self.completeness.elected(node, term, &self.chain, record, &mut self.findings);
             let members = (&self.members, &self.written_members);
@@ -327,9 +320,6 @@ impl Observer for Checkers {
         self.findings.hidden = software.hidden();
         self.own_rules = OwnRules::new(software.rules());
         self.promises.are_void = self.findings.hidden.log;
-        if !software.promises_leases() {
-            self.promises.lease = Duration::ZERO;
-        }
     }
 
     fn noted(&mut self, note: &Note<'_>) {
@@ -342,6 +332,7 @@ impl Observer for Checkers {
                 }
             }
             Topic::Acknowledges { index, after } => self.promises.acknowledges(node, (index, after), place),
+            Topic::GrantsLease { lasts } => self.promises.grants_lease(node, lasts, note.time),
             Topic::ReadsByLease => {
                 let answered = self.chain.acknowledged.map_or(Term::ZERO, |(_, term, _)| term);
                 self.promises.reads_by_lease(node, answered, place);
@@ -392,7 +383,6 @@ impl Observer for Checkers {
                 }
                 node.memory.log.append(index, index, term);
                 node.disk.write_entry(write, index, term);
-                self.promises.appended(id, term, record.time);
             }
             Body::Preloaded { index, term, hash } => {
                 self.log_matching.holds(id, (index, term, hash), record, findings);

@@ -9,7 +9,7 @@
 //! - **A lease ends before a later leader answers a client** (thesis, section 6.4.1). Part of
 //!   linearizability; needs reads by lease.
 //! - **A follower gives no vote while its leader's lease lasts**, also after a restart (6.4.1). Part of
-//!   linearizability; needs software that promises it.
+//!   linearizability; needs notes of that promise.
 //!
 //! A broken promise is reported only if no other rule is broken. Harm is easier to understand, and its chain
 //! of records leads to the promise.
@@ -27,9 +27,8 @@ type Place = (RecordId, Time);
 #[derive(Clone, Debug)]
 pub(super) struct Promises {
     nodes: Vec<Past>,
-    /// For how long after an entry has arrived a follower certainly owes its leader a lease; zero if it owes
-    /// none.
-    pub(super) lease: Duration,
+    /// The highest term that had a leader. Only that one can have a lease.
+    led: Term,
     /// Whether a node has believed a corrupted or forged message. Promises mean nothing after that.
     pub(super) are_void: bool,
     broken: Option<(Property, Place, String)>,
@@ -39,8 +38,8 @@ pub(super) struct Promises {
 struct Past {
     /// The last entry of the most up-to-date log that it had before it lost any entries.
     best: (Term, Index),
-    /// The term of the entry that it appended last, and when it did.
-    appended: (Term, Time),
+    /// The lease that it granted last: the term, when, and for how long.
+    granted: (Term, Time, Duration),
     /// The latest term in which it has begun to hand over, which ends its lease.
     handed_over: Term,
 }
@@ -51,7 +50,7 @@ fn last_entry(stored: &Stored) -> (Term, Index) {
 
 impl Promises {
     pub(super) fn new(nodes: usize) -> Self {
-        Self { nodes: vec![Past::default(); nodes], lease: Duration::ZERO, are_void: false, broken: None }
+        Self { nodes: vec![Past::default(); nodes], led: Term::ZERO, are_void: false, broken: None }
     }
 
     /// A node is about to lose entries, or may do so. Its earlier acknowledgements were true all the same.
@@ -62,9 +61,12 @@ impl Promises {
         *best = last_entry(log).max(last_entry(&node.disk.stored)).max(*best);
     }
 
-    #[inline(always)]
-    pub(super) fn appended(&mut self, node: NodeId, term: Term, time: Time) {
-        self.nodes[node.slot()].appended = (term, time);
+    pub(super) fn grants_lease(&mut self, follower: &Node, lasts: Duration, now: Time) {
+        self.nodes[follower.id.slot()].granted = (follower.term, now, lasts);
+    }
+
+    pub(super) fn elected(&mut self, term: Term) {
+        self.led = self.led.max(term);
     }
 
     pub(super) fn hands_over(&mut self, leader: &Node) {
@@ -117,17 +119,19 @@ impl Promises {
         term: Term,
         place: Place,
     ) {
-        let (followed, at) = self.nodes[voter.slot()].appended;
+        let (followed, at, lasts) = self.nodes[voter.slot()].granted;
         let since = place.1.since(at);
         let has_lease = |it: &&Node| it.leads(followed) && self.nodes[it.id.slot()].handed_over < followed;
-        if since < self.lease
+        // Half of the time has to pass on any clock that a lease allows for.
+        if since.saturating_mul(2) < lasts
+            && followed == self.led
             && followed < term
             && let Some(leader) = nodes.iter().find(has_lease).filter(|it| it.id != candidate)
         {
             self.accuse(Property::Linearizability, place, || {
                 format!(
-                    "{voter} voted for {candidate} in term {term} only {since} after it took an entry from {}, \
-                     whose lease rests on that",
+                    "{voter} voted for {candidate} in term {term} only {since} after it had promised {} to \
+                     give no vote for {lasts}",
                     leader.id
                 )
             });

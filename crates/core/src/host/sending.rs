@@ -65,10 +65,6 @@ impl Process {
                 self.last_call
             }
         };
-        let awaited = after.unwrap_or(WriteId::ZERO);
-        if is_response && awaited.max(self.durable) < self.written {
-            self.note_early_answer(broadcast, awaited, setup, wire);
-        }
         wire.trace.payload(setup.software, kind, broadcast.payload.bytes);
         let header = Header { kind, cluster: setup.cluster, from: self.id.into(), to, call };
         let mut frame = if late.is_some_and(|late| late.and_earlier) {
@@ -85,6 +81,10 @@ impl Process {
                 self.held.push_back(Held { after, frame, class: broadcast.class, held });
             }
             _ => self.hand_over_in_place(frame, broadcast.class, wire.trace.current(), setup, wire),
+        }
+        let awaited = after.unwrap_or(WriteId::ZERO);
+        if is_response && awaited.max(self.durable) < self.written {
+            self.note_early_answer(broadcast, awaited, setup, wire);
         }
     }
 

@@ -7,7 +7,7 @@
 use super::message::{AppendEntries, AppendEntriesReply, Message, Outcome};
 use super::node::Raft;
 use crate::ids::{Index, NodeId, Term, WriteId};
-use crate::replica::{Effects, Entries, Role};
+use crate::replica::{Effects, Entries, ReadBy, Role, Topic};
 
 impl Raft {
     /// Handles a message as a follower, pre-candidate or candidate. Its term is at most this server's.
@@ -80,6 +80,9 @@ impl Raft {
         planted!(self, VoteNotTiedToTerm => self.vote = None);
         self.leader = Some(leader);
         self.leader_heard = self.now;
+        if self.options.reads.by == ReadBy::Lease {
+            out.note(Topic::GrantsLease { lasts: self.options.election_timeout.0 }, &[]);
+        }
         self.postpone_election(before == Role::Follower);
         self.save_hard_state(out);
     }

@@ -175,10 +175,6 @@ impl Software for RaftSoftware {
         true
     }
 
-    fn promises_leases(&self) -> bool {
-        true
-    }
-
     fn examine(&self, kind: u8, payload: &[u8], status: &Status) -> Result<(), Flaw> {
         plausibility::examine(kind, payload, status)
     }

@@ -2,6 +2,7 @@
 
 use crate::ids::{Index, NodeId, WriteId};
 use crate::property::Property;
+use crate::time::Duration;
 
 /// The parts of its state that software does not report. A rule that needs one of them is not observable.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -81,6 +82,12 @@ pub enum Topic {
         index: Index,
         /// The write that the message waits for; 0 if it leaves at once.
         after: WriteId,
+    },
+    /// A follower promises the leader of its term to give no vote, also if it restarts. Only a leadership
+    /// transfer frees it sooner.
+    GrantsLease {
+        /// For how long from now, by its own clock.
+        lasts: Duration,
     },
     /// A leader lets a read be answered because of its lease. The host notes this by itself.
     ReadsByLease,

@@ -147,13 +147,6 @@ pub trait Software {
         None
     }
 
-    /// Whether, with reads by lease, a follower gives no vote for the minimum election timeout after it has
-    /// heard its leader, also if it restarts. Only a leadership transfer frees it sooner. Checkers then hold
-    /// it to that.
-    fn promises_leases(&self) -> bool {
-        false
-    }
-
     /// Whether its replicas get [`Order::ShutDown`] 10 ms before the fault `Stop` ends their processes.
     fn shuts_down(&self) -> bool {
         false

@@ -226,8 +226,9 @@ impl<O: Observer> Trace<O> {
     /// Shows the observer a note about the current step.
     #[inline]
     pub(crate) fn note(&mut self, node: NodeId, topic: Topic, text: &[u8]) {
-        let record =
-            self.current.unwrap_or_else(|| RecordId(NonZeroU64::new(self.len()).unwrap_or(self.next)));
+        // An acknowledgement is judged once its message has a record.
+        let event = self.current.filter(|_| !matches!(topic, Topic::Acknowledges { .. }));
+        let record = event.unwrap_or_else(|| RecordId(NonZeroU64::new(self.len()).unwrap_or(self.next)));
         self.observer.noted(&Note { node, time: self.now, record, topic, text });
     }
 

@@ -12,7 +12,7 @@ pub struct Note<'a> {
     pub node: NodeId,
     /// The time of the step.
     pub time: Time,
-    /// The event that began the step, or else the latest record.
+    /// The event that began the step, or else the latest record; for an acknowledgement always that.
     pub record: RecordId,
     /// Its subject.
     pub topic: Topic,

@@ -20,7 +20,7 @@ use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{self, Body, Observer, Record};
 use squall_judges::report::format::short;
-use squall_judges::report::{Coverage, Judges, Outcome, Report};
+use squall_judges::report::{Coverage, Judges, Outcome, Report, RunVerdict};
 use squall_language::adapters::{SharedSoftware, Unexpressed};
 use std::num::NonZeroU64;
 use std::ops::ControlFlow;
@@ -255,6 +255,11 @@ impl<'a> Hunt<'a> {
         learner.learn(choice, scout.situations, scout.probes.faults.clone(), &report);
         if scout.judges.accuse() {
             return self.run_broken(plan, report.simulated, left_out);
+        }
+        // A broken promise does not end the run.
+        let is_safety = report.verdict == RunVerdict::Safety && scout.judges.first_violation().is_some();
+        if let Some(failure) = Failure::of(&report).filter(|_| is_safety) {
+            return self.run_broken(plan, failure.at.since(Time::ZERO), left_out);
         }
         if scout.has_recovered && Failure::of(&report).is_some() {
             // Some rules are checked at the end. A finding has to fail as a scenario, which does not end

@@ -134,7 +134,8 @@ fn etcd_passes_and_two_processes_agree() {
         "{first}"
     );
     let (code, text) = squall(&["fuzz", "quick", "--seeds", "0..10", "--quiet"], etcd);
-    // Seed 5 reads by lease, which outlives a pause in this library. In seed 7 a full disk ends a step halfway.
+    // Seed 5 reads by lease, which outlives a pause in this library.
+    // In seed 7 a full disk ends a step halfway.
     assert_eq!(code, Some(1), "{text}");
     assert!(
         text.contains("linearizability: 1 run, first with seed 5") && text.contains("failed: 1\n"),

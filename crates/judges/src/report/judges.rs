@@ -6,7 +6,7 @@ use crate::measure::metrics::Metrics;
 use squall_core::check::{Check, Checkers};
 use squall_core::ids::RecordId;
 use squall_core::plan::{Action, Expectation, Plan};
-use squall_core::replica::{Hidden, ReadBy, Software};
+use squall_core::replica::{Hidden, Software};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Hindrance, Note, Observer, Record};
 
@@ -29,9 +29,6 @@ impl Judges {
         let mut checkers = Checkers::of(plan.cluster.nodes(), plan.cluster.members());
         if plan.cluster.raft.eager_votes {
             checkers.trust_terms();
-        }
-        if plan.cluster.raft.reads.by == ReadBy::Lease {
-            checkers.expect_leases(plan.cluster.raft.election_timeout.0);
         }
         for node in plan.extras.nodes.keys() {
             checkers.start_with(*node, plan.initial_members(*node));

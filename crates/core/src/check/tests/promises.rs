@@ -4,15 +4,19 @@ use crate::replica::{Topic, TransferStep};
 use crate::time::Duration;
 use crate::trace::{Note, Observer};
 
-/// The violations in a script that ends with this note of a node. Followers owe leases of 75 ms.
+/// The violations in a script that ends with this note of a node.
 fn violations(s: &Script, note: Option<(u32, Topic)>) -> Vec<(&'static str, String)> {
-    let mut checkers = Checkers::new(3);
-    checkers.expect_leases(Duration::from_millis(150));
-    let mut checkers = s.play(checkers);
-    let last = s.records().last().unwrap();
-    if let Some((node, topic)) = note {
+    violations_after(s, s.records().len(), note)
+}
+
+/// The same with the note after this many records.
+fn violations_after(s: &Script, count: usize, note: Option<(u32, Topic)>) -> Vec<(&'static str, String)> {
+    let (mut checkers, (before, after)) = (Checkers::new(3), s.records().split_at(count));
+    before.iter().for_each(|record| checkers.observe(record));
+    if let Some(((node, topic), last)) = note.zip(before.last()) {
         checkers.noted(&Note { node: NodeId(node), time: last.time, record: last.id, topic, text: &[] });
     }
+    after.iter().for_each(|record| checkers.observe(record));
     let violation = |check: crate::check::Check| match check.verdict {
         Verdict::Violated(violation) => Some((check.name, violation.message)),
         _ => None,
@@ -74,22 +78,35 @@ fn a_lease_has_to_end_before_a_later_leader_answers() {
     );
 }
 
+/// The violations if n3 grants n1 a lease at 16 ms, and then this happens.
+fn after_lease(then: impl Fn(&mut Script)) -> Vec<(&'static str, String)> {
+    let mut s = settled();
+    let count = s.records().len();
+    then(&mut s);
+    violations_after(&s, count, Some((3, Topic::GrantsLease { lasts: Duration::from_millis(150) })))
+}
+
 #[test]
 fn a_restart_does_not_free_a_follower_from_a_lease() {
-    let votes_at = |millis, hands_over| {
-        let mut s = settled();
-        if hands_over {
-            s.record(NodeId(1), Body::Transfer { to: NodeId(2), step: TransferStep::Asked });
-        }
-        s.ms(20).crashes(3).restarts(3);
-        elect(s.ms(millis), 2, 3, 2);
-        violations(&s, None)
+    let votes_at = |millis| after_lease(|s| elect(s.ms(20).crashes(3).restarts(3).ms(millis), 2, 3, 2));
+    let message = "n3 voted for n2 in term 2 only 14ms after it had promised n1 to give no vote for 150ms";
+    assert_eq!(votes_at(30), [("linearizability", message.into())]);
+    assert_eq!(votes_at(170), []);
+}
+
+#[test]
+fn a_transfer_frees_a_follower_from_a_lease() {
+    let asks = Body::Transfer { to: NodeId(2), step: TransferStep::Asked };
+    assert_eq!(after_lease(|s| elect(s.record(NodeId(1), asks), 2, 3, 2)), []);
+}
+
+#[test]
+fn a_leader_with_a_successor_has_no_lease() {
+    let campaigns_again = |s: &mut Script| {
+        s.wakes(2).writes(2, 2, Some(2)).flushes(2).campaigns(2, 2).leads(2, 2);
+        elect(s, 2, 3, 3);
     };
-    let message =
-        "n3 voted for n2 in term 2 only 16ms after it took an entry from n1, whose lease rests on that";
-    assert_eq!(votes_at(30, false), [("linearizability", message.into())]);
-    assert_eq!(votes_at(30, true), []);
-    assert_eq!(votes_at(170, false), []);
+    assert_eq!(after_lease(campaigns_again), []);
 }
 
 #[test]
