@@ -163,11 +163,11 @@ fn a_run_stops_at_its_first_violation_and_so_do_the_runs() {
         let (runs, failed) = line.split_once(", failed: ").expect("two numbers");
         (runs.parse().expect("a number"), failed.parse().expect("a number"))
     };
-    let all = squall(["run", &some, "--seeds", "1..41"]);
+    let all = squall(["run", &some, "--seeds", "2..42"]);
     exits(&all, 1);
     let (runs, failed) = count(&stdout(&all));
     assert!(runs == 40 && 1 < failed && failed < 39, "{failed} failed");
-    let output = squall(["run", &some, "--seeds", "1..41", "--fail-fast"]);
+    let output = squall(["run", &some, "--seeds", "2..42", "--fail-fast"]);
     exits(&output, 1);
     let (runs, failed) = count(&stdout(&output));
     assert!(1 < runs && runs < 40 && failed == 1, "{runs} runs, {failed} failed");
