@@ -103,6 +103,7 @@ def manifest(lines: Lines, packages: list[Json], root: str) -> list[str]:
         'name = "squall-api"',
         'description = "Compiles only while the released API of every crate is kept"',
         "edition.workspace = true",
+        "license.workspace = true",
         "publish = false",
         "",
         "[[test]]",
