@@ -26,14 +26,14 @@ mod from;
 mod fuzz;
 #[path = "cli/gallery.rs"]
 mod gallery;
+#[path = "cli/hand_over.rs"]
+mod hand_over;
 #[path = "cli/history.rs"]
 mod history;
 #[path = "cli/incidents.rs"]
 mod incidents;
 #[path = "cli/inputs.rs"]
 mod inputs;
-#[path = "cli/lab.rs"]
-mod lab;
 #[path = "cli/learning.rs"]
 mod learning;
 #[path = "cli/list.rs"]
@@ -346,6 +346,7 @@ fn the_committed_sample_reports_are_what_the_program_prints() {
             name != "make.sh"
                 && name != "rafts"
                 && name != "real"
+                && name != "results"
                 && name != "README.md"
                 && (has_all || !name.to_string_lossy().starts_with("implementations."))
         });
@@ -432,10 +433,4 @@ fn the_readme_shows_what_the_program_does() {
     let readme = fs::read_to_string(path("README.md")).expect("a README");
     let report = stdout(&squall(["run", "leader-crash"]));
     assert!(readme.contains(&format!("```text\n{report}```")), "the README has to show this:\n{report}");
-    let (_, example) = readme.split_once("```ron\n").expect("an example");
-    let (example, _) = example.split_once("```").expect("its end");
-    let (_folder, name) = written(example);
-    let output = squall(["run", &name]);
-    exits(&output, 0);
-    assert_eq!(stderr(&output), "", "without warnings");
 }

@@ -40,12 +40,16 @@ pub(super) fn check(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     if arguments.json {
         return document(&paths, whose, output);
     }
+    let validate = |path: &PathBuf| {
+        let language = language_of(path, output);
+        let (profile, _) = understand(path, &ANY, output, |text| read(text, path, language, whose, output))?;
+        profile.map_or(Ok(()), |mut profile| whose.run_profile(&mut profile))
+    };
+    // All files are read before a result is printed, since the last may hand the command over.
+    let results: Vec<Result<(), Failure>> = paths.iter().map(validate).collect();
     let mut status = Status::Held;
-    for path in paths {
-        let language = language_of(&path, output);
-        let read = understand(&path, &ANY, output, |text| read(text, &path, language, whose, output));
-        let profile = read.map(|(profile, _)| profile);
-        match profile.and_then(|it| it.map_or(Ok(()), |mut profile| whose.run_profile(&mut profile))) {
+    for (path, result) in paths.iter().zip(results) {
+        match result {
             Ok(()) => output.print(format_args!("{}: ok\n", path.display()))?,
             Err(failure) => {
                 output.diagnose(&failure);

@@ -57,6 +57,9 @@ impl Files {
         }
         self.reads(path)?;
         let text: Arc<str> = runner::read_text(path, limit, what)?.into();
+        if !path.is_file() {
+            super::hand_over::note_pipe();
+        }
         // Long texts are histories or reports, which are needed once. A pipe can be read only once.
         if text.len() <= scenario::MAX_BYTES || !path.is_file() {
             self.texts.borrow_mut().insert(path.to_owned(), text.clone());

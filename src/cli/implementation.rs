@@ -46,16 +46,14 @@ fn unknown(name: &str) -> String {
         return format!("a name is missing; write one of {}", names.join(", "));
     }
     let meant = nearest(name, &names).map(|meant| format!("; did you mean `{meant}`?"));
-    let meant =
-        meant.unwrap_or_else(|| "; squall-guests also takes OpenRaft, or a file such as etcd.wasm".into());
+    let meant = meant.unwrap_or_else(|| ", OpenRaft, or a file such as etcd.wasm".into());
     format!("no implementation has this name; write one of {}{meant}", names.join(", "))
 }
 
 /// The option `--implementation`, for commands that run or check scenarios.
 #[derive(Clone, Copy, Debug, Default, clap::Args)]
 pub(super) struct Whose {
-    /// Raft implementation, instead of the one named in the file: Squall, RaftRs or OmniPaxos, if this build
-    /// has it, or with squall-guests OpenRaft or a WebAssembly module (see docs/guests.md).
+    /// The Raft to run: Squall, RaftRs, OmniPaxos, OpenRaft or a .wasm file.
     #[arg(long, value_name = "NAME", value_parser = implementation, default_value = adapters::usual())]
     pub(super) implementation: Option<Implementation>,
 }

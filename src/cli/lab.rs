@@ -1,19 +1,16 @@
 //! `squall lab`: the arguments and the terminal of a command that `squall-guests` carries out.
 
 use super::files::{create_folder, write_file};
+use super::hand_over::hand_over;
 use super::numbers::{seed, seeds};
 use super::options::Jobs;
 use super::{Failure, Output, Status, play, run};
-use crate::files;
-use anyhow::Context;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::Duration;
 use squall_fuzzer::runner;
 use squall_judges::report::RunVerdict;
-use std::io::ErrorKind;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 use std::sync::OnceLock;
 
 /// Arguments of `squall lab`.
@@ -27,7 +24,7 @@ pub struct Arguments {
     /// Test only this part. By default all parts are tested in order, up to the first that fails.
     #[arg(long, value_enum)]
     pub part: Option<Part>,
-    /// Hunt for this much real time, shared among the parts; by default 60s.
+    /// Test for this much real time, shared among the parts; by default 60s.
     #[arg(long = "for", value_name = "TIME")]
     pub time: Option<Duration>,
     /// Run only this seed, to repeat a failure.
@@ -174,36 +171,12 @@ pub fn offer(lab: Lab) {
 }
 
 pub(super) fn lab(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    let Some(lab) = LAB.get() else { return hand_over() };
+    let Some(lab) = LAB.get() else {
+        let (message, help) = hand_over("lab");
+        return Err(Failure::bad_input(format!("{message}\nhelp: {help}")));
+    };
     lab(arguments, &Terminal(output)).map(Status::from).map_err(|trouble| match trouble {
         Trouble::BadInput(message) => Failure::bad_input(message),
         Trouble::Failed(message) => Failure::Other(anyhow::Error::msg(message)),
     })
-}
-
-/// Runs `squall-guests` with this process's arguments: the one beside this program, or else that on the
-/// `PATH`.
-fn hand_over() -> Result<Status, Failure> {
-    let name = PathBuf::from(format!("squall-guests{}", std::env::consts::EXE_SUFFIX));
-    let own = std::env::current_exe().ok();
-    let beside = own.as_ref().map(|own| own.with_file_name(&name)).filter(|it| it.is_file());
-    let missing = || {
-        Failure::bad_input(
-            "`lab` needs the program squall-guests, which is not installed\nhelp: in a clone of Squall, run `cargo \
-             install --locked --path crates/guests`; then repeat this command",
-        )
-    };
-    // A program of that name that offers no lab would start itself without end.
-    if beside.is_some() && beside == own {
-        return Err(missing());
-    }
-    // An interrupt reaches both processes, and the other one still has a report to print.
-    files::report_when_interrupted();
-    match Command::new(beside.unwrap_or(name)).args(std::env::args_os().skip(1)).status() {
-        Err(error) if error.kind() == ErrorKind::NotFound => Err(missing()),
-        ended => {
-            let code = ended.context("squall-guests can't be started")?.code();
-            std::process::exit(code.unwrap_or(Status::Failed.code().into()))
-        }
-    }
 }

@@ -23,6 +23,7 @@ mod findings;
 mod from;
 mod fuzz;
 mod gallery;
+mod hand_over;
 mod implementation;
 mod incidents;
 mod inputs;
@@ -38,6 +39,7 @@ mod merge;
 mod numbers;
 mod options;
 mod output;
+mod overview;
 mod play;
 mod problems;
 mod run;
@@ -48,7 +50,7 @@ mod stopwatch;
 mod study;
 
 use clap::error::{ContextKind, ContextValue};
-use clap::{Parser, Subcommand, ValueEnum};
+use clap::{CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
 use output::Output;
 use squall_fuzzer::runner::FileError;
 use squall_judges::report::RunVerdict;
@@ -56,15 +58,21 @@ use squall_language::adapters::{self, Guests, SharedSoftware};
 use squall_language::scenario::vocabulary::Language;
 use std::process::ExitCode;
 
-/// Simulates a Raft cluster under faults and reports whether it stayed safe, how long it had no leader, and
-/// why.
+/// Simulates a Raft cluster under faults: was it safe, was it available, and why.
 #[derive(Debug, Parser)]
 #[command(name = "squall", version, max_term_width = 100, after_help = EXIT_CODES)]
 struct Arguments {
     #[command(subcommand)]
     command: Command,
-    /// When to use colour.
-    #[arg(long, value_enum, default_value = "auto", global = true, value_name = "WHEN")]
+    /// When to use colour: auto, always or never.
+    #[arg(
+        long,
+        value_enum,
+        default_value = "auto",
+        global = true,
+        hide_possible_values = true,
+        value_name = "WHEN"
+    )]
     color: Color,
 }
 
@@ -73,69 +81,66 @@ Exit codes, most serious first:
   5  two runs of the same scenario and seed differed
   1  a safety rule was broken, a node panicked, or a planted bug survived
   3  an expectation failed, time stopped (livelock), or a report got worse
-  4  too little happened for a verdict: no leader, no client served, or a rule that could not be decided
-  6  Squall could not do its work: a file, the disk, an interrupt, or a shard with seeds left
-  2  wrong usage; an invalid scenario, profile, study, history or report; or one that the implementation can't express
+  4  no verdict: no leader, no client served, or a rule stayed undecided
+  6  Squall could not finish: a file, an interrupt, or a shard with seeds left
+  2  wrong usage, invalid input, or a feature that the implementation lacks
   0  all rules and expectations held";
 
 /// When to colour.
 #[derive(Clone, Copy, Debug, ValueEnum)]
 enum Color {
-    /// If standard output is a terminal and NO_COLOR is not set.
     Auto,
-    /// Always.
     Always,
-    /// Never.
     Never,
 }
 
 #[derive(Debug, Subcommand)]
 enum Command {
-    /// Run scenarios and report who led, who was served, and what broke.
+    /// Run scenarios: who led, who was served, and what broke.
     Run(run::Arguments),
-    /// Hunt for failures with random runs.
+    /// Search for failures with random runs.
     Fuzz(fuzz::Arguments),
     /// Test your solution of the Raft lab of MIT 6.824 or 6.5840.
     Lab(lab::Arguments),
     /// Combine the results of several machines into one report.
     Merge(merge::Arguments),
-    /// Validate scenarios, profiles and studies without running them.
+    /// Validate scenarios, profiles and studies.
     Check(check::Arguments),
     /// Check whether a history of operations is linearizable.
     CheckHistory(check_history::Arguments),
-    /// Write a random run down as a scenario with exact times and nodes.
+    /// Write a random run as a scenario with exact times and nodes.
     Resolve(shrink::ResolveArguments),
     /// Make a failing scenario as small as possible.
     Shrink(shrink::ShrinkArguments),
     /// Measure a scenario over many seeds and a grid of parameters.
     Study(study::Arguments),
-    /// Recommend timers and options such as pre-vote for a scenario.
+    /// Recommend timers and options such as pre-vote.
     Advise(advise::Arguments),
-    /// Compare two reports of the same scenarios and seeds, and find regressions.
+    /// Compare two reports of the same seeds, and find regressions.
     Diff(diff::Arguments),
-    /// Run the same scenarios with several implementations, side by side.
+    /// Run the same scenarios with several implementations.
     Compare(compare::Arguments),
-    /// Explain what failed, which faults caused it, and what would have helped.
+    /// Explain what failed, why, and what would have helped.
     Explain(explain::Arguments),
-    /// Measure how often reports blame the right faults, by runs without each fault.
+    /// Measure how often reports blame the right faults.
     Score(score::Arguments),
-    /// Plant bugs and report which check catches each, and how soon.
+    /// Plant bugs, and report which check catches each.
     Gallery(gallery::Arguments),
-    /// Open a live cluster in the browser: crash servers, cut links, solve lessons.
+    /// Open a live cluster in the browser, with lessons.
     Play(play::Arguments),
     /// Write a page that teaches Raft with ten recorded runs.
     Learn(learn::Arguments),
-    /// List the scenarios, profiles and studies that come with Squall, or print one.
+    /// List the scenarios that come with Squall, or print one.
     List(list::Arguments),
-    /// Write a scenario with the settings of your etcd, Consul, Nomad, Vault or TiKV.
+    /// Turn the settings of a real cluster into a scenario.
     From(from::Arguments),
-    /// Find leaders, outages and their causes in the logs of your etcd, Consul, Nomad or Vault.
+    /// Find outages and their causes in real logs and metrics.
     Diagnose(diagnose::Arguments),
-    /// Show which requests a server accepts in which role.
+    /// Show which requests a node accepts in which role.
     Access(access::Arguments),
     /// Print shell completions.
     Completions(manual::CompletionArguments),
-    /// Print the manual page, or write the pages of all commands to a folder.
+    /// Print the manual page, or write all pages to a folder.
     Man(manual::ManArguments),
     /// Repeat a run for `run --check-determinism` and print its checkpoints or records.
     #[command(hide = true)]
@@ -281,7 +286,9 @@ impl Guests for OneGuest {
 /// Runs the program with the process's arguments.
 pub fn main() -> ExitCode {
     keep_freed_memory();
-    let arguments = match Arguments::try_parse() {
+    hand_over::prepare();
+    let matches = overview::grouped(Arguments::command()).try_get_matches();
+    let arguments = match matches.and_then(|matches| Arguments::from_arg_matches(&matches)) {
         Ok(arguments) => arguments,
         Err(error) => return explain(error),
     };

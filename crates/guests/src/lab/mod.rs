@@ -164,13 +164,13 @@ impl Lab<'_> {
             (Some((name, seed, ..)), _) => text.whole(&format!("repeat: {}", self.command(name, *seed))),
             (None, Some(last)) => text.paragraph(
                 0,
-                &format!("No failure up to the part `{last}`. A longer hunt finds more: --for 10m"),
+                &format!("No failure up to the part `{last}`. A longer test finds more: --for 10m"),
             ),
             (None, None) => text.paragraph(0, "Nothing was tested."),
         }
         self.terminal.print(&text.lines)?;
         if failed.is_none() && runner::was_interrupted() {
-            return Err(Trouble::Failed("interrupted before the hunt was over".into()));
+            return Err(Trouble::Failed("interrupted before the test was over".into()));
         }
         verdict
     }
@@ -235,6 +235,7 @@ impl Lab<'_> {
         let fields: String =
             self.arguments.field.iter().map(|it| format!(" --field {}", shell_word(it))).collect();
         let folder = self.solution.folder.to_string_lossy();
-        format!("squall-guests lab {} --part {part} --seed {seed}{fields}", shell_word(&folder))
+        let program = squall::adapters::program();
+        format!("{program} lab {} --part {part} --seed {seed}{fields}", shell_word(&folder))
     }
 }

@@ -4,8 +4,8 @@
 //! **Third-party implementations stay behind the interface**, each with its own feature, so the default build
 //! has none of them. One table says what a scenario may ask of each (`adapters/expressible`). It drives the
 //! errors for unsupported switches, the switches that random runs leave out and report, and the table in
-//! `docs/implementations.md`. So no switch is silently replaced by another. A profile is refused if all its
-//! runs ask for an unsupported switch. A hundred draws decide that, so no other code has to know what a
+//! `docs/reference/features.md`. So no switch is silently replaced by another. A profile is refused if all
+//! its runs ask for an unsupported switch. A hundred draws decide that, so no other code has to know what a
 //! profile is about. Each implementation has its own numbers for kinds of messages, so that a number has one
 //! name.
 
@@ -19,7 +19,9 @@ pub use expressible::{
 /// The earlier name.
 #[doc(hidden)]
 pub use registry::SharedSoftware as Own;
-pub use registry::{Guests, SharedSoftware, admit_no_more_guests, guest, invite, usual};
+pub use registry::{
+    Guests, SharedSoftware, admit_no_more_guests, guest, invite, name_program, program, usual,
+};
 
 use squall_core::plan::Implementation;
 use squall_core::raft::RaftSoftware;

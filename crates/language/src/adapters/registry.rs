@@ -29,6 +29,7 @@ pub trait Guests: Sync {
 type Found = Result<SharedSoftware, (String, String)>;
 
 static HOST: OnceLock<&'static dyn Guests> = OnceLock::new();
+static PROGRAM: OnceLock<&'static str> = OnceLock::new();
 static IS_CLOSED: AtomicBool = AtomicBool::new(false);
 static FOUND: RwLock<SortedMap<&'static str, (&'static Guest, Found)>> = RwLock::new(SortedMap::new());
 
@@ -52,6 +53,18 @@ pub fn usual() -> Option<&'static str> {
     HOST.get().and_then(|host| host.usual())
 }
 
+/// Sets the name by which the user has called this program. The first call counts.
+#[doc(hidden)]
+pub fn name_program(name: &'static str) {
+    let _ = PROGRAM.set(name);
+}
+
+/// The program's name in commands that repeat a run of a guest.
+#[doc(hidden)]
+pub fn program() -> &'static str {
+    usual().or(PROGRAM.get().copied()).unwrap_or("squall-guests")
+}
+
 /// The guest of this name, whether or not it can be run.
 pub fn guest(name: &str) -> &'static Guest {
     if let Some((guest, _)) = FOUND.read().unwrap_or_else(PoisonError::into_inner).get(name) {
@@ -63,14 +76,12 @@ pub fn guest(name: &str) -> &'static Guest {
     let software = match HOST.get() {
         Some(host) => host.find(name).and_then(|own| super::check_lacks(own).map(|()| own)),
         None => Err((
-            format!("this program runs no guests, such as `{name}`"),
-            "install the one that does from a clone of Squall, `cargo install --locked --path crates/guests`, and write \
-             `squall-guests` in place of `squall`"
-                .to_owned(),
+            format!("this program can't load `{name}`"),
+            "run the scenario with the program `squall`".to_owned(),
         )),
     };
     let package = software.as_ref().map_or("", |own| own.package());
-    let guest = Guest { name: Box::leak(name.into()), package, program: usual().unwrap_or("squall-guests") };
+    let guest = Guest { name: Box::leak(name.into()), package, program: program() };
     let mut found = FOUND.write().unwrap_or_else(PoisonError::into_inner);
     // Another thread may have been quicker.
     found.get_or_insert_with(guest.name, || (Box::leak(Box::new(guest)), software)).0
@@ -79,7 +90,7 @@ pub fn guest(name: &str) -> &'static Guest {
 /// The software for a name that [`guest`] has looked up.
 pub(super) fn software(name: &str) -> Found {
     if name == NOT_ADMITTED.name {
-        let help = "name it on the command line: `squall-guests play --implementation FILE`";
+        let help = "name it on the command line: `squall play --implementation FILE`";
         return Err(("a scenario from the page can't name a module".into(), help.into()));
     }
     let found = FOUND.read().unwrap_or_else(PoisonError::into_inner);
