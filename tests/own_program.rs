@@ -28,6 +28,7 @@ fn main() -> ExitCode {
     runs_what_it_was_handed();
     finds_and_replays();
     compares_with_squall();
+    the_workflow_tests_this_program_and_keeps_pages();
     println!("own_program: ok");
     ExitCode::SUCCESS
 }
@@ -88,4 +89,39 @@ fn compares_with_squall() {
     let (code, compared) = program(&["compare", SCENARIO, "--seeds", "0..3"]);
     let has_both = compared.contains("primary-with-backups") && compared.contains("Squall");
     assert!(code == Some(0) && has_both, "{code:?}: {compared}");
+}
+
+/// Runs the steps of the workflow for users, with this program as theirs. Its protocol survives a crash, but
+/// not a partition.
+fn the_workflow_tests_this_program_and_keeps_pages() {
+    const PROGRAM: &str = "run: target/release/examples/simulate ";
+    let workflow = std::fs::read_to_string("examples/ci/rust.yml").expect("the workflow");
+    let steps: Vec<&str> = workflow.lines().filter_map(|line| line.trim().strip_prefix(PROGRAM)).collect();
+    let [scenarios, random] = steps[..] else { panic!("{steps:?}") };
+    assert!(workflow.trim_end().ends_with("path: failures"), "the folder that is kept");
+    let folder = tempfile::tempdir().expect("a folder");
+    let run = |step: &str| {
+        let mut shell = Command::new("sh");
+        shell.args(["-c", &format!("\"$0\" {step}")]).arg(std::env::current_exe().expect("a program"));
+        shell.current_dir(folder.path()).env(IS_PROGRAM, "1").env_remove("GITHUB_STEP_SUMMARY");
+        shell.env("GITHUB_SHA", "0123456789abcdef0123456789abcdef01234567").output().expect("a shell")
+    };
+    let files = |inner: &str, ending: &str| -> Vec<_> {
+        let all =
+            std::fs::read_dir(folder.path().join(inner)).expect(inner).map(|it| it.expect("a file").path());
+        all.filter(|file| file.to_string_lossy().ends_with(ending)).collect()
+    };
+    std::fs::create_dir(folder.path().join("scenarios")).expect("made");
+    std::fs::copy(SCENARIO, folder.path().join("scenarios/crash.ron")).expect("copied");
+    let passed = run(scenarios);
+    assert_eq!(passed.status.code(), Some(0), "{passed:?}");
+
+    let found = run(&random.replace("--max-failures 20", "--max-failures 1"));
+    assert_eq!(found.status.code(), Some(1), "{found:?}");
+    assert!(!files("failures/random", ".page.html").is_empty(), "{found:?}");
+
+    let finding = &files("failures/random", ".ron")[0];
+    std::fs::copy(finding, folder.path().join("scenarios/finding.ron")).expect("copied");
+    assert_eq!(run(scenarios).status.code(), Some(1));
+    assert_eq!(files("failures/scenarios", "finding.page.html").len(), 1);
 }

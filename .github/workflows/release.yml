@@ -1,0 +1,38 @@
+# For a tag such as v0.1.1: makes the archives for each system, and attaches them to a draft of the release.
+name: release
+on:
+  push:
+    tags: ["v*"]
+permissions:
+  contents: write
+env:
+  GH_TOKEN: ${{ github.token }}
+  GH_REPO: ${{ github.repository }}
+  RUSTUP_TOOLCHAIN: 1.95.0
+defaults:
+  run:
+    shell: bash
+jobs:
+  draft:
+    runs-on: ubuntu-24.04
+    steps:
+      - run: gh release view "$GITHUB_REF_NAME" || gh release create "$GITHUB_REF_NAME" --draft --verify-tag --generate-notes
+  archive:
+    needs: draft
+    strategy:
+      fail-fast: false
+      matrix:
+        # The programs need a glibc at least as new as that of the machine that built them.
+        system: [ubuntu-22.04, ubuntu-22.04-arm, macos-15, windows-2022]
+    runs-on: ${{ matrix.system }}
+    steps:
+      # Scenarios are built into the programs, so their line ends have to be the same everywhere.
+      - run: git config --global core.autocrlf false
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
+      - run: .ci/release archives
+      - name: the run of the README has the same digest on this system
+        run: |
+          digest=$(target/dist/squall run leader-crash | grep '^digest: ')
+          grep -qF "$digest" README.md
+      - run: gh release upload "$GITHUB_REF_NAME" archives/* --clobber

@@ -1,0 +1,34 @@
+# Tests your Raft in Rust on each commit. Copy it to .github/workflows/squall.yml; docs/ci.md says what it needs.
+name: squall
+on: [push, pull_request]
+permissions:
+  contents: read
+env:
+  RUSTUP_TOOLCHAIN: 1.95.0
+jobs:
+  faults:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
+      - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+        with:
+          path: |
+            ~/.cargo/registry
+            ~/.cargo/git
+            target/release
+          key: squall-${{ env.RUSTUP_TOOLCHAIN }}-${{ hashFiles('Cargo.lock') }}
+      - name: build your Raft with Squall, at the revision in Cargo.lock
+        id: build
+        run: cargo build --release --locked --example simulate
+      - name: your scenarios
+        run: target/release/examples/simulate run 'scenarios/*.ron' --quiet --report failures/scenarios
+      - name: random faults, with seeds of this commit
+        if: ${{ !cancelled() && steps.build.outcome == 'success' }}
+        run: target/release/examples/simulate fuzz default --seeds 0..2000 --commit "$GITHUB_SHA" --for 10m --max-failures 20 --out failures/random
+      - uses: actions/upload-artifact@b7c566a772e6b6bfb58ed0dc250532a479d7789f # v6.0.0
+        if: failure()
+        with:
+          name: failures
+          path: failures
