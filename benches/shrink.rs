@@ -1,5 +1,5 @@
-//! Prints how far failures of random runs shrink, and at what cost: the table in benches/README.md. Takes
-//! minutes.
+//! Prints how far failures of random runs shrink, and at what cost: the table in
+//! reports/results/planted-bugs.md. Takes minutes.
 
 #[path = "../tests/hunt/mod.rs"]
 mod hunt;

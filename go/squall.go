@@ -10,7 +10,7 @@
 //
 //	GOOS=wasip1 GOARCH=wasm go build -buildmode=c-shared -o node.wasm .
 //
-// and run it with `squall-guests run leader-crash --implementation node.wasm`.
+// and run it with `squall run leader-crash --implementation node.wasm`.
 //
 // Time stands still while your code runs, and package time shows the simulated time. Chance comes from the seed, as [Boot.Rand] and as
 // crypto/rand. Goroutines work, too: with [About.Goroutines] a step ends when all of them are blocked.
@@ -146,7 +146,7 @@ type About struct {
 	// Kinds are the messages that its servers send each other.
 	Kinds []Kind
 	// Lacks names what scenarios may ask for and it can't do, with the reason: the names are those of the table in
-	// docs/implementations.md. Scenarios that ask for it are refused, and random runs go without.
+	// docs/reference/features.md. Scenarios that ask for it are refused, and random runs go without.
 	Lacks map[string]string
 	// Goroutines says that it has goroutines of its own. A step then ends when all of them are blocked, and timers of package time wake
 	// them. Each of them may use the [Effects] that its server was booted with, at any time.

@@ -1,28 +1,26 @@
 //! Squall simulates a Raft cluster under faults and reports whether it stayed safe, how long it had no
 //! leader, and why.
 //!
-//! A run depends only on a scenario and a seed:
+//! # Test your own Raft
 //!
-//! ```text
-//! scenario (RON) + seed -> plan -> world -> records -> checkers, metrics -> report
-//!                                  |
-//!                                  host = cpu + disk + calls + state machine + Box<dyn Replica>
+//! You need four types. `docs/bring-your-own.md` in the repository is the guide to them.
+//!
+//! | Type | What you do with it |
+//! |---|---|
+//! | [`Software`](replica::Software) | implement it: it starts nodes and classifies messages |
+//! | [`Replica`](replica::Replica) | implement it: one node, which takes one input at a time |
+//! | [`Effects`](replica::Effects) | fill it in each step: messages, writes, the next deadline |
+//! | [`Storm`](testing::Storm) | call it in a test, to run scenarios and random faults |
+//!
+//! ```
+//! # use squall::raft::RaftSoftware as MyRaft;
+//! squall::testing::Storm::over(&MyRaft).fuzz("quick", 0..3);
 //! ```
 //!
-//! # Where to start
+//! [`Journal`](replica::Journal) keeps a log for you. [`cli::main_with`] gives your Raft all commands of the
+//! program.
 //!
-//! | To | Use |
-//! |---|---|
-//! | test an implementation with scenarios and random runs | [`testing`], [`replica`] |
-//! | read a scenario | [`scenario`], [`plan`] |
-//! | make a run, and look at its records | [`runner`], [`world`], [`trace`] |
-//! | judge it | [`report`], [`check`], [`property`], [`history`] |
-//! | draw random runs and shrink their failures | [`fuzz`] |
-//! | read Squall's Raft, or choose another | [`raft`], [`adapters`] |
-//!
-//! ARCHITECTURE.md in the repository has the map of the crates behind these paths.
-//!
-//! # From code
+//! # Run a scenario from code
 //!
 //! ```
 //! use squall::{raft::RaftSoftware, report::Judges, scenario, world::World};
@@ -35,6 +33,29 @@
 //! assert_eq!(judges.metrics().counters().elections, 1);
 //! assert_eq!(World::new(&plan, &RaftSoftware, 7, ()).run().digest, end.digest);
 //! ```
+//!
+//! # How a run is made
+//!
+//! A run depends only on a scenario and a seed:
+//!
+//! ```text
+//! scenario (RON) + seed -> plan -> world -> records -> checkers, metrics -> report
+//!                                  |
+//!                                  host = cpu + disk + calls + state machine + Box<dyn Replica>
+//! ```
+//!
+//! # The modules
+//!
+//! | To | Use |
+//! |---|---|
+//! | test an implementation with scenarios and random runs | [`testing`], [`replica`] |
+//! | read a scenario | [`scenario`], [`plan`] |
+//! | make a run, and look at its records | [`runner`], [`world`], [`trace`] |
+//! | judge it | [`report`], [`check`], [`property`], [`history`] |
+//! | draw random runs and shrink their failures | [`fuzz`] |
+//! | read Squall's Raft, or choose another | [`raft`], [`adapters`] |
+//!
+//! ARCHITECTURE.md in the repository has the map of the crates behind these paths.
 
 #[cfg(feature = "program")]
 #[doc(hidden)]

@@ -12,8 +12,6 @@ use squall::plan::Implementation;
 use squall::scenario::{read, read_for};
 use std::fs;
 
-const GUIDE: &str = "docs/implementations.md";
-
 /// A scenario with these fields of its cluster.
 fn scenario(cluster: &str) -> String {
     format!(r#"(format: 1, name: "x", duration: "5s", cluster: (voters: 3, {cluster}))"#)
@@ -27,19 +25,6 @@ fn packages_are_those_that_are_built() {
         let (name, version) =
             adapters::package(implementation).split_once(' ').expect("a name and a version");
         assert!(lock.contains(&format!("name = \"{name}\"\nversion = \"{version}\"\n")), "{name} {version}");
-    }
-}
-
-/// With `UPDATE` set in the environment the table is written anew; the difference needs a review like code.
-#[test]
-fn the_table_of_the_guide_is_up_to_date() {
-    let guide = fs::read_to_string(GUIDE).expect("the guide");
-    let head = guide.find("-->\n").expect("the end of the comment") + 4;
-    let made = format!("{}\n{}", &guide[..head], adapters::markdown());
-    if std::env::var_os("UPDATE").is_some() {
-        fs::write(GUIDE, made).expect("a file that can be written");
-    } else {
-        assert!(guide == made, "run `UPDATE=1 cargo test adapters::`, and review what it changes");
     }
 }
 

@@ -32,6 +32,7 @@ mod labs;
 mod layers;
 mod leaders;
 mod lost_writes;
+mod manual;
 mod nothing_shown;
 mod outages;
 mod overload;

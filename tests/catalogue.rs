@@ -36,7 +36,7 @@ const GROUPS: &[(&str, &str)] = &[
 
 /// Folders of files that the page does not list one by one.
 const OTHERS: &str = "\
-[incidents/](incidents) holds what went wrong in real systems, each with its cure: [docs/incidents.md](../docs/incidents.md) has the table.
+[incidents/](incidents) holds what went wrong in real systems, each with its cure: [this table](../reports/results/incidents.md) lists them.
 [regressions/](regressions) holds the smallest scenario for each bug that was ever found or planted; `squall fuzz` runs them first.
 [profiles/](profiles) holds the ranges from which `squall fuzz` draws random runs.
 ";

@@ -1,59 +1,10 @@
-//! Checks the guide to CI by running the steps of its workflow.
+//! Checks the guide to CI by running its gate between two commits. `own_program.rs` runs the steps of its
+//! workflow.
 
 use crate::common;
 use common::path;
 use std::fs;
 use std::process::{Command, Stdio};
-
-/// The commands of the workflow that are Squall's, as a shell would read them.
-fn steps() -> Vec<String> {
-    let readme = fs::read_to_string(path("README.md")).expect("the readme");
-    let workflow =
-        readme.split("```yaml\n").nth(1).and_then(|rest| rest.split("```").next()).expect("a workflow");
-    workflow
-        .lines()
-        .filter_map(|line| line.split_once("run: "))
-        .map(|(_, command)| command.to_owned())
-        .collect()
-}
-
-#[test]
-fn the_steps_of_the_workflow_pass() {
-    let folder = tempfile::tempdir().expect("a folder");
-    std::os::unix::fs::symlink(path("scenarios/overload"), folder.path().join("storms")).expect("a link");
-    let summary = folder.path().join("summary.md");
-    let steps = steps();
-    let (ours, others): (Vec<_>, Vec<_>) = steps.into_iter().partition(|step| step.starts_with("squall "));
-    assert_eq!((ours.len(), others.len()), (1, 2));
-    let seeds = others[0].replace("cargo test --release", "sh -c 'echo $SQUALL_SEEDS'");
-    let output = Command::new("bash")
-        .args(["-c", &seeds])
-        .env("GITHUB_SHA", "0123456789abcdef0123456789abcdef01234567")
-        .output()
-        .expect("a shell");
-    assert_eq!(String::from_utf8_lossy(&output.stdout), "1250999896491..1250999897491\n");
-    for step in &ours {
-        // As in the guide, but with fewer seeds to save time.
-        let shorter = step.replace("0..100", "0..5");
-        assert_ne!(&shorter, step);
-        let arguments = shorter.strip_prefix("squall ").expect("one of ours");
-        let output = Command::new("sh")
-            .args(["-c", &format!("\"$SQUALL\" {arguments}")])
-            .current_dir(folder.path())
-            .env("SQUALL", env!("CARGO_BIN_EXE_squall"))
-            .env("GITHUB_ACTIONS", "true")
-            .env("GITHUB_STEP_SUMMARY", &summary)
-            .stdin(Stdio::null())
-            .output()
-            .expect("a shell");
-        let told = String::from_utf8_lossy(&output.stderr);
-        assert!(output.status.success(), "{shorter}\n{told}");
-    }
-    let cases = fs::read_to_string(folder.path().join("target/squall/scenarios.xml")).expect("cases");
-    assert!(cases.contains(r#"failures="0""#), "{cases}");
-    let page = fs::read_to_string(summary).expect("a summary");
-    assert!(page.contains("40 runs"), "{page}");
-}
 
 /// The commands of the section on two commits, as a shell would read them.
 fn gate() -> Vec<String> {

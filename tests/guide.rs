@@ -1,12 +1,13 @@
-//! Checks the guide to scenarios: its examples parse, and its reference matches the language.
+//! Checks the guides to scenarios, profiles and studies, and generates the references.
 
+use crate::common::generated;
 use squall::scenario::vocabulary::Language;
 use squall::scenario::{read, read_profile, read_study, vocabulary, write};
 use std::fs;
 
-const GUIDE: &str = "docs/scenarios.md";
+const GUIDES: [&str; 3] = ["docs/scenarios.md", "docs/faults.md", "docs/expectations.md"];
 
-/// The guide to fuzzing: its examples are profiles, and its reference is their vocabulary.
+/// The guide to fuzzing: its examples are profiles.
 const FUZZING: &str = "docs/fuzzing.md";
 
 /// The guide to studies: likewise.
@@ -65,11 +66,16 @@ fn scenario(block: &Block) -> String {
 
 #[test]
 fn every_example_reads() {
-    let guide = fs::read_to_string(GUIDE).expect("the guide");
-    let blocks = blocks(&guide);
+    for guide in GUIDES {
+        examples_read(&fs::read_to_string(guide).expect("the guide"));
+    }
+}
+
+fn examples_read(guide: &str) {
+    let blocks = blocks(guide);
     let examples: Vec<&Block> =
         blocks.iter().filter(|block| block.info.starts_with("ron") && block.info != "ron broken").collect();
-    assert!(examples.len() > 15, "{}", examples.len());
+    assert!(examples.len() > 3, "{}", examples.len());
     for block in examples {
         let text = scenario(block);
         let (plan, warnings) = read(&text)
@@ -104,35 +110,30 @@ fn every_study_reads() {
     }
 }
 
-/// The guide with its generated parts up to date.
-fn made(guide: &str, language: Language) -> String {
-    let mut made = guide.to_string();
-    let blocks = blocks(guide);
-    for pair in blocks.windows(2).filter(|pair| pair[0].info == "ron broken") {
-        let errors = read(&pair[0].text).expect_err("a broken one");
-        let shown = errors.render_to(100, "draft.ron", &pair[0].text, false) + "\n";
-        let old = format!("{}```\n\n```text\n{}```\n", pair[0].text, pair[1].text);
-        assert!(made.contains(&old), "what a broken one gives stands below it");
-        made = made.replace(&old, &format!("{}```\n\n```text\n{shown}```\n", pair[0].text));
-    }
-    let head = made.find("<!-- From here on").expect("where the reference begins");
-    let head = head + made[head..].find("-->\n").expect("the end of the comment") + 4;
-    made.truncate(head);
-    made + "\n" + &vocabulary::markdown(language)
+#[test]
+fn the_errors_in_the_guide_are_those_of_its_example() {
+    let guide = fs::read_to_string(GUIDES[0]).expect("the guide");
+    let blocks = blocks(&guide);
+    let pair = blocks.windows(2).find(|pair| pair[0].info == "ron broken").expect("a broken example");
+    let errors = read(&pair[0].text).expect_err("a broken one");
+    let shown = errors.render_to(100, "draft.ron", &pair[0].text, false) + "\n";
+    generated(GUIDES[0], &guide.replace(&pair[1].text, &shown));
 }
 
-/// With `UPDATE` set in the environment the guide is written anew; the difference needs a review like code.
 #[test]
-fn what_is_made_from_the_code_is_up_to_date() {
-    for (file, language) in
-        [(GUIDE, Language::Scenario), (FUZZING, Language::Profile), (STUDIES, Language::Study)]
-    {
-        let guide = fs::read_to_string(file).expect("the guide");
-        let made = made(&guide, language);
-        if std::env::var_os("UPDATE").is_some() {
-            fs::write(file, made).expect("a file that can be written");
-        } else {
-            assert!(guide == made, "run `UPDATE=1 cargo test guide::`, and review what it changes");
-        }
+fn the_references_are_up_to_date() {
+    let write = |name: &str, title: &str, guide: &str, text: String| {
+        let mark = "<!-- Generated from the code by `UPDATE=1 cargo test guide::`. -->";
+        let page = format!("# {title}\n\n{mark}\n\nThe guide is [{guide}](../{guide}).\n\n{text}");
+        generated(&format!("docs/reference/{name}.md"), &page);
+    };
+    for (language, guide) in [
+        (Language::Scenario, "scenarios.md"),
+        (Language::Profile, "fuzzing.md"),
+        (Language::Study, "studies.md"),
+    ] {
+        let name = language.name();
+        write(name, &format!("The fields of a {name}"), guide, vocabulary::markdown(language));
     }
+    write("features", "Features of implementations", "implementations.md", squall::adapters::markdown());
 }

@@ -1,7 +1,7 @@
 //! Holds the scenarios of `squall from` against real clusters, whose figures `tests/real/measure` has written
 //! to `tests/real`.
 //!
-//! `UPDATE=1` renews the table in `docs/systems.md` and the picture in `reports/real`.
+//! `UPDATE=1` renews the table in the README and the picture in `reports/real`.
 
 mod picture;
 
@@ -211,10 +211,10 @@ fn each_median_is_near_the_real_one() {
         let unit = if trial.figure == Figure::Failed { "" } else { " s" };
         panels.push(picture::Panel { title: trial.title, unit, real, simulated });
     }
-    let guide = fs::read_to_string(path("docs/systems.md")).expect("the guide");
+    let guide = fs::read_to_string(path("reports/real/README.md")).expect("the guide");
     let start = guide.find("| Trial |").expect("the table");
     let end = start + guide[start..].find("\n\n").expect("its end") + 1;
-    holds("docs/systems.md", &format!("{}{table}{}", &guide[..start], &guide[end..]));
+    holds("reports/real/README.md", &format!("{}{table}{}", &guide[..start], &guide[end..]));
     holds("reports/real/distributions.svg", &picture::picture(&panels));
     assert_eq!(misses, [""; 0]);
 }

@@ -168,14 +168,14 @@ impl Campaign {
     /// run did.
     fn liveness(&self) -> Option<String> {
         let wants = [
-            (Drawn::OwesLeader, "to elect"),
+            (Drawn::OwesLeader, "to elect a leader"),
             (Drawn::OwesProgress, "to commit"),
-            (Drawn::OwesService, "to serve all"),
-            (Drawn::OwesSettled, "in a core"),
+            (Drawn::OwesService, "to serve every client"),
+            (Drawn::OwesSettled, "within a healthy quorum"),
         ];
         let owed = wants.iter().filter_map(|(drawn, what)| Some((*what, *self.drawn.get(drawn)?)));
         let owed: Vec<String> = owed.map(|(what, runs)| format!("{} {what}", count(runs))).collect();
-        (!owed.is_empty()).then(|| format!("runs that had to recover: {}", owed.join(", ")))
+        (!owed.is_empty()).then(|| format!("runs required to recover: {}", owed.join(", ")))
     }
 
     /// The conclusion if no run had a verdict, with the reason for the first one.

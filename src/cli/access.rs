@@ -32,7 +32,7 @@ pub(super) fn access(arguments: &Arguments, output: &Output) -> Result<Status, F
 
 fn table(rows: &[Row], output: &Output) -> String {
     let mut page = output.page();
-    page.title("Access", "who may ask a server for what, by its role");
+    page.title("Access", "who may ask a node for what, by its role");
     let names = ["function".to_string(), "asked by".into()];
     let mut grid = Grid::with_head(names.into_iter().chain(ROLES.iter().map(ToString::to_string)));
     for (at, row) in rows.iter().enumerate() {
@@ -48,14 +48,14 @@ fn table(rows: &[Row], output: &Output) -> String {
     }
     page.grid(grid);
     page.paragraph(
-        "allow: the server handles the message. redirect: it answers with the leader's address. stale: a reply that this role \
+        "allow: the node handles the message. redirect: it answers with the leader's address. stale: a reply that this role \
          no longer waits for; it is counted and dropped, unless its term is higher, which every role must see. deny: the \
-         server drops the message and records it. Messages between nodes are never denied because of membership. \
+         node drops the message and records it. Messages between nodes are never denied because of membership. \
          FollowerRead and LocalRead are reads with `follower_reads: true`.",
         FAINT,
     );
     page.paragraph(
-        "Only Squall's own server redirects and drops stale replies, unless a scenario has `rpc: (skip_role_checks: true)`. \
+        "Only Squall's own node redirects and drops stale replies, unless a scenario has `rpc: (skip_role_checks: true)`. \
          Other implementations get these messages in every role, so that their own checks are tested.",
         FAINT,
     );

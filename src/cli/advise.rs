@@ -60,7 +60,7 @@ pub(super) struct Arguments {
 
 const EXAMPLES: &str = "\
 Examples:
-  squall advise scenarios/leader-crash.ron
+  squall advise leader-crash
   squall from etcd.conf.yml | squall advise - --stalls 5
   squall advise mine.ron --calm --seeds 0..1000
   squall advise mine.ron --form html > timers.html

@@ -46,7 +46,7 @@ pub(super) struct Arguments {
 
 const EXAMPLES: &str = "\
 Examples:
-  squall compare scenarios/leader-crash.ron --implementations Squall,RaftRs
+  squall compare leader-crash --implementations Squall,RaftRs
   squall compare 'scenarios/partial/*.ron' --seeds 0..20 --out compared
 
 A scenario that an implementation can't express is marked, not run. With at least 10 seeds, figures have 95 % \

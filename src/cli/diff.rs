@@ -32,7 +32,7 @@ pub(super) struct Arguments {
 
 const EXAMPLES: &str = "\
 Examples:
-  squall run scenarios/leader-crash.ron --seeds 0..200 --json > old.json
+  squall run leader-crash --seeds 0..200 --json > old.json
   (change something, and make new.json likewise)
   squall diff old.json new.json --tolerate 0.1%
 

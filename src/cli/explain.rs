@@ -30,9 +30,9 @@ use std::ops::Range;
 
 const EXAMPLES: &str = "\
 Examples:
-  squall explain scenarios/partial/constrained-plain.ron
-  squall explain scenarios/elections/split-votes.ron --outage 2
-  squall explain scenarios/bugs/vote-not-persisted.ron  (how a rule came to be broken)
+  squall explain partial/constrained-plain
+  squall explain elections/split-votes --outage 2
+  squall explain bugs/vote-not-persisted  (how a rule came to be broken)
   squall explain default --seed 7                  (the run that seed 7 draws from the profile)
   squall explain default --seeds 0..100            (how often each cause, and how often its remedy helps)";
 

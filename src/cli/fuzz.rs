@@ -65,8 +65,8 @@ pub(super) struct Arguments {
     /// not depend on the machine.
     #[arg(long, value_name = "N", value_parser = positive::<NonZeroU64>)]
     events: Option<NonZeroU64>,
-    /// Time within which a leader is owed once the faults are over, such as 30s. By default it follows from
-    /// the software's timeouts; software with its own gets at least 120s.
+    /// Time within which a leader must be elected once the faults are over, such as 30s. By default it
+    /// follows from the software's timeouts; software with its own gets at least 120s.
     #[arg(long, value_name = "TIME", value_parser = bound)]
     recover_within: Option<Duration>,
     /// Stop after K failed runs.

@@ -29,16 +29,16 @@ pub(super) struct Arguments {
     /// Profile of the random runs: a name, or a file.
     #[arg(long, value_name = "PROFILE", default_value = "default")]
     profile: String,
-    /// Number of hunts for each bug, each with other seeds; 0 runs only the scripts.
+    /// Number of searches for each bug, each with other seeds; 0 runs only the scripts.
     #[arg(long, value_name = "N", default_value = "20", value_parser = between(0, 1000))]
     starts: u64,
-    /// Maximum number of seeds in a hunt.
+    /// Maximum number of seeds in a search.
     #[arg(long, value_name = "N", default_value = "5000", value_parser = between(1, APART))]
     within: u64,
-    /// Measure instead the processor time until each bug is caught, by blind hunts and by hunts that learn.
+    /// Measure instead the processor time until each bug is caught, with and without `fuzz --learn`.
     #[arg(long, conflicts_with_all = ["within", "outages"])]
     race: bool,
-    /// Processor time after which a hunt of --race is given up.
+    /// Processor time after which a search of --race is given up.
     #[arg(long, value_name = "TIME", default_value = "10s", requires = "race")]
     limit: Duration,
     /// Run outages whose cause is known instead, and count how often it is named.

@@ -25,7 +25,7 @@ const LESSONS: [(&str, Duration, Lesson); 10] = [
         Duration::from_millis(600),
         Lesson::new(
             "Electing a leader",
-            "Raft keeps the same log of commands on several servers. One of them leads, and all commands go through it. At first \
+            "Raft keeps the same log of commands on several nodes. One of them leads, and all commands go through it. At first \
              nobody leads. Press Play and see how they agree on one.",
         ),
     ),
@@ -34,7 +34,7 @@ const LESSONS: [(&str, Duration, Lesson); 10] = [
         Duration::from_secs(1),
         Lesson::new(
             "A split vote",
-            "Here all timers run out at nearly the same time. Each server votes for itself, nobody has a majority, and they have to \
+            "Here all timers run out at nearly the same time. Each node votes for itself, nobody has a majority, and they have to \
              try again. That is why timers are random.",
         ),
     ),
@@ -44,7 +44,7 @@ const LESSONS: [(&str, Duration, Lesson); 10] = [
         Lesson::new(
             "Copying the log",
             "Clients send commands to the leader, which copies them to the others. An entry that a majority has on disk is \
-             committed: it will never be lost. Watch the logs of the servers.",
+             committed: it will never be lost. Watch the logs of the nodes.",
         ),
     ),
     (
@@ -52,7 +52,7 @@ const LESSONS: [(&str, Duration, Lesson); 10] = [
         Duration::from_secs(1),
         Lesson::new(
             "Logs that differ",
-            "Crashes have left the logs in disorder, as in figure 7 of the Raft paper. A server can win only if its log is at \
+            "Crashes have left the logs in disorder, as in figure 7 of the Raft paper. A node can win only if its log is at \
              least as complete as those of a majority. The new leader then makes all others like its own.",
         ),
     ),
@@ -79,7 +79,7 @@ const LESSONS: [(&str, Duration, Lesson); 10] = [
         Duration::from_secs(10),
         Lesson::new(
             "Asking before an election",
-            "One server hears nobody, so its timer runs out again and again. With pre-votes it first asks whether it could win, \
+            "One node hears nobody, so its timer runs out again and again. With pre-votes it first asks whether it could win, \
              and disturbs nobody.",
         ),
     ),
@@ -87,7 +87,7 @@ const LESSONS: [(&str, Duration, Lesson); 10] = [
         "membership/grow",
         Duration::from_secs(6),
         Lesson::new(
-            "Adding servers",
+            "Adding nodes",
             "A cluster of three becomes one of five while clients use it. Two spares wait to be added. Each first gets the log, and only then a vote.",
         ),
     ),
@@ -96,7 +96,7 @@ const LESSONS: [(&str, Duration, Lesson); 10] = [
         Duration::from_secs(34),
         Lesson::new(
             "Snapshots",
-            "Logs can't grow for ever. A server saves its state as a snapshot and drops the old entries. A follower that \
+            "Logs can't grow for ever. A node saves its state as a snapshot and drops the old entries. A follower that \
              is too far behind gets the snapshot instead.",
         ),
     ),

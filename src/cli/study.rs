@@ -87,7 +87,7 @@ enum Printed {
 
 const EXAMPLES: &str = "\
 Examples:
-  squall study scenarios/studies/lan-crash.ron
+  squall study studies/lan-crash
   squall study mine.ron --seeds 0..100 --form csv
 
 Finished cells are kept in the results folder. After an interrupt the report covers those; repeat the command to resume. \

@@ -126,4 +126,5 @@ pub(super) fn signed(difference: f64, text: impl Fn(f64) -> String) -> String {
 
 /// Explains a table of differences.
 pub(super) const LEGEND: &str = "Means over the seeds with a value in both reports; difference: the mean over pairs with the same seed. no clear change: \
-    the interval contains 0. may be chance: it does not, but so does one figure in twenty by chance. WORSE counts as a regression, worse does not.";
+    the interval contains 0. may be chance: the interval excludes 0, but among this many figures that can happen by chance. Only a change marked \
+    WORSE, in capitals, makes the outcome a regression.";

@@ -9,18 +9,10 @@ const REJOINING: &str = "outages/deposed-by-who-comes-back";
 const REFUSED: &str = "incidents/refused-successor";
 const FORGETFUL: &str = "scenarios/bugs/vote-not-persisted.ron";
 
-#[test]
-fn the_example_of_the_guide_is_what_is_printed() {
-    let printed = stdout(&squall(["explain", CHAINED, "--outage", "2"]));
-    let answer = stdout(&squall(["explain", REFUSED, "--trials", "0"]));
-    let guide = path("docs/causes.md");
-    let text = fs::read_to_string(&guide).expect("the guide");
-    let broken = stdout(&squall(["explain", FORGETFUL]));
-    let broken = &broken[broken.find("Broken rule  one vote").expect("a heading")..];
-    let (broken, _) = broken.split_once("\n\n").expect("spans follow");
-    let helped = stdout(&squall(["explain", REJOINING]));
-    let helped = &helped[helped.find("What would have helped").expect("a heading")..];
-    let mut examples = [helped, answer.as_str(), printed.as_str(), broken].into_iter();
+/// Checks that the blocks of text in a guide are these.
+fn shows(guide: &str, examples: &[&str]) {
+    let text = fs::read_to_string(path(guide)).expect("the guide");
+    let mut examples = examples.iter().copied();
     let now = text.split_inclusive("```text\n").enumerate().map(|(place, part)| {
         let rest = part.split_once("```").filter(|_| place > 0);
         let Some((_, after)) = rest else { return part.to_owned() };
@@ -28,10 +20,22 @@ fn the_example_of_the_guide_is_what_is_printed() {
     });
     let now = now.collect::<String>();
     assert_eq!(examples.next(), None, "each stands in the guide");
-    if std::env::var_os("UPDATE").is_some() {
-        fs::write(&guide, &now).expect("it can be written");
-    }
-    assert_eq!(text, now);
+    crate::common::generated(guide, &now);
+}
+
+#[test]
+fn the_examples_of_the_guides_are_what_is_printed() {
+    let paragraph = |arguments: &[&str], words: &str| {
+        let text = stdout(&squall(arguments));
+        text.split("\n\n").find(|it| it.contains(words)).expect(words).to_owned()
+    };
+    let outages = paragraph(&["run", "incidents/defragmented-leader", "--full"], "Outages  ");
+    let answer = stdout(&squall(["explain", REFUSED, "--trials", "0"]));
+    let detail = stdout(&squall(["explain", CHAINED, "--outage", "2"]));
+    let helped = paragraph(&["explain", REJOINING], "What would have helped");
+    let lost = paragraph(&["run", "incidents/blank-voter"], "writes were lost");
+    shows("docs/causes.md", &[&outages, &answer, &detail, &helped, &lost]);
+    shows("docs/broken-rules.md", &[&paragraph(&["explain", FORGETFUL], "Broken rule  one vote")]);
 }
 
 #[test]

@@ -11,6 +11,7 @@ use squall::time::Duration;
 use std::fs;
 
 const GUIDE: &str = "docs/incidents.md";
+const TABLE: &str = "reports/results/incidents.md";
 
 /// How many seeds the table is measured with. Odd, so that there is a median.
 const SEEDS: u64 = 11;
@@ -131,27 +132,20 @@ fn row(Incident { name, symptoms, cause, cure, cured, source, address }: &Incide
     let ((what, before), (_, after)) = (measure(&symptom, &ill), measure(&symptom, &well));
     let (symptoms, title) = (symptoms.join(", "), name.trim_start_matches("incidents/"));
     format!(
-        "| {symptoms} | [{title}](../scenarios/{name}.ron): {cause} ([{source}]({address})) \
-         | [{cure}](../scenarios/{cured}.ron) | {what}: {before} → {after} |\n"
+        "| {symptoms} | [{title}](../../scenarios/{name}.ron): {cause} ([{source}]({address})) \
+         | [{cure}](../../scenarios/{cured}.ron) | {what}: {before} → {after} |\n"
     )
 }
 
 #[test]
-fn each_cure_removes_its_symptom_as_the_guide_says() {
+fn each_cure_removes_its_symptom_as_the_table_says() {
     let mut rows: Vec<String> = search("").iter().map(row).collect();
     rows.sort();
-    let guide = fs::read_to_string(path(GUIDE)).expect("the guide");
-    let (head, rest) = guide.split_once("-->\n\n").expect("the comment above the table");
-    let (_, tail) = rest.split_once("\n\n").expect("the end of the table");
-    let made = format!(
-        "{head}-->\n\n| Symptom | Cause | Cure | Effect |\n|---|---|---|---|\n{}\n{tail}",
-        rows.concat()
-    );
-    if std::env::var_os("UPDATE").is_some() {
-        fs::write(path(GUIDE), made).expect("written");
-    } else {
-        assert!(guide == made, "run `UPDATE=1 cargo test incidents::`, and review what it changes");
-    }
+    let table = fs::read_to_string(path(TABLE)).expect("the table");
+    let (head, _) = table.split_once("-->\n\n").expect("the comment above the table");
+    let made =
+        format!("{head}-->\n\n| Symptom | Cause | Cure | Effect |\n|---|---|---|---|\n{}", rows.concat());
+    common::generated(TABLE, &made);
 }
 
 #[test]

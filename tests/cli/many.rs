@@ -449,7 +449,7 @@ fn runs_that_show_nothing_are_no_pass_in_any_form() {
     let many = squall(["run", &file, "--seeds", "0..10", "--junit", junit.to_str().expect("a plain name")]);
     exits(&many, 4);
     assert!(
-        stdout(&many).contains("Shown: 10 of 10 seeds showed too little for a verdict."),
+        stdout(&many).contains("Conclusion: 10 of 10 seeds showed too little for a verdict."),
         "{}",
         stdout(&many)
     );

@@ -31,7 +31,8 @@ fn runs_without_enough_faults_get_no_score() {
     assert!(stderr(&output).contains("cannot be used with"), "{}", stderr(&output));
 }
 
-/// A short form of the figures in docs/causes.md. The bounds leave room for the luck of so few runs.
+/// A short form of the figures in reports/results/blame.md. The bounds leave room for the luck of so few
+/// runs.
 #[test]
 #[ignore = "slow"]
 fn the_needed_faults_are_named_and_few_others() {

@@ -74,3 +74,13 @@ pub fn scenarios() -> Vec<PathBuf> {
     found.sort();
     found
 }
+
+/// Checks that a generated file has this text. With `UPDATE` in the environment it writes the file instead.
+#[track_caller]
+pub fn generated(file: &str, text: &str) {
+    if std::env::var_os("UPDATE").is_some() {
+        std::fs::write(path(file), text).expect("a file that can be written");
+    }
+    let is_current = std::fs::read_to_string(path(file)).is_ok_and(|found| found == text);
+    assert!(is_current, "{file} is out of date: run this test with `UPDATE=1`, and review what it changes");
+}

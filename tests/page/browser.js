@@ -63,7 +63,7 @@ test('a stranger sees who led, when, and why it changed', async () => {
   assert.ok(statSync(file).size < 2_000_000, 'a page of 20 s is below 2 MB');
   const page = await open(file);
   assert.match(await textOf(page, '.reigns'), /n4 led from 0\.2 s for 4\.8 s.*n4 crashed: no leader for 190 ms.*n2 led from 5\.2 s for 14\.8 s/);
-  assert.match(await textOf(page, '.caption'), /All servers are followers/);
+  assert.match(await textOf(page, '.caption'), /All nodes are followers/);
 
   await page.select('.controls .group select', 'fault');
   await page.click('[aria-label="Jump on"]');
@@ -181,7 +181,7 @@ test('it fits on a telephone, and the keyboard is enough', async () => {
   await page.keyboard.down('Shift');
   await page.keyboard.press('ArrowRight');
   await page.keyboard.up('Shift');
-  assert.match(await textOf(page, '.caption'), /n4 wants to lead term 1/);
+  assert.match(await textOf(page, '.caption'), /n4 is a candidate for term 1/);
   await page.keyboard.press('ArrowRight');
   assert.match(await page.$eval('.track', (track) => track.ariaValueText), /^0\.189\d+ s: n4 /);
   await page.keyboard.press('Enter');

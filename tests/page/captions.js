@@ -28,7 +28,7 @@ const nodesOf = (past) => [...new Set(past.map((it) => it.node))].filter((node) 
 
 /** Each claim that a caption can make, and what makes it true. `past` ends with the caption's record. */
 const CLAIMS = [
-  [/^(n\d+) wants to lead term (\d+)/, ({ record }, node, term) => record.node === node && record.role === 'Candidate' && record.term === +term],
+  [/^(n\d+) is a candidate for term (\d+)/, ({ record }, node, term) => record.node === node && record.role === 'Candidate' && record.term === +term],
   [/^(n\d+) leads term (\d+)/, ({ record }, node, term) => record.node === node && record.role === 'Leader' && record.term === +term],
   [/ ((?:n\d+(?:, | and )?)+) voted for it/, ({ past, record }, voters) => voters.match(/n\d+/g).every((voter) => past.some((it) => it.node === voter && it.to === record.node && it.grants_vote && it.term === record.term))],
   [/its timer has run out/, ({ past, record }) => past[record.cause - 1].what === 'woke'],

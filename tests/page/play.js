@@ -69,7 +69,7 @@ test('servers crash, pause and lose their links, and come back', async () => {
   assert.match(await user.server(other), /follower/);
   await user.press('Isolate');
   assert.equal((await user.page.$$('.wire.cut[x1]')).length, 4);
-  await user.until(new RegExp(`n${other} wants to lead`));
+  await user.until(new RegExp(`n${other} is a candidate`));
   await user.at(other, 'Reconnect');
   await user.until(new RegExp(`n${next} steps down`));
   await save(user);
@@ -136,7 +136,7 @@ test('leadership and members change, pre-vote is switched, and a planted bug bre
   await user.at(others[0], 'Make leader');
   await user.until(new RegExp(`n${others[0]} leads term 2`));
   await user.goTo(1);
-  await user.press('Add a server');
+  await user.press('Add a node');
   await user.goTo(1.4);
   assert.match(await user.server(6), /follower, term 2, of/);
   await user.at(leader, 'Remove');

@@ -248,7 +248,7 @@ impl Storm {
             panic!("no run of {profile} showed anything: {lacking}\nreplay: {}", replay(Some(seeds.start)));
         }
         if failing.is_none() && runs > 0 {
-            eprintln!("{profile}: of {runs} runs {leaders} owed a leader, {progress} progress");
+            eprintln!("{profile}: of {runs} runs {leaders} had to elect a leader, {progress} to commit");
             hunt.unjudged(seeds.start, leaders, progress)
                 .iter()
                 .for_each(|it| warn(&format!("{profile}: {it}")));

@@ -18,11 +18,11 @@ class Hand {
     this.lessonBox = this.lesson();
     const switches = make('div', 'row', ...this.bugs());
     if (!answer.impossible.includes('pre_vote')) switches.prepend(make('label', '', this.preVote, 'Pre-vote'));
-    if (!answer.impossible.includes('add')) switches.append(button('Add a server', () => session.edit({ do: 'add_new' })));
+    if (!answer.impossible.includes('add')) switches.append(button('Add a node', () => session.edit({ do: 'add_new' })));
     const digest = make('p', 'faint', 'Digest ', make('code', 'digest', answer.digest));
     digest.title = `“${answer.program} run” prints the same for the saved scenario.`;
     const keeping = make('div', 'row', button('Save scenario', () => this.save()), button('Copy link', () => session.copyLink()));
-    this.element = make('section', 'panel hand', make('h2', '', 'Click a server, a link or a message'), switches, this.deeds(run), keeping, digest);
+    this.element = make('section', 'panel hand', make('h2', '', 'Click a node, a link or a message'), switches, this.deeds(run), keeping, digest);
   }
 
   lesson() {

@@ -45,7 +45,7 @@ function logs(run, state, { count, leader, progress }, width, pick) {
   });
   const head = make('tr', '', make('td'), ...columns.map((index) => heading('col', String(index))));
   for (const name of progress.size > 0 ? ['next', 'match'] : []) {
-    head.append(Object.assign(heading('col', name), { className: name, title: `The ${name}Index of n${leader} for each server` }));
+    head.append(Object.assign(heading('col', name), { className: name, title: `The ${name}Index of n${leader} for each node` }));
   }
   return make('table', state.servers.length > 7 ? 'many' : '', make('thead', '', head), make('tbody', '', ...rows));
 }

@@ -47,7 +47,7 @@ class Player {
     this.track = labelled(make('div', 'track', canvas, this.playhead), 'slider', 'Moment of the run');
     Object.assign(this.track, { ariaValueMin: '0', ariaValueMax: String(this.head.end / SECOND) });
     this.timeline = new Timeline(canvas, film);
-    const chart = labelled(make('canvas'), 'img', 'Messages between the servers around this moment. The arrow keys go through them, and Enter shows the causes.');
+    const chart = labelled(make('canvas'), 'img', 'Messages between the nodes around this moment. The arrow keys go through them, and Enter shows the causes.');
     this.diagram = new Diagram(chart, film, this.timeline.lanes);
     const stage = make('section', 'panel stage');
     this.stage = new Stage(stage, film, (choice) => this.pick(choice));

@@ -49,7 +49,7 @@ class Stage {
     this.radius = nodes === 1 ? { x: 0, y: 0 } : nodes <= MOST_LABELLED ? { x: 130, y: 110 } : { x: 190, y: 152 };
     // A small ring with an odd number of servers has none at its bottom.
     const height = nodes === 3 ? 305 : nodes === 5 ? 345 : 360;
-    this.svg = draw('svg', { viewBox: `-260 -180 520 ${height}`, role: 'group', 'aria-label': 'The servers at this moment' }, parent);
+    this.svg = draw('svg', { viewBox: `-260 -180 520 ${height}`, role: 'group', 'aria-label': 'The nodes at this moment' }, parent);
     this.wires = draw('g', {}, this.svg);
     this.servers = Array.from({ length: nodes }, (_, place) => this.server(place + 1));
     if (clients > 0) this.drawClient(clients);

@@ -60,7 +60,7 @@ class Storyteller {
         if (!run.c[at]) this.add(at, 'log', `${nameOf(run.node[at])} takes over a snapshot`, `It was too far behind to get each entry. So the leader sends its state after entry ${run.a[at].toLocaleString('en')}.`);
         return;
       case K.compacted:
-        if (this.isFirst('compacted')) this.add(at, 'log', `${nameOf(run.node[at])} shortens its log`, `It has saved its state as a snapshot, so it can drop the entries up to ${run.a[at].toLocaleString('en')}. Each server does this on its own.`);
+        if (this.isFirst('compacted')) this.add(at, 'log', `${nameOf(run.node[at])} shortens its log`, `It has saved its state as a snapshot, so it can drop the entries up to ${run.a[at].toLocaleString('en')}. Each node does this on its own.`);
         return;
       case K.voteRefused:
         if (this.isFirst(`refusal ${run.a[at]} ${this.highest}`)) this.add(at, 'election', `${nameOf(run.node[at])} says no`, `It ${fill(run, at)}.`);
@@ -69,7 +69,7 @@ class Storyteller {
       case K.served: return this.served(at, server);
       case K.newLearner: return this.notable(at, 'A learner gets the log, but has no vote yet.');
       case K.promotion: return this.notable(at, 'A learner that has caught up gets a vote. From then on more votes make a majority.');
-      case K.handover: return this.notable(at, 'The leader lets another server lead, without waiting for a timer.');
+      case K.handover: return this.notable(at, 'The leader lets another node lead, without waiting for a timer.');
       case K.notable: return this.notable(at, '');
     }
   }
@@ -160,12 +160,12 @@ class Storyteller {
       }
       const rivals = state.servers.flatMap((other, place) => (other.role === 2 && other.term === server.term && place + 1 !== node ? [place + 1] : []));
       const counts = [node, ...rivals].map((one) => `${nameOf(one)} had ${small(state.servers[one - 1].votes.length)}`);
-      const split = rivals.length > 0 ? `The vote was split: ${counts.join(', ')}, and ${this.needed(server)} are needed. Timers are random, so that soon one server is alone in asking.` : `It had only ${small(server.votes.length)} of the ${this.needed(server)} votes that it needs.`;
+      const split = rivals.length > 0 ? `The vote was split: ${counts.join(', ')}, and ${this.needed(server)} are needed. Timers are random, so that soon one node is alone in asking.` : `It had only ${small(server.votes.length)} of the ${this.needed(server)} votes that it needs.`;
       this.add(at, 'election', `Nobody won; ${who} tries again`, `${split} ${who} now asks for votes in term ${term}.`);
       return;
     }
-    const first = this.isFirst('candidate') ? ' As a candidate it votes for itself, and sends RequestVote to the others. A term is a turn at leading: each server has one vote in it, and whoever gets a majority leads.' : ' As a candidate it asks the others for their votes.';
-    this.add(at, 'election', `${who} wants to lead term ${term}`, `${this.silence(at, server)}${first}`);
+    const first = this.isFirst('candidate') ? ' As a candidate it votes for itself, and sends RequestVote to the others. A term is a turn at leading: each node has one vote in it, and whoever gets a majority leads.' : ' As a candidate it asks the others for their votes.';
+    this.add(at, 'election', `${who} is a candidate for term ${term}`, `${this.silence(at, server)}${first}`);
   }
 
   /** @param {Server} server */
@@ -219,7 +219,7 @@ class Storyteller {
     const { run } = this;
     const invoked = this.requests.get(run.a[at]);
     if (invoked === undefined) return;
-    const texts = ['The client has its answer.', 'No server took it, so it has no effect.', 'The client gives up, and does not know whether it has taken effect.'];
+    const texts = ['The client has its answer.', 'No node took it, so it has no effect.', 'The client gives up, and does not know whether it has taken effect.'];
     this.add(at, 'log', `${capital(operationName(run, invoked))}: ${outcomeName(run, invoked, at)}`, texts[run.b[at]]);
   }
 
@@ -263,7 +263,7 @@ class Storyteller {
     const who = nameOf(node);
     if (term > 0 && term < server.term) {
       if (!this.isFirst(`old ${node} ${server.term}`)) return;
-      this.add(at, 'rule', `${who} commits an old entry by counting copies`, `Entry ${index} is of term ${term}, and ${who} leads term ${server.term}. A majority has the entry, but that is not enough: a server whose last entry is newer could still be elected and replace it. A leader may commit an old entry only by committing a later one of its own term.`);
+      this.add(at, 'rule', `${who} commits an old entry by counting copies`, `Entry ${index} is of term ${term}, and ${who} leads term ${server.term}. A majority has the entry, but that is not enough: a node whose last entry is newer could still be elected and replace it. A leader may commit an old entry only by committing a later one of its own term.`);
     } else if (this.isFirst('committed')) {
       const safe = run.head.broken.length === 0 && this.isFirst('safe') ? ' It will never be lost: every later leader will have it, too.' : '';
       const elected = lastOf(run, at + 1, K.became, node);
@@ -343,7 +343,7 @@ class Storyteller {
     const texts = {
       crash: [`${capital(whom)} ${fault.nodes.length === 1 ? 'is' : 'are'} back`, 'What the disk had written is still there: term, vote and log. The rest is gone. It asks nobody for votes as long as it hears from a leader.'],
       pause: [`${capital(whom)} ${fault.nodes.length === 1 ? 'goes' : 'go'} on`, 'For it no time has passed.'],
-      partition: isCut ? ['One cut of the network is over', 'Another one goes on.'] : ['The network is whole again', 'Servers that were apart hear from each other. The highest term wins.'],
+      partition: isCut ? ['One cut of the network is over', 'Another one goes on.'] : ['The network is whole again', 'Nodes that were apart hear from each other. The highest term wins.'],
     };
     const [title, text] = texts[fault.action] ?? [`Over: ${faultName(fault)}`, ''];
     this.add(at, 'fault', title, text);
@@ -365,7 +365,7 @@ class Storyteller {
     const all = kinds.map(([count, name]) => `${small(count)} ${kinds.length > 1 ? name : 'server'}${count === 1 ? '' : 's'}`).join(' and ');
     const start = `${capital(all)} ${head.nodes === 1 ? 'starts' : 'start'}, and nobody leads. Each ${kinds.length > 1 ? 'voter ' : ''}waits for a random time. The first whose timer runs out asks the others for their votes.`;
     const topic = head.lesson || !head.about ? '' : `\nAbout this run: ${head.about.split(/(?<=\.) /)[0]}`;
-    this.captions.unshift({ at: 0, record: 0, kind: 'start', title: 'All servers are followers', text: `${start} ${topic}`.trim() });
+    this.captions.unshift({ at: 0, record: 0, kind: 'start', title: 'All nodes are followers', text: `${start} ${topic}`.trim() });
     for (const rule of head.broken.filter((it) => it.record)) {
       const text = `${brokenText(rule).sentence} The rule: ${rule.about}.`;
       this.captions.push({ at: rule.time, record: rule.record, kind: 'rule', title: `A rule is broken: ${rule.rule}`, text });

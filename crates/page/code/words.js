@@ -267,7 +267,7 @@ function sayService(run, at) {
  */
 function faultName(fault) {
   if (!fault) return 'something goes wrong';
-  const whom = fault.nodes.length < 9 ? names(fault.nodes) : `${fault.nodes.length} servers`;
+  const whom = fault.nodes.length < 9 ? names(fault.nodes) : `${fault.nodes.length} nodes`;
   if (fault.action === 'deaf') return `${whom} can't hear`;
   if (fault.action === 'mute') return `nobody hears ${whom}`;
   if (fault.action === 'campaign') return `timeout of ${whom}`;

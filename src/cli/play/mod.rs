@@ -17,7 +17,7 @@ use std::process::{Command, Stdio};
 #[derive(Debug, clap::Args)]
 pub(super) struct Arguments {
     /// The scenario to begin with: a file, the name of one that comes with Squall, or a link copied from the
-    /// page. By default five idle servers.
+    /// page. By default five idle nodes.
     #[arg(value_name = "FILE")]
     scenario: Option<PathBuf>,
     #[command(flatten)]

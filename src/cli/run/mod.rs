@@ -115,12 +115,12 @@ struct Closer {
 
 const EXAMPLES: &str = "\
 Examples:
-  squall run scenarios/leader-crash.ron --seed 7
+  squall run leader-crash --seed 7
   squall run 'scenarios/**/*.ron' --quiet
-  squall run scenarios/leader-crash.ron --page crash.html    (open it in a browser)
-  squall run scenarios/leader-crash.ron --at 5.1s
-  squall run scenarios/leader-crash.ron --focus node=3 --focus kind=RequestVote
-  squall run scenarios/leader-crash.ron --trace crash.json    (open it in ui.perfetto.dev)
+  squall run leader-crash --page crash.html    (open it in a browser)
+  squall run leader-crash --at 5.1s
+  squall run leader-crash --focus node=3 --focus kind=RequestVote
+  squall run leader-crash --trace crash.json    (open it in ui.perfetto.dev)
 
 After an interrupt the report covers the runs made so far; the exit code is 6 unless one failed.";
 

@@ -28,7 +28,7 @@ pub(super) enum Format {
     Chrome,
     /// A log with vector clocks, for bestchai.bitbucket.io/shiviz.
     Shiviz,
-    /// What the servers of a WebAssembly module print, such as the events for etcd's TLA+ model.
+    /// What the nodes of a WebAssembly module print, such as the events for etcd's TLA+ model.
     Printed,
 }
 
@@ -97,7 +97,7 @@ impl Target {
         let Content::Printing(printed) = &self.content else { return self };
         let bytes: Vec<u8> = printed.try_iter().flatten().collect();
         if bytes.is_empty() {
-            output.diagnose(&"warning: the servers printed nothing, so the trace is empty\nhelp: build the module with tracing; etcd's Raft needs `-tags with_tla`");
+            output.diagnose(&"warning: the nodes printed nothing, so the trace is empty\nhelp: build the module with tracing; etcd's Raft needs `-tags with_tla`");
         }
         let number = |(sequence, line): (usize, &str)| match line.strip_prefix("{\"") {
             Some(rest) => format!(r#"{{"seed":"{seed}","sequence":"{sequence:010}","{rest}"#) + "\n",

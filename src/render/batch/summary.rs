@@ -93,7 +93,7 @@ impl Batch {
                 format!("no failure in {seeds}: at most {} of seeds fail (95 % confidence)", at_most(high))
             }
             (failed, _) => format!(
-                "{} of {seeds} failed: {} to {} of seeds do (95 %)",
+                "{} of {seeds} failed: {} to {} of seeds fail (95 % confidence)",
                 count(failed),
                 percent(low),
                 percent(high)
@@ -122,7 +122,7 @@ impl Batch {
             let note = "all the same: every run had this value, so there is no estimate of the variation.";
             page.paragraph(note, FAINT);
         }
-        page.paragraph(&format!("Shown: {}.", self.statement()), Style::new());
+        page.paragraph(&format!("Conclusion: {}.", self.statement()), Style::new());
         self.groups.show(page);
     }
 

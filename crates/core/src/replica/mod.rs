@@ -163,8 +163,8 @@ pub trait Software {
     }
 
     /// What scenarios may ask for and this software can't do: the switch, as the table in
-    /// `docs/implementations.md` writes it, and why not. A scenario that asks for it is refused, and random
-    /// runs go without.
+    /// `docs/reference/features.md` writes it, and why not. A scenario that asks for it is refused, and
+    /// random runs go without.
     fn lacks(&self) -> &[(&'static str, &'static str)] {
         &[]
     }

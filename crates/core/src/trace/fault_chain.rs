@@ -1,8 +1,7 @@
 //! The shortest chain of records from a fault to a given record.
 //!
 //! Causes alone seldom lead to a fault: a node that lost its vote in a crash answers a request that no fault
-//! caused. So some records have another link, to an earlier record that they build upon. docs/causes.md lists
-//! these links.
+//! caused. So some records have another link, to an earlier record that they build upon.
 
 #[cfg(test)]
 mod tests;

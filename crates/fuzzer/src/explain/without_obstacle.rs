@@ -64,10 +64,10 @@ pub fn remedy(cause: Cause) -> Option<(Remedy, &'static str)> {
         ),
         Cause::FrameBelieved => (
             Remedy { lifted: MADE_UP, campaign: true, ..nothing },
-            "no more messages are changed or made up, and the server with the most complete log campaigns",
+            "no more messages are changed or made up, and the node with the most complete log campaigns",
         ),
         Cause::LeaderDown | Cause::NoQuorumUp => {
-            (Remedy { lifted: DOWN, ..nothing }, "no server is down or paused")
+            (Remedy { lifted: DOWN, ..nothing }, "no node is down or paused")
         }
         Cause::LeaderCutOff | Cause::NoConnectedQuorum => {
             (Remedy { lifted: APART, ..nothing }, "all links are whole")
@@ -80,15 +80,15 @@ pub fn remedy(cause: Cause) -> Option<(Remedy, &'static str)> {
         }
         Cause::Overload => (
             Remedy { lifted: BUSY, no_load: true, ..nothing },
-            "no server is slow, and nobody asks for anything",
+            "no node is slow, and nobody asks for anything",
         ),
         Cause::SlowLink => (
             Remedy { lifted: &[ActionKind::Delay], near: true, campaign: true, ..nothing },
-            "messages take no time, and the server with the most complete log campaigns",
+            "messages take no time, and the node with the most complete log campaigns",
         ),
         Cause::BreakerOpen => (
             Remedy { closed_breakers: true, campaign: true, ..nothing },
-            "no circuit breaker opens, and the server with the most complete log campaigns",
+            "no circuit breaker opens, and the node with the most complete log campaigns",
         ),
         Cause::DiskStalled => (
             Remedy { lifted: &[ActionKind::DiskStall, ActionKind::SlowDisk], quick_disks: true, ..nothing },

@@ -72,10 +72,9 @@ impl Exemption {
                 "draw no `LoseFlush`, and no lost disks together with `changes`",
             ),
             Self::Forgeries => ("nodes may believe forged or corrupted messages", "raise `keyed`"),
-            Self::RemovedServers => (
-                "a removed server may depose every leader",
-                "raise `pre_vote` or `sticky`, or lower `changes`",
-            ),
+            Self::RemovedServers => {
+                ("a removed node may depose every leader", "raise `pre_vote` or `sticky`, or lower `changes`")
+            }
             Self::Overload => {
                 ("the load may be too much for the hosts", "lower the load, or `cost_per_frame`")
             }

@@ -129,7 +129,7 @@ impl Metrics {
         self.settled().all(end, &self.places)
     }
 
-    /// The effective leader and its term after the last record; `docs/scenarios.md` has the definition.
+    /// The effective leader and its term after the last record; `docs/expectations.md` has the definition.
     pub fn effective_leader(&self) -> Option<(NodeId, Term)> {
         self.places.effective_leader()
     }

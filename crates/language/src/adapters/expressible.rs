@@ -1,11 +1,12 @@
 //! What scenarios may ask of each implementation: one table, a row for each switch.
 //!
 //! From it come the errors where a scenario asks for what its implementation can't express, what random plans
-//! leave out for it, and the table in `docs/implementations.md`.
+//! leave out for it, and the table in `docs/reference/features.md`.
 
 mod rows;
 
 use rows::ROWS;
+use squall_core::collections::SharedSort;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::replica::Software;
 
@@ -151,7 +152,7 @@ pub fn check_lacks(software: &dyn Software) -> Result<(), (String, String)> {
     let meant = meant.map_or(String::new(), |row| format!("did you mean `{}`? ", row.switch));
     Err((
         format!("the software says that it lacks `{unknown}`, but no feature has this name"),
-        format!("{meant}docs/implementations.md lists them under \"asked for\""),
+        format!("{meant}docs/reference/features.md lists them under \"asked for\""),
     ))
 }
 
@@ -159,16 +160,26 @@ pub fn check_lacks(software: &dyn Software) -> Result<(), (String, String)> {
 pub fn markdown() -> String {
     let names: Vec<String> = Implementation::ALL.iter().map(|it| format!("`{}`", it.name())).collect();
     let mut text = format!("| asked for | {} |\n|---|{}\n", names.join(" | "), "---|".repeat(names.len()));
-    for row in ROWS {
+    let mut rows: Vec<_> = ROWS.iter().collect();
+    rows.sort_shared_by_key(|row| row.switch.to_lowercase());
+    let mut only_squall = String::from("| asked for | meaning |\n|---|---|\n");
+    for row in rows {
         let cell = |meaning: &Meaning| match meaning {
             Meaning::Same => "the same".to_string(),
             Meaning::Means(what) => (*what).to_string(),
             Meaning::Not(why) => format!("**no**: {why}"),
         };
         let cells: Vec<String> = row.means.iter().map(cell).collect();
-        text.push_str(&format!("| `{}` | {} |\n", row.switch, cells.join(" | ")));
+        if cells[1..].iter().all(|it| *it == cell(&rows::ONLY_SQUALL)) {
+            only_squall.push_str(&format!("| `{}` | {} |\n", row.switch, cells[0]));
+        } else {
+            text.push_str(&format!("| `{}` | {} |\n", row.switch, cells.join(" | ")));
+        }
     }
-    text
+    format!(
+        "## Contents\n\n- [Features that differ](#features-that-differ)\n- [Only in Squall's Raft](#only-in-squalls-raft)\n\n\
+         ## Features that differ\n\n{text}\n## Only in Squall's Raft\n\n{only_squall}"
+    )
 }
 
 #[cfg(test)]

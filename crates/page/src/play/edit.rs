@@ -102,7 +102,7 @@ impl Edit {
         let (at, nodes) = (Time::from_nanos(self.at), plan.cluster.nodes());
         let id = |node: u8| match (1..=nodes).contains(&node.into()) {
             true => Ok(NodeId(node.into())),
-            false => Err(format!("there is no server n{node}")),
+            false => Err(format!("there is no node n{node}")),
         };
         let target = |node| id(node).map(Target::Node);
         let link = |from, to, one_way| -> Result<_, String> {

@@ -39,11 +39,11 @@ impl Lesson {
 pub(super) const LESSONS: &[Lesson] = &[
     Lesson {
         title: "Electing a leader",
-        text: "Raft keeps the same log of commands on several servers, and one of them leads. The ring around a follower is its \
+        text: "Raft keeps the same log of commands on several nodes, and one of them leads. The ring around a follower is its \
                election timer. When that runs out, it becomes a candidate and asks for votes.",
         task: "Make n3 the leader.",
         hint: "Click n3, then “Time out”. Press Play to see the votes.",
-        moral: "A leader has the votes of a majority. Each server gives one vote in a term, to the first candidate that deserves it.",
+        moral: "A leader has the votes of a majority. Each node gives one vote in a term, to the first candidate that deserves it.",
         goal: Goal::Leads(3),
         cluster: r#"voters: 3, nodes: [(node: 3, election_timeout: ("400ms", "500ms"))]"#,
         faults: "",
@@ -63,7 +63,7 @@ pub(super) const LESSONS: &[Lesson] = &[
         text: "The leader appends a client's command to its log, and sends it to the followers with AppendEntries. Once a majority \
                has it on disk it is committed, and the client gets its answer.",
         task: "Set x, and get the answer.",
-        hint: "Press Play until there is a leader. Click any server, then “Set x”. A follower tells the client who leads.",
+        hint: "Press Play until there is a leader. Click any node, then “Set x”. A follower tells the client who leads.",
         moral: "The followers learn of the commit with the next AppendEntries. Entry 1 is the empty entry of the new leader.",
         goal: Goal::Written { down: 0 },
         cluster: "voters: 3, first_leader: 1",
@@ -71,10 +71,10 @@ pub(super) const LESSONS: &[Lesson] = &[
     },
     Lesson {
         title: "A majority is enough",
-        text: "A leader does not wait for everybody. Any two majorities have a server in common, so three of five are enough.",
-        task: "Get a write done while two servers are down.",
+        text: "A leader does not wait for everybody. Any two majorities have a node in common, so three of five are enough.",
+        task: "Get a write done while two nodes are down.",
         hint: "Press Play until there is a leader. Crash two followers. Then click the leader, and “Set x”.",
-        moral: "Now crash a third server, and set x again: the entry is never committed.",
+        moral: "Now crash a third node, and set x again: the entry is never committed.",
         goal: Goal::Written { down: 2 },
         cluster: "voters: 5, first_leader: 1",
         faults: "",
@@ -83,7 +83,7 @@ pub(super) const LESSONS: &[Lesson] = &[
         title: "A split vote",
         text: "A candidate votes for itself. If several ask at the same time, none may get a majority.",
         task: "Cause a term with several candidates, of which none wins.",
-        hint: "While the run is paused at its beginning, time out all three servers.",
+        hint: "While the run is paused at its beginning, time out all three nodes.",
         moral: "The candidates try again after a random time, so one of them is soon alone in asking.",
         goal: Goal::SplitVote,
         cluster: "voters: 3",
@@ -93,7 +93,7 @@ pub(super) const LESSONS: &[Lesson] = &[
         title: "A leader that is cut off",
         text: "A leader without a majority still takes commands, but can't commit them. The others elect a new leader in a higher term.",
         task: "Make a leader take a command, and later throw it away.",
-        hint: "Once n1 leads, isolate it and set x there. Play until another server leads. Then reconnect n1.",
+        hint: "Once n1 leads, isolate it and set x there. Play until another node leads. Then reconnect n1.",
         moral: "The client never got an answer for that command, so no promise was broken.",
         goal: Goal::CommandLost,
         cluster: "voters: 3, first_leader: 1",
@@ -101,7 +101,7 @@ pub(super) const LESSONS: &[Lesson] = &[
     },
     Lesson {
         title: "Who may lead",
-        text: "A server votes only for a candidate whose log is at least as up to date as its own. Here n3 has missed two entries.",
+        text: "A node votes only for a candidate whose log is at least as up to date as its own. Here n3 has missed two entries.",
         task: "Make n3 the leader.",
         hint: "Time out n3 at the beginning: both others refuse. Play until a leader has filled n3's log, and time it out again.",
         moral: "A leader needs the votes of a majority, so it has every committed entry. Entries only flow from leader to follower.",
@@ -128,7 +128,7 @@ pub(super) const LESSONS: &[Lesson] = &[
         title: "A stale read",
         text: "Here a leader answers reads from its own state, without asking anybody. That is quick, and wrong. (Reports call x “k0”.)",
         task: "Cause a stale read: one that misses a write that was done before.",
-        hint: "Once n1 leads, isolate it. Play until another server leads, and set x there. After the answer, read x at n1.",
+        hint: "Once n1 leads, isolate it. Play until another node leads, and set x there. After the answer, read x at n1.",
         moral: "A leader can't know that it still leads. Before it answers a read it has to hear from a majority.",
         goal: Goal::StaleRead,
         cluster: "voters: 3, first_leader: 1, raft: (read: Local)",
@@ -150,15 +150,15 @@ pub(super) const LESSONS: &[Lesson] = &[
         text: "The list of members is an entry of the log, too. n4 is a spare: it runs, but is no member.",
         task: "Make n4 the leader.",
         hint: "Once n1 has committed entry 1, click n4, and “Add”. Before that it refuses. When n4 has the log, click “Make leader”.",
-        moral: "A leader can hand over without waiting for a timer. Now remove n1: that is how a server is replaced. \
-                Pre-vote is on here; without it a removed server may go on deposing leaders.",
+        moral: "A leader can hand over without waiting for a timer. Now remove n1: that is how a node is replaced. \
+                Pre-vote is on here; without it a removed node may go on deposing leaders.",
         goal: Goal::Leads(4),
         cluster: "voters: 3, spares: 1, first_leader: 1, raft: (pre_vote: true)",
         faults: "",
     },
     Lesson {
         title: "Snapshots",
-        text: "Logs can't grow for ever. Here each server saves its state as a snapshot after a few entries, and drops them.",
+        text: "Logs can't grow for ever. Here each node saves its state as a snapshot after a few entries, and drops them.",
         task: "Make the leader send a snapshot.",
         hint: "Crash n3. Set x at the leader until its log shows ■ for entries that n3 lacks. Then restart n3.",
         moral: "A follower that needs entries which are gone gets InstallSnapshot instead.",

@@ -21,7 +21,7 @@ pub(super) fn check(plan: &Plan) -> Result<(), String> {
     let (clients, keys, value) =
         plan.clients.as_ref().map_or((0, 0, 0), |it| (it.count, it.keys, it.value_bytes));
     at_most(plan.duration.nanos().div_ceil(1_000_000_000), 3_600, "seconds")?;
-    at_most(plan.cluster.nodes().into(), 64, "servers")?;
+    at_most(plan.cluster.nodes().into(), 64, "nodes")?;
     at_most(plan.faults.len() as u64, 1_000, "faults")?;
     at_most(clients.into(), 100, "clients")?;
     at_most(flooded.fold(value, u32::max).into(), 4_096, "bytes in a value")?;

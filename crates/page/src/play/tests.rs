@@ -125,7 +125,7 @@ fn forgetting_a_fault_keeps_what_others_wait_for() {
 fn what_is_beyond_the_limits_is_refused() {
     for (fields, error) in [
         (r#"duration: "2h", cluster: (voters: 3)"#, "7200 seconds"),
-        (r#"duration: "1s", cluster: (voters: 65)"#, "65 servers"),
+        (r#"duration: "1s", cluster: (voters: 65)"#, "65 nodes"),
         (r#"duration: "1s", cluster: (voters: 3), clients: (count: 101)"#, "101 clients"),
         (
             r#"duration: "1s", cluster: (voters: 3), clients: (count: 1, value_bytes: 5000)"#,

@@ -95,9 +95,9 @@ pub(super) const ROWS: &[Row] = &[
         asked: |plan| cluster(plan.cluster.voters == 1, "voters"),
         leave_out: |plan| plan.cluster.voters = 2,
         means: [
-            Means("a server that leads alone, once its vote is durable"),
+            Means("a node that leads alone, once its vote is durable"),
             Means("it leads before its term is durable: with learners a crash can lose what was committed"),
-            Not("a cluster has at least two servers"),
+            Not("a cluster has at least two nodes"),
         ],
     },
     Row {
@@ -113,11 +113,11 @@ pub(super) const ROWS: &[Row] = &[
     always(
         "heartbeat",
         [
-            Means("how often a leader without entries to send lets each follower hear from it"),
+            Means("the interval between heartbeats of a leader without entries to send"),
             Means(
-                "a leader's heartbeat comes so often whether or not it sends entries; counted in ticks, of which a heartbeat has 10 to 1,000, of 1ms if that is possible",
+                "a leader sends heartbeats even while it sends entries. A heartbeat is 10 to 1,000 ticks, of 1ms if possible",
             ),
-            Means("a tick: so often what had no answer is sent again"),
+            Means("the interval at which unanswered messages are sent again"),
         ],
     ),
     always(
@@ -126,7 +126,7 @@ pub(super) const ROWS: &[Row] = &[
             Means("drawn uniformly, to the nanosecond"),
             Means("drawn uniformly in whole ticks; a tick that has begun counts"),
             Means(
-                "the least of it, in whole heartbeats, is a round: in each one every server asks all others who is there and whom they follow; who misses its leader, hears a majority and finds all that it hears missing theirs takes over",
+                "its minimum, in whole heartbeats, is one round of polling all nodes. A node takes over if it reaches a majority, and none of those nodes has a leader",
             ),
         ],
     ),
@@ -143,7 +143,7 @@ pub(super) const ROWS: &[Row] = &[
         asked: |plan| raft(plan.cluster.raft.snapshot_every.is_some(), "snapshot_every"),
         leave_out: |plan| plan.cluster.raft.snapshot_every = None,
         means: [
-            Means("after so many bytes of applied entries a snapshot is taken and the log cut"),
+            Means("the bytes of applied entries after which a node takes a snapshot and compacts its log"),
             Same,
             NO_SNAPSHOTS,
         ],
@@ -155,7 +155,7 @@ pub(super) const ROWS: &[Row] = &[
                 "the most bytes of a snapshot in one message; each chunk waits for the answer to the one before",
             ),
             Means(
-                "the most bytes of a snapshot in one frame; all of them are sent at once, and again after a while if the follower does not answer",
+                "the most bytes of a snapshot in one message; all of them are sent at once, and again after a while if the follower does not answer",
             ),
             Means("there are no snapshots"),
         ],
@@ -167,9 +167,7 @@ pub(super) const ROWS: &[Row] = &[
         means: [
             Means("a node asks first whether it would get votes; refused while a leader is current"),
             Means("refused while a leader is current only with `check_quorum`"),
-            Means(
-                "no matter: nobody takes over that does not hear a majority, or hears one that still has a leader",
-            ),
+            Means("no effect: a node takes over only if it reaches a majority without a leader"),
         ],
     },
     Row {
@@ -180,10 +178,10 @@ pub(super) const ROWS: &[Row] = &[
             leave_out_stickiness(plan);
         },
         means: [
-            Means("a leader steps down that has heard from no majority for twice the least election timeout"),
-            Means("looked at once in each least election timeout; nodes are sticky as well"),
+            Means("a leader steps down after twice the minimum election timeout without a majority"),
+            Means("checked once in each minimum election timeout; nodes are sticky as well"),
             Means(
-                "no matter: a leader that hears no majority lets others take over, and leads until it hears of that",
+                "no effect: a leader that hears no majority lets others take over, and leads until it hears of that",
             ),
         ],
     },
@@ -193,10 +191,10 @@ pub(super) const ROWS: &[Row] = &[
         leave_out: leave_out_stickiness,
         means: [
             Means(
-                "who has heard from a leader within the least election timeout ignores requests for its vote",
+                "a node ignores requests for votes within the minimum election timeout of hearing from a leader",
             ),
             Means("comes with `check_quorum`"),
-            Means("no matter: see `pre_vote`"),
+            Means("no effect: see `pre_vote`"),
         ],
     },
     Row {
@@ -209,7 +207,7 @@ pub(super) const ROWS: &[Row] = &[
         means: [
             Means("sticky nodes whose leaders may keep leading without a quorum"),
             Not("nodes are sticky exactly if leaders check their quorum"),
-            Means("no matter"),
+            Means("no effect"),
         ],
     },
     Row {
@@ -247,7 +245,7 @@ pub(super) const ROWS: &[Row] = &[
         asked: |plan| raft(plan.cluster.raft.flow.max_inflight_bytes.is_some(), "max_inflight_bytes"),
         leave_out: |plan| plan.cluster.raft.flow.max_inflight_bytes = None,
         means: [
-            Means("so many bytes of entries in them are enough"),
+            Means("the most bytes of entries that a follower has not acknowledged"),
             Not("appends in flight are counted, not their bytes"),
             Not("accepts are sent as they come"),
         ],
@@ -357,11 +355,7 @@ pub(super) const ROWS: &[Row] = &[
             // They stay as machines that are no members, for faults that name them.
             plan.cluster.spares += std::mem::take(&mut plan.cluster.learners);
         },
-        means: [
-            Means("members that get the log and have no say"),
-            Same,
-            Not("whoever is a member has a say"),
-        ],
+        means: [Means("members that receive the log but don't vote"), Same, Not("every member votes")],
     },
     Row {
         switch: "Transfer",
@@ -380,7 +374,7 @@ pub(super) const ROWS: &[Row] = &[
         means: [
             Means("messages of that kind do not arrive"),
             Same,
-            Not("its answers are for every role, and the others it has not"),
+            Not("its replies don't depend on a role, and it has no messages of the other kinds"),
         ],
     },
     Row {

@@ -373,7 +373,7 @@ enum Kind {
         #[value(example = 0.01, range = > 0..=1)]
         rate: Rate,
     },
-    /// A stranger, who knows the protocol but not the secret, sends messages to nodes.
+    /// An attacker, who knows the protocol but not the secret, sends messages to nodes.
     #[value(example = Forge(to: All, rate: 20.0))]
     Forge {
         /// To which nodes.

@@ -85,7 +85,7 @@ enum Software {
     /// The crate `omnipaxos`, in builds with the feature `omnipaxos`.
     OmniPaxos,
     /// A WebAssembly module, by its file from the working directory on, as `squall-guests` runs it (see
-    /// [guests.md](guests.md)), or the software that a program of your own was handed.
+    /// `docs/guests.md`), or the software that a program of your own was handed.
     #[value(form = "Guest(text)", example = Guest("node.wasm"))]
     Guest(&'static squall_core::plan::Guest),
 }
@@ -179,7 +179,7 @@ pub(in crate::scenario) struct Rpc {
 pub(in crate::scenario) enum Integrity {
     /// Not at all: it believes everything that makes sense.
     Unchecked,
-    /// By a checksum. It finds accidental changes, but a stranger who knows the protocol can compute it.
+    /// By a checksum. It finds accidental changes, but an attacker who knows the protocol can compute it.
     Crc32c,
     /// By a message authentication code, made with the cluster's `secret`.
     Keyed,

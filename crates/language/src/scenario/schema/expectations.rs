@@ -373,7 +373,7 @@ enum Event {
     FrameReplayed,
     /// A fault delays a message.
     FrameDelayed,
-    /// A stranger sends a message.
+    /// An attacker sends a message.
     FrameForged,
     /// A changed or forged message passes every check and is processed.
     FrameBelieved,

@@ -31,7 +31,8 @@ pub(in crate::scenario) struct Profile {
     /// When all faults of a run are over.
     #[value(example = "20s", limit = "within the run")]
     pub settle: Time,
-    /// The time after `settle` within which a leader is owed. Without it, that follows from the timers.
+    /// The time after `settle` within which a leader must be elected. Without it, that follows from the
+    /// timers.
     #[value(example = "30s", range = > "0s"..)]
     pub recover_within: Option<Duration>,
     /// In what share of the runs they are over only within a random core, and last for ever elsewhere.

@@ -330,13 +330,13 @@ enum Bug {
     QuorumNeverExpires,
     /// A follower takes late entries from before its snapshot for a conflict, and truncates its log.
     CompactedEntriesConflict,
-    /// A server whose log ends with its snapshot votes as if it had no entries at all.
+    /// A node whose log ends with its snapshot votes as if it had no entries at all.
     SnapshotIgnoredInVotes,
     /// The state machine merges a snapshot into what it has, so that deleted keys stay.
     SnapshotMerged,
     /// A leader never sends a lost chunk of a snapshot again.
     ChunkNeverResent,
-    /// A server keeps the members of an entry that it has truncated.
+    /// A node keeps the members of an entry that it has truncated.
     MembersKeptAfterTruncation,
     /// A follower installs a snapshot without the members in it.
     SnapshotMembersIgnored,

@@ -5,7 +5,7 @@ use crate::scenario::vocabulary::Entry;
 use squall_core::plan::System;
 use squall_describe::describe;
 
-/// A real system, with its rules and defaults: see [systems.md](systems.md).
+/// A real system, with its rules and defaults: see `docs/systems.md`.
 #[describe("System", of = System, non_exhaustive)]
 enum Product {
     /// The etcd server, also within Kubernetes and k3s.

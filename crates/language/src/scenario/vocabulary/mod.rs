@@ -1,9 +1,8 @@
 //! The vocabulary of scenarios, profiles and studies: every struct with its fields, every enum with its
 //! variants.
 //!
-//! It is collected from the descriptions in `schema`. From it come the references in `docs/scenarios.md`,
-//! `docs/fuzzing.md` and `docs/studies.md`, what `squall list --vocabulary` prints, and the hints and
-//! examples in errors.
+//! It is collected from the descriptions in `schema`. From it come the pages in `docs/reference`,
+//! what `squall list --vocabulary` prints, and the hints and examples in errors.
 
 mod entry;
 mod render;
