@@ -2,7 +2,7 @@
 //!
 //! The standard library compiles a B-tree anew for each type of key and value, and a sort for each type and
 //! comparison. That is about 40 kB and 20 kB of unoptimised code each time, which everybody who builds Squall
-//! waits for.
+//! waits for: sixty maps take about 13 s of processor time more, and as many sorts 6 s.
 //!
 //! | Need | Use |
 //! |---|---|

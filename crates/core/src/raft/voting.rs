@@ -49,6 +49,7 @@ impl Raft {
     ) {
         out.push(Effect::VoteRefused { candidate, pre_vote, why });
         if why == VoteRefusal::LogBehind {
+            // This concerns only a server that was removed, and so has no timer running.
             self.stand_in();
         }
         planted!(self, TimerResetOnRefusal => self.restart_timer());
