@@ -242,6 +242,15 @@ fn hashicorp_passes_and_two_processes_agree() {
 }
 
 #[test]
+fn hashicorp_shuts_down_before_its_process_ends() {
+    let Some(hashicorp) = hashicorp() else { return };
+    for (time, state) in [("999ms", "n1 up leader"), ("1005ms", "n1 up follower"), ("1011ms", "n1 down")] {
+        let (_, text) = squall(&["run", "crates/guests/tests/shutdown.ron", "--at", time], hashicorp);
+        assert!(text.split_whitespace().collect::<Vec<_>>().join(" ").contains(state), "{time}: {text}");
+    }
+}
+
+#[test]
 fn hashicorp_has_the_faults_that_the_docs_name() {
     let Some(hashicorp) = hashicorp() else { return };
     assert_finds("go/hashicorp/term-goes-back.ron", hashicorp, "the term of n3 went back from 2 to 1");
