@@ -35,7 +35,12 @@ fn the_examples_of_the_guides_are_what_is_printed() {
     let helped = paragraph(&["explain", REJOINING], "What would have helped");
     let lost = paragraph(&["run", "incidents/blank-voter"], "writes were lost");
     shows("docs/causes.md", &[&outages, &answer, &detail, &helped, &lost]);
-    shows("docs/broken-rules.md", &[&paragraph(&["explain", FORGETFUL], "Broken rule  one vote")]);
+    let (_folder, risky) = super::written(
+        r#"(format: 1, name: "t", duration: "2s", cluster: (voters: 3, first_leader: 1), expect: [TermAtMost(1)],
+            storm: [(every: Exponential(mean: "10s"), for: Constant("1s"), do: Crash(Node(1)))])"#,
+    );
+    let decided = paragraph(&["explain", &risky, "--seed", "9", "--prove", "--trials", "0"], "Decided  ");
+    shows("docs/broken-rules.md", &[&paragraph(&["explain", FORGETFUL], "Broken rule  one vote"), &decided]);
 }
 
 #[test]

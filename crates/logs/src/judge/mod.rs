@@ -117,7 +117,7 @@ fn notes(history: &History, members: &[Member], outages: &[Outage]) -> Vec<Strin
     if !history.between(Time::FIRST, Time::LAST).iter().any(|event| is_of_level_info(event.fact)) {
         notes.push(
             "No line is about a start or an election. Those have the level info, so logs of warnings alone hide \
-             every change of the leader."
+             every change of the leader, and the leader and members above may be wrong."
                 .into(),
         );
     }
