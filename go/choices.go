@@ -5,8 +5,8 @@ import (
 	"runtime"
 )
 
-// A stream of its own, so that a choice changes none of a server's other random numbers.
-var choices *rand.Rand
+// A stream of its own, so that a choice changes none of a server's other random numbers. A boot seeds it.
+var choices = rand.New(rand.NewPCG(0, 1))
 
 // Choose returns a number below n, which follows from the seed. Use it where your library's contract leaves you a
 // choice, such as the order of two writes. A hunt then tries them all.
