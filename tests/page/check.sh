@@ -33,4 +33,4 @@ if [ -z "${SITE:-}" ] && [ -d "$(rustc --print target-libdir --target wasm32-unk
     cargo run --locked --quiet --manifest-path ../../site/Cargo.toml "$SITE"
 fi
 [ -n "${SITE:-}" ] || echo "skipped: the static site, which needs \`rustup target add wasm32-unknown-unknown\`"
-BROWSER_PROGRAM="$browser" SQUALL="$squall" FOLDER="$folder" timeout 600 node --test --test-concurrency=1 browser.js play.js
+BROWSER_PROGRAM="$browser" SQUALL="$squall" FOLDER="$folder" timeout 1200 node --test --test-concurrency=1 browser.js play.js

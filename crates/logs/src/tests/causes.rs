@@ -337,7 +337,12 @@ fn warnings_alone_are_no_sign_of_calm() {
     let warnings = "
         10 A slow fdatasync | took=1.5s
         11 B lost TCP streaming connection with remote peer | local-member-id=$B,remote-peer-id=$A";
-    let is_warned = |story: &str| etcd(story, "AB").notes.iter().any(|note| note.contains("warnings alone"));
+    let is_warned = |story: &str| {
+        only(&files(&lines(story, id), "AB", Line::zap))
+            .notes
+            .iter()
+            .any(|note| note.contains("warnings alone"))
+    };
     assert!(is_warned(warnings));
     assert!(!is_warned(&[ETCD_BEGINS, warnings].concat()));
 }
