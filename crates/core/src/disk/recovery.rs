@@ -369,6 +369,7 @@ mod tests {
     fn a_gap_in_the_log_stops_the_node() {
         let mut disk = Disk::new(Distribution::Constant(Duration::ZERO), Stream::new(1, "disk", 1, 0));
         disk.write_entries(WriteId(1), 2, &[]);
+        seal(&mut disk.image);
         assert_eq!(
             recover(&disk.image, 0, false).expect_err("a gap").0,
             "the record at byte 0 makes no sense"
