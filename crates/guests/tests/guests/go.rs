@@ -14,7 +14,11 @@ fn module(folder: &str, name: &str, flags: &[&str]) -> Option<PathBuf> {
     std::fs::create_dir_all(file.parent()?).expect("a folder");
     let mut go = Command::new("go");
     go.current_dir(root().join("go").join(folder)).envs([("GOOS", "wasip1"), ("GOARCH", "wasm")]);
-    go.args(["build", "-buildvcs=false", "-buildmode=c-shared", "-o"]).arg(&file).args(flags).arg(".");
+    // The same module in any folder: another build may order its goroutines in another way.
+    go.args(["build", "-trimpath", "-buildvcs=false", "-buildmode=c-shared", "-o"])
+        .arg(&file)
+        .args(flags)
+        .arg(".");
     match go.output() {
         Ok(Output { status, stderr, .. }) => {
             assert!(status.success(), "{}", String::from_utf8_lossy(&stderr));
@@ -265,7 +269,11 @@ fn hashicorp_has_the_faults_that_the_docs_name() {
         "n2 restarted with a vote for n1 in term 2",
     );
     assert_finds("go/hashicorp/snapshot-loop.ron", hashicorp, "n1 lags: entry");
-    assert_finds("go/hashicorp/deposed-replicator.ron", hashicorp, "n2 had committed entry");
+    let shows_it = |seed: u32| {
+        let arguments = ["run", "go/hashicorp/deposed-replicator.ron", "--seed", &seed.to_string()];
+        squall(&arguments, hashicorp).1.contains("n2 had committed entry")
+    };
+    assert!((0..60).any(shows_it), "it needs luck in the elections");
     assert_finds("go/hashicorp/learner-confirms-leader.ron", hashicorp, "Violation of linearizability");
     assert_finds("go/hashicorp/unknown-voter.ron", hashicorp, "nobody led from 3s");
     let three = concat!(env!("CARGO_TARGET_TMPDIR"), "/three-voters.ron");
