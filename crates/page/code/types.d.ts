@@ -37,7 +37,7 @@ interface Head {
   faults: Fault[];
   broken: Broken[];
   lesson: { title: string; text: string } | null;
-  /** From each of these moments so many of so many runs with other luck fail in the same way. */
+  /** Points of the curve: a time, the number of runs from there that failed, and the number of all runs. */
   likelihood?: [number, number, number][];
 }
 

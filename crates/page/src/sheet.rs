@@ -95,7 +95,7 @@ struct Head<'a> {
     faults: Vec<Fault<'a>>,
     broken: Vec<Broken<'a>>,
     lesson: Option<Lesson>,
-    /// From each of these moments so many of so many runs with other luck fail in the same way.
+    /// Points of the curve: a time, the number of runs from there that failed, and the number of all runs.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     likelihood: Vec<(u64, u32, u32)>,
 }

@@ -23,7 +23,7 @@ use crate::trace::Record;
 /// The last entry of a log. The greater one is more up to date.
 type Last = (Term, Index);
 
-/// Who has stood in each term, and with whose votes.
+/// The candidates of each term, and the votes that they got.
 #[derive(Clone, Debug)]
 pub(super) struct Candidacies {
     all: IdMap<(NodeId, Term), Candidacy>,

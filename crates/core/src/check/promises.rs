@@ -98,7 +98,7 @@ impl Promises {
         }
     }
 
-    /// A leader relies on its lease. `answered` is the term of the latest entry that a client was told of.
+    /// A leader relies on its lease. `answered` is the term of the latest entry acknowledged to a client.
     pub(super) fn reads_by_lease(&mut self, leader: &Node, answered: Term, place: Place) {
         if answered > leader.term {
             self.accuse(Property::Linearizability, place, || {
