@@ -31,7 +31,7 @@ const CLASS_SHIFT: u32 = 60;
 ///   events that were added to that moment, or to an earlier one, after it was sorted.
 /// - `moments` holds the events of the open page from `next_moment` on, `pages` those of the pages after it,
 ///   and `far` all later ones.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Queue<E> {
     current: Vec<Entry<E>>,
     late: BinaryHeap<Reverse<Entry<E>>>,
@@ -46,17 +46,20 @@ pub struct Queue<E> {
 
 #[derive(Clone, Copy, Debug)]
 struct Entry<E> {
-    key: u128,
+    time: Time,
+    /// The class and the sequence number.
+    tie: u64,
     event: E,
 }
 
 impl<E> Entry<E> {
-    fn time(&self) -> Time {
-        Time::from_nanos((self.key >> 64) as u64)
+    /// Not a field, whose alignment would make each link half as large again.
+    fn key(&self) -> u128 {
+        u128::from(self.time.nanos()) << 64 | u128::from(self.tie)
     }
 
     fn moment(&self) -> u64 {
-        (self.key >> (64 + MOMENT_SHIFT)) as u64
+        self.time.nanos() >> MOMENT_SHIFT
     }
 
     fn page(&self) -> u64 {
@@ -66,7 +69,7 @@ impl<E> Entry<E> {
 
 impl<E> PartialEq for Entry<E> {
     fn eq(&self, other: &Self) -> bool {
-        self.key == other.key
+        self.key() == other.key()
     }
 }
 impl<E> Eq for Entry<E> {}
@@ -77,12 +80,12 @@ impl<E> PartialOrd for Entry<E> {
 }
 impl<E> Ord for Entry<E> {
     fn cmp(&self, other: &Self) -> std::cmp::Ordering {
-        self.key.cmp(&other.key)
+        self.key().cmp(&other.key())
     }
 }
 
 /// A ring of places, some of which have a list of entries.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Places {
     /// The first link of each list. Boxed, because the queue is moved.
     heads: Box<[Option<LinkId>; PLACES as usize]>,
@@ -145,14 +148,14 @@ impl Places {
 
 /// The entries of all places, as one linked list for each place, with the last insertion first. The link that
 /// was freed last is reused first, since it is still in the cache.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Lists<E> {
     links: Vec<Link<E>>,
     free: Option<LinkId>,
     len: usize,
 }
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Link<E> {
     entry: Entry<E>,
     next: Option<LinkId>,
@@ -214,7 +217,7 @@ impl<E: Copy> Queue<E> {
         assert!(class < 16, "a class fits four bits");
         self.sequence += 1;
         let tie = u64::from(class) << CLASS_SHIFT | self.sequence;
-        self.store(Entry { key: u128::from(time.nanos()) << 64 | u128::from(tie), event });
+        self.store(Entry { time, tie, event });
     }
 
     /// Stores an entry where its time belongs.
@@ -246,8 +249,8 @@ impl<E: Copy> Queue<E> {
         if self.current.is_empty() && self.late.is_empty() {
             let link = self.open_next_moment()?;
             let Link { entry, next } = self.lists.remove(link);
-            if next.is_none() && entry.time() < end {
-                return Some((entry.time(), entry.event));
+            if next.is_none() && entry.time < end {
+                return Some((entry.time, entry.event));
             }
             self.current.push(entry);
             self.sort_moment(next);
@@ -256,14 +259,14 @@ impl<E: Copy> Queue<E> {
             Some(Reverse(late)) if self.current.last().is_none_or(|first| late < first) => {
                 self.pop_late_before(end)
             }
-            _ => self.current.pop_if(|first| first.time() < end),
+            _ => self.current.pop_if(|first| first.time < end),
         }?;
-        Some((entry.time(), entry.event))
+        Some((entry.time, entry.event))
     }
 
     #[inline(never)]
     fn pop_late_before(&mut self, end: Time) -> Option<Entry<E>> {
-        self.late.peek().filter(|Reverse(entry)| entry.time() < end)?;
+        self.late.peek().filter(|Reverse(entry)| entry.time < end)?;
         self.late.pop().map(|Reverse(entry)| entry)
     }
 
@@ -291,8 +294,8 @@ impl<E: Copy> Queue<E> {
             list = next;
         }
         // Most events were added in their order.
-        if !self.current.is_sorted_by_key(|entry| Reverse(entry.key)) {
-            self.current.sort_unstable_by_key(|entry| Reverse(entry.key));
+        if !self.current.is_sorted_by_key(|entry| Reverse(entry.key())) {
+            self.current.sort_unstable_by_key(|entry| Reverse(entry.key()));
         }
     }
 

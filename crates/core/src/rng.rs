@@ -43,6 +43,7 @@ impl Stream {
     }
 
     /// The next word.
+    #[inline]
     pub fn word(&mut self) -> u64 {
         let [word] = self.words();
         word

@@ -322,12 +322,15 @@ impl Observer for Checkers {
         self.promises.are_void = self.findings.hidden.log;
     }
 
+    #[inline]
     fn noted(&mut self, note: &Note<'_>) {
         let Some(node) = self.nodes.get(note.node.slot()) else { return };
         let place = (note.record, note.time);
         match note.topic {
             Topic::Matched { follower, index } => {
-                if let Some(follower) = self.nodes.iter().find(|it| it.id == follower) {
+                if let Some(follower) =
+                    follower.0.checked_sub(1).and_then(|slot| self.nodes.get(slot as usize))
+                {
                     self.promises.believes((node, follower), index, place);
                 }
             }

@@ -56,6 +56,7 @@ impl Timer {
 ///
 /// - Open operations are ordered by their beginning.
 /// - `calls` has the current call of each request, and earlier ones whose answers still count.
+#[derive(Clone)]
 pub struct Client<'p> {
     id: ClientId,
     model: &'p Clients,

@@ -18,6 +18,7 @@ pub enum Errand {
 }
 
 /// An operation that has not ended.
+#[derive(Clone)]
 pub(super) struct OpenOperation {
     pub(super) operation: OperationId,
     pub(super) request: Operation,
@@ -29,7 +30,7 @@ pub(super) struct OpenOperation {
 }
 
 /// The state of a request. It has a current call, or waits for the next one.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct RequestState {
     /// The current call: its id, the node asked, and the record of the message.
     pub(super) call: Option<(CallId, NodeId, RecordId)>,

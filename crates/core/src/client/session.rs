@@ -16,7 +16,7 @@ use crate::rpc::store::{Command, Ticket};
 use crate::trace::{Observer, Operation, Outcome};
 
 /// A client's session, or its attempt to open one.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct SessionState {
     /// The session, and the number of the last command in it.
     current: Option<(SessionId, Serial)>,

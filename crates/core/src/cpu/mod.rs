@@ -53,7 +53,7 @@ pub struct Served<F> {
 ///
 /// - No lane exceeds the bound. The message being served is in none.
 /// - While the server stands still `fresh` is empty.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Cpu<F> {
     model: plan::Cpu,
     lanes: [VecDeque<Waiting<F>>; 2],

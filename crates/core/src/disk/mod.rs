@@ -64,7 +64,7 @@ const PREFIX: usize = 12;
 ///
 /// - The durable part of the image is a prefix that ends with a whole record.
 /// - Unflushed writes are kept in order.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Disk {
     image: Vec<u8>,
     /// Whether nothing has changed the image after it was written. Then checksums may be missing.
@@ -452,6 +452,11 @@ impl Disk {
     /// [`Unrecoverable`] if the image is invalid, or its flushed part is broken.
     pub fn recover(&self) -> Result<Recovered, Unrecoverable> {
         recovery::recover(&self.image, self.durable, self.intact).map(|(recovered, _)| recovered)
+    }
+
+    /// The term and vote that [`recover`](Self::recover) would read, without a copy of the log.
+    pub(crate) fn hard_state(&self) -> Option<HardState> {
+        Some(recovery::replay(&self.image, self.durable, self.intact).ok()?.0.hard_state)
     }
 
     /// Reads the content of the image at a start, and removes a torn write at its end. Also returns how many

@@ -11,12 +11,12 @@ use super::Setup;
 use super::answers::CurrentRequest;
 use super::process::Process;
 use super::requests::Asker;
-use crate::ids::{Address, NodeId};
+use crate::ids::{Address, CallId, NodeId, RequestId};
 use crate::net::Wire;
 use crate::replica::{Bug, Call, Class, Flaw, Function, Input, ReadBy, Refusal, Status};
 use crate::rpc::Integrity;
 use crate::rpc::access::{self, Known, Right};
-use crate::rpc::frame::{self, CLIENT_REPLY, CLIENT_REQUEST, FIRST_CLIENT_KIND, Header};
+use crate::rpc::frame::{self, CLIENT_REPLY, CLIENT_REQUEST, FIRST_CLIENT_KIND};
 use crate::rpc::store::{Command, decode_command};
 use crate::trace::{Body, Denial, FORWARDED_REPLY, FORWARDED_REQUEST, Observer, Rejection};
 
@@ -43,9 +43,9 @@ impl From<Rejection> for NotAdmitted {
 
 impl NotAdmitted {
     #[cold]
-    fn denied(why: Denial, header: &Header, payload: &[u8], setup: &Setup<'_>) -> Self {
-        let function = if header.kind < FIRST_CLIENT_KIND {
-            setup.software.classify(header.kind, payload).and_then(|class| class.function)
+    fn denied(why: Denial, kind: u8, payload: &[u8], setup: &Setup<'_>) -> Self {
+        let function = if kind < FIRST_CLIENT_KIND {
+            setup.software.classify(kind, payload).and_then(|class| class.function)
         } else {
             decode_command(payload).map(|(command, _)| function_of(&command, setup))
         };
@@ -74,25 +74,30 @@ impl Process {
         wire: &mut Wire<'_, O>,
     ) -> Result<Input<'b>, NotAdmitted> {
         let integrity = &wire.frames.integrity;
-        let (header, payload) = match intact {
-            true => frame::decode(bytes, true, integrity)?,
-            false => decode_untrusted(bytes, integrity, setup)?,
-        };
+        if !intact {
+            check_integrity(bytes, integrity, setup)?;
+        }
+        debug_assert!(!intact || frame::decode(bytes, true, integrity).is_ok());
+        let (header, payload) = frame::decode_unverified(bytes, integrity)?;
         let known = Known { cluster: setup.cluster, nodes: setup.nodes as u32, clients: setup.clients };
         if let Some(why) = known.denies(header.cluster, header.from, from) {
-            return Err(NotAdmitted::denied(why, &header, payload, setup));
+            return Err(NotAdmitted::denied(why, header.kind, payload, setup));
         }
         if header.to != self.id.into() {
             return Err(Rejection::Address.into());
         }
         if header.kind >= FIRST_CLIENT_KIND {
-            return self.admit_request(from, &header, payload, setup, wire);
+            // The input is put together here, so that it stays in registers.
+            return Ok(match self.admit_request(from, (header.kind, header.call), payload, setup, wire)? {
+                (request, Some(command)) => Input::Propose { request, command },
+                (request, None) => Input::Read { request },
+            });
         }
         let Some(peer) = from.as_node().or_else(|| Self::node_of_client(from, setup)) else {
-            return Err(NotAdmitted::denied(Denial::Function, &header, payload, setup));
+            return Err(NotAdmitted::denied(Denial::Function, header.kind, payload, setup));
         };
         if !intact {
-            check_sense(&header, payload, &self.status, setup)?;
+            check_sense(header.kind, payload, &self.status, setup)?;
         }
         let classify = || setup.software.classify(header.kind, payload);
         let class = match class.filter(|_| intact) {
@@ -140,30 +145,30 @@ impl Process {
         unchecked.then(|| NodeId(number % setup.nodes as u32 + 1))
     }
 
-    /// Checks a client's request and returns the input for the replica.
+    /// Checks a client's request. Returns its id, and its command unless it is a read without an entry.
     fn admit_request<'b, O: Observer>(
         &mut self,
         from: Address,
-        header: &Header,
+        (kind, call): (u8, CallId),
         payload: &'b [u8],
         setup: &Setup<'_>,
         wire: &mut Wire<'_, O>,
-    ) -> Result<Input<'b>, NotAdmitted> {
-        let payload = match (from.asks_as_client(), header.kind, &mut self.forwarding) {
+    ) -> Result<(RequestId, Option<&'b [u8]>), NotAdmitted> {
+        let payload = match (from.asks_as_client(), kind, &mut self.forwarding) {
             (true, CLIENT_REQUEST, _) => payload,
             (true, ..) => return Err(Rejection::Undecodable.into()),
             (false, FORWARDED_REQUEST, Some(forwarding)) => {
-                forwarding.unwrap_request((from, header.call), payload)?
+                forwarding.unwrap_request((from, call), payload)?
             }
             (false, FORWARDED_REPLY, Some(forwarding)) => {
-                let Asker { client, call } = forwarding.take_asker((from, header.call))?;
+                let Asker { client, call } = forwarding.take_asker((from, call))?;
                 self.send_for_client(CLIENT_REPLY, (client, call), payload, setup, wire);
                 return Err(NotAdmitted::Handled);
             }
-            (false, ..) => return Err(NotAdmitted::denied(Denial::Function, header, payload, setup)),
+            (false, ..) => return Err(NotAdmitted::denied(Denial::Function, kind, payload, setup)),
         };
         let (command, _) = decode_command(payload).ok_or(Rejection::Undecodable)?;
-        let asker = Asker { client: from, call: header.call };
+        let asker = Asker { client: from, call };
         if self.reads.local_readers.contains(&from)
             && let Some(key) = command.reads()
         {
@@ -181,13 +186,12 @@ impl Process {
         if setup.options.reads.by != ReadBy::Log
             && let Some(key) = command.reads()
         {
-            return Ok(self.take_read(asker, key));
+            return Ok((self.take_read(asker, key), None));
         }
         if self.has_write_errors {
             return Err(NotAdmitted::Refused(asker, Refusal::Busy));
         }
-        let request = self.requests.number(Some(asker));
-        Ok(Input::Propose { request, command: payload })
+        Ok((self.requests.number(Some(asker)), Some(payload)))
     }
 
     /// Records why a message was not admitted, or redirects the client.
@@ -213,25 +217,20 @@ impl Process {
     }
 }
 
-/// Decodes a message that may have been corrupted or forged.
+/// Checks a message that may have been corrupted or forged.
 /// [`Bug::ChecksumIgnored`]: its checksum is not looked at.
 #[cold]
-fn decode_untrusted<'b>(
-    bytes: &'b [u8],
-    integrity: &Integrity,
-    setup: &Setup<'_>,
-) -> Result<(Header, &'b [u8]), Rejection> {
+fn check_integrity(bytes: &[u8], integrity: &Integrity, setup: &Setup<'_>) -> Result<(), Rejection> {
     if setup.options.bug == Some(Bug::ChecksumIgnored) {
-        frame::decode_unverified(bytes, integrity)
-    } else {
-        frame::decode(bytes, false, integrity)
+        return Ok(());
     }
+    frame::decode(bytes, false, integrity).map(drop)
 }
 
 /// Checks whether a message makes sense to a replica in this status.
 #[cold]
-fn check_sense(header: &Header, payload: &[u8], status: &Status, setup: &Setup<'_>) -> Result<(), Rejection> {
-    setup.software.examine(header.kind, payload, status).map_err(|flaw| match flaw {
+fn check_sense(kind: u8, payload: &[u8], status: &Status, setup: &Setup<'_>) -> Result<(), Rejection> {
+    setup.software.examine(kind, payload, status).map_err(|flaw| match flaw {
         Flaw::Undecodable => Rejection::Undecodable,
         Flaw::Indexes => Rejection::Indexes,
         Flaw::Entries => Rejection::Entries,
@@ -253,6 +252,7 @@ mod tests {
     use crate::rng::{Distribution, Stream};
     use crate::rpc::access::ROLES;
     use crate::rpc::frame;
+    use crate::rpc::frame::Header;
     use crate::rpc::store::encode_command;
     use crate::time::{Duration, LocalTime, Time};
     use crate::trace::{Operation, Record, Trace};

@@ -13,7 +13,7 @@ use crate::net::Wire;
 use crate::trace::{FORWARDED_REQUEST, Observer, Rejection};
 
 /// The requests that a process has forwarded, and those that it was forwarded.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct Forwarding {
     /// The term in which the process booted. It leads only later ones.
     booted_in: Term,

@@ -5,7 +5,7 @@ use crate::replica::{Base, Entries};
 use crate::trace::digest::chain;
 
 /// The entries after the base, which is the last one removed by log compaction.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Log {
     base: Base,
     entries: Vec<(Term, u64)>,

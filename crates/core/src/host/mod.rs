@@ -11,6 +11,7 @@ mod applying;
 mod breakers;
 mod clock;
 mod connections;
+mod copy;
 mod forwarding;
 mod inbox;
 mod log;
@@ -550,11 +551,13 @@ impl Host {
 
     /// Its final state, for the last records of a run.
     pub fn final_record(&self) -> Body {
-        let recovered = self.disk.recover().unwrap_or_default();
-        let state = recovered.hard_state;
+        let state = self.disk.hard_state().unwrap_or_default();
         let mut hard_state = Digest::default();
         hard_state.fold(&[state.term.0, state.vote.map_or(0, |vote| u64::from(vote.0))]);
-        let on_disk = || Log::new(recovered.base, &recovered.entries).hash();
+        let on_disk = || {
+            let recovered = self.disk.recover().unwrap_or_default();
+            Log::new(recovered.base, &recovered.entries).hash()
+        };
         let log = self.process.as_ref().map_or_else(on_disk, |process| process.log.hash());
         let store = self.process.as_ref().map_or(0, |process| process.state.machine.hash());
         Body::FinalNode { log, hard_state: hard_state.value() as u64, store }

@@ -10,13 +10,13 @@ use super::requests::Asker;
 use crate::collections::IdMap;
 use crate::ids::{Address, Index, RequestId};
 use crate::net::Wire;
-use crate::replica::{Input, ReadRight, Topic};
+use crate::replica::{ReadRight, Topic};
 use crate::rpc::store::Reply;
 use crate::trace::{Body, Observer};
 use std::collections::BTreeMap;
 
 /// Reads without an answer yet.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Reads {
     /// The clients whose reads are answered without asking the replica.
     pub(super) local_readers: Vec<Address>,
@@ -51,12 +51,12 @@ impl Reads {
 }
 
 impl Process {
-    /// Takes a client's read of a key, and returns the input for the replica.
+    /// Takes a client's read of a key, and returns its id.
     #[cold]
-    pub(super) fn take_read(&mut self, asker: Asker, key: u32) -> Input<'static> {
+    pub(super) fn take_read(&mut self, asker: Asker, key: u32) -> RequestId {
         let request = self.requests.number(None);
         self.reads.undecided.insert(request, Read { asker, key });
-        Input::Read { request }
+        request
     }
 
     /// The replica has decided: the read is served once the entry at `at` is applied.

@@ -21,7 +21,7 @@ pub(super) struct Pending {
 /// Requests that the replica has not decided on, and those that wait for their entry to be applied.
 ///
 /// - `waiting` is ordered by index, then term: a node that leads again may use an index a second time.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Requests {
     last: RequestId,
     undecided: Vec<(RequestId, Asker)>,

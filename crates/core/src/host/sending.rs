@@ -12,6 +12,7 @@ use crate::rpc::frame::Header;
 use crate::trace::{Body, Observer};
 
 /// A message that waits for a write to become durable.
+#[derive(Clone)]
 pub(super) struct Held {
     after: WriteId,
     pub(super) frame: Outgoing,

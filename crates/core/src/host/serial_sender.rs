@@ -12,7 +12,7 @@ use crate::time::{Duration, Time};
 use crate::trace::{Channel, Observer, Setting};
 
 /// The requests that wait for their follower's turn.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(super) struct SerialSender {
     /// Oldest first, each with its cause and since when it waits.
     queue: Vec<(Outgoing, Option<Class>, Option<RecordId>, Time)>,

@@ -9,6 +9,7 @@ use crate::rng::Rate;
 use crate::time::Time;
 
 /// Settings that take the place of those in the shared [`Setup`], or add to them.
+#[derive(Clone)]
 pub(crate) struct Settings {
     pub(crate) options: Options,
     pub(crate) variations: Quirks,

@@ -9,6 +9,7 @@ use crate::time::Time;
 use crate::trace::Observer;
 
 /// Work that waits for a stalled state machine.
+#[derive(Clone)]
 pub(super) enum Deferred {
     /// An entry to apply.
     Apply(Index, Vec<u8>),

@@ -13,7 +13,7 @@ use crate::trace::{Body, Observer};
 /// The length of the chained hash at the beginning of a snapshot's data.
 const HASH: usize = 8;
 
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct State {
     /// The last applied entry, with the chained hash of all of them.
     pub(super) last: Base,

@@ -13,7 +13,7 @@ use crate::rpc::store::{Command, Reply, Ticket, decode_command};
 use crate::trace::{Body, Digest, Disowned, Observer, Operation, Outcome};
 
 /// Depends on nothing but the entries applied to it, unless it drops writes.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct StateMachine {
     store: Store,
     sessions: Sessions,

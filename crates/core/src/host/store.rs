@@ -6,7 +6,7 @@ use crate::trace::{Digest, Operation, Outcome, digest};
 use std::collections::BTreeMap;
 
 /// The keys with their values.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Store {
     values: BTreeMap<u32, Value>,
     /// The last entry that deleted any key. It stands for the writer of all absent keys, so that the version
@@ -14,7 +14,7 @@ pub(super) struct Store {
     last_delete: Index,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 struct Value {
     bytes: Vec<u8>,
     written_by: Index,

@@ -41,7 +41,7 @@ pub struct FaultEffects {
 }
 
 /// The active faults of each link.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct FrameFaults {
     seed: u64,
     links: IdMap<LinkId, FaultyLink>,
@@ -49,7 +49,7 @@ pub(super) struct FrameFaults {
     pub(super) hits: Vec<(FrameFault, Duration)>,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 struct FaultyLink {
     /// In the order in which they began.
     faults: Vec<FrameFault>,

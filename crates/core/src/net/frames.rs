@@ -51,7 +51,7 @@ impl Frame {
 }
 
 /// All frames in flight.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Frames {
     frames: Vec<Frame>,
     free: Vec<Slot>,

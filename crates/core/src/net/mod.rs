@@ -49,7 +49,7 @@ pub enum Fate {
 pub struct LinkId(u32);
 
 /// All links between nodes, and between nodes and clients.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Network {
     seed: u64,
     nodes: usize,
@@ -60,7 +60,7 @@ pub struct Network {
     frame_faults: FrameFaults,
 }
 
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 struct Link {
     /// Made at its first use: most links of a large cluster carry no messages.
     stream: Option<Stream>,

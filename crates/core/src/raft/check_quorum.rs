@@ -12,7 +12,7 @@ use crate::replica::Role;
 use crate::time::{Duration, LocalTime};
 
 /// When a leader last heard from a majority.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct QuorumContact {
     /// When it was elected. A peer that has not replied since counts as heard then.
     pub(super) elected: LocalTime,

@@ -19,7 +19,7 @@ use crate::replica::{Effects, Flow};
 /// - All are of the term `term`, and so from one leader. Unless one was corrupted or forged, its log has all
 ///   of them.
 /// - `bytes` is the sum of their lengths, and at most `most`.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Early {
     most: usize,
     term: Term,
@@ -29,7 +29,7 @@ pub(super) struct Early {
 }
 
 /// An AppendEntries without its term and index.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Append {
     prev_term: Term,
     commit: Index,

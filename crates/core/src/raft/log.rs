@@ -16,7 +16,7 @@ pub(super) const HIGHEST_BASE: Index = Index(1 << 63);
 ///
 /// Terms never decrease along the log of a correct replica. That is not asserted: a planted bug can break it,
 /// and the checkers have to find that.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Log {
     base: Index,
     base_term: Term,
@@ -174,7 +174,10 @@ impl Log {
     /// any leader.
     pub(super) fn last_of_term_at_most(&self, index: Index, term: Term) -> (Index, Term) {
         let upto = index.min(self.last()).0.saturating_sub(self.base.0) as usize;
-        let count = self.places[..upto].partition_point(|place| place.term <= term);
+        let places = &self.places[..upto];
+        // Mostly it is the last one: a message has only overtaken another.
+        let is_last = places.last().is_none_or(|place| place.term <= term);
+        let count = if is_last { upto } else { places.partition_point(|place| place.term <= term) };
         let term = count.checked_sub(1).map_or(self.base_term, |place| self.places[place].term);
         (Index(self.base.0 + count as u64), term)
     }

@@ -34,7 +34,7 @@ use crate::replica::{
 /// Invariants:
 /// - `named` is never empty, and its indexes rise. The first is the initial membership or that of the
 ///   snapshot.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Memberships {
     initial: Members,
     pub(super) named: Vec<Membership>,

@@ -32,7 +32,7 @@ use crate::time::{Duration, LocalTime};
 /// `votes` is used by candidates only. `progress`, `tally`, `heartbeat_due`, `contact` and `transfer` are
 /// used by a leader only; their buffers are kept from one election to the next, so that an election allocates
 /// nothing.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Raft {
     pub(super) id: NodeId,
     /// Whether its disk was blank. It may then have forgotten votes and entries, so it takes part in nothing.
@@ -395,6 +395,10 @@ impl Replica for Raft {
         self.stream = stream;
         self.draw_timeout();
         true
+    }
+
+    fn copy(&self) -> Option<Box<dyn Replica>> {
+        Some(Box::new(self.clone()))
     }
 
     fn vary(&mut self, quirks: Quirks) {

@@ -6,7 +6,7 @@ use crate::ids::{Index, NodeId};
 use crate::time::LocalTime;
 
 /// The other members. Each has a place, by which its progress is stored.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Peers {
     ids: Vec<NodeId>,
     places: Vec<Option<u32>>,
@@ -161,7 +161,7 @@ impl SnapshotTransfer {
 ///   modes it is empty.
 /// - In mode [`Mode::Snapshot`] `next` is the index after the base of the leader's log, as of the last
 ///   heartbeat.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Progress {
     matched: Index,
     next: Index,

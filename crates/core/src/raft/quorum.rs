@@ -20,7 +20,7 @@ pub(super) fn reached_by_majority<T: Ord + Copy>(reached: &mut [T]) -> Option<T>
 }
 
 /// The votes that a candidate got. Duplicates count once, and votes of non-voters don't count.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Votes {
     granted: NodeSet,
 }
@@ -53,7 +53,7 @@ impl Votes {
 /// Invariants:
 /// - `beyond` is the sum of the counters.
 /// - `beyond` is less than a majority.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Tally {
     majority: usize,
     reached: Index,

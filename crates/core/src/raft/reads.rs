@@ -56,7 +56,7 @@ const ROUNDING: Duration = Duration::from_nanos(1);
 /// Invariants:
 /// - `confirmed <= round`. Reads that wait for a round up to `confirmed` have been served.
 /// - The rounds in `queue` never decrease, and are at most `round + 1`.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Reads {
     queue: VecDeque<Waiting>,
     /// The term and leader under which the reads in `queue` arrived.

@@ -9,7 +9,7 @@ use std::collections::VecDeque;
 /// Invariants:
 /// - Ids rise by one from 1, and `persisted <= issued`.
 /// - `unflushed` rises in ids and indexes, all above `persisted` and `durable`.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Writes {
     issued: WriteId,
     persisted: WriteId,

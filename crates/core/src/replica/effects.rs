@@ -221,7 +221,7 @@ pub enum Write {
 }
 
 /// The buffer that a step fills. It is reused, so that steps allocate nothing in the long run.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Effects {
     list: Vec<Effect>,
     notes: Vec<(Topic, Bytes)>,

@@ -19,6 +19,10 @@ impl Replica for Silent {
     fn words_drawn(&self) -> u64 {
         0
     }
+
+    fn copy(&self) -> Option<Box<dyn Replica>> {
+        Some(Box::new(Self))
+    }
 }
 
 /// The replica that `make` returns, with a guard: if it panics, only its process ends, with the panic's

@@ -214,6 +214,12 @@ pub trait Replica {
         false
     }
 
+    /// A copy that behaves exactly as this replica would; `None` if there can be none. Runs that share their
+    /// beginning then go on from copies, instead of repeating it.
+    fn copy(&self) -> Option<Box<dyn Replica>> {
+        None
+    }
+
     /// Sets the variations of the protocol. Scenarios ask only Squall's Raft for any.
     fn vary(&mut self, _variations: Quirks) {}
 

@@ -17,7 +17,7 @@ pub const fn and_earlier(call: CallId) -> CallId {
 }
 
 /// The open calls to one peer, ordered by id.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Calls {
     open: VecDeque<Open>,
 }

@@ -105,6 +105,7 @@ pub fn decode<'b>(
 ///
 /// # Errors
 /// What is wrong with its format.
+#[inline(always)]
 pub fn decode_unverified<'b>(
     bytes: &'b [u8],
     integrity: &Integrity,

@@ -69,7 +69,7 @@ pub fn encode_command(command: &Command, value_bytes: usize, buffer: &mut Vec<u8
 }
 
 /// Decodes a command and the whole value that it writes, without allocating. `None` if the bytes are invalid.
-#[inline]
+#[inline(always)]
 pub fn decode_command(bytes: &[u8]) -> Option<(Command, &[u8])> {
     match bytes {
         [REGISTER] => Some((Command::Register, &[])),
@@ -111,7 +111,7 @@ fn append_operation(operation: Operation, value_bytes: usize, buffer: &mut Vec<u
 
 /// Decodes an operation and the whole value that it writes, without allocating. `None` if the bytes are
 /// invalid.
-#[inline]
+#[inline(always)]
 pub fn decode_operation(bytes: &[u8]) -> Option<(Operation, &[u8])> {
     let (head, value) = bytes.split_first_chunk::<HEADER>()?;
     let key = u32::from_le_bytes(head[1..5].try_into().ok()?);
@@ -132,6 +132,7 @@ pub fn decode_operation(bytes: &[u8]) -> Option<(Operation, &[u8])> {
 }
 
 /// The number at the beginning of a value, which makes it unique.
+#[inline]
 pub fn value_id(value: &[u8]) -> Option<u64> {
     value.first_chunk().map(|id| u64::from_le_bytes(*id))
 }

@@ -12,7 +12,7 @@ use std::collections::VecDeque;
 const MOST: usize = 1 << 10;
 
 /// The requests without an answer, in order of arrival.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Owed(VecDeque<Request>);
 
 /// A request that was not answered in its step.

@@ -120,6 +120,16 @@ pub struct Trace<O> {
     pub(crate) tap: Option<Vec<Body>>,
     /// The shortest delay that is a hindrance.
     pub(crate) notable: Duration,
+    /// Whether records are folded into the digest.
+    pub(crate) has_digest: bool,
+}
+
+impl<O> Trace<O> {
+    /// A copy whose further records go to this observer.
+    pub(crate) fn copy<P>(&self, observer: P) -> Trace<P> {
+        let Self { digest, now, next, current, notable, has_digest, .. } = *self;
+        Trace { observer, digest, now, next, current, tap: self.tap.clone(), notable, has_digest }
+    }
 }
 
 impl<O: Observer> Trace<O> {
@@ -133,6 +143,7 @@ impl<O: Observer> Trace<O> {
             current: None,
             tap: None,
             notable: Duration::from_nanos(u64::MAX),
+            has_digest: true,
         }
     }
 
@@ -214,7 +225,7 @@ impl<O: Observer> Trace<O> {
     }
 
     /// Shows the observer the notes of a replica's step. One that broke off has acknowledged nothing.
-    #[inline(never)]
+    #[inline]
     pub(crate) fn notes(&mut self, node: NodeId, effects: &Effects, is_complete: bool) {
         for &(topic, text) in effects.notes() {
             if is_complete || !matches!(topic, Topic::Acknowledges { .. }) {
@@ -263,7 +274,9 @@ impl<O: Observer> Trace<O> {
         let id = RecordId(self.next);
         self.next = self.next.checked_add(1).expect("fewer than 2^64 records");
         let record = Record { id, cause, time: self.now, node, body };
-        record.fold_into(&mut self.digest);
+        if self.has_digest {
+            record.fold_into(&mut self.digest);
+        }
         self.observer.observe(&record);
         id
     }

@@ -32,7 +32,7 @@ pub(super) enum Step {
 }
 
 /// Steps by time.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Agenda {
     steps: BTreeSet<(Time, Step)>,
 }

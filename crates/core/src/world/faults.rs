@@ -18,7 +18,7 @@ use std::num::NonZeroU64;
 pub(super) const INSTANT: Duration = Duration::from_nanos(1);
 
 /// The state of all faults of a plan.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Faults<'p> {
     pub(super) agenda: Agenda,
     scripted: Vec<Scripted>,
@@ -56,7 +56,7 @@ pub(super) struct Faults<'p> {
 }
 
 /// A scripted fault.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Scripted {
     state: State,
     /// Drawn delay of its beginning.
@@ -79,7 +79,7 @@ enum State {
 }
 
 /// A name of the plan.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Named {
     /// The nodes that it stands for, fixed at its first use.
     pub(super) nodes: Option<NodeSet>,
@@ -88,7 +88,7 @@ pub(super) struct Named {
 }
 
 /// An active fault.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Active<'p> {
     /// The record of its beginning.
     pub(super) started: RecordId,
@@ -100,7 +100,7 @@ pub(super) struct Active<'p> {
 }
 
 /// The targets of an active fault, fixed when it began.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) enum Bound {
     Links(Links),
     /// Each with its epoch when the fault began.

@@ -20,7 +20,7 @@ const KEY: u32 = u32::MAX;
 const FIRST_VALUE: u64 = 1 << 63;
 
 /// The active floods.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Floods {
     flows: SortedMap<u32, Flow>,
     /// Number of flows begun.
@@ -31,7 +31,7 @@ pub(super) struct Floods {
 }
 
 /// The requests of one flood to one node. One word is drawn for each: the time until the next.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Flow {
     fault: u32,
     began: Time,

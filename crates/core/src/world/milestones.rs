@@ -11,7 +11,7 @@ use crate::replica::{ChangeStep, Function, Refusal, Role, Status, TransferStep};
 use crate::trace::{Body, MembersPart, Observer, StopReason};
 
 /// The milestones not reached yet, with the scripted faults that wait for them.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Milestones {
     /// Numbers of events are counted down in here.
     ahead: Vec<(Milestone, Waiter)>,

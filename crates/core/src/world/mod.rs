@@ -23,8 +23,10 @@
 mod actions;
 mod backups;
 mod by_hand;
+mod copy;
 mod counterfactuals;
 mod delivery;
+mod event;
 mod fault_schedule;
 mod faults;
 mod floods;
@@ -51,7 +53,7 @@ pub use view::View;
 use crate::client::{Client, Timer};
 use crate::collections::IdMap;
 use crate::host::{Host, Setup};
-use crate::ids::{Address, ClientId, Epoch, NodeId, OperationId};
+use crate::ids::{Address, ClientId, NodeId, OperationId};
 use crate::net::{Frames, Network, Slot, Wire};
 use crate::plan::Plan;
 use crate::queue::Queue;
@@ -59,6 +61,7 @@ use crate::replica::Status;
 use crate::time::{Duration, Time};
 use crate::trace::digest::content;
 use crate::trace::{Body, Digest, Observer, Origin, Trace};
+use event::{ClientTimers, Event, Life};
 use faults::Faults;
 use floods::Floods;
 use withholding::Withheld;
@@ -67,46 +70,6 @@ use withholding::Withheld;
 const CLUSTER: u64 = u64::from_le_bytes(*b"squall\0\x01");
 /// A run with this many events at one instant is stopped: time no longer passes.
 const LIVELOCK: u32 = 1_000_000;
-
-/// What the queue holds. An event with an epoch is void once its node has restarted.
-#[derive(Clone, Copy, Debug)]
-enum Event {
-    /// Faults begin or end.
-    Faults,
-    /// The flush under way ends.
-    Flush(NodeId, Epoch),
-    Arrival(Slot),
-    /// A message arrives that a clogged link held back.
-    LateArrival(Slot),
-    /// A process that was paused turns to the messages that arrived meanwhile.
-    Backlog(NodeId),
-    Wake(NodeId, Epoch),
-    Client(ClientId, Timer),
-    /// The request at this place of the plan is due.
-    Request(u32),
-    /// A node with an inbox has finished serving a message.
-    Served(NodeId, Epoch),
-    /// The next request of a flood.
-    Flood(u32),
-    /// A leader that serves one follower at a time turns to the next.
-    Turn(NodeId),
-    /// A slow state machine has finished some work.
-    Work(NodeId),
-}
-
-impl Event {
-    /// The order of events at one instant.
-    const fn class(self) -> u8 {
-        match self {
-            Self::Faults => 0,
-            Self::Flush(..) => 1,
-            Self::LateArrival(_) | Self::Backlog(_) | Self::Served(..) | Self::Work(_) => 2,
-            Self::Arrival(_) => 3,
-            Self::Wake(..) | Self::Turn(_) => 4,
-            Self::Client(..) | Self::Request(_) | Self::Flood(_) => 5,
-        }
-    }
-}
 
 /// A run in progress.
 pub struct World<'p, O> {
@@ -120,6 +83,7 @@ pub struct World<'p, O> {
     out: Vec<Slot>,
     hosts: Vec<Host>,
     clients: Vec<Client<'p>>,
+    timers: ClientTimers,
     operations: OperationId,
     faults: Faults<'p>,
     floods: Floods,
@@ -167,6 +131,12 @@ impl<'p, O: Observer> World<'p, O> {
         self.disturbance = Some(delay);
     }
 
+    /// Saves the time that the digest takes, in a run whose digest nobody reads. That of its [`End`] then
+    /// means nothing.
+    pub fn skip_digest(&mut self) {
+        self.trace.has_digest = false;
+    }
+
     #[inline(always)]
     fn push(&mut self, time: Time, event: Event) {
         self.queue.push(time, event.class(), event);
@@ -209,7 +179,7 @@ impl<'p, O: Observer> World<'p, O> {
     fn handle(&mut self, event: Event) {
         match event {
             Event::Arrival(slot) => self.arrive(slot),
-            Event::Wake(node, epoch) => self.wake(node, epoch),
+            Event::Wake(life) => self.wake(life),
             _ => self.handle_rare(event),
         }
     }
@@ -218,11 +188,12 @@ impl<'p, O: Observer> World<'p, O> {
     #[inline(never)]
     fn handle_rare(&mut self, event: Event) {
         match event {
-            Event::Arrival(_) | Event::Wake(..) => unreachable!("handled by the caller"),
+            Event::Arrival(_) | Event::Wake(_) => unreachable!("handled by the caller"),
             Event::Faults => self.run_fault_steps(),
-            Event::Flush(node, epoch) => {
-                if self.hosts[node.slot()].epoch() == epoch && self.hosts[node.slot()].is_up() {
-                    self.with_host(node.slot(), Host::end_flush);
+            Event::Flush(life) => {
+                let slot = life.node().slot();
+                if Life::of(&self.hosts[slot]) == life && self.hosts[slot].is_up() {
+                    self.with_host(slot, Host::end_flush);
                 }
             }
             Event::LateArrival(slot) => self.arrive(slot),
@@ -231,16 +202,21 @@ impl<'p, O: Observer> World<'p, O> {
                     self.deliver(slot);
                 }
             }
-            Event::Client(..) | Event::Request(_) | Event::Flood(_) if self.has_no_load => {}
+            Event::Request(_) | Event::Flood(_) if self.has_no_load => {}
             Event::Request(_) if self.now < self.quiet_until => self.push(self.quiet_until, event),
             Event::Request(place) => self.begin_request(place),
-            Event::Client(_, timer) if self.now < self.quiet_until && timer.asks() => {
-                self.push(self.quiet_until, event);
-            }
-            Event::Client(client, timer) => self.serve_timer(client, timer),
-            Event::Served(node, epoch) => {
-                if self.hosts[node.slot()].epoch() == epoch {
-                    self.with_host(node.slot(), Host::end_service);
+            Event::Client(place) => match self.timers.remove(place) {
+                _ if self.has_no_load => {}
+                (client, timer) if self.now < self.quiet_until && timer.asks() => {
+                    let event = self.timers.add(client, timer);
+                    self.push(self.quiet_until, event);
+                }
+                (client, timer) => self.serve_timer(client, timer),
+            },
+            Event::Served(life) => {
+                let slot = life.node().slot();
+                if Life::of(&self.hosts[slot]) == life {
+                    self.with_host(slot, Host::end_service);
                 }
             }
             Event::Flood(flow) => self.flood(flow),
@@ -249,9 +225,10 @@ impl<'p, O: Observer> World<'p, O> {
         }
     }
 
-    fn wake(&mut self, node: NodeId, epoch: Epoch) {
+    fn wake(&mut self, life: Life) {
+        let node = life.node();
         let host = &mut self.hosts[node.slot()];
-        if host.epoch() != epoch || host.armed != Some(self.now) {
+        if Life::of(host) != life || host.armed != Some(self.now) {
             return;
         }
         host.armed = None;
@@ -285,7 +262,7 @@ impl<'p, O: Observer> World<'p, O> {
         let due = deadline.max(self.now);
         if host.armed.is_none_or(|armed| due < armed) {
             host.armed = Some(due);
-            let wake = Event::Wake(host.id(), host.epoch());
+            let wake = Event::Wake(Life::of(host));
             self.queue.push(due, wake.class(), wake);
         }
     }
@@ -334,7 +311,7 @@ impl<'p, O: Observer> World<'p, O> {
     fn schedule_host(&mut self, slot: usize, watched: bool, before: Option<Status>) {
         let host = &mut self.hosts[slot];
         if let Some(due) = host.take_flush() {
-            let (node, flush) = (host.id(), Event::Flush(host.id(), host.epoch()));
+            let (node, flush) = (host.id(), Event::Flush(Life::of(host)));
             self.queue.push(due, flush.class(), flush);
             if due.nanos().wrapping_sub(self.now.nanos()) >= self.trace.notable.nanos() {
                 self.report_slow_flush(node, due);
@@ -344,7 +321,7 @@ impl<'p, O: Observer> World<'p, O> {
         if host.has_inbox()
             && let Some(due) = host.take_service()
         {
-            let served = Event::Served(host.id(), host.epoch());
+            let served = Event::Served(Life::of(host));
             self.queue.push(due, served.class(), served);
         }
         self.arm(slot);
@@ -370,13 +347,13 @@ impl<'p, O: Observer> World<'p, O> {
 
     /// Lets a client act, then schedules its timers and its messages.
     fn with_client<T>(&mut self, slot: usize, act: impl FnOnce(&mut Client<'p>, &mut Wire<'_, O>) -> T) -> T {
-        let Self { now, trace, frames, out, clients, queue, .. } = self;
+        let Self { now, trace, frames, out, clients, timers, queue, .. } = self;
         let mut wire = Wire { now: *now, trace, frames, out };
         let client = &mut clients[slot];
         let result = act(client, &mut wire);
         let id = ClientId(slot as u32 + 1);
         for (time, timer) in client.take_timers() {
-            let event = Event::Client(id, timer);
+            let event = timers.add(id, timer);
             queue.push(time, event.class(), event);
         }
         self.route();

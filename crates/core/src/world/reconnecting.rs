@@ -10,6 +10,7 @@ use crate::time::{Duration, Time};
 use crate::trace::Observer;
 
 /// A node's wait after it has failed to reach a peer.
+#[derive(Clone)]
 pub(super) struct Backoff {
     /// The caller's epoch. Its next process knows of no failure.
     epoch: Epoch,

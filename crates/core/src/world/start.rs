@@ -62,6 +62,7 @@ impl<'p, O: Observer> World<'p, O> {
             out: Vec::new(),
             hosts: (1..=plan.cluster.nodes()).map(|id| host(NodeId(id))).collect(),
             clients: plan.clients.iter().flat_map(|m| (1..=m.count).map(move |id| client(id, m))).collect(),
+            timers: Default::default(),
             operations: OperationId::ZERO,
             faults: Faults::new(plan, seed),
             floods: Floods::default(),

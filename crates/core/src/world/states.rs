@@ -13,6 +13,7 @@ use crate::replica::{Members, Role, System};
 use crate::time::{Duration, Time};
 use crate::trace::{Body, Observer};
 
+#[derive(Clone)]
 pub(super) struct States {
     /// The nodes that are in each state.
     holders: SortedMap<NodeState, NodeSet>,
@@ -21,6 +22,7 @@ pub(super) struct States {
 }
 
 /// A condition on states that a fault waits for.
+#[derive(Clone)]
 struct Stay {
     /// A [`Trigger::Stays`] or a [`Trigger::InState`].
     event: Trigger,
@@ -46,6 +48,7 @@ impl Stay {
 }
 
 /// What states depend on, besides the node's own process.
+#[derive(Clone)]
 struct Facts {
     /// The members according to the latest leader.
     members: Members,

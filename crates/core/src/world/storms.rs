@@ -20,7 +20,7 @@ use crate::trace::{FaultSource, Observer};
 
 /// The random faults of one storm. Three words are drawn for each: the time before it, its length, its
 /// targets. With a trigger, one more decides how long further events are ignored.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct StormFaults {
     stream: Stream,
     /// The faults to come by their beginning, each with the word for its length.
@@ -71,7 +71,7 @@ fn distribution_label(distribution: Distribution) -> String {
 }
 
 /// Links that are cut and healed repeatedly.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Flap<'p> {
     pub(super) source: FaultSource,
     pub(super) action: &'p Action,

@@ -15,7 +15,7 @@ use crate::rng::Distribution;
 use crate::time::{Duration, LocalTime};
 
 /// What ticking and polled timers keep besides their deadline.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(in crate::raft) struct Timer {
     /// A random word that shifts this server's ticks.
     phase: Option<u64>,

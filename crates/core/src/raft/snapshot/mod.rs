@@ -40,7 +40,7 @@ const HIGHEST_ACCEPTED: Index = Index(HIGHEST_BASE.0 / 2);
 /// Invariants:
 /// - The log's base is at most the index of `latest`.
 /// - `older` was the latest one, and was being sent when it was replaced.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Snapshots {
     /// Whether an operator has asked for one.
     pub(super) is_ordered: bool,
@@ -111,7 +111,7 @@ impl Snapshots {
 }
 
 /// A snapshot that has arrived in part. It grows with the chunks, whatever size was announced.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 struct Incoming {
     /// The term of the leader that sends it. Another leader's snapshot may have other bytes.
     leader_term: Term,
