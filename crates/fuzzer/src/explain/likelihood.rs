@@ -5,15 +5,13 @@
 //! it jumps, the run was lost. The moments lie between events, and a steep part of the curve is halved until
 //! one event is left in it.
 
+use crate::run::beginning::Beginning;
 use crate::run::one::{self, Options, outcome, watch};
-use crate::run::panics::contain;
 use crate::shrink::signature::Failure;
 use squall_core::plan::{Expectation, Plan};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
-use squall_core::world::World;
 use squall_judges::report::{Judges, Report};
-use squall_language::adapters;
 
 /// Number of parts into which the events are divided at first.
 const PARTS: usize = 6;
@@ -85,7 +83,8 @@ impl Likelihood {
         let mut times: Vec<Time> = times.iter().flat_map(after).chain([failure.at]).collect();
         times.dedup();
         let failures = |at: Time| {
-            (0..Self::RUNS).filter(|luck| fails(plan, (at, *luck), until, &failure)).count() as u32
+            let beginning = Beginning::new(plan, at, Judges::new(plan).stopping_at_violation(true));
+            (0..Self::RUNS).filter(|luck| fails(plan, (&beginning, *luck), until, &failure)).count() as u32
         };
         let curve = sampled(&times, moments, failures);
         let jump = |pair: &[(Time, u32)]| {
@@ -120,13 +119,14 @@ fn sampled(times: &[Time], most: usize, failures: impl Fn(Time) -> u32) -> Vec<(
     known.into_iter().map(|(place, failed)| (times[place], failed)).collect()
 }
 
-/// Whether the run fails in the same way if it has other luck from a moment on.
-fn fails(plan: &Plan, (at, luck): (Time, u32), until: Time, failure: &Failure) -> bool {
-    let mut judges = Judges::new(plan).stopping_at_violation(true);
-    let ended = contain(|| {
-        let software = adapters::of(plan.cluster.implementation);
-        let mut world = World::new(plan, software, plan.seed, &mut judges as &mut dyn Observer);
-        world.run_until(at);
+/// Whether the run fails in the same way if it has other luck after this beginning.
+fn fails(
+    plan: &Plan,
+    (beginning, luck): (&Beginning<'_, Judges>, u32),
+    until: Time,
+    failure: &Failure,
+) -> bool {
+    let (judges, ended) = beginning.go_on(|mut world| {
         world.branch(luck.into());
         world.run_until(until);
         world.finish()

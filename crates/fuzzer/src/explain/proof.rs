@@ -4,14 +4,12 @@
 //! difference has to show again when both runs, with and without the fault, draw other random numbers from
 //! shortly before the fault on.
 
-use crate::run::panics::contain;
+use crate::run::beginning::Beginning;
 use squall_core::ids::NodeId;
 use squall_core::plan::{Action, Plan};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{FaultSource, Observer};
-use squall_core::world::World;
+use squall_core::trace::FaultSource;
 use squall_judges::report::{Metrics, Report, Suspect};
-use squall_language::adapters;
 use std::collections::BTreeMap;
 
 /// Number of runs with other luck that have to agree. An outage that depends on one toss of a coin passes in
@@ -164,7 +162,7 @@ impl<'a> Prover<'a> {
 
     /// What becomes of a harm without this one fault. The result is never [`Proof::Together`].
     pub fn alone(&mut self, harm: Harm, suspect: &Suspect) -> Proven {
-        let remains = self.harm(harm.kind, harm.period, &[suspect], None);
+        let remains = self.harm(harm.kind, harm.period, &[suspect]);
         let proof = match self.saving(harm, suspect, &[]) {
             None => Proof::NotConfirmed,
             Some(saved) if self.repeats(harm, suspect, &[], saved, LUCKS) => Proof::Confirmed,
@@ -182,12 +180,12 @@ impl<'a> Prover<'a> {
         let is_same = |it: &Harm| {
             it.kind == harm.kind && is_near(it.period.0, harm.period.0) && is_near(it.period.1, harm.period.1)
         };
-        if self.harms(&[suspect], None).iter().any(is_same) {
+        if self.harms(&self.beginning(&[suspect], Time::ZERO), None).iter().any(is_same) {
             return false;
         }
-        let (around, since) = (self.widened(harm), self.shortly_before(suspect));
+        let (around, with) = (self.widened(harm), self.beginning(&[], self.shortly_before(suspect)));
         let is_gone = |luck: &u64| {
-            self.harm(harm.kind, around, &[], Some((since, *luck))).saturating_mul(2) < harm.length()
+            self.harm_after(harm.kind, around, &with, Some(*luck)).saturating_mul(2) < harm.length()
         };
         (0..LUCKS).filter(is_gone).count() as u64 > LUCKS / 2
     }
@@ -200,8 +198,7 @@ impl<'a> Prover<'a> {
 
     /// The proof for a fault if more than half of a harm goes with it, whatever the luck.
     pub fn needed(&mut self, harm: Harm, suspect: &Suspect) -> Option<Proven> {
-        let is_mostly_gone =
-            self.harm(harm.kind, harm.period, &[suspect], None).saturating_mul(2) < harm.length();
+        let is_mostly_gone = self.harm(harm.kind, harm.period, &[suspect]).saturating_mul(2) < harm.length();
         is_mostly_gone.then(|| self.alone(harm, suspect)).filter(|it| it.proof == Proof::Confirmed)
     }
 
@@ -237,7 +234,7 @@ impl<'a> Prover<'a> {
         })?;
         let proof = Proof::Together(context.iter().copied().cloned().collect());
         context.push(suspect);
-        let remains = self.harm(harm.kind, harm.period, &context, None);
+        let remains = self.harm(harm.kind, harm.period, &context);
         Some(Proven { suspect: suspect.clone(), proof, remains })
     }
 
@@ -247,12 +244,12 @@ impl<'a> Prover<'a> {
         let least = (harm.length().nanos() / LEAST_PART).max(1);
         let with = match context {
             [] => harm.length(),
-            _ => self.harm(harm.kind, harm.period, context, None),
+            _ => self.harm(harm.kind, harm.period, context),
         };
         if with.nanos() < least {
             return None;
         }
-        let without = self.harm(harm.kind, harm.period, &[context, &[suspect]].concat(), None);
+        let without = self.harm(harm.kind, harm.period, &[context, &[suspect]].concat());
         Some(with.nanos().saturating_sub(without.nanos())).filter(|saved| *saved >= least)
     }
 
@@ -269,9 +266,10 @@ impl<'a> Prover<'a> {
         let since = self.shortly_before(suspect);
         let (around, all) = (self.widened(harm), [context, &[suspect]].concat());
         let least = saved.min(self.plan.cluster.raft.election_timeout.0.nanos() * 2) / 4;
+        let (with, without) = (self.beginning(context, since), self.beginning(&all, since));
         (0..lucks).all(|luck| {
-            let with = self.harm(harm.kind, around, context, Some((since, luck))).nanos();
-            with > least && with > self.harm(harm.kind, around, &all, Some((since, luck))).nanos() + least
+            let with = self.harm_after(harm.kind, around, &with, Some(luck)).nanos();
+            with > least && with > self.harm_after(harm.kind, around, &without, Some(luck)).nanos() + least
         })
     }
 
@@ -289,27 +287,37 @@ impl<'a> Prover<'a> {
     }
 
     /// For how long within this period there is harm of this kind, in a run without these faults.
-    fn harm(
+    fn harm(&mut self, kind: Kind, period: Period, without: &[&Suspect]) -> Duration {
+        self.harm_after(kind, period, &self.beginning(without, Time::ZERO), None)
+    }
+
+    /// The same in a run that has this other luck after its beginning.
+    fn harm_after(
         &mut self,
         kind: Kind,
         (from, to): Period,
-        without: &[&Suspect],
-        luck: Option<(Time, u64)>,
+        beginning: &Beginning<'_, Metrics>,
+        luck: Option<u64>,
     ) -> Duration {
         let within = |harm: &Harm| {
             let (begun, ended) = (harm.period.0.max(from), harm.period.1.min(to));
             ended.nanos().saturating_sub(begun.nanos())
         };
         let counts = |it: &&Harm| it.kind == kind || (it.kind, kind) == (Kind::Outage, Kind::SlowPeriod);
-        Duration::from_nanos(self.harms(without, luck).iter().filter(counts).map(within).sum())
+        Duration::from_nanos(self.harms(beginning, luck).iter().filter(counts).map(within).sum())
     }
 
-    /// The harms in a run without these faults.
-    fn harms(&mut self, without: &[&Suspect], luck: Option<(Time, u64)>) -> &[Harm] {
-        let mut left_out: Vec<_> = without.iter().map(|it| (it.source, self.left_out_from(it))).collect();
-        left_out.sort();
-        let (plan, end) = (self.plan, self.end);
-        self.harms.entry((left_out, luck)).or_insert_with_key(|it| harms(plan, it, end))
+    /// The beginning of a run without these faults.
+    fn beginning(&self, without: &[&Suspect], until: Time) -> Beginning<'a, Metrics> {
+        let mut beginning = Beginning::new(self.plan, until, Metrics::new(self.plan).without_causes());
+        beginning.left_out.extend(without.iter().map(|it| (it.source, self.left_out_from(it))));
+        beginning.left_out.sort();
+        beginning
+    }
+
+    fn harms(&mut self, beginning: &Beginning<'_, Metrics>, luck: Option<u64>) -> &[Harm] {
+        let variation = (beginning.left_out.clone(), luck.map(|number| (beginning.until, number)));
+        self.harms.entry(variation).or_insert_with(|| harms(self.plan, beginning, luck, self.end))
     }
 
     /// A scripted fault that begins once is left out whenever it comes: without other faults it may come
@@ -340,22 +348,15 @@ fn contexts<'s>(faults: &[&'s Suspect]) -> Vec<Vec<&'s Suspect>> {
     few.iter().copied().chain(many).map(members).collect()
 }
 
-/// The harms in a variation of a run. One that breaks off shows nothing, so all of it counts as an outage.
-fn harms(plan: &Plan, (left_out, luck): &Variation, end: Time) -> Vec<Harm> {
-    let mut metrics = Metrics::new(plan).without_causes();
-    let mut reached = Time::ZERO;
-    let _ = contain(|| {
-        let software = adapters::of(plan.cluster.implementation);
-        let mut world = World::new(plan, software, plan.seed, &mut metrics as &mut dyn Observer);
-        left_out.iter().for_each(|(source, from)| world.leave_out(*source, *from));
-        if let Some((since, number)) = *luck {
-            world.run_until(since);
-            world.change_luck(number);
-        }
+/// The harms in a run that has this other luck after its beginning. One that breaks off shows nothing, so all
+/// of it counts as an outage.
+fn harms(plan: &Plan, beginning: &Beginning<'_, Metrics>, luck: Option<u64>, end: Time) -> Vec<Harm> {
+    let (metrics, reached) = beginning.go_on(|mut world| {
+        luck.into_iter().for_each(|number| world.change_luck(number));
         world.run_until(end);
-        reached = world.now();
+        world.now()
     });
-    if reached < end {
+    if !reached.is_ok_and(|reached| reached >= end) {
         return [Kind::Outage, Kind::Leaderless].map(|kind| Harm { period: (Time::ZERO, end), kind }).into();
     }
     let [outages, slow] = metrics.downtimes(plan, end);

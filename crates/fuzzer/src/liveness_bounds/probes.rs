@@ -1,4 +1,4 @@
-//! Probes: a run is made again up to an interesting moment, and goes on from there in another way.
+//! Probes: a run is made again up to an interesting moment, and goes on from there in other ways.
 //!
 //! - From the longest [stall](super::stalled_followers) of a follower: all faults end, and clients fall
 //!   silent. Every member has to catch up.
@@ -63,15 +63,19 @@ impl Probes {
     }
 
     /// The probes from the greatest disarray, for every `n`th `turn` if there are `n` quorums. So their cost
-    /// does not depend on the size of the cluster.
-    pub(crate) fn of_disarray(&self, plan: &Plan, tested: Tested, turn: u64) -> Vec<Plan> {
+    /// does not depend on the size of the cluster. Those of the quorums come first, and differ only in these.
+    pub(crate) fn of_disarray(
+        &self,
+        plan: &Plan,
+        tested: Tested,
+        turn: u64,
+    ) -> Option<(Vec<Plan>, Option<Plan>)> {
         let quorums = quorums(plan.cluster.voters, turn);
-        let moment = self.disarray.filter(|_| turn.is_multiple_of(quorums.len() as u64));
-        let Some((_, at)) = moment else { return Vec::new() };
+        let (_, at) = self.disarray.filter(|_| turn.is_multiple_of(quorums.len() as u64))?;
         let about = "Its faults end when the nodes differ most.";
-        let Some(healed) = self.healed(plan, at + Duration::from_micros(1), about) else { return Vec::new() };
+        let healed = self.healed(plan, at + Duration::from_micros(1), about)?;
         let alone = quorums.into_iter().filter_map(|quorum| with_quorum_alone(&healed, quorum, tested));
-        alone.chain(asking_all(&healed)).collect()
+        Some((alone.collect(), asking_all(&healed)))
     }
 
     /// The observed run as a script whose faults end at this time. `None` if not every member can be relied

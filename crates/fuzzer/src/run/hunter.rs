@@ -217,9 +217,10 @@ impl<'a> Hunt<'a> {
     /// `turn` may have its quorums probed.
     fn probed(&self, run: RandomRun, probes: Option<&Probes>, turn: Option<u64>) -> RandomRun {
         let Some(probes) = probes.filter(|_| Failure::of(&run.report).is_none()) else { return run };
-        let others = turn.map(|turn| probes.of_disarray(&run.plan, self.tested(), turn));
-        let mut all =
-            probes.of_stall(&run.plan, self.tested()).into_iter().chain(others.into_iter().flatten());
+        let (quorums, asking) =
+            turn.and_then(|turn| probes.of_disarray(&run.plan, self.tested(), turn)).unwrap_or_default();
+        let doubtful = quiet_probe::doubtful_quorums(&quorums, self.software).unwrap_or_default();
+        let mut all = probes.of_stall(&run.plan, self.tested()).into_iter().chain(doubtful).chain(asking);
         match all.find_map(|plan| Some((quiet_probe::failure(&plan, self.software)?, plan))) {
             Some((report, plan)) => RandomRun { plan, report, ..run },
             None => run,

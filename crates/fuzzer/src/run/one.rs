@@ -51,12 +51,24 @@ pub fn simulate<O: Observer>(
     observer: O,
     options: &Options,
 ) -> Result<End, Panicked> {
+    run(plan, (seed, true), observer, options)
+}
+
+fn run<O: Observer>(
+    plan: &Plan,
+    (seed, has_digest): (u64, bool),
+    observer: O,
+    options: &Options,
+) -> Result<End, Panicked> {
     contain(|| {
         let software: &dyn Software = match options.software {
             Some(own) => own,
             None => adapters::of(plan.cluster.implementation),
         };
         let mut world = World::new(plan, software, seed, observer);
+        if !has_digest {
+            world.skip_digest();
+        }
         if let Some(delay) = options.disturbance {
             world.disturb(delay);
         }
@@ -94,16 +106,33 @@ pub fn judge(
     others: &mut [&mut dyn Observer],
     options: &Options,
 ) -> Outcome {
-    let ended = if !others.is_empty() {
-        watch(plan, plan.seed, &mut Both(&mut *judges, others), options)
-    } else if cfg!(debug_assertions) {
-        // Such a build makes no records in place, so a second copy of the world would only take time to
-        // compile.
-        watch(plan, plan.seed, judges, options)
-    } else {
-        simulate(plan, plan.seed, &mut *judges, options)
+    let ended = match others {
+        [] => judge_alone(plan, true, judges, options),
+        _ => watch(plan, plan.seed, &mut Both(&mut *judges, others), options),
     };
     outcome(plan, ended, options)
+}
+
+/// Runs a plan and judges it, for its figures alone: the digest of the outcome means nothing.
+#[doc(hidden)]
+pub fn judge_without_digest(plan: &Plan, judges: &mut Judges) -> Outcome {
+    let options = Options::default();
+    outcome(plan, judge_alone(plan, false, judges, &options), &options)
+}
+
+fn judge_alone(
+    plan: &Plan,
+    has_digest: bool,
+    judges: &mut Judges,
+    options: &Options,
+) -> Result<End, Panicked> {
+    if cfg!(debug_assertions) {
+        // Such a build makes no records in place, so a second copy of the world would only take time to
+        // compile.
+        run(plan, (plan.seed, has_digest), judges as &mut dyn Observer, options)
+    } else {
+        run(plan, (plan.seed, has_digest), judges, options)
+    }
 }
 
 /// What a report needs to know about the end of a run.
@@ -266,6 +295,6 @@ pub fn excerpt(plan: &Plan, stretch: Stretch, focus: Focus, most: usize, options
 /// If the run panicked.
 pub fn trial(cell: &Cell, seed: u64) -> Result<Trial, Panicked> {
     let mut observer = Watch::new(&cell.plan, cell.measure);
-    let end = watch(&cell.plan, seed, &mut observer, &Options::default())?;
+    let end = run(&cell.plan, (seed, false), &mut observer as &mut dyn Observer, &Options::default())?;
     Ok(observer.trial(end.time))
 }

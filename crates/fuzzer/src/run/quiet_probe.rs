@@ -1,5 +1,6 @@
 //! Runs a probe (`liveness_bounds/probes`) until what it expects has happened.
 
+use super::beginning::Beginning;
 use super::one::{Options, outcome, watch};
 use crate::shrink::signature::Failure;
 use squall_core::ids::{Index, NodeId, NodeSet};
@@ -15,17 +16,7 @@ use squall_language::adapters::SharedSoftware;
 /// A member may lag as far as its leader does. Without an entry of its own term a leader can't learn what is
 /// committed (Raft paper, section 5.4.2), and it need not append one by itself.
 pub(crate) fn failure(probe: &Plan, software: Option<SharedSoftware>) -> Option<Report> {
-    let mut watched = Watched {
-        judges: Judges::new(probe),
-        settles: probe.settle?.from,
-        members: probe.cluster.members().all(),
-        applied: vec![Index::ZERO; probe.cluster.nodes() as usize],
-        goal: Index::ZERO,
-        leader: None,
-        expected: *probe.expectations.first()?,
-        accepted: None,
-        is_met: false,
-    };
+    let mut watched = Watched::new(probe)?;
     let options = Options::over(software);
     let ended = watch(probe, probe.seed, &mut watched, &options);
     if watched.is_done() {
@@ -38,6 +29,27 @@ pub(crate) fn failure(probe: &Plan, software: Option<SharedSoftware>) -> Option<
     (is_owed && Failure::of(&report).is_some()).then_some(report)
 }
 
+/// Of probes that differ only in the quorum that goes on, those that may fail. All go on from one beginning.
+pub(crate) fn doubtful_quorums<'p>(
+    probes: &'p [Plan],
+    software: Option<SharedSoftware>,
+) -> Option<Vec<Plan>> {
+    let first = probes.first()?;
+    let watched = Watched::new(first)?;
+    // The other nodes crash at the last instant before the run settles.
+    let mut beginning = Beginning::new(first, Time::from_nanos(watched.settles.nanos() - 1), watched);
+    beginning.software = software;
+    let may_fail = |probe: &&'p Plan| {
+        let (watched, _) = beginning.go_on(|mut world| {
+            world.go_on_as(probe);
+            world.run_until(Time::ZERO + probe.duration)
+        });
+        !watched.is_done()
+    };
+    Some(probes.iter().filter(may_fail).cloned().collect())
+}
+
+#[derive(Clone)]
 struct Watched {
     judges: Judges,
     settles: Time,
@@ -54,6 +66,20 @@ struct Watched {
 }
 
 impl Watched {
+    fn new(probe: &Plan) -> Option<Self> {
+        Some(Self {
+            judges: Judges::new(probe),
+            settles: probe.settle?.from,
+            members: probe.cluster.members().all(),
+            applied: vec![Index::ZERO; probe.cluster.nodes() as usize],
+            goal: Index::ZERO,
+            leader: None,
+            expected: *probe.expectations.first()?,
+            accepted: None,
+            is_met: false,
+        })
+    }
+
     fn has_goal(&self, node: NodeId) -> bool {
         self.applied.get(node.slot()).is_some_and(|applied| *applied >= self.goal)
     }

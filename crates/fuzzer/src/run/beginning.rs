@@ -1,0 +1,141 @@
+//! The beginning of a run, from which several runs go on. It is simulated once if the software can be copied,
+//! and again for each of them if not. These runs have no digest.
+
+use super::panics::{Panicked, contain};
+use squall_core::plan::Plan;
+use squall_core::replica::Software;
+use squall_core::time::Time;
+use squall_core::trace::{FaultSource, Observer};
+use squall_core::world::World;
+use squall_language::adapters::{self, SharedSoftware};
+use std::cell::OnceCell;
+
+/// A world with any observer.
+pub(crate) type Running<'p, 'o> = World<'p, &'o mut dyn Observer>;
+
+/// A run up to some time.
+pub(crate) struct Beginning<'p, O> {
+    plan: &'p Plan,
+    pub(crate) until: Time,
+    /// The observer before the first record.
+    observer: O,
+    /// The software of the nodes, instead of the one that the plan names.
+    pub(crate) software: Option<SharedSoftware>,
+    /// The faults that hit nothing from some time on.
+    pub(crate) left_out: Vec<(FaultSource, Time)>,
+    /// The world and the observer at its end; `None` if the world can't be copied.
+    reached: OnceCell<Option<(World<'p, ()>, O)>>,
+}
+
+impl<'p, O: Observer + Clone> Beginning<'p, O> {
+    /// All events before `until`. Nothing is simulated yet.
+    pub(crate) const fn new(plan: &'p Plan, until: Time, observer: O) -> Self {
+        Self { plan, until, observer, software: None, left_out: Vec::new(), reached: OnceCell::new() }
+    }
+
+    /// Lets `rest` go on from the end of the beginning. Returns an observer that has seen the whole run.
+    pub(crate) fn go_on<T>(&self, rest: impl FnOnce(Running<'p, '_>) -> T) -> (O, Result<T, Panicked>) {
+        let reached = self.reached.get_or_init(|| self.reach()).as_ref();
+        let mut observer = reached.map_or(&self.observer, |(_, observer)| observer).clone();
+        if let Some(world) = reached.and_then(|(world, _)| world.copy(&mut observer as &mut dyn Observer)) {
+            let result = contain(|| rest(world));
+            return (observer, result);
+        }
+        let mut observer = self.observer.clone();
+        let result = contain(|| {
+            let mut world = self.start(&mut observer);
+            world.run_until(self.until);
+            rest(world)
+        });
+        (observer, result)
+    }
+
+    fn reach(&self) -> Option<(World<'p, ()>, O)> {
+        if self.until == Time::ZERO {
+            return None;
+        }
+        let mut observer = self.observer.clone();
+        let world = contain(|| {
+            let mut world = self.start(&mut observer);
+            // Find out early if the run would be in vain.
+            world.copy(())?;
+            world.run_until(self.until);
+            world.copy(())
+        });
+        Some((world.ok()??, observer))
+    }
+
+    fn start<'o>(&self, observer: &'o mut dyn Observer) -> Running<'p, 'o> {
+        let software: &dyn Software = match self.software {
+            Some(own) => own,
+            None => adapters::of(self.plan.cluster.implementation),
+        };
+        let mut world = World::new(self.plan, software, self.plan.seed, observer);
+        world.skip_digest();
+        self.left_out.iter().for_each(|(source, from)| world.leave_out(*source, *from));
+        world
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::draw::plan::draw;
+    use crate::liveness_bounds::probes::Probes;
+    use crate::run::one::{Options, watch};
+    use crate::run::timeout_probe::tested;
+    use squall_core::trace::{Body, Record};
+    use squall_language::scenario::read_profile;
+
+    /// Debug builds are slow.
+    const SEEDS: u64 = if cfg!(debug_assertions) { 3 } else { 30 };
+
+    fn plans(profile: &'static str) -> impl Iterator<Item = Plan> {
+        let file = squall_scenarios::SHIPPED.get_file(format!("{profile}.ron")).expect("a file");
+        let (profile, _) = read_profile(file.contents_utf8().expect("text")).expect("a profile");
+        (0..SEEDS).map(move |seed| Plan { events: std::num::NonZeroU64::new(20_000), ..draw(&profile, seed) })
+    }
+
+    fn records(plan: &Plan) -> Vec<Record> {
+        let mut records = Vec::new();
+        watch(plan, plan.seed, &mut records, &Options::default()).expect("no panic");
+        records
+    }
+
+    #[test]
+    fn a_copy_goes_on_exactly_as_the_original() {
+        for plan in ["profiles/default", "profiles/cruel", "profiles/flurries"].into_iter().flat_map(plans) {
+            let whole = records(&plan);
+            let beginning = Beginning::new(&plan, whole[whole.len() / 2].time, Vec::new());
+            // What one copy does leaves the next one as it was.
+            let (other, _) = beginning.go_on(|mut world| {
+                world.branch(1);
+                world.run()
+            });
+            let (same, _) = beginning.go_on(|world| world.run());
+            assert!(beginning.reached.get().is_some_and(Option::is_some), "{}: it is copied", plan.seed);
+            assert!(same == whole && other != whole, "{}, seed {}", plan.name, plan.seed);
+        }
+    }
+
+    #[test]
+    fn probes_of_quorums_go_on_from_one_beginning_as_by_their_own_plans() {
+        let mut settled = 0;
+        for plan in plans("profiles/quick") {
+            let mut probes = Probes::new(&plan);
+            records(&plan).iter().for_each(|record| probes.observe(record));
+            let tested = tested(plan.cluster.implementation, None);
+            let (quorums, _) = probes.of_disarray(&plan, tested, 0).unwrap_or_default();
+            let [first, .., last] = quorums.as_slice() else { continue };
+            let settles = first.settle.expect("a probe settles").from;
+            let beginning = Beginning::new(first, Time::from_nanos(settles.nanos() - 1), Vec::new());
+            let (copied, _) = beginning.go_on(|mut world| {
+                world.go_on_as(last);
+                world.run()
+            });
+            assert!(copied == records(last), "seed {}", plan.seed);
+            settled += u64::from(copied.iter().any(|record| matches!(record.body, Body::SettledFor { .. })));
+        }
+        assert!(settled >= SEEDS / 3, "{settled}");
+    }
+}
