@@ -1,15 +1,15 @@
 //! Runs variants of a plan with the same seeds.
 
-use crate::advise::{Goal, Operations, Remedy, Runs, Trial, Trials, aimed_remedies, usual_faults};
+use crate::advise::{
+    FEW_SEEDS, Goal, Remedy, Runs, Trial, Trials, aimed_remedies, counted_service, race, usual_faults,
+};
 use crate::files::{go_on_unless, was_interrupted};
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_core::trace::FaultSource;
-use squall_fuzzer::runner::{Options, Progress, in_order, judge};
+use squall_fuzzer::runner::{Progress, in_order, judge_without_digest};
 use squall_judges::report::{ExtendedReport, Judges, Report};
-
-/// Number of seeds that show which faults are usually blamed, and which remedies may help.
-const FEW_SEEDS: u64 = 5;
+use std::cell::LazyCell;
 
 /// Runs each variant of `original` with `seeds` seeds from `first` on. None if interrupted.
 ///
@@ -26,9 +26,7 @@ pub fn paired_runs(
     let progress = shows_progress.then(|| Progress::of_runs(runs));
     let one = |number: u64| {
         let seed = first.wrapping_add(number % seeds);
-        let variant = Plan { seed, ..variants[(number / seeds) as usize].clone() };
-        let (trial, report, _) = run(original, &variant, original.cluster.raft.election_timeout.0);
-        if original.actions().next().is_some() { trial } else { Trial::whole(&report) }
+        paired_run(original, &Plan { seed, ..variants[(number / seeds) as usize].clone() }).0
     };
     let mut all = vec![Runs::default(); variants.len()];
     in_order(threads, runs, one, |number, trial| {
@@ -37,6 +35,12 @@ pub fn paired_runs(
         go_on_unless(false)
     });
     (!was_interrupted()).then_some(all)
+}
+
+/// One of these runs, and its report, which has no digest.
+pub(crate) fn paired_run(original: &Plan, variant: &Plan) -> (Trial, Report) {
+    let (trial, report, _) = run(original, variant, original.cluster.raft.election_timeout.0);
+    (if original.actions().next().is_some() { trial } else { Trial::whole(&report) }, report)
 }
 
 /// The faults that are blamed with most of the first few seeds from the plan's on. One run can miss a fault
@@ -56,7 +60,7 @@ pub(crate) fn usually_blamed(original: &Plan, seeds: u64, threads: usize) -> Vec
 }
 
 /// The runs of a plan as it stands and with each remedy, for `seeds` seeds from its own on. None if
-/// interrupted. With `hurries`, a remedy that gains nothing with the first few seeds gets no more of them.
+/// interrupted. With `hurries` they [`race`] for the seeds.
 ///
 /// With another seed a fault may hit another node. So a remedy that acts on a node is aimed anew in each run,
 /// by that run's blame. Where it finds nothing to act on, the run stays as it is.
@@ -67,23 +71,20 @@ pub(crate) fn tried_remedies(
     threads: usize,
 ) -> Option<(Trials, Vec<Trials>)> {
     let progress = Progress::of_runs((remedies.len() as u64 + 1).saturating_mul(seeds));
-    let (mut present, mut all) = (Trials::default(), vec![Trials::default(); remedies.len()]);
-    let few = if hurries { FEW_SEEDS.min(seeds) } else { seeds };
-    for (first, count) in [(0, few), (few, seeds - few)] {
-        let goes_on = |place: &usize| first == 0 || all[*place].may_help(&present, goal);
-        let places: Vec<usize> = (0..remedies.len()).filter(goes_on).collect();
+    let raced = race((goal, remedies.len()), (seeds, hurries), |places, numbers| {
         let one = |number: u64| {
-            let seed = original.seed.wrapping_add(first + number);
+            let seed = original.seed.wrapping_add(numbers.start + number);
             with_seed(original, seed, places.iter().map(|place| &remedies[*place]), usual)
         };
-        in_order(threads, count, one, |_, (as_it_stands, tried)| {
-            present.0.push(as_it_stands);
-            places.iter().zip(tried).for_each(|(place, trial)| all[*place].0.push(trial));
+        let mut all = Vec::new();
+        in_order(threads, numbers.end - numbers.start, one, |_, trials| {
+            all.push(trials);
             (0..=remedies.len()).for_each(|_| progress.step());
             go_on_unless(false)
         });
-    }
-    (!was_interrupted()).then_some((present, all))
+        all
+    });
+    (!was_interrupted()).then_some(raced)
 }
 
 /// The run with one seed as it stands, and with each remedy.
@@ -97,7 +98,8 @@ fn with_seed<'a>(
     let threshold = Duration::from_nanos(original.cluster.raft.election_timeout.0.nanos() / 2);
     let plan = Plan { seed, ..original.clone() };
     let (present, report, judges) = run(original, &plan, threshold);
-    let aimed = aimed_remedies(&plan, &ExtendedReport::new(report, &plan, &judges, None), usual);
+    let aimed =
+        LazyCell::new(|| aimed_remedies(&plan, &ExtendedReport::new(report, &plan, &judges, None), usual));
     let with = |remedy: &Remedy| {
         let remedy =
             if remedy.is_aimed() { aimed.iter().find(|it| it.is_like(remedy)) } else { Some(remedy) };
@@ -112,8 +114,8 @@ fn with_seed<'a>(
 /// One run, in which stalls count from this threshold on.
 fn run(original: &Plan, variant: &Plan, threshold: Duration) -> (Trial, Report, Judges) {
     let mut judges = Judges::new(variant).with_outage_threshold(threshold);
-    let mut operations = Operations::new(original, variant);
-    let outcome = judge(variant, &mut judges, &mut [&mut operations], &Options::default());
+    judges.counted_service = Some(Box::new(counted_service(original, variant)));
+    let outcome = judge_without_digest(variant, &mut judges);
     let report = Report::new(variant, &judges, outcome);
-    (operations.trial(&report), report, judges)
+    (Trial::counted(&report, judges.counted_service.as_ref().expect("set above")), report, judges)
 }

@@ -29,7 +29,7 @@ pub struct OfSetting {
     pub on_front: bool,
     /// Whether it is recommended instead of the present setting.
     pub is_advised: bool,
-    /// Number of trials of each kind.
+    /// Number of trials with a crash. A setting that is beaten may have fewer without faults.
     pub trials: u64,
     /// Mean time without a leader after the leader crashed, in nanoseconds.
     pub without_ns: f64,

@@ -10,19 +10,19 @@ use crate::render::paired::ERROR;
 pub const FIRST: u64 = 10;
 
 /// The places of promising settings with fewer than `trials`: the present one, the best that `follows_rule`,
-/// and those that no other clearly beats.
+/// and those that no other beats.
 pub fn promising(
     tried: &[Tried],
     trials: u64,
     present: Setting,
     follows_rule: impl Fn(Setting) -> bool,
 ) -> Vec<usize> {
-    let is_short = |it: &Tried| it.trials() < trials;
+    let is_short = |it: &Tried| (it.needless.len() as u64) < trials;
     let by_rule = tried.iter().filter(|it| follows_rule(it.setting)).min_by(|a, b| by_needless(a, b));
     let is_promising = |it: &Tried| {
         it.setting == present
             || by_rule.is_some_and(|best| best.setting == it.setting)
-            || !tried.iter().any(|other| other.clearly_beats(it, ERROR))
+            || !tried.iter().any(|other| other.clearly_beats(it, ERROR) || other.stays_ahead_of(it))
     };
     (0..tried.len()).filter(|place| is_short(&tried[*place]) && is_promising(&tried[*place])).collect()
 }
@@ -40,7 +40,9 @@ pub(super) fn choice<'a>(tried: &'a [Tried], present: &Tried, ruled_out: &[Ruled
     let whole = || tried.iter().filter(|it| it.trials() == present.trials());
     // Among many settings one would seem better by chance.
     let error = ERROR / whole().count().max(1) as f64;
-    let may_be = |it: &&Tried| !ruled_out.iter().any(|out| out.setting == it.setting);
+    let may_be = |it: &&Tried| {
+        it.needless.len() == present.needless.len() && !ruled_out.iter().any(|out| out.setting == it.setting)
+    };
     let better: Vec<&Tried> = whole().filter(may_be).filter(|it| it.clearly_beats(present, error)).collect();
     let never = better.iter().map(|it| it.never()).min()?;
     let best = better

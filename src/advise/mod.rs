@@ -4,9 +4,9 @@
 //! That is a trade-off between the time without a leader after a crash and needless leader changes.
 //!
 //! A `grid` of [`Setting`]s is derived from the latencies. Each has two kinds of trial with the same seeds,
-//! `crash` and `quiet`: first with a few seeds, then, if it is [`promising`], with all. The best one is then
-//! tried in a [`Rehearsal`], the whole scenario. [`Advice`] is the result. This module uses no files, threads
-//! or clocks.
+//! `crash` and `quiet`: first with a few seeds, then with more for as long as it is [`promising`]. The best
+//! one is then tried in a [`Rehearsal`], the whole scenario. [`Advice`] is the result. This module uses no
+//! files, threads or clocks.
 //!
 //! **The result is a front of settings, since people have to weigh the two costs.** A change is recommended
 //! only if it is significantly better, seed by seed; if several settings tie, the closest to the present one
@@ -18,7 +18,7 @@
 //! that stand the `stalls` of real machines.
 //!
 //! `explain` shares the `measures`. It aims more of them at the `suspects` of a run, gives each a `price`,
-//! and makes a `ranking`.
+//! lets them `race`, and makes a `ranking`.
 
 mod advice;
 mod by_hand;
@@ -31,6 +31,7 @@ mod grid;
 mod measures;
 mod picture;
 mod price;
+mod race;
 mod ranking;
 mod recommendation;
 mod rehearsal;
@@ -48,11 +49,13 @@ pub(crate) use deployment::{Deployment, Laboratory};
 pub use grid::{Setting, crash, grid, horizon, one_way, quiet, thesis_rule};
 pub use measures::{Measure, measures, other_options, other_timers};
 pub(crate) use measures::{Remedy, aimed_remedies, new_warning, remedies};
+pub(crate) use race::{FEW_SEEDS, race};
 pub(crate) use ranking::{Goal, Ranking, Trials};
+pub(crate) use recommendation::stands_stalls;
 pub use recommendation::{Change, Recommendation, SEARCH_SEEDS};
 pub use rehearsal::{Rehearsal, RuledOut};
 pub use runs::{Means, Runs};
 pub(crate) use stalls::{Fragility, Stalls, USUAL_STALLS};
 pub(crate) use suspects::usual_faults;
-pub(crate) use trial::{Operations, Trial};
+pub(crate) use trial::{Trial, counted_service};
 pub use tried::Tried;

@@ -6,13 +6,16 @@
 use super::price::Burden;
 use super::suspects::{clients_suffer, members_suffer};
 use super::{Remedy, Runs, Trial};
-use crate::render::paired::{ERROR, Pairs};
+use crate::render::paired::{EARLY_ERROR, ERROR, Pairs};
 use squall_core::plan::Plan;
 use squall_core::statistics::mean;
 use squall_judges::report::ExtendedReport;
 
 /// A gain below this share of the present loss is not worth a change.
 const WORTH: f64 = 0.05;
+
+/// A run with this many times the present loss is plainly worse.
+const PLAINLY_WORSE: f64 = 1.25;
 
 /// The trouble that remedies have to lessen.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -67,8 +70,23 @@ impl Trials {
     }
 
     /// Whether these first runs gain enough to make more of them.
-    pub(crate) fn may_help(&self, present: &Self, goal: Goal) -> bool {
-        self.mean(goal.loss()) < present.mean(goal.loss()) * (1.0 - WORTH / 2.0)
+    pub(super) fn may_help(&self, present: &Self, goal: Goal) -> bool {
+        self.against(present, goal.loss()).may_fall(present.mean(goal.loss()) * WORTH)
+    }
+
+    /// Whether each of these first runs loses far more than that without a remedy.
+    pub(super) fn is_plainly_worse(&self, present: &Self, goal: Goal) -> bool {
+        let is_worse = |(ours, theirs): (&Trial, &Trial)| {
+            goal.loss()(ours) as f64 > goal.loss()(theirs) as f64 * PLAINLY_WORSE
+        };
+        self.0.iter().zip(&present.0).all(is_worse)
+    }
+
+    /// Whether more runs would change nothing: all these remedies help beyond doubt, and so is their order.
+    pub(super) fn is_decided(&self, mut remedies: Vec<&Self>, goal: Goal) -> bool {
+        remedies.sort_by(|a, b| a.mean(goal.loss()).total_cmp(&b.mean(goal.loss())));
+        remedies.iter().all(|it| it.help(self, goal, EARLY_ERROR))
+            && remedies.windows(2).all(|two| two[1].against(two[0], goal.loss()).rose(0.0, EARLY_ERROR))
     }
 
     fn values(&self, figure: Figure) -> Vec<u64> {
@@ -85,7 +103,7 @@ impl Trials {
     }
 
     /// Whether the loss clearly falls, and not at the cost of safety or of something else that clients get.
-    fn help(&self, present: &Self, goal: Goal, error: f64) -> bool {
+    pub(super) fn help(&self, present: &Self, goal: Goal, error: f64) -> bool {
         let loss = self.against(present, goal.loss());
         // A second of an outage weighs far more than a second of lag.
         let bearable = -loss.difference() / if goal == Goal::Service { 4.0 } else { 20.0 };
@@ -96,7 +114,7 @@ impl Trials {
             && (is_unsafe(present) || !is_unsafe(self))
             && parts.into_iter().all(|part| !self.against(present, part).rose(bearable, ERROR / 2.0))
             && !self.against(present, done).fell(present.mean(done) / 10.0, ERROR / 2.0)
-// Runs in which faults are skipped have less to cope with.
+            // Runs in which faults are skipped have less to cope with.
             && !self.against(present, |it| it.skipped).rose(0.0, ERROR / 2.0)
     }
 }

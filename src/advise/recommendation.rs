@@ -4,7 +4,7 @@
 //! because the best of many candidates looks better than it is on the seeds that chose it.
 
 use super::stalls::{TOLERATED, estimate_for};
-use super::{Means, Measure, Runs, Setting, other_options, other_timers};
+use super::{FEW_SEEDS, Means, Measure, Runs, Setting, other_options, other_timers};
 use crate::render::page::{FAINT, GOOD, Grid, ODD, Page};
 use crate::render::times::short_mean;
 use anstyle::Style;
@@ -15,7 +15,7 @@ use squall_core::statistics::Interval;
 use squall_judges::report::format::{counted, percent};
 use std::ops::Range;
 
-/// Number of seeds for each candidate of the search.
+/// Number of seeds for each candidate of the search that may still help after 5 and after 10.
 pub const SEARCH_SEEDS: u64 = 20;
 
 /// What to change in a scenario, and what that does.
@@ -67,21 +67,22 @@ impl Recommendation {
         seeds: &Range<u64>,
         run: impl Fn(&[&Plan], u64, u64) -> Option<Vec<Runs>>,
     ) -> Option<Self> {
-        let stands = |measure: &Measure| {
-            let least = Setting::of(&measure.plan).least;
-            least >= Setting::of(plan).least || estimate_for(plan, least, stalls) <= TOLERATED
-        };
         let (mut best, mut best_runs) = (plan.clone(), run(&[plan], seeds.end, SEARCH_SEEDS)?.pop()?);
         let (mut steps, mut tried, mut against_expectations) =
             (Vec::<Measure>::new(), Vec::new(), Vec::new());
         for is_first in [true, false] {
             let mut candidates = if is_first { other_options(&best) } else { other_timers(&best, calm) };
-            candidates.retain(stands);
+            candidates.retain(|measure| stands_stalls(plan, Setting::of(&measure.plan), stalls));
             let plans: Vec<&Plan> = candidates.iter().map(|measure| &measure.plan).collect();
             let mut chosen = None;
-            for (measure, runs) in candidates.iter().zip(run(&plans, seeds.end, SEARCH_SEEDS)?) {
+            for (measure, mut runs) in candidates.iter().zip(run(&plans, seeds.end, FEW_SEEDS)?) {
                 tried.push(measure.name.clone());
-                if !runs.helps(&best_runs, candidates.len()) {
+                let mut done = FEW_SEEDS;
+                while done < SEARCH_SEEDS && runs.may_help(&best_runs) {
+                    runs.extend(run(&[&measure.plan], seeds.end.wrapping_add(done), done)?.pop()?);
+                    done *= 2;
+                }
+                if done < SEARCH_SEEDS || !runs.helps(&best_runs, candidates.len()) {
                     continue;
                 }
                 if runs.failures.len() > best_runs.failures.len() {
@@ -111,6 +112,11 @@ impl Recommendation {
     }
 }
 
+/// Whether these timers stand so many stalls a day, or are no shorter than the plan's.
+pub(crate) fn stands_stalls(plan: &Plan, Setting { least, .. }: Setting, stalls: f64) -> bool {
+    least >= Setting::of(plan).least || estimate_for(plan, least, stalls) <= TOLERATED
+}
+
 pub(super) fn changed_fields(before: &Options, after: &Options) -> Vec<String> {
     let fields = |raft: &Options| {
         let (least, most) = raft.election_timeout;
@@ -135,6 +141,12 @@ impl Page<'_> {
             Some(change) => {
                 self.paragraph(&format!("Recommended: {}.", change.with), GOOD);
                 self.paragraph(&format!("raft: ({})", change.fields.join(", ")), Style::new());
+            }
+            None if !it.against_expectations.is_empty() => {
+                self.paragraph(
+                    "Keep the present settings, or change `expect`: what helps makes more runs fail.",
+                    ODD,
+                );
             }
             None => self.paragraph("Keep the present settings: nothing that was tried clearly helps.", GOOD),
         }

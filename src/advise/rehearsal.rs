@@ -1,7 +1,8 @@
 //! Runs of the whole scenario with a setting: one that does well after a crash may do badly there.
 
+use super::SEARCH_SEEDS;
 use super::grid::Setting;
-use crate::render::paired::{ERROR, Pairs};
+use crate::render::paired::{EARLY_ERROR, ERROR, Pairs};
 use crate::render::times::short_mean;
 use serde::Serialize;
 use squall_judges::report::{Report, RunVerdict};
@@ -60,6 +61,13 @@ impl Rehearsal {
             Some(last @ (RunVerdict::Vacuous | RunVerdict::Undecided)) => same != Some(last),
             Some(_) => true,
         }
+    }
+
+    /// Whether the runs so far show a drawback beyond doubt, so that no more are needed. It looks only once.
+    pub(crate) fn is_plainly_worse(&self, present: &Self) -> bool {
+        let figures = [(&present.changes, &self.changes), (&present.without, &self.without)];
+        self.runs() == SEARCH_SEEDS
+            && figures.iter().any(|(old, new)| Pairs::new(old, new).rose(0.0, EARLY_ERROR))
     }
 
     /// What is significantly worse than with the present setting, if anything.

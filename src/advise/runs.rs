@@ -11,6 +11,9 @@ use squall_core::statistics::{Interval, mean};
 use squall_core::time::Duration;
 use squall_judges::report::Report;
 
+/// A saving below this share of the downtime is not worth a change.
+const WORTH: f64 = 0.02;
+
 /// The means of some runs.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub struct Means {
@@ -57,6 +60,22 @@ impl Runs {
         self.failures.extend(trial.failure.clone());
     }
 
+    /// Adds the runs with the next seeds.
+    pub(super) fn extend(&mut self, more: Self) {
+        self.unserved.extend(more.unserved);
+        self.operations.extend(more.operations);
+        self.elections.extend(more.elections);
+        self.skipped.extend(more.skipped);
+        self.is_unsafe |= more.is_unsafe;
+        self.failures.extend(more.failures);
+    }
+
+    /// Whether these first runs gain enough to make more of them.
+    pub(super) fn may_help(&self, present: &Self) -> bool {
+        let unserved = Pairs::new(&present.unserved, &self.unserved);
+        unserved.may_fall(unserved.means()[0] * WORTH)
+    }
+
     /// The means of all runs.
     pub fn means(&self) -> Means {
         Means {
@@ -97,8 +116,7 @@ impl Runs {
         let failed = |runs: &Self| -> Vec<u64> {
             runs.operations.iter().map(|(done, begun)| begun.saturating_sub(*done)).collect()
         };
-        // A saving below 2 % is not worth a change.
-        let worth = mean(&present.unserved).unwrap_or(0.0) / 50.0;
+        let worth = mean(&present.unserved).unwrap_or(0.0) * WORTH;
         Pairs::new(&present.unserved, &self.unserved).fell(worth, error)
             && (present.is_unsafe || !self.is_unsafe)
             && !Pairs::new(&failed(present), &failed(self)).rose(0.0, ERROR / 2.0)

@@ -158,8 +158,8 @@ impl Page<'_> {
 
 /// Explains the columns and marks of the tables.
 const LEGEND: [&str; 2] = [
-    "no leader: mean time from the crash to a new leader. needless/h: leader changes in an hour without faults. seeds: number of trials; \
-     settings that were clearly beaten with the first seeds got no more.",
+    "no leader: mean time from the crash to a new leader. needless/h: leader changes in an hour without faults. seeds: number of crashes. \
+     A setting gets no more trials once it is beaten, so it may have had as few as two without faults.",
     "front: no other setting is better in one respect and as good in the other; off: one is. present: the scenario's own. advised: \
      significantly better, also in the whole scenario. ruled out: better after a crash, but worse in the whole scenario. rule: follows the \
      thesis. never: trials without a new leader.",

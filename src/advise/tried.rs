@@ -26,12 +26,20 @@ impl Tried {
 
     /// Adds a trial with a crash and one without faults.
     pub fn add(&mut self, crash: &Trial, quiet: &Trial) {
+        self.add_crash(crash);
+        self.add_quiet(quiet);
+    }
+
+    pub(crate) fn add_crash(&mut self, crash: &Trial) {
         let of = |place: usize| crash.values.get(place).copied().flatten();
         self.without.push(of(1).zip(of(2)).map(|(detect, elect)| detect + elect));
+    }
+
+    pub(crate) fn add_quiet(&mut self, quiet: &Trial) {
         self.needless.push(quiet.values.get(3).copied().flatten().unwrap_or(0));
     }
 
-    /// Number of trials of each kind.
+    /// Number of trials with a crash. A setting that is beaten may have fewer without faults.
     pub fn trials(&self) -> u64 {
         self.without.len() as u64
     }
@@ -79,6 +87,17 @@ impl Tried {
         // The two tests share the error.
         (needless <= 0.0 && self.times_against(other).fell(0.0, error / 2.0))
             || (time <= 0.0 && self.needless_against(other).fell(0.0, error / 2.0))
+    }
+
+    /// Whether another setting has lost by now: with the same crashes it is no faster, and it has more
+    /// needless changes already, in no more trials.
+    pub(super) fn stays_ahead_of(&self, other: &Self) -> bool {
+        let changes = |it: &Self| it.needless.iter().sum::<u64>();
+        self.trials() == other.trials()
+            && self.needless.len() >= other.needless.len()
+            && self.never() <= other.never()
+            && self.mean_time() <= other.mean_time()
+            && changes(self) < changes(other)
     }
 
     /// Whether there is no significant difference from another setting.

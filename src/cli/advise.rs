@@ -10,16 +10,17 @@ use super::options::{Form, Jobs, Printed};
 use super::stopwatch::{Stopwatch, timed};
 use super::{Failure, Output, Status};
 use crate::advise::{
-    Advice, FIRST, Recommendation, Rehearsal, RuledOut, SEARCH_SEEDS, Setting, Tried, USUAL_STALLS, better,
-    crash, grid, horizon, new_warning, other_options, other_timers, promising, quiet, thesis_rule,
+    Advice, FIRST, Recommendation, Rehearsal, RuledOut, Runs, SEARCH_SEEDS, Setting, Tried, USUAL_STALLS,
+    better, crash, grid, horizon, new_warning, other_options, other_timers, promising, quiet, stands_stalls,
+    thesis_rule,
 };
+use crate::files;
+use crate::paired_runs::{paired_run, paired_runs};
 use crate::render::json::versioned;
 use crate::render::text;
-use crate::{files, paired_runs};
 use serde::Serialize;
 use squall_core::plan::{Cell, Plan};
 use squall_fuzzer::runner::{self, Progress};
-use squall_fuzzer::study::Trial;
 use squall_judges::report::format::{count, counted};
 use squall_judges::report::{Host, with_other};
 use squall_language::scenario;
@@ -73,15 +74,15 @@ fn stalls(text: &str) -> Result<f64, &'static str> {
     text.parse().ok().filter(|it| (0.0..=86_400.0).contains(it)).ok_or("write a number from 0 to 86400")
 }
 
-/// Seeds of one setting in a piece of work.
-const AT_A_TIME: u64 = 8;
+/// Number of trials without faults that every setting gets. They take far longer than those with a crash.
+const FIRST_QUIET: u64 = 2;
 
 /// For the estimate: one in this many settings needs all seeds.
-const USUAL_PART: u64 = 4;
+const USUAL_PART: u64 = 16;
 
 /// For the estimate: runs of the whole scenario for each seed, with the present setting and the recommended
-/// one. Judging them takes as long again.
-const AS_IT_STANDS: u64 = 4;
+/// one.
+const AS_IT_STANDS: u64 = 2;
 
 const INTERRUPTED: Failure =
     Failure::Interrupted("not all settings were tried, so there is no recommendation");
@@ -113,22 +114,22 @@ pub(super) fn advise(arguments: &Arguments, output: &Output) -> Result<Status, F
         output.diagnose(&estimate(plan, &candidates, arguments)?);
     }
     let tried = candidates.iter().map(|it| Tried::new(it.setting, horizon)).collect();
-    let mut work = Work { plan, candidates: &candidates, arguments, tried };
+    let mut work = Work { plan, candidates: &candidates, arguments, tried, as_it_stands: None };
     work.carry_out(&scenario.name())?;
     let rehearsed = work.rehearse_all()?;
     let mut advice = Advice::new(plan, arguments.seeds.start, &work.tried, left_out);
     if let Some(Rehearsed { present, advised, ruled_out }) = rehearsed {
         advice = advice.rehearsed(&present, advised, ruled_out);
+    } else {
+        advice.settings.iter_mut().for_each(|it| it.is_advised = false);
     }
     if !arguments.calm {
-        let run = |variants: &[&Plan], first, seeds| {
-            paired_runs::paired_runs(
-                plan,
-                variants,
-                (first, seeds),
-                arguments.jobs.threads(),
-                !arguments.quiet,
-            )
+        let run = |variants: &[&Plan], first: u64, seeds| {
+            let is_made = variants == [plan] && (first..first.wrapping_add(seeds)) == arguments.seeds;
+            if let Some(runs) = work.as_it_stands.clone().filter(|_| is_made) {
+                return Some(vec![runs]);
+            }
+            paired_runs(plan, variants, (first, seeds), arguments.jobs.threads(), !arguments.quiet)
         };
         let calm = advice.advised().map(|it| it.setting);
         advice.stalls_per_day = arguments.stalls.unwrap_or(USUAL_STALLS);
@@ -178,24 +179,25 @@ fn refuse(scenario: &Scenario, arguments: &Arguments) -> Result<(), Failure> {
 fn estimate(plan: &Plan, candidates: &[Candidate], arguments: &Arguments) -> Result<String, Failure> {
     let Range { start, end } = arguments.seeds;
     let (settings, seeds) = (candidates.len() as u64, end - start);
-    let later = settings.div_ceil(USUAL_PART).saturating_mul(seeds - FIRST);
-    let pairs = (settings * FIRST).saturating_add(later);
-    let searched = (other_options(plan).len() + other_timers(plan, None).len() + 2) as u64 * SEARCH_SEEDS;
-    let whole = if arguments.calm { 0 } else { seeds.saturating_mul(2).saturating_add(searched) };
+    let later = settings.div_ceil(USUAL_PART).saturating_mul(seeds);
+    let (crashes, quiets) =
+        (later.saturating_add(settings * FIRST), later.saturating_add(settings * FIRST_QUIET));
+    let searched = (other_options(plan).len() + other_timers(plan, None).len() + 2) as u64 * SEARCH_SEEDS / 2;
+    let whole = seeds.saturating_mul(AS_IT_STANDS).saturating_add(if arguments.calm { 0 } else { searched });
     let mut seconds = 0.0;
     if let Some(it) = candidates.iter().find(|it| it.setting == Setting::of(plan)).or(candidates.first()) {
-        let (pair, pair_ns) = timed(|| it.pair(start));
-        pair?;
+        let (crash, crash_ns) = timed(|| trial(&it.crash, start));
+        crash?;
         let (quiet, quiet_ns) = timed(|| trial(&it.quiet, start));
         quiet?;
-        seconds += pair_ns as f64 / 1e9 * pairs as f64;
+        seconds += crash_ns as f64 / 1e9 * crashes as f64;
         let longer = plan.duration.nanos() as f64 / it.quiet.plan.duration.nanos().max(1) as f64;
-        seconds += quiet_ns as f64 / 1e9 * longer * (AS_IT_STANDS as f64 * seeds as f64 + whole as f64);
+        seconds += quiet_ns as f64 / 1e9 * (quiets as f64 + longer * whole as f64);
     }
     let fewer = if seeds > FIRST { "; fewer --seeds take less" } else { "" };
     Ok(format!(
         "about {} runs, {} of processor time{fewer}",
-        count(pairs.saturating_add(seeds).saturating_mul(2).saturating_add(whole)),
+        count(crashes.saturating_add(quiets).saturating_add(whole)),
         counted(seconds.ceil() as u64, "second")
     ))
 }
@@ -239,14 +241,16 @@ struct Work<'a> {
     candidates: &'a [Candidate],
     arguments: &'a Arguments,
     tried: Vec<Tried>,
+    /// The runs of the whole scenario with the present setting and all seeds, once they are made.
+    as_it_stands: Option<Runs>,
 }
 
 impl Work<'_> {
-    /// Tries every setting with the first seeds, and the promising ones with all.
+    /// Tries every setting with the first seeds, and the promising ones with more.
     fn carry_out(&mut self, file: &str) -> Result<(), Failure> {
-        let start = self.arguments.seeds.start;
+        let Range { start, end } = self.arguments.seeds;
         let all: Vec<usize> = (0..self.candidates.len()).collect();
-        self.try_out(&all, start..start + FIRST)?;
+        self.try_out(&all, (FIRST, if end - start > FIRST { FIRST_QUIET } else { FIRST }))?;
         if self.tried.iter().all(|it| it.never() == it.trials()) {
             return Err(Failure::bad_input(format!(
                 "{file}: no leader was elected after a crash with any of {} settings\n\
@@ -257,30 +261,40 @@ impl Work<'_> {
         self.try_promising(&[])
     }
 
-    /// Tries the settings with all seeds that are promising once these are ruled out.
+    /// Gives more trials to the settings that are promising once these are ruled out: all with a crash at
+    /// once, then twice as many without faults at a time.
     fn try_promising(&mut self, ruled_out: &[RuledOut]) -> Result<(), Failure> {
         let Range { start, end } = self.arguments.seeds;
         let (rule, present) = (thesis_rule(self.plan), Setting::of(self.plan));
         let follows = |it: Setting| it.follows(rule);
         let may_be = |it: &Tried| !ruled_out.iter().any(|out| out.setting == it.setting);
         let left: Vec<usize> = (0..self.tried.len()).filter(|place| may_be(&self.tried[*place])).collect();
+        let mut seeds = FIRST;
         loop {
             let tried: Vec<Tried> = left.iter().map(|place| self.tried[*place].clone()).collect();
-            let next = promising(&tried, end - start, present, follows);
+            let next = promising(&tried, seeds, present, follows);
             let next: Vec<usize> = next.into_iter().map(|place| left[place]).collect();
-            if next.is_empty() {
+            if next.iter().any(|place| self.tried[*place].trials() < end - start) {
+                self.try_out(&next, (end - start, 0))?;
+            } else if !next.is_empty() {
+                self.try_out(&next, (end - start, seeds))?;
+            } else if seeds < end - start {
+                seeds = seeds.saturating_mul(2).min(end - start);
+            } else {
                 return Ok(());
             }
-            self.try_out(&next, start + FIRST..end)?;
         }
     }
 
     /// Runs the whole scenario with the best setting, then with the next best, until one holds there. None if
-    /// no setting is better than the present one.
+    /// no setting is better than the present one, or the best can't stand the stalls of real machines.
     fn rehearse_all(&mut self) -> Result<Option<Rehearsed>, Failure> {
         let mut ruled_out: Vec<RuledOut> = Vec::new();
         let mut first: Option<Rehearsal> = None;
-        while let Some(setting) = better(self.plan, &self.tried, &ruled_out) {
+        let stalls = if self.arguments.calm { 0.0 } else { self.arguments.stalls.unwrap_or(USUAL_STALLS) };
+        let plan = self.plan;
+        let stands = |setting: &Setting| stands_stalls(plan, *setting, stalls);
+        while let Some(setting) = better(self.plan, &self.tried, &ruled_out).filter(stands) {
             let present = match first.take() {
                 Some(present) => present,
                 None => self.rehearse(Setting::of(self.plan), None)?.0,
@@ -299,7 +313,7 @@ impl Work<'_> {
     /// Runs the whole scenario with a setting: with all seeds, or until it does worse than `present`, and
     /// why.
     fn rehearse(
-        &self,
+        &mut self,
         setting: Setting,
         present: Option<&Rehearsal>,
     ) -> Result<(Rehearsal, Option<String>), Failure> {
@@ -310,48 +324,64 @@ impl Work<'_> {
         }
         let Range { start, end } = self.arguments.seeds;
         let progress = (!self.arguments.quiet).then(|| Progress::of_runs(end - start));
-        let run = |number: u64| runner::report(&Plan { seed: start + number, ..plan.clone() });
-        let mut why = None;
-        runner::in_order(self.arguments.jobs.threads(), end - start, run, |_, report| {
+        let run = |number: u64| paired_run(self.plan, &Plan { seed: start + number, ..plan.clone() });
+        let (mut why, mut runs) = (None, Runs::default());
+        runner::in_order(self.arguments.jobs.threads(), end - start, run, |_, (trial, report)| {
+            runs.push(&trial);
             rehearsal.add(&report);
             progress.iter().for_each(Progress::step);
             if present.is_some_and(|present| rehearsal.has_failed(present)) {
                 let reason = report.reason().map_or(String::new(), |reason| format!(", {reason}"));
                 why = Some(format!("seed {}: {}{reason}", report.seed, report.verdict));
+            } else if let Some(present) = present.filter(|present| rehearsal.is_plainly_worse(present)) {
+                why = rehearsal.drawback(present);
             }
             files::go_on_unless(why.is_some())
         });
         if why.is_none() && rehearsal.runs() < end - start {
             return Err(INTERRUPTED);
         }
+        if present.is_none() {
+            self.as_it_stands = Some(runs);
+        }
         let why = why.or_else(|| rehearsal.drawback(present?));
         Ok((rehearsal, why))
     }
 
-    /// Makes the trials of some settings with these seeds.
-    fn try_out(&mut self, places: &[usize], seeds: Range<u64>) -> Result<(), Failure> {
-        let pieces = (seeds.end - seeds.start).div_ceil(AT_A_TIME);
-        let trials = 2 * places.len() as u64 * (seeds.end - seeds.start);
-        let progress = (!self.arguments.quiet).then(|| Progress::of_trials(trials));
+    /// Makes the trials that some settings lack, to have so many with a crash and so many without faults.
+    fn try_out(&mut self, places: &[usize], (crashes, quiet): (u64, u64)) -> Result<(), Failure> {
+        let start = self.arguments.seeds.start;
+        let lacking = |place: &usize| {
+            let (place, tried) = (*place, &self.tried[*place]);
+            let seeds = |done: usize, wanted: u64| start + done as u64..start + wanted;
+            [
+                (place, true, seeds(tried.without.len(), crashes)),
+                (place, false, seeds(tried.needless.len(), quiet)),
+            ]
+        };
+        let lacking: Vec<(usize, bool, Range<u64>)> = places.iter().flat_map(lacking).collect();
+        let count = |(.., seeds): &(usize, bool, Range<u64>)| seeds.end.saturating_sub(seeds.start);
+        // The numbers of the trials, counted through all of these, at which each ends.
+        let ends: Vec<u64> =
+            (1..=lacking.len()).map(|some| lacking[..some].iter().map(count).sum()).collect();
+        let mut left = ends.last().copied().unwrap_or(0);
+        let progress = (!self.arguments.quiet).then(|| Progress::of_trials(left));
         let (candidates, tried) = (self.candidates, &mut self.tried);
-        let place = |piece: u64| places[(piece / pieces) as usize];
-        let work = |piece: u64| {
-            let first = seeds.start + piece % pieces * AT_A_TIME;
-            let some = first..first.saturating_add(AT_A_TIME).min(seeds.end);
-            some.map(|seed| candidates[place(piece)].pair(seed)).collect::<Vec<_>>()
+        let work = |number: u64| {
+            let at = ends.partition_point(|end| *end <= number);
+            let (place, is_crash, seeds) = &lacking[at];
+            let cell = if *is_crash { &candidates[*place].crash } else { &candidates[*place].quiet };
+            (*place, *is_crash, trial(cell, seeds.end - (ends[at] - number)))
         };
         let mut failure = None;
-        let mut left = trials;
-        let threads = self.arguments.jobs.threads();
-        runner::in_order(threads, pieces * places.len() as u64, work, |piece, pairs| {
-            for pair in pairs {
-                match pair {
-                    Ok((crash, quiet)) => tried[place(piece)].add(&crash, &quiet),
-                    Err(error) => failure = Some(error),
-                }
-                left -= 2;
-                progress.iter().for_each(|progress| progress.steps(2));
+        runner::in_order(self.arguments.jobs.threads(), left, work, |_, (place, is_crash, trial)| {
+            match trial {
+                Ok(trial) if is_crash => tried[place].add_crash(&trial),
+                Ok(trial) => tried[place].add_quiet(&trial),
+                Err(error) => failure = Some(error),
             }
+            left -= 1;
+            progress.iter().for_each(Progress::step);
             files::go_on_unless(failure.is_some())
         });
         match failure {
@@ -359,13 +389,6 @@ impl Work<'_> {
             None if left > 0 => Err(INTERRUPTED),
             None => Ok(()),
         }
-    }
-}
-
-impl Candidate {
-    /// Both trials with a seed.
-    fn pair(&self, seed: u64) -> anyhow::Result<(Trial, Trial)> {
-        Ok((trial(&self.crash, seed)?, trial(&self.quiet, seed)?))
     }
 }
 

@@ -9,6 +9,9 @@ use squall_core::statistics::{Interval, is_above, mean};
 /// The probability that chance alone makes a comparison show a change. Tests that are made together share it.
 pub(crate) const ERROR: f64 = 0.05;
 
+/// The same for a look at the first runs, to see whether the others are needed.
+pub(crate) const EARLY_ERROR: f64 = 0.001;
+
 /// The old and the new value of a number, for each seed that has both.
 pub(crate) struct Pairs {
     pub(crate) old: Vec<u64>,
@@ -52,6 +55,15 @@ impl Pairs {
     /// Whether the number rose by more than `by`. `error` is the probability that it only seems so.
     pub(crate) fn rose(&self, by: f64, error: f64) -> bool {
         is_above(&differences(&self.old, &self.new), by, error)
+    }
+
+    /// Whether more pairs may still show that the number fell by more than `by`. The mean has to have fallen
+    /// that far, and two thirds of its interval once there is one. So that one unlucky run does not decide,
+    /// it is also enough if most pairs have.
+    pub(crate) fn may_fall(&self, by: f64) -> bool {
+        let fall = self.interval().map_or(-self.difference(), |it| -it.high + (it.high - it.low) / 3.0);
+        let fallen = differences(&self.new, &self.old).into_iter().filter(|it| *it as f64 > by).count();
+        fall > by || fallen * 10 >= self.count() * 7
     }
 
     /// Whether the number fell by more than `by`, likewise.

@@ -294,6 +294,14 @@ fn shorter_timeouts_have_to_stand_the_stalls_of_real_machines() {
     );
 }
 
+/// Clients wait for their own timeout either way. With longer timers, little of that is left after the
+/// election.
+#[test]
+fn longer_timeouts_are_no_cure_for_clients_that_wait_for_a_dead_leader() {
+    let output = squall(["advise", "leader-crash", "--seeds", "0..20", "--quiet"]);
+    assert!(stdout(&output).contains("Keep the present settings"), "{}", stdout(&output));
+}
+
 /// With timeouts of 750ms a report would not list a stall of 500ms. Clients would wait all the same.
 #[test]
 fn longer_timeouts_are_no_cure_for_stalled_disks() {

@@ -53,9 +53,14 @@ pub(super) fn tried(
         return None;
     }
     let (seeds, hurries) = (seeds.unwrap_or(affordable), seeds.is_none());
-    let usual = usually_blamed(plan, seeds, jobs.threads());
+    // Other seeds may blame other faults. That is worth some runs only if it can change what is tried.
+    let sources: Vec<_> = report.faults.iter().map(|fault| fault.source).collect();
+    let at_most = remedies(plan, report, &sources);
+    let matters = at_most.len() as u64 + 1 != runs || at_most.iter().any(Remedy::is_aimed);
+    let usual = if matters { usually_blamed(plan, seeds, jobs.threads()) } else { Vec::new() };
     let all = remedies(plan, report, &usual);
     let (present, trials) = tried_remedies(plan, (goal, &all, &usual), (seeds, hurries), jobs.threads())?;
+    let seeds = present.0.len() as u64;
     let ranking = Ranking::new(goal, present, all.into_iter().zip(trials).collect());
     Some(Help { seeds, first: plan.seed, ranking })
 }

@@ -8,6 +8,7 @@ pub(crate) mod blocked_traffic;
 pub(crate) mod breakers;
 pub(crate) mod client_groups;
 pub(crate) mod clocks;
+pub(crate) mod counted_service;
 pub(crate) mod counters;
 pub(crate) mod downtime;
 pub(crate) mod elections;

@@ -2,13 +2,14 @@
 
 use crate::expect::expectations::{Expectations, Expected, Judgement, Measured, Shortfall};
 use crate::expect::waivers;
+use crate::measure::counted_service::CountedService;
 use crate::measure::metrics::Metrics;
 use squall_core::check::{Check, Checkers};
 use squall_core::ids::RecordId;
 use squall_core::plan::{Action, Expectation, Plan};
 use squall_core::replica::{Hidden, Software};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Hindrance, Note, Observer, Record};
+use squall_core::trace::{Body, Hindrance, Note, Observer, Record};
 
 /// The checkers, metrics and expectations of a run.
 #[derive(Clone, Debug)]
@@ -20,6 +21,9 @@ pub struct Judges {
     /// Whether the plan expects or may waive a violation. If so, the rest of the run counts too.
     excuses_violations: bool,
     stops_at_violation: bool,
+    /// Only for runs that are compared with each other.
+    #[doc(hidden)]
+    pub counted_service: Option<Box<CountedService>>,
 }
 
 impl Judges {
@@ -52,6 +56,7 @@ impl Judges {
             expectations: Expectations::new(plan).map(Box::new),
             excuses_violations: expects_violation || waivers::may_waive(plan),
             stops_at_violation: false,
+            counted_service: None,
         }
     }
 
@@ -145,12 +150,18 @@ impl Observer for Judges {
             expectations.led(self.metrics.is_led());
             expectations.observe(record);
         }
+        if let Body::Invoked { .. } | Body::Returned { .. } = record.body
+            && let Some(service) = &mut self.counted_service
+        {
+            service.take(&record.apart());
+        }
     }
 
     fn hindered(&mut self, hindrance: &Hindrance) {
         self.metrics.hindered(hindrance);
     }
 
+    #[inline]
     fn noted(&mut self, note: &Note<'_>) {
         self.checkers.noted(note);
     }

@@ -24,6 +24,8 @@ pub use crate::expect::expectations::{Excuse, Expected, Judgement};
 pub use crate::expect::waivers::{Waived, Waiver};
 pub use crate::measure::breakers::OneBreaker;
 pub use crate::measure::client_groups::GroupService;
+#[doc(hidden)]
+pub use crate::measure::counted_service::CountedService;
 pub use crate::measure::counters::{Breakers, Counters, Denials, FrameFaults, Losses, Rejections};
 pub use crate::measure::downtime::Window;
 pub use crate::measure::elections::{Announced, Election};
