@@ -16,7 +16,8 @@ function collectFlights(run, whose) {
   const copies = new Map();
   const begin = (/** @type {number} */ at, /** @type {number} */ sent) => {
     const origin = sent - 1;
-    const [from, to] = [run.node[origin], run.a[origin]];
+    const from = run.node[origin];
+    const to = run.a[origin];
     if (from === 0 || from === CLIENTS || to === CLIENTS || (Math.max(from, to) > CLIENTS) !== (whose === 'clients')) return;
     const kind = run.b[origin] >> 1;
     const isHeartbeat = run.messages[kind].family === 'entries' && run.d[origin] <= run.messages[kind].least;
@@ -33,9 +34,11 @@ function collectFlights(run, whose) {
     const sent = run.cause[at];
     const flight = open[sent] > 0 ? all[open[sent] - 1] : undefined;
     if (!flight) return;
-    const copy = copies.get(sent)?.shift();
+    const copy = copies.size > 0 ? copies.get(sent)?.shift() : undefined;
     open[sent] = copy ? all.indexOf(copy, open[sent]) + 1 : 0;
-    [flight.end, flight.done, flight.isLost] = [run.time[at], at + 1, isLost];
+    flight.end = run.time[at];
+    flight.done = at + 1;
+    flight.isLost = isLost;
     if (!isLost) flight.to = run.node[at];
   };
   for (let at = 0; at < run.count; at++) {
@@ -46,8 +49,10 @@ function collectFlights(run, whose) {
     else if (kind === K.lost) end(at, true);
     else if (kind === K.altered && open[run.cause[at]] > 0) all[open[run.cause[at]] - 1].isAltered = true;
   }
-  const times = all.filter((flight) => flight.done && !flight.isLost && flight.end > flight.start);
-  const sorted = Float64Array.from(times, (flight) => flight.end - flight.start).sort();
+  const arrived = all.filter((flight) => flight.done && !flight.isLost && flight.end > flight.start);
+  // A thousand or two tell the median well enough.
+  const step = Math.max(1, Math.floor(arrived.length / 1000));
+  const sorted = Float64Array.from(arrived.filter((_, place) => place % step === 0), (flight) => flight.end - flight.start).sort();
   const usual = sorted[sorted.length >> 1] ?? 1e6;
   // What is lost at once flies on for a while, so that one sees it.
   for (const flight of all) if (flight.isLost && flight.end === flight.start) flight.end = Math.min(flight.start + usual * 0.6, run.head.end);

@@ -73,7 +73,8 @@ class Player {
     const side = make('div', 'side', ...(hand ? [hand.lessonBox] : []), this.details.element, ...(hand ? [hand.element] : []), story);
     this.element = make('div', 'player', make('div', 'main', this.header(), this.controls(), cluster, time, this.messages(chart)), side);
     this.listen(chart);
-    new ResizeObserver(() => this.diagram.show(this.time)).observe(chart);
+    const isResized = () => chart.clientWidth !== this.diagram.width || chart.clientHeight !== this.diagram.bottom;
+    new ResizeObserver(() => isResized() && this.diagram.show(this.time)).observe(chart);
     new ResizeObserver(() => this.track.clientWidth !== this.timeline.width && this.redraw()).observe(this.track);
   }
 

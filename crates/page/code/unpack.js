@@ -13,6 +13,11 @@ class Numbers {
   }
 
   next() {
+    // Most numbers take one byte. This short way needs no floating point, and is inlined.
+    return this.bytes[this.at] < 128 ? this.bytes[this.at++] : this.long();
+  }
+
+  long() {
     let number = 0;
     let factor = 1;
     for (;;) {
@@ -25,7 +30,12 @@ class Numbers {
 
   /** A number that may be below zero. */
   difference() {
-    const number = this.next();
+    const byte = this.bytes[this.at];
+    if (byte < 128) {
+      this.at++;
+      return (byte >> 1) ^ -(byte & 1);
+    }
+    const number = this.long();
     return number % 2 === 0 ? number / 2 : -(number + 1) / 2;
   }
 }
@@ -64,6 +74,9 @@ function messageKind(name) {
  * @param {string} text
  */
 function bytesOf(text) {
+  const { fromBase64 } = /** @type {{fromBase64?: (text: string) => Uint8Array<ArrayBuffer>}} */ (/** @type {unknown} */ (Uint8Array));
+  // Browsers have it since 2025.
+  if (fromBase64) return fromBase64(text);
   const letters = atob(text);
   const bytes = new Uint8Array(letters.length);
   for (let at = 0; at < letters.length; at++) bytes[at] = letters.charCodeAt(at);
@@ -108,8 +121,7 @@ async function streams(text) {
 async function unpack(text) {
   const [head, ...parts] = await streams(text);
   const at = (/** @type {number} */ place) => new Numbers(parts[place] ?? new Uint8Array());
-  const [kinds, nodes, times, causes] = [at(0), at(1), at(2), at(3)];
-  const count = kinds.bytes.length;
+  const count = at(0).bytes.length;
   /** @type {Head} */
   const told = JSON.parse(new TextDecoder().decode(head));
   /** @type {Run} */
@@ -129,11 +141,32 @@ async function unpack(text) {
     upon: new Map(),
     messages: told.message_kinds.map(messageKind),
   };
-  const columns = [run.a, run.b, run.c, run.d];
-  const numbers = told.record_kinds.flatMap((_, kind) => columns.map((_, place) => at(FIRST_NUMBER + kind * NUMBERS + place)));
-  const fields = run.fields.map((_, place) => at(FIRST_FIELD + place));
-  /** @type {Map<number, Float64Array>} */
+  readRecords(run, at);
+  const [later, earlier] = [at(4), at(5)];
+  let link = 0;
+  while (!later.isOver) {
+    link += later.next();
+    const number = link - earlier.next();
+    run.upon.set(link, number);
+  }
+  weigh(run);
+  return run;
+}
+
+/**
+ * Fills the columns of a run.
+ * @param {Run} run
+ * @param {(place: number) => Numbers} at opens a stream
+ */
+function readRecords(run, at) {
+  const [kinds, nodes, times, causes] = [at(0), at(1), at(2), at(3)];
+  const { a, b, c, d, count } = run;
+  const { sent } = run.K;
+  const streams = Array.from({ length: FIRST_NUMBER + run.head.record_kinds.length * NUMBERS }, (_, place) => at(place));
+  /** The last number of each node in each stream. @type {Map<number, Float64Array>} */
   const last = new Map();
+  /** @type {Float64Array} */
+  let before = new Float64Array(0);
   let time = 0;
   for (let record = 0; record < count; record++) {
     const kind = kinds.next();
@@ -144,27 +177,19 @@ async function unpack(text) {
     run.node[record] = node;
     run.time[record] = time;
     run.cause[record] = back === 0 ? 0 : record + 1 - back;
-    let before = last.get(node);
-    if (!before) last.set(node, (before = new Float64Array(numbers.length + FIELDS)));
-    for (let place = 0; place < NUMBERS; place++) {
-      const stream = kind * NUMBERS + place;
-      const number = before[stream] + numbers[stream].difference();
-      before[stream] = number;
-      columns[place][record] = number;
+    if (record === 0 || node !== run.node[record - 1]) {
+      if (!last.has(node)) last.set(node, new Float64Array(streams.length));
+      before = /** @type {Float64Array} */ (last.get(node));
     }
-    for (let place = 0; kind === run.K.sent && place < FIELDS; place++) {
-      run.fields[place][record] = before[numbers.length + place] += fields[place].difference();
+    const first = FIRST_NUMBER + kind * NUMBERS;
+    a[record] = before[first] += streams[first].difference();
+    b[record] = before[first + 1] += streams[first + 1].difference();
+    c[record] = before[first + 2] += streams[first + 2].difference();
+    d[record] = before[first + 3] += streams[first + 3].difference();
+    for (let place = 0; kind === sent && place < FIELDS; place++) {
+      run.fields[place][record] = before[FIRST_FIELD + place] += streams[FIRST_FIELD + place].difference();
     }
   }
-  const [later, earlier] = [at(4), at(5)];
-  let link = 0;
-  while (!later.isOver) {
-    link += later.next();
-    const number = link - earlier.next();
-    run.upon.set(link, number);
-  }
-  weigh(run);
-  return run;
 }
 
 /**

@@ -6,27 +6,30 @@ use miniz_oxide::deflate::compress_to_vec_zlib;
 /// How hard to pack, as a level of deflate.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Effort {
-    /// For a page that waits for it.
+    /// For a page that waits for it. With less, the way to the browser takes what is saved here.
     Quick = 1,
     /// For a file. Beyond this, time grows and size hardly shrinks.
-    Thorough = 8,
+    Thorough = 4,
 }
 
-/// Streams of bytes, made as they are needed.
-#[derive(Clone, Debug, Default)]
+/// Streams of bytes.
+#[derive(Clone, Debug)]
 pub(super) struct Streams(Vec<Vec<u8>>);
 
 impl Streams {
+    pub(super) fn new(count: usize) -> Self {
+        Self(vec![Vec::new(); count])
+    }
+
     /// Appends a number to a stream.
+    #[inline]
     pub(super) fn push(&mut self, stream: usize, number: u64) {
-        if self.0.len() <= stream {
-            self.0.resize(stream + 1, Vec::new());
-        }
         push_number(&mut self.0[stream], number);
     }
 
     /// Appends by how much a number differs from another one: small differences take few bits, whatever their
     /// sign.
+    #[inline]
     pub(super) fn push_difference(&mut self, stream: usize, number: u64, other: u64) {
         let difference = number.wrapping_sub(other).cast_signed();
         self.push(stream, (difference << 1 ^ difference >> 63).cast_unsigned());
@@ -45,6 +48,7 @@ impl Streams {
 }
 
 /// Appends a number: seven bits a byte, the lowest first.
+#[inline]
 fn push_number(bytes: &mut Vec<u8>, mut number: u64) {
     while number >= 0x80 {
         bytes.push(number as u8 | 0x80);
@@ -59,7 +63,7 @@ mod tests {
 
     #[test]
     fn small_differences_take_a_byte() {
-        let mut streams = Streams::default();
+        let mut streams = Streams::new(1);
         streams.push_difference(0, 7, 8);
         streams.push_difference(0, u64::MAX, 62);
         streams.push(0, 300);

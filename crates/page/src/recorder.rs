@@ -4,6 +4,7 @@
 //! out, so that a thousand records which say the same are one text.
 
 use super::packed::{Effort, Streams};
+use squall_core::collections::IdMap;
 use squall_core::ids::{Address, NodeId, RecordId};
 use squall_core::replica::{Change, Content, ReadRight, Role, Software, TransferStep};
 use squall_core::trace::{Body, Loss, MembersPart, Observer, Operation, Outcome, Record, Trail, digest};
@@ -91,15 +92,16 @@ const LATER: usize = 4;
 const EARLIER: usize = 5;
 const FIRST_FIELD: usize = 6;
 const FIRST_NUMBER: usize = FIRST_FIELD + FIELDS;
+const STREAMS: usize = FIRST_NUMBER + KINDS.len() * NUMBERS;
 
 /// Packs each record as it is made.
 #[derive(Debug)]
 pub struct Recorder {
     streams: Streams,
     /// The last numbers of each node by the stream that they went into: the next ones are close to them.
-    last: BTreeMap<u32, Vec<u64>>,
+    last: IdMap<u32, Vec<u64>>,
     /// The fields of messages, by their kind and the hash of their payload.
-    fields: BTreeMap<(u8, u64), Content>,
+    fields: IdMap<(u8, u64), Content>,
     time: u64,
     texts: BTreeMap<String, u64>,
     /// What messages say, by the hash of their payload, if their software describes them.
@@ -122,9 +124,9 @@ impl Recorder {
     /// A recorder for at most `most` records.
     pub(super) fn new(most: u64) -> Self {
         Self {
-            fields: BTreeMap::new(),
-            streams: Streams::default(),
-            last: BTreeMap::new(),
+            fields: IdMap::default(),
+            streams: Streams::new(STREAMS),
+            last: IdMap::default(),
             time: 0,
             texts: BTreeMap::new(),
             descriptions: BTreeMap::new(),
@@ -291,7 +293,9 @@ impl Observer for Recorder {
             return;
         }
         let hash = digest::content(payload);
-        self.descriptions.extend(software.describe(kind, payload).map(|text| (hash, text)));
+        if let Some(text) = software.describe(kind, payload) {
+            self.descriptions.insert(hash, text);
+        }
         self.fields.extend(software.content(kind, payload).map(|content| ((kind, hash), content)));
     }
 
@@ -316,7 +320,7 @@ impl Observer for Recorder {
         self.streams.push(TIME, time - self.time);
         self.streams.push(CAUSE, record.cause.map_or(0, |cause| record.id.0.get() - cause.0.get()));
         self.time = time;
-        let last = self.last.entry(node).or_insert_with(|| vec![0; FIRST_NUMBER + KINDS.len() * NUMBERS]);
+        let last = self.last.entry(node).or_insert_with(|| vec![0; STREAMS]);
         let mut push = |first: usize, numbers: &[u64]| {
             for (stream, number) in (first..).zip(numbers) {
                 self.streams.push_difference(stream, *number, std::mem::replace(&mut last[stream], *number));
