@@ -2,6 +2,7 @@ package main
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -101,4 +102,34 @@ func TestANonvoterConfirmsALeader(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestAnOlderSnapshotTakesTheStateMachineBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		_, transport := raft.NewInmemTransport("2")
+		follower := start(t, transport, raft.NewInmemStore(), time.Hour)
+		_, leader := raft.NewInmemTransport("1")
+		leader.Connect("2", transport)
+		header := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte("1"), Addr: []byte("1")}
+		entries := &raft.AppendEntriesRequest{RPCHeader: header, Term: 2, PrevLogEntry: 1, PrevLogTerm: 1, LeaderCommitIndex: 5}
+		for index := range uint64(4) {
+			entries.Entries = append(entries.Entries, &raft.Log{Index: 2 + index, Term: 2})
+		}
+		if err := leader.AppendEntries("2", "2", entries, &raft.AppendEntriesResponse{}); err != nil {
+			t.Fatal(err)
+		}
+		synctest.Wait()
+		before := follower.AppliedIndex()
+		// The one byte of this snapshot is an empty list for MockFSM.
+		snapshot := &raft.InstallSnapshotRequest{
+			RPCHeader: header, SnapshotVersion: raft.SnapshotVersionMax, Term: 2, LastLogIndex: 3, LastLogTerm: 2, Size: 1,
+			Configuration: raft.EncodeConfiguration(raft.Configuration{Servers: servers}), ConfigurationIndex: 1,
+		}
+		if err := leader.InstallSnapshot("2", "2", snapshot, &raft.InstallSnapshotResponse{}, strings.NewReader("\x90")); err != nil {
+			t.Fatal(err)
+		}
+		if before != 5 || follower.AppliedIndex() != 3 {
+			t.Fatalf("it had applied entry %d, and then entry %d", before, follower.AppliedIndex())
+		}
+	})
 }
