@@ -3,8 +3,8 @@
 //! - **Calls use a counted stack**, and trap when it is full. So a recursion ends at the same depth on every
 //!   machine. A global holds the room for the next callee. A function keeps that room less its own frame in a
 //!   local, and sets the global before each call.
-//! - **No work is free of fuel.** A wide frame costs some, and a long function checks the fuel after each
-//!   call.
+//! - **No work is free of fuel.** A wide frame costs some, a bulk instruction pays for its length in a loop,
+//!   and a long function checks the fuel after each call.
 //! - **Forward jumps become direct.** Go wraps each function in a loop around a table of its blocks, and
 //!   jumps by way of that table. A loop without a remaining branch to it becomes a block, which needs no
 //!   check of the fuel.
@@ -70,6 +70,8 @@ struct Survey {
     /// The number of its parameters and locals.
     locals: u32,
     calls: bool,
+    /// The offsets of the bulk instructions whose length has 64 bits.
+    wide_lengths: BTreeSet<usize>,
 }
 
 impl Rewriter {
@@ -99,7 +101,7 @@ impl Rewriter {
     /// The new body of a function.
     ///
     /// # Errors
-    /// If it is not valid. So it can't name the global and the local that are added.
+    /// If it is not valid. So it can't name the global and the locals that are added.
     pub(super) fn rewrite(
         &mut self,
         module: &[u8],
@@ -116,10 +118,13 @@ impl Rewriter {
             return Ok(out);
         }
         let (locals, reader) = (body.get_locals_reader()?, body.get_operators_reader()?);
-        (locals.get_count() + 1).encode(&mut out);
+        (locals.get_count() + 2).encode(&mut out);
         out.extend_from_slice(&module[locals.original_position()..reader.original_position()]);
-        out.push(1);
-        wasm_encoder::ValType::I32.encode(&mut out);
+        // The room on the stack, and the part of a length that is not paid for.
+        for local in [wasm_encoder::ValType::I32, wasm_encoder::ValType::I64] {
+            out.push(1);
+            local.encode(&mut out);
+        }
         self.enter(&survey, &mut InstructionSink::new(&mut out));
         self.copy_instructions(module, (reader, body.range().end), &survey, &mut out)?;
         Ok(out)
@@ -134,8 +139,14 @@ impl Rewriter {
         validator.read_locals(&mut body.get_binary_reader())?;
         let mut reader = body.get_operators_reader()?;
         let (mut operands, mut blocks, mut calls) = (0, 0, false);
+        let mut wide_lengths = BTreeSet::new();
         while !reader.eof() {
             let (operator, at) = reader.read_with_offset()?;
+            if fuel::items_for_a_nop(&operator).is_some()
+                && validator.get_operand_type(0) == Some(Some(ValType::I64))
+            {
+                wide_lengths.insert(at);
+            }
             validator.op(at, &operator)?;
             operands = operands.max(validator.operand_stack_height());
             match operator {
@@ -164,11 +175,11 @@ impl Rewriter {
             _ => 8,
         };
         let frame = FRAME + (0..locals).map(size).sum::<u64>() + 16 * u64::from(operands);
-        Ok(Survey { frame: frame.min(MOST_STACK + 1) as i32, locals, calls })
+        Ok(Survey { frame: frame.min(MOST_STACK + 1) as i32, locals, calls, wide_lengths })
     }
 
     /// The instructions that a function begins with.
-    fn enter(&self, &Survey { frame, locals, calls }: &Survey, sink: &mut InstructionSink<'_>) {
+    fn enter(&self, &Survey { frame, locals, calls, .. }: &Survey, sink: &mut InstructionSink<'_>) {
         if calls || frame as u64 > SMALL_FRAME {
             sink.global_get(self.stack).i32_const(frame).i32_sub().local_tee(locals).i32_const(0).i32_lt_s();
             sink.if_(Type::Empty).i32_const(STACK_IS_FULL).global_set(self.stack).unreachable().end();
@@ -208,6 +219,11 @@ impl Rewriter {
                 copy(at, at, out);
                 let mut sink = InstructionSink::new(out);
                 sink.local_get(survey.locals).i32_const(survey.frame).i32_add().global_set(self.stack);
+            } else if let Some(items) = fuel::items_for_a_nop(&operator)
+                && !matches!(jumps.last[1], Operator::I32Const { value } if (0..items).contains(&value))
+            {
+                copy(at, at, out);
+                pay_for_length(items, survey, at, &mut InstructionSink::new(out));
             } else if matches!(operator, Operator::Nop) {
                 copy(at, end, out);
             } else if matches!(operator, Operator::Loop { .. }) {
@@ -225,6 +241,19 @@ impl Rewriter {
         }
         Ok(())
     }
+}
+
+/// Runs a `nop` for every so many `items` of the length that the instruction at this offset is about to take.
+fn pay_for_length(items: i32, survey: &Survey, at: usize, sink: &mut InstructionSink<'_>) {
+    let (unpaid, items) = (survey.locals + 1, i64::from(items));
+    if survey.wide_lengths.contains(&at) {
+        sink.local_tee(unpaid);
+    } else {
+        sink.i64_extend_i32_u().local_tee(unpaid).i32_wrap_i64();
+    }
+    sink.local_get(unpaid).i64_const(items).i64_ge_u().if_(Type::Empty).loop_(Type::Empty).nop();
+    sink.local_get(unpaid).i64_const(items).i64_sub().local_tee(unpaid);
+    sink.i64_const(items).i64_ge_u().br_if(0).end().end();
 }
 
 fn is_call(operator: &Operator<'_>) -> bool {

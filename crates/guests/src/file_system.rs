@@ -78,7 +78,7 @@ pub(super) struct Link {
 }
 
 /// A file or folder.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Item {
     pub(super) current: Content,
     synced: Content,
@@ -108,7 +108,7 @@ pub(super) type Path<'a> = (Inode, &'a str);
 /// - `items` has all that a current or synced folder or a descriptor names. Others are freed when space is
 ///   short.
 /// - `used` is the sum of their spaces.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct FileSystem {
     naming: Naming,
     items: BTreeMap<Inode, Item>,

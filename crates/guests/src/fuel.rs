@@ -3,6 +3,7 @@
 //! Wasmtime counts the module's instructions, and Squall adds what it does for the module. No cost depends on
 //! the machine.
 
+use wasmparser::Operator;
 use wasmtime::OperatorCost;
 
 /// A step, besides the instructions in it.
@@ -44,8 +45,20 @@ pub(super) fn instructions() -> OperatorCost {
         250 => MemoryGrow TableGrow TableCopy TableFill TableInit ElemDrop RefFunc;
         NOP => Nop;
     }
+    // Only one of the compilers would count these.
     let each = &mut costs.variable;
-    (each.table_copy_per_element, each.table_init_per_element) = (32, 32);
-    (each.table_fill_per_element, each.table_grow_per_element) = (8, 0);
+    (each.memory_copy_per_byte, each.memory_fill_per_byte, each.memory_init_per_byte) = (0, 0, 0);
+    (each.table_copy_per_element, each.table_init_per_element) = (0, 0);
+    (each.table_fill_per_element, each.table_grow_per_element) = (0, 0);
     costs
+}
+
+/// If this instruction takes a length: how many of its bytes or elements cost as much as a `nop`.
+pub(super) const fn items_for_a_nop(operator: &Operator<'_>) -> Option<i32> {
+    match operator {
+        Operator::MemoryCopy { .. } | Operator::MemoryFill { .. } | Operator::MemoryInit { .. } => Some(256),
+        Operator::TableFill { .. } => Some(32),
+        Operator::TableCopy { .. } | Operator::TableInit { .. } => Some(8),
+        _ => None,
+    }
 }

@@ -25,7 +25,7 @@ const MOST_MEMORY: u64 = 512 * MIB;
 const MOST_ELEMENTS: u64 = 1 << 20;
 
 /// Refuses memory beyond the limits, and remembers that it did.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Limits {
     memory: u64,
     elements: u64,

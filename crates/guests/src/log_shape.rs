@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use std::ops::RangeBounds;
 
 /// The terms and sizes of the entries, after those that were cut off; and how far the state machine is.
-#[derive(Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Shape {
     base: u64,
     entries: VecDeque<(u64, u64)>,

@@ -38,7 +38,7 @@ pub(super) struct Loaded {
     pub(super) about: About,
     /// Where standard output goes, if it is captured.
     pub(super) output: Mutex<Option<Capture>>,
-    pub(super) endless: Arc<EndlessSteps>,
+    pub(super) endless: EndlessSteps,
     compiled: Compiled,
     start: Start,
     /// `None` if an image can't hold all that the module changes. Then each instance is initialised anew.
@@ -128,7 +128,7 @@ impl Loaded {
             let before = new.memory.data(&new.store);
             image = Some(Image::of(&mut parts.store, (&parts.instance, &parts.memory), before));
         }
-        Ok(Self { about, output: Mutex::default(), endless: Arc::default(), compiled, start, image })
+        Ok(Self { about, output: Mutex::default(), endless: EndlessSteps::default(), compiled, start, image })
     }
 
     /// An initialised instance for a server that starts at `now`, with this random stream and these files.
@@ -143,6 +143,17 @@ impl Loaded {
         host.output.clone_from(&self.output.lock().expect("no holder panics"));
         host.advance_to(now);
         Ok(parts)
+    }
+
+    /// Another instance in the state of this one, which is between two calls. `None` if an image can't hold
+    /// that state.
+    pub(super) fn copy(&self, old: &mut Parts) -> Option<Parts> {
+        self.image.as_ref()?;
+        let mut new = Parts::new(&self.compiled, &self.start).ok()?;
+        let image = Image::of(&mut old.store, (&old.instance, &old.memory), new.memory.data(&new.store));
+        image.put(&mut new.store, &new.instance, &new.memory).ok()?;
+        new.store.data_mut().become_like(old.store.data());
+        Some(new)
     }
 }
 

@@ -5,19 +5,21 @@ use crate::file_system::FileSystem;
 use crate::input;
 use crate::log_shape::Shape;
 use crate::module::{Loaded, Parts, at};
-use crate::out_of_fuel::EndlessSteps;
 use crate::output::{Storage, Wrong, output};
 use crate::work_budget::Budget;
 use squall::ids::{Index, WriteId};
 use squall::replica::{Boot, Effect, Effects, Input, Members, Order, Replica, Topic, Unrecoverable};
 use squall::time::LocalTime;
+use std::cell::RefCell;
 use std::sync::Arc;
 use wasmtime::{Result, Trap, TypedFunc};
 use xxhash_rust::xxh3::{xxh3_64, xxh3_64_with_seed};
 
 /// A server.
 pub(super) struct Node {
-    parts: Parts,
+    loaded: Arc<Loaded>,
+    /// Wasmtime needs the right to change an instance even to read its globals.
+    parts: RefCell<Parts>,
     step: TypedFunc<u32, u64>,
     buffer: TypedFunc<u32, u64>,
     /// Where inputs go, and how long they may be.
@@ -26,11 +28,9 @@ pub(super) struct Node {
     budget: Budget,
     written: WriteId,
     input: Vec<u8>,
-    saves: bool,
     is_dead: bool,
     /// Whether the next wake stands for the order to shut down.
     has_to_shut_down: bool,
-    endless: Arc<EndlessSteps>,
     /// The hash of its files at the start, and of all its inputs. The first input has a word of its random
     /// stream.
     history: u64,
@@ -44,7 +44,7 @@ impl Node {
     /// # Errors
     /// [`Unrecoverable`] if the guest says so.
     pub(super) fn boot(
-        loaded: &Loaded,
+        loaded: &Arc<Loaded>,
         boot: Boot<'_>,
         (commit, members, stored): (Index, &Members, &[u8]),
         out: &mut Effects,
@@ -77,12 +77,13 @@ impl Node {
         }
     }
 
-    fn new(loaded: &Loaded, mut parts: Parts, shape: Shape, budget: Budget) -> Result<Self> {
+    fn new(loaded: &Arc<Loaded>, mut parts: Parts, shape: Shape, budget: Budget) -> Result<Self> {
         let step = parts.instance.get_typed_func(&mut parts.store, "squall_step")?;
         let buffer = parts.instance.get_typed_func(&mut parts.store, "squall_buffer")?;
         let (written, input) = (WriteId::ZERO, Vec::new());
         Ok(Self {
-            parts,
+            loaded: loaded.clone(),
+            parts: RefCell::new(parts),
             step,
             buffer,
             room: (0, 0),
@@ -90,10 +91,8 @@ impl Node {
             budget,
             written,
             input,
-            saves: loaded.about.saves,
             is_dead: false,
             has_to_shut_down: false,
-            endless: loaded.endless.clone(),
             history: 0,
             final_words: None,
         })
@@ -101,12 +100,13 @@ impl Node {
 
     /// Passes the encoded input to the guest, and reads its effects.
     fn take(&mut self, out: &mut Effects) -> std::result::Result<(), Wrong> {
-        let place = self
-            .call_unless_endless()
-            .map_err(|error| Wrong::Senseless(self.parts.why(&error, || self.budget.out_of_fuel())))?;
-        let (memory, host) = self.parts.memory.data_and_store_mut(&mut self.parts.store);
+        let place = self.call_unless_endless().map_err(|error| {
+            Wrong::Senseless(self.parts.get_mut().why(&error, || self.budget.out_of_fuel()))
+        })?;
+        let parts = self.parts.get_mut();
+        let (memory, host) = parts.memory.data_and_store_mut(&mut parts.store);
         let outside = || Wrong::Senseless("it pointed outside of its memory".into());
-        let storage = Storage { files: host.files.as_mut(), saves: self.saves };
+        let storage = Storage { files: host.files.as_mut(), saves: self.loaded.about.saves };
         output(
             at(memory, place).ok_or_else(outside)?,
             (&mut self.shape, &mut self.written, &mut self.budget),
@@ -121,7 +121,8 @@ impl Node {
 
     /// Passes on what the guest has printed in this step.
     fn note_words(&self, out: &mut Effects) {
-        let words = &self.parts.store.data().words;
+        let parts = self.parts.borrow();
+        let words = &parts.store.data().words;
         if !words.is_empty() {
             out.note(Topic::Printed, words);
         }
@@ -130,28 +131,29 @@ impl Node {
     fn call_unless_endless(&mut self) -> Result<u64> {
         self.history = xxh3_64_with_seed(&self.input, self.history);
         // A step's output is not remembered, so the step has to run if output is captured.
-        if self.parts.store.data().output.is_none() {
-            self.final_words = self.endless.get(self.history);
+        if self.parts.get_mut().store.data().output.is_none() {
+            self.final_words = self.loaded.endless.get(self.history);
         }
         if self.final_words.is_some() {
             return Err(Trap::OutOfFuel.into());
         }
         self.call().inspect_err(|error| {
             if error.downcast_ref::<Trap>() == Some(&Trap::OutOfFuel) {
-                self.endless.insert(self.history, self.words_drawn());
+                self.loaded.endless.insert(self.history, self.words_drawn());
             }
         })
     }
 
     fn call(&mut self) -> Result<u64> {
-        self.parts.begin_call(self.budget.fuel())?;
+        let parts = self.parts.get_mut();
+        parts.begin_call(self.budget.fuel())?;
         let length = self.input.len();
         if length > self.room.1 {
-            let place = self.buffer.call(&mut self.parts.store, length as u32)?;
+            let place = self.buffer.call(&mut parts.store, length as u32)?;
             self.room = ((place >> 32) as usize, place as u32 as usize);
-            self.parts.empty_stack()?;
+            parts.empty_stack()?;
         }
-        let Parts { store, memory, .. } = &mut self.parts;
+        let Parts { store, memory, .. } = parts;
         memory.write(&mut *store, self.room.0, &self.input)?;
         let place = self.step.call(&mut *store, length as u32)?;
         self.budget.set_fuel(store.get_fuel()?);
@@ -175,7 +177,7 @@ impl Replica for Node {
         if self.is_dead {
             return;
         }
-        self.parts.store.data_mut().advance_to(now.nanos());
+        self.parts.get_mut().store.data_mut().advance_to(now.nanos());
         self.budget.begin_step(now.nanos(), &input);
         let shuts_down = input == Input::Wake && std::mem::take(&mut self.has_to_shut_down);
         match shuts_down {
@@ -189,12 +191,19 @@ impl Replica for Node {
         }
     }
 
+    fn copy(&self) -> Option<Box<dyn Replica>> {
+        let parts = self.loaded.copy(&mut self.parts.borrow_mut())?;
+        let new = Self::new(&self.loaded, parts, self.shape.clone(), self.budget.clone()).ok()?;
+        let Self { room, written, is_dead, has_to_shut_down, history, final_words, .. } = *self;
+        Some(Box::new(Self { room, written, is_dead, has_to_shut_down, history, final_words, ..new }))
+    }
+
     fn obey(&mut self, _: LocalTime, order: Order) {
         self.has_to_shut_down = order == Order::ShutDown;
     }
 
     fn words_drawn(&self) -> u64 {
-        self.final_words.unwrap_or_else(|| self.parts.store.data().chance.position())
+        self.final_words.unwrap_or_else(|| self.parts.borrow().store.data().chance.position())
     }
 }
 

@@ -15,6 +15,7 @@ use squall::rng::{Expansion, below};
 use std::fs::File;
 use std::io::Read;
 use std::path::Path;
+use std::sync::Arc;
 use std::sync::mpsc::{Receiver, channel};
 use xxhash_rust::xxh3::xxh3_64;
 
@@ -29,7 +30,7 @@ const FURTHEST: u64 = 1 << 40;
 
 /// A module that can be run.
 pub struct Guest {
-    loaded: Loaded,
+    loaded: Arc<Loaded>,
     package: String,
     kinds: [Option<&'static Kind>; 256],
     lacks: Vec<(&'static str, &'static str)>,
@@ -71,7 +72,7 @@ impl Guest {
         let rules = std::mem::take(&mut loaded.about.rules).into_iter();
         let rules = rules.map(|(name, demand)| Rule::new(name.leak(), demand.leak())).collect();
         let package = format!("{:.60}, module {hash:016x}", loaded.about.package);
-        Ok(Self { loaded, package, kinds, lacks, rules })
+        Ok(Self { loaded: Arc::new(loaded), package, kinds, lacks, rules })
     }
 
     /// The software in the file of this name.

@@ -70,6 +70,21 @@ impl Host {
         }
     }
 
+    /// Takes over the state of another instance's environment.
+    pub(super) fn become_like(&mut self, other: &Self) {
+        *self = Self {
+            chance: other.chance.clone(),
+            words: other.words.clone(),
+            output: other.output.clone(),
+            variables: other.variables.clone(),
+            limits: other.limits.clone(),
+            descriptors: other.descriptors.clone(),
+            files: other.files.clone(),
+            memory: self.memory,
+            ..*other
+        };
+    }
+
     pub(super) fn now(&self) -> u64 {
         self.now
     }

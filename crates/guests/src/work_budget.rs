@@ -42,7 +42,7 @@ const MOST_DISK: u64 = 512 * MIB;
 const MOST_SYNCING: u64 = 64 * MIB;
 
 /// The fuel, output and disk space that a server has left.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Budget {
     fuel: u64,
     /// The fuel that the current step began with.

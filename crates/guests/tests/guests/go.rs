@@ -1,5 +1,10 @@
 //! Modules made with Go, run by the program: the docs' example, etcd's Raft and HashiCorp's.
 
+use squall::ids::{NodeId, RequestId};
+use squall::replica::{Boot, Effect, Effects, Input, Members, Recovered, Replica, Software};
+use squall::rng::Stream;
+use squall::time::LocalTime;
+use squall_guests::Guest;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::sync::OnceLock;
@@ -147,6 +152,45 @@ fn etcd_passes_and_two_processes_agree() {
     );
 }
 
+/// Lets a lone voter lead and take commands for some steps, from this state on. Returns all its effects.
+fn lead(node: &mut dyn Replica, (now, out): (&mut LocalTime, &mut Effects), steps: u64) -> Vec<String> {
+    let step = |number: u64| {
+        let written = out.list().iter().rev().find_map(|effect| match effect {
+            Effect::Persist { id, .. } => Some(Input::Persisted(*id)),
+            _ => None,
+        });
+        let command = Input::Propose { request: RequestId(now.nanos() + number), command: b"set x" };
+        let input = written.unwrap_or(if number.is_multiple_of(2) { command } else { Input::Wake });
+        if input == Input::Wake {
+            *now = out.deadline.unwrap_or(*now).max(*now);
+        }
+        out.clear();
+        node.step(*now, input, out);
+        format!("{out:?}")
+    };
+    (0..steps).map(step).collect()
+}
+
+#[test]
+fn a_copy_of_a_node_goes_on_as_the_original_also_with_goroutines() {
+    let (plan, _) = squall::scenario::read(r#"(format: 1, name: "x", duration: "1s", cluster: (voters: 1))"#)
+        .expect("a scenario");
+    for module in [etcd(), hashicorp()].into_iter().flatten() {
+        let software = Guest::read(module.to_str().expect("a name")).expect("a module");
+        let recovered = &Recovered { genesis: Some(Members::of_voters([NodeId(1)])), ..Recovered::default() };
+        let (options, stream, mut now) = (&plan.cluster.raft, Stream::new(1, "test", 0, 0), LocalTime::ZERO);
+        let boot = Boot { id: NodeId(1), options, recovered, stream, now, is_first: false, priority: 0 };
+        let mut out = Effects::default();
+        let mut node = software.boot(boot, &mut out).expect("it starts");
+        lead(&mut *node, (&mut now, &mut out), 50);
+        let mut copy = node.copy().expect("a copy");
+        let [ours, theirs] =
+            [&mut node, &mut copy].map(|it| lead(&mut **it, (&mut { now }, &mut out.clone()), 200));
+        assert!(ours.iter().any(|effects| effects.contains("Apply")), "{ours:?}");
+        assert!(ours == theirs && node.words_drawn() == copy.words_drawn(), "{}", module.display());
+    }
+}
+
 #[test]
 fn etcd_changes_its_members() {
     let Some(etcd) = etcd() else { return };
@@ -269,11 +313,15 @@ fn hashicorp_has_the_faults_that_the_docs_name() {
         "n2 restarted with a vote for n1 in term 2",
     );
     assert_finds("go/hashicorp/snapshot-loop.ron", hashicorp, "n1 lags: entry");
-    let shows_it = |seed: u32| {
-        let arguments = ["run", "go/hashicorp/deposed-replicator.ron", "--seed", &seed.to_string()];
-        squall(&arguments, hashicorp).1.contains("n2 had committed entry")
-    };
-    assert!((0..60).any(shows_it), "it needs luck in the elections");
+    for (name, words) in
+        [("deposed-replicator", "n2 had committed entry"), ("older-snapshot", "machine back")]
+    {
+        let shows_it = |seed: u32| {
+            let arguments = ["run", &format!("go/hashicorp/{name}.ron"), "--seed", &seed.to_string()];
+            squall(&arguments, hashicorp).1.contains(words)
+        };
+        assert!((0..60).any(shows_it), "{name} needs luck");
+    }
     assert_finds("go/hashicorp/learner-confirms-leader.ron", hashicorp, "Violation of linearizability");
     assert_finds("go/hashicorp/unknown-voter.ron", hashicorp, "nobody led from 3s");
     let three = concat!(env!("CARGO_TARGET_TMPDIR"), "/three-voters.ron");
