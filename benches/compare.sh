@@ -1,19 +1,16 @@
 #!/usr/bin/env bash
-# Runs the benchmark in turn with another program, on one core, and prints medians and ratios.
+# Runs the benchmark in turn with the peer, on one core, and prints medians and ratios.
 #
-#   benches/compare.sh PEER [ROUNDS]
-#
-# PEER is a program around another Raft that takes NODES PROPOSALS_PER_S SIMULATED_S and prints `ns_per_msg=` and
-# `sim_per_wall=`; with the further arguments `enc 1 10 1000 0 elect` it runs so many cold starts as SIMULATED_S says
-# and prints `trials_per_s=`. Nothing is built for it here.
+#   benches/compare.sh [ROUNDS]
 #
 # Both programs run with an allocator that keeps the memory it is given back, and ours after a warm-up of the same
 # length: so what is measured is work, not the operating system's handing out of pages, as in a process that runs many
 # seeds. With COLD=1 neither is done.
 set -euo pipefail
-peer=$1
-rounds=${2:-5}
+rounds=${1:-5}
 cd "$(dirname "$0")/.."
+cargo build --profile peer --locked --target-dir target -p squall-peer
+peer=target/peer/squall-peer
 bench=$(cargo bench --no-run --bench cluster --locked 2>&1 | sed -n 's/.*(\(target[^)]*\)).*/\1/p')
 warm=warm
 if [ -n "${COLD:-}" ]; then
@@ -47,9 +44,9 @@ pair() {
 
 echo "| work | figure | Squall | peer | ratio |"
 echo "|---|---|---|---|---|"
-pair "loaded, 5 nodes" ns_per_msg loaded 5 20 -- 5 1000 20
-pair "the same, commits announced at once" ns_per_msg announced 5 20 -- 5 1000 20
-pair "idle, 5 nodes" sim_per_wall idle 5 2000 -- 5 0 1000
-pair "loaded, 31 nodes" ns_per_msg loaded 31 5 -- 31 1000 5
-pair "loaded, 101 nodes" ns_per_msg loaded 101 3 -- 101 1000 3
-pair "cold-start elections, 5 nodes" trials_per_s elect 5 10000 -- 5 0 10000 enc 1 10 1000 0 elect
+pair "loaded, 5 nodes" ns_per_msg loaded 5 20 -- run 5 1000 20
+pair "the same, commits announced at once" ns_per_msg announced 5 20 -- run 5 1000 20
+pair "idle, 5 nodes" sim_per_wall idle 5 2000 -- run 5 0 1000
+pair "loaded, 31 nodes" ns_per_msg loaded 31 5 -- run 31 1000 5
+pair "loaded, 101 nodes" ns_per_msg loaded 101 3 -- run 101 1000 3
+pair "cold-start elections, 5 nodes" trials_per_s elect 5 10000 -- elect 5 10000

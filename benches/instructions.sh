@@ -2,18 +2,19 @@
 # Counts instructions of fixed runs, by valgrind's callgrind: for each delivered message, and for each cold start until there is
 # a leader. Unlike times, these repeat. The difference of a long and a short run leaves out what starting the program takes;
 # that to a bare run is what judging takes. The program itself is counted for each operation of `whole.ron`, and for each seed of
-# a hunt.
+# a hunt, and whole for `--page`, `explain` and `advise` of `short-crash.ron`.
 #
 #   benches/instructions.sh            of the program as it is released
 #   benches/instructions.sh --check    of the build that the tests use, against the figures in
 #                                      benches/instructions.txt: fails where one is more than 5 % off
 #   benches/instructions.sh --write    writes these figures
 #
-# SQUALL and CLUSTER may name the program and the benchmark, if they are built already.
+# SQUALL and CLUSTER may name the program and the benchmark, if they are built already. With GUESTS, the path of
+# `squall-guests`, it counts the work for a new Go module instead, and the figures are in benches/module-instructions.txt.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 mode=${1:-}
-figures=benches/instructions.txt
+figures=benches/${GUESTS:+module-}instructions.txt
 if ! command -v valgrind >/dev/null; then
     echo "skipped: valgrind is not installed (Debian: apt-get install valgrind)"
     [ "$mode" = --check ] && exit 0 || exit 1
@@ -25,14 +26,16 @@ executable() { sed -n 's/.*"executable":"\([^"]*\/'"$1"'[^"\/]*\)".*/\1/p'; }
 bench() { # NAME: Cargo's messages. A benchmark has a copy of the world of its own, so it is optimised in any profile.
     cargo rustc --bench "$1" --locked --quiet --message-format json-render-diagnostics "${build[@]}" -- -C opt-level=3 -C codegen-units=1
 }
-[ -n "${SQUALL:-}" ] && [ -n "${CLUSTER:-}" ] || built=$(bench cluster)
-cluster=${CLUSTER:-$(executable cluster <<<"$built")}
-squall=${SQUALL:-$(executable squall <<<"$built")}
-[ -n "$mode" ] || bare=$(bench bare | executable bare)
+if [ -z "${GUESTS:-}" ]; then
+    [ -n "${SQUALL:-}" ] && [ -n "${CLUSTER:-}" ] || built=$(bench cluster)
+    cluster=${CLUSTER:-$(executable cluster <<<"$built")}
+    squall=${SQUALL:-$(executable squall <<<"$built")}
+    [ -n "$mode" ] || bare=$(bench bare | executable bare)
+fi
 
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
-cp benches/whole.ron "$folder"
+cp benches/whole.ron benches/short-crash.ron "$folder"
 
 instructions() { # COMMAND..
     (cd "$folder" && valgrind --tool=callgrind --callgrind-out-file=/dev/null --log-file=log "$@" >output) &&
@@ -47,11 +50,24 @@ program() { # TITLE UNIT UNITS SHORT LONG ARGUMENTS..
     many=$(instructions "$squall" "${@:6}" "$5")
     printf '%-27s: %6d instructions per %s\n' "$1" $(((many - few) / $3)) "$2"
 }
+whole() { # TITLE COMMAND..
+    printf '%-27s: %6d instructions\n' "$1" "$(instructions "${@:2}")"
+}
 
 runs=("cluster loaded 5 1 3" "cluster announced 5 1 3" "cluster idle 5 20 60" "cluster elect 5 500 1500" "cluster served 5 1 3")
 [ -n "$mode" ] || runs+=("cluster loaded 31 1 2" "cluster loaded 101 1 2" "bare loaded 5 1 3" "bare served 5 1 3")
 
+of_modules() {
+    (cd go/testdata/raft && GOOS=wasip1 GOARCH=wasm go build -trimpath -buildvcs=false -buildmode=c-shared -o "$folder/raft.wasm" .)
+    # No cache can be made here. Only the named functions count: the optimising compiler begins by the clock.
+    export XDG_CACHE_HOME=$folder/raft.wasm
+    whole "loading a new module" --toggle-collect='*prepare::prepare' --toggle-collect='*winch::compiler::Compiler as*compile_function' \
+        "$GUESTS" check short-crash.ron --implementation raft.wasm
+    whole "fuzz quick with it" --toggle-collect='*Hunter::run' "$GUESTS" fuzz quick --seeds 1..2 --jobs 1 --quiet --implementation raft.wasm
+}
+
 counted() {
+    [ -z "${GUESTS:-}" ] || { of_modules; return; }
     for run in "${runs[@]}"; do
         read -r program case nodes short long <<<"$run"
         read -r few_instructions few_messages <<<"$(count "${!program}" "$case" "$nodes" "$short")"
@@ -63,6 +79,9 @@ counted() {
     done
     program "squall run whole.ron" operation 5000 1s 6s run whole.ron --until
     program "squall fuzz default" seed 10 0..2 0..12 fuzz default --jobs 1 --quiet --seeds
+    whole "squall run --page" "$squall" run short-crash.ron --page page.html
+    whole "squall explain" "$squall" explain short-crash.ron --jobs 1
+    whole "squall advise" "$squall" advise short-crash.ron --seeds 0..20 --jobs 1 --quiet
 }
 
 case $mode in
