@@ -54,7 +54,10 @@ impl Deployment {
         if self.like == System::Tikv {
             page.paragraph("This is for one region. Shorter ticks cost processor time for each of your regions, which is not simulated.", ODD);
         }
-        page.heading("The trade", &format!("from {} for each row, five for each seed", counted(5 * self.seeds, "trial")));
+        page.heading(
+            "The trade",
+            &format!("from {} for each row, five for each seed", counted(5 * self.seeds, "trial")),
+        );
         let head = ["heartbeat", "timeout", "failover", "90 % within", "needless a day", "marks"];
         let mut grid = Grid::with_head(head).numbers([0, 2, 3, 4]);
         for it in &self.choices {

@@ -168,7 +168,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     let mut campaign = campaign(&header, &profile, seeds.range.start, seeds.shard);
     campaign.until_covered = arguments.until_covered;
     let mut runs = hunt_of(&campaign, &profile);
-    runs.has_coverage = looks;
+    (runs.has_coverage, runs.has_blame) = (looks, false);
     runs.note_on_timers().iter().for_each(|note| output.diagnose(&note_on_timers(note, &campaign)));
     let done = held.len() as u64;
     let mut hunt = Tally {

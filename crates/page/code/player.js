@@ -106,7 +106,7 @@ class Player {
     const { head } = this;
     const expected = head.mood === 'good' && head.broken.length > 0 ? ', as expected' : '';
     const verdict = make('span', `verdict ${head.mood}`, `${head.broken.length > 0 ? `${counted(head.broken.length, 'broken rule')}${expected}` : head.verdict}`);
-    const facts = `${counted(head.nodes, 'server')}, ${lasting(head.duration)}, seed ${head.seed}${head.implementation}`;
+    const facts = `${counted(head.nodes, 'node')}, ${lasting(head.duration)}, seed ${head.seed}${head.implementation}`;
     const about = make('details', '', make('summary', '', 'About this run, and keys'), make('p', '', head.about));
     if (head.reason) about.append(make('p', '', `Verdict: ${head.verdict} (${head.reason})`));
     if (head.replay) about.append(make('p', '', 'Run it again: ', make('code', '', head.replay)));

@@ -362,7 +362,7 @@ class Storyteller {
     const { head } = this.run;
     const spares = head.nodes - head.voters - head.learners;
     const kinds = /** @type {const} */ ([[head.voters, 'voter'], [head.learners, 'learner'], [spares, 'spare']]).filter(([count]) => count > 0);
-    const all = kinds.map(([count, name]) => `${small(count)} ${kinds.length > 1 ? name : 'server'}${count === 1 ? '' : 's'}`).join(' and ');
+    const all = kinds.map(([count, name]) => `${small(count)} ${kinds.length > 1 ? name : 'node'}${count === 1 ? '' : 's'}`).join(' and ');
     const start = `${capital(all)} ${head.nodes === 1 ? 'starts' : 'start'}, and nobody leads. Each ${kinds.length > 1 ? 'voter ' : ''}waits for a random time. The first whose timer runs out asks the others for their votes.`;
     const topic = head.lesson || !head.about ? '' : `\nAbout this run: ${head.about.split(/(?<=\.) /)[0]}`;
     this.captions.unshift({ at: 0, record: 0, kind: 'start', title: 'All nodes are followers', text: `${start} ${topic}`.trim() });

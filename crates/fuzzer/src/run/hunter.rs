@@ -49,6 +49,8 @@ pub struct Hunt<'a> {
     pub software: Option<SharedSoftware>,
     /// Whether coverage is recorded.
     pub has_coverage: bool,
+    /// Whether the reports of runs have their outages and lags, whose blame takes time. By default they do.
+    pub has_blame: bool,
     /// The time within which a leader is owed once the faults are over. By default it follows from the
     /// timers.
     pub recover_within: Option<Duration>,
@@ -87,6 +89,7 @@ impl<'a> Hunt<'a> {
             events: None,
             software: None,
             has_coverage: false,
+            has_blame: true,
             recover_within: None,
             series,
         }
@@ -189,6 +192,11 @@ impl<'a> Hunt<'a> {
         self.has_coverage.then(|| Coverage::new(plan.cluster.nodes()))
     }
 
+    fn report(&self, plan: &Plan, judges: &Judges, outcome: Outcome) -> Report {
+        let make = if self.has_blame { Report::new } else { Report::without_periods };
+        make(plan, judges, outcome)
+    }
+
     /// Runs a plan to its end.
     fn run_whole(&self, plan: Plan, left_out: Vec<Unexpressed>) -> RandomRun {
         self.run_watched(plan, left_out, None)
@@ -200,7 +208,7 @@ impl<'a> Hunt<'a> {
         let others = [coverage.as_mut().map(|it| it as &mut dyn Observer), probes.map(|it| it as _)];
         let mut others: Vec<&mut dyn Observer> = others.into_iter().flatten().collect();
         let outcome = judge(&plan, &mut judges, &mut others, &Options::over(self.software));
-        RandomRun { report: Report::new(&plan, &judges, outcome), plan, left_out, coverage }
+        RandomRun { report: self.report(&plan, &judges, outcome), plan, left_out, coverage }
     }
 
     /// Makes the blind run of a seed.
@@ -252,7 +260,7 @@ impl<'a> Hunt<'a> {
         // hold.
         let cut = scout.has_recovered
             && plan.expectations.iter().any(|it| matches!(it, Expectation::LeaderWithin { .. }));
-        let report = Report::new(&plan, &scout.judges, Outcome { cut, ..outcome(&plan, ended, &options) });
+        let report = self.report(&plan, &scout.judges, Outcome { cut, ..outcome(&plan, ended, &options) });
         learner.learn(choice, scout.situations, scout.probes.faults.clone(), &report);
         if scout.judges.accuse() {
             return self.run_broken(plan, report.simulated, left_out);
