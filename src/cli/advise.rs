@@ -362,8 +362,8 @@ impl Work<'_> {
         let lacking: Vec<(usize, bool, Range<u64>)> = places.iter().flat_map(lacking).collect();
         let count = |(.., seeds): &(usize, bool, Range<u64>)| seeds.end.saturating_sub(seeds.start);
         // The numbers of the trials, counted through all of these, at which each ends.
-        let ends: Vec<u64> =
-            (1..=lacking.len()).map(|some| lacking[..some].iter().map(count).sum()).collect();
+        let end = |some: usize| lacking[..some].iter().map(count).fold(0, u64::saturating_add);
+        let ends: Vec<u64> = (1..=lacking.len()).map(end).collect();
         let mut left = ends.last().copied().unwrap_or(0);
         let progress = (!self.arguments.quiet).then(|| Progress::of_trials(left));
         let (candidates, tried) = (self.candidates, &mut self.tried);
