@@ -29,6 +29,7 @@ mod input;
 mod lab;
 mod limits;
 mod log_shape;
+mod machine_code;
 mod module;
 mod node;
 mod out_of_fuel;

@@ -13,7 +13,7 @@ use crate::wasi::{Capture, Host};
 use crate::work_budget::{MOST_FUEL, endless};
 use squall::rng::Stream;
 use std::sync::{Arc, Mutex};
-use wasmtime::{Error, Global, Instance, Memory, Result, Store, Trap, Val};
+use wasmtime::{Error, Global, Instance, InstancePre, Memory, Result, Store, Trap, Val};
 
 /// Maximum length of a module's description, in bytes.
 const LONGEST_ABOUT: usize = 1 << 16;
@@ -56,11 +56,14 @@ pub(super) struct Parts {
 impl Parts {
     /// An instance as the module describes it. None of its code has run.
     fn new(compiled: &Compiled, start: &Start) -> Result<Self> {
-        let pre = compiled.code();
-        let mut store = Store::new(pre.module().engine(), Host::new(compiled.is_go, start.variables.clone()));
+        compiled.code().instance(|code| Self::of(code, Host::new(compiled.is_go, start.variables.clone())))
+    }
+
+    fn of(code: &InstancePre<Host>, host: Host) -> Result<Self> {
+        let mut store = Store::new(code.module().engine(), host);
         store.limiter(|host| &mut host.limits);
         store.set_fuel(MOST_FUEL)?;
-        let instance = pre.instantiate(&mut store).map_err(|error| match &store.data().limits.exceeded {
+        let instance = code.instantiate(&mut store).map_err(|error| match &store.data().limits.exceeded {
             Some(limit) => Error::msg(format!("it starts with more than the limit of {limit}")),
             None => error,
         })?;

@@ -69,8 +69,7 @@ impl Survey {
     /// # Errors
     /// If the solution can't even be initialised, or lacks a field that the user has named.
     pub(super) fn new(module: &[u8], solution: &Solution, fields: &[String]) -> Result<Self, Trouble> {
-        let compiled =
-            Compiled::quickly(module, || ()).map_err(|error| Trouble::Failed(format!("{error:#}")))?;
+        let compiled = Compiled::quickly(module).map_err(|error| Trouble::Failed(format!("{error:#}")))?;
         let value = |name: &String| Some(format!("{name}={}", std::env::var_os(name)?.to_str()?));
         let variables: Vec<String> = solution.variables.iter().filter_map(value).collect();
         let attempt = |parts: usize| {
