@@ -8,6 +8,7 @@ import { after, before, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import puppeteer from 'puppeteer-core';
 import { checkCaptions, traceOf } from './captions.js';
+import { addressOf } from './driver.js';
 
 const { BROWSER_PROGRAM, SQUALL, FOLDER } = process.env;
 const scenarios = join(import.meta.dirname, '../../scenarios');
@@ -68,7 +69,7 @@ test('a stranger sees who led, when, and why it changed', async () => {
   await page.select('.controls .group select', 'fault');
   await page.click('[aria-label="Jump on"]');
   assert.match(await textOf(page, '.caption'), /n4 loses power/);
-  assert.equal(new URL(page.url()).hash, '#t=5s');
+  assert.equal(new URL(await addressOf(page)).hash, '#t=5s');
 
   await page.select('.controls select', '100 ms a second');
   await page.click('.play');
@@ -80,7 +81,7 @@ test('a stranger sees who led, when, and why it changed', async () => {
   };
   await page.waitForFunction(hasElected, { timeout: 60_000 });
   await page.click('.play');
-  assert.match(page.url(), /#t=5\.[0-9]+s$/, 'a link leads back to where it stopped');
+  assert.match(await addressOf(page), /#t=5\.[0-9]+s$/, 'a link leads back to where it stopped');
   await page.close();
 });
 
@@ -103,7 +104,7 @@ test('a link shows its moment, and a click on an event its causes', async () => 
   assert.doesNotMatch(steps.join(), /n5/, 'its vote came too late');
   const labels = await page.evaluate(() => player.diagram.labels.map((label) => label.text));
   for (const label of ['crash', 'timer', 'elected']) assert.ok(labels.includes(label), `the diagram shows the whole chain: ${labels}`);
-  assert.match(page.url(), /event=52272/);
+  assert.match(await addressOf(page), /event=52272/);
   await page.click('.why .causes button');
   assert.equal(await textOf(page, 'output'), '5.0000 s');
   await page.close();

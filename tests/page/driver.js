@@ -15,6 +15,12 @@ export async function serve(...options) {
   return { address, stop: () => server.kill() };
 }
 
+/** The address of a page, once it has caught up with what is on show. */
+export async function addressOf(page) {
+  await page.waitForFunction(() => coming === null);
+  return page.evaluate(() => location.href);
+}
+
 export class Driver {
   /** @param {import('puppeteer-core').Page} page */
   constructor(page) {

@@ -11,7 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { deflateSync } from 'node:zlib';
 import puppeteer from 'puppeteer-core';
 import { checkCaptions, traceOf } from './captions.js';
-import { Driver, serve } from './driver.js';
+import { Driver, addressOf, serve } from './driver.js';
 
 const { BROWSER_PROGRAM, SQUALL, FOLDER, SITE } = process.env;
 
@@ -166,7 +166,7 @@ test('one acts while it plays, changes the past, undoes, and shares a link', asy
   await user.at(others[0], 'Crash');
   assert.match(await user.text('.deeds'), new RegExp(`^0\\.[34].*crash of n${others[0]}.*crash of n${leader}`));
 
-  const shared = await serve(user.page.url());
+  const shared = await serve(await addressOf(user.page));
   const other = await Driver.open(browser, shared.address).finally(shared.stop);
   assert.deepEqual([await other.text('.digest'), await other.text('output')], [await user.text('.digest'), await user.text('output')]);
   await other.page.close();

@@ -1,5 +1,8 @@
 // Starts the live page, and keeps its scenario: in the address, and with all earlier ones for undoing.
 
+/** After so many milliseconds the pointer shows that a task takes long. Changing it restyles the whole page. */
+const PATIENCE = 200;
+
 class Session {
   constructor() {
     this.scenario = '';
@@ -24,11 +27,16 @@ class Session {
    * @param {() => Promise<void>} task
    */
   enqueue(task) {
+    const { dataset } = document.documentElement;
     this.waiting++;
-    document.documentElement.dataset.busy = 'true';
+    dataset.busy = 'true';
+    const slow = setTimeout(() => (dataset.slow = 'true'), PATIENCE);
     this.trouble.hidden = true;
     this.last = this.last.then(task).catch((error) => this.complain(error)).then(() => {
-      if (--this.waiting === 0) delete document.documentElement.dataset.busy;
+      clearTimeout(slow);
+      if (--this.waiting > 0) return;
+      delete dataset.busy;
+      delete dataset.slow;
     });
     return this.last;
   }
@@ -45,7 +53,7 @@ class Session {
 
   /** Shows what the address asks for. */
   open() {
-    const address = new URLSearchParams(location.hash.slice(1));
+    const address = readAddress();
     return this.enqueue(async () => {
       if (Session.key(address) === this.shown) return player?.follow();
       const [lesson, letters] = [parseInt(address.get('lesson') ?? '') || undefined, address.get('scenario')];
@@ -133,7 +141,7 @@ class Session {
    */
   adopt(answer, film, address) {
     [this.scenario, this.shown] = [answer.scenario, Session.key(address)];
-    history.replaceState(null, '', `#${address}`);
+    writeAddress(address);
     player = new Player(film, new Hand(this, answer, film.run));
     return player;
   }
@@ -141,10 +149,11 @@ class Session {
   copyLink() {
     return this.enqueue(async () => {
       player?.remember();
-      const address = new URLSearchParams(location.hash.slice(1));
+      const address = readAddress();
       address.set('scenario', await toLink(this.scenario));
       this.shown = Session.key(address);
-      history.replaceState(null, '', `#${address}`);
+      writeAddress(address);
+      flushAddress();
       try {
         await navigator.clipboard.writeText(location.href);
       } catch (cause) {

@@ -20,6 +20,9 @@ const TARGETS = [['anything', ''], ['election', 'election'], ['fault', 'fault'],
 /** The list of captions shows this many at a time. */
 const LISTED = 200;
 
+/** So many captions before and after the current one are laid out at once, to find its place. The others wait until they come into view. */
+const NEAR = 8;
+
 /** What the page shows of one run. */
 class Player {
   /**
@@ -374,19 +377,20 @@ class Player {
     const { timeline } = this;
     const view = timeline.to - timeline.from;
     if (this.time < timeline.from || this.time > timeline.to) timeline.show(this.time - view * 0.2, this.time + view * 0.8);
+    // Whatever measures the page comes first or last, so that the browser lays out the changes between them once.
+    this.showLogs(state, count);
     this.playhead.style.left = `${timeline.x(this.time)}px`;
     this.clock.textContent = moment(this.time, this.film.flights.usual < 1e5 ? 6 : 4);
     this.track.setAttribute('aria-valuenow', String(this.time / SECOND));
     this.stage.show(state, this.time);
-    this.diagram.show(this.time);
-    this.showLogs(state, count);
     this.showClient(count);
     this.hand?.show(this, state);
     if (this.chosen && 'node' in this.chosen) this.details.showServer(this.chosen.node, state.servers[this.chosen.node - 1], this.time);
     const caption = story.findLastIndex((it) => this.order(it) <= 0);
-    if (caption !== this.caption) this.showCaption(caption);
     this.eventLine.textContent = this.stepped ? capital(say(run, this.stepped)) : '';
     if (!this.isPlaying) this.track.ariaValueText = `${moment(this.time, 6)}: ${this.eventLine.textContent || story[caption].title}`;
+    if (caption !== this.caption) this.showCaption(caption);
+    this.diagram.show(this.time);
   }
 
   /**
@@ -438,21 +442,22 @@ class Player {
     this.list.querySelector('[aria-current]')?.removeAttribute('aria-current');
     const item = /** @type {HTMLElement} */ (this.list.children[place - first]);
     item.firstElementChild?.setAttribute('aria-current', 'true');
+    for (const it of [...this.list.children].slice(Math.max(0, place - first - NEAR), place - first + NEAR)) it.classList.add('near');
     this.list.scrollTop = item.offsetTop - this.list.clientHeight / 2;
   }
 
   /** Puts the moment into the address, so that a link shows it. */
   remember() {
-    const address = new URLSearchParams(location.hash.slice(1));
+    const address = readAddress();
     address.set('t', momentInAddress(this.time));
     if (this.event) address.set('event', String(this.event));
     else address.delete('event');
-    history.replaceState(null, '', `#${address}`);
+    writeAddress(address);
   }
 
   /** Goes where the address says, or else to the first broken rule. A lesson starts at its beginning. */
   follow() {
-    const address = new URLSearchParams(location.hash.slice(1));
+    const address = readAddress();
     const time = parseMoment(address.get('t') ?? '');
     const record = Number(address.get('event'));
     const broken = this.head.broken.filter((rule) => rule.record).sort((one, other) => one.record - other.record)[0];

@@ -4,7 +4,7 @@ const recordings = [.../** @type {NodeListOf<HTMLElement>} */ (document.querySel
 let shownRecording = -1;
 
 start(async (page) => {
-  const address = new URLSearchParams(location.hash.slice(1));
+  const address = readAddress();
   const wanted = Math.max(0, Math.min(recordings.length - 1, (parseInt(address.get('run') ?? '') || 1) - 1));
   if (wanted !== shownRecording) {
     shownRecording = wanted;

@@ -32,7 +32,8 @@ macro_rules! code {
 
 /// The code of every page, in the order in which it has to stand.
 const PLAYER: &str = code!(
-    "unpack" "words" "state" "flights" "why" "story" "elements" "timeline" "stage" "diagram" "logs" "details" "player"
+    "unpack" "words" "state" "flights" "why" "story" "elements" "address"
+    "timeline" "stage" "diagram" "logs" "details" "player"
 );
 
 /// Nothing that a page holds may fetch anything, whatever got into it.
