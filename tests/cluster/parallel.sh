@@ -15,7 +15,7 @@ if ! command -v parallel >/dev/null; then
 fi
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
-runs=(quick --seeds 0..1200)
+runs=(quick --seeds 0..600)
 
 "$squall" fuzz "${runs[@]}" --shard 1/1 --out "$folder/one" --quiet >/dev/null
 

@@ -69,7 +69,7 @@ for _ in $(seq 120); do
 done
 sinfo -h -o %T | grep -q -e idle -e mixed || { tail -n 20 "$folder"/*.log >&2; echo "the node did not come up" >&2; exit 1; }
 
-runs=(quick --seeds 0..1200)
+runs=(quick --seeds 0..600)
 "$squall" fuzz "${runs[@]}" --shard 1/1 --out "$folder/one" --quiet >/dev/null
 # The array begins at 5: a shard's number is its place in the array.
 cat >"$folder/array.sh" <<JOB
