@@ -7,6 +7,7 @@
 use crate::machine_code::{MachineCode, cache};
 use crate::prepare::{Prepared, prepare};
 use std::fs::File;
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use wasmtime::{Result, Strategy};
@@ -15,8 +16,13 @@ use xxhash_rust::xxh3::xxh3_64;
 /// A module of at most this many bytes is optimised at once, which takes less than half a second.
 const SMALL: usize = 1 << 18;
 
-/// A module that is in use for this long gets optimised.
+/// A module gets optimised once it has had this many instances, and has been in use for [`LONG_USE`]. A
+/// running instance keeps its code, so a single run would gain little.
+const MANY_INSTANCES: usize = 30;
 const LONG_USE: Duration = Duration::from_secs(3);
+
+/// After this many times [`LONG_USE`] it gets optimised in any case, for the sake of the next process.
+const MOST_WAITS: usize = 10;
 
 /// A module that instances can be made of.
 #[derive(Clone)]
@@ -24,6 +30,8 @@ pub(super) struct Compiled {
     first: Arc<MachineCode>,
     /// Faster code that replaces the first, once it is there. Both compute the same and count fuel alike.
     optimised: Arc<OnceLock<MachineCode>>,
+    /// How often its code was asked for.
+    instances: Arc<AtomicUsize>,
     /// Whether an image can hold all that the module changes.
     pub(super) fits_an_image: bool,
     pub(super) is_go: bool,
@@ -44,8 +52,13 @@ impl Compiled {
         if mark.as_ref().is_some_and(|mark| mark.exists()) {
             return Ok(Self::of(&prepared, MachineCode::pooled(&prepared)?));
         }
-        Self::in_two_steps(prepared, move || {
-            std::thread::sleep(LONG_USE);
+        Self::in_two_steps(prepared, move |instances| {
+            for _ in 0..MOST_WAITS {
+                std::thread::sleep(LONG_USE);
+                if instances.load(Relaxed) >= MANY_INSTANCES {
+                    break;
+                }
+            }
             // Without the mark the next process only begins with the quick compiler, too.
             let _ = mark.map(File::create);
         })
@@ -56,19 +69,22 @@ impl Compiled {
     /// # Errors
     /// As for [`new`](Self::new).
     pub(super) fn quickly(bytes: &[u8]) -> Result<Self> {
-        Self::in_two_steps(Arc::new(prepare(bytes)?), || ())
+        Self::in_two_steps(Arc::new(prepare(bytes)?), |_| ())
     }
 
-    /// The optimising compiler begins after `wait`.
-    fn in_two_steps(prepared: Arc<Prepared>, wait: impl FnOnce() + Send + 'static) -> Result<Self> {
+    /// The optimising compiler begins after `wait`, which sees the number of instances.
+    fn in_two_steps(
+        prepared: Arc<Prepared>,
+        wait: impl FnOnce(&AtomicUsize) + Send + 'static,
+    ) -> Result<Self> {
         // The quick compiler does not know all processors and instructions.
         let Ok(first) = MachineCode::plain(&prepared, Strategy::Winch) else {
             return Ok(Self::of(&prepared, MachineCode::pooled(&prepared)?));
         };
         let compiled = Self::of(&prepared, first);
-        let place = compiled.optimised.clone();
+        let (place, instances) = (compiled.optimised.clone(), compiled.instances.clone());
         let optimise = move || {
-            wait();
+            wait(&instances);
             MachineCode::pooled(&prepared).map(|code| _ = place.set(code))
         };
         // Without that thread the first code stays.
@@ -78,11 +94,18 @@ impl Compiled {
 
     fn of(prepared: &Prepared, first: MachineCode) -> Self {
         let Prepared { fits_an_image, is_go, .. } = *prepared;
-        Self { first: Arc::new(first), optimised: Arc::default(), fits_an_image, is_go }
+        Self {
+            first: Arc::new(first),
+            optimised: Arc::default(),
+            instances: Arc::default(),
+            fits_an_image,
+            is_go,
+        }
     }
 
-    /// The fastest code that there is.
+    /// The fastest code that there is, for a new instance.
     pub(super) fn code(&self) -> &MachineCode {
+        self.instances.fetch_add(1, Relaxed);
         self.optimised.get().unwrap_or(&self.first)
     }
 }
