@@ -46,7 +46,7 @@ impl Deployment {
         self.settings.iter().for_each(|line| page.paragraph(line, Style::new().bold()));
         if self.adds_pre_vote {
             page.paragraph(
-                "Pre-vote shortens the outages of the scenario. All figures below are with it.",
+                "Pre-vote shortens the outages of the scenario. All figures are with it, also those of your present timers.",
                 Style::new(),
             );
         }
@@ -231,8 +231,14 @@ impl Deployment {
             None => " to shorten the outages of the scenario",
         };
         let (before, elections_before) = (short_ns(present.failover_ns), needless(present));
+        let advice = match self.adds_pre_vote {
+            true => format!(
+                "Turn pre-vote on, and change the timers{reason}. Compared with pre-vote alone, failover"
+            ),
+            false => format!("Change the timers{reason}. Failover"),
+        };
         let text = format!(
-            "Change the timers{reason}. Failover then takes {failover} instead of {before}, with about {elections} needless elections a day \
+            "{advice} then takes {failover} instead of {before}, with about {elections} needless elections a day \
              instead of {elections_before}."
         );
         (text, GOOD)

@@ -278,9 +278,15 @@ impl Settings {
             );
             return Err(flag.mistake(message, format!("write --{key}=false or --{key}=true")));
         }
+        // Flags and variables go through Go's `ParseBool`, also if they stand in a YAML file.
+        let is_yaml = self.take(key)?.is_some_and(|it| {
+            it.entry.syntax == Syntax::Yaml && it.entry.form == Form::Key && !it.is_variable()
+        });
         self.value(key, default, "true or false", |text| match text.to_lowercase().as_str() {
-            "true" | "t" | "1" | "yes" | "on" => Some(true),
-            "false" | "f" | "0" | "no" | "off" => Some(false),
+            "true" | "t" | "1" => Some(true),
+            "false" | "f" | "0" => Some(false),
+            "yes" | "on" if is_yaml => Some(true),
+            "no" | "off" if is_yaml => Some(false),
             _ => None,
         })
     }

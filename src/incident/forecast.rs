@@ -79,7 +79,10 @@ impl Forecast {
                 about(interval.high)
             ),
             false => {
-                format!("no sync is slow enough for an election; at most {} a day", about(interval.high))
+                format!(
+                    "no slow sync seen; the period can't rule out {} elections a day",
+                    about(interval.high)
+                )
             }
         };
         page.heading("Forecast", &summary);

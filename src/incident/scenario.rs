@@ -71,7 +71,7 @@ impl Settings {
         let pre_vote = match cluster.and_then(|it| it.pre_vote) {
             Some(is_on) => sourced(is_on, "logged"),
             None if has_campaigns => sourced(false, "the logs have campaigns, and no pre-vote"),
-            None => sourced(true, "assumed: the default"),
+            None => sourced(true, "assumed: the default, except in old versions such as etcd 3.4"),
         };
         Self { system, voters, timeout, heartbeat, pre_vote }
     }
@@ -91,7 +91,7 @@ pub(super) fn write(settings: &Settings, metrics: &[&Metrics], faults: &Faults<'
     let cluster = [
         field(2, system.origin, &format!("like: {:?}", system.value)),
         field(2, voters.origin, &format!("voters: {}", voters.value)),
-        field(2, "", "first_leader: 1"),
+        field(2, "assumed: faults aim at roles, so these nodes are not your members", "first_leader: 1"),
         "        raft: (\n".into(),
         field(3, heartbeat.origin, &format!("heartbeat: \"{}\"", heartbeat.value)),
         field(3, timeout.origin, &format!("election_timeout: (\"{least}\", \"{most}\")")),

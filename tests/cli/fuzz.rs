@@ -359,6 +359,10 @@ fn a_pass_without_a_demand_for_liveness_says_so() {
     assert_eq!(stderr(&squall(["run", &file, "--quiet"])), LINE);
     assert!(stdout(&squall(["run", &file, "--json"])).contains("\"liveness_not_judged\": \"`expect`"));
     assert!(!stdout(&squall(["run", "leader-crash"])).contains("not judged"));
+    let (_folder, slow) = written(
+        r#"(format: 1, name: "x", duration: "30s", cluster: (voters: 3, like: Consul), clients: (count: 1))"#,
+    );
+    assert!(stderr(&squall(["run", &slow, "--quiet"])).contains("election timeouts"), "5s would always fail");
 }
 
 #[test]

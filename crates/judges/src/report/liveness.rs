@@ -3,6 +3,7 @@
 use super::run_report::Report;
 use super::verdict::RunVerdict;
 use squall_core::plan::{Event, Expectation, NodeState, Span};
+use squall_core::time::Duration;
 
 impl Report {
     /// Why a run that passed would have passed with a deadlock too, and what to do; none if it would not.
@@ -11,6 +12,10 @@ impl Report {
         (self.verdict == RunVerdict::Pass && !is_judged).then_some(match self.service.invoked {
             _ if self.cut => "the run was stopped early; let it run to its end",
             0 => "`expect` allows a deadlock; add `LeaderWithin` after a fault",
+            // The threshold is the shortest election timeout.
+            _ if self.service.threshold > Duration::from_secs(1) => {
+                "`expect` allows a deadlock; add a `Downtime` of at most ten election timeouts"
+            }
             _ => "`expect` allows a deadlock; add `Downtime(at_most: \"5s\")`",
         })
     }
