@@ -13,7 +13,7 @@ use squall_core::plan::{Found, Plan, Profile};
 use squall_fuzzer::fuzz::{Failure, Signature};
 use squall_fuzzer::runner;
 use squall_judges::report::format::counted;
-use squall_judges::report::{Host, Report, shell_word};
+use squall_judges::report::{ExtendedReport, Host, Report, shell_word};
 use squall_language::scenario;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -25,6 +25,8 @@ pub(super) type Plans = BTreeMap<u64, Plan>;
 pub(super) struct Findings<'a> {
     campaign: &'a Campaign,
     plans: Plans,
+    /// The report of the first finding that was written, so that printing it takes no further run.
+    first_report: Option<ExtendedReport>,
     /// The scenarios that were written.
     pub(super) files: BTreeMap<Signature, String>,
 }
@@ -42,7 +44,7 @@ impl<'a> Findings<'a> {
                 known.retain(|seed, plan| *seed != group.seed || is_repeated(plan, signature, group));
             }
         }
-        Self { campaign, plans: known, files: BTreeMap::new() }
+        Self { campaign, plans: known, first_report: None, files: BTreeMap::new() }
     }
 
     /// The note on runs that another version made.
@@ -62,7 +64,7 @@ impl<'a> Findings<'a> {
     /// Prints the campaign's result. The text has the smallest run of the first way of failing, unless it is
     /// `brief`; then the files written, and the summary.
     pub(super) fn print(&self, json: bool, brief: bool, host: &Host, output: &Output) -> anyhow::Result<()> {
-        let Self { campaign, plans, files } = self;
+        let Self { campaign, plans, first_report, files } = self;
         self.other_version().iter().for_each(|note| output.diagnose(note));
         if json {
             return output.print(campaign.document(files, host) + "\n");
@@ -71,7 +73,8 @@ impl<'a> Findings<'a> {
         let first = campaign.groups.values().next().filter(|group| plans.contains_key(&group.seed));
         if !brief && let Some(Group { seed, .. }) = first {
             text += &format!("{}, seed {seed}: the smallest run of the first finding\n", campaign.profile);
-            text += &text::render_brief_among_others(&runner::extended_report(&plans[seed]), &form);
+            let report = first_report.clone().unwrap_or_else(|| runner::extended_report(&plans[seed]));
+            text += &text::render_brief_among_others(&report, &form);
             text += &format!("replay: {}\n\n", campaign.replay(*seed));
         }
         text.extend(files.values().map(|file| format!("written: {file}\n")));
@@ -108,7 +111,8 @@ impl<'a> Findings<'a> {
             let mut names = (1..).map(|n| if n == 1 { base.clone() } else { format!("{base}-{n}") });
             let name = names.find(|name| !is_known(name) && taken.insert(name.clone())).unwrap_or(base);
             let file = path(&name, "ron").display().to_string();
-            let mut report = runner::extended_report(&plan);
+            let (mut report, recorder) = page::recorded(&plan);
+            self.first_report.get_or_insert_with(|| report.clone());
             report.report.file = Some(file.clone());
             let version = campaign.implementation.version();
             plan.found = Some(Found { version, seed: group.seed, digest: report.digest.value() });
@@ -116,7 +120,7 @@ impl<'a> Findings<'a> {
                 ("ron", head(campaign, signature, group, &report) + &scenario::write(&plan)),
                 ("txt", text::full(&report, None, &FILED)),
                 ("json", json::document_of_run(&report, &Host::default()) + "\n"),
-                (page::FORM, page::again(&plan, &report)),
+                (page::FORM, page::of_run(&plan, &report, recorder)),
             ];
             for (extension, content) in contents {
                 if extension != "ron" && bytes > limit {

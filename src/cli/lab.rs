@@ -7,7 +7,6 @@ use super::options::Jobs;
 use super::{Failure, Output, Status, play, run};
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::Duration;
-use squall_fuzzer::runner;
 use squall_judges::report::RunVerdict;
 use std::ops::Range;
 use std::path::{Path, PathBuf};
@@ -152,7 +151,8 @@ impl Terminal<'_> {
 
     /// The HTML page of a plan's run.
     pub fn page(&self, plan: &Plan) -> String {
-        run::page::again(plan, &runner::extended_report(plan))
+        let (report, recorder) = run::page::recorded(plan);
+        run::page::of_run(plan, &report, recorder)
     }
 }
 

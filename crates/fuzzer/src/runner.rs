@@ -13,8 +13,8 @@ pub use crate::run::findings::{Finding, attempt, attempt_with, fails, find, find
 pub use crate::run::hunter::{Hunt, Hunter, RandomRun};
 pub use crate::run::message_kinds::{kind_name, kind_name_in, kind_names};
 pub use crate::run::one::{
-    Look, Options, evidence, excerpt, extend, extended_report, judge, judge_without_digest, look, report,
-    simulate, trial, watch,
+    Look, Options, evidence, excerpt, extend, extended_report, extended_report_with, judge,
+    judge_without_digest, look, report, simulate, trial, watch,
 };
 pub use crate::run::panics::Panicked;
 pub use crate::run::pool::in_order;

@@ -6,7 +6,7 @@ use crate::files::NewFile;
 use crate::render::text;
 use anyhow::Context;
 use squall_core::plan::Plan;
-use squall_fuzzer::runner::{self, Likelihood, Options};
+use squall_fuzzer::runner::{self, Likelihood};
 use squall_judges::report::{ExtendedReport, with_other};
 use squall_page::{Additions, Lesson, Recorder, Sheet};
 use std::io::Write;
@@ -60,12 +60,10 @@ fn with_curve(
     )
 }
 
-/// The page of a run that is made once more for it.
-pub(in crate::cli) fn again(plan: &Plan, report: &ExtendedReport) -> String {
+/// Runs a plan once, for both its report and its page.
+pub(in crate::cli) fn recorded(plan: &Plan) -> (ExtendedReport, Recorder) {
     let mut recorder = Recorder::default();
-    // Where the world panics, the records up to there are what counts.
-    let _ = runner::watch(plan, plan.seed, &mut recorder, &Options::default());
-    of_run(plan, report, recorder)
+    (runner::extended_report_with(plan, &mut [&mut recorder]), recorder)
 }
 
 /// What the page shows of a run, with what led to each broken rule.

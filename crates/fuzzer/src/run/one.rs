@@ -173,8 +173,14 @@ pub(crate) fn report_with(plan: &Plan, others: &mut [&mut dyn Observer], options
 
 /// Runs a plan and returns its report with lost writes and groups of clients.
 pub fn extended_report(plan: &Plan) -> ExtendedReport {
+    extended_report_with(plan, &mut [])
+}
+
+/// [`extended_report`], while `others` observe the run too.
+#[doc(hidden)]
+pub fn extended_report_with(plan: &Plan, others: &mut [&mut dyn Observer]) -> ExtendedReport {
     let (mut judges, options) = (Judges::new(plan), Options::default());
-    let outcome = judge(plan, &mut judges, &mut [], &options);
+    let outcome = judge(plan, &mut judges, others, &options);
     let report = Report {
         evidence: evidence(plan, &judges, &options),
         ..Report::without_periods(plan, &judges, outcome)
