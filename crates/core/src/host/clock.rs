@@ -7,7 +7,7 @@ use crate::ids::NodeId;
 use crate::time::{LocalTime, Time};
 
 /// Drift is given in parts per million.
-const MILLION: u128 = 1_000_000;
+const MILLION: u64 = 1_000_000;
 
 /// A clock that was right at time 0.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -74,20 +74,25 @@ impl Clock {
     }
 }
 
+// Each step of such a node converts times, and a division of 128 bits would be slow.
 impl Drift {
     #[cold]
     fn local(self, now: Time) -> LocalTime {
-        let passed = u128::from(now.nanos().saturating_sub(self.since.nanos()));
-        let shows = u128::from(self.shown.nanos()) + passed * u128::from(self.rate) / MILLION;
-        LocalTime::from_nanos(u64::try_from(shows).unwrap_or(u64::MAX))
+        let (passed, rate) = (now.nanos().saturating_sub(self.since.nanos()), u64::from(self.rate));
+        let shows = (passed / MILLION).saturating_mul(rate).saturating_add(passed % MILLION * rate / MILLION);
+        LocalTime::from_nanos(self.shown.nanos().saturating_add(shows))
     }
 
     #[cold]
     fn world(self, local: LocalTime) -> Time {
-        let left = u128::from(local.nanos().saturating_sub(self.shown.nanos()));
-        let passes = (left * MILLION).div_ceil(u128::from(self.rate));
-        let at = u128::from(self.since.nanos()) + passes;
-        Time::from_nanos(u64::try_from(at).unwrap_or(u64::MAX))
+        let (left, rate) = (local.nanos().saturating_sub(self.shown.nanos()), u64::from(self.rate));
+        let passes = match left.checked_mul(MILLION) {
+            Some(product) => product.div_ceil(rate),
+            None => {
+                (left / rate).saturating_mul(MILLION).saturating_add((left % rate * MILLION).div_ceil(rate))
+            }
+        };
+        Time::from_nanos(self.since.nanos().saturating_add(passes))
     }
 }
 
@@ -100,6 +105,22 @@ fn rate(ppm: i64) -> u32 {
 mod tests {
     use super::*;
     use proptest::prelude::*;
+
+    #[test]
+    fn conversions_equal_those_with_128_bits() {
+        let clamp = |wide: u128| u64::try_from(wide).unwrap_or(u64::MAX);
+        for rate in [1, 7, 999_999, 1_000_000, 1_234_567, u32::MAX] {
+            let drift = Drift { rate, since: Time::ZERO, shown: LocalTime::from_nanos(0) };
+            for nanos in (0..64).flat_map(|shift| [u64::MAX >> shift, 1 << shift]) {
+                let (wide, rate) = (u128::from(nanos), u128::from(rate));
+                assert_eq!(drift.local(Time::from_nanos(nanos)).nanos(), clamp(wide * rate / 1_000_000));
+                assert_eq!(
+                    drift.world(LocalTime::from_nanos(nanos)).nanos(),
+                    clamp((wide * 1_000_000).div_ceil(rate))
+                );
+            }
+        }
+    }
 
     #[test]
     fn a_clock_without_drift_shows_the_time() {

@@ -177,6 +177,9 @@ impl<O: Observer> World<'_, O> {
         nodes: EventNodes,
         is_reached: impl Fn(&mut Milestone) -> bool,
     ) {
+        if self.faults.milestones.ahead.is_empty() {
+            return;
+        }
         let reached: Vec<_> =
             self.faults.milestones.ahead.extract_if(.., |it| is_reached(&mut it.0)).collect();
         for (_, waiter) in reached {

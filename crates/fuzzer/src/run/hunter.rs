@@ -49,7 +49,8 @@ pub struct Hunt<'a> {
     pub software: Option<SharedSoftware>,
     /// Whether coverage is recorded.
     pub has_coverage: bool,
-    /// Whether the reports of runs have their outages and lags, whose blame takes time. By default they do.
+    /// Whether the reports of runs have their outages, lags and the causes of elections, which take time. By
+    /// default they do.
     pub has_blame: bool,
     /// The time within which a leader is owed once the faults are over. By default it follows from the
     /// timers.
@@ -192,6 +193,11 @@ impl<'a> Hunt<'a> {
         self.has_coverage.then(|| Coverage::new(plan.cluster.nodes()))
     }
 
+    fn judges(&self, plan: &Plan) -> Judges {
+        let judges = Judges::new(plan);
+        if self.has_blame { judges } else { judges.without_causes() }
+    }
+
     fn report(&self, plan: &Plan, judges: &Judges, outcome: Outcome) -> Report {
         let make = if self.has_blame { Report::new } else { Report::without_periods };
         make(plan, judges, outcome)
@@ -204,7 +210,7 @@ impl<'a> Hunt<'a> {
 
     /// The same, with an observer for probes if one is given.
     fn run_watched(&self, plan: Plan, left_out: Vec<Unexpressed>, probes: Option<&mut Probes>) -> RandomRun {
-        let (mut judges, mut coverage) = (Judges::new(&plan), self.coverage(&plan));
+        let (mut judges, mut coverage) = (self.judges(&plan), self.coverage(&plan));
         let others = [coverage.as_mut().map(|it| it as &mut dyn Observer), probes.map(|it| it as _)];
         let mut others: Vec<&mut dyn Observer> = others.into_iter().flatten().collect();
         let outcome = judge(&plan, &mut judges, &mut others, &Options::over(self.software));
@@ -253,7 +259,7 @@ impl<'a> Hunt<'a> {
             plan.expectations.retain(|it| !is_service(it));
         }
         let recovery = Recovery::begin(&mut plan, self.tested());
-        let mut scout = Scout::new(&plan, self.coverage(&plan));
+        let mut scout = Scout::new(&plan, self.judges(&plan), self.coverage(&plan));
         let options = Options::over(self.software);
         let ended = watch(&plan, plan.seed, &mut scout, &options);
         // Expectations about the end of the run can't be judged early. The scout has seen that the others
@@ -333,7 +339,7 @@ struct Scout {
 }
 
 impl Scout {
-    fn new(plan: &Plan, coverage: Option<Coverage>) -> Self {
+    fn new(plan: &Plan, judges: Judges, coverage: Option<Coverage>) -> Self {
         let wait = plan.cluster.raft.election_timeout.1;
         let all_catch_up = plan.expectations.iter().any(|it| matches!(it, Expectation::NoLaggards { .. }));
         let may_end = !plan.expectations.iter().any(is_service);
@@ -341,7 +347,7 @@ impl Scout {
         let owes_success = plan.expectations.iter().any(|it| matches!(it, Expectation::Downtime { .. }));
         Self {
             unserved_since: plan.settle.filter(|_| owes_success).map(|settle| settle.from),
-            judges: Judges::new(plan).stopping_at_violation(true),
+            judges: judges.stopping_at_violation(true),
             situations: Situations::new(plan),
             probes: Probes::new(plan),
             coverage,

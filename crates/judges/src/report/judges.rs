@@ -21,6 +21,7 @@ pub struct Judges {
     /// Whether the plan expects or may waive a violation. If so, the rest of the run counts too.
     excuses_violations: bool,
     stops_at_violation: bool,
+    keeps_hindrances: bool,
     /// Only for runs that are compared with each other.
     #[doc(hidden)]
     pub counted_service: Option<Box<CountedService>>,
@@ -56,6 +57,7 @@ impl Judges {
             expectations: Expectations::new(plan).map(Box::new),
             excuses_violations: expects_violation || waivers::may_waive(plan),
             stops_at_violation: false,
+            keeps_hindrances: true,
             counted_service: None,
         }
     }
@@ -64,6 +66,12 @@ impl Judges {
     /// one.
     pub fn stopping_at_violation(self, stops: bool) -> Self {
         Self { stops_at_violation: stops, ..self }
+    }
+
+    /// Leaves out the causes of outages and of failed elections. No verdict depends on them.
+    #[doc(hidden)]
+    pub fn without_causes(self) -> Self {
+        Self { metrics: self.metrics.without_causes(), keeps_hindrances: false, ..self }
     }
 
     /// Sets how long clients have to wait under a leader before it is an outage. The default is the minimum
@@ -158,7 +166,9 @@ impl Observer for Judges {
     }
 
     fn hindered(&mut self, hindrance: &Hindrance) {
-        self.metrics.hindered(hindrance);
+        if self.keeps_hindrances {
+            self.metrics.hindered(hindrance);
+        }
     }
 
     #[inline]

@@ -150,6 +150,8 @@ pub(crate) struct Expectations {
     looks_closely: bool,
     /// Whether one is about transfers or quorums, and needs further records.
     watches_leaders: bool,
+    /// Whether one is about the events that scenarios name. If not, they are skipped.
+    counts_events: bool,
     /// Whether there is an effective leader.
     is_led: bool,
     /// The time within which a healthy cluster answers.
@@ -206,6 +208,9 @@ impl Expectations {
             instant: Time::ZERO,
             pending: Vec::new(),
             is_led: false,
+            counts_events: plan.expectations.iter().any(|it| {
+                matches!(it, Expectation::Count { .. } | Expectation::Sometimes(_) | Expectation::Never(_))
+            }),
             watches_leaders: plan.expectations.iter().any(|it| {
                 matches!(it, Expectation::NoFailedTransfer { .. } | Expectation::NoLeaderWithoutQuorum { .. })
             }),
@@ -289,7 +294,8 @@ impl Expectations {
 
     /// Counts what happened at the instant that is over.
     fn settle(&mut self) {
-        for happening in self.pending.drain(..) {
+        let counts = |it: &Happening| self.counts_events || !matches!(it.what, What::Event(_));
+        for happening in self.pending.drain(..).filter(counts) {
             for (_, _, subject, watch) in &mut self.watches {
                 if subject.includes(happening.node) {
                     watch.take(&happening, &self.moments);
