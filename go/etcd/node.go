@@ -79,7 +79,11 @@ func boot(boot squall.Boot, out *squall.Effects) (squall.Node, error) {
 		snapshots: newSnapshots(&boot),
 		reads:     newReads(&boot),
 	}
-	if node.raw, err = newRawNode(node.config()); err != nil {
+	config := node.config()
+	if settings == "unusual" {
+		drawUnusualSettings(config)
+	}
+	if node.raw, err = newRawNode(config); err != nil {
 		return nil, err
 	}
 	node.last, _ = store.LastIndex()

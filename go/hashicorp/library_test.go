@@ -1,6 +1,8 @@
 package main
 
 import (
+	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -101,6 +103,63 @@ func TestANonvoterConfirmsALeader(t *testing.T) {
 				t.Fatalf("it reaches the nonvoter: %t; VerifyLeader returns %v", hasNonvoter, err)
 			}
 		})
+	}
+}
+
+// Starts a server from a committed log that names the first of the servers, and then has these entries.
+func restart(t *testing.T, restores bool, entries ...*raft.Log) (*raft.Raft, error) {
+	t.Helper()
+	config := raft.DefaultConfig()
+	config.LocalID, config.Logger, config.RestoreCommittedLogs = "1", hclog.NewNullLogger(), restores
+	_, transport := raft.NewInmemTransport("1")
+	store, snapshots := raft.NewInmemCommitTrackingStore(), raft.NewInmemSnapshotStore()
+	for i, entry := range entries {
+		entry.Index, entry.Term = uint64(2+i), 1
+	}
+	if err := errors.Join(
+		raft.BootstrapCluster(config, store, store, snapshots, transport, raft.Configuration{Servers: servers[:1]}),
+		store.StageCommitIndex(uint64(1+len(entries))),
+		store.StoreLogs(entries),
+	); err != nil {
+		return nil, err
+	}
+	return raft.NewRaft(config, &raft.MockFSM{}, store, store, snapshots, transport)
+}
+
+func TestRestoringCommittedLogsForgetsTheirMembers(t *testing.T) {
+	for restores, count := range map[bool]int{false: len(servers), true: 0} {
+		members := raft.EncodeConfiguration(raft.Configuration{Servers: servers})
+		server, err := restart(t, restores, &raft.Log{Type: raft.LogConfiguration, Data: members})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if known := server.GetConfiguration().Configuration().Servers; len(known) != count {
+			t.Errorf("it restores: %t; it knows the servers %v", restores, known)
+		}
+		_ = server.Shutdown().Error()
+	}
+}
+
+func TestRestoringMoreThan128BatchesNeverEnds(t *testing.T) {
+	// Synctest panics if its goroutines are blocked for good.
+	outcome := func(count int) (panicked any) {
+		defer func() { panicked = recover() }()
+		synctest.Test(t, func(t *testing.T) {
+			entries := make([]*raft.Log, count-1)
+			for i := range entries {
+				entries[i] = &raft.Log{}
+			}
+			server, err := restart(t, true, entries...)
+			if err != nil {
+				t.Fatal(err)
+			}
+			_ = server.Shutdown().Error()
+		})
+		return nil
+	}
+	most := 128 * raft.DefaultConfig().MaxAppendEntries
+	if fits, exceeds := outcome(most), outcome(most+1); fits != nil || !strings.Contains(fmt.Sprint(exceeds), "deadlock") {
+		t.Fatalf("with %d entries: %v; with one more: %v", most, fits, exceeds)
 	}
 }
 

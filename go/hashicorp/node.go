@@ -63,6 +63,9 @@ func newConfig(boot *squall.Boot) *raft.Config {
 	config.TrailingLogs = uint64(options.SnapshotEvery / 2 / usualEntryBytes)
 	// The state machine asks for snapshots.
 	config.SnapshotThreshold = math.MaxUint64
+	if settings == "unusual" {
+		drawUnusualSettings(config)
+	}
 	return config
 }
 

@@ -26,6 +26,9 @@ type store struct {
 	// As last reported to Squall.
 	reported *squall.Members
 
+	// For RestoreCommittedLogs: the commit index of the boot, and the one to write after the next entries.
+	bootCommit, stagedCommit uint64
+
 	// What the disk was given, durable or not: the term, the snapshot's index, and the entries after the base up to the last.
 	writtenTerm, writtenSnapshot, writtenBase, writtenLast uint64
 }
@@ -45,6 +48,7 @@ func newStore(boot *squall.Boot, out *squall.Effects) *store {
 		votes:           votes{term: boot.Term, candidate: boot.Vote},
 		named:           []*squall.Members{&boot.Snapshot.Members},
 		reported:        &squall.Members{Voters: boot.Voters},
+		bootCommit:      boot.Commit,
 		writtenTerm:     boot.Term,
 		writtenSnapshot: boot.Snapshot.Index,
 		writtenBase:     boot.BaseIndex,
@@ -84,6 +88,16 @@ func (store *store) GetLog(index uint64, log *raft.Log) error {
 	return nil
 }
 
+func (store *store) GetCommitIndex() (uint64, error) {
+	last, _ := store.LastIndex()
+	return min(store.bootCommit, last), nil
+}
+
+func (store *store) StageCommitIndex(index uint64) error {
+	store.stagedCommit = index
+	return nil
+}
+
 func (store *store) StoreLog(log *raft.Log) error { return store.StoreLogs([]*raft.Log{log}) }
 
 func (store *store) StoreLogs(logs []*raft.Log) error {
@@ -96,6 +110,9 @@ func (store *store) StoreLogs(logs []*raft.Log) error {
 	}
 	write := store.out.Append(logs[0].Index, toEntries(logs))
 	store.writtenLast += uint64(len(logs))
+	if store.stagedCommit > 0 {
+		store.out.KeepCommit(store.stagedCommit)
+	}
 	for _, log := range logs {
 		if log.Extensions != nil {
 			store.out.Accepted(squall.Request(binary.LittleEndian.Uint64(log.Extensions)), log.Index, log.Term)

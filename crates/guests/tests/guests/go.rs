@@ -337,6 +337,22 @@ fn hashicorp_has_the_faults_that_the_docs_name() {
 }
 
 #[test]
+fn unusual_settings_show_faults_that_the_usual_ones_do_not() {
+    let (Some(etcd), Some(hashicorp)) = (etcd(), hashicorp()) else { return };
+    for (library, usual, name, words) in [
+        ("etcd", etcd, "zero-message-size", "applying entry size"),
+        ("hashicorp", hashicorp, "members-forgotten", "Violation of committed chain"),
+        ("hashicorp", hashicorp, "restore-blocks", "all goroutines are asleep"),
+    ] {
+        let unusual = module(library, &format!("{library}-unusual"), &["-ldflags=-X=main.settings=unusual"]);
+        let scenario = format!("go/{library}/{name}.ron");
+        assert_finds(&scenario, &unusual.expect("Go is there"), words);
+        let (code, text) = squall(&["run", &scenario], usual);
+        assert_eq!(code, Some(0), "{text}");
+    }
+}
+
+#[test]
 fn what_is_no_module_for_squall_is_told() {
     let (code, text) = squall(&["run", "leader-crash"], Path::new("README.md"));
     assert!(code == Some(2) && text.contains("it is no WebAssembly module; in Go"), "{code:?}: {text}");
