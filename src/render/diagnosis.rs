@@ -162,6 +162,8 @@ pub(super) fn events(page: &mut Page<'_>, cluster: &Cluster, most: usize) {
 
     let outages = &cluster.outages;
     let total = outages.iter().fold(Span::default(), |sum, outage| sum + outage.length);
+    let is_open = outages.iter().any(|outage| outage.new_leader.is_none());
+    let total = format!("{}{total}", if is_open { "≥" } else { "" });
     let summary = match outages.iter().filter(|outage| outage.needless).count() as u64 {
         _ if outages.is_empty() && leaders.iter().all(|reign| !reign.election_seen) => {
             "none seen, but these logs have no election at all".into()

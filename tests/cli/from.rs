@@ -253,6 +253,7 @@ fn mistakes_have_a_place_and_a_remedy() {
         ("ETCD_ELECTION_TIMEOUT=5000\netcd --election-timeout 3000", "both a flag and a variable"),
         ("etcd --pre-vote=yes", "write true or false"),
         ("ETCD_PRE_VOTE=off", "write true or false"),
+        ("etcd --snapshot-count -1", "\"-1\""),
         ("etcd --pre-vote false", "--pre-vote=false"),
         ("etcd --election_timeout 3000", "unknown key election_timeout"),
         ("server = true\nraft_multiplier = 1", "write performance.raft_multiplier"),

@@ -67,7 +67,7 @@ pub(super) fn entries(words: &[Word]) -> Vec<Entry> {
             _ if SWITCHES.contains(&name) => {
                 ["true", "false", "0", "1"].contains(&next.to_lowercase().as_str())
             }
-            _ => !next.starts_with('-'),
+            _ => !next.starts_with('-') || next.parse::<i64>().is_ok(),
         };
         let (form, key, value) = match (name.split_once('='), next.filter(is_value)) {
             (Some((key, value)), _) => (if name == word { Form::Variable } else { Form::Flag }, key, value),
