@@ -39,6 +39,15 @@ fn standard_input_gives_json_with_lines_that_can_be_looked_up() {
 }
 
 #[test]
+fn an_outage_without_an_end_makes_the_total_a_lower_bound() {
+    let whole = log("m2");
+    let lines = whole.split_inclusive('\n').take_while(|line| !line.contains("became leader"));
+    let (_folder, file) = written(lines.collect::<String>());
+    let text = stdout(&squall(["diagnose", &file]));
+    assert!(text.contains("Outages  ≥"), "{text}");
+}
+
+#[test]
 fn what_a_log_says_stays_text() {
     let (folder, file) = written(log("m1").replace(r#""name":"m1""#, r#""name":"<script>\u001b[2J""#));
     let page = folder.path().join("page.html");
