@@ -98,7 +98,7 @@ fn engine(strategy: Strategy) -> Result<&'static Engine> {
     Ok(shared.get_or_init(|| engine))
 }
 
-/// `None` if the process may not reserve so many addresses. Only on Linux does Wasmtime keep the pages of a
+/// `None` if the process may not reserve enough addresses. Only on Linux does Wasmtime keep the pages of a
 /// pool.
 fn engine_with_pool() -> Option<&'static Engine> {
     static ENGINE: OnceLock<Option<Engine>> = OnceLock::new();
@@ -145,7 +145,7 @@ mod tests {
     };
     use wasmtime::{Instance, Store, Val};
 
-    /// A module whose function fills and copies as many bytes as it is told, three times.
+    /// A module whose function fills and copies a given number of bytes, three times.
     fn module() -> Result<Arc<Prepared>> {
         let mut function = Function::new([(1, ValType::I32)]);
         let mut code = function.instructions();
