@@ -6,6 +6,7 @@ use super::grid::{Setting, in_nanos, one_way, quiet_time, thesis_rule};
 use super::rehearsal::{Rehearsal, RuledOut};
 use super::tried::Tried;
 use serde::{Serialize, Serializer};
+use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::statistics::Interval;
 use squall_core::time::Duration;
@@ -167,7 +168,9 @@ impl Advice {
     /// The settings on the front, ordered by their time without a leader.
     pub fn front(&self) -> Vec<&OfSetting> {
         let mut front: Vec<_> = self.settings.iter().filter(|it| it.on_front).collect();
-        front.sort_by(|a, b| a.without_ns.total_cmp(&b.without_ns).then_with(|| a.setting.cmp(&b.setting)));
+        front.sort_shared_by(|a, b| {
+            a.without_ns.total_cmp(&b.without_ns).then_with(|| a.setting.cmp(&b.setting))
+        });
         front
     }
 

@@ -12,6 +12,7 @@ use super::stalls::{Fragility, Stalls, TOLERATED};
 use super::{Runs, SEARCH_SEEDS};
 use crate::render::paired::{ERROR, Pairs};
 use serde::Serialize;
+use squall_core::collections::SharedSort;
 use squall_core::plan::{Arrival, Cell, Plan, System};
 use squall_core::statistics::Interval;
 use squall_core::time::Duration;
@@ -193,7 +194,7 @@ fn candidates(plan: &Plan, system: System, stalls: Stalls<'_>) -> Vec<Plan> {
     let is_near = |it: &Setting| it.least.saturating_mul(REACH) >= least && it.least <= longest;
     let others = deployable::choices(system).filter(is_near).map(|it| with_timers(plan, it));
     let mut all: Vec<Plan> = others.filter(|other| other != plan).chain([plan.clone()]).collect();
-    all.sort_by_key(Setting::of);
+    all.sort_shared_by_key(Setting::of);
     all
 }
 

@@ -1,6 +1,7 @@
 //! The settings to try, and the two trials of each.
 
 use serde::{Serialize, Serializer};
+use squall_core::collections::SharedSort;
 use squall_core::plan::{Action, Cell, End, Fault, Link, Measure, Milestone, Network, Plan, Start, Target};
 use squall_core::rng::Distribution;
 use squall_core::time::Duration;
@@ -117,7 +118,7 @@ pub fn grid(plan: &Plan) -> Vec<Setting> {
             }
         }
     }
-    all.sort_unstable();
+    all.sort_shared();
     all.dedup();
     all
 }

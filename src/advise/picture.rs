@@ -5,13 +5,14 @@ use super::text::{rate, timeout};
 use crate::render::html::{Dot, Look, scatter};
 use crate::render::times::short_mean;
 use maud::{Markup, html};
+use squall_core::collections::SharedSort;
 
 /// All settings by their two costs.
 pub(super) fn picture(advice: &Advice) -> Markup {
     let best = advice.by_rule();
     let mut settings: Vec<&OfSetting> = advice.settings.iter().collect();
     // The important ones are drawn last, on top.
-    settings.sort_by_key(|it| (it.is_present, it.on_front));
+    settings.sort_shared_by_key(|it| (it.is_present, it.on_front));
     let dots: Vec<Dot> =
         settings.into_iter().map(|it| dot(it, best.is_some_and(|best| best.setting == it.setting))).collect();
     let front = match advice.front().len() {

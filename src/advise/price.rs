@@ -2,6 +2,7 @@
 
 use super::stalls::{USUAL_STALLS, estimate_for};
 use super::text::rate;
+use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_judges::report::format::{counted, short};
@@ -99,7 +100,7 @@ impl Price {
     /// All costs in words, the heaviest first.
     pub(crate) fn words(&self) -> String {
         let mut costs: Vec<_> = self.costs.iter().collect();
-        costs.sort_by_key(|(burden, _)| std::cmp::Reverse(*burden));
+        costs.sort_shared_by_key(|(burden, _)| std::cmp::Reverse(*burden));
         costs.into_iter().map(|(_, cost)| cost.as_str()).collect::<Vec<_>>().join("; ")
     }
 

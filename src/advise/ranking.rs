@@ -7,6 +7,7 @@ use super::price::Burden;
 use super::suspects::{clients_suffer, members_suffer};
 use super::{Remedy, Runs, Trial};
 use crate::render::paired::{EARLY_ERROR, ERROR, Pairs};
+use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::statistics::mean;
 use squall_judges::report::ExtendedReport;
@@ -84,7 +85,7 @@ impl Trials {
 
     /// Whether more runs would change nothing: all these remedies help beyond doubt, and so is their order.
     pub(super) fn is_decided(&self, mut remedies: Vec<&Self>, goal: Goal) -> bool {
-        remedies.sort_by(|a, b| a.mean(goal.loss()).total_cmp(&b.mean(goal.loss())));
+        remedies.sort_shared_by(|a, b| a.mean(goal.loss()).total_cmp(&b.mean(goal.loss())));
         remedies.iter().all(|it| it.help(self, goal, EARLY_ERROR))
             && remedies.windows(2).all(|two| two[1].against(two[0], goal.loss()).rose(0.0, EARLY_ERROR))
     }
@@ -141,7 +142,7 @@ impl Ranking {
         let (left, others): (Vec<_>, Vec<_>) = tried.into_iter().partition(helps);
         let mut left: Vec<_> = left.into_iter().map(|it| with_side_effects(it, &present)).collect();
         let (loss, mut helps) = (goal.loss(), Vec::new());
-        left.sort_by(|a, b| a.1.mean(loss).total_cmp(&b.1.mean(loss)));
+        left.sort_shared_by(|a, b| a.1.mean(loss).total_cmp(&b.1.mean(loss)));
         let slack = present.mean(loss) * WORTH / 5.0;
         while let Some((_, best)) = left.first() {
             let ties = |place: &usize| !left[*place].1.against(best, loss).rose(slack, ERROR);

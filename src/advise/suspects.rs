@@ -1,6 +1,7 @@
 //! What the blame of a run points at: the nodes, faults, settings and clients at which measures are aimed.
 
 use super::trial::usual_start;
+use squall_core::collections::{SharedSort, SortedSet};
 use squall_core::ids::{ClientId, NodeId, NodeSet};
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
@@ -62,7 +63,7 @@ impl<'a> Suspects<'a> {
         for (lag, blame) in report.lags.iter().zip(&report.lag_blames) {
             all.add(report, (lag.from, lag.to.unwrap_or(end)), blame);
         }
-        all.nodes.sort_by_key(|it| Reverse(it.weight));
+        all.nodes.sort_shared_by_key(|it| Reverse(it.weight));
         usual.iter().for_each(|source| all.add_fault(report, *source));
         all
     }
@@ -70,7 +71,7 @@ impl<'a> Suspects<'a> {
     /// The nodes that the main fault of each outage and lag hit, for a report that has no blame.
     pub(super) fn without_blame(report: &'a ExtendedReport) -> Self {
         let names = report.outages.iter().map(|it| &it.fault).chain(report.lags.iter().map(|it| &it.fault));
-        let names: BTreeSet<&String> = names.flatten().collect();
+        let names: SortedSet<&String> = names.flatten().collect();
         let mut all = Self { awaits_entries: true, awaits_operations: true, ..Self::default() };
         all.settings.insert(Setting::Inbox);
         for fault in names.into_iter().filter_map(|name| report.faults.iter().find(|it| it.name == *name)) {
@@ -143,7 +144,7 @@ pub(crate) fn usual_faults(reports: &[ExtendedReport]) -> Vec<FaultSource> {
     let mut counts: BTreeMap<FaultSource, usize> = BTreeMap::new();
     for report in reports {
         let blames = report.blames.iter().chain(report.slow_periods.iter().map(|it| &it.blame));
-        let sources: BTreeSet<FaultSource> = blames.flat_map(Blame::faults).map(|it| it.source).collect();
+        let sources: SortedSet<FaultSource> = blames.flat_map(Blame::faults).map(|it| it.source).collect();
         sources.into_iter().for_each(|source| *counts.entry(source).or_default() += 1);
     }
     counts.into_iter().filter(|(_, count)| count * 2 >= reports.len()).map(|(source, _)| source).collect()

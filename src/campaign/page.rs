@@ -5,6 +5,7 @@ use crate::render::html::{Grown, blocks, code, growth, table};
 use crate::render::page::{Block, FAINT, Grid, NO_KINDS};
 use crate::render::{html, page};
 use maud::{Markup, html};
+use squall_core::collections::SharedSort;
 use squall_fuzzer::fuzz::Signature;
 use squall_judges::report::format::{count, counted, moment, short};
 use std::collections::BTreeMap;
@@ -41,7 +42,7 @@ impl Campaign {
             return html! { p { "No run failed." } };
         }
         let mut found: Vec<u64> = self.groups.values().map(|group| group.after).collect();
-        found.sort_unstable();
+        found.sort_shared();
         let steps: Vec<(u64, u64)> = found.into_iter().zip(1..).collect();
         let grown = Grown { id: "findings", title: "Ways of failing", counts: "ways of failing found" };
         let head = ["way of failing", "runs", "share", "first seed", "after runs", "after virtual time"];

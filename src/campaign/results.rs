@@ -9,6 +9,7 @@
 use super::sample::{Sample, number};
 use super::seeds::{Seeds, Shard};
 use serde::{Deserialize, Serialize};
+use squall_core::collections::SharedSort;
 use squall_core::time::Duration;
 use squall_core::trace::digest::content;
 use squall_fuzzer::fuzz::Strategy;
@@ -203,7 +204,7 @@ impl Header {
     pub fn join(self, other: Self) -> Result<Self, Mismatch> {
         self.same_runs(&other)?;
         let mut ranges = [self.ranges, other.ranges].concat();
-        ranges.sort();
+        ranges.sort_shared();
         ranges.dedup();
         for pair in ranges.windows(2) {
             let (one, next) = (&pair[0], &pair[1]);

@@ -11,6 +11,7 @@ use crate::render::page::Page;
 use crate::render::{diagnosis, html};
 use anstyle::Style;
 use serde::Serialize;
+use squall_core::collections::SharedSort;
 use squall_fuzzer::runner::is_standard_input;
 use squall_judges::report::format::counted;
 use squall_logs::{Diagnosis, Logs, Unreadable, printable};
@@ -219,7 +220,7 @@ fn files_below(top: &Path) -> Result<Vec<PathBuf>, Failure> {
             }
         }
     }
-    files.sort();
+    files.sort_shared();
     Ok(files)
 }
 

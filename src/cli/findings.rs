@@ -9,6 +9,7 @@ use super::run::page;
 use crate::campaign::{Campaign, Group};
 use crate::render::{json, text};
 use squall_core::check::Verdict;
+use squall_core::collections::SortedSet;
 use squall_core::plan::{Found, Plan, Profile};
 use squall_fuzzer::fuzz::{Failure, Signature};
 use squall_fuzzer::runner;
@@ -36,7 +37,7 @@ impl<'a> Findings<'a> {
     /// version's runs it keeps only those that this version repeats.
     pub(super) fn new(campaign: &'a Campaign, profile: &Profile, mut known: Plans) -> Self {
         let mut hunter = hunt_of(campaign, profile).hunter();
-        for seed in campaign.groups.values().map(|group| group.seed).collect::<BTreeSet<_>>() {
+        for seed in campaign.groups.values().map(|group| group.seed).collect::<SortedSet<_>>() {
             known.entry(seed).or_insert_with(|| hunter.plan(seed));
         }
         if campaign.made_by.is_some() {

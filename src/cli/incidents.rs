@@ -7,6 +7,7 @@
 use super::{Failure, Output};
 use crate::render::page::{FAINT, Grid};
 use serde::Serialize;
+use squall_core::collections::SortedSet;
 use squall_judges::report::format::{counted, wrap};
 use squall_language::scenario::{self, shipped};
 use std::collections::BTreeSet;
@@ -40,7 +41,7 @@ pub(super) fn list(words: &[String], json: bool, output: &Output) -> Result<(), 
         return Ok(output.print_json(&Document { incidents })?);
     }
     let Some(first) = incidents.first() else {
-        let symptoms: BTreeSet<&str> = all.iter().flat_map(|it| it.symptoms.clone()).collect();
+        let symptoms: SortedSet<&str> = all.iter().flat_map(|it| it.symptoms.clone()).collect();
         let help = format!("help: try fewer words, or a symptom: {}", Vec::from_iter(symptoms).join(", "));
         let help = wrap(&help, output.width_of_diagnostics());
         return Err(Failure::bad_input(format!("no incident has the words {query:?}\n{help}")));

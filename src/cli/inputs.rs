@@ -5,6 +5,7 @@ use super::{Failure, Output, built_in, list};
 use crate::campaign::Group;
 use crate::render::batch::{Lacking, NotRun};
 use serde::Serialize;
+use squall_core::collections::SharedSort;
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_fuzzer::runner::{Hunt, is_standard_input};
 use squall_judges::report::Report;
@@ -375,7 +376,7 @@ fn matching(pattern: &str, is_wanted: impl Fn(&Path) -> bool) -> Result<Vec<Path
             files.push(path);
         }
     }
-    files.sort();
+    files.sort_shared();
     if files.is_empty() {
         return Err(Failure::bad_input(format!(
             "no file matches {pattern}\nhelp: * and ? match within a name, ** matches any folders; try 'scenarios/**/*.ron'"

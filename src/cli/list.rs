@@ -4,6 +4,7 @@ use super::inputs::{ANY, Unread};
 use super::{Failure, Output, Status, built_in};
 use crate::render::page::{FAINT, Form, Grid, Page, TITLE};
 use serde::Serialize;
+use squall_core::collections::SharedSort;
 use squall_core::plan::Cluster;
 use squall_core::time::Duration;
 use squall_judges::report::format::wrap;
@@ -85,7 +86,7 @@ fn all() -> Vec<Entry> {
 /// All shipped files in this language, by path; those in no folder first.
 fn entries(language: Language) -> Vec<Entry> {
     let mut all: Vec<Entry> = shipped::all().iter().filter(|it| it.language == language).map(entry).collect();
-    all.sort_by_cached_key(|shipped| (folder(shipped).to_owned(), shipped.path.clone()));
+    all.sort_shared_by_key(|shipped| (folder(shipped).to_owned(), shipped.path.clone()));
     all
 }
 

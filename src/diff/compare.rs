@@ -6,10 +6,11 @@ use super::study::OfStudy;
 use super::values::{Ruling, Values};
 use crate::render::paired::Pairs;
 use serde::Serialize;
+use squall_core::collections::{SharedSort, SortedSet};
 use squall_core::statistics::{Interval, mean};
 use squall_judges::report::RunVerdict;
 use squall_judges::report::format::counted;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 /// Number of seeds that are listed.
 const NAMED: usize = 10;
@@ -158,7 +159,7 @@ impl Difference {
                 names(new)
             ));
         }
-        let all: BTreeSet<&String> = old.scenarios.keys().chain(new.scenarios.keys()).collect();
+        let all: SortedSet<&String> = old.scenarios.keys().chain(new.scenarios.keys()).collect();
         let (mut scenarios, mut unpaired) = (Vec::new(), Vec::new());
         for name in all {
             match (old.scenarios.get(name), new.scenarios.get(name)) {
@@ -287,7 +288,7 @@ pub(super) fn parameters(old: &BTreeMap<String, String>, new: &BTreeMap<String, 
     if old.is_empty() || new.is_empty() {
         return Vec::new();
     }
-    let names: BTreeSet<&String> = old.keys().chain(new.keys()).collect();
+    let names: SortedSet<&String> = old.keys().chain(new.keys()).collect();
     let each = names.into_iter().map(|name| Parameter {
         name: name.clone(),
         old: old.get(name).cloned(),
@@ -319,7 +320,7 @@ fn turns(pairs: &[Pair<'_>], of: &dyn Fn(&OfRun) -> Vec<Verdict>) -> Vec<Turn> {
         }
     }
     let mut all: Vec<Turn> = all.into_values().collect();
-    all.sort_by_key(|turn| !turn.regressed);
+    all.sort_shared_by_key(|turn| !turn.regressed);
     all
 }
 
@@ -344,7 +345,7 @@ impl Change {
 
 /// The counters that changed.
 fn counters(pairs: &[Pair<'_>], scenarios: usize) -> Vec<Counted> {
-    let names: BTreeSet<&String> = pairs.iter().flat_map(|(_, old, _)| old.counters.keys()).collect();
+    let names: SortedSet<&String> = pairs.iter().flat_map(|(_, old, _)| old.counters.keys()).collect();
     let together = scenarios * names.len();
     let each = names.into_iter().filter_map(|name| {
         let of = |run: &OfRun| run.counters.get(name).copied();

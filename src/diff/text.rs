@@ -5,6 +5,7 @@ use super::values::{FEWEST, LEGEND, Ruling};
 use crate::render::page::{BAD, Block, FAINT, Form, GOOD, Grid, NO_KINDS, ODD, Page, TITLE, blocks};
 use crate::render::{html, markdown};
 use anstyle::Style;
+use squall_core::collections::SharedSort;
 use squall_judges::report::format::{count, counted, percent, wrap};
 
 /// Number of counters shown.
@@ -164,7 +165,7 @@ impl Page<'_> {
         }
         // The greatest relative changes come first.
         let share = |it: &&super::Counted| it.new.abs_diff(it.old) as f64 / it.old.max(it.new).max(1) as f64;
-        shown.sort_by(|a, b| share(b).total_cmp(&share(a)).then_with(|| a.name.cmp(&b.name)));
+        shown.sort_shared_by(|a, b| share(b).total_cmp(&share(a)).then_with(|| a.name.cmp(&b.name)));
         self.gap();
         let mut grid =
             Grid::with_head(["count", "old", "new", "each run", "95 % interval"]).numbers([1, 2, 3]);

@@ -3,6 +3,7 @@
 pub(crate) mod results;
 pub(crate) mod together;
 
+use squall_core::collections::SharedSort;
 use squall_fuzzer::runner::{FileError, error, open, read_limited};
 use std::collections::BTreeSet;
 use std::fs::{self, File};
@@ -49,7 +50,7 @@ pub(crate) fn files_in(folder: &Path, extension: &str) -> io::Result<Vec<PathBuf
     let paths = fs::read_dir(folder)?.map(|entry| Ok(entry?.path()));
     let mut paths = paths.collect::<io::Result<Vec<_>>>()?;
     paths.retain(|path| path.extension().is_some_and(|it| it == extension));
-    paths.sort();
+    paths.sort_shared();
     Ok(paths)
 }
 

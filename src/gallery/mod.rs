@@ -16,6 +16,7 @@ pub use outages::{Situation, Told};
 pub use race::{Medians, race};
 
 use squall_core::check::{self, Check};
+use squall_core::collections::SharedSort;
 use squall_core::plan::{Event, Expectation, Plan};
 use squall_core::property::Property;
 use squall_core::time::{Duration, Time};
@@ -64,7 +65,7 @@ impl Verdict {
     /// The median by nearest rank. Hunts without success count as longest.
     fn median<T: Ord + Copy>(&self, of: impl Fn(&Found) -> T) -> Option<T> {
         let mut caught: Vec<T> = self.found.iter().filter(|found| found.by.is_some()).map(of).collect();
-        caught.sort_unstable();
+        caught.sort_shared();
         caught.get(self.found.len().div_ceil(2).checked_sub(1)?).copied()
     }
 }

@@ -5,6 +5,7 @@
 //! have needed.
 
 use serde::Serialize;
+use squall_core::collections::SharedSort;
 use squall_core::plan::Profile;
 use squall_core::replica::Bug;
 use squall_core::time::Duration;
@@ -52,7 +53,7 @@ struct Racer<'a> {
 fn median(racers: &mut [Racer<'_>], cost: fn(&Racer<'_>) -> u64, limit: Duration) -> Option<u64> {
     let half = racers.len().div_ceil(2);
     loop {
-        racers.sort_by_key(cost);
+        racers.sort_shared_by_key(cost);
         let Some(racer) = racers[..half].iter_mut().find(|racer| !racer.has_caught) else {
             return racers[..half].last().map(cost);
         };

@@ -2,6 +2,7 @@
 
 use super::members::Member;
 use super::settings::{Settings, Value};
+use squall_core::collections::SharedSort;
 use squall_core::plan::System;
 use squall_core::time::Duration;
 use squall_judges::report::format::wrap;
@@ -154,7 +155,7 @@ fn nodes(servers: &[(Member, Server)], usual: &Server, voters: u64, settings: &m
     let mut servers: Vec<&(Member, Server)> = servers.iter().collect();
     if servers.len() as u64 > voters && servers.iter().any(|(_, server)| !server.is_like(usual)) {
         settings.warn(format!("{} servers differ in their settings, and the scenario has {voters} of them, the unusual ones first", servers.len()));
-        servers.sort_by_key(|(_, server)| server.is_like(usual));
+        servers.sort_shared_by_key(|(_, server)| server.is_like(usual));
     }
     let mut items = String::new();
     for (node, (Member { place, .. }, server)) in (1..=voters).zip(servers) {

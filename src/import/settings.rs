@@ -3,6 +3,7 @@
 use super::Mistake;
 use super::members::Part;
 use super::syntax::{self, Entry, Form, Syntax};
+use squall_core::collections::SharedSort;
 use squall_core::plan::System;
 use std::collections::BTreeSet;
 use std::fmt::Display;
@@ -323,7 +324,7 @@ impl Settings {
         if found.iter().any(|at| self.all[*at].is_variable()) {
             found.retain(|at| self.all[*at].is_variable() || !self.all[*at].entry.value.contains('$'));
         }
-        found.sort_by_key(|at| (self.all[*at].part.0, self.chosen.contains(&self.all[*at].part)));
+        found.sort_shared_by_key(|at| (self.all[*at].part.0, self.chosen.contains(&self.all[*at].part)));
         let mut found = found.into_iter().map(|at| &self.all[at]);
         let Some(last) = found.next_back() else {
             return self.refuse_embedded(key).map(|()| None);

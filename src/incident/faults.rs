@@ -6,6 +6,7 @@
 
 use super::{duration, rounded};
 use serde::Serialize;
+use squall_core::collections::SharedSort;
 use squall_core::time::Duration;
 use squall_logs::{Campaigns, Cause, Cluster, Explanation, FailedWrites, Outage, Span, System, Time};
 
@@ -118,7 +119,7 @@ impl<'a> Faults<'a> {
         let mut signs: Vec<Fault<'a>> = cluster.outages.iter().filter_map(|it| reader.outage(it)).collect();
         signs.extend(cluster.campaigns_in_vain.iter().filter_map(|it| reader.campaigns(it)));
         signs.extend(cluster.failed_writes.iter().map(|it| reader.failed_writes(it)));
-        signs.sort_by_key(|it| it.seen);
+        signs.sort_shared_by_key(|it| it.seen);
         let mut list: Vec<Fault<'a>> = Vec::new();
         for sign in signs {
             let is_same = |it: &&mut Fault<'a>| {
@@ -134,11 +135,11 @@ impl<'a> Faults<'a> {
             }
         }
         let left_out = list.len().saturating_sub(MOST);
-        list.sort_by_key(|it| {
+        list.sort_shared_by_key(|it| {
             (it.is_assumed(), std::cmp::Reverse((it.symptom.without_leader_ns, it.length)))
         });
         list.truncate(MOST);
-        list.sort_by_key(|it| it.at);
+        list.sort_shared_by_key(|it| it.at);
         schedule(&mut list, timeout);
         let members = cluster.members.iter().map(|it| it.name.as_str()).collect();
         Self { list, left_out, too_many: voters.div_ceil(2), members }

@@ -1,6 +1,7 @@
 //! What the metrics of several members say about their cluster.
 
 use super::duration;
+use squall_core::collections::SharedSort;
 use squall_core::plan::MeasuredFlushes;
 use squall_core::rng::Histogram;
 use squall_core::time::Duration;
@@ -36,7 +37,7 @@ fn seconds(member: &Metrics) -> f64 {
 /// The median of the members' round trips.
 pub(super) fn round_trip(members: &[&Metrics]) -> Option<Duration> {
     let mut all: Vec<u64> = members.iter().filter_map(|it| Some(it.round_trip?.micros())).collect();
-    all.sort_unstable();
+    all.sort_shared();
     all.get(all.len() / 2).copied().map(duration)
 }
 

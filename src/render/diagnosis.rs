@@ -2,6 +2,7 @@
 
 use super::page::{BAD, Block, FAINT, GOOD, Grid, ODD, Page, TITLE};
 use anstyle::Style;
+use squall_core::collections::SharedSort;
 use squall_judges::report::format::{count, counted, wrap};
 use squall_logs::{Certainty, Cluster, Diagnosis, Evidence, File, Finding, Span, Time};
 
@@ -222,9 +223,9 @@ fn under_a_leader(page: &mut Page<'_>, cluster: &Cluster, most: usize) {
 /// The `most` longest, in their order.
 fn longest<T>(all: &[T], most: usize, length: fn(&T) -> Span) -> impl Iterator<Item = &T> {
     let mut places: Vec<usize> = (0..all.len()).collect();
-    places.sort_by_key(|at| std::cmp::Reverse(length(&all[*at])));
+    places.sort_shared_by_key(|at| std::cmp::Reverse(length(&all[*at])));
     places.truncate(most);
-    places.sort_unstable();
+    places.sort_shared();
     places.into_iter().map(|at| &all[at])
 }
 

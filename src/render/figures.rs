@@ -3,12 +3,12 @@
 use super::page::{FAINT, Grid};
 use super::text::{WITHOUT_SERVICE, blamed_faults};
 use super::times::short_ns;
+use squall_core::collections::SortedSet;
 use squall_core::replica::NoChange;
 use squall_core::time::{Duration, Time};
 use squall_judges::report::format::{count, counted, moment, percent, short, wrap};
 use squall_judges::report::{Breakers, Counters, ExtendedReport, Flooded, FrameFaults, Inbox, Lag, Report};
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 use std::fmt::Display;
 
 /// The table of a run's figures, with definitions wrapped to `room` characters. Features that the run did not
@@ -42,7 +42,7 @@ pub(super) fn table(report: &ExtendedReport, room: usize) -> Grid {
 /// For how long and how far each member lagged, the longest first.
 pub(super) fn lagging(report: &ExtendedReport) -> Vec<String> {
     let end = Time::ZERO + report.simulated;
-    let nodes: BTreeSet<_> = report.lags.iter().map(|lag| lag.node).collect();
+    let nodes: SortedSet<_> = report.lags.iter().map(|lag| lag.node).collect();
     let describe = |node| {
         let lags = || report.lags.iter().filter(|lag| lag.node == node);
         let time = lags().fold(Duration::ZERO, |sum, lag| sum + lag.to.unwrap_or(end).since(lag.from));
@@ -60,7 +60,7 @@ pub(super) fn lagging(report: &ExtendedReport) -> Vec<String> {
         };
         (Reverse(time), format!("{node} for {} {extent}{cause}", short(time)))
     };
-    let sorted: BTreeSet<_> = nodes.into_iter().map(describe).collect();
+    let sorted: SortedSet<_> = nodes.into_iter().map(describe).collect();
     sorted.into_iter().map(|(_, text)| text).collect()
 }
 

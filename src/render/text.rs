@@ -22,12 +22,12 @@ pub(crate) use clients::unserved_group;
 pub(super) use clients::{WITHOUT_SERVICE, group_name, share_done};
 pub(crate) use outages::{blamed_faults, failed_operations};
 use squall_core::check::{Check, Verdict, Violation};
+use squall_core::collections::SortedSet;
 use squall_core::property::Property;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Digest, FaultSource};
 use squall_judges::report::format::{count, counted, folded, moment, short, wrap};
 use squall_judges::report::{Election, Excuse, ExtendedReport, Host, Report, RunVerdict, with_other};
-use std::collections::BTreeSet;
 
 /// Maximum number of rows in the tables of faults and elections.
 const SPANS: usize = 20;
@@ -319,10 +319,10 @@ impl Page<'_> {
             ));
         }
         let waivers = report.waived().filter_map(|check| report.waiver(check));
-        for why in waivers.map(|waiver| waiver.why).collect::<BTreeSet<_>>() {
+        for why in waivers.map(|waiver| waiver.why).collect::<SortedSet<_>>() {
             self.note(&format!("rules are waived because {why}"));
         }
-        for why in report.skipped.iter().map(|(_, why)| *why).collect::<BTreeSet<_>>() {
+        for why in report.skipped.iter().map(|(_, why)| *why).collect::<SortedSet<_>>() {
             let names = report.skipped.iter().filter(|it| it.1 == why).map(|(name, _)| name.as_str());
             self.note(&format!("skipped {}: {why}", first_three(names)));
         }
@@ -342,7 +342,7 @@ impl Page<'_> {
             of_storms.filter(|fault| fault.from_ns.is_none()).map(|fault| fault.name.as_str()).collect();
         if !skipped.is_empty() {
             let faults = counted(skipped.len() as u64, "fault");
-            let storms = first_three(BTreeSet::from_iter(skipped).into_iter());
+            let storms = first_three(SortedSet::from_iter(skipped).into_iter());
             self.note(&format!("skipped {faults} of {storms}: there was no such target, or no leader"));
         }
     }

@@ -1,5 +1,6 @@
 //! Times in reports: nanoseconds as text, and the longest of many periods.
 
+use squall_core::collections::SharedSort;
 use squall_core::time::Duration;
 use squall_judges::report::format::short;
 use std::cmp::Reverse;
@@ -23,8 +24,8 @@ pub(crate) fn longest<T, K: Ord>(
     start: impl Fn(&T) -> K,
 ) -> Vec<T> {
     let mut periods = Vec::from_iter(all);
-    periods.sort_by_key(|period| Reverse(length(period)));
+    periods.sort_shared_by_key(|period| Reverse(length(period)));
     periods.truncate(most);
-    periods.sort_by_key(start);
+    periods.sort_shared_by_key(start);
     periods
 }

@@ -5,10 +5,10 @@ mod overlaps;
 
 pub(crate) use overlaps::overlapping_faults;
 
+use squall_core::collections::SortedSet;
 use squall_core::plan::Plan;
 use squall_fuzzer::runner::{Harm, Proof, Proven, Prover};
 use squall_judges::report::{FaultSpan, Outage, Report, RunVerdict, Suspect};
-use std::collections::BTreeSet;
 
 /// One outage, and what the runs without each fault say about its blame.
 #[derive(Clone, Debug)]
@@ -75,5 +75,5 @@ fn active(report: &Report, outage: &Outage) -> usize {
     let (from, to) = (outage.from.nanos(), (outage.from + outage.length).nanos());
     let overlaps =
         |it: &&FaultSpan| it.from_ns.is_some_and(|at| at < to) && it.to_ns.is_none_or(|at| at > from);
-    report.faults.iter().filter(overlaps).map(|it| it.source).collect::<BTreeSet<_>>().len()
+    report.faults.iter().filter(overlaps).map(|it| it.source).collect::<SortedSet<_>>().len()
 }

@@ -17,6 +17,9 @@
 //! variable `SQUALL_SEEDS=17..18` replaces the seeds of all random runs; `fuzz` does not shrink a single seed
 //! again.
 
+// The long functions here are `#[inline]`, so that only crates that call them compile them. The program does
+// not, and would have to wait while they are optimised.
+
 use crate::draw::features::Drawn;
 use crate::learn::learner::Strategy;
 use crate::run::findings::Finding;
@@ -177,6 +180,7 @@ impl Storm {
     /// # Panics
     /// If a run fails, with the smallest scenario that fails in the same way. That is also written to a file
     /// in `target/squall/testing`. Also panics like [`hunt`](Self::hunt).
+    #[inline]
     pub fn fuzz(&self, profile: &str, seeds: Range<u64>) {
         if let Some((seed, plan)) = self.first_failure(profile, seeds) {
             if chosen_seeds() == Some(seed..seed + 1) {
@@ -198,12 +202,14 @@ impl Storm {
     /// # Panics
     /// If the profile does not exist, if no run had a leader or served a client, or if a repeated run
     /// differed.
+    #[inline]
     pub fn hunt(&self, profile: &str, seeds: Range<u64>) -> Option<Found> {
         self.first_failure(profile, seeds).map(|(seed, plan)| self.shrink(profile, seed, plan))
     }
 
     /// The seed and plan of the first random run that fails.
     #[expect(clippy::disallowed_methods, reason = "the clock decides only how many runs are made")]
+    #[inline]
     fn first_failure(&self, profile: &str, seeds: Range<u64>) -> Option<(u64, Plan)> {
         let (began, mut runs, mut next_line) = (std::time::Instant::now(), 0_u64, PROGRESS_EVERY);
         self.check_lacks();
@@ -264,6 +270,7 @@ impl Storm {
     }
 
     /// Repeats a random run that failed, and some that passed. `number` is its place in the hunt.
+    #[inline]
     fn repeat(&self, report: Report, plan: &Plan, number: u64, seed: u64) -> Report {
         if self.strategy == Strategy::Blind || Failure::of(&report).is_some() {
             return repeat::repeat(report, plan, (repeat::is_repeated(number, seed), false), &|| {
@@ -277,6 +284,7 @@ impl Storm {
     }
 
     /// Shrinks a run that fails.
+    #[inline]
     fn shrink(&self, profile: &str, seed: u64, plan: Plan) -> Found {
         let options = self.options();
         let Finding { failure, script, .. } = findings::find_with(&plan, &options);
@@ -323,6 +331,7 @@ impl Storm {
     }
 
     /// The message about a scenario that failed.
+    #[inline]
     fn describe_failure(&self, path: &Path, plan: &Plan, report: &Report) -> String {
         let name = path.display().to_string();
         let story = Failure::of(report).map_or(String::new(), |it| self.head(&name, plan, &it, report));
@@ -373,6 +382,7 @@ fn notes(report: &Report) -> String {
 }
 
 /// The RON files in a folder and its subfolders, sorted by name.
+#[inline]
 fn ron_files_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
     let mut entries = fs::read_dir(folder)?.map(|entry| Ok(entry?.path())).collect::<io::Result<Vec<_>>>()?;
     entries.sort_shared();
@@ -388,6 +398,7 @@ fn ron_files_in(folder: &Path) -> io::Result<Vec<PathBuf>> {
 }
 
 /// The scenarios at a path, sorted by name.
+#[inline]
 fn scenarios_in(files: &Path) -> Vec<(PathBuf, Plan)> {
     let paths = if files.is_dir() {
         ron_files_in(files).unwrap_or_else(|error| panic!("{}: {error}", files.display()))
@@ -414,6 +425,7 @@ fn read_text(path: &Path) -> String {
 
 /// Reads the profile with this name that comes with Squall, or else from this file, with its
 /// `recover_within`.
+#[inline]
 fn read_profile(profile: &str) -> (Profile, Option<time::Duration>) {
     let text = match scenario::shipped::profile(profile) {
         Some(text) => text.to_owned(),

@@ -8,11 +8,12 @@ use super::recorder::{BLOCK, Recorder};
 use super::sheet::Proof;
 use serde::Serialize;
 use squall_core::check::Verdict;
+use squall_core::collections::{SharedSort, SortedMap, SortedSet};
 use squall_core::ids::{Address, RecordId, Term, WriteId};
 use squall_core::replica::Software;
 use squall_core::trace::{Body, Observer, Outcome, Record};
 use squall_judges::report::Report;
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 use std::num::NonZeroU64;
 
 /// Maximum number of records, including the outline. The page ends with the last of them.
@@ -48,7 +49,7 @@ enum Routine {
 /// The records of a node that later ones may still replace.
 #[derive(Debug, Default)]
 struct Pending {
-    latest: BTreeMap<Routine, Record>,
+    latest: SortedMap<Routine, Record>,
     unflushed: VecDeque<(WriteId, Record)>,
     /// The term of the last entry appended.
     term: Option<Term>,
@@ -124,14 +125,14 @@ pub(super) struct Excerpt {
     /// The first and last nanosecond of each period with all records, in order.
     periods: Vec<(u64, u64)>,
     /// The records that lead to broken rules.
-    wanted: BTreeSet<RecordId>,
+    wanted: SortedSet<RecordId>,
     kept: BTreeMap<RecordId, Record>,
-    pending: BTreeMap<Address, Pending>,
+    pending: SortedMap<Address, Pending>,
     /// By the next period and the part of the run.
-    tallies: BTreeMap<(usize, u64), Tally>,
+    tallies: SortedMap<(usize, u64), Tally>,
     end: u64,
     /// The latest commit and the latest application of each node in a period, each with its cause.
-    progress: BTreeMap<(Address, Routine), (RecordId, Option<RecordId>)>,
+    progress: SortedMap<(Address, Routine), (RecordId, Option<RecordId>)>,
     /// Whether the last record was in a period.
     is_in_period: bool,
     /// Gets the payloads at once, and the records at the end.
@@ -172,10 +173,10 @@ impl Excerpt {
             periods: periods(overflowed.block_times(), report),
             wanted: proofs.iter().flat_map(|proof| &proof.chain).copied().collect(),
             kept: BTreeMap::new(),
-            pending: BTreeMap::new(),
-            tallies: BTreeMap::new(),
+            pending: SortedMap::default(),
+            tallies: SortedMap::default(),
             end: report.simulated.nanos(),
-            progress: BTreeMap::new(),
+            progress: SortedMap::default(),
             is_in_period: false,
             recorder: Recorder::new(u64::MAX),
         }
@@ -217,14 +218,14 @@ impl Excerpt {
         // A message that the page shows must not fly for ever.
         let ends_flight = matches!(record.body, Body::Delivered { .. } | Body::Lost { .. })
             && record.cause.is_some_and(|sent| self.kept.contains_key(&sent));
-        let pending = self.pending.entry(record.node).or_default();
+        let pending = self.pending.get_or_default(record.node);
         if pending.note(record) || ends_flight || self.wanted.contains(&record.id) {
             self.kept.extend(pending.drain());
             return true;
         }
         if let Body::Returned { outcome, .. } = record.body {
             let empty = Tally { from: time, to: time, done: 0, failed: 0 };
-            let tally = self.tallies.entry((next, time / (self.end / TALLIES + 1))).or_insert(empty);
+            let tally = self.tallies.get_or_insert((next, time / (self.end / TALLIES + 1)), empty);
             tally.to = time;
             match outcome {
                 Outcome::Done { .. } => tally.done += 1,
@@ -278,10 +279,10 @@ fn periods(times: &[u64], report: &Report) -> Vec<(u64, u64)> {
         _ => None,
     });
     let first: Vec<usize> = broken.chain([last]).collect();
-    let mut blocks: BTreeSet<usize> = first.iter().flat_map(|block| around(*block, WIDE_MARGIN)).collect();
+    let mut blocks: SortedSet<usize> = first.iter().flat_map(|block| around(*block, WIDE_MARGIN)).collect();
 
     let mut outages: Vec<_> = report.outages.iter().collect();
-    outages.sort_by_key(|outage| std::cmp::Reverse(outage.length));
+    outages.sort_shared_by_key(|outage| std::cmp::Reverse(outage.length));
     let outages = outages.iter().flat_map(|it| [it.from.nanos(), (it.from + it.length).nanos()]);
     let faults = report.faults.iter().flat_map(|fault| [fault.from_ns, fault.to_ns]).flatten();
     let centres: Vec<usize> =

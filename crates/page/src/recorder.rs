@@ -4,7 +4,7 @@
 //! out, so that a thousand records which say the same are one text.
 
 use super::packed::{Effort, Streams};
-use squall_core::collections::IdMap;
+use squall_core::collections::{IdMap, SharedSort};
 use squall_core::ids::{Address, NodeId, RecordId};
 use squall_core::replica::{Change, Content, ReadRight, Role, Software, TransferStep};
 use squall_core::trace::{Body, Loss, MembersPart, Observer, Operation, Outcome, Record, Trail, digest};
@@ -105,7 +105,7 @@ pub struct Recorder {
     time: u64,
     texts: BTreeMap<String, u64>,
     /// What messages say, by the hash of their payload, if their software describes them.
-    descriptions: BTreeMap<u64, String>,
+    descriptions: IdMap<u64, String>,
     /// The same by the number of the record that sent them.
     contents: BTreeMap<u64, String>,
     trail: Trail,
@@ -129,7 +129,7 @@ impl Recorder {
             last: IdMap::default(),
             time: 0,
             texts: BTreeMap::new(),
-            descriptions: BTreeMap::new(),
+            descriptions: IdMap::default(),
             contents: BTreeMap::new(),
             trail: Trail::of(RecordId(NonZeroU64::MAX)),
             most,
@@ -151,7 +151,7 @@ impl Recorder {
     /// The texts of records, in the order of their numbers.
     pub(super) fn texts(&self) -> Vec<&str> {
         let mut texts: Vec<(&String, &u64)> = self.texts.iter().collect();
-        texts.sort_by_key(|(_, place)| **place);
+        texts.sort_shared_by_key(|(_, place)| **place);
         texts.into_iter().map(|(text, _)| text.as_str()).collect()
     }
 

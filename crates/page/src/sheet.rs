@@ -5,6 +5,7 @@ use super::packed::Effort;
 use super::recorder::{KINDS, Recorder};
 use serde::Serialize;
 use squall_core::check::{Check, Verdict};
+use squall_core::collections::SharedSort;
 use squall_core::ids::RecordId;
 use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
@@ -250,7 +251,7 @@ fn reigns(report: &Report) -> Vec<Reign> {
 /// leader when the other led.
 fn outages(report: &ExtendedReport) -> Vec<Span<'_>> {
     let mut rivals: Vec<_> = report.rivals.iter().map(|it| (it.from.nanos(), it.to.nanos())).collect();
-    rivals.sort_unstable();
+    rivals.sort_shared();
     let mut spans = Vec::new();
     for (place, outage) in report.outages.iter().enumerate() {
         let (mut from, end) = (outage.from.nanos(), (outage.from + outage.length).nanos());

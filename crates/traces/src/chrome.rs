@@ -6,21 +6,22 @@
 
 use crate::{Format, KindName};
 use serde_json::{Value, json};
+use squall_core::collections::{IdMap, SortedMap, SortedSet};
 use squall_core::ids::{Address, NodeId, OperationId, RecordId, Term};
 use squall_core::replica::Role;
 use squall_core::time::Time;
 use squall_core::trace::{Body, Record};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::io::{self, Write};
 
 /// A trace as a JSON object in the Trace Event Format.
 pub struct ChromeTrace {
     kind_name: KindName,
-    threads: BTreeMap<Address, Thread>,
+    threads: SortedMap<Address, Thread>,
     /// The arrows of each message in flight: one for it, and one for each duplicate.
-    arrows: BTreeMap<RecordId, Vec<u64>>,
+    arrows: IdMap<RecordId, Vec<u64>>,
     operations: BTreeMap<OperationId, (Address, String)>,
-    faults: BTreeSet<(u32, String)>,
+    faults: SortedSet<(u32, String)>,
     last: Time,
     is_empty: bool,
 }
@@ -44,10 +45,10 @@ impl ChromeTrace {
     pub fn new(kind_name: KindName) -> Self {
         Self {
             kind_name,
-            threads: BTreeMap::new(),
-            arrows: BTreeMap::new(),
+            threads: SortedMap::default(),
+            arrows: IdMap::default(),
             operations: BTreeMap::new(),
-            faults: BTreeSet::new(),
+            faults: SortedSet::default(),
             last: Time::ZERO,
             is_empty: true,
         }
@@ -97,13 +98,13 @@ impl ChromeTrace {
     }
 
     fn open(&mut self, out: &mut dyn Write, thread: Address, name: &str, args: Value) -> io::Result<()> {
-        self.threads.entry(thread).or_default().spans.push(name.to_owned());
+        self.threads.get_or_default(thread).spans.push(name.to_owned());
         self.event(out, "B", thread, name, &json!({"args": args}))
     }
 
     /// Ends the spans of a thread, from the outermost with one of these names on.
     fn close(&mut self, out: &mut dyn Write, thread: Address, names: &[&str]) -> io::Result<()> {
-        let spans = &mut self.threads.entry(thread).or_default().spans;
+        let spans = &mut self.threads.get_or_default(thread).spans;
         let at = spans.iter().position(|span| names.contains(&&**span)).unwrap_or(spans.len());
         for name in spans.split_off(at).into_iter().rev() {
             self.event(out, "E", thread, &name, &Value::Null)?;
@@ -120,7 +121,7 @@ impl ChromeTrace {
         leader: Option<NodeId>,
     ) -> io::Result<()> {
         let (role, term) = now;
-        let before = self.threads.entry(node).or_default().role.replace(now);
+        let before = self.threads.get_or_default(node).role.replace(now);
         if before != Some(now) {
             self.close(out, node, &SPANS)?;
             self.open(out, node, &role.to_string(), json!({"term": term.0}))?;
@@ -246,7 +247,7 @@ impl ChromeTrace {
             Body::Paused => self.open(out, node, "paused", Value::Null),
             Body::Resumed => self.close(out, node, &["paused"]),
             Body::Crashed => {
-                self.threads.entry(node).or_default().role = None;
+                self.threads.get_or_default(node).role = None;
                 self.close(out, node, &SPANS)?;
                 self.open(out, node, "down", Value::Null)
             }

@@ -2,9 +2,10 @@
 
 use crate::Format;
 use serde_json::{Value, json};
+use squall_core::collections::IdMap;
 use squall_core::ids::OperationId;
 use squall_core::trace::{Body, Operation, Outcome, Record};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::io::{self, Write};
 
 /// Each invocation and each return of an operation as a JSON object on a line of its own.
@@ -13,7 +14,7 @@ use std::io::{self, Write};
 /// takes the lowest free process number.
 #[derive(Clone, Debug, Default)]
 pub struct HistoryLines {
-    under_way: BTreeMap<OperationId, (u32, Operation)>,
+    under_way: IdMap<OperationId, (u32, Operation)>,
     busy: BTreeSet<u32>,
 }
 

@@ -8,9 +8,9 @@
 //! broadcast costs one copy.
 
 use crate::{Format, KindName};
+use squall_core::collections::IdMap;
 use squall_core::ids::{Address, RecordId};
 use squall_core::trace::{Body, Record};
-use std::collections::BTreeMap;
 use std::io::{self, Write};
 use std::rc::Rc;
 
@@ -21,9 +21,9 @@ const PARSER: &str = r"(?<host>\S+) (?<clock>\{.*\})\n(?<event>.*)";
 pub struct ShiViz {
     kind_name: KindName,
     hosts: Vec<Host>,
-    places: BTreeMap<Address, usize>,
+    places: IdMap<Address, usize>,
     /// Messages in flight: the sender's clock, and the number of copies.
-    in_flight: BTreeMap<RecordId, (Stamp, u32)>,
+    in_flight: IdMap<RecordId, (Stamp, u32)>,
     /// The last fault event. Its effects on nodes follow at once.
     fault: Option<(RecordId, Stamp)>,
 }
@@ -62,8 +62,8 @@ impl ShiViz {
         Self {
             kind_name,
             hosts: Vec::new(),
-            places: BTreeMap::new(),
-            in_flight: BTreeMap::new(),
+            places: IdMap::default(),
+            in_flight: IdMap::default(),
             fault: None,
         }
     }

@@ -5,11 +5,11 @@ use super::periods::{self, Kind, Period};
 use super::proofs::{self, Proofs};
 use super::stories::{self, Story};
 use crate::render::page::{Form, NO_KINDS, Page};
+use squall_core::collections::{SharedSort, SortedSet};
 use squall_core::plan::Plan;
 use squall_fuzzer::runner::BrokenRules;
 use squall_judges::report::ExtendedReport;
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 
 /// The lines that failures and stories may take, at 80 columns. The rest of two screens is for what would
 /// have helped.
@@ -48,16 +48,18 @@ impl<'a> Answer<'a> {
         };
         let proofs = proofs::all(plan, report, &shown, proves_all);
         answer.stories = shown.into_iter().zip(proofs).collect();
-        answer.stories.sort_by_key(|(story, _)| (story.first().laggard().is_none(), story.first().from));
+        answer
+            .stories
+            .sort_shared_by_key(|(story, _)| (story.first().laggard().is_none(), story.first().from));
         answer
     }
 
     /// The stories that find room, the most important first: those behind a failure, then the longest.
     fn choose(&mut self, mut all: Vec<Story<'a>>) -> Vec<Story<'a>> {
-        let behind: BTreeSet<_> = self.failed.iter().flat_map(|it| &it.behind).map(Period::id).collect();
+        let behind: SortedSet<_> = self.failed.iter().flat_map(|it| &it.behind).map(Period::id).collect();
         let worst = self.failed.iter().filter_map(|it| it.behind.iter().max_by_key(|it| it.length()));
-        let worst: BTreeSet<_> = worst.take(ALWAYS).map(Period::id).collect();
-        let has = |story: &Story<'_>, ids: &BTreeSet<_>| story.periods().any(|it| ids.contains(&it.id()));
+        let worst: SortedSet<_> = worst.take(ALWAYS).map(Period::id).collect();
+        let has = |story: &Story<'_>, ids: &SortedSet<_>| story.periods().any(|it| ids.contains(&it.id()));
         let is_lag = |story: &Story<'_>| story.first().laggard().is_some();
         all.retain(|it| has(it, &behind) || !it.is_usual_start(self.plan));
         // A lag harms no client, so it is told only if it explains a failure, or if nothing else happened.

@@ -6,6 +6,7 @@ use crate::cli::{Failure, Output, Status, inputs};
 use crate::render::json::versioned_sorted;
 use crate::render::page::{FAINT, Grid, Page};
 use serde_json::json;
+use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_fuzzer::runner;
@@ -67,7 +68,7 @@ impl Page<'_> {
         let mut grid =
             Grid::with_head(["cause", "outages", "share", "time", "a leader without it"]).numbers(1..5);
         let mut rows: Vec<(&Cause, &Tally)> = tallies.iter().collect();
-        rows.sort_by_key(|(_, tally)| std::cmp::Reverse(tally.spans));
+        rows.sort_shared_by_key(|(_, tally)| std::cmp::Reverse(tally.spans));
         for (cause, tally) in rows {
             let share = |part: u64, all: u64| format!("{:.1} %", part as f64 * 100.0 / all.max(1) as f64);
             grid.rows.push(vec![

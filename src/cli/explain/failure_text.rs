@@ -8,6 +8,7 @@ use crate::render::page::{BAD, FAINT, ODD, Page};
 use crate::render::text::blamed_faults;
 use anstyle::Style;
 use squall_core::check::Verdict;
+use squall_core::collections::SharedSort;
 use squall_core::plan::{Expectation, Plan};
 use squall_core::time::{Duration, Time};
 use squall_judges::report::format::{count, counted, moment, short};
@@ -190,7 +191,7 @@ fn unexplained(report: &ExtendedReport, failed: &Failed<'_>, period: (Time, Time
     let others = report.faults.iter().enumerate().filter(|(place, _)| Some(*place) != own).map(|it| it.1);
     let mut active: Vec<&FaultSpan> = others.filter(|it| words::is_active(it, period)).collect();
     // Those that hit the awaited member come first.
-    active.sort_by_key(|it| awaited.is_some_and(|nodes| nodes.intersection(it.nodes).is_empty()));
+    active.sort_shared_by_key(|it| awaited.is_some_and(|nodes| nodes.intersection(it.nodes).is_empty()));
     if active.is_empty() {
         return "Nothing was in the way: there was no outage and no fault at that time.".into();
     }

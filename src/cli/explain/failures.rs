@@ -2,6 +2,7 @@
 
 use super::periods::{self, Kind, Period};
 use crate::render::text::unserved_group;
+use squall_core::collections::SharedSort;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Expectation, Plan};
 use squall_core::replica::Change;
@@ -96,7 +97,7 @@ fn failed_orders<'a>(plan: &Plan, report: &'a ExtendedReport) -> Vec<(&'a Order,
             None => all.push((order, 0)),
         }
     }
-    all.sort_by_key(|(order, _)| (order.is_refused(), Reverse(length(order))));
+    all.sort_shared_by_key(|(order, _)| (order.is_refused(), Reverse(length(order))));
     all
 }
 

@@ -4,6 +4,7 @@
 //! after it. All episodes with the same cause are one *story*, such as the two hundred stalls of a storm.
 
 use super::periods::{self, Kind, Period, total};
+use squall_core::collections::SharedSort;
 use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
@@ -117,7 +118,7 @@ pub(super) fn all<'a>(plan: &Plan, periods: &[Period<'a>]) -> Vec<Story<'a>> {
     let pause = periods::aftermath(plan).max(plan.cluster.raft.election_timeout.0);
     let mut episodes: Vec<(BTreeSet<Root>, Vec<Period<'a>>)> = Vec::new();
     let mut periods = periods.to_vec();
-    periods.sort_by_key(|it| (it.laggard(), it.from));
+    periods.sort_shared_by_key(|it| (it.laggard(), it.from));
     for period in &periods {
         let roots = roots(period);
         let continues = |(known, episode): &&mut (BTreeSet<Root>, Vec<Period<'a>>)| {

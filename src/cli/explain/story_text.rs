@@ -11,6 +11,7 @@ use crate::render::page::{FAINT, GOOD, ODD, Page};
 use crate::render::text::failed_operations;
 use crate::render::times::longest;
 use anstyle::Style;
+use squall_core::collections::SharedSort;
 use squall_core::ids::NodeId;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
@@ -94,7 +95,7 @@ impl Page<'_> {
             _ => format!(" for {}", words::periods(claim)),
         };
         let mut all: Vec<&Tested> = proofs.faults.iter().collect();
-        all.sort_by_key(|it| it.proven.as_ref().is_some_and(|it| it.proof == Proof::NotConfirmed));
+        all.sort_shared_by_key(|it| it.proven.as_ref().is_some_and(|it| it.proof == Proof::NotConfirmed));
         for tested in all {
             let (fault, (result, style)) =
                 (words::suspect(report, &tested.suspect), result(tested, total(claim)));

@@ -5,8 +5,8 @@ use super::super::draft::{Field, Server};
 use super::super::settings::{Misspelt, Setting, Settings, Value};
 use super::super::syntax::{Form, Syntax};
 use super::time;
+use squall_core::collections::SortedSet;
 use squall_core::time::Duration;
-use std::collections::BTreeSet;
 
 /// About the size of an entry with the load of the scenario.
 const ENTRY_BYTES: u64 = 100;
@@ -89,7 +89,7 @@ fn embedded(
     // A member with several addresses is listed once for each.
     let members =
         settings.text("initial-cluster")?.unwrap_or_default().split(',').filter(|it| !it.trim().is_empty());
-    let members: Option<BTreeSet<&str>> = members.map(|it| Some(it.split_once('=')?.0.trim())).collect();
+    let members: Option<SortedSet<&str>> = members.map(|it| Some(it.split_once('=')?.0.trim())).collect();
     let members = members.map(|names| names.len() as u64).filter(|count| *count > 0);
     // etcd counts whole heartbeat intervals.
     let shortest = heartbeat.value.saturating_mul(election.value.nanos() / heartbeat.value.nanos());
@@ -136,7 +136,7 @@ fn prefer_own_file(settings: &mut Settings) -> Result<(), Mistake> {
         let written = &it.entry.key[it.entry.outer..];
         is_key(it) && TYPICAL.contains(&written.replace('_', "-").as_str())
     };
-    let files: BTreeSet<_> = settings.own().filter(is_typical).map(|it| (it.part, it.entry.outer)).collect();
+    let files: SortedSet<_> = settings.own().filter(is_typical).map(|it| (it.part, it.entry.outer)).collect();
     if files.is_empty() && settings.has("config-file") {
         let message = "with a config-file, etcd ignores all flags and variables".into();
         return Err(settings.mistake(message, "import that file instead"));

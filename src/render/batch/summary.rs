@@ -6,6 +6,7 @@ use crate::render::page::{BAD, Block, FAINT, Form, Grid, Page, blocks};
 use crate::render::text;
 use crate::render::times::{short_mean, short_ns};
 use anstyle::Style;
+use squall_core::collections::SharedSort;
 use squall_core::statistics::{FEWEST, FEWEST_FOR_MEDIAN, Interval, Missing, has_percentile};
 use squall_judges::report::format::{at_most, count, counted, percent, wrap};
 use squall_judges::report::{Cause, ExtendedReport, RunVerdict, option_of_other, shell_word};
@@ -237,7 +238,7 @@ impl Batch {
     /// The causes, ordered by their time.
     pub(in crate::render) fn causes_by_time(&self) -> Vec<(Cause, CauseSum)> {
         let mut all: Vec<_> = self.causes.iter().map(|(cause, sum)| (*cause, *sum)).collect();
-        all.sort_by_key(|(cause, sum)| (std::cmp::Reverse(sum.time_ns), *cause));
+        all.sort_shared_by_key(|(cause, sum)| (std::cmp::Reverse(sum.time_ns), *cause));
         all
     }
 

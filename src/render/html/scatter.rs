@@ -3,6 +3,7 @@
 use super::charts::{Chart, Labels};
 use super::frame::{Drawing, Frame, LEFT, line_symbol, n, stack, wide};
 use maud::{Markup, html};
+use squall_core::collections::SharedSort;
 use squall_core::time::Duration;
 use squall_judges::report::format::count;
 
@@ -149,7 +150,7 @@ fn rate(value: f64) -> String {
 /// A stepped line through the best points: those above it and to its right are worse.
 fn front(dots: &[Dot], place: &dyn Fn(&Dot) -> (f64, f64)) -> String {
     let mut places: Vec<(f64, f64)> = dots.iter().filter(|dot| dot.on_line).map(place).collect();
-    places.sort_by(|a, b| a.0.total_cmp(&b.0));
+    places.sort_shared_by(|a, b| a.0.total_cmp(&b.0));
     let mut path = String::new();
     for (x, y) in places {
         path += &if path.is_empty() { format!("M{} {}", n(x), n(y)) } else { format!("H{}V{}", n(x), n(y)) };

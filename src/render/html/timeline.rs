@@ -5,6 +5,7 @@ use super::frame::{Axis, Drawing, Frame, LEFT, area_symbol, n, rows, stack, wide
 use super::tables;
 use crate::render::over_time;
 use maud::{Markup, html};
+use squall_core::collections::SharedSort;
 use squall_core::replica::Role;
 use squall_core::time::Time;
 use squall_judges::report::format::{counted, moment, short};
@@ -100,7 +101,7 @@ struct Vacancy {
 /// The periods without a leader to draw, and the number left out.
 fn vacancies(report: &Report, axis: Axis) -> (Vec<Vacancy>, usize) {
     let mut spans: Vec<_> = report.elections.iter().collect();
-    spans.sort_by_key(|span| std::cmp::Reverse(span.vacant));
+    spans.sort_shared_by_key(|span| std::cmp::Reverse(span.vacant));
     let left_out = spans.len().saturating_sub(SPANS);
     spans.truncate(SPANS);
     let extent = |span: &&Election| {
@@ -177,10 +178,10 @@ fn faults(report: &Report, axis: Axis) -> (Vec<Mark<'_>>, usize) {
         Some(Mark { fault, name, from, to, name_at, row: None })
     });
     let mut marks: Vec<Mark<'_>> = marks.collect();
-    marks.sort_by_key(|mark| (std::cmp::Reverse(mark.to - mark.from), mark.from));
+    marks.sort_shared_by_key(|mark| (std::cmp::Reverse(mark.to - mark.from), mark.from));
     let left_out = marks.len().saturating_sub(FAULTS);
     marks.truncate(FAULTS);
-    marks.sort_by_key(|mark| mark.from);
+    marks.sort_shared_by_key(|mark| mark.from);
     let extent = |mark: &Mark<'_>| {
         let (x, width) = axis.span(mark.from, mark.to);
         (x.min(mark.name_at), (x + width).max(mark.name_at + wide(&mark.name)))

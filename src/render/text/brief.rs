@@ -7,6 +7,7 @@ use crate::render::figures::lagging;
 use crate::render::page::{FAINT, Form, Grid, Page};
 use crate::render::times::{longest, short_ns};
 use squall_core::check::Verdict;
+use squall_core::collections::SharedSort;
 use squall_core::ids::NodeSet;
 use squall_core::plan::Implementation;
 use squall_core::time::{Duration, Time};
@@ -185,7 +186,7 @@ impl Page<'_> {
             _ => None,
         });
         let mut violated: Vec<_> = violated.collect();
-        violated.sort_by_key(|(_, violation)| violation.record);
+        violated.sort_shared_by_key(|(_, violation)| violation.record);
         let proven = report.evidence.as_ref().and_then(|evidence| evidence.chain.last());
         let proven = violated.iter().position(|(_, violation)| Some(&violation.record) == proven);
         for (place, (check, violation)) in violated.into_iter().enumerate() {

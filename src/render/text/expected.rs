@@ -3,10 +3,10 @@
 use super::WITHOUT_SERVICE;
 use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page, WIDE};
 use anstyle::Style;
+use squall_core::collections::SortedSet;
 use squall_core::plan::{Event, Expectation};
 use squall_judges::report::format::{count, wrap};
 use squall_judges::report::{ExtendedReport, Judgement};
-use std::collections::BTreeSet;
 
 /// Width of the column of expectations, in narrow and wide terminals.
 const TEXT: (usize, usize) = (34, 54);
@@ -37,7 +37,7 @@ impl Page<'_> {
             let text = "vacuous: nothing in this run tested the expectation, so it is no pass.";
             self.paragraph(text, FAINT);
         }
-        let notes: BTreeSet<_> =
+        let notes: SortedSet<_> =
             (0..report.expectations.len()).filter_map(|place| difference(place, report)).collect();
         notes.iter().for_each(|note| self.paragraph(note, FAINT));
     }

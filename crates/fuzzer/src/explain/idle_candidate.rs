@@ -2,7 +2,7 @@
 
 use super::violation_chain::fetch;
 use crate::run::one::{Options, watch};
-use squall_core::collections::IdMap;
+use squall_core::collections::{IdMap, SortedMap, SortedSet};
 use squall_core::ids::{Address, Index, NodeId, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::replica::{Content, Role};
@@ -63,9 +63,9 @@ struct Voter {
     is_up: bool,
     leads: bool,
     /// The active faults that may keep its timer from firing, by number.
-    hindrances: BTreeSet<u32>,
+    hindrances: SortedSet<u32>,
     /// The term and record of each entry, or of the snapshot that ends with it.
-    log: BTreeMap<Index, (Term, RecordId)>,
+    log: SortedMap<Index, (Term, RecordId)>,
     /// Its last campaign or reason to wait.
     excused: (Time, Option<RecordId>),
     /// Its refusals since, each after its request.
@@ -83,8 +83,8 @@ impl Voter {
             is_outgoing: false,
             is_up: false,
             leads: false,
-            hindrances: BTreeSet::new(),
-            log: BTreeMap::new(),
+            hindrances: SortedSet::default(),
+            log: SortedMap::default(),
             excused: (Time::ZERO, None),
             refusals: Vec::new(),
             woke: None,
@@ -139,7 +139,7 @@ impl Voter {
             }
             Body::Truncated { from, .. } => self.log.retain(|index, _| *index < from),
             Body::Restored { index, term, .. } if self.log.get(&index).is_none_or(|own| own.0 != term) => {
-                self.log = BTreeMap::from([(index, (term, record.id))]);
+                self.log = SortedMap::from_iter([(index, (term, record.id))]);
             }
             Body::Membership { part: MembersPart::Outgoing, nodes, .. } => {
                 self.is_outgoing = nodes.contains(self.id);

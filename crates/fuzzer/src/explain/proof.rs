@@ -5,12 +5,12 @@
 //! shortly before the fault on.
 
 use crate::run::beginning::Beginning;
+use squall_core::collections::{SharedSort, SortedMap};
 use squall_core::ids::NodeId;
 use squall_core::plan::{Action, Plan};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::FaultSource;
 use squall_judges::report::{Metrics, Report, Suspect};
-use std::collections::BTreeMap;
 
 /// Number of runs with other luck that have to agree. An outage that depends on one toss of a coin passes in
 /// 3 % of cases.
@@ -105,7 +105,7 @@ pub struct Prover<'a> {
     report: &'a Report,
     /// When the runs end.
     end: Time,
-    harms: BTreeMap<Variation, Vec<Harm>>,
+    harms: SortedMap<Variation, Vec<Harm>>,
 }
 
 impl<'a> Prover<'a> {
@@ -115,7 +115,7 @@ impl<'a> Prover<'a> {
         let timeout = plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout);
         let later = plan.cluster.raft.election_timeout.1.saturating_mul(2).saturating_add(timeout);
         let end = shifted(until, later).min(Time::ZERO + report.simulated);
-        Self { plan, report, end, harms: BTreeMap::new() }
+        Self { plan, report, end, harms: SortedMap::default() }
     }
 
     /// Number of runs made.
@@ -140,7 +140,7 @@ impl<'a> Prover<'a> {
                 others.push(suspect);
             }
         }
-        others.sort_by_key(|it| std::cmp::Reverse(it.from));
+        others.sort_shared_by_key(|it| std::cmp::Reverse(it.from));
         all.extend(others.into_iter().take(SUSPECTS));
         all
     }
@@ -311,13 +311,13 @@ impl<'a> Prover<'a> {
     fn beginning(&self, without: &[&Suspect], until: Time) -> Beginning<'a, Metrics> {
         let mut beginning = Beginning::new(self.plan, until, Metrics::new(self.plan).without_causes());
         beginning.left_out.extend(without.iter().map(|it| (it.source, self.left_out_from(it))));
-        beginning.left_out.sort();
+        beginning.left_out.sort_shared();
         beginning
     }
 
     fn harms(&mut self, beginning: &Beginning<'_, Metrics>, luck: Option<u64>) -> &[Harm] {
         let variation = (beginning.left_out.clone(), luck.map(|number| (beginning.until, number)));
-        self.harms.entry(variation).or_insert_with(|| harms(self.plan, beginning, luck, self.end))
+        self.harms.get_or_insert_with(variation, || harms(self.plan, beginning, luck, self.end))
     }
 
     /// A scripted fault that begins once is left out whenever it comes: without other faults it may come
@@ -337,7 +337,7 @@ fn shifted(time: Time, by: Duration) -> Time {
 fn contexts<'s>(faults: &[&'s Suspect]) -> Vec<Vec<&'s Suspect>> {
     let count = faults.len().min(SUSPECTS) as u32;
     let mut few: Vec<u32> = (1..1 << count).filter(|set: &u32| set.count_ones() <= 3).collect();
-    few.sort_by_key(|set| set.count_ones());
+    few.sort_shared_by_key(|set| set.count_ones());
     few.truncate(CONTEXTS);
     let all = (1 << count) - 1;
     let many =

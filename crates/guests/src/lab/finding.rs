@@ -12,6 +12,7 @@ use squall::plan::{Action, End, Fault, Shape, Start, Target};
 use squall::report::format::counted;
 use squall::time::Time;
 use squall::trace::{Body, Record};
+use squall_core::collections::SharedSort;
 use std::collections::BTreeSet;
 
 /// The most departures, events, faults and printed lines in a report. The last ones are shown.
@@ -286,7 +287,7 @@ impl Finding<'_> {
             _ => false,
         };
         let mut shown: Vec<&Event> = events.iter().filter(is_shown).collect();
-        shown.sort_by_key(|it| (it.kind != Kind::State, it.kind == Kind::Goroutines, it.node));
+        shown.sort_shared_by_key(|it| (it.kind != Kind::State, it.kind == Kind::Goroutines, it.node));
         shown
     }
 

@@ -2,6 +2,7 @@
 
 use super::source::{HARNESS, Import, Source, last_element};
 use super::toolchain::Go;
+use squall_core::collections::SharedSort;
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -303,7 +304,7 @@ fn go_files(folder: &Path) -> Result<Files, String> {
         let bytes = fs::read(&path).map_err(|error| unreadable(&path, &error))?;
         files.push((name, String::from_utf8_lossy(&bytes).into_owned()));
     }
-    files.sort();
+    files.sort_shared();
     Ok(files)
 }
 
@@ -334,7 +335,7 @@ pub(super) fn locate(path: &Path) -> Result<PathBuf, String> {
         let below = level.iter().flat_map(fs::read_dir).flatten().flatten();
         let visible = below.filter(|it| !it.file_name().to_string_lossy().starts_with('.'));
         level = visible.map(|it| it.path()).filter(|it| it.is_dir()).take(MOST_FOLDERS).collect();
-        level.sort();
+        level.sort_shared();
         found.extend(level.iter().filter(|it| may_be_raft(it) && is_solution(it) == Ok(true)).cloned());
     }
     match &found[..] {

@@ -2,6 +2,7 @@
 //! keeps its number.
 
 use super::tokens::{Kind, Token, tokens};
+use squall_core::collections::SharedSort;
 use std::ops::Range;
 
 /// The import path of the lab's Go packages.
@@ -166,7 +167,7 @@ impl<'a> Source<'a> {
         }
         let imports = self.imports.iter();
         edits.extend(imports.filter_map(|it| Some((it.literal.clone(), format!("{:?}", redirect(it)?)))));
-        edits.sort_by_key(|(place, _)| (place.start, place.end));
+        edits.sort_shared_by_key(|(place, _)| (place.start, place.end));
         let (mut copy, mut copied) = (String::new(), 0);
         for (place, text) in edits {
             if place.start >= copied {

@@ -5,6 +5,7 @@ use super::{Call, Failure, Host, Outcome, Slice, functions};
 use crate::file_system::{Errno, FileSystem, Inode};
 use crate::fuel;
 use crate::work_budget::allow_sync;
+use squall_core::collections::SharedSort;
 use wasmtime::{Linker, Result};
 
 /// The largest offset in a file.
@@ -184,7 +185,7 @@ impl Call<'_> {
         let dots = [(0, ".", folder), (1, "..", files.item(folder).parent)];
         let names = names.iter().map(|(name, link)| (link.serial, name.as_str(), link.inode));
         let mut entries: Vec<_> = dots.into_iter().chain(names).filter(|entry| entry.0 >= cookie).collect();
-        entries.sort_unstable_by_key(|entry| entry.0);
+        entries.sort_shared_by_key(|entry| entry.0);
         let mut bytes = Vec::new();
         for (serial, name, inode) in entries {
             if bytes.len() >= room as usize {

@@ -16,6 +16,7 @@ use crate::{Additions, Recorder, Sheet};
 use edit::Edit;
 use lessons::{FREE_PLAY, LESSONS, Lesson};
 use serde::{Deserialize, Serialize};
+use squall_core::collections::SharedSort;
 use squall_core::plan::{Action, Implementation, Plan, Start, Target};
 use squall_core::replica::Bug;
 use squall_fuzzer::runner::{self, Options};
@@ -206,6 +207,6 @@ fn pre_vote(plan: &Plan) -> Vec<(u64, bool)> {
         _ => None,
     });
     let mut all: Vec<_> = std::iter::once((0, plan.cluster.raft.pre_vote)).chain(switches).collect();
-    all.sort_by_key(|(at, _)| *at);
+    all.sort_shared_by_key(|(at, _)| *at);
     all
 }

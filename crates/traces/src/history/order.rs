@@ -3,6 +3,7 @@
 
 use super::event::{Event, EventType};
 use super::mistake::Mistake;
+use squall_core::collections::SharedSort;
 use std::collections::BTreeSet;
 
 /// Sorts events by `:index`, or by `:time` if not all have different indexes. Returns a warning if that is
@@ -11,10 +12,10 @@ pub(super) fn sort(events: &mut [Event]) -> Option<Mistake> {
     if events.iter().all(|event| event.index.is_some()) {
         let at = first_out_of_order(events, |event| event.index)?;
         let mut indexes: Vec<Option<i64>> = events.iter().map(|event| event.index).collect();
-        indexes.sort_unstable();
+        indexes.sort_shared();
         if indexes.windows(2).all(|pair| pair[0] != pair[1]) {
             let warning = warning(events, at, "index");
-            events.sort_by_cached_key(|event| event.index);
+            events.sort_shared_by_key(|event| event.index);
             return Some(warning);
         }
     }
@@ -23,7 +24,7 @@ pub(super) fn sort(events: &mut [Event]) -> Option<Mistake> {
     }
     let at = first_out_of_order(events, |event| event.time)?;
     let warning = warning(events, at, "time");
-    events.sort_by_cached_key(|event| event.time);
+    events.sort_shared_by_key(|event| event.time);
     for at_once in events.chunk_by_mut(|one, other| one.time == other.time) {
         put_invocations_first(at_once);
     }

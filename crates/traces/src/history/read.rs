@@ -8,6 +8,7 @@ use super::parser::Parser;
 use super::value::{Names, Value, Values, Word};
 use super::{lines, order, parser};
 use serde::Serialize;
+use squall_core::collections::{IdMap, SharedSort};
 use squall_core::history::{Answer, History, Operation, Outcome, Request};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -187,12 +188,12 @@ struct Reader {
     operations: Vec<(u64, Begun, u64, End)>,
     under_way: BTreeMap<u64, Begun>,
     /// The processes that have ended, and where.
-    ended: BTreeMap<u64, Place>,
+    ended: IdMap<u64, Place>,
     places: Vec<Place>,
     mistakes: Mistakes,
     /// The number of unreadable events by process; under `None` those whose process is unknown. Each explains
     /// one missing invocation or return.
-    missing: BTreeMap<Option<u64>, u64>,
+    missing: IdMap<Option<u64>, u64>,
 }
 
 impl Reader {
@@ -203,10 +204,10 @@ impl Reader {
             values: Names::default(),
             operations: Vec::new(),
             under_way: BTreeMap::new(),
-            ended: BTreeMap::new(),
+            ended: IdMap::default(),
             places: Vec::new(),
             mistakes: Mistakes::default(),
-            missing: BTreeMap::new(),
+            missing: IdMap::default(),
         }
     }
 
@@ -360,7 +361,7 @@ impl Reader {
             self.mistakes.note(nothing(text, 0));
         }
         if !self.mistakes.first.is_empty() {
-            self.mistakes.first.sort_by_cached_key(|mistake| mistake.place.start as u64);
+            self.mistakes.first.sort_shared_by_key(|mistake| mistake.place.start as u64);
             return Err(self.mistakes);
         }
         let open = self.under_way.into_iter().map(|(process, begun)| (process, begun, u64::MAX, End::Open));
@@ -379,7 +380,7 @@ impl Reader {
             by_key[begun.key as usize].push(Operation { process, request, invoked, returned, outcome });
         }
         for (key, mut operations) in (0..).zip(by_key) {
-            operations.sort_by_cached_key(|it| it.invoked);
+            operations.sort_shared_by_key(|it| it.invoked);
             if !operations.is_empty() {
                 keys.insert(self.keys.text(key).to_owned(), operations);
             }

@@ -27,13 +27,8 @@ impl Audit {
         };
         self.mistakes.extend(mistake);
         let members = node.members.reported;
-        self.commits.entry(index).or_insert(Commit {
-            record: record.id,
-            term,
-            hash,
-            by_term: node.term,
-            members,
-        });
+        self.commits
+            .get_or_insert(index, Commit { record: record.id, term, hash, by_term: node.term, members });
     }
 
     /// A follower commits an entry that is not its leader's.
@@ -122,7 +117,7 @@ impl Audit {
 
 /// The nodes that have an entry on disk, as far as the leader knows.
 fn holders(leader: &Node, index: Index) -> NodeSet {
-    let followers = leader.matched.iter().filter(|(_, matched)| **matched >= index);
+    let followers = leader.matched.iter().filter(|(_, matched)| *matched >= index);
     let itself = (leader.durable().0 >= index).then_some(leader.id);
     followers.filter_map(|(follower, _)| follower.as_node()).chain(itself).collect()
 }

@@ -12,7 +12,7 @@ impl Audit {
         self.shows_votes = true;
         let node = &mut self.nodes[slot];
         node.promised = node.promised.max(vote.term);
-        node.votes.entry(vote.term).or_insert((candidate, vote.sent));
+        node.votes.get_or_insert(vote.term, (candidate, vote.sent));
         let worse = vote_for_worse_log(node, candidate, vote);
         self.doubtful_votes.extend(worse.map(|mistake| (vote.sent, (vote.last, mistake))));
         let mistake = second_vote(node, candidate, vote).or_else(|| vote_not_durable(node, candidate, vote));
@@ -38,12 +38,12 @@ impl Audit {
         let wins = role == Role::Leader && (node.role, node.term) != (role, term);
         (node.role, node.term, node.role_record) = (role, term, Some(record.id));
         if role == Role::Candidate {
-            node.votes.entry(term).or_insert((node.id, record.id));
+            node.votes.get_or_insert(term, (node.id, record.id));
         }
         if wins {
             node.matched.clear();
             node.late.clear();
-            self.leaders.entry(term).or_insert((node.id, record.id));
+            self.leaders.get_or_insert(term, (node.id, record.id));
             let node = &self.nodes[slot];
             self.mistakes.extend(self.victory_without_quorum(node, record).or_else(|| lost_claim(node)));
             // Protocols like Paxos elect any log, and bring it up to date before its node leads.

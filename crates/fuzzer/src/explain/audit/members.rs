@@ -1,10 +1,10 @@
 //! The membership that a node uses, and mistakes in changing it (chapter 4 of the Raft thesis).
 
 use super::{Audit, Harm, Mistake};
+use squall_core::collections::SortedMap;
 use squall_core::ids::{Index, NodeSet, RecordId};
 use squall_core::replica::{Members, Role};
 use squall_core::trace::{Body, MembersPart, Record};
-use std::collections::BTreeMap;
 
 /// The members that a node has reported and written.
 #[derive(Debug)]
@@ -16,7 +16,7 @@ pub(super) struct Named {
     /// The records of the outgoing voters and of the voters in force.
     pub(super) reported: [Option<RecordId>; 2],
     /// The members that its entries and snapshots name, with their record.
-    written: BTreeMap<Index, (Members, RecordId)>,
+    written: SortedMap<Index, (Members, RecordId)>,
     /// The parts that precede the voters, with the record of the outgoing ones.
     parts: (Members, Option<RecordId>),
     /// The last record that implies a membership which the node has not reported, and what it did.
@@ -30,7 +30,7 @@ impl Named {
             in_force: initial,
             index: Index::ZERO,
             reported: [None; 2],
-            written: BTreeMap::new(),
+            written: SortedMap::default(),
             parts: Default::default(),
             unheeded: None,
         }
@@ -65,7 +65,7 @@ impl Named {
     }
 
     pub(super) fn truncate(&mut self, from: Index, record: RecordId) {
-        self.written.split_off(&from);
+        self.written.retain(|index, _| *index < from);
         if from <= self.index {
             self.unheeded = Some((record, "truncates the entry that named its members"));
         }

@@ -21,13 +21,12 @@ mod tests;
 
 use crate::run::message_kinds::kind_name;
 use node::{Entry, Node};
-use squall_core::collections::IdMap;
+use squall_core::collections::{IdMap, SortedMap};
 use squall_core::ids::{Address, Index, NodeId, RecordId, Term};
 use squall_core::plan::Plan;
 use squall_core::property::Property;
 use squall_core::replica::{Content, Role, Software};
 use squall_core::trace::{Body, FIRST_CLIENT_KIND, Observer, Record, digest};
-use std::collections::BTreeMap;
 
 /// The record that shows the mistake behind a broken rule.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -183,8 +182,8 @@ pub(crate) struct Audit {
     held: IdMap<RecordId, Request>,
     /// The last message that arrived anywhere.
     arrival: Option<Arrival>,
-    leaders: BTreeMap<Term, (NodeId, RecordId)>,
-    commits: BTreeMap<Index, Commit>,
+    leaders: SortedMap<Term, (NodeId, RecordId)>,
+    commits: SortedMap<Index, Commit>,
     /// Whether the implementation marks its votes.
     shows_votes: bool,
     /// Votes for a log that is behind the voter's, by their `Sent`, with the end of the voter's log.
@@ -209,8 +208,8 @@ impl Audit {
             messages: IdMap::default(),
             held: IdMap::default(),
             arrival: None,
-            leaders: BTreeMap::new(),
-            commits: BTreeMap::new(),
+            leaders: SortedMap::default(),
+            commits: SortedMap::default(),
             shows_votes: false,
             doubtful_votes: IdMap::default(),
             entries: replication::Entries::default(),
@@ -384,8 +383,8 @@ impl Audit {
             | Body::SnapshotWritten { index, .. }
             | Body::Restored { index, .. } => (Some(index), Vec::new()),
             Body::RoleChanged { role: Role::Leader, term, .. } => {
-                let lacks = |(index, commit): &(&Index, &Commit)| {
-                    commit.by_term < term && !node.holds(**index, commit.hash)
+                let lacks = |(index, commit): &&(Index, Commit)| {
+                    commit.by_term < term && !node.holds(*index, commit.hash)
                 };
                 (self.commits.iter().find(lacks).map(|(index, _)| *index), vec![term])
             }

@@ -2,9 +2,9 @@
 
 use super::members::Named;
 use super::{Arrival, Harm, Mistake};
+use squall_core::collections::{IdMap, SortedMap};
 use squall_core::ids::{Address, Index, NodeId, RecordId, Term, WriteId};
 use squall_core::replica::{Content, Members, Role};
-use std::collections::BTreeMap;
 
 /// An entry of a log.
 #[derive(Clone, Copy, Debug)]
@@ -72,15 +72,15 @@ pub(super) struct Node {
     /// The latest term in which it has sent a vote, entries or an acknowledgement.
     pub(super) promised: Term,
     /// Its first vote in each term. A candidate votes for itself.
-    pub(super) votes: BTreeMap<Term, (NodeId, RecordId)>,
+    pub(super) votes: SortedMap<Term, (NodeId, RecordId)>,
     /// What it has written since its boot, beginning with what it found then.
     pub(super) hard_states: Vec<HardState>,
     pub(super) has_disk: bool,
     pub(super) flushed: WriteId,
     /// All entries, including those in its snapshot.
-    pub(super) log: BTreeMap<Index, Entry>,
+    pub(super) log: SortedMap<Index, Entry>,
     /// The last truncation that removed an entry, by index.
-    pub(super) truncations: BTreeMap<Index, RecordId>,
+    pub(super) truncations: IdMap<Index, RecordId>,
     /// Set from the installation of a conflicting snapshot until the next append.
     pub(super) suffix: Option<Suffix>,
     /// The last entry of each snapshot that it has written, with the write and its record.
@@ -92,21 +92,21 @@ pub(super) struct Node {
     pub(super) applied: Option<(Index, RecordId)>,
     pub(super) members: Named,
     /// The last message from each node.
-    pub(super) heard: BTreeMap<Address, Arrival>,
+    pub(super) heard: SortedMap<Address, Arrival>,
     /// The last message whose content is unknown, such as a read index.
     pub(super) unread: Option<Arrival>,
     /// The last request for a vote from each node, by term.
-    pub(super) candidacies: BTreeMap<(Address, Term), Candidacy>,
+    pub(super) candidacies: IdMap<(Address, Term), Candidacy>,
     /// The last answer of each node to a request for its vote.
-    pub(super) ballots: BTreeMap<Address, Arrival>,
+    pub(super) ballots: SortedMap<Address, Arrival>,
     /// The votes that it has received, by term and voter.
-    pub(super) granted: BTreeMap<(Term, Address), Arrival>,
+    pub(super) granted: SortedMap<(Term, Address), Arrival>,
     /// The last acknowledgement or refusal of entries from each node.
-    pub(super) replies: BTreeMap<Address, Arrival>,
+    pub(super) replies: SortedMap<Address, Arrival>,
     /// The highest acknowledgement of an earlier term from each node, while it leads.
-    pub(super) late: BTreeMap<Address, (Index, Arrival)>,
+    pub(super) late: SortedMap<Address, (Index, Arrival)>,
     /// How far each follower is known to hold its log, while it leads.
-    pub(super) matched: BTreeMap<Address, Index>,
+    pub(super) matched: SortedMap<Address, Index>,
 }
 
 impl Node {
@@ -118,26 +118,26 @@ impl Node {
             role_record: None,
             booted: None,
             promised: Term::default(),
-            votes: BTreeMap::new(),
+            votes: SortedMap::default(),
             hard_states: Vec::new(),
             has_disk: false,
             flushed: WriteId::ZERO,
-            log: BTreeMap::new(),
-            truncations: BTreeMap::new(),
+            log: SortedMap::default(),
+            truncations: IdMap::default(),
             suffix: None,
             snapshots: Vec::new(),
             compaction: None,
             commit: Index::ZERO,
             applied: None,
             members: Named::new(members),
-            heard: BTreeMap::new(),
+            heard: SortedMap::default(),
             unread: None,
-            candidacies: BTreeMap::new(),
-            ballots: BTreeMap::new(),
-            granted: BTreeMap::new(),
-            replies: BTreeMap::new(),
-            late: BTreeMap::new(),
-            matched: BTreeMap::new(),
+            candidacies: IdMap::default(),
+            ballots: SortedMap::default(),
+            granted: SortedMap::default(),
+            replies: SortedMap::default(),
+            late: SortedMap::default(),
+            matched: SortedMap::default(),
         }
     }
 
@@ -216,7 +216,7 @@ impl Node {
             None if self.holds(message.durable.0, message.durable.1) => message.durable.0,
             _ => return,
         };
-        let matched = self.matched.entry(from).or_default();
+        let matched = self.matched.get_or_default(from);
         *matched = reach.max(*matched);
     }
 }

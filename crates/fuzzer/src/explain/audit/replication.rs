@@ -139,7 +139,7 @@ impl Audit {
             None => format!("the leader's log ends at entry {}", leader.last().1),
         };
         let what = format!("{id} acknowledges entry {index}, but its own is of term {} and {what}", own.term);
-        let agreed = node.log.range(..index).rfind(|(index, entry)| leader.holds(**index, entry.hash));
+        let agreed = node.log.range(..index).rfind(|(index, entry)| leader.holds(*index, entry.hash));
         let harms = Harm::Entries(agreed.map_or(Index::ZERO, |(index, _)| *index).next(), index);
         let theirs = leader.log.get(&index).map(|entry| entry.record);
         Some(Mistake::new(message.sent, harms, what).shown_by(theirs.into_iter().chain([own.record])))
@@ -150,7 +150,7 @@ impl Audit {
 pub(super) fn early_acknowledgement(node: &Node, index: Index, message: &Message) -> Option<Mistake> {
     let entry =
         node.log.get(&index).filter(|entry| message.durable.0 < index && entry.record < message.sent)?;
-    let replaced = if node.truncations.contains_key(&index) {
+    let replaced = if node.truncations.get(&index).is_some() {
         ". The entry replaces one that it has truncated"
     } else {
         ""

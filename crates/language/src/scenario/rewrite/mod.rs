@@ -25,6 +25,7 @@ use super::parse::rejected_by_ron;
 use super::problem::Problem;
 use super::reader::Reader;
 use super::vocabulary::Entry;
+use squall_core::collections::SharedSort;
 use std::ops::Range;
 
 /// The most tries for a file, so that one with a thousand mistakes is refused at once.
@@ -149,7 +150,7 @@ impl<'t> Reader<'t> {
             }
             let changes: Option<Vec<_>> = problems.iter().map(Problem::change).collect();
             let mut changes = changes?;
-            changes.sort_by_key(|change| std::cmp::Reverse(change.place.start));
+            changes.sort_shared_by_key(|change| std::cmp::Reverse(change.place.start));
             // A change that touches another one waits for the next round.
             let mut untouched = usize::MAX;
             for change in changes {

@@ -6,6 +6,7 @@ use crate::scenario::document::{Document, Value};
 use crate::scenario::problem::Problem;
 use crate::scenario::reader::Reader;
 use crate::scenario::vocabulary::{Default, Entry};
+use squall_core::collections::SharedSort;
 use squall_core::time::Duration;
 
 /// The most ways to name the values that are tried.
@@ -130,7 +131,7 @@ impl Reader<'_> {
             }
         }
         let unusual = |way: &Vec<usize>| way.iter().filter(|field| !is_usual(free[**field])).count();
-        ways.sort_by_key(unusual);
+        ways.sort_shared_by_key(unusual);
         let text = |way: &Vec<usize>| {
             let name = |(item, field): (&&Value<'_>, &usize)| {
                 (item.place.start..item.place.start, format!("{}: ", free[*field].name))
