@@ -20,8 +20,11 @@ class Claims:
     def __init__(self, api: Api) -> None:
         self.api = api
         self.lines: dict[str, set[str]] = {crate: set() for crate in api.crates}
+        self.hidden_names = [
+            Syntax(api, item.crate).name(item) for item in api.paths if item not in api.offered
+        ]
         reexported: dict[tuple[ItemPath, ItemPath], list[str]] = defaultdict(list)
-        for item, paths in api.paths.items():
+        for item, paths in api.offered.items():
             home = paths[0]
             for path in paths:
                 self.add(path[0], self.at_any_path(item, path))
@@ -38,21 +41,22 @@ class Claims:
         for crate in api.crates:
             self.add(crate, self.trait_impls(crate))
             for impl in api.impls(crate):
-                if not impl.inner["trait"] and self.is_nameable(impl):
+                if not impl.inner["trait"] and self.is_offered(impl):
                     for member in api.items(crate, impl.inner["items"]):
                         self.add(crate, self.inherent(impl, member))
 
     def add(self, crate: str, claims: Iterator[str]) -> None:
         self.lines[crate].update(claims)
 
-    def is_nameable(self, impl: Item) -> bool:
-        """Whether other crates can name the type and the trait of an impl."""
-        hidden: list[Item] = []
-        syntax = Syntax(self.api, impl.crate, hidden=hidden)
-        syntax.type(impl.inner["for"])
+    def is_offered(self, impl: Item) -> bool:
+        """Whether an impl, its type and its trait are all offered to programs."""
+        unnameable: list[Item] = []
+        syntax = Syntax(self.api, impl.crate, hidden=unnameable)
+        text = syntax.type(impl.inner["for"])
         if impl.inner["trait"]:
-            syntax.path(impl.inner["trait"])
-        return not hidden
+            text += syntax.path(impl.inner["trait"])
+        names_hidden_item = any(name in text for name in self.hidden_names)
+        return not (impl.is_hidden or unnameable or names_hidden_item)
 
     def unnameable(self, syntax: Syntax, expression: str, type_: Json) -> str | None:
         """The claim about an expression whose type contains one that other crates can reach but not name."""
@@ -126,7 +130,7 @@ class Claims:
             yield generics.claim("same", f"type {type_} = {syntax.type(item.inner['type'])}")
         elif item.kind == "struct":
             fields, is_whole = self.fields(item)
-            named = re.sub(r"\bHidden\b", "_", self.named(replace(syntax, hidden=[]), fields))
+            named = with_inferred_types(self.named(replace(syntax, hidden=[]), fields))
             text = f"struct {type_} {{{named}}}" + ("" if is_whole else " ..")
             for name, of in fields:
                 yield from filter(
@@ -135,16 +139,19 @@ class Claims:
             yield generics.claim("fields", text)
         else:
             variants = self.api.items(item.crate, item.inner["variants"])
-            text = ", ".join(self.variant(syntax, variant) for variant in variants)
-            yield generics.claim("variants", f"enum {type_} {{{text}{'' if item.is_exhaustive else '; _'}}}")
-            if variants and all(it.inner["kind"] == "plain" and it.is_exhaustive for it in variants):
+            offered = [variant for variant in variants if variant.is_offered]
+            text = ", ".join(self.variant(syntax, variant) for variant in offered)
+            is_whole = item.is_exhaustive and offered == variants
+            yield generics.claim("variants", f"enum {type_} {{{text}{'' if is_whole else '; _'}}}")
+            are_plain = all(it.inner["kind"] == "plain" and it.is_exhaustive for it in variants)
+            if variants and are_plain and offered == variants:
                 yield f"numbers!({type_}: {', '.join(numbered(variants))});"
 
     def fields(self, item: Item) -> tuple[list[tuple[str, Json]], bool]:
-        """The public fields of a struct or variant, and whether it can be written out with them."""
+        """The offered fields of a struct or variant, and whether it can be written out with them."""
         shape, it = tagged(item.inner["kind"])
         numbers = it if shape == "tuple" else it["fields"] if it else []
-        public = [(it.name, it.inner) for it in self.api.items(item.crate, numbers) if it.is_public]
+        public = [(it.name, it.inner) for it in self.api.items(item.crate, numbers) if it.is_offered]
         return public, item.is_exhaustive and len(public) == len(numbers)
 
     def named(self, syntax: Syntax, fields: list[tuple[str, Json]]) -> str:
@@ -164,7 +171,7 @@ class Claims:
         if item.inner["is_dyn_compatible"]:
             yield generics.claim("implements", f"for dyn {name}: [{name}]")
         members = self.api.items(item.crate, item.inner["items"])
-        for member in members:
+        for member in (member for member in members if member.is_offered):
             is_sized = member.kind == "function" and takes_self_by_value(member.inner["sig"])
             outer = generics + Generics([f"This: {name}" + ("" if is_sized else " + ?Sized")])
             path = f"<This as {name}>::{identifier(member.name)}"
@@ -182,7 +189,7 @@ class Claims:
         yield implementable(replace(syntax, this="Self"), item, members)
 
     def inherent(self, impl: Item, member: Item) -> Iterator[str]:
-        if not member.is_public:
+        if not member.is_offered:
             return
         syntax, generics = header(self.api, impl)
         path = f"<{syntax.this}>::{identifier(member.name)}"
@@ -197,7 +204,7 @@ class Claims:
         """One claim for all traits that a type implements under the same bounds."""
         traits: dict[str, set[str]] = defaultdict(set)
         for impl in self.api.impls(crate):
-            if not is_claimed(impl) or not self.is_nameable(impl):
+            if not is_claimed(impl) or not self.is_offered(impl):
                 continue
             syntax, generics = header(self.api, impl)
             syntax = replace(syntax, elided=ELIDED)
@@ -222,14 +229,19 @@ def is_claimed(impl: Item) -> bool:
 
 def is_public_method(member: Item) -> bool:
     inputs = member.inner["sig"]["inputs"] if member.kind == "function" else []
-    return member.is_public and bool(inputs) and inputs[0][0] == "self"
+    return member.is_offered and bool(inputs) and inputs[0][0] == "self"
 
 
 def method(syntax: Syntax, member: Item) -> str:
     signature = member.inner["sig"]
     arguments = ", ".join(syntax.type(of) for _, of in signature["inputs"][1:])
     output = syntax.type(signature["output"]) if signature["output"] else "()"
-    return re.sub(r"\bHidden\b", "_", f"{member.name}({arguments}) -> {output}")
+    return with_inferred_types(f"{member.name}({arguments}) -> {output}")
+
+
+def with_inferred_types(text: str) -> str:
+    """Writes `_` for the types that can't be named. A type that is really called `Hidden` has a path."""
+    return re.sub(r"(?<!::)\bHidden\b", "_", text)
 
 
 def identifier(name: str) -> str:

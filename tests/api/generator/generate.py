@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Writes `tests/api/released` and `tests/api/Cargo.toml` from the API of a commit."""
+"""Adds the API of a commit to `tests/api/released`, and writes `tests/api/Cargo.toml` for it."""
 
 import argparse
 import json
@@ -26,13 +26,17 @@ def output(*command: str, folder: Path = ROOT) -> bytes:
     return subprocess.run(command, cwd=folder, check=True, stdout=subprocess.PIPE).stdout
 
 
+def is_library(package: Json) -> bool:
+    return any(kind in {"lib", "proc-macro"} for target in package["targets"] for kind in target["kind"])
+
+
 def export(commit: str, source: Path) -> list[Json]:
     """Puts the files of a commit into a folder, and returns its library packages."""
     if not source.exists():
         source.mkdir(parents=True)
         subprocess.run(["tar", "-x"], cwd=source, check=True, input=output("git", "archive", commit))
     metadata = json.loads(output("cargo", "metadata", "--no-deps", "--format-version=1", folder=source))
-    return [package for package in metadata["packages"] if package["name"] != "squall-api"]
+    return [package for package in metadata["packages"] if is_library(package)]
 
 
 def document(source: Path, packages: list[Json], features: str) -> list[Path]:
@@ -58,22 +62,27 @@ def document(source: Path, packages: list[Json], features: str) -> list[Path]:
 
 
 def generate(revision: str, work: Path) -> None:
-    commit = output("git", "rev-parse", "--short=7", f"{revision}^{{commit}}").decode().strip()
+    commit = output("git", "rev-parse", "--short=8", f"{revision}^{{commit}}").decode().strip()
     source = work.resolve() / commit / "source"
     packages = export(commit, source)
     lines = {features: Claims(Api(document(source, packages, features))).lines for features in FEATURES}
+
+    released = PACKAGE / "released"
+    shutil.rmtree(released / commit, ignore_errors=True)
+    (released / commit).mkdir()
+    commits = sorted(folder.name for folder in released.iterdir() if folder.is_dir())
+
     mark = f"@generated from commit {commit}. Don't edit it: see tests/api/README.md."
-    files = {f"released/{name}": [f"// {mark}", *text] for name, text in program.modules(lines).items()}
-    files["Cargo.toml"] = [f"# {mark}", *program.manifest(lines, packages, str(source.resolve()))]
-    shutil.rmtree(PACKAGE / "released", ignore_errors=True)
-    (PACKAGE / "released").mkdir()
-    for name, text in files.items():
-        (PACKAGE / name).write_text("\n".join(text) + "\n")
+    files = {released / commit / name: [f"// {mark}", *text] for name, text in program.modules(lines).items()}
+    files[released / "mod.rs"] = [f"// {mark}", *program.releases(commits)]
+    files[PACKAGE / "Cargo.toml"] = [f"# {mark}", *program.manifest(lines, packages, str(source.resolve()))]
+    for file, text in files.items():
+        file.write_text("\n".join(text) + "\n")
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("commit", help="the released commit")
+    parser.add_argument("commit", help="the newest release")
     parser.add_argument(
         "--work", type=Path, default=ROOT / "target/squall/api", help="the folder for its build"
     )

@@ -66,7 +66,7 @@ def module(crate: str, lines: Lines) -> list[str]:
 
 
 def modules(lines: Lines) -> dict[str, list[str]]:
-    """The lines of each file in `released`."""
+    """The lines of each file in the folder of a release."""
     files: dict[str, list[str]] = {"mod.rs": []}
     for crate in sorted(lines["all"]):
         name = crate.removeprefix("squall_") + "_crate"
@@ -75,6 +75,11 @@ def modules(lines: Lines) -> dict[str, list[str]]:
         files["mod.rs"].append(f"mod {name};")
         files[f"{name}.rs"] = module(crate, lines)
     return files
+
+
+def releases(commits: list[str]) -> list[str]:
+    """The lines of `released/mod.rs`. The name of a module can't begin with a digit, as a commit's can."""
+    return [f'#[path = "{commit}/mod.rs"] mod release_{commit};' for commit in commits]
 
 
 def manifest(lines: Lines, packages: list[Json], root: str) -> list[str]:

@@ -14,6 +14,7 @@ ItemPath = tuple[str, ...]
 # The format of Rust 1.95.
 FORMAT = 57
 # Without private items rustdoc also leaves out the impls of public types that have no public path.
+# Hidden items get no claims, but the signature of an offered item may name one.
 FLAGS = [
     "-Zunstable-options",
     "--output-format=json",
@@ -69,6 +70,15 @@ class Item:
         return self.json["visibility"] in ("public", "default")
 
     @property
+    def is_hidden(self) -> bool:
+        return {"other": "#[doc(hidden)]"} in self.json["attrs"]
+
+    @property
+    def is_offered(self) -> bool:
+        """Whether programs may rely on it. What is hidden is public only for Squall's own crates."""
+        return self.is_public and not self.is_hidden
+
+    @property
     def is_exhaustive(self) -> bool:
         return "non_exhaustive" not in self.json["attrs"]
 
@@ -90,15 +100,11 @@ class Api:
                     self.defined[tuple(summary["path"]), namespace(summary["kind"])] = self.item(
                         file.stem, number
                     )
-        self.paths: dict[Item, list[ItemPath]] = defaultdict(list)
-        for name, crate in self.crates.items():
-            root = self.item(name, crate["root"])
-            self.visit(root, (name,), {root})
-        for item, paths in self.paths.items():
-            # The first is the shortest in the item's own crate.
-            paths[:] = [
-                path for *_, path in sorted((path[0] != item.crate, len(path), path) for path in paths)
-            ]
+
+        # The paths without a hidden step, which programs may rely on.
+        self.offered = self.find_paths(with_hidden=False)
+        # The paths by which a claim names an item: the offered ones, or else the hidden ones.
+        self.paths = self.find_paths(with_hidden=True) | self.offered
 
     def item(self, crate: str, number: int | str) -> Item:
         return Item(crate, int(number), self.crates[crate]["index"][str(number)])
@@ -121,26 +127,41 @@ class Api:
             if impl and item["crate_id"] == 0 and not impl["blanket_impl"] and not impl["is_negative"]:
                 yield self.item(crate, number)
 
-    def visit(self, module: Item, path: ItemPath, around: set[Item]) -> None:
-        for (name, _), item in self.members(module, set()).items():
-            self.paths[item].append((*path, name))
-            if item.kind == "module" and item not in around:
-                self.visit(item, (*path, name), around | {item})
+    def find_paths(self, with_hidden: bool) -> dict[Item, list[ItemPath]]:
+        """The paths of each item. The first is the shortest in the item's own crate."""
+        found: dict[Item, list[ItemPath]] = defaultdict(list)
 
-    def members(self, module: Item, globbed: set[Item]) -> dict[tuple[str, str], Item]:
+        def visit(module: Item, path: ItemPath, around: set[Item]) -> None:
+            for (name, _), item in self.members(module, set(), with_hidden).items():
+                found[item].append((*path, name))
+                if item.kind == "module" and item not in around:
+                    visit(item, (*path, name), around | {item})
+
+        for name, crate in self.crates.items():
+            root = self.item(name, crate["root"])
+            visit(root, (name,), {root})
+
+        return {
+            item: [path for *_, path in sorted((path[0] != item.crate, len(path), path) for path in paths)]
+            for item, paths in found.items()
+        }
+
+    def members(self, module: Item, globbed: set[Item], with_hidden: bool) -> dict[tuple[str, str], Item]:
         """The public items in a module or enum, by name and namespace. Named items shadow those of globs."""
         named, by_glob, private = {}, {}, set()
         for item in self.items(module.crate, module.inner["variants" if module.kind == "enum" else "items"]):
-            if not item.is_public:
+            if not (item.is_public if with_hidden else item.is_offered):
                 private.add((item.name, namespace(item.kind)))
             elif item.kind == "use":
                 target = self.resolve(item.crate, item.inner["id"])
                 if not isinstance(target, Item):
                     raise UnsupportedError(f"the re-export of {item.inner['source']}")
+                if target.is_hidden and not with_hidden:
+                    continue
                 if not item.inner["is_glob"]:
                     named[item.inner["name"], namespace(target.kind)] = target
                 elif target not in globbed:
-                    by_glob.update(self.members(target, globbed | {module}))
+                    by_glob.update(self.members(target, globbed | {module}, with_hidden))
             elif item.kind != "impl":
                 named[item.name, namespace(item.kind)] = item
         return {key: item for key, item in by_glob.items() if key not in private} | named

@@ -16,6 +16,8 @@ mod private {
     impl Nameless { pub fn doubled(&self) -> i64 { 0 } fn own(&self) {} }
 }
 
+pub struct Hidden;
+pub struct Shelter { pub inside: Hidden }
 pub struct Holder { pub held: private::Nameless }
 pub fn attempt(times: i8) -> Result<u8, private::Nameless> { Ok(0) }
 
@@ -26,7 +28,7 @@ pub mod shapes {
     pub struct Marker;
     pub struct Opaque { pub size: u8, secret: u16 }
     #[non_exhaustive]
-    pub struct Settings { pub depth: u8 }
+    pub struct Settings { pub depth: u8, #[doc(hidden)] pub cache: u8 }
     pub struct Borrowing<'a, T: Clone> { pub items: &'a [T] }
     pub enum Shape { Empty, Circle(u32), Line { from: Point }, #[non_exhaustive] Blob { mass: u8 } }
     pub enum Level { Low, High }
@@ -36,6 +38,7 @@ pub mod shapes {
 
     impl Opaque {
         pub const LIMIT: u8 = 3;
+        #[doc(hidden)] pub fn peek(&self) {}
         pub const fn size(&self) -> u8 { 0 }
         pub fn name(&self, other: &str) -> &str { "" }
         pub fn each(&self) -> impl Iterator<Item = &u8> + Clone { [].iter() }
@@ -55,7 +58,15 @@ pub mod again {
 }
 
 #[doc(hidden)]
-pub mod hidden { pub fn internal() {} }
+pub mod hidden {
+    pub fn internal() {}
+    pub fn shown() {}
+    #[derive(Default)] pub struct Inside;
+}
+
+pub use hidden::shown;
+#[doc(hidden)] pub use shapes::Level as Height;
+#[doc(hidden)] pub fn ours() {}
 
 #[deprecated]
 pub fn outdated() {}

@@ -23,7 +23,7 @@ BREAKS = [
     ("a function's re-export is gone", "pub use crate::total;", ""),
     ("a re-export is another type", "{Level, Meters};", "Meters; pub enum Level { Low, High }"),
     ("an alias lacks the constructor", "{Level, Meters};", "Level; pub type Meters = crate::shapes::Meters;"),
-    ("a hidden function is gone", "pub fn internal() {}", ""),
+    ("a function from a hidden module is gone", "pub fn shown() {}", "fn other() {} pub struct shown {}"),
     ("a deprecated function is gone", "pub fn outdated", "fn outdated"),
     ("a macro is gone", "#[macro_export]", ""),
     ("a new variant", "Empty,", "Empty, Square,"),
@@ -106,7 +106,13 @@ ADDITIONS = [
     ("a function is const", "pub fn total", "pub const fn total"),
     ("a function is deprecated", "pub fn total", "#[deprecated] pub fn total"),
     ("a bound is gone", "apply<T: Clone>", "apply<T>"),
-    ("an item moves", "pub fn internal() {}", "mod moved { pub fn it() {} } pub use moved::it as internal;"),
+    ("an item moves", "pub fn globbed() {}", "mod moved { pub fn it() {} } pub use moved::it as globbed;"),
+    ("a function in a hidden module is gone", "pub fn internal() {}", ""),
+    ("a type in a hidden module changes", "#[derive(Default)] pub struct Inside;", "pub enum Inside {}"),
+    ("a hidden function is gone", "#[doc(hidden)] pub fn ours() {}", ""),
+    ("a hidden re-export is gone", "#[doc(hidden)] pub use shapes::Level as Height;", ""),
+    ("a hidden method is gone", "#[doc(hidden)] pub fn peek(&self) {}", ""),
+    ("a hidden field is gone", "#[doc(hidden)] pub cache: u8", ""),
     ("a type is renamed", "pub enum Shape", "pub type Shape = Renamed; pub enum Renamed"),
 ]
 
@@ -122,6 +128,9 @@ class Trials(unittest.TestCase):
         try:
             claims = Claims(Api([self.folder / "specimen.json"]))
         except FormatError as error:
+            # CI has the version of Rust that the generator is for.
+            if os.environ.get("CI") == "true":
+                raise
             self.skipTest(str(error))
         macros = f'#[macro_use] #[path = r"{HERE.parent / "claims.rs"}"] mod claims;'
         (self.folder / "user.rs").write_text("\n".join([macros, *shortened(claims.lines["specimen"])]))
