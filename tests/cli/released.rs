@@ -118,7 +118,8 @@ fn scenarios_profiles_and_studies_are_valid_and_run() {
 fn nothing_of_a_generated_scenario_is_lost_in_reading() {
     for release in releases() {
         let is_generated = |file: &&String| {
-            file.ends_with(".ron") && ["resolved-", "shrunk", "canary-"].iter().any(|it| file.contains(it))
+            file.ends_with(".ron")
+                && ["resolved-", "shrunk", "canary-", "play-"].iter().any(|it| file.contains(it))
         };
         let all = files(release.folder.path());
         assert!(all.iter().filter(is_generated).count() >= 6);
@@ -128,6 +129,20 @@ fn nothing_of_a_generated_scenario_is_lost_in_reading() {
             let mut kept = words(&new).into_iter();
             let lost = words(&old).into_iter().find(|word| !kept.any(|it| it == *word));
             assert_eq!(lost, None, "{}/{file} is read as\n{new}", release.commit);
+        }
+    }
+}
+
+/// `tests/page/play.js` opens the links themselves.
+#[test]
+fn files_of_the_live_page_have_their_digest_within_a_version() {
+    let with_links: Vec<_> = releases().into_iter().filter(|it| it.path("links.json").exists()).collect();
+    assert!(!with_links.is_empty());
+
+    for release in with_links.iter().filter(|release| release.version() == env!("CARGO_PKG_VERSION")) {
+        for saved in parsed(&release.read("links.json")).as_array().expect("a list") {
+            let file = saved["file"].as_str().expect("a name");
+            assert_eq!(release.json(&format!("run {file} --json"))["runs"][0]["digest"], saved["digest"]);
         }
     }
 }
@@ -359,6 +374,11 @@ fn has_key(all: &BTreeSet<String>, key: &str) -> bool {
     all.contains(key) || key.match_indices(['.', '[', ' ']).any(is_null)
 }
 
+/// Whether a command needs an implementation that was left out of the program.
+fn is_beyond_this_build(command: &str) -> bool {
+    command.contains("RaftRs") && cfg!(not(feature = "raft-rs"))
+}
+
 #[test]
 #[ignore = "slow"]
 fn every_json_key_is_still_written_with_its_type() {
@@ -368,6 +388,8 @@ fn every_json_key_is_still_written_with_its_type() {
         assert!(listed.lines().count() > 500);
         for line in listed.lines() {
             match line.strip_prefix("  ") {
+                Some(_) if is_beyond_this_build(command) => {}
+                None if is_beyond_this_build(line) => command = line,
                 Some(key) if has_key(&today, key) => {}
                 Some(key) => lost.push(format!("{}: squall {command}: {key}", release.commit)),
                 None => {

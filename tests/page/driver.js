@@ -3,7 +3,10 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 /**
  * Starts a server, and returns its address and a function that ends it.
@@ -77,6 +80,21 @@ export class Driver {
   /** Clicks into the timeline. */
   async goTo(seconds) {
     await this.page.click('.track', { offset: { x: await this.page.evaluate((time) => player.timeline.x(time), seconds * 1e9), y: 5 } });
+  }
+
+  /** Saves the scenario, and returns its file in the browser's folder for downloads. */
+  async download(folder) {
+    const file = join(folder, 'play.ron');
+    rmSync(file, { force: true });
+    await this.press('Save scenario');
+    for (let waited = 0; waited < 200 && !(existsSync(file) && readFileSync(file).length > 0); waited++) await sleep(50);
+    return file;
+  }
+
+  /** What is on show: the lesson, the moment in nanoseconds, the chosen event, and the digest of the run. */
+  async place() {
+    const shown = await this.page.evaluate(() => ({ lesson: player.hand.session.lesson ?? null, time: Math.round(player.time), event: player.event || null }));
+    return { ...shown, digest: await this.text('.digest') };
   }
 
   /** What a server is at the moment on show. */

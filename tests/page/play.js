@@ -3,11 +3,10 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { basename, extname, join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { deflateSync } from 'node:zlib';
 import puppeteer from 'puppeteer-core';
 import { checkCaptions, traceOf } from './captions.js';
@@ -34,10 +33,7 @@ const linkTo = (scenario) => `${server.address}#scenario=${deflateSync(scenario)
 
 /** Saves the scenario, holds the page's digest against that of `squall run`, and returns the file. */
 async function save(user) {
-  const file = join(FOLDER, 'play.ron');
-  rmSync(file, { force: true });
-  await user.press('Save scenario');
-  for (let waited = 0; waited < 200 && !(existsSync(file) && readFileSync(file).length > 0); waited++) await sleep(50);
+  const file = await user.download(FOLDER);
   const { stdout, stderr } = spawnSync(SQUALL, ['run', file], { encoding: 'utf8' });
   assert.equal(/^digest: (\w+)/m.exec(stdout)?.[1], await user.text('.digest'), stderr);
   return file;
@@ -176,6 +172,40 @@ test('one acts while it plays, changes the past, undoes, and shares a link', asy
   await user.press('Take back');
   assert.equal(await user.text('.digest'), digests[0]);
   await user.page.close();
+});
+
+/** The names and values in a scenario, in order. */
+const wordsOf = (file) => readFileSync(file, 'utf8').replace(/^\s*\/\/.*$/gm, '').split(/[\s()[\],\\]+/).filter(Boolean);
+
+test('the links that releases made open whole, at their lesson and their moment', async () => {
+  const released = join(import.meta.dirname, '../released');
+  const folders = readdirSync(released).map((commit) => join(released, commit)).filter((folder) => existsSync(join(folder, 'links.json')));
+  assert.ok(folders.length > 0);
+  const today = spawnSync(SQUALL, ['--version'], { encoding: 'utf8' }).stdout.trim();
+
+  for (const folder of folders) {
+    const read = (file) => JSON.parse(readFileSync(join(folder, file), 'utf8'));
+    const isSameVersion = today === `squall ${read('report.json').version}`;
+
+    for (const { link, file, ...then } of read('links.json')) {
+      const own = await serve(link);
+      const user = await Driver.open(browser, own.address).finally(own.stop);
+      await user.settle();
+
+      const now = await user.place();
+      assert.deepEqual([now.lesson, now.time], [then.lesson, then.time], link);
+      // Only the same version promises the same run, and with it the same number for an event.
+      if (isSameVersion) assert.deepEqual(now, then, link);
+
+      // A link without a scenario stands for the lesson as it is today.
+      if (link.includes('scenario=')) {
+        const kept = wordsOf(await save(user));
+        const isKept = (word) => kept.splice(0, kept.indexOf(word) + 1).length > 0;
+        assert.equal(wordsOf(join(folder, file)).find((word) => !isKept(word)), undefined, file);
+      }
+      await user.page.close();
+    }
+  }
 });
 
 test('the text in a link stays text, and a bad link says what is wrong', async () => {

@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
 # Lets a released program write the files that `tests/cli/released.rs` reads. Never edit those by hand.
 #
-# usage: tests/released/write.sh SQUALL COMMIT        the program, and the commit that it was built from; needs jq
+# usage: tests/released/write.sh SQUALL COMMIT        the program with all features, and its commit; needs jq,
+#                                                     and for the live page Chromium and `npm ci` in tests/page
 set -euo pipefail
 program=$(realpath "$1")
-folder=$(realpath "$(dirname "$0")")/$2
+tests=$(realpath "$(dirname "$0")/..")
+folder=$tests/released/$2
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 mkdir "$folder"
@@ -25,6 +27,15 @@ done
 squall shrink canary.ron --seed 0 --runs 60 --out shrunk.ron
 if has from; then
     squall from --system etcd --out imported.ron
+fi
+
+if has diagnose; then
+    cp -r "$tests/fixtures/logs" "$tests"/fixtures/troubles/* .
+    cp "$tests/real/etcd-slow-tail.prom" metrics.prom
+    squall diagnose logs --out incident.ron --seeds 0..10 --quiet >/dev/null
+fi
+if has play; then
+    BROWSER_PROGRAM=${BROWSER_PROGRAM:-$(command -v chromium)} SQUALL=$program node "$tests/page/released.js" .
 fi
 
 squall run shrunk.ron --json >report.json
@@ -80,4 +91,18 @@ keys() {
     keys gallery AckBeforeFlush --starts 1 --json
     keys list --json
     keys access --json
+    if has diagnose; then
+        keys diagnose logs --out new-incident.ron --seeds 0..10 --json
+        keys diagnose failed-writes --json
+        keys diagnose campaigns-in-vain --json
+        keys diagnose metrics.prom --seeds 0..10 --json
+    fi
+    if has score; then
+        keys score --seeds 0..4 --json
+        keys gallery --outages --seeds 0..1 --json
+        keys explain scenario.ron --prove --trials 2 --json
+        keys advise imported.ron --seeds 0..10 --json
+        keys compare scenario.ron --implementations Squall,RaftRs --seeds 0..2 --json
+        keys list --incidents --json
+    fi
 } >keys.txt
