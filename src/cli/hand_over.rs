@@ -10,6 +10,9 @@ use std::sync::atomic::{AtomicBool, Ordering};
 /// An environment variable that is set in a process to which a command was handed over.
 const HANDED_OVER: &str = "SQUALL_HANDED_OVER";
 
+/// The line of the README that installs both programs.
+const INSTALL_BOTH: &str = "cargo install --locked --path . && cargo install --locked --path crates/guests";
+
 /// Whether this process has read input that another process can't read again.
 static HAS_READ_PIPE: AtomicBool = AtomicBool::new(false);
 
@@ -59,9 +62,12 @@ pub(super) fn hand_over(wanted: &str) -> (String, String) {
         ErrorKind::NotFound => "is not installed".to_owned(),
         _ => format!("can't be started: {error}"),
     };
-    let help = "put it beside `squall`: take it from a release archive, or run `cargo install --locked --path crates/guests \
-                --all-features` in a clone of Squall";
-    (format!("`{wanted}` needs the program squall-guests, which {problem}"), help.to_owned())
+    let is_openraft = ["OpenRaft", "OpenRaftNoRestore"].iter().any(|name| name.eq_ignore_ascii_case(wanted));
+    let features = if is_openraft { " --features openraft" } else { "" };
+    let help = format!(
+        "take it from a release archive, or run this in a clone of Squall:\n{INSTALL_BOTH}{features}"
+    );
+    (format!("`{wanted}` needs the program squall-guests, which {problem}"), help)
 }
 
 /// Replaces this process, or where that is impossible waits for the other one and exits with its code.

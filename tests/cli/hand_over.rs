@@ -1,7 +1,7 @@
 //! `squall` hands a command over to `squall-guests`, or says how to get that program.
 #![cfg(unix)]
 
-use super::{exits, stderr, stdout};
+use super::{exits, path, stderr, stdout};
 use std::fs::{self, File};
 use std::os::unix::fs::symlink;
 use std::process::{Command, Output};
@@ -59,4 +59,15 @@ fn a_missing_program_or_a_copy_of_squall_in_its_place_is_an_error() {
         }
         let _ = fs::hard_link(folder.path().join("squall"), folder.path().join("squall-guests"));
     }
+}
+
+#[test]
+fn the_remedy_is_the_line_of_the_readme() {
+    let readme = fs::read_to_string(path("README.md")).expect("the README");
+    let line = readme.lines().find(|line| line.contains("--path crates/guests")).expect("the line");
+
+    let folder = installed();
+    let has_line = |command, line: &str| stderr(&run(&folder, command)).lines().any(|shown| shown == line);
+    assert!(has_line("lab", line));
+    assert!(has_line("fuzz --implementation OpenRaft", &format!("{line} --features openraft")));
 }
