@@ -1,8 +1,13 @@
 //! All integration tests as one program, so that their shared code is built only once. `cargo test NAME::`
 //! runs the tests of one file.
 //!
-//! A test that takes more than ten seconds has `#[ignore = "slow"]`, unless it writes a golden file.
-//! `.ci/run` runs these too.
+//! A test should take a second or two. First look for a sharper form: a shorter scenario, a run that ends
+//! with its answer, or the one seed that matters. If the test needs volume, take its seeds from `some_of`, or
+//! else give it `#[ignore = "slow"]`. `.ci/run` takes all seeds and runs the slow tests, too:
+//!
+//! ```console
+//! ALL_SEEDS=1 cargo test --all-features -- --include-ignored
+//! ```
 
 mod adapters;
 mod blame;

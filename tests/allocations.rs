@@ -3,7 +3,7 @@
 
 mod common;
 
-use common::plan;
+use common::{plan, some_of};
 use squall::raft::RaftSoftware;
 use squall::rng::Stream;
 use squall::rpc::{Integrity, frame, store};
@@ -50,9 +50,10 @@ fn frames_and_messages_of_garbage_allocate_nothing() {
 fn a_million_frames_of_garbage_allocate_nothing() {
     let mut stream = Stream::new(1, "a million", 0, 0);
     let words: Vec<u8> = (0..1 << 16).flat_map(|_| stream.word().to_le_bytes()).collect();
+    let numbers = some_of(0..1_000_000).map(|number| number as usize);
     let levels = [Integrity::Unchecked, Integrity::Crc32c, Integrity::keyed("storm")];
     let (mut believed, region) = ([0; 3], Region::new(ALLOCATOR));
-    for number in 0..1_000_000 {
+    for number in numbers {
         let (start, length) = (number * 7_919 % (words.len() - 128), number % 128);
         let level = number % levels.len();
         let read = frame::decode(&words[start..start + length], false, &levels[level]);
@@ -127,10 +128,13 @@ fn a_loaded_cluster_allocates_only_for_its_logs() {
 /// allocated, and none is kept. The lengths that they claim are never trusted.
 fn a_million_forged_frames_through_hosts_allocate_next_to_nothing() {
     use squall::trace::Body;
-    let plan = plan(
-        r#"(format: 1, name: "besieged", duration: "22s", cluster: (voters: 5, integrity: Keyed, secret: "storm"),
+    // Each second has 50,000 frames.
+    let seconds = some_of(0..21).end;
+    let plan = plan(&format!(
+        r#"(format: 1, name: "besieged", duration: "{}s", cluster: (voters: 5, integrity: Keyed, secret: "storm"),
             faults: [(at: "500ms", do: Forge(to: All, rate: 10000.0))])"#,
-    );
+        seconds + 1
+    ));
     let (mut forged, mut rejected, mut bytes_forged) = (0_u64, 0_u64, 0);
     let (region, mut change) = (Region::new(ALLOCATOR), None);
     let count = |record: &squall::trace::Record| match record.body {
@@ -144,7 +148,7 @@ fn a_million_forged_frames_through_hosts_allocate_next_to_nothing() {
     };
     common::run(&plan, 1, &mut Count(count));
     let change = change.expect("the run has ended");
-    assert!(forged > 1_000_000 && rejected == forged, "{rejected} of {forged}");
+    assert!(forged > 50_000 * seconds && rejected == forged, "{rejected} of {forged}");
     let (all, gone) = (change.bytes_allocated, change.bytes_deallocated);
     assert!(all < 2 * bytes_forged, "{all} bytes for frames of {bytes_forged}");
     assert!(all.saturating_sub(gone) < frame::LIMIT, "{all} bytes, and {gone} of them free again");

@@ -40,8 +40,29 @@ fn its_code_is_that_of_the_example() {
     }
 }
 
+/// Cargo ignores our profiles in a user's build, so the guide and the workflow have to repeat them.
+#[test]
+fn it_leaves_the_same_crates_unoptimised_as_our_own_build() {
+    let read = |file| fs::read_to_string(file).expect(file);
+    let (manifest, workflow) = (read("Cargo.toml"), read("examples/ci/rust.yml"));
+    let blocks = blocks("toml");
+
+    for profile in ["test", "release"] {
+        let head = format!("[profile.{profile}.package]\n");
+        let (_, lines) = blocks.iter().find_map(|block| block.split_once(&head)).expect(profile);
+        assert_eq!(lines.lines().count(), 2, "{lines}");
+
+        for line in lines.lines() {
+            assert!(manifest.lines().any(|ours| ours == line), "{line}");
+            let flag = format!("--config profile.release.package.{}\n", line.replace(' ', ""));
+            assert!(workflow.contains(&flag), "{flag}");
+        }
+    }
+}
+
 /// With `UPDATE` set in the environment the guide is written anew; its difference needs a review like code.
 #[test]
+#[ignore = "slow"]
 fn what_it_shows_is_what_the_example_finds() {
     let found = example::STORM.hunt("partitions", 0..1000).expect("a run that fails").to_string();
     let shown = blocks("text").pop().expect("one");

@@ -316,6 +316,7 @@ fn reports_go_where_they_are_asked_to_and_replace_what_was_there() {
 
 /// The command that makes the samples. With `UPDATE` in the environment they are written anew.
 #[test]
+#[ignore = "slow"]
 fn the_committed_sample_reports_are_what_the_program_prints() {
     let readme = fs::read_to_string(path("reports/README.md")).expect("a README");
     let (_, command) = readme.split_once("```sh\n").expect("a command");

@@ -91,6 +91,7 @@ fn storm(seed: u64) -> Plan {
 }
 
 #[test]
+#[ignore = "slow"]
 fn a_naive_twin_judges_alike() {
     let mut verdicts = twin::Verdicts::new();
     let differences: Vec<String> =

@@ -1,7 +1,7 @@
 //! Flow control of replication in running clusters: the effect of its limits, seed by seed.
 
 use crate::common;
-use common::{report, shipped};
+use common::{report, shipped, some_of};
 use squall::plan::Plan;
 use squall::report::RunVerdict;
 
@@ -13,7 +13,7 @@ fn pair(name: &str) -> [Plan; 2] {
 fn each_pair_shows_its_difference_with_other_seeds_too() {
     for name in ["reordering", "full-pipe", "back-pressure"] {
         for plan in pair(name) {
-            for seed in 1..=10 {
+            for seed in some_of(1..11) {
                 let report = report(&plan, seed);
                 assert_eq!(report.verdict, RunVerdict::Pass, "{}, seed {seed}", plan.name);
             }

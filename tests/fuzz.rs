@@ -11,6 +11,7 @@ mod learning;
 #[path = "fuzz/scripted.rs"]
 mod scripted;
 
+use crate::common::some_of;
 use crate::hunt;
 use hunt::{profile, sample, shipped};
 use squall::fuzz::{Campaign, Shard, draw};
@@ -175,7 +176,7 @@ fn whatever_a_valid_profile_draws_is_a_scenario() {
             }
         };
         let profile = profile(&text);
-        for seed in 0..20 {
+        for seed in some_of(0..20) {
             reads_back(&draw(&profile, seed));
         }
     }
@@ -230,16 +231,22 @@ fn each_kind_of_fault_is_left_out_of_a_fair_share_of_runs() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn a_campaign_without_a_failure_says_how_much_that_proves() {
+    let all = campaign(&shipped("quick"), 0..300, 2);
+    assert_eq!(all.statement(), "no failure in 300 seeds: at most 1 % of seeds fail (95 % confidence)");
+}
+
+/// `.ci/program` makes thousands of these runs.
+#[test]
 fn correct_raft_passes_whatever_the_number_of_jobs() {
     let profile = shipped("default");
-    let all = campaign(&profile, 0..300, 2);
-    assert_eq!(all.verdict(), RunVerdict::Pass, "{:#?}", all.groups.keys());
-    assert_eq!(all.statement(), "no failure in 300 seeds: at most 1 % of seeds fail (95 % confidence)");
-    let (one, two) = (campaign(&profile, 0..40, 1), campaign(&profile, 0..40, 2));
+    let (one, two) = (campaign(&profile, 0..20, 1), campaign(&profile, 0..20, 2));
+    assert_eq!(one.verdict(), RunVerdict::Pass, "{:#?}", one.groups.keys());
     assert_eq!(one.total.digest, two.total.digest);
     assert_eq!(one.drawn, two.drawn);
-    assert_eq!(campaign(&shipped("cruel"), 0..60, 2).verdict(), RunVerdict::Pass);
-    assert_eq!(campaign(&shipped("leases"), 0..60, 2).verdict(), RunVerdict::Pass);
+    assert_eq!(campaign(&shipped("cruel"), some_of(0..60), 2).verdict(), RunVerdict::Pass);
+    assert_eq!(campaign(&shipped("leases"), some_of(0..60), 2).verdict(), RunVerdict::Pass);
 }
 
 /// A group is represented by its smallest run: the fewest faults, then the earliest failure.

@@ -1,6 +1,6 @@
 //! The number of lost acknowledged writes, compared with counts that use neither logs nor hashes.
 
-use crate::common::{plan, records, shipped};
+use crate::common::{plan, records, shipped, some_of};
 use squall::ids::{NodeId, OperationId};
 use squall::plan::Plan;
 use squall::report::{RunVerdict, WriteAudit};
@@ -160,7 +160,7 @@ fn nothing_is_lost_while_a_leader_or_a_disk_has_it() {
 #[test]
 fn the_audit_finds_nothing_at_any_point_of_a_sound_random_run() {
     let profile = crate::hunt::shipped("default");
-    for seed in 0..60 {
+    for seed in some_of(0..60) {
         let plan = squall::fuzz::draw(&profile, seed);
         let mut report = report(&plan);
         if !report.waivers.is_empty() {

@@ -1,7 +1,7 @@
 //! Hosts that serve their frames at a cost: waits, drops, refusals, and what is slow or flooded.
 
 use crate::common;
-use common::{path, plan, records, report};
+use common::{path, plan, records, report, some_of};
 use squall::ids::{Address, NodeId};
 use squall::plan::Plan;
 use squall::report::RunVerdict;
@@ -46,7 +46,7 @@ fn each_scenario_shows_its_point_with_other_seeds_too() {
         "group-commit",
     ] {
         let plan = shipped(name);
-        for seed in 1..=4 {
+        for seed in some_of(1..5) {
             let report = report(&plan, seed);
             assert_eq!(report.verdict, RunVerdict::Pass, "{name}, seed {seed}: {:#?}", report.expectations);
         }

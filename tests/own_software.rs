@@ -1,7 +1,7 @@
 //! Users' own implementations: how they may differ from Squall's Raft, and which mistakes are detected.
 
 use crate::common;
-use common::plan;
+use common::{plan, some_of};
 use squall::ids::{Index, NodeId, Term, WriteId};
 use squall::plan::Plan;
 use squall::raft::RaftSoftware;
@@ -393,15 +393,14 @@ fn forgotten_effects_are_named_and_explain_the_outages() {
     assert_eq!(silent.outages[0].why, "the software never reported a role");
 }
 
+/// `shipped.rs` checks the same for the scenarios that come with Squall.
 #[test]
 fn correct_raft_forgets_nothing() {
     let profile = crate::hunt::shipped("default");
-    let drawn = (0..100).map(|seed| squall::fuzz::draw(&profile, seed));
-    let files =
-        common::scenarios().into_iter().map(|file| std::fs::read_to_string(file).expect("a scenario"));
-    for plan in drawn.chain(files.map(|text| plan(&text))) {
+    for seed in some_of(0..100) {
+        let plan = squall::fuzz::draw(&profile, seed);
         let mistakes = crate::hunt::report(&plan).mistakes;
-        assert!(mistakes.iter().all(|it| it.contains("refused to start")), "{}: {mistakes:?}", plan.name);
+        assert!(mistakes.iter().all(|it| it.contains("refused to start")), "seed {seed}: {mistakes:?}");
     }
 }
 

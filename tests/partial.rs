@@ -3,7 +3,7 @@
 //! sections 4.2.3, 6.2, 9.6.
 
 use crate::common;
-use common::{path, run};
+use common::{path, run, some_of};
 use squall::ids::{Index, NodeId, Term};
 use squall::plan::{Implementation, Plan};
 use squall::replica::Role;
@@ -146,7 +146,7 @@ fn differing(
                 continue;
             }
             let plan = plan_for(implementation, topology, variant);
-            for seed in seeds.clone() {
+            for seed in some_of(seeds.clone()) {
                 let mut seen = Seen::new(&plan);
                 run(&plan, seed, &mut seen);
                 if !seen.holds(cell) {
@@ -189,7 +189,8 @@ fn the_table_of_outcomes_of_omni_paxos() {
 #[test]
 fn the_hub_is_behind_when_the_constrained_cut_is_complete() {
     for variant in VARIANTS {
-        let plan = plan("constrained", variant);
+        // The cut is complete after 5.25 s, and the minute that follows says nothing about this.
+        let plan = Plan { duration: Duration::from_secs(6), ..plan("constrained", variant) };
         for seed in SEEDS {
             let mut seen = Seen::new(&plan);
             run(&plan, seed, &mut seen);
@@ -207,7 +208,7 @@ fn the_scenarios_of_the_table_hold_what_they_expect() {
         TABLE.iter().flat_map(|(topology, _)| VARIANTS.map(|variant| (topology, variant)))
     {
         let plan = plan(topology, variant);
-        for seed in SEEDS {
+        for seed in some_of(SEEDS) {
             let report = common::report(&plan, seed);
             let held = |expected: &squall::report::Expected| expected.verdict == Judgement::Held;
             assert!(report.expectations.iter().all(held), "{topology}-{variant}, seed {seed}");

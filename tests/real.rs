@@ -5,11 +5,11 @@
 
 mod picture;
 
-use crate::common::{path, plan, records};
+use crate::common::{path, plan, run};
 use squall::plan::Plan;
 use squall::replica::Role;
 use squall::time::Time;
-use squall::trace::{Body, Outcome, Record};
+use squall::trace::{Body, Observer, Outcome, Record};
 use std::fs;
 use std::process::Command;
 
@@ -106,7 +106,12 @@ impl Trial {
 
     fn simulated(&self) -> Vec<f64> {
         let plan = self.plan();
-        sorted((0..SEEDS).map(|seed| self.figure.measure(&records(&plan, seed))).collect())
+        let measure = |seed| {
+            let mut watch = Watch { figure: self.figure, fault: None, records: Vec::new(), is_done: false };
+            run(&plan, seed, &mut watch);
+            self.figure.measure(&watch.records)
+        };
+        sorted((0..SEEDS).map(measure).collect())
     }
 
     /// The version of the real system, and its samples.
@@ -115,6 +120,42 @@ impl Trial {
         let (version, samples) = text.split_once('\n').expect("a first line");
         let version = version.rsplit([' ', 'v']).next().expect("a version").to_owned();
         (version, sorted(samples.lines().map(|line| line.parse().expect("a number")).collect()))
+    }
+}
+
+/// Keeps the records that a figure is made of, and ends the run as soon as they are complete.
+struct Watch {
+    figure: Figure,
+    /// When the fault began.
+    fault: Option<Time>,
+    records: Vec<Record>,
+    is_done: bool,
+}
+
+impl Observer for Watch {
+    fn observe(&mut self, record: &Record) {
+        let is_victory = match record.body {
+            Body::FaultStarted { .. } => {
+                self.fault.get_or_insert(record.time);
+                false
+            }
+            Body::Invoked { .. } | Body::Returned { .. } => false,
+            Body::RoleChanged { role: Role::Leader, .. } => true,
+            _ => return,
+        };
+        let Some(fault) = self.fault else { return };
+        self.records.push(*record);
+
+        let seconds = (record.time.nanos() - fault.nanos()) as f64 / 1e9;
+        self.is_done |= match self.figure {
+            Figure::Leader(from) => is_victory && seconds > from,
+            Figure::Gap(span) => seconds >= span,
+            Figure::PatientGap | Figure::Failed => false,
+        };
+    }
+
+    fn is_done(&self) -> bool {
+        self.is_done
     }
 }
 
@@ -176,10 +217,14 @@ fn holds(file: &str, made: &str) {
         fs::write(path(file), made).expect("written");
     }
     let is_same = fs::read_to_string(path(file)).is_ok_and(|committed| committed == made);
-    assert!(is_same, "{file}: run `UPDATE=1 cargo test real::`, and review what it changes");
+    assert!(
+        is_same,
+        "{file}: run `UPDATE=1 cargo test real:: -- --include-ignored`, and review what it changes"
+    );
 }
 
 #[test]
+#[ignore = "slow"]
 fn each_median_is_near_the_real_one() {
     let mut table = String::from(
         "| Trial | Version | Real trials | Real | Squall | Medians differ by |\n|---|---|--:|--:|--:|--:|\n",

@@ -2,7 +2,7 @@
 //! none.
 
 use crate::common;
-use common::{plan, records, report, shipped};
+use common::{plan, records, report, shipped, some_of};
 use squall::check::{Check, Verdict};
 use squall::ids::{CommandId, SessionId};
 use squall::property::Property;
@@ -119,7 +119,7 @@ fn without_sessions_and_retries_nothing_is_told_of_commands() {
 #[test]
 fn nothing_acknowledged_is_lost_or_done_twice_through_all_that_is_tolerated() {
     let plan = shipped("sessions/through-it-all");
-    for seed in 0..20 {
+    for seed in some_of(0..20) {
         let report = report(&plan, seed);
         assert_eq!(report.verdict, RunVerdict::Pass, "seed {seed}: {:?}", report.reason());
         for property in [Property::AcknowledgedWrites, Property::ExactlyOnce, Property::Linearizability] {

@@ -60,6 +60,8 @@ fn every_scenario_explains_itself_and_holds_what_it_expects() {
         assert_eq!(again.as_ref(), Ok(plan), "{name} written and read again");
         let report = report(plan);
         assert_eq!(report.verdict, RunVerdict::Pass, "{name}: {:#?}", report.expectations);
+        let forgets_nothing = report.mistakes.iter().all(|it| it.contains("refused to start"));
+        assert!(forgets_nothing, "{name}: {:?}", report.mistakes);
         let is_drawn = |fault: &FaultSpan| matches!(fault.source, FaultSource::Storm(_));
         let happened = report.faults.iter().all(|fault| fault.from_ns.is_some() || is_drawn(fault));
         assert!(happened, "{name}: {:?}", report.faults);
@@ -131,6 +133,7 @@ fn read_by(plan: &mut Plan, by: ReadBy) {
 
 /// Each expectation must be able to fail: it does in at least one of these altered runs.
 #[test]
+#[ignore = "slow"]
 fn every_expectation_could_fail() {
     let mut idle = Vec::new();
     for (name, plan) in shipped() {

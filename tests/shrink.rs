@@ -2,7 +2,7 @@
 
 use crate::common;
 use crate::hunt;
-use common::plan;
+use common::{plan, some_of};
 use hunt::{found, is_of_liveness, planted};
 use squall::fuzz::{Failure, Shrink, Shrunk, Signature, Trial, draw};
 use squall::plan::{Plan, Start};
@@ -49,7 +49,8 @@ fn shrunk(script: &Plan, failure: &Failure) -> (Shrunk, Vec<Plan>) {
 
 #[test]
 fn a_finding_shrinks_to_a_small_scenario_that_fails_in_the_same_way() {
-    for bug in ["AckBeforeFlush", "VoteNotPersisted", "OwnVoteNotRecorded", "LongerLogWins"] {
+    let bugs = ["AckBeforeFlush", "VoteNotPersisted", "OwnVoteNotRecorded", "LongerLogWins"];
+    for bug in some_of(0..4).map(|place| bugs[place as usize]) {
         let (script, failure) = finding(&stormy(bug));
         let (shrunk, kept) = shrunk(&script, &failure);
         let smallest = &shrunk.plan;

@@ -1,5 +1,6 @@
 //! In random storms correct Raft never breaks a rule, and Raft with a planted bug always does.
 
+use crate::common::some_of;
 use crate::hunt::report;
 use squall::check::{Property, Verdict};
 use squall::ids::NodeId;
@@ -66,7 +67,7 @@ fn storm(voters: u32, seed: u64) -> Plan {
 #[test]
 fn correct_raft_is_never_accused() {
     let mut examined = [0; Property::ALL.len()];
-    for seed in 0..25 {
+    for seed in some_of(0..25) {
         for voters in [3, 4, 5] {
             let report = report(&storm(voters, seed));
             for (at, check) in report.checks.iter().enumerate() {
@@ -80,14 +81,16 @@ fn correct_raft_is_never_accused() {
     }
     // A panic is reported only if there was one.
     assert!(
-        examined[..Property::SoundImplementation as usize].iter().all(|times| *times > 100),
+        examined[..Property::SoundImplementation as usize]
+            .iter()
+            .all(|times| *times > 4 * some_of(0..25).end),
         "{examined:?}"
     );
 }
 
 #[test]
 fn answers_before_the_flush_are_always_noticed() {
-    for seed in 0..25 {
+    for seed in some_of(0..25) {
         let mut plan = storm(5, seed);
         plan.cluster.raft.bug = Some(Bug::AckBeforeFlush);
         let report = squall::runner::report(&plan);

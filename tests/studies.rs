@@ -5,7 +5,7 @@
 //! `reports/results/thesis.md` has the whole tables.
 
 use crate::common;
-use common::path;
+use common::{path, some_of};
 use squall::plan::{Cell, Measure, Study};
 use squall::report::{Judges, RunVerdict};
 use squall::runner::trial;
@@ -140,6 +140,7 @@ fn variable_latency_splits_votes_as_the_thesis_says() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn times_and_terms_are_near_their_approximations() {
     let study = study("split-votes");
     for (label, l) in [
@@ -210,6 +211,7 @@ fn a_leader_that_is_deposed_at_once_is_the_first_but_not_one_that_stays() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn elections_of_far_nodes_take_as_long_as_the_thesis_says() {
     let study = study("wan-elections");
     for (failed, wanted) in [("0 of 5", 430.0), ("1 of 5", 469.0), ("2 of 5", 632.0)] {
@@ -233,7 +235,7 @@ fn eager_votes_are_safe() {
     let text = std::fs::read_to_string(path("scenarios/profiles/default.ron")).expect("a profile");
     let (profile, _) = read_profile(&text).expect("a profile");
     let mut elections = 0;
-    for seed in 0..150 {
+    for seed in some_of(0..150) {
         let mut plan = squall::fuzz::draw(&profile, seed);
         plan.cluster.raft.eager_votes = true;
         let report = squall::runner::report(&plan);
@@ -245,7 +247,7 @@ fn eager_votes_are_safe() {
         );
         elections += report.counters.elections;
     }
-    assert!(elections > 300, "{elections}");
+    assert!(elections > 2 * some_of(0..150).end, "{elections}");
 }
 
 /// Asking while the vote is being written saves a write, and nothing else.

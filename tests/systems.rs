@@ -1,7 +1,7 @@
 //! Clusters that are like a real system: what the word brings, and what overrides it. `real.rs` has the
 //! measured figures.
 
-use crate::common::{plan, records, report};
+use crate::common::{plan, records, report, some_of};
 use squall::plan::{Action, Plan};
 use squall::replica::Role;
 use squall::report::RunVerdict;
@@ -108,7 +108,7 @@ fn every_system_is_safe_in_a_storm_and_recovers() {
                 settle: (from: "9s"),
                 expect: [Linearizable, Availability(at_least: 0.99, during: Between("11s", "11500ms"))])"#
         ));
-        for seed in 0..20 {
+        for seed in some_of(0..20) {
             let report = report(&plan, seed);
             assert_eq!(report.verdict, RunVerdict::Pass, "{system}, seed {seed}: {:?}", report.reason());
         }

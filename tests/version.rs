@@ -81,7 +81,8 @@ fn seal(sealed: &str, version: &str, golden: &Digests) -> Result<String, String>
     if version == before && !changed.is_empty() {
         return Err(format!(
             "golden digests have changed, but the version is still {version}:\n  {}\n\
-             Undo the change, or raise `version` in Cargo.toml and run `UPDATE=1 cargo test --all-features`.",
+             Undo the change, or raise `version` in Cargo.toml and run \
+             `UPDATE=1 cargo test --all-features -- --include-ignored`.",
             changed.join("\n  ")
         ));
     }

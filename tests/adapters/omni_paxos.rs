@@ -1,5 +1,6 @@
 //! The adapter for Omni-Paxos. tests/partial.rs shows that it recovers where Raft does not.
 
+use crate::common::some_of;
 use squall::check::Verdict;
 use squall::ids::NodeId;
 use squall::plan::{Implementation, Plan};
@@ -108,14 +109,15 @@ const STORM: &str = r#"(
 fn two_processes_make_the_same_runs_and_none_breaks_a_rule() {
     let file = Path::new(env!("CARGO_TARGET_TMPDIR")).join("omni-paxos-storm.ron");
     std::fs::write(&file, STORM).expect("a file that can be written");
+    let runs = some_of(0..200).end;
     let results = || {
         let output = Command::new(env!("CARGO_BIN_EXE_squall"))
-            .args(["run", "--seeds", "0..200", "--quiet"])
+            .args(["run", "--seeds", &format!("0..{runs}"), "--quiet"])
             .arg(&file)
             .output()
             .expect("the program");
         let text = String::from_utf8(output.stdout).expect("text");
-        assert!(text.contains("runs: 200, failed: 0\n"), "{text}");
+        assert!(text.contains(&format!("runs: {runs}, failed: 0\n")), "{text}");
         text
     };
     assert_eq!(results(), results());

@@ -1,5 +1,6 @@
 //! The crate `raft` of TiKV under the storm.
 
+use crate::common::some_of;
 use squall::check::Verdict;
 use squall::fuzz::draw;
 use squall::plan::{Cell, Implementation, Measure, Plan, Property};
@@ -132,7 +133,7 @@ fn random_runs_hold() {
     let (mut profile, _) = read_profile(&text).expect("a sound profile");
     profile.implementation = Implementation::RaftRs;
     (profile.cluster.priorities, profile.cluster.reads.leases) = (Rate::ZERO, Rate::ZERO);
-    for seed in 0..60 {
+    for seed in some_of(0..60) {
         let plan = draw(&profile, seed);
         let report = runner::report(&plan);
         assert_eq!(report.verdict, RunVerdict::Pass, "seed {seed}: {:?}", report.reason());
@@ -142,7 +143,8 @@ fn random_runs_hold() {
     }
 }
 
-/// The crate uses a thread-local random generator, which differs in each process.
+/// The crate uses a thread-local random generator, which differs in each process. It would show in every
+/// election, and each of these runs has many.
 #[test]
 fn two_processes_make_the_same_runs() {
     let folder = tempfile::tempdir().expect("a folder");
@@ -155,13 +157,13 @@ fn two_processes_make_the_same_runs() {
     fs::write(&file, text).expect("written");
     let digests = || {
         let mut command = Command::new(env!("CARGO_BIN_EXE_squall"));
-        let output = command.arg("run").arg(&file).args(["--seeds", "0..200", "--json"]).output();
+        let output = command.arg("run").arg(&file).args(["--seeds", "0..10", "--json"]).output();
         let output = output.expect("the program runs").stdout;
         let text = String::from_utf8(output).expect("text");
         let lines = text.lines().filter(|line| line.contains("\"digest\"")).map(str::to_owned);
         lines.collect::<Vec<_>>()
     };
     let first = digests();
-    assert!(first.len() >= 200, "{} digests", first.len());
+    assert!(first.len() >= 10, "{} digests", first.len());
     assert_eq!(first, digests());
 }

@@ -45,7 +45,11 @@ fn a_build_with_one_implementation_has_nothing_to_compare() {
 #[cfg(all(feature = "raft-rs", feature = "omnipaxos"))]
 mod with_all {
     use super::*;
+    use crate::cli::written;
     use serde_json::Value;
+
+    /// For tests that need no clients: other implementations take long over their requests.
+    const SHORT: &str = "scenarios/cold-start.ron";
 
     fn compared(arguments: &[&str]) -> String {
         let output = squall([&["compare", "--quiet"], arguments].concat());
@@ -60,26 +64,21 @@ mod with_all {
 
     #[test]
     fn it_does_not_depend_on_the_jobs() {
+        // Runs of different lengths end in another order than they begin.
+        let (_folder, busy) = written(
+            r#"(format: 1, name: "busy", duration: "2s", cluster: (voters: 3), clients: (count: 2),
+                faults: [(at: "1s", do: Crash(Leader))])"#,
+        );
         for form in ["text", "json"] {
-            let run = |jobs| {
-                compared(&[
-                    FILE,
-                    "scenarios/cold-start.ron",
-                    "--seeds",
-                    "0..10",
-                    "--form",
-                    form,
-                    "--jobs",
-                    jobs,
-                ])
-            };
+            let arguments = [&busy, SHORT, "--seeds", "0..10", "--form", form];
+            let run = |jobs| compared(&[&arguments[..], &["--jobs", jobs]].concat());
             assert_eq!(run("1"), run("2"), "{form}");
         }
     }
 
     #[test]
     fn each_is_held_against_the_first_seed_by_seed() {
-        let json = parsed(&[FILE, "--seeds", "0..12", "--implementations", "RaftRs,Squall"]);
+        let json = parsed(&[SHORT, "--seeds", "0..12", "--implementations", "RaftRs,Squall"]);
         assert_eq!(json["implementations"], serde_json::json!(["RaftRs", "Squall"]));
         let scenario = &json["scenarios"][0];
         assert_eq!((&scenario["seeds"], &scenario["first_seed"]), (&12.into(), &"0".into()));
@@ -95,9 +94,9 @@ mod with_all {
             assert!((number(&against["difference"]) - difference).abs() < 1.0, "{second}");
         }
         // The same run as by itself.
-        let alone = squall(["run", FILE, "--seed", "3", "--implementation", "RaftRs", "--json"]);
+        let alone = squall(["run", SHORT, "--seed", "3", "--implementation", "RaftRs", "--json"]);
         let alone: Value = serde_json::from_str(&stdout(&alone)).expect("JSON");
-        let one = parsed(&[FILE, "--seeds", "3..4", "--implementations", "RaftRs,Squall"]);
+        let one = parsed(&[SHORT, "--seeds", "3..4", "--implementations", "RaftRs,Squall"]);
         let figures = one["scenarios"][0]["cells"][0]["runs"]["figures"].clone();
         let without = figures.as_array().expect("figures").iter().find(|it| it["figure"] == "without_leader");
         let told = alone["runs"][0]["liveness"]["leaderless_ns"].as_f64().expect("a number");
@@ -126,20 +125,17 @@ mod with_all {
 
     #[test]
     fn what_failed_is_told_with_its_seeds_and_how_to_see_it() {
-        let arguments = [OUTLIVED, "--seeds", "0..4", "--implementations", "Squall,RaftRs"];
+        let arguments = [OUTLIVED, "--seeds", "0..2", "--implementations", "Squall,RaftRs"];
         let text = compared(&arguments);
         assert!(
-            text.contains("RaftRs: safety violated with 4 seeds, 0, 1, 2, 3; with 0: linearizability at "),
+            text.contains("RaftRs: safety violated with 2 seeds, 0, 1; with 0: linearizability at "),
             "{text}"
         );
         let replay = format!("squall run {OUTLIVED} --seed 0 --implementation RaftRs");
         assert!(text.contains(&format!("\n  replay: {replay}\n")), "{text}");
         let json = parsed(&arguments);
         let came = &json["scenarios"][0]["cells"][1]["runs"]["verdicts"][0];
-        assert_eq!(
-            (&came["verdict"], &came["seeds"]),
-            (&"safety".into(), &serde_json::json!(["0", "1", "2", "3"]))
-        );
+        assert_eq!((&came["verdict"], &came["seeds"]), (&"safety".into(), &serde_json::json!(["0", "1"])));
         assert_eq!(came["replay"], *replay);
         // It does what it says.
         let again = squall(replay.split(' ').skip(1));
@@ -161,8 +157,9 @@ mod with_all {
 
     #[test]
     fn a_comparison_tells_of_what_and_how_it_was_made() {
-        let arguments = [FILE, "--seeds", "0..2", "--implementations", "Squall,RaftRs,OmniPaxos"];
-        let command = format!("squall compare {FILE} --implementations Squall,RaftRs,OmniPaxos --seeds 0..2");
+        let arguments = [SHORT, "--seeds", "0..2", "--implementations", "Squall,RaftRs,OmniPaxos"];
+        let command =
+            format!("squall compare {SHORT} --implementations Squall,RaftRs,OmniPaxos --seeds 0..2");
         let packages = "RaftRs: raft 0.7.0, OmniPaxos: omnipaxos 0.2.4.";
         for form in ["text", "markdown", "html"] {
             let printed = compared(&[&arguments[..], &["--form", form, "--jobs", "1"]].concat());
@@ -239,7 +236,7 @@ mod with_all {
         std::fs::create_dir(&out).expect("a folder");
         std::fs::write(out.join("comparison.svg"), "the user's").expect("written");
         for (form, extension) in [("markdown", "md"), ("html", "html"), ("json", "json")] {
-            let printed = compared(&[FILE, "--out", name, "--form", form]);
+            let printed = compared(&[SHORT, "--out", name, "--form", form]);
             let written = std::fs::read_to_string(out.join("comparison").with_extension(extension));
             assert_eq!(written.expect("a file"), printed, "{form}");
         }

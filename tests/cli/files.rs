@@ -212,7 +212,7 @@ fn a_scenario_may_come_through_a_pipe() {
 fn a_scenario_that_changes_while_it_runs_is_still_deterministic() {
     let folder = tempfile::tempdir().expect("a folder");
     let file = folder.path().join("mine.ron");
-    let long = SCENARIO.replace("1s", "100s").replace("voters: 3)", "voters: 5), clients: (count: 4)");
+    let long = SCENARIO.replace("1s", "10s").replace("voters: 3)", "voters: 5), clients: (count: 4)");
     fs::write(&file, &long).expect("written");
     let child = Command::new(env!("CARGO_BIN_EXE_squall"))
         .args(["run", file.to_str().expect("a plain name"), "--check-determinism", "--trace"])

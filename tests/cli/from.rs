@@ -1,6 +1,7 @@
 //! `squall from`: the settings of real clusters, as people keep them.
 
 use super::{common, exits, path, squall, stderr, stdout, written};
+use crate::common::some_of;
 use std::fs;
 use std::process::Output;
 
@@ -298,7 +299,7 @@ fn damaged_files_are_read_or_refused() {
     files.sort();
     let pieces =
         ["\n", " ", "{", "}", "[", ": |\n  ", "=", "--", "\"", "&a ", "*a", "<<: ", "é", ".", "\n---\n", "0"];
-    for file in files.iter().cycle().take(160) {
+    for file in files.iter().cycle().take(some_of(0..160).count()) {
         let mut letters: Vec<char> = fs::read_to_string(file).expect("text").chars().collect();
         for _ in 0..=below(3) {
             let at = below(letters.len());

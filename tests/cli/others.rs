@@ -252,7 +252,7 @@ const OUTLIVED: &str = "scenarios/findings/raft-rs-lease-outlived.ron";
 fn commands_that_run_something_take_the_implementation() {
     let with = ["--implementation", "RaftRs"];
     let run = |arguments: &[&str]| squall([arguments, &with].concat());
-    let explained = run(&["explain", OUTLIVED, "--trials", "2"]);
+    let explained = run(&["explain", OUTLIVED, "--trials", "0"]);
     exits(&explained, 0);
     let text = stdout(&explained);
     assert!(text.starts_with("raft-rs-lease-outlived  seed 2 with RaftRs: "), "{text}");
@@ -268,7 +268,7 @@ fn commands_that_run_something_take_the_implementation() {
     exits(&again, 0);
     let said = format!("// digest: {}\n", super::digest(&stdout(&again)));
     assert!(stdout(&script).contains(&said), "{}", stdout(&script));
-    let shrunk = run(&["shrink", OUTLIVED, "--runs", "20"]);
+    let shrunk = run(&["shrink", OUTLIVED, "--runs", "2"]);
     exits(&shrunk, 0);
     assert!(stdout(&shrunk).contains("implementation: RaftRs,"), "{}", stdout(&shrunk));
     // A passing run can't be shrunk. The search for failing seeds uses the same implementation.

@@ -1,6 +1,11 @@
 //! Helpers for tests of whole runs.
 #![allow(dead_code, unreachable_pub, reason = "each test uses its part")]
 
+mod seeds;
+
+#[allow(unused_imports, reason = "each test uses its part")]
+pub(crate) use seeds::some_of;
+
 use squall::plan::Plan;
 use squall::report::{Judges, Report};
 use squall::runner::{Options, judge, watch};

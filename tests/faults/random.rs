@@ -1,6 +1,7 @@
 //! What holds for random plans with every kind of fault.
 
 use super::*;
+use crate::common::some_of;
 
 /// Draws plans with everything in them.
 struct Draw(Stream);
@@ -184,7 +185,7 @@ fn whatever_happens_can_be_scripted() {
 
 #[test]
 fn no_fault_breaks_safety_and_none_outlives_the_time_to_settle() {
-    for seed in 1_000..1_150 {
+    for seed in some_of(1_000..1_150) {
         let plan = anything(seed);
         let mut judges = Judges::new(&plan);
         run(&plan, seed, &mut judges);

@@ -1,7 +1,8 @@
 //! Random runs catch every planted bug.
 //!
 //! Hunting for all takes minutes, but one failing seed proves as much. So `tests/caught.txt` keeps a seed for
-//! each bug and profile, and a hunt begins only if that seed passes. `UPDATE=1 cargo test` rewrites the file.
+//! each bug and profile, and a hunt begins only if that seed passes.
+//! With `UPDATE=1` the test rewrites the file.
 
 use crate::common::path;
 use crate::hunt::{planted, shipped};
@@ -19,6 +20,7 @@ fn failing_seed(profile: &Profile, bug: Bug, known: Option<u64>, limit: u64) -> 
 }
 
 #[test]
+#[ignore = "slow"]
 fn every_planted_bug_is_caught_by_the_default_profile_and_by_a_narrower_one() {
     let file = path("tests/caught.txt");
     let known = fs::read_to_string(&file).expect("the known seeds");

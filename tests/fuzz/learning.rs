@@ -1,6 +1,7 @@
 //! Hunts that learn: their plans are valid and within the profile, and they find bugs sooner.
 
 use super::reads_back;
+use crate::common::some_of;
 use crate::hunt::{profile, shipped};
 use squall::fuzz::{SERIES, Sample, Strategy};
 use squall::plan::{Action, Plan, Target};
@@ -16,7 +17,7 @@ fn learned_plans_are_scenarios_and_accuse_nobody() {
     for name in profiles().into_iter().filter(|name| *name != "canary") {
         let profile = shipped(name);
         let mut hunter = Hunt::new(&profile, Strategy::Learning).hunter();
-        for seed in 0..if name == "default" { 150 } else { 5 } {
+        for seed in some_of(0..if name == "default" { 150 } else { 5 }) {
             let RandomRun { plan, report, .. } = hunter.run(seed);
             reads_back(&plan);
             assert!(!Sample::of(&plan, &report).failed(), "{name}, seed {seed}: {:?}", report.reason());
@@ -60,6 +61,7 @@ fn learned_plans_stay_within_the_profile() {
 }
 
 #[test]
+#[ignore = "slow"]
 fn learning_catches_bugs_of_safety_and_liveness_with_fewer_events() {
     let (profile, starts) = (shipped("default"), [0, SERIES, 2 * SERIES]);
     for bug in [Bug::LongerLogWins, Bug::QuorumNeverExpires] {

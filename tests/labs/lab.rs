@@ -1,6 +1,7 @@
 //! A cluster in a student's hands: servers are cut off and linked again, crash and start, and are given
 //! commands whether they lead or not. Virtual time passes only where a case lets it.
 
+use crate::common::some_of;
 use squall::ids::{Index, NodeId, Term};
 use squall::plan::Plan;
 use squall::raft::RaftSoftware;
@@ -58,7 +59,7 @@ impl Setting {
 
     /// Runs a case with each of these seeds, and checks all safety rules.
     pub(crate) fn each(&self, seeds: Range<u64>, case: impl Fn(&mut Lab<'_>)) {
-        for seed in seeds {
+        for seed in some_of(seeds) {
             let judges = self.once(seed, &case);
             assert_eq!(judges.violations(), 0, "seed {seed}: {:#?}", judges.verdicts());
         }

@@ -7,8 +7,11 @@ extern crate squall_core as squall;
 
 #[path = "../../../tests/cluster/mod.rs"]
 mod cluster;
+#[path = "../../../tests/common/seeds.rs"]
+mod seeds;
 
 use cluster::{Cluster, Node, contents, describe, options};
+use seeds::some_of;
 use squall::ids::{NodeId, Term};
 use squall::raft::message::INSTALL_SNAPSHOT;
 use squall::replica::{Bug, Flow, Options, ReadBy, Reads, Role};
@@ -25,7 +28,7 @@ const LENGTH: u64 = 4_000;
 
 #[test]
 fn clusters_stay_safe_and_recover() {
-    for seed in 0..SEEDS {
+    for seed in some_of(0..SEEDS) {
         run_storm(3, seed, options());
         run_storm(5, seed, options());
     }
@@ -34,7 +37,7 @@ fn clusters_stay_safe_and_recover() {
 /// Small snapshots in small chunks, so that logs are cut and snapshots are being sent most of the time.
 #[test]
 fn with_snapshots_they_stay_safe_and_recover() {
-    for seed in 0..SEEDS {
+    for seed in some_of(0..SEEDS) {
         let (every, chunk) = ([40, 150, 600][seed as usize % 3], [7, 100, 4_000][seed as usize / 3 % 3]);
         run_storm(three_or_five(seed), seed, with_snapshots(every, chunk));
     }
@@ -43,7 +46,7 @@ fn with_snapshots_they_stay_safe_and_recover() {
 /// Limits for windows and early entries, from none to large; small snapshots in some storms.
 #[test]
 fn with_flow_control_they_stay_safe_and_recover() {
-    for seed in 0..SEEDS {
+    for seed in some_of(0..SEEDS) {
         let options = if seed % 4 == 0 { with_snapshots(150, 100) } else { options() };
         run_storm(three_or_five(seed), seed, with_flow_control(seed, options));
     }
@@ -54,8 +57,8 @@ fn with_flow_control_they_stay_safe_and_recover() {
 fn reads_see_what_was_committed_before_them() {
     for by in [ReadBy::Index, ReadBy::Lease] {
         let served: u64 =
-            (0..SEEDS).map(|seed| run_storm(three_or_five(seed), seed, with_reads(by, seed))).sum();
-        assert!(served > 20 * SEEDS, "{by:?}: {served} reads were served");
+            some_of(0..SEEDS).map(|seed| run_storm(three_or_five(seed), seed, with_reads(by, seed))).sum();
+        assert!(served > 20 * some_of(0..SEEDS).end, "{by:?}: {served} reads were served");
     }
 }
 

@@ -9,6 +9,9 @@ mod learn;
 mod liveness_bounds;
 mod run;
 pub mod runner;
+#[cfg(test)]
+#[path = "../../../tests/common/seeds.rs"]
+mod seeds;
 mod shrink;
 pub mod study;
 pub mod testing;

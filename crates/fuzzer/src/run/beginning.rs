@@ -84,16 +84,15 @@ mod tests {
     use crate::liveness_bounds::probes::Probes;
     use crate::run::one::{Options, watch};
     use crate::run::timeout_probe::tested;
+    use crate::seeds::some_of;
     use squall_core::trace::{Body, Record};
     use squall_language::scenario::read_profile;
-
-    /// Debug builds are slow.
-    const SEEDS: u64 = if cfg!(debug_assertions) { 3 } else { 30 };
 
     fn plans(profile: &'static str) -> impl Iterator<Item = Plan> {
         let file = squall_scenarios::SHIPPED.get_file(format!("{profile}.ron")).expect("a file");
         let (profile, _) = read_profile(file.contents_utf8().expect("text")).expect("a profile");
-        (0..SEEDS).map(move |seed| Plan { events: std::num::NonZeroU64::new(20_000), ..draw(&profile, seed) })
+        some_of(0..30)
+            .map(move |seed| Plan { events: std::num::NonZeroU64::new(20_000), ..draw(&profile, seed) })
     }
 
     fn records(plan: &Plan) -> Vec<Record> {
@@ -136,6 +135,6 @@ mod tests {
             assert!(copied == records(last), "seed {}", plan.seed);
             settled += u64::from(copied.iter().any(|record| matches!(record.body, Body::SettledFor { .. })));
         }
-        assert!(settled >= SEEDS / 3, "{settled}");
+        assert!(settled >= some_of(0..30).end / 3, "{settled}");
     }
 }

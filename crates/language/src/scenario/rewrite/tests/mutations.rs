@@ -241,19 +241,19 @@ fn mend_mutations(language: Language, tried: usize) -> usize {
 
 #[test]
 fn mutated_scenarios_are_restored() {
-    assert!(mend_mutations(Language::Scenario, 30) > 600);
+    assert!(mend_mutations(Language::Scenario, 10) > 200);
 }
 
 /// A profile is read with all those of its mixture, so fewer are tried.
 #[test]
 fn mutated_profiles_are_restored() {
-    assert!(mend_mutations(Language::Profile, 5) > 80);
+    assert!(mend_mutations(Language::Profile, 2) > 30);
 }
 
 /// A study is read with all its cells, so fewer are tried.
 #[test]
 fn mutated_studies_are_restored() {
-    assert!(mend_mutations(Language::Study, 3) > 45);
+    assert!(mend_mutations(Language::Study, 1) > 14);
 }
 
 #[test]
