@@ -21,7 +21,11 @@ jobs:
           key: squall-${{ env.RUSTUP_TOOLCHAIN }}-${{ hashFiles('Cargo.lock') }}
       - name: build your Raft with Squall, at the revision in Cargo.lock
         id: build
-        run: cargo build --release --locked --example simulate
+        # These two crates take no part in a run, and optimising them would take most of the time.
+        run: >-
+          cargo build --release --locked --example simulate
+          --config profile.release.package.squall.opt-level=0
+          --config profile.release.package.squall-language.opt-level=0
       - name: your scenarios
         run: target/release/examples/simulate run 'scenarios/*.ron' --quiet --report failures/scenarios
       - name: random faults, with seeds of this commit
