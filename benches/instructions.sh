@@ -15,9 +15,11 @@ set -euo pipefail
 cd "$(dirname "$0")/.."
 mode=${1:-}
 figures=benches/${GUESTS:+module-}instructions.txt
-if ! command -v valgrind >/dev/null; then
-    echo "skipped: valgrind is not installed (Debian: apt-get install valgrind)"
-    [ "$mode" = --check ] && exit 0 || exit 1
+source .ci/tools
+if ! get_from_debian valgrind valgrind; then
+    note_missing "the figures in $figures" valgrind
+    [ "$mode" = --check ]
+    exit
 fi
 build=(--profile bench)
 [ -z "$mode" ] || build=(--profile test --all-features)

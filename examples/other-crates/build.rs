@@ -14,7 +14,8 @@ fn main() -> Result<(), Box<dyn std::error::Error>> {
         let file = Path::new(manifest).with_file_name(format!("src/{name}.rs"));
         format!("#[allow(dead_code, clippy::all)] #[path = {file:?}] mod {name};\n")
     });
-    std::fs::write(Path::new(&std::env::var("OUT_DIR")?).join("raft_lite.rs"), modules.concat())?;
+    let out = std::env::var_os("OUT_DIR").ok_or("Cargo names no folder for the output")?;
+    std::fs::write(Path::new(&out).join("raft_lite.rs"), modules.concat())?;
     println!("cargo::rerun-if-changed=Cargo.lock");
     Ok(())
 }

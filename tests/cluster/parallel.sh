@@ -2,20 +2,15 @@
 # Four shards side by side, started by GNU parallel. One is killed in the middle, without a chance to end well, and started again.
 # The merged results must be those of one machine, byte for byte.
 #
-# usage: tests/cluster/parallel.sh [SQUALL]        installs GNU parallel if it can; else skips, and says so
+# usage: tests/cluster/parallel.sh [SQUALL]
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 squall=$(realpath "${1:-target/release/squall}")
-if ! command -v parallel >/dev/null; then
-    { [ "$(id -u)" = 0 ] && apt-get update -qq && apt-get install -y -qq parallel; } >/dev/null 2>&1 || true
-fi
-if ! command -v parallel >/dev/null; then
-    echo "skipped: GNU parallel is not installed, and can't be (Debian: apt-get install parallel)"
-    exit 0
-fi
+source .ci/tools
+get_from_debian parallel parallel || { note_missing "shards under GNU parallel" "GNU parallel"; exit; }
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
-runs=(quick --seeds 0..600)
+runs=(quick --seeds 0..1200)
 
 "$squall" fuzz "${runs[@]}" --shard 1/1 --out "$folder/one" --quiet >/dev/null
 

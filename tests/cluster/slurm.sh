@@ -2,26 +2,21 @@
 # A Slurm job array on a cluster of one node, which is this machine: installs Slurm if it can, starts it, runs four shards, of which
 # one is cancelled and made again, and merges. The merged results must be those of one machine, byte for byte.
 #
-# usage: tests/cluster/slurm.sh [SQUALL]        needs root; skips, and says so, where Slurm is not there and can't be installed
+# usage: tests/cluster/slurm.sh [SQUALL]        needs root
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 squall=$(realpath "${1:-target/release/squall}")
-skip() {
-    echo "skipped: $*"
-    exit 0
-}
+source .ci/tools
+check="shards under Slurm"
 if [ "$$" != 1 ] || [ "${2:-}" != --isolated ]; then
-    [ "$(id -u)" = 0 ] || skip "Slurm's daemons are started as root"
-    has_all() { for program in slurmctld slurmd munged ip; do command -v "$program" >/dev/null || return 1; done; }
-    if ! has_all; then
-        command -v apt-get >/dev/null || skip "Slurm is not installed, and there is no apt-get"
-        export DEBIAN_FRONTEND=noninteractive
-        { apt-get update -qq && apt-get install -y -qq slurm-wlm munge iproute2; } >/dev/null 2>&1 || true
+    [ "$(id -u)" = 0 ] || { note_skipped "$check" "its daemons need root"; exit; }
+    if ! { get_from_debian slurmctld slurm-wlm && get_from_debian slurmd slurm-wlm && get_from_debian munged munge && get_from_debian ip iproute2; }; then
+        note_missing "$check" Slurm
+        exit
     fi
-    has_all || skip "Slurm can't be installed"
     # In these namespaces the daemons have only a loopback interface, and end with this script.
     isolated=(unshare --net --uts --pid --fork --kill-child --mount-proc)
-    "${isolated[@]}" true 2>/dev/null || skip "namespaces can't be made"
+    "${isolated[@]}" true 2>/dev/null || { note_skipped "$check" "namespaces can't be made"; exit; }
     folder=$(mktemp -d)
     trap 'rm -rf "$folder"' EXIT
     timeout 600 "${isolated[@]}" tests/cluster/slurm.sh "$squall" --isolated "$folder"
@@ -69,7 +64,7 @@ for _ in $(seq 120); do
 done
 sinfo -h -o %T | grep -q -e idle -e mixed || { tail -n 20 "$folder"/*.log >&2; echo "the node did not come up" >&2; exit 1; }
 
-runs=(quick --seeds 0..600)
+runs=(quick --seeds 0..1200)
 "$squall" fuzz "${runs[@]}" --shard 1/1 --out "$folder/one" --quiet >/dev/null
 # The array begins at 5: a shard's number is its place in the array.
 cat >"$folder/array.sh" <<JOB

@@ -1,36 +1,35 @@
 #!/usr/bin/env bash
-# Checks the types and style of the page's code, and tests the page and the HTML reports in a real browser.
+# Checks the types and style of the page's code, and tests the page, the static site and the HTML reports in a real browser.
 #
-# usage: tests/page/check.sh [SQUALL]        installs Chromium if it can; says what it has to skip
-#        SITE=DIR names a static site that is built already
+# usage: tests/page/check.sh [SQUALL]        SITE=DIR names a static site that is built already
 set -euo pipefail
 cd "$(dirname "$0")/../.."
+source .ci/tools
 squall=$(realpath "${1:-target/release/squall}")
 cd tests/page
-if ! command -v node >/dev/null || ! command -v npm >/dev/null; then
-    echo "skipped: node and npm are not installed (Debian: apt-get install nodejs npm)"
-    exit 0
-fi
-if ! npm ci --no-audit --no-fund --silent; then
-    echo "skipped: npm can't install what the checks need"
-    exit 0
+
+if ! has node npm || ! run_installer npm ci --no-audit --no-fund; then
+    note_missing "the page's code, and the page in a browser" "Node.js or one of its packages"
+    exit
 fi
 npx tsc --project .
 (cd ../.. && tests/page/node_modules/.bin/eslint --config tests/page/eslint.config.js crates/page/code site/worker.js tests/page/*.js)
-browser=$(command -v chromium || command -v chromium-browser || command -v google-chrome || true)
-if [ -z "$browser" ] && [ "$(id -u)" = 0 ]; then
-    { apt-get update -qq && apt-get install -y -qq chromium; } >/dev/null 2>&1 || true
-    browser=$(command -v chromium || true)
+
+find_browser() { command -v chromium || command -v chromium-browser || command -v google-chrome; }
+if ! find_browser >/dev/null && ! get_from_debian chromium chromium; then
+    note_missing "the page in a browser" Chromium
+    exit
 fi
-if [ -z "$browser" ]; then
-    echo "skipped: Chromium is not installed, and can't be (Debian: apt-get install chromium); types and style were checked"
-    exit 0
-fi
+
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
-if [ -z "${SITE:-}" ] && [ -d "$(rustc --print target-libdir --target wasm32-unknown-unknown)" ]; then
-    export SITE=$folder/site
-    cargo run --locked --quiet --manifest-path ../../site/Cargo.toml "$SITE"
+if [ -z "${SITE:-}" ]; then
+    if get_rust_for_browsers; then
+        export SITE=$folder/site
+        cargo run --locked --quiet --manifest-path ../../site/Cargo.toml "$SITE"
+    else
+        note_missing "the static site" "Rust's target wasm32-unknown-unknown"
+    fi
 fi
-[ -n "${SITE:-}" ] || echo "skipped: the static site, which needs \`rustup target add wasm32-unknown-unknown\`"
-BROWSER_PROGRAM="$browser" SQUALL="$squall" FOLDER="$folder" timeout 1200 node --test --test-concurrency=1 browser.js play.js
+
+BROWSER_PROGRAM=$(find_browser) SQUALL=$squall FOLDER=$folder timeout 1200 node --test --test-concurrency=1 browser.js play.js

@@ -29,7 +29,7 @@ impl Software for SimpleRaft {
         let config = RaftConfig {
             election_timeout_ticks: options.election_timeout.0.nanos().div_ceil(tick.nanos()) as u32,
             heartbeat_interval_ticks: TICKS_PER_HEARTBEAT,
-            replication_chunk_size: u32::from(options.max_batch_bytes) as usize,
+            replication_chunk_size: options.max_batch_bytes as usize,
         };
         let (log, random) = (RaftLogMemory::new_unbounded(), ChaCha8Rng::seed_from_u64(stream.word()));
         let raft = RaftNode::new(id, members.voters.iter().collect(), log, random, config);

@@ -1,0 +1,47 @@
+# Runs `.ci/run` for each commit on main and for each pull request.
+name: checks
+on:
+  push:
+    branches: [main]
+  pull_request:
+permissions:
+  contents: read
+concurrency:
+  group: checks-${{ github.ref }}
+  cancel-in-progress: true
+defaults:
+  run:
+    shell: bash
+jobs:
+  all:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    # The checks install Debian's packages as root. Slurm runs in namespaces of its own, which takes privileges.
+    container:
+      image: rust:1.95.0-bookworm
+      options: --privileged
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - uses: actions/setup-go@7a3fe6cf4cb3a834922a1244abfce67bcef6a0c5 # v6.2.0
+        with:
+          go-version: "1.26.8"
+          cache-dependency-path: "**/go.sum"
+      - uses: actions/setup-node@6044e13b5dc448c55e2357c09f80417699197238 # v6.2.0
+        with:
+          node-version: 22
+      - name: what the image lacks
+        run: |
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          rustup component add clippy rustfmt
+          apt-get update -qq
+          apt-get install -y -qq python3-venv
+      # Only builds of other people's crates are used again: a checkout is newer than the cache, so Cargo builds ours anew.
+      - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+        with:
+          path: |
+            /usr/local/cargo/registry
+            target/debug
+            target/other-crates
+            site/target
+          key: checks-1.95.0-${{ hashFiles('**/Cargo.lock', '**/Cargo.toml') }}
+      - run: .ci/run
