@@ -22,8 +22,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The programs need a glibc at least as new as that of the machine that built them.
-        system: [ubuntu-22.04, ubuntu-22.04-arm, macos-15, windows-2022]
+        system: [ubuntu-24.04, ubuntu-24.04-arm, macos-15, windows-2022]
     runs-on: ${{ matrix.system }}
     steps:
       # Scenarios are built into the programs, so their line ends have to be the same everywhere.
@@ -31,8 +30,12 @@ jobs:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
       - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --profile minimal
       - run: .ci/release archives
+        env:
+          # The oldest that Rust supports.
+          GLIBC: ${{ runner.os == 'Linux' && '2.17' || '' }}
       - name: the run of the README has the same digest on this system
         run: |
-          digest=$(target/dist/squall run leader-crash | grep '^digest: ')
+          squall=$(find target -path '*/dist/squall' -o -path '*/dist/squall.exe')
+          digest=$("$squall" run leader-crash | grep '^digest: ')
           grep -qF "$digest" README.md
       - run: gh release upload "$GITHUB_REF_NAME" archives/* --clobber
