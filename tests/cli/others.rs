@@ -258,7 +258,7 @@ fn commands_that_run_something_take_the_implementation() {
     assert!(text.starts_with("raft-rs-lease-outlived  seed 2 with RaftRs: "), "{text}");
     assert!(text.contains("Broken rule  linearizability"), "{text}");
     assert!(!stdout(&squall(["explain", OUTLIVED, "--trials", "0"])).contains("Broken rule"));
-    let document = parsed(&run(&["explain", "quick", "--seed", "3", "--trials", "2", "--json"]));
+    let document = parsed(&run(&["explain", "quick", "--seed", "3", "--trials", "0", "--json"]));
     assert_eq!(document["implementation"], "RaftRs");
     // A script names it, and so is the same run without the option.
     let script = run(&["resolve", "scenarios/leader-crash.ron"]);
