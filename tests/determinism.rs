@@ -106,7 +106,7 @@ fn the_loss_of_one_link_leaves_the_delays_of_all_others_alone() {
 }
 
 /// The digests of all shipped scenarios. A change of simulated behaviour shows here; it needs its reason in
-/// the commit that makes it. `UPDATE=1 cargo test` rewrites the file.
+/// the commit that makes it. With `UPDATE=1` the test rewrites the file.
 #[test]
 fn the_digests_of_the_shipped_scenarios_are_golden() {
     let mut digests = String::new();

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::fs;
 
 const VERSION: &str = env!("CARGO_PKG_VERSION");
+const UPDATE_ALL: &str = "UPDATE=1 cargo test --all-features -- --include-ignored";
 const SEALED: &str = "tests/sealed.txt";
 
 /// Files with a digest and a name on a line.
@@ -81,8 +82,7 @@ fn seal(sealed: &str, version: &str, golden: &Digests) -> Result<String, String>
     if version == before && !changed.is_empty() {
         return Err(format!(
             "golden digests have changed, but the version is still {version}:\n  {}\n\
-             Undo the change, or raise `version` in Cargo.toml and run \
-             `UPDATE=1 cargo test --all-features -- --include-ignored`.",
+             Undo the change, or raise `version` in Cargo.toml and run `{UPDATE_ALL}`.",
             changed.join("\n  ")
         ));
     }
@@ -97,28 +97,38 @@ fn renew(file: &str, text: &str) {
     if is_update() {
         fs::write(file, text).expect("written");
     }
-    assert!(read(file) == text, "{file} is out of date: run `UPDATE=1 cargo test --all-features`");
+    assert!(read(file) == text, "{file} is out of date: run `{UPDATE_ALL}`");
 }
 
 #[test]
 fn the_version_rises_with_any_golden_digest() {
+    // Slow tests write some of the golden files. Without them their old digests would be sealed as new.
+    let has_slow_tests = std::env::args().any(|argument| argument == "--include-ignored");
+    assert!(has_slow_tests || !is_update(), "nothing was sealed: run `{UPDATE_ALL}`");
+
     match seal(&read(SEALED), VERSION, &golden()) {
         Ok(text) => renew(SEALED, &text),
         Err(why) => panic!("{why}"),
     }
 }
 
-/// The examples with other people's crates are a workspace of their own, which CI builds with `--locked`.
+/// The examples with other people's crates and the static site are workspaces of their own, which CI builds
+/// with `--locked`.
 #[test]
-fn the_examples_lock_this_version() {
-    let file = "examples/other-crates/Cargo.lock";
-    let own = |package: &str| package.starts_with("name = \"squall") && !package.contains("\nsource = ");
-    let renewed = |package: &str| match package.lines().nth(1).filter(|_| own(package)) {
+fn the_other_workspaces_lock_this_version() {
+    let is_in_this_workspace = |package: &str| {
+        let is_ours = package.starts_with("name = \"squall") && !package.contains("\nsource = ");
+        is_ours && !package.starts_with("name = \"squall-site\"")
+    };
+    let renewed = |package: &str| match package.lines().nth(1).filter(|_| is_in_this_workspace(package)) {
         Some(version) => package.replacen(version, &format!("version = \"{VERSION}\""), 1),
         None => package.to_owned(),
     };
-    let packages: Vec<String> = read(file).split("[[package]]\n").map(renewed).collect();
-    renew(file, &packages.join("[[package]]\n"));
+
+    for file in ["examples/other-crates/Cargo.lock", "site/Cargo.lock"] {
+        let packages: Vec<String> = read(file).split("[[package]]\n").map(renewed).collect();
+        renew(file, &packages.join("[[package]]\n"));
+    }
 }
 
 #[test]

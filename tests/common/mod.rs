@@ -87,5 +87,8 @@ pub fn generated(file: &str, text: &str) {
         std::fs::write(path(file), text).expect("a file that can be written");
     }
     let is_current = std::fs::read_to_string(path(file)).is_ok_and(|found| found == text);
-    assert!(is_current, "{file} is out of date: run this test with `UPDATE=1`, and review what it changes");
+    assert!(
+        is_current,
+        "{file} is out of date: run `UPDATE=1 cargo test --all-features -- --include-ignored`, and review what it changes"
+    );
 }

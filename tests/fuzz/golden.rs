@@ -9,7 +9,7 @@ use std::fs;
 
 /// The digests of some runs of each profile, with what was drawn and what is owed. A change of what is drawn
 /// shows here, as does one of simulated behaviour; it needs its reason in the commit that makes it.
-/// `UPDATE=1 cargo test` rewrites the file.
+/// With `UPDATE=1` the test rewrites the file.
 #[test]
 fn what_the_shipped_profiles_draw_is_golden() {
     let mut draws = String::new();
