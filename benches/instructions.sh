@@ -17,7 +17,7 @@ mode=${1:-}
 figures=benches/${GUESTS:+module-}instructions.txt
 source .ci/tools
 if ! get_from_debian valgrind valgrind; then
-    note_missing "the figures in $figures" valgrind
+    skip "the figures in $figures" "valgrind is missing"
     [ "$mode" = --check ]
     exit
 fi

@@ -6,9 +6,6 @@ on:
   pull_request:
 permissions:
   contents: read
-concurrency:
-  group: checks-${{ github.ref }}
-  cancel-in-progress: true
 defaults:
   run:
     shell: bash

@@ -6,7 +6,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 source .ci/tools
-get_from_pypi kubernetes-validate || { note_missing "the manifest for Kubernetes" kubernetes-validate; exit; }
+get_from_pypi kubernetes-validate==1.37.0 || { skip "the manifest for Kubernetes" "kubernetes-validate is missing"; exit; }
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 

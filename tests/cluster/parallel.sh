@@ -7,7 +7,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 squall=$(realpath "${1:-target/release/squall}")
 source .ci/tools
-get_from_debian parallel parallel || { note_missing "shards under GNU parallel" "GNU parallel"; exit; }
+get_from_debian parallel parallel || { skip "shards under GNU parallel" "GNU parallel is missing"; exit; }
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 runs=(quick --seeds 0..1200)
@@ -19,7 +19,10 @@ parallel --will-cite --jobs 4 --retries 3 echo '$$' ">$folder/pid-{};" \
     exec "$squall" fuzz "${runs[@]}" --jobs 1 --shard '{}/4' --out "$folder/four" --quiet ::: 1 2 3 4 >/dev/null &
 all=$!
 victim="$folder/four/results-3-of-4.jsonl"
-until [ -f "$victim" ] && [ "$(wc -l <"$victim")" -ge 20 ]; do sleep 0.05; done
+until [ -f "$victim" ] && [ "$(wc -l <"$victim")" -ge 20 ]; do
+    kill -0 "$all" 2>/dev/null || { echo "the shards ended before one could be killed" >&2; exit 1; }
+    sleep 0.05
+done
 kill -KILL "$(<"$folder/pid-3")"
 before=$(wc -l <"$victim")
 echo "killed shard 3 of 4 after $before lines"

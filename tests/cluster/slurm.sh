@@ -9,14 +9,14 @@ squall=$(realpath "${1:-target/release/squall}")
 source .ci/tools
 check="shards under Slurm"
 if [ "$$" != 1 ] || [ "${2:-}" != --isolated ]; then
-    [ "$(id -u)" = 0 ] || { note_skipped "$check" "its daemons need root"; exit; }
+    [ "$(id -u)" = 0 ] || { skip "$check" "its daemons need root"; exit; }
     if ! { get_from_debian slurmctld slurm-wlm && get_from_debian slurmd slurm-wlm && get_from_debian munged munge && get_from_debian ip iproute2; }; then
-        note_missing "$check" Slurm
+        skip "$check" "Slurm is missing"
         exit
     fi
     # In these namespaces the daemons have only a loopback interface, and end with this script.
     isolated=(unshare --net --uts --pid --fork --kill-child --mount-proc)
-    "${isolated[@]}" true 2>/dev/null || { note_skipped "$check" "namespaces can't be made"; exit; }
+    "${isolated[@]}" true 2>/dev/null || { skip "$check" "namespaces can't be made"; exit; }
     folder=$(mktemp -d)
     trap 'rm -rf "$folder"' EXIT
     timeout 600 "${isolated[@]}" tests/cluster/slurm.sh "$squall" --isolated "$folder"
@@ -78,10 +78,12 @@ until [ -f "$victim" ] && [ "$(wc -l <"$victim")" -ge 20 ]; do sleep 0.05; done
 scancel --signal=KILL "${job}_6"
 echo "killed task 6, shard 2 of 4, after $(wc -l <"$victim") lines"
 while [ -n "$(squeue -h -j "$job" 2>/dev/null)" ]; do sleep 0.5; done
-if "$squall" merge "$folder/four" --quiet >/dev/null 2>"$folder/missing"; then
-    echo "nothing was missing: the task was done before it was killed" >&2
+status=0
+"$squall" merge "$folder/four" --quiet >/dev/null || status=$?
+if [ "$status" != 4 ]; then
+    echo "the killed task should have left seeds, but the merge exits with $status" >&2
+    exit 1
 fi
-cat "$folder/missing"
 # The same command goes on.
 job=$(sbatch --parsable "$folder/array.sh")
 while [ -n "$(squeue -h -j "$job" 2>/dev/null)" ]; do sleep 0.5; done

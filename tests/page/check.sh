@@ -8,16 +8,14 @@ source .ci/tools
 squall=$(realpath "${1:-target/release/squall}")
 cd tests/page
 
-if ! has node npm || ! run_installer npm ci --no-audit --no-fund; then
-    note_missing "the page's code, and the page in a browser" "Node.js or one of its packages"
-    exit
-fi
+has node npm || { skip "the page's code, and the page in a browser" "Node.js is missing"; exit; }
+run_installer npm ci --no-audit --no-fund
 npx tsc --project .
 (cd ../.. && tests/page/node_modules/.bin/eslint --config tests/page/eslint.config.js crates/page/code site/worker.js tests/page/*.js)
 
 find_browser() { command -v chromium || command -v chromium-browser || command -v google-chrome; }
 if ! find_browser >/dev/null && ! get_from_debian chromium chromium; then
-    note_missing "the page in a browser" Chromium
+    skip "the page in a browser" "Chromium is missing"
     exit
 fi
 
@@ -28,7 +26,7 @@ if [ -z "${SITE:-}" ]; then
         export SITE=$folder/site
         cargo run --locked --quiet --manifest-path ../../site/Cargo.toml "$SITE"
     else
-        note_missing "the static site" "Rust's target wasm32-unknown-unknown"
+        skip "the static site" "Rust's target wasm32-unknown-unknown is missing"
     fi
 fi
 

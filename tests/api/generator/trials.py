@@ -9,7 +9,7 @@ from pathlib import Path
 
 from claims import Claims
 from program import shortened
-from rustdoc import FLAGS, Api, FormatError
+from rustdoc import FLAGS, Api
 
 HERE = Path(__file__).resolve().parent
 SPECIMEN = (HERE / "specimen.rs").read_text()
@@ -125,13 +125,7 @@ class Trials(unittest.TestCase):
         (self.folder / "specimen.rs").write_text(SPECIMEN)
         command = ["rustdoc", "--edition=2024", "--crate-type=lib", *FLAGS, "--out-dir=.", "specimen.rs"]
         subprocess.run(command, cwd=self.folder, env=os.environ | {"RUSTC_BOOTSTRAP": "1"}, check=True)
-        try:
-            claims = Claims(Api([self.folder / "specimen.json"]))
-        except FormatError as error:
-            # CI has the version of Rust that the generator is for.
-            if os.environ.get("CI") == "true":
-                raise
-            self.skipTest(str(error))
+        claims = Claims(Api([self.folder / "specimen.json"]))
         macros = f'#[macro_use] #[path = r"{HERE.parent / "claims.rs"}"] mod claims;'
         (self.folder / "user.rs").write_text("\n".join([macros, *shortened(claims.lines["specimen"])]))
 
