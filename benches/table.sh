@@ -4,7 +4,7 @@
 #   benches/table.sh [ROUNDS]
 #
 # All commands run in turn, 5 rounds by default. Each figure is the median of the rounds' ratios of processor time.
-# It needs Go, Git and the history of this repository, since it also builds the last release.
+# It needs Go, Git and the history of this repository, since it also builds an earlier release.
 # PROGRAMS may name a folder with `squall` and `squall-guests`, to measure these instead.
 set -euo pipefail
 fail() { echo "$*" >&2; exit 2; }
