@@ -21,7 +21,7 @@ jobs:
           key: squall-${{ env.RUSTUP_TOOLCHAIN }}-${{ hashFiles('Cargo.lock') }}
       - name: build your Raft with Squall, at the revision in Cargo.lock
         id: build
-        # These two crates take no part in a run, and optimising them would take most of the time.
+        # These two crates take no part in a run, and are too large to optimise for nothing.
         run: >-
           cargo build --release --locked --example simulate
           --config profile.release.package.squall.opt-level=0
