@@ -1,111 +1,211 @@
 //! Members that campaigned while the others had a leader, and why they did not hear it.
 
-use super::causes::shown_if;
+use super::causes::Verdict;
 use super::history::History;
-
+use super::outages::TIMEOUTS_TO_CAMPAIGN;
 use super::reigns::Reign;
 use crate::cause::Cause;
-use crate::cause::Certainty::{Likely, Unknown};
 use crate::diagnosis::{Campaigns, Explanation};
 use crate::event::{Event, Fact, Id};
-use crate::time::Time;
+use crate::time::{Span, Time};
 
 /// Maximum number of rows of campaigns of a member; the latest are judged.
-const MOST: usize = 2_000;
+const MOST_ROWS: usize = 2_000;
 
+/// The rows of campaigns outside all outages, in order. `outages` holds the start and end of each, in order.
 pub(super) fn in_vain(history: &History, reigns: &[Reign], outages: &[(Time, Time)]) -> Vec<Campaigns> {
     let is_in_outage = |time: Time| {
         let later = outages.partition_point(|(_, until)| *until + history.slack() < time);
         outages.get(later).is_some_and(|(from, _)| *from <= time)
     };
+
     let mut all = Vec::new();
     for member in 0..history.members.len() {
-        let campaigns =
-            history.of(member, Time::FIRST).filter(|it| it.fact.is_campaign() && !is_in_outage(it.time));
-        let campaigns: Vec<&Event> = campaigns.collect();
-        let rows =
-            campaigns.chunk_by(|one, next| next.time - one.time <= history.timeout * 3 + history.slack());
-        for row in rows.rev().take(MOST) {
-            let (first, last) = (row[0], row[row.len() - 1]);
-            let reign =
-                reigns.partition_point(|reign| reign.from <= last.time + history.timeout).checked_sub(1);
-            let leader = reign.map(|at| reigns[at].leader).filter(|leader| *leader != member);
-            let why = explain(history, member, leader, (first, last));
-            all.push(Campaigns { from: first.time, length: last.time - first.time, count: row.len(), why });
+        let is_in_vain = |event: &&Event| event.fact.is_campaign() && !is_in_outage(event.time);
+        let campaigns: Vec<&Event> = history.of(member, Time::FIRST).filter(is_in_vain).collect();
+
+        // After a longer break the member must have heard a leader, so a new row begins.
+        let rows = campaigns.chunk_by(|one, next| next.time - one.time <= longest_wait(history));
+        for campaigns in rows.rev().take(MOST_ROWS) {
+            let row = Row::new(history, reigns, member, campaigns);
+            let why = row.explain();
+            all.push(Campaigns { from: row.first.time, length: row.length(), count: campaigns.len(), why });
         }
     }
+
     all.sort_by_key(|campaigns| campaigns.from);
     all
 }
 
-fn explain(
-    history: &History,
+/// The longest time that a member without a leader waits before it campaigns.
+fn longest_wait(history: &History) -> Span {
+    history.timeout * TIMEOUTS_TO_CAMPAIGN + history.slack()
+}
+
+/// Campaigns of one member that follow each other without a break.
+struct Row<'a> {
+    history: &'a History,
     member: Id,
+    /// The leader that the others had, if it is known.
     leader: Option<Id>,
-    (first, last): (&Event, &Event),
-) -> Explanation {
-    let (name, timeout, slack) = (history.name(member), history.timeout, history.slack());
-    let led = leader.map_or("the leader", |leader| history.name(leader));
-    let answer = |verdict, summary: String, lines: [Option<&Event>; 2]| {
-        history.explanation(
-            verdict,
-            Some(member),
-            summary,
-            lines.into_iter().chain([Some(first), Some(last)]),
-        )
-    };
-    let during = || history.near(first.time - slack, last.time + timeout / 2 + slack);
-    let refusals = |by_leader: bool| {
-        let mut lines = during().filter(|it| it.fact == Fact::Refused && it.is_about(member));
-        let is_it = |it: &&Event| (it.own == leader) == by_leader;
-        let begin = lines.clone().find(is_it)?;
-        // Requests that a cut held back arrive late and all at once. Over a working link they are spread out.
-        let spread = lines.rfind(is_it)?.time - begin.time;
-        Some((begin, spread > timeout * 9 / 10 + slack && begin.time < first.time + timeout + slack))
-    };
-    let before = || history.by(member, first.time - timeout * 3 - slack, first.time);
-    let is_lasting = last.time - first.time > timeout / 2;
-    let is_watched = |other: Id| other != member && history.covers(other, last.time);
-    let unreachable =
-        during().find(|it| it.fact == Fact::Unreachable && (it.is_by(member) || it.is_about(member)));
-    match (refusals(false), refusals(true)) {
-        (_, Some((refusal, true))) => {
-            let summary = format!("{name} did not hear {led}, although {led} heard it");
-            answer((Cause::Link, Likely), summary, [Some(refusal), unreachable])
+    first: &'a Event,
+    last: &'a Event,
+}
+
+/// The refusals of a row's campaigns, by the leader or by the followers.
+#[derive(Clone, Copy)]
+struct Refusals<'a> {
+    first: &'a Event,
+    /// Whether they show that the candidate's requests arrived all along.
+    is_link_working: bool,
+}
+
+impl<'a> Row<'a> {
+    /// The row of these campaigns, of which there is at least one.
+    fn new(history: &'a History, reigns: &[Reign], member: Id, campaigns: &[&'a Event]) -> Self {
+        let first = campaigns[0];
+        let last = campaigns[campaigns.len() - 1];
+
+        // A leader may be named only in the answers to the last campaign, up to a timeout after it.
+        let begun = reigns.partition_point(|reign| reign.from <= last.time + history.timeout);
+        let leader = reigns[..begun].last().map(|reign| reign.leader).filter(|leader| *leader != member);
+        Self { history, member, leader, first, last }
+    }
+
+    /// Why the member did not hear the leader.
+    fn explain(&self) -> Explanation {
+        let by_leader = self.refusals(|writer| writer == self.leader);
+        let by_followers = self.refusals(|writer| writer != self.leader);
+        let name = self.history.name(self.member);
+        let leader = self.name_of_leader();
+
+        // If the leader hears the member, their link fails in one direction only.
+        if let Some(Refusals { first, is_link_working: true }) = by_leader {
+            let summary = format!("{name} did not hear {leader}, although {leader} heard it");
+            return self.blame(Verdict::likely(Cause::Link, summary), &[Some(first), self.unreachable()]);
         }
-        (Some((refusal, true)), _) => {
-            let summary = format!("{name} did not hear {led}, but reached a member that did");
-            let is_shown = leader.is_some_and(is_watched) && !before().any(|it| it.fact == Fact::Started);
-            answer((Cause::Link, shown_if(is_shown)), summary, [Some(refusal), unreachable])
+
+        // If only followers hear it, the link to the leader fails. That is shown if the leader's log lacks
+        // the requests, unless the member had just started and was not connected yet.
+        if let Some(Refusals { first, is_link_working: true }) = by_followers {
+            let is_shown = self.has_log_of_leader() && self.just_before(Fact::Started).is_none();
+            let summary = format!("{name} did not hear {leader}, but reached a member that did");
+            let verdict = Verdict::shown_if(is_shown, Cause::Link, summary);
+            return self.blame(verdict, &[Some(first), self.unreachable()]);
         }
-        (by_follower, by_leader) => {
-            let refusal = by_follower.or(by_leader).map(|(refusal, _)| refusal);
-            let started = before().find(|event| event.fact == Fact::Started).filter(|_| !is_lasting);
-            let gave_up = before().any(|event| event.fact == Fact::NoQuorum);
-            let has_witness =
-                (0..history.members.len()).any(|other| Some(other) != leader && is_watched(other));
-            if started.is_some() {
-                answer(
-                    (Cause::Start, Likely),
-                    format!("{name} had just started, and not heard {led} yet"),
-                    [started, None],
-                )
-            } else if let Some((sync, took)) = history.slow_sync(member, first.time).filter(|_| !is_lasting) {
-                answer(
-                    (Cause::Disk, Likely),
-                    format!("{name} had stalled for {took} in a sync"),
-                    [Some(sync), None],
-                )
-            } else if is_lasting && !gave_up && !has_witness && leader.is_some_and(is_watched) {
-                let summary = format!("{name} and {led} did not hear each other");
-                answer((Cause::Link, Likely), summary, [unreachable, None])
-            } else if (is_lasting || gave_up) && (has_witness || leader.is_some_and(is_watched)) {
-                let summary = format!("{name} was cut off: it reached nobody, while the others had a leader");
-                answer((Cause::Isolation, Likely), summary, [unreachable, None])
-            } else {
-                let summary = format!("{name} did not hear {led}: a pause of its own, or the network");
-                answer((Cause::Unknown, Unknown), summary, [refusal, unreachable])
-            }
+
+        if let Some(why) = self.briefly_absent().or_else(|| self.reached_nobody()) {
+            return why;
         }
+
+        let refusal = by_followers.or(by_leader).map(|refusals| refusals.first);
+        let summary = format!("{name} did not hear {leader}: a pause of its own, or the network");
+        self.blame(Verdict::unknown(summary), &[refusal, self.unreachable()])
+    }
+
+    /// The explanation of a single campaign after a start or a slow sync.
+    fn briefly_absent(&self) -> Option<Explanation> {
+        if self.is_lasting() {
+            return None;
+        }
+        let name = self.history.name(self.member);
+
+        if let Some(started) = self.just_before(Fact::Started) {
+            let summary = format!("{name} had just started, and not heard {} yet", self.name_of_leader());
+            return Some(self.blame(Verdict::likely(Cause::Start, summary), &[Some(started)]));
+        }
+
+        let (sync, took) = self.history.slow_sync(self.member, self.first.time)?;
+        let summary = format!("{name} had stalled for {took} in a sync");
+        Some(self.blame(Verdict::likely(Cause::Disk, summary), &[Some(sync)]))
+    }
+
+    /// The explanation if the member ran, and the logs of others lack its requests.
+    fn reached_nobody(&self) -> Option<Explanation> {
+        // A member that was only paused campaigns once. This one must have gone on, or have missed a quorum.
+        let gave_up = self.just_before(Fact::NoQuorum).is_some();
+        let ran = self.is_lasting() || gave_up;
+
+        let mut followers = (0..self.history.members.len()).filter(|other| Some(*other) != self.leader);
+        let has_log_of_follower = followers.any(|follower| self.is_witness(follower));
+        let has_witness = has_log_of_follower || self.has_log_of_leader();
+        if !ran || !has_witness {
+            return None;
+        }
+
+        // The leader's log alone speaks for one link only.
+        let name = self.history.name(self.member);
+        let verdict = if gave_up || has_log_of_follower {
+            let summary = format!("{name} was cut off: it reached nobody, while the others had a leader");
+            Verdict::likely(Cause::Isolation, summary)
+        } else {
+            let summary = format!("{name} and {} did not hear each other", self.name_of_leader());
+            Verdict::likely(Cause::Link, summary)
+        };
+        Some(self.blame(verdict, &[self.unreachable()]))
+    }
+
+    /// The refusals in the logs of the members that `is_writer` accepts.
+    fn refusals(&self, is_writer: impl Fn(Option<Id>) -> bool) -> Option<Refusals<'a>> {
+        let history = self.history;
+        let is_refusal = |event: &&Event| {
+            event.fact == Fact::Refused && event.is_about(self.member) && is_writer(event.own)
+        };
+        let first = self.during().find(is_refusal)?;
+        let last = self.during().rfind(is_refusal)?;
+
+        // Requests that a cut held back arrive late and all at once. Over a working link the first is prompt,
+        // and they are as far apart as campaigns are, which is about a timeout or more.
+        let nearly_a_timeout = history.timeout * 9 / 10;
+        let is_spread = last.time - first.time > nearly_a_timeout + history.slack();
+        let is_prompt = first.time < self.first.time + history.timeout + history.slack();
+        Some(Refusals { first, is_link_working: is_spread && is_prompt })
+    }
+
+    /// The events of all members during the row, and for as long afterwards as an answer may take.
+    fn during(&self) -> impl DoubleEndedIterator<Item = &'a Event> {
+        let history = self.history;
+        let longest_answer = history.timeout / 2;
+        history.near(self.first.time - history.slack(), self.last.time + longest_answer + history.slack())
+    }
+
+    /// The first line during the row about a connection from or to the member that timed out.
+    fn unreachable(&self) -> Option<&'a Event> {
+        let concerns_member = |event: &Event| event.is_by(self.member) || event.is_about(self.member);
+        self.during().find(|event| event.fact == Fact::Unreachable && concerns_member(event))
+    }
+
+    /// The member's line with this fact, if it is recent enough to have led to the first campaign.
+    fn just_before(&self, fact: Fact) -> Option<&'a Event> {
+        let since = self.first.time - longest_wait(self.history);
+        self.history.by(self.member, since, self.first.time).find(|event| event.fact == fact)
+    }
+
+    fn length(&self) -> Span {
+        self.last.time - self.first.time
+    }
+
+    /// Whether the member's timer ran out more than once. A pre-vote and its vote are much closer together.
+    fn is_lasting(&self) -> bool {
+        self.length() > self.history.timeout / 2
+    }
+
+    /// Whether this is another member whose log covers the end of the row.
+    fn is_witness(&self, other: Id) -> bool {
+        other != self.member && self.history.covers(other, self.last.time)
+    }
+
+    fn has_log_of_leader(&self) -> bool {
+        self.leader.is_some_and(|leader| self.is_witness(leader))
+    }
+
+    fn name_of_leader(&self) -> &str {
+        self.leader.map_or("the leader", |leader| self.history.name(leader))
+    }
+
+    /// The explanation that blames the member. Its first and last campaign join the evidence.
+    fn blame(&self, verdict: Verdict, lines: &[Option<&'a Event>]) -> Explanation {
+        let lines = lines.iter().copied().chain([Some(self.first), Some(self.last)]);
+        verdict.blaming(self.history, Some(self.member), lines)
     }
 }

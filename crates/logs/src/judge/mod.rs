@@ -7,7 +7,6 @@ mod findings;
 mod history;
 mod members;
 mod outages;
-mod quorum;
 mod reigns;
 mod writes;
 
@@ -143,7 +142,7 @@ fn notes(history: &History, members: &[Member], outages: &[Outage]) -> Vec<Strin
 
 fn outage(gap: &Gap<'_>) -> Outage {
     let history = gap.history;
-    let (mut why, start) = causes::explain(gap);
+    let causes::Answer { mut why, start } = causes::explain(gap);
     // A follower campaigns one election timeout after the last heartbeat, at the earliest.
     let by_leader = gap.stepped_down.is_some_and(|event| event.time == gap.noticed);
     let estimate = if by_leader || gap.old.is_none() { gap.noticed } else { gap.noticed - history.timeout };

@@ -6,8 +6,11 @@
 use super::history::{History, NEAR};
 use super::reigns::Reign;
 use crate::event::{Event, Fact, Id};
-use crate::time::Time;
+use crate::time::{Span, Time};
 use std::collections::{BTreeMap, BTreeSet};
+
+/// Within this many election timeouts of a leader's fault, every follower has campaigned.
+pub(super) const TIMEOUTS_TO_CAMPAIGN: i64 = 3;
 
 /// A period without a leader, before it is explained.
 pub(super) struct Gap<'a> {
@@ -29,28 +32,32 @@ pub(super) struct Gap<'a> {
     pub(super) deposed: Option<&'a Event>,
 }
 
+/// The periods without a leader, in order.
 pub(super) fn find<'a>(history: &'a History, reigns: &[Reign]) -> Vec<Gap<'a>> {
-    let after = |at: usize| {
-        let earlier = at.checked_sub(1).map_or(Time::FIRST, |before| reigns[before].from);
-        after_reign(history, (at, reigns[at]), reigns.get(at + 1).copied(), earlier)
-    };
-    before_first(history, reigns.first().copied())
-        .into_iter()
-        .chain((0..reigns.len()).filter_map(after))
-        .collect()
+    let mut gaps = Vec::new();
+    gaps.extend(before_first(history, reigns.first().copied()));
+    for at in 0..reigns.len() {
+        gaps.extend(Ending::read(history, reigns, at).gap());
+    }
+    gaps
 }
 
-/// Campaigns before any leader is known.
+/// The period of the campaigns before any leader is known.
 fn before_first(history: &History, new: Option<Reign>) -> Option<Gap<'_>> {
     let until = new.map_or(Time::LAST, |new| new.from);
     let mut campaigns = history.between(Time::FIRST, until).iter().filter(|event| event.fact.is_campaign());
     let first = campaigns.next()?;
     let last = campaigns.next_back().unwrap_or(first);
-    let are_refused = history.near(last.time, last.time + history.timeout).any(|it| it.fact == Fact::Refused);
+
     // A leader that is first named by the campaign against it, or by those who refuse it, led before.
-    if new.map_or(are_refused, |new| !new.election_seen && until - first.time <= history.timeout) {
+    let had_leader = match new {
+        Some(new) => !new.election_seen && new.from - first.time <= history.timeout,
+        None => history.near(last.time, last.time + history.timeout).any(|event| event.fact == Fact::Refused),
+    };
+    if had_leader {
         return None;
     }
+
     Some(Gap {
         history,
         follows: None,
@@ -65,80 +72,164 @@ fn before_first(history: &History, new: Option<Reign>) -> Option<Gap<'_>> {
     })
 }
 
-fn after_reign(
-    history: &History,
-    (at, old): (usize, Reign),
+/// The lines that show how a reign ended, if it did.
+struct Ending<'a> {
+    history: &'a History,
+    /// The number of the reign.
+    at: usize,
+    old: Reign,
     new: Option<Reign>,
-    earlier: Time,
-) -> Option<Gap<'_>> {
-    let (timeout, slack) = (history.timeout, history.slack());
-    let floor = if old.election_seen { old.from } else { earlier };
-    let from = if old.election_seen { old.from } else { (old.from - slack).max(earlier) };
-    let end = new.map_or(Time::LAST, |new| new.from);
-    let events = history.between(from, end);
-    let stepped_down = step_down(history, old, from, events.len());
-    let in_time = stepped_down.filter(|event| event.time <= end);
-    let losses = losses(events, old);
-    // Followers that heard the same last heartbeat give up within two timeouts of each other. What came
-    // before that is one member's own trouble.
-    let refused = events.iter().rfind(|event| event.fact == Fact::Refused && !event.is_by(old.leader));
-    let refused = refused.map(|event| event.time).filter(|time| in_time.is_none_or(|it| *time <= it.time));
-    let last_loss = losses.values().filter(|loss| !loss.restarted).map(|loss| loss.first.time).max();
-    let bound = refused.max(last_loss).map_or(Time::FIRST, |time| time - timeout * 2 - timeout / 2 - slack);
-    let is_lost = |event: &&Event| {
-        event.time >= bound
-            && event.own.and_then(|own| losses.get(&own)).is_some_and(|it| it.first.time <= event.time)
-    };
-    let timed_out = events.iter().filter(is_lost).find(|event| event.fact.is_campaign());
-    let first_loss = timed_out.or_else(|| events.iter().filter(is_lost).find(|event| is_loss(event, old)));
-    let deposed = in_time.filter(|event| {
-        let others_follow =
-            losses.iter().all(|(member, loss)| event.is_about(*member) || loss.first.time >= event.time);
-        matches!(event.fact, Fact::Overtaken(_)) && others_follow && end - event.time > timeout / 2
-    });
-    let noticed = deposed.or([first_loss, in_time].into_iter().flatten().min_by_key(|event| event.time));
-    if new.is_none() && in_time.is_none() {
-        let last = events.iter().rfind(|event| event.fact.is_campaign())?.time;
-        let later = noticed?.time + timeout * 3;
-        let is_content = |member: &Id| !losses.contains_key(member) && history.covers(*member, later);
-        let is_witness =
-            |member: Id| member != old.leader && history.covers(member, noticed.map_or(later, |it| it.time));
-        let leads_on = history.by(old.leader, later, Time::LAST).next().is_some() && stepped_down.is_none();
-        let is_refused = refused.is_some_and(|time| time >= last - slack) && losses.len() == 1;
-        if leads_on
-            || is_refused
-            || losses.len() == 1 && (0..history.members.len()).filter(is_content).any(is_witness)
-        {
-            return None;
-        }
-    }
-    let noticed_at = noticed.map_or(end, |event| event.time);
-    let is_leaderless = |event: &&Event| event.fact.is_campaign() || matches!(event.fact, Fact::Overtaken(_));
-    let last_sign = events.iter().rfind(is_leaderless).map(|event| event.time);
-    Some(Gap {
-        history,
-        follows: Some(at),
-        old: Some(old),
-        new,
-        floor,
-        noticed: noticed_at,
-        until: new.map_or(last_sign.map_or(noticed_at, |it| it.max(noticed_at)), |new| new.from),
-        timed_out: timed_out.filter(|it| it.time == noticed_at),
-        stepped_down,
-        deposed,
-    })
+    floor: Time,
+    /// When the next reign begins, or [`Time::LAST`].
+    end: Time,
+    /// The events from the start of the reign until `end`.
+    events: &'a [Event],
+    stepped_down: Option<&'a Event>,
+    losses: BTreeMap<Id, Loss<'a>>,
 }
 
-/// The first line of the leader by which it no longer leads.
-fn step_down(history: &History, reign: Reign, from: Time, events: usize) -> Option<&Event> {
-    let lines = history.of(reign.leader, from).take(events + NEAR);
+impl<'a> Ending<'a> {
+    fn read(history: &'a History, reigns: &[Reign], at: usize) -> Self {
+        let old = reigns[at];
+        let new = reigns.get(at + 1).copied();
+        let end = new.map_or(Time::LAST, |new| new.from);
+
+        // A leader whose election is not in the logs may have led since the reign before it. The line that
+        // first names it may already be about its loss, so the lines just before that one count too.
+        let earlier = at.checked_sub(1).map_or(Time::FIRST, |before| reigns[before].from);
+        let floor = if old.election_seen { old.from } else { earlier };
+        let from = if old.election_seen { old.from } else { (old.from - history.slack()).max(earlier) };
+
+        let events = history.between(from, end);
+        let stepped_down = step_down(history, old, from, events.len());
+        Self { history, at, old, new, floor, end, events, stepped_down, losses: losses(events, old) }
+    }
+
+    /// The period without a leader after the reign, unless the reign lasts until the logs end.
+    fn gap(&self) -> Option<Gap<'a>> {
+        // The outage is noticed by the followers or by the leader, whichever acts first.
+        let timed_out = self.first_while_lost(|event| event.fact.is_campaign());
+        let first_loss = timed_out.or_else(|| self.first_while_lost(|event| is_loss(event, self.old)));
+        let first_act =
+            [first_loss, self.timely_step_down()].into_iter().flatten().min_by_key(|act| act.time);
+
+        // The campaigns of a lone rival are no outage until they depose the leader.
+        let deposed = self.deposed();
+        let noticed = deposed.or(first_act).map(|event| event.time);
+
+        // Without a successor or a step down, only the followers' campaigns can show that the reign ended.
+        let has_surely_ended = self.new.is_some() || self.timely_step_down().is_some();
+        if !has_surely_ended && noticed.is_none_or(|noticed| self.is_false_alarm(noticed)) {
+            return None;
+        }
+
+        let noticed = noticed.unwrap_or(self.end);
+        Some(Gap {
+            history: self.history,
+            follows: Some(self.at),
+            old: Some(self.old),
+            new: self.new,
+            floor: self.floor,
+            noticed,
+            until: self.until(noticed),
+            timed_out: timed_out.filter(|campaign| campaign.time == noticed),
+            stepped_down: self.stepped_down,
+            deposed,
+        })
+    }
+
+    /// The leader's step down, if it came before the next reign.
+    fn timely_step_down(&self) -> Option<&'a Event> {
+        self.stepped_down.filter(|event| event.time <= self.end)
+    }
+
+    /// When a follower last refused a vote because it had a leader, unless that had stepped down by then.
+    fn last_refusal(&self) -> Option<Time> {
+        let is_refusal = |event: &&Event| event.fact == Fact::Refused && !event.is_by(self.old.leader);
+        let refusal = self.events.iter().rfind(is_refusal)?;
+        let was_in_office = self.timely_step_down().is_none_or(|step_down| refusal.time <= step_down.time);
+        was_in_office.then_some(refusal.time)
+    }
+
+    /// Followers that heard the same last heartbeat give up within two timeouts of each other. Half a timeout
+    /// is added for delays.
+    fn spread_of_losses(&self) -> Span {
+        self.history.timeout * 2 + self.history.timeout / 2 + self.history.slack()
+    }
+
+    /// The first such line of a follower that has lost the leader for good, together with the others.
+    fn first_while_lost(&self, is_sought: impl Fn(&Event) -> bool) -> Option<&'a Event> {
+        // Lines from long before the last follower gave up are about one member's own trouble.
+        let running = self.losses.values().filter(|loss| !loss.restarted);
+        let last_loss = running.map(|loss| loss.first.time).max();
+        let last_followed = self.last_refusal().max(last_loss);
+        let since = last_followed.map_or(Time::FIRST, |time| time - self.spread_of_losses());
+
+        self.events.iter().find(|event| {
+            let loss = event.own.and_then(|own| self.losses.get(&own));
+            let is_lost = loss.is_some_and(|loss| loss.first.time <= event.time);
+            event.time >= since && is_lost && is_sought(event)
+        })
+    }
+
+    /// The line in which the leader met a higher term while all but its rival still followed it.
+    fn deposed(&self) -> Option<&'a Event> {
+        let line = self.timely_step_down().filter(|event| matches!(event.fact, Fact::Overtaken(_)))?;
+        let others_follow =
+            self.losses.iter().all(|(member, loss)| line.is_about(*member) || loss.first.time >= line.time);
+
+        // A higher term that has a leader at once belongs to an ordinary election or a transfer.
+        let quick_election = self.history.timeout / 2;
+        (others_follow && self.end - line.time > quick_election).then_some(line)
+    }
+
+    /// Whether the last leader stayed in office, although a follower gave up on it at `noticed`.
+    fn is_false_alarm(&self, noticed: Time) -> bool {
+        let Self { history, old, .. } = *self;
+        let Some(last_campaign) = self.events.iter().rfind(|event| event.fact.is_campaign()) else {
+            return true;
+        };
+
+        // A leader that still logs well afterwards would have logged its step down too.
+        let later = noticed + history.timeout * TIMEOUTS_TO_CAMPAIGN;
+        let logs_on = history.by(old.leader, later, Time::LAST).next().is_some();
+        if logs_on && self.stepped_down.is_none() {
+            return true;
+        }
+
+        // A single follower is outweighed by one that refuses it to the end, or that never misses the leader.
+        let is_refused = self.last_refusal().is_some_and(|time| time >= last_campaign.time - history.slack());
+        let is_witness = |member: Id| {
+            let is_content = member != old.leader && !self.losses.contains_key(&member);
+            is_content && history.covers(member, noticed) && history.covers(member, later)
+        };
+        self.losses.len() == 1 && (is_refused || (0..history.members.len()).any(is_witness))
+    }
+
+    /// The end of the outage: the next reign, or else the last line that shows that there was no leader.
+    fn until(&self, noticed: Time) -> Time {
+        if let Some(new) = self.new {
+            return new.from;
+        }
+
+        let is_leaderless = |event: &&Event| matches!(event.fact, Fact::Campaigned(_) | Fact::Overtaken(_));
+        self.events.iter().rfind(is_leaderless).map_or(noticed, |event| event.time.max(noticed))
+    }
+}
+
+/// The first line of the leader by which it no longer leads. The reign has `event_count` events.
+fn step_down(history: &History, reign: Reign, from: Time, event_count: usize) -> Option<&Event> {
+    let lines = history.of(reign.leader, from).take(event_count + NEAR);
+
     // Lines of the same second may be from before the win.
+    let surely_won = reign.from + history.slack();
     let is_win =
         |event: &Event| matches!(event.fact, Fact::Won(term) if term.is_none() || term == reign.term);
-    let won = lines.clone().take_while(|event| event.time <= reign.from + history.slack()).position(is_win);
+    let won = lines.clone().take_while(|event| event.time <= surely_won).position(is_win);
+
     lines.skip(won.unwrap_or(0)).find(|event| match event.fact {
         Fact::NoQuorum | Fact::Overtaken(_) | Fact::Removed | Fact::Follower(None) => true,
-        Fact::Started => event.time > reign.from + history.slack(),
+        Fact::Started => event.time > surely_won,
         Fact::Campaigned(term) | Fact::Follows(term) => reign.term.is_some_and(|own| term > own),
         Fact::Follower(term) => term > reign.term,
         Fact::Lost => event.is_about(reign.leader),
@@ -153,8 +244,10 @@ struct Loss<'a> {
     restarted: bool,
 }
 
+/// Whether a follower's line shows that it no longer follows in this reign.
 fn is_loss(event: &Event, reign: Reign) -> bool {
     match event.fact {
+        // A campaign has term 0 if its line names none.
         Fact::Campaigned(term) => term == 0 || Some(term) > reign.term,
         Fact::Voted(term) | Fact::Follower(Some(term)) => reign.term.is_some_and(|own| term > own),
         Fact::Lost => event.is_about(reign.leader),
@@ -164,20 +257,26 @@ fn is_loss(event: &Event, reign: Reign) -> bool {
 
 /// The followers that are without the leader at the end of these events.
 fn losses(events: &[Event], reign: Reign) -> BTreeMap<Id, Loss<'_>> {
-    let (mut losses, mut restarted) = (BTreeMap::new(), BTreeSet::new());
-    // HashiCorp's candidate that becomes a follower has heard the leader, or else a higher term.
+    let mut losses = BTreeMap::new();
+    let mut restarted = BTreeSet::new();
+    // HashiCorp's candidate that becomes a follower has heard the leader, or else a higher term. It rests
+    // here until a line of it names the leader.
     let mut resting = BTreeSet::new();
+
     for event in events {
         let Some(own) = event.own.filter(|own| *own != reign.leader) else { continue };
+
+        // A follower that has found the leader again starts afresh, even if the same line loses it again.
         let follows = match event.fact {
             Fact::Follows(term) => reign.term == Some(term),
-            Fact::Believes | Fact::Lost => event.is_about(reign.leader) && resting.remove(&own),
+            Fact::Believes | Fact::Lost if event.is_about(reign.leader) => resting.remove(&own),
             _ => false,
         };
         if follows {
             losses.remove(&own);
             restarted.remove(&own);
         }
+
         if event.fact == Fact::Started {
             restarted.insert(own);
         } else if event.fact == Fact::Follower(None) {

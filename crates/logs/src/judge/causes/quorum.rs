@@ -1,0 +1,246 @@
+//! Why a member found no quorum: was it cut off, or were the others down?
+
+use super::{Answer, Case, Unheard, Verdict};
+use crate::cause::Cause;
+use crate::diagnosis::{Explanation, System};
+use crate::event::{Event, Fact, Id};
+use crate::judge::history::History;
+use crate::judge::outages::{Gap, TIMEOUTS_TO_CAMPAIGN};
+use crate::text::listed;
+use crate::time::{MILLISECOND, SECOND, Span, Time};
+use std::collections::BTreeMap;
+
+/// An etcd leader that runs steps down within this many timeouts of losing its quorum.
+const TIMEOUTS_TO_STEP_DOWN: i64 = 2;
+
+/// Connections time out later than Raft does. Such a line is sought this many timeouts past the step down.
+const TIMEOUTS_TO_DISCONNECT: i64 = 6;
+
+/// An old leader that is cut off campaigns within this many timeouts of the election of its successor.
+const TIMEOUTS_APART: i64 = 4;
+
+/// Signs that the others heard the old leader are sought for a timeout more than its campaigns are.
+const TIMEOUTS_TO_HEAR: i64 = TIMEOUTS_APART + 1;
+
+/// The lease of HashiCorp's leader is a multiple of this.
+const LEASE_STEP: Span = Span(500 * MILLISECOND.0);
+
+/// A leader that runs checks its quorum within this time of the end of its lease.
+const PUNCTUAL: Span = Span(100 * MILLISECOND.0);
+
+/// Maximum number of absent followers whose lines are cited, so that the evidence stays short.
+const MOST_CITED: usize = 4;
+
+/// A member may take this long from its start until its election timer runs.
+const LONGEST_START: Span = Span(10 * SECOND.0);
+
+/// A first election that takes more than this many timeouts is not explained by the start alone.
+const FIRST_ELECTION_TIMEOUTS: i64 = 10;
+
+/// The rule for a leader that stepped down because it heard no quorum.
+pub(super) fn lost(case: &Case<'_>) -> Option<Answer> {
+    let Case { gap, history, .. } = *case;
+    let gave_up = gap.stepped_down.filter(|event| event.fact == Fact::NoQuorum)?;
+
+    // A leader that steps down too late did not run. HashiCorp's is due before any follower campaigns.
+    let due = if history.system == System::Etcd { history.timeout * TIMEOUTS_TO_STEP_DOWN } else { Span(0) };
+    if gave_up.time > gap.noticed + due + history.slack() {
+        return None;
+    }
+
+    // The follower that it heard last decides, and is the one with the shortest time.
+    let complaints = case.unheard(gave_up.time - history.slack(), gave_up.time);
+    let unheard = complaints.min_by_key(|unheard| unheard.length);
+    Some(Answer { why: why_lost(case, gave_up, unheard), start: unheard.map(Unheard::since) })
+}
+
+/// Why a leader heard no quorum. The causes are tried from the strongest evidence to the weakest.
+fn why_lost<'a>(case: &Case<'a>, gave_up: &'a Event, unheard: Option<Unheard<'a>>) -> Explanation {
+    let Case { history, leader, name, .. } = *case;
+    let complaint = unheard.map(|unheard| unheard.line);
+
+    let Cut { rival, apart } = signs_of_a_cut(case, gave_up);
+    if apart.is_some() {
+        let summary = format!("{name} was cut off: it ran, but it and the others did not hear each other");
+        let verdict = Verdict::shown(Cause::Isolation, summary);
+        return case.explain(verdict, &[Some(gave_up), complaint, rival, apart]);
+    }
+
+    if let Some(why) = followers_down(case, gave_up) {
+        return why;
+    }
+
+    // HashiCorp's leader checks as soon as its lease ends. If it checked later, it was held up, but only a
+    // delay of a whole timeout explains the loss.
+    let is_past_lease = |length: &Span| Span(length.0 % LEASE_STEP.0) > PUNCTUAL;
+    if let Some(length) = unheard.map(|unheard| unheard.length).filter(is_past_lease) {
+        let summary = format!("{name} was held up, and then found that it had heard no quorum for {length}");
+        let is_pause = length >= history.timeout;
+        let verdict =
+            if is_pause { Verdict::likely(Cause::Pause, summary) } else { Verdict::unknown(summary) };
+        return case.explain(verdict, &[Some(gave_up), complaint]);
+    }
+
+    // A rival shows that the followers ran, which leaves the network.
+    let verdict = if rival.is_some() {
+        let summary = format!("{name} was cut off: it heard no quorum, and the others elected a leader");
+        Verdict::likely(Cause::Isolation, summary)
+    } else {
+        Verdict::unknown(format!("{name} ran, but heard no quorum: the network, or its followers stalled"))
+    };
+    let from = gave_up.time - history.timeout * TIMEOUTS_TO_STEP_DOWN;
+    let until = gave_up.time + history.timeout * TIMEOUTS_TO_DISCONNECT;
+    let unreachable = history.by(leader, from, until).find(|event| event.fact == Fact::Unreachable);
+    case.explain(verdict, &[Some(gave_up), complaint, rival, unreachable])
+}
+
+/// The lines that speak for a cut between the leader and the others.
+#[derive(Default)]
+struct Cut<'a> {
+    /// A follower's campaign while the leader's requests reached nobody.
+    rival: Option<&'a Event>,
+    /// A campaign of the old leader well after the others had elected a new one. With `rival`, it shows that
+    /// both sides ran and did not hear each other.
+    apart: Option<&'a Event>,
+}
+
+fn signs_of_a_cut<'a>(case: &Case<'a>, gave_up: &Event) -> Cut<'a> {
+    let Case { gap, history, leader, .. } = *case;
+    let timeout = history.timeout;
+    let Some(new) = gap.new.filter(|new| new.leader != leader && new.election_seen) else {
+        return Cut::default();
+    };
+
+    // Followers that had only stalled find the old leader's requests when they go on.
+    let heard = history.near(gave_up.time, new.from + timeout * TIMEOUTS_TO_HEAR).find(|event| {
+        event.is_about(leader) && matches!(event.fact, Fact::Refused | Fact::Overtaken(_) | Fact::Voted(_))
+    });
+    let is_unheard_until = |time: Time| heard.is_none_or(|heard| heard.time > time);
+
+    // A follower that ran all along campaigns in good time, and has logged no slow sync.
+    let is_etcd = history.system == System::Etcd;
+    let wait = if is_etcd { case.etcd_quorum_check() } else { timeout * TIMEOUTS_TO_CAMPAIGN };
+    let rival = history
+        .near(case.earliest(), gave_up.time + history.slack() + wait)
+        .find(|event| event.fact.is_campaign() && !event.is_by(leader));
+    let follower = rival.and_then(|campaign| campaign.own);
+    let follower_ran = follower.is_some_and(|member| history.slow_sync(member, gave_up.time).is_none());
+    if !follower_ran || !is_unheard_until(new.from) {
+        return Cut::default();
+    }
+
+    // Over a working link, the new leader's heartbeats arrive within a quarter of a timeout.
+    let news_due = new.from + timeout / 4 + history.slack();
+    let apart = history
+        .by(leader, gave_up.time, new.from + timeout * TIMEOUTS_APART)
+        .take_while(|event| !matches!(event.fact, Fact::Follows(_) | Fact::Started))
+        .find(|event| event.fact.is_campaign() && event.time > news_due);
+    Cut { rival, apart: apart.filter(|campaign| is_unheard_until(campaign.time)) }
+}
+
+/// The explanation if half of the members or more were down, or waited for their disks.
+fn followers_down(case: &Case<'_>, gave_up: &Event) -> Option<Explanation> {
+    let Case { gap, history, leader, name } = *case;
+    let mut away = down(history, gap.floor, gave_up.time);
+    away.remove(&leader);
+
+    // A follower that waits for its disk answers no more than one that is down.
+    let mut has_slow_disk = false;
+    for follower in (0..history.members.len()).filter(|member| *member != leader) {
+        if let Some((sync, _)) = history.slow_sync(follower, gave_up.time) {
+            away.insert(follower, sync);
+            has_slow_disk = true;
+        }
+    }
+    if !history.is_half(away.len()) {
+        return None;
+    }
+
+    // A slow disk is blamed on the first follower whose own line shows that it was away.
+    let names = names(history, &away);
+    let lines = away.values().take(MOST_CITED).map(|event| Some(*event)).chain([Some(gave_up)]);
+    if has_slow_disk {
+        let summary = format!("{name} lost its quorum, with {names} down or waiting for a disk");
+        let blamed = away.iter().find(|(_, event)| event.fact != Fact::Closed).map(|(member, _)| *member);
+        return Some(Verdict::likely(Cause::Disk, summary).blaming(history, blamed, lines));
+    }
+
+    // A member's own log confirms that it was down, if it has a shutdown or goes on with a start.
+    let is_confirmed = away.iter().all(|(member, sign)| {
+        let next = history.of(*member, gave_up.time).find(|event| event.fact != Fact::Alive);
+        sign.fact != Fact::Closed || next.is_some_and(|next| next.fact == Fact::Started)
+    });
+    let summary = format!("{name} lost its quorum, with {names} down");
+    Some(Verdict::shown_if(is_confirmed, Cause::QuorumDown, summary).blaming(history, Some(leader), lines))
+}
+
+/// Explains campaigns before any leader is known.
+pub(super) fn without_old_leader(gap: &Gap<'_>) -> Answer {
+    let history = gap.history;
+    let member = gap.timed_out.and_then(|campaign| campaign.own);
+    let name = member.map_or("a member", |member| history.name(member));
+    let answer = |verdict: Verdict, line| Answer {
+        why: verdict.blaming(history, member, [line, gap.timed_out]),
+        start: None,
+    };
+
+    // Members start one after another, so their being down matters only if the election takes long.
+    let is_long = gap.new.is_none() || gap.until - gap.noticed > history.timeout * FIRST_ELECTION_TIMEOUTS;
+    let down = down(history, gap.floor, gap.until + history.slack());
+    if is_long && history.is_half(down.len()) {
+        let summary = format!("{name} found no quorum, with {} down", names(history, &down));
+        return answer(Verdict::likely(Cause::QuorumDown, summary), down.values().next().copied());
+    }
+
+    // A short election right after a start is normal. A start may be logged before the member's id is known.
+    let since = gap.noticed - history.timeout * TIMEOUTS_TO_CAMPAIGN - LONGEST_START;
+    let started = history.near(since, gap.noticed + history.slack()).find(|event| {
+        let may_be_own = event.own == member || event.own.is_none();
+        event.fact == Fact::Started && may_be_own
+    });
+    if !is_long && started.is_some() {
+        let summary = format!("{name} had just started, and knew no leader");
+        return answer(Verdict::shown(Cause::Start, summary), started);
+    }
+
+    // The cause stays open, and a failed connection is the only hint.
+    let summary = match gap.new {
+        None => format!("{name} found no quorum: it was cut off, or the others were down"),
+        Some(_) => format!("{name} had no leader when the logs begin"),
+    };
+    let failed =
+        history.near(since, gap.until).find(|event| matches!(event.fact, Fact::Unreachable | Fact::Closed));
+    answer(Verdict::unknown(summary), failed)
+}
+
+/// The members that stopped or closed their connections in a period and are not back, each with that line.
+fn down(history: &History, from: Time, until: Time) -> BTreeMap<Id, &Event> {
+    let mut down = BTreeMap::new();
+    for event in history.between(from, until) {
+        match (event.fact, event.own, event.peer) {
+            (Fact::Stopping | Fact::Fatal, Some(own), _) => {
+                down.insert(own, event);
+            }
+            (Fact::Closed, _, Some(peer)) => {
+                down.entry(peer).or_insert(event);
+            }
+            // Any later line refutes a closed connection. A member that shuts down goes on logging for a
+            // while, so only a start brings it back.
+            (fact, Some(own), _) => {
+                let closed = down.get(&own).filter(|sign| sign.fact == Fact::Closed);
+                let is_refuted = closed.is_some_and(|closed| event.time > closed.time + history.slack());
+                if fact == Fact::Started || is_refuted {
+                    down.remove(&own);
+                }
+            }
+            _ => {}
+        }
+    }
+    down
+}
+
+/// The names of these members, as a list in a sentence.
+fn names(history: &History, members: &BTreeMap<Id, &Event>) -> String {
+    let names: Vec<String> = members.keys().map(|member| history.name(*member).to_owned()).collect();
+    listed(&names)
+}
