@@ -1,6 +1,6 @@
-//! From bytes to lines: gzip, UTF-16, line ends, and limits.
+//! From bytes to lines: gzip, UTF-16, line ends, answers of Prometheus' query API, and limits.
 
-use super::Unreadable;
+use super::{Unreadable, query};
 use flate2::read::MultiGzDecoder;
 use std::cell::Cell;
 use std::io::{self, BufRead, BufReader, Read};
@@ -12,6 +12,10 @@ const LONGEST_LINE: u64 = 64 << 20;
 /// Gzip may unpack to this many times its size, plus [`UNPACKED`]. Logs reach 10 to 50.
 const RATIO: u64 = 200;
 const UNPACKED: u64 = 16 << 20;
+/// Number of bytes that are read at once.
+const BUFFER: usize = 256 << 10;
+/// Number of bytes in which an answer of Prometheus is recognised. HTTP headers may come before the answer.
+const HEAD: u64 = 4 << 10;
 
 /// First bytes of files that need another program, with the command that reads them.
 const FOREIGN: [(&[u8], &str, &str); 5] = [
@@ -24,13 +28,24 @@ const FOREIGN: [(&[u8], &str, &str); 5] = [
 
 /// Calls `each` with every line, and whether a line break ends it. Returns the error that cut the input
 /// short, if there were lines before it.
+///
+/// An answer of Prometheus' query API is replaced by the lines of the scrapes in it.
 pub(super) fn lines(
     input: impl Read,
     mut each: impl FnMut(&str, bool) -> Result<(), Unreadable>,
 ) -> Result<Option<io::Error>, Unreadable> {
     let packed = Cell::new(0);
     let input = decoded(Box::new(Counted(input, &packed)))?;
-    let mut reader = BufReader::with_capacity(1 << 18, LineFeeds { input, is_after_return: false });
+    let (head, input) = with_line_feeds(input);
+
+    // An answer may be one line of many megabytes, so it has to be recognised before lines are cut.
+    if let Some(start) = query::start_of_answer(&head) {
+        let scrapes = query::scrapes(head[start..].chain(input))?;
+        scrapes.iter().flat_map(|scrape| scrape.lines()).try_for_each(|line| each(line, true))?;
+        return Ok(None);
+    }
+
+    let mut reader = BufReader::with_capacity(BUFFER, head.chain(input));
     let (mut line, mut rest, mut total) = (Vec::new(), Vec::new(), 0);
     loop {
         let mut part = |into: &mut Vec<u8>| {
@@ -88,6 +103,28 @@ fn peeked(mut input: Bytes<'_>) -> io::Result<(Vec<u8>, Bytes<'_>)> {
     let mut head = Vec::new();
     input.by_ref().take(8).read_to_end(&mut head)?;
     Ok((head.clone(), Box::new(io::Cursor::new(head).chain(input))))
+}
+
+/// The first [`HEAD`] bytes and the rest of the input, both with line feeds as line ends.
+fn with_line_feeds(input: Bytes<'_>) -> (Vec<u8>, Bytes<'_>) {
+    // `LineFeeds` looks ahead only within one read, so it needs long reads even for the head.
+    let mut rest = BufReader::with_capacity(BUFFER, LineFeeds { input, is_after_return: false });
+    let mut head = Vec::new();
+
+    // An error has to wait, since the lines before it count.
+    match rest.by_ref().take(HEAD).read_to_end(&mut head) {
+        Ok(_) => (head, Box::new(rest)),
+        Err(error) => (head, Box::new(Failed(Some(error)))),
+    }
+}
+
+/// The rest of an input that has failed: its error, and then nothing.
+struct Failed(Option<io::Error>);
+
+impl Read for Failed {
+    fn read(&mut self, _: &mut [u8]) -> io::Result<usize> {
+        self.0.take().map_or(Ok(0), Err)
+    }
 }
 
 /// Counts the bytes that are read.

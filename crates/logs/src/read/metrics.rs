@@ -1,16 +1,18 @@
 //! Collects scrapes of etcd's metrics among the lines of any file, and works out what each process counted.
 //!
-//! A scrape ends with its file, at the `Date` header of the next, or where a series comes again. Scrapes that
-//! Prometheus has joined are told apart by the label `instance`.
+//! A scrape ends with its file, at `# EOF`, at the `Date` header of the next, or where a series comes again.
+//! Scrapes that Prometheus has joined are told apart by the label `instance`.
 
 use super::entry::uncoloured;
-use super::scrape::{Metric, Sample, Scrape};
+use super::scrape::{END, Metric, Sample, Scrape};
 use crate::diagnosis::{Bucket, File, Metrics};
 use crate::time::{SECOND, Span, Time};
 use std::collections::BTreeMap;
 
 /// Maximum number of processes.
 const PROCESSES: usize = 256;
+/// The starts of the lines that describe a metric.
+const DESCRIPTIONS: [&str; 3] = ["# HELP ", "# TYPE ", "# UNIT "];
 
 #[derive(Debug, Default)]
 pub(crate) struct Scrapes {
@@ -43,9 +45,16 @@ impl Scrapes {
             self.date = Time::parse_http(date);
             return self.date.is_some();
         }
-        let Some(sample) = Sample::parse(line) else {
-            return line.starts_with("# HELP ") || line.starts_with("# TYPE ");
-        };
+
+        if line.starts_with('#') {
+            let is_end = line.trim_end() == END;
+            if is_end {
+                self.end_file(file);
+            }
+            return is_end || DESCRIPTIONS.iter().any(|mark| line.starts_with(mark));
+        }
+
+        let Some(sample) = Sample::parse(line) else { return false };
         let Some(series) = sample.series() else { return true };
         let instance = sample.label("instance").unwrap_or_default();
         if self.open.get(instance).is_some_and(|scrape| scrape.values.contains_key(&series)) {

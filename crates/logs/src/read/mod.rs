@@ -8,6 +8,7 @@ mod input;
 mod json;
 mod meaning;
 mod metrics;
+mod query;
 mod scrape;
 
 use crate::diagnosis::{Diagnosis, File, System};

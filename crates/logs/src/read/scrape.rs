@@ -1,4 +1,4 @@
-//! One scrape of etcd's metrics, in the text format of Prometheus.
+//! One scrape of etcd's metrics, in the text format of Prometheus or in OpenMetrics.
 
 use crate::diagnosis::Bucket;
 use crate::text::{printable, start};
@@ -7,6 +7,17 @@ use std::collections::BTreeMap;
 
 /// Maximum number of series of a scrape that are kept. A member of five has about 100.
 const SERIES: usize = 1_000;
+/// Maximum length of a label's value, in bytes.
+const LABEL: usize = 100;
+/// Timestamps from this number on are in milliseconds, as in the text format. Lower ones are in seconds, as
+/// in OpenMetrics. Only its last line marks a scrape as OpenMetrics, and `grep` drops that line, so the size
+/// has to decide. This number is the year 1973 in milliseconds, and the year 5138 in seconds.
+const FIRST_IN_MILLISECONDS: f64 = 1e11;
+
+/// The last line of a scrape in OpenMetrics.
+pub(super) const END: &str = "# EOF";
+/// The labels that tell the series of one metric apart within a scrape.
+pub(super) const SERIES_LABELS: [&str; 3] = ["To", "server_id", "le"];
 
 /// The metrics that are read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -37,7 +48,14 @@ const NAMES: [(&str, Metric); 11] = [
     ("etcd_debugging_mvcc_range_total", Metric::Reads),
 ];
 
-/// A line such as `name{label="text"} 1.5`, perhaps with a time in milliseconds.
+impl Metric {
+    /// The metric with this name, if it is one that is read.
+    pub(super) fn named(name: &str) -> Option<Self> {
+        NAMES.iter().find(|(known, _)| *known == name).map(|(_, metric)| *metric)
+    }
+}
+
+/// A line such as `name{label="text"} 1.5`, perhaps with a timestamp and an exemplar.
 #[derive(Debug, PartialEq)]
 pub(super) struct Sample<'a> {
     name: &'a str,
@@ -51,29 +69,78 @@ impl<'a> Sample<'a> {
         let is_name = |byte: u8| byte.is_ascii_alphanumeric() || byte == b'_';
         line.bytes().next().filter(u8::is_ascii_lowercase)?;
         let (name, rest) = line.split_at(line.bytes().position(|byte| !is_name(byte))?);
-        let (labels, rest) = rest.strip_prefix('{').map_or(Some(("", rest)), |it| it.rsplit_once('}'))?;
-        let mut words = rest.strip_prefix([' ', '\t'])?.split_ascii_whitespace();
+        let (labels, rest) = match rest.strip_prefix('{') {
+            Some(inside) => split_labels(inside)?,
+            None => ("", rest),
+        };
+
+        let mut words = rest.strip_prefix([' ', '\t'])?.split_ascii_whitespace().peekable();
         let value = words.next()?.parse().ok()?;
-        let time = words.next().map(str::parse::<f64>).transpose().ok()?.map(|millis| moment(millis / 1e3));
-        words.next().is_none().then_some(Self { name, labels, value, time })
+        let time = match words.next_if(|word| *word != "#") {
+            Some(word) => Some(timestamp(word.parse().ok()?)),
+            None => None,
+        };
+
+        // Only an exemplar may follow, such as `# {trace_id="a"} 0.003`. It describes a single observation,
+        // which the value already counts.
+        let is_sample = match words.next() {
+            Some(word) => word == "#" && words.next().is_some_and(|labels| labels.starts_with('{')),
+            None => true,
+        };
+        is_sample.then_some(Self { name, labels, value, time })
     }
 
+    /// The value of a label, with its escapes left as they are.
     pub(super) fn label(&self, name: &str) -> Option<&'a str> {
-        let mut parts = self.labels.split('"');
-        std::iter::from_fn(|| parts.next().zip(parts.next()))
-            .find(|(key, _)| key.trim_matches([',', ' ', '=']) == name)
-            .map(|(_, value)| start(value, 100))
+        let mut rest = self.labels;
+        loop {
+            let (key, quoted) = rest.split_once('"')?;
+            let (value, after) = split_quoted(quoted)?;
+            if key.trim_matches([',', ' ', '=']) == name {
+                return Some(start(value, LABEL));
+            }
+            rest = after;
+        }
     }
 
     /// Its series, if it is of a metric that is read.
     pub(super) fn series(&self) -> Option<Series> {
-        let (_, metric) = NAMES.iter().find(|(name, _)| *name == self.name)?;
+        let metric = Metric::named(self.name)?;
         // Some versions have one metric under two names.
         let member = self.label("To").or(self.label("server_id")).unwrap_or(self.name);
         let bound = self.label("le").map(str::parse::<f64>).transpose().ok()?;
         let bound = bound.filter(|seconds| seconds.is_finite()).map_or(ENDLESS, seconds);
-        (self.value >= 0.0 && self.value < 1e13).then(|| (*metric, printable(member), bound))
+        (self.value >= 0.0 && self.value < 1e13).then(|| (metric, printable(member), bound))
     }
+}
+
+/// Splits the text after an opening brace at the closing one. Values of labels may hold braces too.
+fn split_labels(text: &str) -> Option<(&str, &str)> {
+    let mut rest = text;
+    loop {
+        let (before, after) = rest.split_at(rest.find(['"', '}'])? + 1);
+        if before.ends_with('}') {
+            return Some((&text[..text.len() - after.len() - 1], after));
+        }
+        (_, rest) = split_quoted(after)?;
+    }
+}
+
+/// Splits the text after an opening quote at the closing one, which is the first that is not escaped.
+fn split_quoted(text: &str) -> Option<(&str, &str)> {
+    let mut is_escaped = false;
+    for (at, byte) in text.bytes().enumerate() {
+        if byte == b'"' && !is_escaped {
+            return Some((&text[..at], &text[at + 1..]));
+        }
+        is_escaped = byte == b'\\' && !is_escaped;
+    }
+    None
+}
+
+/// The time that the timestamp of a sample stands for, in either format.
+fn timestamp(number: f64) -> Time {
+    moment(if number >= FIRST_IN_MILLISECONDS { number / 1e3 } else { number })
 }
 
 /// A metric, the member that it is about, and the upper bound of its bucket.
