@@ -12,6 +12,8 @@ mod compare;
 mod diagnose;
 #[path = "cli/diagnose_runs.rs"]
 mod diagnose_runs;
+#[path = "cli/diagnose_troubles.rs"]
+mod diagnose_troubles;
 #[path = "cli/diff.rs"]
 mod diff;
 #[path = "cli/explain.rs"]

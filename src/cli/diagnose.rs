@@ -1,4 +1,4 @@
-//! `squall diagnose`: leaders, outages and their causes, from the logs and metrics of a real cluster.
+//! `squall diagnose`: how a cluster stands, its outages and their causes, from the logs and metrics of a real cluster.
 
 use super::files::{is_same_file, write_file};
 use super::laboratory::Threads;
@@ -70,7 +70,8 @@ struct Document<'a> {
 }
 
 const EXAMPLES: &str = "\
-Reads etcd 3.4 or later (also in k3s), Consul, Nomad and Vault. Nothing is sent anywhere.
+Reads etcd (also in k3s), Consul, Nomad, Vault and OpenBao, and their Raft in
+other programs. A few pasted lines will do. Nothing is sent anywhere.
 
 Examples:
   squall diagnose logs/ --page incident.html --out incident.ron
@@ -141,9 +142,9 @@ impl Simulated {
             (Some(file), Some(recurrence)) => recurrence.fill(incident, file, page),
             (Some(file), None) => {
                 page.heading("Scenario", &format!("{file}, without faults"));
-                let text = format!(
-                    "The logs show no fault to repeat. `squall advise {file}` finds timers that suit this cluster."
-                );
+                let text = incident.beyond_simulation().unwrap_or_else(|| {
+                    format!("The logs show no fault to repeat. `squall advise {file}` finds timers that suit this cluster.")
+                });
                 page.paragraph(&text, Style::new());
             }
             (None, _) => {}
@@ -224,27 +225,30 @@ fn files_below(top: &Path) -> Result<Vec<PathBuf>, Failure> {
     Ok(files)
 }
 
+/// Why there is no report, and what to give instead.
 fn nothing_found(found: &Diagnosis) -> Failure {
+    for file in &found.files {
+        if let Some(problem) = &file.problem {
+            return Failure::bad_input(format!("{} can't be used: {problem}", file.name));
+        }
+        if let Some(program) = &file.unread_program {
+            return Failure::bad_input(format!(
+                "{} seems to be a log of {program}, which Squall can't read\nhelp: {WHAT_IS_READ}",
+                file.name
+            ));
+        }
+    }
+
     let place = match &found.files[..] {
         [file] => file.name.clone(),
         files => counted(files.len() as u64, "file"),
     };
     let lines = counted(found.files.iter().map(|file| file.lines).sum(), "line");
-    let problem = found.files.iter().find_map(|file| Some((&file.name, file.problem.as_ref()?)));
-    Failure::bad_input(if let Some((file, problem)) = problem {
-        format!("{file} can't be used: {problem}")
-    } else if found.files.iter().any(|file| file.untimed > 0) {
-        format!(
-            "the lines about Raft in {place} have no times\n\
-             help: collect them with `journalctl -o short-iso-precise` or `kubectl logs --timestamps`"
-        )
-    } else {
-        format!(
-            "nothing of Raft in {place} ({lines})\n\
-             note: looked for lines of etcd, such as `became leader at term` or `slow fdatasync`,\n      \
-             and of Consul, Nomad and Vault, such as `raft: entering candidate state`,\n      \
-             and for etcd's metric `etcd_disk_wal_fsync_duration_seconds`\n\
-             help: give the logs of the servers, at level info, from before the incident on"
-        )
-    })
+    Failure::bad_input(format!(
+        "nothing of Raft in {place} ({lines}): no start, election or complaint\nhelp: {WHAT_IS_READ}"
+    ))
 }
+
+const WHAT_IS_READ: &str = "\
+give logs of etcd, Consul, Nomad, Vault or OpenBao, or of another program
+      with the Raft of etcd or HashiCorp; or give etcd's metrics";

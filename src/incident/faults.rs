@@ -8,7 +8,7 @@ use super::{duration, rounded};
 use serde::Serialize;
 use squall_core::collections::SharedSort;
 use squall_core::time::Duration;
-use squall_logs::{Campaigns, Cause, Cluster, Explanation, FailedWrites, Outage, Span, System, Time};
+use squall_logs::{Campaigns, Cause, Cluster, Explanation, FailedWrites, Outage, Span, State, System, Time};
 
 /// Maximum number of faults in a scenario.
 const MOST: usize = 8;
@@ -58,9 +58,10 @@ pub(super) enum Kind {
     FollowerAlone,
     /// The link between the leader and a follower is cut.
     Link,
-    /// So many followers are down that no quorum is left.
-    FollowersDown,
+    /// So many followers wait for their disks that no quorum is left.
     FollowersStall,
+    /// A follower is down while something else happens.
+    FollowerDown,
 }
 
 impl Kind {
@@ -93,7 +94,7 @@ pub(super) struct Fault<'a> {
 
 impl Fault<'_> {
     pub(super) fn is_assumed(&self) -> bool {
-        self.why[0].cause == Cause::Unknown
+        self.why[0].cause == Cause::Unknown && self.kind != Kind::FollowerDown
     }
 
     fn end(&self) -> Duration {
@@ -107,8 +108,12 @@ pub(super) struct Faults<'a> {
     pub(super) list: Vec<Fault<'a>>,
     /// Number of less harmful faults that were left out.
     pub(super) left_out: usize,
+    /// The causes that no simulation has, such as certificates.
+    pub(super) beyond: Vec<Cause>,
     /// Number of followers that take the quorum with them.
     pub(super) too_many: usize,
+    /// Number of all followers.
+    pub(super) followers: usize,
     /// The members' names, by whose places the scenario cites their logs.
     pub(super) members: Vec<&'a str>,
 }
@@ -118,7 +123,7 @@ impl<'a> Faults<'a> {
         let reader = Reader { cluster, timeout };
         let mut signs: Vec<Fault<'a>> = cluster.outages.iter().filter_map(|it| reader.outage(it)).collect();
         signs.extend(cluster.campaigns_in_vain.iter().filter_map(|it| reader.campaigns(it)));
-        signs.extend(cluster.failed_writes.iter().map(|it| reader.failed_writes(it)));
+        signs.extend(cluster.failed_writes.iter().filter_map(|writes| reader.failed_writes(writes)));
         signs.sort_shared_by_key(|it| it.seen);
         let mut list: Vec<Fault<'a>> = Vec::new();
         for sign in signs {
@@ -139,10 +144,19 @@ impl<'a> Faults<'a> {
             (it.is_assumed(), std::cmp::Reverse((it.symptom.without_leader_ns, it.length)))
         });
         list.truncate(MOST);
+        let followers: Vec<Fault<'a>> = list.iter().flat_map(|fault| reader.followers_down(fault)).collect();
+        let has_followers = !followers.is_empty();
+        list.extend(followers);
         list.sort_shared_by_key(|it| it.at);
         schedule(&mut list, timeout);
         let members = cluster.members.iter().map(|it| it.name.as_str()).collect();
-        Self { list, left_out, too_many: voters.div_ceil(2), members }
+        let beyond = cluster
+            .findings
+            .iter()
+            .map(|finding| finding.example.cause)
+            .filter(|cause| !can_be_simulated(*cause) && !(has_followers && *cause == Cause::QuorumDown))
+            .collect();
+        Self { list, left_out, beyond, too_many: voters.div_ceil(2), followers: voters - 1, members }
     }
 
     /// The length of the scenario.
@@ -157,6 +171,16 @@ impl<'a> Faults<'a> {
         self.list.iter().for_each(|it| all.add(it.symptom));
         all
     }
+}
+
+/// Whether a simulation has this cause, and shows more than the logs do. It has no certificates, names or quotas.
+/// And that a cluster without a majority takes no writes would only repeat the reading of the logs.
+const fn can_be_simulated(cause: Cause) -> bool {
+    use Cause::{Crash, Disk, Disruption, Isolation, Link, Overload, Pause, Shutdown, Transfer, Unknown};
+    matches!(
+        cause,
+        Crash | Shutdown | Transfer | Disk | Pause | Overload | Isolation | Link | Disruption | Unknown
+    )
 }
 
 /// Adds a later sign of the same fault.
@@ -181,7 +205,7 @@ fn schedule(faults: &mut [Fault<'_>], timeout: Duration) {
         });
         if fault.length > longest {
             fault.shortened_from = Some(std::mem::replace(&mut fault.length, longest));
-            if matches!(fault.kind, Kind::FollowersDown | Kind::FollowersStall) {
+            if fault.kind == Kind::FollowersStall {
                 fault.symptom.without_leader_ns = longest.nanos();
             }
         }
@@ -230,9 +254,11 @@ impl<'a> Reader<'a> {
     fn outage(&self, outage: &'a Outage) -> Option<Fault<'a>> {
         let (why, length, timeout) = (&outage.why, rounded(outage.length), self.timeout);
         let is_leaders = why.member == outage.old_leader;
+
+        // Absent followers are simulated with the fault, so they may be what kept it going.
+        let is_kept_going = outage.kept_going_by.as_ref().is_some_and(|kept| kept.cause != Cause::QuorumDown);
         let kind = match why.cause {
-            Cause::QuorumDown => Kind::FollowersDown,
-            _ if outage.old_leader.is_none() => return None,
+            cause if !can_be_simulated(cause) || is_kept_going || outage.old_leader.is_none() => return None,
             Cause::Crash => Kind::Crash,
             Cause::Shutdown => Kind::Stop { hands_over: length < timeout && outage.new_leader.is_some() },
             Cause::Transfer => Kind::Transfer,
@@ -247,13 +273,12 @@ impl<'a> Reader<'a> {
         let (lead, lasts) = match kind {
             // The outage begins when the member is back.
             Kind::FollowerAlone => (patience, patience),
-            Kind::FollowersDown | Kind::FollowersStall => (timeout, length.max(patience)),
+            Kind::FollowersStall => (timeout, length.max(patience)),
             Kind::Transfer => (Duration::ZERO, Duration::ZERO),
             _ => (Duration::ZERO, length.max(patience)),
         };
         let mut fault = self.fault(kind, (outage.from, lead), lasts, why);
-        fault.has_length |=
-            matches!(kind, Kind::FollowersDown | Kind::FollowersStall) && outage.new_leader.is_some();
+        fault.has_length |= kind == Kind::FollowersStall && outage.new_leader.is_some();
         fault.symptom = Symptom {
             outages: 1,
             without_leader_ns: duration(outage.length.micros()).nanos(),
@@ -277,10 +302,37 @@ impl<'a> Reader<'a> {
         Some(fault)
     }
 
-    fn failed_writes(&self, writes: &'a FailedWrites) -> Fault<'a> {
+    fn failed_writes(&self, writes: &'a FailedWrites) -> Option<Fault<'a>> {
         let mut fault =
             self.fault(Kind::DiskStall, (writes.from, Duration::ZERO), rounded(writes.length), &writes.why);
         fault.symptom.failed_writes = true;
-        fault
+        (writes.why.cause == Cause::Disk).then_some(fault)
+    }
+
+    /// A fault for each other member that was not running when this one began. It lasts as long as that did.
+    fn followers_down(&self, fault: &Fault<'a>) -> Vec<Fault<'a>> {
+        let why = fault.why[0];
+        let mut faults = Vec::new();
+        for member in self.cluster.members.iter().filter(|member| Some(&member.name) != why.member.as_ref()) {
+            let is_stopped = |state| matches!(state, State::Down | State::Sealed | State::FailingToStart);
+            let (before, after) =
+                member.states.split_at(member.states.partition_point(|period| period.from < fault.seen));
+            if !before.last().is_some_and(|period| is_stopped(period.state) && period.exact) {
+                continue;
+            }
+
+            let back = after
+                .iter()
+                .find(|period| !is_stopped(period.state))
+                .map_or(self.cluster.until, |period| period.from);
+            let lead = self.timeout.saturating_mul(BEFORE);
+            let down = self.fault(Kind::FollowerDown, (fault.seen, lead), Duration::ZERO, why);
+            faults.push(Fault {
+                length: rounded(back - fault.seen).saturating_add(lead),
+                has_length: true,
+                ..down
+            });
+        }
+        faults
     }
 }

@@ -62,6 +62,18 @@ impl<'a> Incident<'a> {
         Ok(Self { scenario, plan, system: settings.system.value, cluster, metrics, faults })
     }
 
+    /// A sentence on the causes that the scenario leaves out, if there are any.
+    pub(crate) fn beyond_simulation(&self) -> Option<String> {
+        let titles: Vec<String> =
+            self.faults.beyond.iter().map(|cause| format!("\"{}\"", cause.title())).collect();
+        (!titles.is_empty()).then(|| {
+            format!(
+                "Not simulated: {}. A run would only repeat what the logs say, and no timers help.",
+                titles.join(", ")
+            )
+        })
+    }
+
     pub(crate) const fn has_metrics(&self) -> bool {
         !self.metrics.is_empty()
     }

@@ -132,6 +132,9 @@ impl Recurrence {
             false => (format!("The symptom does not come back: it is in {share}."), ODD),
         };
         page.paragraph(&verdict, style);
+        if let Some(text) = incident.beyond_simulation() {
+            page.paragraph(&text, Style::new());
+        }
 
         page.paragraph(
             &format!("The logs have {}. The median run has {}.", self.real.text(), self.median.text()),
@@ -144,7 +147,8 @@ impl Recurrence {
         let assumed = faults.list.iter().filter(|it| it.is_assumed()).count();
         if assumed > 0 {
             let text = format!(
-                "Assumed, since the logs don't tell the cause: {}. Other faults would have the same symptom.",
+                "Assumed, since the logs don't tell the cause: {}. Other faults would have the same symptom, so these runs \
+                 prove nothing about the cause.",
                 counted(assumed as u64, "fault")
             );
             page.paragraph(&text, ODD);

@@ -7,7 +7,7 @@ use super::{measured, rounded};
 use squall_core::plan::System;
 use squall_core::time::Duration;
 use squall_judges::report::format::{counted, wrap};
-use squall_logs::{Cluster, Metrics};
+use squall_logs::{Cluster, Metrics, Origin};
 
 /// The most operations of clients in one election timeout. More would only take time.
 const MOST_OPERATIONS: f64 = 100.0;
@@ -41,7 +41,10 @@ impl Settings {
             Some(_) => sourced(System::Consul, "assumed: the lines may also be of Nomad or Vault"),
         };
         let probed = metrics.iter().map(|it| it.peers + 1).max().unwrap_or(0);
-        let voters = match (cluster.map_or(0, |it| it.members.len()), probed) {
+        let voters = match (
+            cluster.map_or(0, |cluster| cluster.standing.voters.unwrap_or(cluster.members.len())),
+            probed,
+        ) {
             (named @ 3..=9, _) => sourced(named, "the members that the logs name"),
             (_, 3..=9) => sourced(probed, "the members that the metrics name"),
             _ => sourced(3, "assumed"),
@@ -51,8 +54,13 @@ impl Settings {
         let likely = cluster.map_or(1_000, |it| it.likely_election_timeout.micros() / 1_000);
         let (step, most) = if system.value == System::Etcd { (100, 500) } else { (1_000, 10) };
         let likely = Duration::from_millis(((likely + step / 2) / step).clamp(1, most) * step);
+        let is_estimated =
+            cluster.is_some_and(|cluster| cluster.election_timeout_origin == Origin::Estimated);
         let timeout = logged.map_or(
-            sourced(likely, "assumed: the default, unless campaigns came at other intervals"),
+            sourced(
+                likely,
+                if is_estimated { "estimated from several waits" } else { "assumed: the default" },
+            ),
             |it| sourced(it, "logged"),
         );
         let fits = |it: &Duration| *it > Duration::ZERO && it.saturating_mul(5) <= timeout.value;
@@ -68,8 +76,14 @@ impl Settings {
         let has_campaigns = cluster.is_some_and(|it| {
             !it.campaigns_in_vain.is_empty() || it.outages.iter().any(|it| it.campaigns > 0)
         });
+        let version =
+            cluster.filter(|_| system.value == System::Etcd).and_then(|cluster| cluster.version.as_deref());
+        let is_before_pre_vote = version.is_some_and(|version| {
+            ["2.", "3.0.", "3.1.", "3.2.", "3.3.", "3.4."].iter().any(|old| version.starts_with(old))
+        });
         let pre_vote = match cluster.and_then(|it| it.pre_vote) {
             Some(is_on) => sourced(is_on, "logged"),
+            None if is_before_pre_vote => sourced(false, "the default of this version of etcd"),
             None if has_campaigns => sourced(false, "the logs have campaigns, and no pre-vote"),
             None => sourced(true, "assumed: the default, except in old versions such as etcd 3.4"),
         };
@@ -173,7 +187,13 @@ fn fault(number: usize, fault: &Fault<'_>, faults: &Faults<'_>) -> String {
         Kind::LeaderAlone => vec!["Clog(isolate: Leader)".into()],
         Kind::FollowerAlone => vec!["Clog(isolate: Follower(1))".into()],
         Kind::Link => vec![r#"Clog(cut: ["leader-follower1"])"#.into()],
-        Kind::FollowersDown => followers("Crash"),
+        Kind::FollowerDown => {
+            // Other faults aim at the first follower, so those that are down are counted from the last.
+            let is_down_then =
+                |other: &&Fault<'_>| other.kind == Kind::FollowerDown && other.seen == fault.seen;
+            let earlier = faults.list[..number - 1].iter().filter(is_down_then).count();
+            vec![format!("Crash(Follower({}))", faults.followers.saturating_sub(earlier).max(1))]
+        }
         Kind::FollowersStall => followers("DiskStall"),
     };
     let length =
@@ -189,6 +209,10 @@ fn fault(number: usize, fault: &Fault<'_>, faults: &Faults<'_>) -> String {
 /// What a fault rests on.
 fn origin(fault: &Fault<'_>, members: &[&str]) -> String {
     let (why, seen) = (fault.why[0], format!("{} {}", fault.seen.day(), fault.seen.clock()));
+    if fault.kind == Kind::FollowerDown {
+        return format!("The logs show that another member did not run at {seen}.");
+    }
+
     let mut text = match fault.is_assumed() {
         true => format!("assumed: the logs don't tell the cause of what happened at {seen}."),
         false => format!("{}: {}, at {seen}.", why.certainty, why.cause.title()),

@@ -76,9 +76,9 @@ fn a_page_replaces_no_log_and_is_not_read_as_one() {
 #[test]
 fn what_is_no_log_is_refused_with_a_remedy() {
     for (text, says) in [
-        (&b"GET /index.html 200\n"[..], "looked for lines of etcd, such as `became leader at term`"),
+        (&b"GET /index.html 200\n"[..], "give logs of etcd, Consul, Nomad, Vault or OpenBao"),
         (b"", "nothing of Raft in"),
-        (b"8e9e05c52164694d became leader at term 2\n", "have no times"),
+        (b"[myid:1] - WARN [QuorumPeer] - Cannot open channel to 2\n", "seems to be a log of ZooKeeper"),
         (b"\x28\xb5\x2f\xfd....", "zstdcat FILE | squall diagnose -"),
         (b"\x1f\x8b broken", "can't be read"),
     ] {

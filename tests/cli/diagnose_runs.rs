@@ -93,6 +93,44 @@ fn a_fault_that_the_logs_do_not_tell_is_marked_as_assumed() {
     );
 }
 
+/// The scenario and the report for a folder of `tests/fixtures/troubles`.
+fn simulated(trouble: &str) -> (String, String) {
+    let (_folder, file) = written("");
+    let out = format!("{file}.ron");
+    let output = squall([
+        "diagnose",
+        &format!("tests/fixtures/troubles/{trouble}"),
+        "--out",
+        &out,
+        "--seeds",
+        "0..10",
+    ]);
+    exits(&output, 0);
+    (fs::read_to_string(out).expect("a scenario"), stdout(&output))
+}
+
+#[test]
+fn what_no_simulation_can_show_gets_no_runs_and_no_timers() {
+    for trouble in ["etcd-cert-expired", "nomad-disk-full", "etcd-follower-down-leader-paused"] {
+        let (scenario, report) = simulated(trouble);
+        assert!(!scenario.contains("do: "), "{scenario}");
+        assert!(report.contains("Not simulated") && !report.contains("comes back"), "{report}");
+    }
+}
+
+#[test]
+fn a_follower_that_was_down_is_down_in_the_scenario() {
+    let (scenario, report) = simulated("etcd-follower-down-leader-killed");
+    assert!(scenario.contains("Crash(Follower(2))") && scenario.contains("Crash(Leader)"), "{scenario}");
+    assert!(report.contains("The symptom comes back, in 10 of 10 runs"), "{report}");
+}
+
+#[test]
+fn a_scenario_of_etcd_3_4_has_no_pre_vote() {
+    let (scenario, _) = incident("2026-01-05 10:00:00.000000 I | etcdmain: etcd Version: 3.4.16\n");
+    assert!(scenario.contains("pre_vote: false"), "{scenario}");
+}
+
 #[test]
 fn a_symptom_that_does_not_come_back_gets_no_advice() {
     let line = |second: u32, text: &str| format!("2026-01-05 10:00:{second:02}.000000 I | {text}\n");

@@ -1,10 +1,9 @@
-//! The causes, and what a report says about each.
+//! The causes of trouble, and how sure they are.
 
-use crate::diagnosis::System;
 use serde::Serialize;
 use std::fmt;
 
-/// Why a leader was lost, or a member campaigned in vain.
+/// Why a cluster or one of its members was in trouble.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
@@ -33,6 +32,52 @@ pub enum Cause {
     Disruption,
     /// The logs don't tell.
     Unknown,
+    /// All members were down at the same time.
+    AllDown,
+    /// A member's process did not run.
+    MemberDown,
+    /// A member answered nobody and logged nothing.
+    Silence,
+    /// A server of Vault was sealed.
+    Sealed,
+    /// A certificate was refused, or only one side used TLS.
+    Certificate,
+    /// A name did not resolve.
+    Resolution,
+    /// A member is not at the address at which it should be.
+    Address,
+    /// Members belong to different clusters.
+    ClusterId,
+    /// A member was removed, or added wrongly.
+    Membership,
+    /// The servers did not form a cluster.
+    Bootstrap,
+    /// The database reached its quota.
+    Quota,
+    /// A disk was full.
+    DiskFull,
+    /// A member's data is damaged or lost.
+    DamagedData,
+    /// A member could not use its files.
+    Access,
+    /// A process ran out of memory.
+    Memory,
+    /// A process reached its limit of open files.
+    Limit,
+    /// A member needs a snapshot and gets none.
+    Snapshot,
+    /// Defragmentation or compaction took long.
+    Maintenance,
+    /// Requests took long.
+    Slowness,
+    /// The clocks of members differ.
+    Clock,
+    /// A version does not fit the cluster or its data.
+    Version,
+    /// A setting is wrong.
+    Configuration,
+    /// A member complains of something that Squall does not know.
+    Complaint,
 }
 
 /// How sure a cause is.
@@ -74,80 +119,29 @@ impl Cause {
             Self::QuorumDown => "Too many members were down",
             Self::Disruption => "A member deposed a working leader",
             Self::Unknown => "No cause in these logs",
+            Self::AllDown => "All members were down at once",
+            Self::MemberDown => "A member was down",
+            Self::Silence => "A member was silent",
+            Self::Sealed => "Vault was sealed",
+            Self::Certificate => "Certificates or TLS",
+            Self::Resolution => "Names do not resolve",
+            Self::Address => "Wrong addresses",
+            Self::ClusterId => "Members of different clusters",
+            Self::Membership => "Membership",
+            Self::Bootstrap => "No cluster was formed",
+            Self::Quota => "The database reached its quota",
+            Self::DiskFull => "Full disk",
+            Self::DamagedData => "Damaged or lost data",
+            Self::Access => "No access to files",
+            Self::Memory => "Out of memory",
+            Self::Limit => "Too many open files",
+            Self::Snapshot => "Snapshots fail",
+            Self::Maintenance => "Long maintenance",
+            Self::Slowness => "Slow requests",
+            Self::Clock => "Clocks differ",
+            Self::Version => "Versions do not fit",
+            Self::Configuration => "Wrong settings",
+            Self::Complaint => "A complaint that Squall does not know",
         }
     }
-
-    /// The log or metric that would confirm the cause for a member, or name another.
-    pub(crate) fn to_decide(self, system: System, member: &str) -> Option<String> {
-        let (disk, network) = match system {
-            System::Etcd => {
-                ("etcd_disk_wal_fsync_duration_seconds", "etcd_network_peer_round_trip_time_seconds")
-            }
-            _ => ("raft.commitTime", "raft.leader.lastContact"),
-        };
-        let pause = "steal time, swapping and CPU throttling";
-        Some(match self {
-            Self::Start => return None,
-            Self::Transfer => format!("the log of {member}, if possible at level debug"),
-            Self::Shutdown | Self::Crash => format!(
-                "the last lines of {member} (`kubectl logs --previous`), its exit status, and its kernel's log \
-                 (`journalctl -k`)"
-            ),
-            Self::Disk | Self::Pause | Self::Overload => {
-                format!("on {member}, {pause} (a pause), and the disk's latency in `iostat -x` or {disk}")
-            }
-            Self::Isolation | Self::Link | Self::Disruption => {
-                format!(
-                    "the logs of all members, and {network} or packet loss between {member} and the others"
-                )
-            }
-            Self::QuorumDown => "the logs of the other members".into(),
-            Self::Unknown => format!(
-                "the whole logs of all members, above all of {member}; there {disk} (disk), {pause} (pause), and \
-                 {network} (network)"
-            ),
-        })
-    }
-
-    /// What to change.
-    pub(crate) fn advice(self, system: System, pre_vote: Option<bool>) -> Option<String> {
-        let (timeout, transfer, enable_pre_vote) = match system {
-            System::Etcd => ("--election-timeout", "etcdctl move-leader", "Set `--pre-vote` on all members"),
-            System::Consul => {
-                ("performance.raft_multiplier", "consul operator raft transfer-leader", UPGRADE)
-            }
-            System::Nomad => ("server.raft_multiplier", "nomad operator raft transfer-leadership", UPGRADE),
-            System::Vault => ("performance_multiplier", "vault operator step-down", UPGRADE),
-            System::HashiCorp => ("HeartbeatTimeout", "LeadershipTransfer", UPGRADE),
-        };
-        let or_wait = format!("Raising `{timeout}` rides out longer stalls, but slows every failover.");
-        Some(match self {
-            Self::Start | Self::Transfer | Self::Unknown => return None,
-            Self::Shutdown if system == System::Etcd => {
-                "Stop one member at a time. A leader hands over on SIGTERM if it has a connected follower."
-                    .into()
-            }
-            Self::Shutdown => format!("Hand over before a planned stop, with `{transfer}`."),
-            Self::Crash => "Find what ended it: the OOM killer, a liveness probe, or a panic.".into(),
-            // HashiCorp's heartbeats don't wait for the disk.
-            Self::Disk if system != System::Etcd => "Give Raft's log a fast disk of its own.".into(),
-            Self::Disk => format!("Give Raft's log a fast disk of its own. {or_wait}"),
-            Self::Pause => {
-                format!("Look for CPU limits, swapping, and snapshots or migration of the VM. {or_wait}")
-            }
-            Self::Overload => format!("Give the members more processor time and a faster disk. {or_wait}"),
-            Self::Isolation | Self::Link => "Check routes and firewalls for the peer port, both ways.".into(),
-            Self::QuorumDown => {
-                "Keep a majority up: restart one member at a time, and wait until it is back.".into()
-            }
-            Self::Disruption if pre_vote == Some(true) => {
-                "Find out why the member stopped hearing the leader.".into()
-            }
-            Self::Disruption => {
-                format!("{enable_pre_vote}, so that a member that was cut off keeps its term.")
-            }
-        })
-    }
 }
-
-const UPGRADE: &str = "Use a version with pre-vote (HashiCorp's Raft 1.7 or later)";

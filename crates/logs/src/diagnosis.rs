@@ -1,6 +1,7 @@
 //! The result. All text in it is [printable](crate::printable).
 
 use crate::cause::{Cause, Certainty};
+use crate::state::{Standing, StatePeriod};
 use crate::time::{Span, Time};
 use serde::Serialize;
 use std::fmt;
@@ -31,8 +32,10 @@ pub struct File {
     pub scrapes: u64,
     /// Lines of other programs, and broken ones.
     pub skipped: u64,
-    /// Skipped lines that are about Raft but have no time.
+    /// Skipped lines that are about Raft but have no time, while others have one.
     pub untimed: u64,
+    /// The program that seems to have written it, if Squall can't read that program's logs.
+    pub unread_program: Option<String>,
     /// Why it was not read to its end.
     pub problem: Option<String>,
 }
@@ -80,13 +83,13 @@ pub struct Bucket {
 #[serde(rename_all = "lowercase")]
 #[non_exhaustive]
 pub enum System {
-    /// etcd, alone or in k3s.
+    /// etcd, or another program with its Raft.
     Etcd,
     /// Consul.
     Consul,
     /// Nomad.
     Nomad,
-    /// Vault.
+    /// Vault or OpenBao.
     Vault,
     /// Some program with HashiCorp's Raft.
     HashiCorp,
@@ -118,12 +121,18 @@ impl fmt::Display for System {
 pub struct Cluster {
     /// Its program.
     pub system: System,
+    /// The name of the program if it is not the system's own, such as OpenBao, k3s or PD.
+    pub program: Option<String>,
+    /// How things stand when the logs end.
+    pub standing: Standing,
     /// The program's version, if it was logged.
     pub version: Option<String>,
     /// The election timeout, if it was logged.
     pub election_timeout: Option<Span>,
     /// The election timeout that the rules used: logged, estimated from campaigns, or the system's default.
     pub likely_election_timeout: Span,
+    /// Which of those it is.
+    pub election_timeout_origin: Origin,
     /// The interval of heartbeats, if it was logged.
     pub heartbeat: Option<Span>,
     /// Whether pre-vote is on, if that was logged.
@@ -136,16 +145,86 @@ pub struct Cluster {
     pub members: Vec<Member>,
     /// Who led when.
     pub leaders: Vec<Reign>,
-    /// The periods without a leader.
+    /// The periods without a leader that had a quorum. With `failed_writes`, these are all in which clients
+    /// could not write.
     pub outages: Vec<Outage>,
     /// Campaigns while the others had a leader.
     pub campaigns_in_vain: Vec<Campaigns>,
     /// The periods in which writes failed although there was a leader.
     pub failed_writes: Vec<FailedWrites>,
-    /// One for each cause, the most harmful first.
+    /// One for each cause. The first is the one that best explains the trouble.
     pub findings: Vec<Finding>,
+    /// What the members complained of, without the noise of healthy clusters. The weightiest come first.
+    pub complaints: Vec<Complaint>,
     /// What limits the diagnosis, such as clocks that disagree.
     pub notes: Vec<String>,
+}
+
+/// Where a setting comes from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Origin {
+    /// A line states it.
+    Logged,
+    /// It is the system's default, and nothing in the logs speaks against that.
+    Default,
+    /// Several waits in the logs agree on it, and rule out the default.
+    Estimated,
+}
+
+/// How a length relates to the true one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Bound {
+    /// Lines mark both ends.
+    Exact,
+    /// It may be off by an election timeout or more.
+    About,
+    /// The period began before the logs, or goes on after them.
+    AtLeast,
+    /// The period began at some time after the line that it is counted from.
+    AtMost,
+}
+
+/// How grave a line calls itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum Level {
+    /// Information, or less.
+    Info,
+    /// A warning.
+    Warning,
+    /// An error.
+    Error,
+    /// The process ends with it.
+    Fatal,
+}
+
+/// The lines of one member that have the same text, but for the parts that vary, and the same peer.
+#[derive(Debug, Serialize)]
+#[non_exhaustive]
+pub struct Complaint {
+    /// The first of them. Of lines about slowness, the one with the longest time.
+    pub example: Evidence,
+    /// The member that they are about.
+    pub peer: Option<String>,
+    /// Their level.
+    pub level: Level,
+    /// The time of the first.
+    pub first: Time,
+    /// The time of the last.
+    pub last: Time,
+    /// Their number.
+    pub count: u64,
+    /// Whether they go on until the logs end.
+    pub goes_on: bool,
+    /// What they mean, if Squall knows them.
+    pub meaning: Option<String>,
+    /// The program and source file that have their text, if Squall knows them.
+    pub source: Option<String>,
 }
 
 /// A member of a cluster.
@@ -160,6 +239,8 @@ pub struct Member {
     pub files: Vec<String>,
     /// How far its clock is ahead. Its times in the report are corrected by this.
     pub clock_ahead: Span,
+    /// Its states, in order. The last is the one in which the logs leave it.
+    pub states: Vec<StatePeriod>,
     /// When its process started.
     pub starts: Vec<Time>,
     /// Number of syncs that it logged as slow.
@@ -184,7 +265,7 @@ pub struct Reign {
     pub until: Time,
 }
 
-/// A period without a leader.
+/// A period without a leader that had a quorum.
 #[derive(Debug, Serialize)]
 #[non_exhaustive]
 pub struct Outage {
@@ -194,6 +275,8 @@ pub struct Outage {
     pub length: Span,
     /// Whether lines mark both ends. Otherwise it may be off by an election timeout or more.
     pub exact: bool,
+    /// How `length` relates to the true length.
+    pub bound: Bound,
     /// The leader before it.
     pub old_leader: Option<String>,
     /// The leader after it.
@@ -205,6 +288,8 @@ pub struct Outage {
     /// Why it began.
     #[serde(flatten)]
     pub why: Explanation,
+    /// What kept it going, if that was more than an election.
+    pub kept_going_by: Option<Explanation>,
 }
 
 /// Campaigns of one member in a row, which elected nobody.
@@ -230,6 +315,8 @@ pub struct FailedWrites {
     pub from: Time,
     /// The time until the last one failed.
     pub length: Span,
+    /// Whether writes still fail when the logs end.
+    pub goes_on: bool,
     /// Who led, and why it took none.
     #[serde(flatten)]
     pub why: Explanation,
@@ -251,7 +338,7 @@ pub struct Explanation {
     pub lasted: Option<Span>,
     /// The log or metric that would decide, unless the cause is shown.
     pub to_decide: Option<String>,
-    /// The lines that show it, in the order of time.
+    /// The lines that show it: complaints by their weight, others in the order of time.
     pub evidence: Vec<Evidence>,
 }
 
@@ -263,7 +350,7 @@ pub struct Evidence {
     pub file: String,
     /// Its number, from 1.
     pub line: u64,
-    /// Its time.
+    /// Its time. A line that has none gets that of the line before it, if there is one.
     pub time: Time,
     /// The member that wrote it.
     pub member: Option<String>,
@@ -271,7 +358,7 @@ pub struct Evidence {
     pub text: String,
 }
 
-/// All outages, campaigns and failed writes that have one cause.
+/// All the trouble that has one cause.
 #[derive(Debug, Serialize)]
 #[non_exhaustive]
 pub struct Finding {
@@ -287,7 +374,8 @@ pub struct Finding {
     pub campaigns_in_vain: usize,
     /// Total length of the periods with failed writes.
     pub without_writes: Span,
-    /// Number of outages, rows of campaigns and periods with failed writes.
+    /// Number of outages, rows of campaigns, periods with failed writes and absences of members; 1 if there
+    /// are only complaints.
     pub cases: usize,
     /// Number of those that are as certain as the example.
     pub cases_as_certain: usize,
@@ -295,4 +383,8 @@ pub struct Finding {
     pub example: Explanation,
     /// What to change.
     pub advice: Option<String>,
+    /// Whether following the advice can lose data. The advice then says so.
+    pub can_lose_data: bool,
+    /// Whether the trouble goes on when the logs end.
+    pub goes_on: bool,
 }

@@ -12,16 +12,38 @@ pub(crate) enum Fact {
     Alive,
     /// Its process started.
     Started,
-    /// Its name is that of the peer.
+    /// The peer is a name or an address of its own.
     Named,
+    /// It has this many voters in its configuration. The next two facts list the members of that.
+    Configured(usize),
+    /// The peer votes.
+    Voter,
+    /// The peer is a member without a vote.
+    Nonvoter,
+    /// It made a new Vault, with a Raft that ran only for that.
+    Initialised,
+    /// It is sealed, so its Raft does not run.
+    Sealed,
+    /// It was unsealed.
+    Unsealed,
     /// It began to shut down.
     Stopping,
-    /// It hit an error that ends the process.
+    /// It hit an error that ends the process, or its supervisor saw the process end.
     Fatal,
+    /// It panicked, at some time after this one: the line has no time of its own.
+    Panicked,
+    /// It refused to start, at some time after this one.
+    StartFailed,
     /// It was removed from the cluster.
     Removed,
+    /// It won an election in a cluster of its own, beside the one that is judged.
+    Strayed,
+    /// An alarm was cleared.
+    Disarmed,
     /// Its election timer ran out. Only HashiCorp's Raft logs this apart from the campaign.
     TimedOut,
+    /// It knows no leader.
+    Leaderless,
     /// It gave up on the peer as its leader.
     Lost,
     /// It began to campaign for this term, with or without pre-vote.
@@ -60,30 +82,62 @@ pub(crate) enum Fact {
     Closed,
     /// A connection to the peer timed out, or found no route.
     Unreachable,
+    /// A connection to the peer failed in another way, such as in its handshake.
+    Unconnected,
+    /// It has a working connection to the peer.
+    Reached,
     /// A write gave up waiting for room in the leader's queue.
     WriteTimedOut,
     /// It measured that the peer's clock differs by this time.
     Drift(Span),
+    /// It began the run of complaints with this number.
+    Complained(usize),
 }
 
 impl Fact {
     /// The fact behind the text of an error of a connection, if there is one.
     pub(crate) fn of_connection(error: &str) -> Option<Self> {
         let has = |words: &[&str]| words.iter().any(|word| error.contains(word));
-        if has(&["connection refused", "connection reset", "EOF", "broken pipe", "actively refused"]) {
+        if has(&["context canceled", "closed network", "closed response", "stopped", "shutdown"]) {
+            // The member itself has closed it.
+            None
+        } else if has(&["lookup "]) {
+            // The rest of the error is about the resolver.
+            Some(Self::Unconnected)
+        } else if has(&["connection refused", "connection reset", "EOF", "broken pipe", "actively refused"]) {
             Some(Self::Closed)
+        } else if has(&[
+            "i/o timeout",
+            "i/o deadline",
+            "no route to host",
+            "unreachable",
+            "timed out",
+            "deadline exceeded",
+        ]) {
+            Some(Self::Unreachable)
         } else {
-            has(&["i/o timeout", "i/o deadline", "no route to host", "unreachable", "timed out"])
-                .then_some(Self::Unreachable)
+            Some(Self::Unconnected)
         }
     }
 
     /// Whether it matters only near an election. Such lines come in floods.
     pub(crate) const fn is_background(self) -> bool {
-        matches!(
-            self,
-            Self::Alive | Self::LateHeartbeat(_) | Self::Closed | Self::Unreachable | Self::Drift(_)
-        )
+        matches!(self, Self::Alive | Self::Leaderless | Self::LateHeartbeat(_) | Self::Drift(_))
+            || self.is_failed_connection()
+    }
+
+    pub(crate) const fn is_failed_connection(self) -> bool {
+        matches!(self, Self::Closed | Self::Unreachable | Self::Unconnected)
+    }
+
+    /// Whether it only tells who is who.
+    pub(crate) const fn is_introduction(self) -> bool {
+        matches!(self, Self::Named | Self::Configured(_) | Self::Voter | Self::Nonvoter)
+    }
+
+    /// Whether it shows that the member works together with a quorum.
+    pub(crate) const fn is_cooperation(self) -> bool {
+        matches!(self, Self::Won(_) | Self::Follows(_) | Self::Announced | Self::Believes)
     }
 
     pub(crate) const fn term(self) -> Option<u64> {

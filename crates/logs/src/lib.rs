@@ -1,9 +1,9 @@
-//! Finds leaders, outages and their causes in the logs of etcd, Consul, Nomad and Vault. This is the inside
-//! of `squall diagnose`.
+//! Finds the state of a cluster, its outages and their causes in the logs of etcd, Consul, Nomad and Vault.
+//! This is the inside of `squall diagnose`.
 //!
-//! `read` streams bytes into a bounded list of events, each a fact with its time and place, and keeps what
-//! scrapes of etcd's metrics say. `judge` works out whose events they are, aligns the clocks, and applies the
-//! rules. Neither opens a file.
+//! `read` streams bytes into two bounded lists: events, each a fact with its time and place, and runs of
+//! complaints. It also keeps what scrapes of etcd's metrics say. `known` is the table of complaints whose
+//! meaning is known. `judge` makes a diagnosis of all that. None of them opens a file.
 //!
 //! ```
 //! let log = "2026-01-05 10:00:00.000000 I | raft: 8e9e05c52164694d became leader at term 2\n";
@@ -17,7 +17,9 @@ mod cause;
 mod diagnosis;
 mod event;
 mod judge;
+mod known;
 mod read;
+mod state;
 #[cfg(test)]
 mod tests;
 mod text;
@@ -25,9 +27,10 @@ mod time;
 
 pub use cause::{Cause, Certainty};
 pub use diagnosis::{
-    Bucket, Campaigns, Cluster, Diagnosis, Evidence, Explanation, FailedWrites, File, Finding, Member,
-    Metrics, Outage, Reign, System,
+    Bound, Bucket, Campaigns, Cluster, Complaint, Diagnosis, Evidence, Explanation, FailedWrites, File,
+    Finding, Level, Member, Metrics, Origin, Outage, Reign, System,
 };
 pub use read::{Logs, Unreadable};
+pub use state::{Standing, State, StatePeriod};
 pub use text::printable;
 pub use time::{Span, Time};

@@ -32,11 +32,31 @@ pub(crate) fn scan<'a, const N: usize>(text: &'a str, pattern: &str) -> Option<[
     let mut parts = [""; N];
     for (part, literal) in parts.iter_mut().zip(literals) {
         (*part, rest) = match literal {
-            "" => (rest.split([' ', ',']).next()?.trim_end_matches([':', '.']), ""),
+            "" => (rest.split([' ', ',', '"']).next()?.trim_end_matches([':', '.']), ""),
             _ => rest.split_once(literal)?,
         };
     }
     Some(parts)
+}
+
+/// Whether a text begins with these words, in any case.
+pub(crate) fn begins(text: &str, words: &str) -> bool {
+    text.as_bytes().get(..words.len()).is_some_and(|start| start.eq_ignore_ascii_case(words.as_bytes()))
+}
+
+/// The address that Go failed to dial, as in `dial tcp 192.0.2.1:2380: i/o timeout`.
+pub(crate) fn dialled(text: &str) -> Option<&str> {
+    // `contains` is much faster than `find`.
+    let (_, rest) = text.contains("dial tcp ").then(|| text.split_once("dial tcp "))??;
+    let (addresses, _) = rest.split_once(": ")?;
+
+    // A local address may come first.
+    addresses.rsplit("->").next().filter(|address| !address.contains(' '))
+}
+
+/// The host of an address.
+pub(crate) fn host(address: &str) -> &str {
+    address.rsplit_once(':').map_or(address, |(host, _)| host)
 }
 
 /// Names as a list in a sentence. Long lists are cut short.

@@ -28,18 +28,34 @@ impl Time {
     pub(crate) const FIRST: Self = Self(i64::MIN / 8);
     pub(crate) const LAST: Self = Self(i64::MAX / 8);
 
-    /// The day, such as `2026-01-05`, or `Jan 5` if the logs name no year.
+    /// What stands in for the time of a line that has none. These are a second apart, in the order of reading,
+    /// and long before every real time.
+    pub(crate) const fn of_untimed_line(number: u64) -> Self {
+        Self(i64::MIN / 16 + number as i64 * SECOND.0)
+    }
+
+    /// Whether the logs give this time. Lines that were pasted without times have only an order.
+    pub const fn is_known(self) -> bool {
+        self.0 > i64::MIN / 32
+    }
+
+    /// The day, such as `2026-01-05`, or `Jan 5` if the logs name no year. Empty if the time is not known.
     pub fn day(self) -> String {
         let (year, month, day) = self.civil();
-        if self.has_year() {
+        if !self.is_known() {
+            String::new()
+        } else if self.has_year() {
             format!("{year}-{month:02}-{day:02}")
         } else {
             format!("{} {day}", MONTHS[month as usize - 1])
         }
     }
 
-    /// The time of day, such as `07:57:52.177`.
+    /// The time of day, such as `07:57:52.177`. Empty if the time is not known.
     pub fn clock(self) -> String {
+        if !self.is_known() {
+            return String::new();
+        }
         let millis = self.0.rem_euclid(DAY.0) / 1_000;
         let seconds = millis / 1_000;
         format!("{:02}:{:02}:{:02}.{:03}", seconds / 3_600, seconds / 60 % 60, seconds % 60, millis % 1_000)
@@ -162,6 +178,12 @@ impl Stamp {
         Some((Self { time, has_zone: true, coarse: false }, cursor.0))
     }
 
+    /// Reads the time of klog, such as `0105 10:00:00.000000`, which has no year.
+    pub(crate) fn parse_klog(text: &str) -> Option<Self> {
+        let text = format!("{NO_YEAR}-{}-{}", text.get(..2)?, text.get(2..20)?);
+        Some(Self::parse(&text)?.0)
+    }
+
     /// Reads microseconds since 1970.
     pub(crate) fn parse_micros(text: &str) -> Option<Self> {
         Some(Self { time: Time(Cursor(text).number(16, i64::MAX)?), has_zone: true, coarse: false })
@@ -252,9 +274,12 @@ impl fmt::Display for Span {
     }
 }
 
-/// As in RFC 3339; without a year as `--01-05T10:00:00.000Z`.
+/// As in RFC 3339; without a year as `--01-05T10:00:00.000Z`; as nothing if it is not known.
 impl Serialize for Time {
     fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
+        if !self.is_known() {
+            return to.serialize_none();
+        }
         let (year, month, day) = self.civil();
         let year = if self.has_year() { year.to_string() } else { "-".into() };
         to.collect_str(&format_args!("{year}-{month:02}-{day:02}T{}Z", self.clock()))

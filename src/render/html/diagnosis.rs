@@ -3,7 +3,8 @@
 use super::charts::Chart;
 use super::frame::{Drawing, Frame, n, wide};
 use super::{blocks, headed, page};
-use crate::render::diagnosis::{Lane, PAGE_ROWS, Shows};
+use crate::render::diagnosis::timeline::{Lane, Shows, lanes, tick};
+use crate::render::diagnosis::{PAGE_ROWS, findings, history, standing};
 use crate::render::page::{NO_KINDS, Page};
 use crate::render::{diagnosis, page as document};
 use maud::{Markup, html};
@@ -18,28 +19,44 @@ const THIN: f64 = 2.0;
 pub(crate) fn render(found: &Diagnosis, simulated: &dyn Fn(&mut Page<'_>)) -> String {
     let body = html! {
         @if found.clusters.is_empty() { h1 { "etcd" } }
-        @for (at, cluster) in found.clusters.iter().enumerate() {
+        @if let Some(warning) = diagnosis::several(found) { p { (warning) } }
+        @for (at, cluster) in diagnosis::in_order(found).into_iter().enumerate() {
             h1 { (diagnosis::title(cluster)) }
-            p { "Logs from " (diagnosis::period(cluster)) "." }
-            (timeline(cluster, at))
-            (part(|page| diagnosis::findings(page, cluster)))
-            (part(|page| diagnosis::events(page, cluster, PAGE_ROWS)))
-            @if !cluster.outages.is_empty() {
-                details {
-                    summary { "The lines behind each outage" }
-                    @for outage in cluster.outages.iter().take(PAGE_ROWS) {
-                        h3 { (outage.from.day()) " " (outage.from.clock()) ": " (outage.why.summary) }
-                        (part(|page| diagnosis::evidence(page, &outage.why.evidence)))
-                    }
-                }
+            p.faint { (diagnosis::period(cluster)) }
+            (part(|page| standing::fill(page, cluster)))
+            (part(|page| findings::fill(page, cluster)))
+            (part(|page| findings::other_complaints(page, cluster, PAGE_ROWS)))
+            @if history::is_known(cluster) {
+                (timeline(cluster, at))
+                (part(|page| history::fill(page, cluster, PAGE_ROWS)))
+                (lines_of_outages(cluster))
             }
             h2 { "Cluster" }
             (headed("Cluster", &diagnosis::facts(cluster)))
         }
         (part(simulated))
-        p.faint { (diagnosis::read(&found.files)) }
+        p.faint { (diagnosis::read(found)) }
     };
     page("Diagnosis of a cluster's logs", &body)
+}
+
+fn lines_of_outages(cluster: &Cluster) -> Markup {
+    let outages = history::outages(cluster);
+    html! {
+        @if !outages.is_empty() {
+            details {
+                summary { "The lines behind each outage" }
+                @for outage in outages.iter().take(PAGE_ROWS) {
+                    h3 { (outage.from.day()) " " (outage.from.clock()) ": " (outage.why.summary) }
+                    (part(|page| findings::evidence(page, cluster, &outage.why.evidence)))
+                    @if let Some(kept) = outage.kept_going_by {
+                        p { "What kept it going: " (kept.summary) "." }
+                        (part(|page| findings::evidence(page, cluster, &kept.evidence)))
+                    }
+                }
+            }
+        }
+    }
 }
 
 fn part(fill: impl FnOnce(&mut Page<'_>)) -> Markup {
@@ -47,9 +64,8 @@ fn part(fill: impl FnOnce(&mut Page<'_>)) -> Markup {
 }
 
 fn timeline(cluster: &Cluster, number: usize) -> Markup {
-    let lanes = diagnosis::lanes(cluster);
-    let about =
-        "Who led, when nobody did, and who campaigned in vain; times in UTC. The tables have the same data.";
+    let lanes = lanes(cluster);
+    let about = "Who led, when clients could not write, and who was not serving; times in UTC.";
     let id = format!("timeline-{number}");
     let chart = Chart::new((&id, "Timeline", about), |frame| draw(frame, cluster, &lanes));
     html! { @if !lanes.is_empty() { (chart.captioned()) } }
@@ -77,11 +93,11 @@ fn draw(frame: Frame, cluster: &Cluster, lanes: &[Lane]) -> Drawing {
     let content = html! {
         @for micros in (0..=steps).map(|step| length / steps * step) {
             path.rule d=(format!("M{} 4V{}", n(x(micros)), n(bottom + 4.0))) {}
-            text.faint.middle x=(n(x(micros))) y=(n(bottom + 18.0)) { (diagnosis::tick(cluster, micros)) }
+            text.faint.middle x=(n(x(micros))) y=(n(bottom + 18.0)) { (tick(cluster, micros)) }
         }
         @for (row, lane) in lanes.iter().enumerate() {
             @let top = 8.0 + LANE * row as f64;
-            @let class = match lane.shows { Shows::Leader => "leader", Shows::Outages => "vacant", Shows::Campaigns => "pre" };
+            @let class = match lane.shows { Shows::Leader => "leader", Shows::Outages => "vacant", Shows::Trouble => "pre" };
             text.end x=(n(left - 8.0)) y=(n(top + 13.0)) { (lane.name) }
             @for (from, until) in bars(lane) {
                 @if lane.shows == Shows::Outages { rect.vacancy x=(n(from)) y="4" width=(n(until - from)) height=(n(bottom - 4.0)) {} }

@@ -2,6 +2,7 @@
 
 use super::causes::Verdict;
 use super::history::History;
+use super::office::Office;
 use super::outages::TIMEOUTS_TO_CAMPAIGN;
 use super::reigns::Reign;
 use crate::cause::Cause;
@@ -12,12 +13,10 @@ use crate::time::{Span, Time};
 /// Maximum number of rows of campaigns of a member; the latest are judged.
 const MOST_ROWS: usize = 2_000;
 
-/// The rows of campaigns outside all outages, in order. `outages` holds the start and end of each, in order.
-pub(super) fn in_vain(history: &History, reigns: &[Reign], outages: &[(Time, Time)]) -> Vec<Campaigns> {
-    let is_in_outage = |time: Time| {
-        let later = outages.partition_point(|(_, until)| *until + history.slack() < time);
-        outages.get(later).is_some_and(|(from, _)| *from <= time)
-    };
+/// The rows of campaigns outside all periods without a leader, in order.
+pub(super) fn in_vain(history: &History, office: &Office<'_>) -> Vec<Campaigns> {
+    let reigns = office.reigns;
+    let is_in_outage = |time: Time| office.is_vacant(time - history.slack(), time);
 
     let mut all = Vec::new();
     for member in 0..history.members.len() {
@@ -37,8 +36,21 @@ pub(super) fn in_vain(history: &History, reigns: &[Reign], outages: &[(Time, Tim
     all
 }
 
+/// Whether a member still campaigns when the logs end.
+pub(super) fn goes_on(history: &History, row: &Campaigns) -> bool {
+    let last = row.from + row.length;
+    let mut later = history
+        .member(row.why.member.as_deref())
+        .into_iter()
+        .flat_map(|member| history.by(member, last, Time::LAST));
+    let has_settled = later.any(|event| {
+        event.fact.is_cooperation() || (event.fact == Fact::Follower(None) && event.time > last)
+    });
+    row.count > 1 && !has_settled && history.end() - last <= longest_wait(history)
+}
+
 /// The longest time that a member without a leader waits before it campaigns.
-fn longest_wait(history: &History) -> Span {
+pub(super) fn longest_wait(history: &History) -> Span {
     history.timeout * TIMEOUTS_TO_CAMPAIGN + history.slack()
 }
 

@@ -1,56 +1,276 @@
-//! One finding for each cause, however often it struck.
+//! One finding for each cause, however often it struck. The one that best explains the trouble comes first.
 
+use super::advice::{self, Advice};
+use super::causes::Verdict;
 use super::history::History;
-use crate::cause::Cause;
+use super::lives;
+use super::states::{Source, Spell};
+use super::weighing::{Charge, Rank, order};
+use crate::cause::{Cause, Certainty};
 use crate::diagnosis::{Campaigns, Explanation, FailedWrites, Finding, Outage};
+use crate::event::{Event, Fact};
+use crate::state::State;
 use crate::time::Span;
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
+
+/// Maximum number of complaints that a finding quotes.
+const MOST_QUOTED: usize = 4;
 
 /// An explanation with what it cost.
-#[derive(Clone, Copy)]
-struct Case<'a> {
-    why: &'a Explanation,
+struct Case {
+    why: Explanation,
+    rank: Rank,
+    goes_on: bool,
+    advice: Option<Advice>,
+    /// Whether it is a group of complaints, which costs nothing by itself.
+    is_complaint: bool,
     outage: Option<Span>,
     without_writes: Span,
     campaigns: usize,
 }
 
-pub(super) fn group(
-    history: &History,
-    outages: &[Outage],
-    campaigns: &[Campaigns],
-    writes: &[FailedWrites],
-) -> Vec<Finding> {
-    let case = |why| Case { why, outage: None, without_writes: Span(0), campaigns: 0 };
-    let outages = outages.iter().map(|it| Case { outage: Some(it.length), ..case(&it.why) });
-    let campaigns = campaigns.iter().map(|it| Case { campaigns: it.count, ..case(&it.why) });
-    let writes = writes.iter().map(|it| Case { without_writes: it.length, ..case(&it.why) });
-    let mut by_cause = BTreeMap::<Cause, Vec<Case<'_>>>::new();
-    for case in outages.chain(campaigns).chain(writes).filter(|case| case.why.cause != Cause::Start) {
-        by_cause.entry(case.why.cause).or_default().push(case);
-    }
-    let mut findings: Vec<Finding> = by_cause.values().filter_map(|cases| finding(history, cases)).collect();
-    findings.sort_by_key(|it| Reverse((it.without_leader + it.without_writes, it.campaigns_in_vain)));
-    findings
+/// Everything that findings are made of.
+pub(super) struct Cases<'a> {
+    history: &'a History,
+    list: Vec<Case>,
 }
 
-fn finding(history: &History, cases: &[Case<'_>]) -> Option<Finding> {
-    let clearest =
-        cases.iter().max_by_key(|it| (it.why.certainty, it.outage, it.without_writes, it.campaigns))?;
-    let example = clearest.why;
-    let members: BTreeSet<&String> = cases.iter().filter_map(|it| it.why.member.as_ref()).collect();
-    let lengths = || cases.iter().filter_map(|it| it.outage);
-    Some(Finding {
-        title: example.cause.title().into(),
-        members: members.into_iter().cloned().collect(),
-        outages: lengths().count(),
-        without_leader: lengths().fold(Span(0), |sum, length| sum + length),
-        campaigns_in_vain: cases.iter().map(|it| it.campaigns).sum(),
-        without_writes: cases.iter().fold(Span(0), |sum, it| sum + it.without_writes),
-        cases: cases.len(),
-        cases_as_certain: cases.iter().filter(|it| it.why.certainty == example.certainty).count(),
-        example: example.clone(),
-        advice: example.cause.advice(history.system, history.settings.pre_vote),
-    })
+/// Whether an outage is a planned change of the leader, which clients hardly notice.
+pub(super) fn is_handover(history: &History, outage: &Outage) -> bool {
+    let is_planned = matches!(outage.why.cause, Cause::Transfer | Cause::Shutdown);
+    is_planned && outage.new_leader.is_some() && outage.length < history.timeout / 2
+}
+
+/// How well a cause that is not from a complaint explains.
+pub(super) fn rank(why: &Explanation) -> Rank {
+    match why.cause {
+        Cause::Unknown => Rank::Nothing,
+        Cause::Disk if why.certainty == Certainty::Shown => Rank::Process,
+        Cause::Disk | Cause::Pause | Cause::Overload | Cause::Silence => Rank::Inferred,
+        Cause::Isolation | Cause::Link | Cause::Disruption => Rank::Inferred,
+        _ => Rank::Process,
+    }
+}
+
+impl<'a> Cases<'a> {
+    pub(super) const fn new(history: &'a History) -> Self {
+        Self { history, list: Vec::new() }
+    }
+
+    fn add(&mut self, why: &Explanation, goes_on: bool) -> &mut Case {
+        let advice = advice::of_cause(self.history, why.cause, goes_on);
+        let at = self.list.len();
+        self.list.push(Case {
+            why: why.clone(),
+            rank: rank(why),
+            goes_on,
+            advice,
+            is_complaint: false,
+            outage: None,
+            without_writes: Span(0),
+            campaigns: 0,
+        });
+        &mut self.list[at]
+    }
+
+    pub(super) fn add_outage(&mut self, outage: &Outage, goes_on: bool) {
+        if is_handover(self.history, outage) {
+            return;
+        }
+        self.add(&outage.why, goes_on && outage.kept_going_by.is_none()).outage = Some(outage.length);
+
+        // What made a second's outage last for minutes matters more than what began it.
+        if let Some(why) = &outage.kept_going_by {
+            let case = self.add(why, goes_on);
+            case.without_writes = outage.length;
+            case.rank = case.rank.max(Rank::Forerunner);
+        }
+    }
+
+    pub(super) fn add_campaigns(&mut self, row: &Campaigns, goes_on: bool) {
+        if row.why.cause != Cause::Start {
+            self.add(&row.why, goes_on).campaigns = row.count;
+        }
+    }
+
+    pub(super) fn add_failed_writes(&mut self, period: &FailedWrites) {
+        self.add(&period.why, period.goes_on).without_writes = period.length;
+    }
+
+    pub(super) fn add_charge(&mut self, charge: &Charge<'_, '_>) {
+        let case = self.add(&charge.why, charge.goes_on);
+        case.rank = charge.rank;
+        case.advice.clone_from(&charge.advice);
+        case.is_complaint = true;
+    }
+
+    /// Adds that a member started without the data that it had.
+    pub(super) fn add_empty_restart(&mut self, line: &Event, goes_on: bool) {
+        let name = line.own.map_or("A member", |own| self.history.name(own));
+        let verdict = Verdict::shown(
+            Cause::DamagedData,
+            format!("{name} had been in the cluster, and started again without its data"),
+        );
+        self.add(&verdict.blaming(self.history, line.own, [Some(line)]), goes_on).rank = Rank::Forerunner;
+    }
+
+    /// Adds the absence of a member, unless complaints or campaigns tell it already.
+    pub(super) fn add_spell(&mut self, spell: &Spell<'_>) {
+        let history = self.history;
+        let name = history.name(spell.member);
+        let length = match spell.is_exact && history.has_times() {
+            true if spell.is_open => " until the logs end".to_owned(),
+            true => format!(" for {}", spell.until - spell.from),
+            false => String::new(),
+        };
+
+        let is_own = spell.source == Source::OwnLog;
+        let verdict = match spell.state {
+            _ if matches!(spell.source, Source::Complaint | Source::Campaigns) => return,
+            State::Down if spell.line.fact == Fact::Stopping => {
+                Verdict::shown(Cause::MemberDown, format!("{name} was shut down, and is not back"))
+            }
+            State::Down if !is_own && history.members[spell.member].files.is_empty() => {
+                Verdict::likely(Cause::MemberDown, format!("{name} refused connections{length}"))
+            }
+            State::Down => Verdict::shown_if(
+                is_own,
+                Cause::MemberDown,
+                format!("{name} was killed or crashed, and was down{length}"),
+            ),
+            State::FailingToStart => {
+                Verdict::shown(Cause::MemberDown, format!("{name} ended again soon after each start"))
+            }
+            State::Sealed if lives::is_start_of_vault(spell.line) => {
+                Verdict::shown(Cause::Sealed, format!("{name} started, and stayed sealed{length}"))
+            }
+            State::Sealed => Verdict::shown(Cause::Sealed, format!("{name} was sealed{length}")),
+            State::Silent => Verdict::likely(
+                Cause::Silence,
+                format!("{name} did not answer{length}: a pause, its machine or the network"),
+            ),
+            State::CutOff => Verdict::likely(Cause::Link, format!("{name} could not be reached{length}")),
+            State::InAnotherCluster => Verdict::shown(
+                Cause::ClusterId,
+                format!("{name} leads a cluster of its own beside the others"),
+            ),
+            State::Removed if spell.is_open => {
+                Verdict::shown(Cause::Membership, format!("{name} was removed from the cluster"))
+            }
+            _ => return,
+        };
+
+        let case = self.add(&verdict.blaming(history, Some(spell.member), [Some(spell.line)]), spell.is_open);
+        match spell.state {
+            // A removal may well be meant, so any other finding comes first.
+            State::Removed => (case.rank, case.advice, case.goes_on) = (Rank::Inferred, None, false),
+            State::FailingToStart => (case.rank, case.advice) = (Rank::Effect, None),
+            _ => {}
+        }
+    }
+
+    /// Notes that the member whose end began an outage is still away. Returns whether there is such an outage.
+    pub(super) fn is_still_away(&mut self, spell: &Spell<'_>) -> bool {
+        let name = self.history.name(spell.member);
+        let is_its_end = |case: &&mut Case| case.why.member.as_deref() == Some(name) && case.outage.is_some();
+        let last = self.list.iter_mut().rfind(is_its_end);
+        let is_same = |case: &&mut Case| case.why.cause == Cause::Crash && spell.state == State::Down;
+        last.filter(is_same).map(|case| case.goes_on = true).is_some()
+    }
+
+    pub(super) fn findings(mut self) -> Vec<Finding> {
+        // Effects are findings only if there is nothing better, and the rest is none at all.
+        let best = self.list.iter().map(|case| case.rank).max().unwrap_or(Rank::Nothing);
+        let first_effect = self.list.iter().find(|case| case.rank == Rank::Effect).map(|case| case.why.cause);
+
+        // Beside a stated cause, other complaints most likely follow from it.
+        let stated = self.list.iter().filter(|case| case.rank >= Rank::Stated).map(|case| case.goes_on).max();
+        let is_stated = |goes_on: bool| stated >= Some(goes_on);
+        self.list.retain(|case| match case.rank {
+            Rank::Nothing => !case.is_complaint,
+            Rank::Effect => {
+                best == Rank::Effect && [first_effect, Some(Cause::Unknown)].contains(&Some(case.why.cause))
+            }
+            Rank::Aside | Rank::Suspect | Rank::Forerunner if case.is_complaint => !is_stated(case.goes_on),
+            _ => true,
+        });
+
+        // Complaints keep their order, and stand before the outages that they explain.
+        self.list.sort_by_key(|case| {
+            let harm = (!case.is_complaint).then_some((
+                case.why.certainty,
+                case.outage,
+                case.without_writes,
+                case.campaigns,
+            ));
+            (Reverse(order(case.rank, case.goes_on)), !case.is_complaint, Reverse(harm))
+        });
+        let mut causes: Vec<Cause> = Vec::new();
+        for case in &self.list {
+            causes.extend(Some(case.why.cause).filter(|cause| !causes.contains(cause)));
+        }
+        causes.into_iter().map(|cause| self.finding(cause)).collect()
+    }
+
+    /// Whether a complaint says why a process or the quorum was gone, so that the usual advice is beside the point.
+    fn is_explained_further(&self, case: &Case) -> bool {
+        let mut last_words = self.list.iter().filter(|other| other.rank >= Rank::LastWords);
+        match case.why.cause {
+            Cause::Crash | Cause::MemberDown => last_words.any(|other| other.why.member == case.why.member),
+            Cause::QuorumDown | Cause::AllDown => last_words.next().is_some(),
+            _ => false,
+        }
+    }
+
+    /// The finding of a cause that has cases.
+    fn finding(&self, cause: Cause) -> Finding {
+        let cases: Vec<&Case> = self.list.iter().filter(|case| case.why.cause == cause).collect();
+        // A complaint alone makes a cause likely, where the lines of an outage may show it.
+        let is_shown = |case: &&&Case| case.why.certainty == Certainty::Shown && case.outage.is_some();
+        let best =
+            *cases.iter().find(is_shown).filter(|_| cases[0].rank < Rank::Process).unwrap_or(&cases[0]);
+        let mut example = best.why.clone();
+        let is_as_telling = |case: &&&Case| {
+            case.is_complaint && best.is_complaint && (cause != Cause::Complaint || case.rank == best.rank)
+        };
+        for case in cases.iter().skip(1).filter(is_as_telling) {
+            // The same words of another member add nothing.
+            let is_new = |line: &crate::Evidence| {
+                example.evidence.iter().all(|quoted| !is_alike(&quoted.text, &line.text))
+            };
+            let line =
+                case.why.evidence.first().filter(|line| is_new(line) && example.evidence.len() < MOST_QUOTED);
+            example.evidence.extend(line.cloned());
+        }
+
+        let advice = best.advice.clone().filter(|_| !self.is_explained_further(best));
+        let harmful: Vec<&Case> = cases.iter().copied().filter(|case| !case.is_complaint).collect();
+        let members: BTreeSet<&String> = cases.iter().filter_map(|case| case.why.member.as_ref()).collect();
+        let lengths = || harmful.iter().filter_map(|case| case.outage);
+        let sum = |lengths: &mut dyn Iterator<Item = Span>| {
+            lengths.filter(|_| self.history.has_times()).fold(Span(0), |sum, length| sum + length)
+        };
+        let as_certain = harmful.iter().filter(|case| case.why.certainty >= example.certainty).count();
+        Finding {
+            title: cause.title().into(),
+            members: members.into_iter().cloned().collect(),
+            outages: lengths().count(),
+            without_leader: sum(&mut lengths()),
+            campaigns_in_vain: harmful.iter().map(|case| case.campaigns).sum(),
+            without_writes: sum(&mut harmful.iter().map(|case| case.without_writes)),
+            cases: harmful.len().max(1),
+            cases_as_certain: if best.is_complaint { harmful.len().max(1) } else { as_certain },
+            goes_on: cases.iter().any(|case| case.goes_on),
+            can_lose_data: advice.as_ref().is_some_and(|advice| advice.can_lose_data),
+            advice: advice.map(|advice| advice.text),
+            example,
+        }
+    }
+}
+
+/// Whether two quotes differ only in their numbers and ids.
+fn is_alike(one: &str, other: &str) -> bool {
+    let is_fixed = |word: &&str| !word.contains(|letter: char| letter.is_ascii_digit());
+    one.split(' ').filter(is_fixed).eq(other.split(' ').filter(is_fixed))
 }

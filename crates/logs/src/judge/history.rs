@@ -1,9 +1,9 @@
 //! The events of one cluster in the order of time, and the questions that rules ask of them.
 
-use crate::cause::{Cause, Certainty};
-use crate::diagnosis::{Evidence, Explanation, System};
+use super::timers;
+use crate::diagnosis::{Evidence, Origin, System};
 use crate::event::{Event, Fact, Id};
-use crate::read::Settings;
+use crate::read::{Run, Settings};
 use crate::time::{MILLISECOND, SECOND, Span, Time};
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -11,25 +11,38 @@ use std::rc::Rc;
 /// A rule looks at no more than this many events around a moment, so that time stays linear.
 pub(super) const NEAR: usize = 4_000;
 
-#[derive(Clone, Debug)]
+/// A member.
+#[derive(Clone, Debug, Default)]
 pub(super) struct Known {
     pub(super) name: String,
     pub(super) id: Option<String>,
+    /// All addresses that lines give for it.
+    pub(super) addresses: Vec<String>,
+    /// The address that it last gave for itself.
+    pub(super) own_address: Option<String>,
     pub(super) files: Vec<String>,
     /// The first and last time of its log.
     pub(super) period: Option<(Time, Time)>,
     pub(super) clock_ahead: Span,
     /// Whether its lines are mixed with others, so that those without its id are lost to it.
     pub(super) is_mixed: bool,
+    /// Whether it may be one of the others under another word. Then it is neither listed nor counted.
+    pub(super) may_be_another: bool,
 }
 
 #[derive(Clone, Debug)]
 pub(super) struct History {
     pub(super) system: System,
+    /// The name of the program, if it is not the system's own.
+    pub(super) program: Option<&'static str>,
     pub(super) settings: Settings,
     pub(super) members: Vec<Known>,
     pub(super) events: Vec<Event>,
+    /// The runs of complaints, with members in place of words. `prepare` takes them out of the events.
+    pub(super) runs: Vec<Run>,
     pub(super) notes: Vec<String>,
+    /// The runs as they were read, by the number that their events have.
+    read_runs: Rc<[Run]>,
     /// The name of the file of each stream.
     files: Rc<[String]>,
     /// Nothing before the first of these times or after the second is judged.
@@ -39,6 +52,7 @@ pub(super) struct History {
     pub(super) is_cut_short: bool,
     /// The election timeout: logged, estimated or the system's default.
     pub(super) timeout: Span,
+    pub(super) timeout_origin: Origin,
     /// Whether lines about elections have only whole seconds.
     pub(super) is_coarse: bool,
     /// Positions in `events`, for each member.
@@ -46,9 +60,13 @@ pub(super) struct History {
 }
 
 impl History {
-    pub(super) fn new(system: System, files: Rc<[String]>) -> Self {
+    pub(super) fn new(system: System, files: Rc<[String]>, read_runs: Rc<[Run]>) -> Self {
         Self {
             system,
+            program: None,
+            runs: Vec::new(),
+            read_runs,
+            timeout_origin: Origin::Default,
             settings: Settings::default(),
             members: Vec::new(),
             events: Vec::new(),
@@ -74,7 +92,7 @@ impl History {
     /// Leaves out all before a time.
     pub(super) fn begin_at(&mut self, time: Time) {
         self.limits.0 = time;
-        self.events.retain(|event| event.time >= time);
+        self.events.retain(|event| event.time >= time || matches!(event.fact, Fact::Complained(_)));
         self.is_cut_short = true;
     }
 
@@ -116,53 +134,68 @@ impl History {
 
     /// Computes what follows from the events, which are sorted.
     pub(super) fn prepare(&mut self) {
+        self.take_runs();
+        self.index();
+
+        let ends = self.members.iter().filter_map(|member| member.period).flat_map(<[Time; 2]>::from);
+        let ends = ends.chain(self.runs.iter().flat_map(|run| [run.first, run.last]));
+        let times = || ends.clone().chain(self.events.iter().map(|event| event.time));
+        let from = times().min().unwrap_or_default().max(self.limits.0);
+        self.period = (from, times().max().unwrap_or_default().min(self.limits.1).max(from));
+        self.is_coarse = self.events.iter().any(|event| event.coarse && !event.fact.is_background());
+        (self.timeout, self.timeout_origin) = timers::election_timeout(self);
+    }
+
+    /// Notes where the events of each member are.
+    pub(super) fn index(&mut self) {
         self.positions = vec![Vec::new(); self.members.len()];
         for (at, event) in self.events.iter().enumerate() {
             if let Some(own) = event.own {
                 self.positions[own].push(at);
             }
         }
-        let ends = self.members.iter().filter_map(|member| member.period).flat_map(<[Time; 2]>::from);
-        let times = || ends.clone().chain(self.events.iter().map(|event| event.time));
-        let from = times().min().unwrap_or_default().max(self.limits.0);
-        self.period = (from, times().max().unwrap_or_default().min(self.limits.1).max(from));
-        self.is_coarse = self.events.iter().any(|event| event.coarse && !event.fact.is_background());
-        let logged = self.settings.election_timeout.filter(|timeout| *timeout >= MILLISECOND);
-        self.timeout = logged.unwrap_or_else(|| self.estimated_timeout());
     }
 
-    /// A member waits one to two timeouts between campaigns. HashiCorp's leader complains after half a
-    /// timeout.
-    fn estimated_timeout(&self) -> Span {
-        let usual = if matches!(self.system, System::Etcd | System::Nomad) { SECOND } else { SECOND * 5 };
-        let mut waits = Vec::new();
-        for member in 0..self.members.len() {
-            let mut since = None;
-            for event in self.of(member, Time::FIRST) {
-                match event.fact {
-                    Fact::Campaigned(_) => {
-                        waits.extend(since.replace(event.time).map(|since| event.time - since))
-                    }
-                    Fact::Started if self.system != System::Etcd => since = Some(event.time),
-                    Fact::Unheard(time) if time < usual / 2 => return (time * 2).max(SECOND),
-                    Fact::Won(_) | Fact::Follows(_) | Fact::Announced | Fact::Started => since = None,
-                    _ => {}
-                }
-            }
+    /// Runs of complaints travel as events, to get their member and the right time. Here they part again.
+    fn take_runs(&mut self) {
+        for event in &self.events {
+            let Fact::Complained(number) = event.fact else { continue };
+            let run = &self.read_runs[number];
+
+            // A run from before the first time in its file has been moved to that time as a whole.
+            let is_moved = run.first.is_known() != event.time.is_known();
+            let place = |time: Time| if is_moved { event.time } else { event.time + (time - run.quote.time) };
+            self.runs.push(Run {
+                quote: event.clone(),
+                first: place(run.first),
+                last: place(run.last),
+                ..run.clone()
+            });
         }
-        match waits.iter().min() {
-            Some(wait) if *wait + self.slack() < usual => (*wait * 2 / 3).max(SECOND),
-            Some(wait) if waits.len() > 1 && *wait > usual * 2 + self.slack() => {
-                (*wait * 3 / 4).min(SECOND * 50)
-            }
-            _ => usual,
-        }
+
+        self.events.retain(|event| !matches!(event.fact, Fact::Complained(_)));
+        self.runs.retain(|run| run.last >= self.limits.0);
     }
 
-    /// Whether this many members are half of the cluster or more. The logs may not name all, and few clusters
-    /// have fewer than three.
-    pub(super) fn is_half(&self, members: usize) -> bool {
-        members * 2 >= self.members.len().max(3)
+    /// Whether the lines have times. Without those, their order is all that counts.
+    pub(super) const fn has_times(&self) -> bool {
+        self.period.0.is_known()
+    }
+
+    /// When the logs end.
+    pub(super) const fn end(&self) -> Time {
+        self.period.1
+    }
+
+    /// The system, if its commands and settings are those of the program too.
+    pub(super) fn system_of_commands(&self) -> Option<System> {
+        let has_same_commands = matches!(self.program, None | Some("OpenBao"));
+        has_same_commands.then_some(self.system)
+    }
+
+    /// The member with this name.
+    pub(super) fn member(&self, name: Option<&str>) -> Option<Id> {
+        self.members.iter().position(|member| Some(member.name.as_str()) == name)
     }
 
     /// How far times of different members may be out of order.
@@ -211,45 +244,26 @@ impl History {
 
     /// The slow sync of a member that kept it from its work up to about `time`, with its length.
     pub(super) fn slow_sync(&self, member: Id, time: Time) -> Option<(&Event, Span)> {
-        let (timeout, slack) = (self.timeout, self.slack());
-        self.of(member, time - timeout).take(NEAR).find_map(|event| match event.fact {
-            Fact::SlowSync(took)
-                if took > timeout * 3 / 4 && event.time - took < time - timeout / 2 + slack =>
-            {
+        // Only a sync of most of a timeout, which began well before, lets a follower's timer run out.
+        let shortest = self.timeout * 3 / 4;
+        let latest_start = time - self.timeout / 2 + self.slack();
+
+        self.of(member, time - self.timeout).take(NEAR).find_map(|event| match event.fact {
+            Fact::SlowSync(took) if took > shortest && event.time - took < latest_start => {
                 Some((event, took))
             }
             _ => None,
         })
     }
 
-    pub(super) fn explanation<'a>(
-        &self,
-        (cause, certainty): (Cause, Certainty),
-        member: Option<Id>,
-        summary: String,
-        lines: impl IntoIterator<Item = Option<&'a Event>>,
-    ) -> Explanation {
-        let mut lines: Vec<&Event> = lines.into_iter().flatten().collect();
-        lines.sort_by_key(|event| (event.time, event.stream, event.position));
-        lines.dedup_by_key(|event| (event.stream, event.line));
-        let evidence = lines.into_iter().map(|event| Evidence {
+    /// A line as a report cites it.
+    pub(super) fn evidence(&self, event: &Event) -> Evidence {
+        Evidence {
             file: self.files[event.stream].clone(),
             line: event.line,
             time: event.time,
             member: event.own.map(|own| self.name(own).to_owned()),
             text: crate::printable(&event.text),
-        });
-        let member = member.map(|member| self.name(member).to_owned());
-        let to_decide = cause.to_decide(self.system, member.as_deref().unwrap_or("the old leader"));
-        let to_decide = to_decide.filter(|_| certainty != Certainty::Shown);
-        Explanation {
-            cause,
-            certainty,
-            member,
-            summary,
-            lasted: None,
-            to_decide,
-            evidence: evidence.collect(),
         }
     }
 }

@@ -42,12 +42,17 @@ pub(super) fn find<'a>(history: &'a History, reigns: &[Reign]) -> Vec<Gap<'a>> {
     gaps
 }
 
-/// The period of the campaigns before any leader is known.
+/// Whether a line shows that its member has no leader.
+fn is_leaderless(event: &Event) -> bool {
+    matches!(event.fact, Fact::Campaigned(_) | Fact::TimedOut | Fact::Leaderless)
+}
+
+/// The period without a leader before any leader is known.
 fn before_first(history: &History, new: Option<Reign>) -> Option<Gap<'_>> {
     let until = new.map_or(Time::LAST, |new| new.from);
-    let mut campaigns = history.between(Time::FIRST, until).iter().filter(|event| event.fact.is_campaign());
-    let first = campaigns.next()?;
-    let last = campaigns.next_back().unwrap_or(first);
+    let mut signs = history.between(Time::FIRST, until).iter().filter(|event| is_leaderless(event));
+    let first = signs.next()?;
+    let last = signs.next_back().unwrap_or(first);
 
     // A leader that is first named by the campaign against it, or by those who refuse it, led before.
     let had_leader = match new {
@@ -212,8 +217,8 @@ impl<'a> Ending<'a> {
             return new.from;
         }
 
-        let is_leaderless = |event: &&Event| matches!(event.fact, Fact::Campaigned(_) | Fact::Overtaken(_));
-        self.events.iter().rfind(is_leaderless).map_or(noticed, |event| event.time.max(noticed))
+        let is_sign = |event: &&Event| is_leaderless(event) || matches!(event.fact, Fact::Overtaken(_));
+        self.events.iter().rfind(is_sign).map_or(noticed, |event| event.time.max(noticed))
     }
 }
 
@@ -228,6 +233,12 @@ fn step_down(history: &History, reign: Reign, from: Time, event_count: usize) ->
     let won = lines.clone().take_while(|event| event.time <= surely_won).position(is_win);
 
     lines.skip(won.unwrap_or(0)).find(|event| match event.fact {
+        Fact::Overtaken(None) if reign.election_seen => {
+            // HashiCorp's Raft may log this for a request of an earlier term, and go on leading.
+            let mut next = history.by(reign.leader, event.time, event.time + history.timeout);
+            next.any(|next| next.fact == Fact::Follower(None))
+                || !history.covers(reign.leader, event.time + history.timeout)
+        }
         Fact::NoQuorum | Fact::Overtaken(_) | Fact::Removed | Fact::Follower(None) => true,
         Fact::Started => event.time > surely_won,
         Fact::Campaigned(term) | Fact::Follows(term) => reign.term.is_some_and(|own| term > own),

@@ -1,13 +1,17 @@
 //! Writes that failed while the cluster had a leader.
 //!
-//! HashiCorp's leader sends heartbeats from other threads than the one that writes its log. If its disk hangs
-//! it stays in office, and the only trace is that writes give up waiting for that thread.
+//! etcd refuses writes while an alarm is raised. HashiCorp's leader sends heartbeats from other threads than the
+//! one that writes its log: if its disk hangs it stays in office, and the only trace is that writes give up
+//! waiting for that thread.
 
+use super::causes::Verdict;
 use super::history::History;
-use super::reigns::Reign;
-use crate::cause::{Cause, Certainty};
+use super::office::Office;
+use super::weighing::Charge;
+use crate::cause::Cause;
 use crate::diagnosis::{Explanation, FailedWrites};
 use crate::event::{Event, Fact};
+use crate::known::Weight;
 use crate::time::{MINUTE, SECOND, Span, Time};
 
 /// How long a write waits for the leader's queue: `enqueueLimit` in Consul and Nomad.
@@ -16,28 +20,46 @@ const PATIENCE: Span = Span(30 * SECOND.0);
 /// Maximum number of periods; the latest are judged.
 const MOST: usize = 2_000;
 
-pub(super) fn failed(history: &History, reigns: &[Reign], outages: &[(Time, Time)]) -> Vec<FailedWrites> {
-    let waited_in_outage = |time: Time| {
-        let later = outages.partition_point(|(_, until)| *until + PATIENCE < time);
-        outages.get(later).is_some_and(|(from, _)| *from <= time)
+/// The periods of both kinds, in order.
+pub(super) fn failed(
+    history: &History,
+    office: &Office<'_>,
+    charges: &[Charge<'_, '_>],
+) -> Vec<FailedWrites> {
+    let is_under_leader = |event: &&Event| {
+        event.fact == Fact::WriteTimedOut && !office.is_vacant(event.time - PATIENCE, event.time)
     };
-    let is_it = |event: &&Event| event.fact == Fact::WriteTimedOut && !waited_in_outage(event.time);
-    let lines: Vec<&Event> = history.events.iter().filter(is_it).collect();
-    let period = |lines: &[&Event]| {
-        let (first, last) = (lines[0], lines[lines.len() - 1]);
-        let reign =
-            reigns.partition_point(|reign| reign.from <= first.time).checked_sub(1).map(|at| reigns[at]);
-        let elected = reign.filter(|it| it.election_seen).map_or(Time::FIRST, |it| it.from);
-        let (leader, from) = (reign.map(|it| it.leader), (first.time - PATIENCE).max(elected));
-        let name = leader.map_or("the leader", |leader| history.name(leader));
-        let summary = format!("{name} stayed in office but took no writes, as when its disk hangs");
-        let why =
-            history.explanation((Cause::Disk, Certainty::Likely), leader, summary, [Some(first), Some(last)]);
-        let length = last.time - from;
-        FailedWrites { from, length, why: Explanation { lasted: Some(length), ..why } }
-    };
-    let periods = lines.chunk_by(|one, next| next.time - one.time <= MINUTE);
-    let mut periods: Vec<FailedWrites> = periods.rev().take(MOST).map(period).collect();
-    periods.reverse();
+    let lines: Vec<&Event> = history.events.iter().filter(is_under_leader).collect();
+    let periods = lines.chunk_by(|one, next| next.time - one.time <= MINUTE).rev().take(MOST);
+
+    let mut periods: Vec<FailedWrites> = periods.map(|lines| in_queue(history, office, lines)).collect();
+    periods.extend(alarm(history, charges));
+    periods.sort_by_key(|period| period.from);
     periods
+}
+
+/// The period of writes that timed out in the leader's queue.
+fn in_queue(history: &History, office: &Office<'_>, lines: &[&Event]) -> FailedWrites {
+    let first = lines[0];
+    let last = lines[lines.len() - 1];
+    let reign = office.last_reign(first.time);
+    let elected = reign.filter(|reign| reign.election_seen).map_or(Time::FIRST, |reign| reign.from);
+    let from = (first.time - PATIENCE).max(elected);
+    let length = last.time - from;
+
+    let leader = reign.map(|reign| reign.leader);
+    let name = leader.map_or("the leader", |leader| history.name(leader));
+    let summary = format!("{name} stayed in office but took no writes, as when its disk hangs");
+    let why = Verdict::likely(Cause::Disk, summary).blaming(history, leader, [Some(first), Some(last)]);
+    let goes_on = history.end() - last.time < PATIENCE / 3;
+    FailedWrites { from, length, goes_on, why: Explanation { lasted: Some(length), ..why } }
+}
+
+/// The period of an alarm. All members complain of it, so their complaints count together.
+fn alarm(history: &History, charges: &[Charge<'_, '_>]) -> Option<FailedWrites> {
+    let alarms = || charges.iter().filter(|charge| charge.group.weight() == Some(Weight::Alarm));
+    let from = alarms().map(|charge| charge.group.first).min()?;
+    let goes_on = alarms().any(|charge| charge.group.goes_on);
+    let until = if goes_on { history.end() } else { alarms().map(|charge| charge.group.last).max()? };
+    Some(FailedWrites { from, length: until - from, goes_on, why: alarms().next()?.why.clone() })
 }

@@ -4,6 +4,9 @@
 //! that begins an entry: a JSON object, or a level in one of the loggers' styles. The words name the source.
 
 use super::json::Fields;
+use super::loggers;
+use super::programs::Program;
+use crate::diagnosis::Level;
 use crate::text::{scan, start};
 use crate::time::Stamp;
 use std::borrow::Cow;
@@ -11,8 +14,14 @@ use std::borrow::Cow;
 /// Prefixes have at most this many times and words.
 const PREFIX: usize = 12;
 
+/// In a line without a level, at most this many words come before its time, such as a pod and a container.
+const WORDS_BEFORE_TIME: usize = 2;
+
 /// Words of a prefix that don't name a source.
 const FILLERS: [&str; 11] = ["stdout", "stderr", "F", "P", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
+
+/// What may stand between the parts of a prefix, or before a quoted line.
+const PADDING: [char; 8] = [' ', '\t', '\0', '\u{feff}', '\u{a0}', '|', '>', '`'];
 
 /// Whose logger an entry looks like.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -21,7 +30,11 @@ pub(super) enum Style {
     Etcd,
     /// hclog, or Go's `log` with a level in brackets.
     HashiCorp,
-    /// A message alone, as etcd hands it to the journal.
+    /// The brackets of PingCAP's programs, such as PD.
+    PingCap,
+    /// klog or logfmt, which programs such as k3s and Docker use around a Raft.
+    Other,
+    /// A message alone, as programs hand it to the journal or print it beside their log.
     Bare,
 }
 
@@ -42,8 +55,16 @@ pub(super) struct Entry<'a> {
     /// The package, source file or logger.
     pub(super) module: Cow<'a, str>,
     pub(super) message: Cow<'a, str>,
-    pub(super) fatal: bool,
+    /// Its level; that of information if it states none.
+    pub(super) level: Level,
     pub(super) fields: Fields<'a>,
+    /// The module and the message as the line has them, if it has no fields.
+    pub(super) whole: &'a str,
+    pub(super) is_indented: bool,
+    /// Whether it is a further line of the error above it.
+    pub(super) is_continuation: bool,
+    /// The text that begins with the time, if it is a line of klog.
+    pub(super) klog_time: Option<&'a str>,
 }
 
 impl Envelope {
@@ -54,6 +75,32 @@ impl Envelope {
     fn add_stamp(&mut self, stamp: Option<Stamp>) {
         self.outer = self.outer.or(stamp);
         self.inner = stamp.or(self.inner);
+    }
+
+    /// Whether the last word of the source is the program in a prefix of syslog. Up to `settled`, the source is
+    /// known to be a prefix already.
+    fn is_program(&self, word: &str, settled: usize) -> bool {
+        let has_process_id = word.ends_with(']') && !word.starts_with('[') && self.inner.is_some();
+        let follows_host = self.source.contains(' ') && Program::called(word).is_some();
+        let has_program_already = self.source[..settled].contains(' ');
+        (has_process_id || follows_host || word == "kernel") && !has_program_already
+    }
+
+    /// Takes a time from the start of a text, and returns the rest.
+    fn take_stamp<'a>(&mut self, text: &'a str) -> Option<&'a str> {
+        // Go's `log` puts the name of a logger before the time, with or without brackets. PD puts the time
+        // itself in brackets.
+        let is_logger = |name: &str| name.bytes().all(|byte| byte.is_ascii_lowercase() || byte == b'-');
+        let dated = match text.strip_prefix('[') {
+            Some(inside) => {
+                inside.split_once("] ").filter(|(name, _)| is_logger(name)).map_or(inside, |(_, rest)| rest)
+            }
+            None => text.strip_prefix("raft").unwrap_or(text),
+        };
+
+        let (stamp, rest) = Stamp::parse(dated)?;
+        self.add_stamp(Some(stamp));
+        Some(rest.strip_prefix([':', ']']).unwrap_or(rest))
     }
 
     fn add_word(&mut self, word: &str) {
@@ -71,12 +118,34 @@ impl Envelope {
 }
 
 impl<'a> Entry<'a> {
-    fn text(style: Style, text: &'a str, fatal: bool) -> Self {
-        let text = text.trim_start();
-        let named =
-            text.split_once(": ").filter(|(module, _)| !module.contains(' ') && *module != "raft.node");
-        let (module, message) = named.unwrap_or(("", text));
-        Self { style, module: module.into(), message: message.into(), fatal, fields: Fields::default() }
+    /// The entry of a text that may begin with its module, as in `raft: message`.
+    pub(super) fn text(style: Style, text: &'a str, level: Level) -> Self {
+        let whole = text.trim_start();
+
+        let (word, rest) = whole.split_once(' ').unwrap_or((whole, ""));
+        let module = word.strip_suffix(':').filter(|module| !rest.is_empty() && *module != "raft.node");
+        let (module, message) = module.map_or(("", whole), |module| (module, rest));
+        Self { module: module.into(), whole, ..Self::of_fields(style, message.into(), level) }
+    }
+
+    /// An entry whose module and fields stand apart from its message. It has none of them yet.
+    pub(super) fn of_fields(style: Style, message: Cow<'a, str>, level: Level) -> Self {
+        Self {
+            style,
+            level,
+            module: Cow::Borrowed(""),
+            message,
+            fields: Fields::default(),
+            whole: "",
+            is_indented: false,
+            is_continuation: false,
+            klog_time: None,
+        }
+    }
+
+    /// The error, if it is in a field of its own.
+    pub(super) fn error(&self) -> Option<&str> {
+        self.fields.get("error").or_else(|| self.fields.get("err")).filter(|error| !error.is_empty())
     }
 
     /// A field of JSON, or `key=value` in the message.
@@ -111,87 +180,124 @@ pub(super) fn parse<T>(line: &str, found: impl FnOnce(&Envelope, &Entry<'_>) -> 
     // Docker and the journal wrap lines in JSON, and one may wrap the other.
     for _ in 0..3 {
         let inner = match unwrap(line.trim_end(), &mut envelope)? {
-            Ok(entry) => return Some(found(&envelope, &entry)),
-            Err(inner) => uncoloured(&inner).into_owned(),
+            Inside::Entry(entry) => return Some(found(&envelope, &entry)),
+            Inside::Line(inner) => uncoloured(&inner).into_owned(),
         };
         line = inner.into();
     }
     None
 }
 
-/// The entry of a line, or the line inside it.
-fn unwrap<'a>(line: &'a str, envelope: &mut Envelope) -> Option<Result<Entry<'a>, Cow<'a, str>>> {
+/// What is left of a line without one wrapper.
+enum Inside<'a> {
+    Entry(Entry<'a>),
+    Line(Cow<'a, str>),
+}
+
+/// Where the message of a line begins if it has no level, and what the envelope has up to there.
+#[derive(Clone, Copy)]
+struct Bare<'a> {
+    message: &'a str,
+    source: usize,
+    outer: Option<Stamp>,
+    inner: Option<Stamp>,
+}
+
+impl<'a> Bare<'a> {
+    const fn at(message: &'a str, envelope: &Envelope) -> Self {
+        Self { message, source: envelope.source.len(), outer: envelope.outer, inner: envelope.inner }
+    }
+
+    /// The entry of a line that has turned out to have no level. The envelope forgets the words of the message.
+    fn entry(self, line: &str, envelope: &mut Envelope) -> Entry<'a> {
+        envelope.source.truncate(self.source);
+        (envelope.outer, envelope.inner) = (self.outer, self.inner);
+
+        let continues =
+            |text: &str| ["| ", "* ", "error="].iter().any(|mark| text.trim_start().starts_with(mark));
+        Entry {
+            is_indented: line.starts_with("  "),
+            is_continuation: continues(self.message) || continues(line),
+            ..Entry::text(Style::Bare, self.message.trim_start_matches(PADDING), Level::Info)
+        }
+    }
+}
+
+/// Takes the prefix or the JSON around a line off, and adds what that says to the envelope.
+fn unwrap<'a>(line: &'a str, envelope: &mut Envelope) -> Option<Inside<'a>> {
+    let mut bare = Bare::at(line, envelope);
     let mut rest = line;
-    // Where the message would begin if it has no level, and the source up to there.
-    let mut bare = None;
     for _ in 0..PREFIX {
-        rest = rest.trim_start_matches([' ', '\t', '\0', '\u{feff}', '\u{a0}', '|', '>', '`']);
+        // Docker Compose ends its prefix with a bar.
+        let trimmed = rest.trim_start_matches(PADDING);
+        if envelope.inner.is_none() && rest[..rest.len() - trimmed.len()].contains('|') {
+            bare = Bare::at(trimmed, envelope);
+        }
+        rest = trimmed;
+
         if rest.starts_with("{\"") {
-            return json(Fields::parse(rest), envelope);
-        } else if let Some(entry) = levelled(rest) {
-            return Some(Ok(entry));
-        } else if let Some((stamp, more)) = Stamp::parse(rest.strip_prefix("raft").unwrap_or(rest)) {
-            envelope.add_stamp(Some(stamp));
-            rest = more.strip_prefix(':').unwrap_or(more);
-            bare = Some((rest, envelope.source.len()));
+            return structured(Fields::parse(rest), Style::Etcd, envelope);
+        } else if let Some(entry) = loggers::levelled(rest) {
+            if envelope.inner.is_none() {
+                envelope.add_stamp(entry.klog_time.and_then(Stamp::parse_klog));
+            }
+            return Some(Inside::Entry(entry));
+        } else if let Some(fields) = loggers::logfmt(rest) {
+            return structured(fields, Style::Other, envelope);
+        } else if let Some(more) = envelope.take_stamp(rest) {
+            // A time in the middle of a sentence is no part of a prefix.
+            if envelope.source[bare.source..].trim_start().split(' ').count() <= WORDS_BEFORE_TIME {
+                bare = Bare::at(more, envelope);
+            }
+            rest = more;
             continue;
         }
-        bare = bare.or(Some((rest, envelope.source.len())));
+
         let Some(end) = rest.bytes().position(|byte| matches!(byte, b' ' | b'\t' | b':')) else { break };
         let (word, more) = (&rest[..end], &rest[end + 1..]);
         envelope.add_word(word);
-        let is_program = word.ends_with(']') || word == "etcd";
-        if is_program && rest[end..].starts_with(": ") {
-            bare = Some((more, envelope.source.len()));
+
+        // The prefixes of syslog and kubectl end with a program or a pod.
+        let ends_syslog = rest[end..].starts_with(": ") && envelope.is_program(word, bare.source);
+        if ends_syslog || word.starts_with("[pod/") {
+            bare = Bare::at(more, envelope);
         }
         rest = more;
     }
-    let (message, source) = bare?;
-    envelope.source.truncate(source);
-    Some(Ok(Entry::text(Style::Bare, message, false)))
+    Some(Inside::Entry(bare.entry(line, envelope)))
 }
 
-/// The entry, if the text begins with a level.
-fn levelled(text: &str) -> Option<Entry<'_>> {
-    if let [level @ (b'C' | b'E' | b'W' | b'N' | b'I' | b'D'), b' ', b'|', b' ', ..] = text.as_bytes() {
-        return Some(Entry::text(Style::Etcd, &text[4..], *level == b'C'));
-    }
-    let end = text.bytes().take(8).position(|byte| matches!(byte, b']' | b':' | b'\t' | b' '))?;
-    let (level, rest) = (&text[..=end], &text[end + 1..]);
-    match level {
-        "[TRACE]" | "[DEBUG]" | "[INFO]" | "[WARN]" | "[ERR]" | "[ERROR]" => {
-            Some(Entry::text(Style::HashiCorp, rest, false))
-        }
-        "INFO:" | "WARN:" => Some(Entry::text(Style::Etcd, rest, false)),
-        "debug\t" | "info\t" | "warn\t" | "error\t" | "panic\t" | "fatal\t" => {
-            // zap for consoles: perhaps a logger, then the caller, the message and perhaps fields.
-            let mut columns = rest.split('\t').skip_while(|column| !column.contains(".go:"));
-            let (module, message) = (columns.next()?.into(), columns.next()?.into());
-            let fields = columns.next().map(Fields::parse).unwrap_or_default();
-            let fatal = matches!(level, "panic\t" | "fatal\t");
-            Some(Entry { style: Style::Etcd, module, message, fatal, fields })
-        }
-        _ => None,
-    }
-}
+/// The entry in the fields of JSON or logfmt, or the line that they wrap.
+fn structured<'a>(mut fields: Fields<'a>, style: Style, envelope: &mut Envelope) -> Option<Inside<'a>> {
+    let first_of = |fields: &Fields<'_>, keys: [&str; 4]| {
+        keys.into_iter().find_map(|key| Some(Stamp::parse(fields.get(key)?)?.0))
+    };
+    let stamp = first_of(&fields, ["ts", "@timestamp", "time", "timestamp"]);
+    let level =
+        fields.get("level").or(fields.get("@level")).or(fields.get("severity")).and_then(loggers::level);
 
-fn json<'a>(mut fields: Fields<'a>, envelope: &mut Envelope) -> Option<Result<Entry<'a>, Cow<'a, str>>> {
-    let stamp = |fields: &Fields<'_>, key| Some(Stamp::parse(fields.get(key)?)?.0);
-    let (style, time, module, message) = if let Some(message) = fields.take("msg") {
-        (Style::Etcd, "ts", "caller", message)
+    let (style, module, message) = if let Some(message) = fields.take("msg") {
+        (style, fields.take("caller").or_else(|| fields.take("module")), message)
     } else if let Some(message) = fields.take("@message") {
-        (Style::HashiCorp, "@timestamp", "@module", message)
+        (Style::HashiCorp, fields.take("@module"), message)
+    } else if let Some(caller) = fields.take("caller") {
+        // Collectors of logs often rename the field with the message.
+        (style, Some(caller), fields.take("message")?)
     } else {
-        let journal = fields.get("__REALTIME_TIMESTAMP").and_then(Stamp::parse_micros);
-        envelope.add_stamp(journal.or_else(|| stamp(&fields, "time")));
+        envelope.add_stamp(fields.get("__REALTIME_TIMESTAMP").and_then(Stamp::parse_micros).or(stamp));
         for word in ["_HOSTNAME", "SYSLOG_IDENTIFIER"].into_iter().filter_map(|key| fields.get(key)) {
             envelope.add_word(word);
         }
-        return fields.take("log").or_else(|| fields.take("MESSAGE")).map(Err);
+        return ["log", "MESSAGE", "message"].into_iter().find_map(|key| fields.take(key)).map(Inside::Line);
     };
-    envelope.add_stamp(stamp(&fields, time));
-    let fatal = matches!(fields.get("level"), Some("fatal" | "panic"));
-    Some(Ok(Entry { style, module: fields.take(module).unwrap_or_default(), message, fatal, fields }))
+    envelope.add_stamp(stamp);
+
+    // A program may hand the whole lines of its Raft to its own logger.
+    if style != Style::HashiCorp && message.contains("]  raft: ") {
+        return Some(Inside::Line(message));
+    }
+    let entry = Entry::of_fields(style, message, level.unwrap_or(Level::Info));
+    Some(Inside::Entry(Entry { module: module.unwrap_or_default(), fields, ..entry }))
 }
 
 /// The line without the escape sequences that set colours.

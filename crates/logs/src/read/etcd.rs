@@ -3,7 +3,7 @@
 
 use super::entry::{Entry, Style};
 use super::meaning::Meaning;
-use crate::diagnosis::System;
+use crate::diagnosis::{Level, System};
 use crate::event::Fact;
 use crate::text::scan;
 use crate::time::Span;
@@ -40,27 +40,90 @@ const PACKAGES: [&str; 28] = [
     "wal",
 ];
 
-/// What an entry says, if it is etcd's.
+/// Packages whose name gives etcd away, even in a line without a level.
+const OWN_PACKAGES: [&str; 5] = ["etcdmain", "etcdserver", "rafthttp", "mvcc", "wal"];
+
+/// What an entry says, if it is of etcd or of its Raft in another program.
 pub(super) fn meaning<'a>(entry: &'a Entry<'_>) -> Option<Meaning<'a>> {
-    let mut meaning = Meaning::new(System::Etcd);
+    let mut meaning = Meaning::new(Some(System::Etcd));
     meaning.own = entry.fields.get("local-member-id").filter(|id| is_id(id));
-    let message = &*entry.message;
-    let first_word = message.strip_prefix("raft.node: ").unwrap_or(message).split_once(' ');
-    if let Some((own, rest)) = first_word.filter(|(own, _)| is_id(own)) {
+
+    if let Some((own, text)) = line_of_raft(entry) {
         meaning.own = Some(own);
-        meaning.settings.pre_vote = rest.starts_with("became pre-candidate").then_some(true);
-        leaders(rest, &mut meaning).or_else(|| votes(rest, &mut meaning));
+        meaning.settings.pre_vote = text.starts_with("became pre-candidate").then_some(true);
+        leaders(text, &mut meaning).or_else(|| votes(text, &mut meaning));
+    } else if entry.style == Style::Other {
+        // Only Docker Swarm has this field. All its other lines are about its own business.
+        entry.fields.get("node.id")?;
     } else if entry.fields.is_empty() {
-        capnslog(message, &mut meaning);
+        capnslog(&entry.message, &mut meaning);
     } else {
         zap(entry, &mut meaning);
     }
+
+    meaning.program = match entry.style {
+        Style::PingCap => Some("PD"),
+        _ => entry.fields.get("node.id").map(|_| "Docker Swarm"),
+    };
     let package = entry.module.split(['/', '@']).next().unwrap_or_default();
-    let is_etcd = PACKAGES.contains(&package) && entry.style != Style::Bare;
-    if entry.fatal && is_etcd {
+    let packages: &[&str] = if entry.style == Style::Bare { &OWN_PACKAGES } else { &PACKAGES };
+    let is_etcd = packages.contains(&package) || !meaning.is_empty() || entry.style == Style::Other;
+    if !is_etcd {
+        return None;
+    }
+
+    if entry.level == Level::Fatal {
         meaning.add(Fact::Fatal, None);
     }
-    (is_etcd || !meaning.is_empty()).then_some(meaning)
+    meaning.peer = meaning.peer.or_else(|| peer(entry, meaning.own));
+    Some(meaning)
+}
+
+/// The member's id and the text after it, if this is a line of the library.
+fn line_of_raft<'a>(entry: &'a Entry<'_>) -> Option<(&'a str, &'a str)> {
+    let message = entry.message.strip_prefix("raft.node: ").unwrap_or(&entry.message);
+    let (first, rest) = message.split_at(message.bytes().position(|byte| byte == b' ')?);
+    let rest = &rest[1..];
+    if is_id(first) {
+        return Some((first, rest));
+    }
+
+    // In the format of an unknown logger, the library's text comes after words that mean nothing here.
+    if entry.style != Style::Bare || !message.contains(" at term ") {
+        return None;
+    }
+    let mut rest = message;
+    while let Some((word, more)) = rest.split_once([' ', '"', '=', '[']) {
+        if is_id(word) {
+            return Some((word, more));
+        }
+        rest = more;
+    }
+    None
+}
+
+/// The peer that a complaint names.
+fn peer<'a>(entry: &'a Entry<'_>, own: Option<&str>) -> Option<&'a str> {
+    if entry.level == Level::Info && entry.style != Style::Bare {
+        return None;
+    }
+    if entry.fields.is_empty() {
+        let mut words = entry.message.split([' ', '[', ']', ',', ')']);
+        return words.find(|word| is_id(word) && Some(*word) != own);
+    }
+
+    let names_peer = |key: &str| {
+        matches!(
+            key,
+            "remote-peer-id"
+                | "remote-member-id"
+                | "peer-id"
+                | "removed-member-id"
+                | "remote-peer-id-from"
+                | "to"
+        )
+    };
+    entry.fields.iter().find(|(key, _)| names_peer(key)).map(|(_, id)| id)
 }
 
 /// Whether a word is a member's id: 64 bits in hexadecimal, without leading zeros.
@@ -83,6 +146,10 @@ fn leaders<'a>(text: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {
         meaning.add(Fact::Follows(term.parse().ok()?), Some(new))
     } else if let Some([leader]) = scan(text, "lost leader * at term") {
         meaning.add(Fact::Lost, Some(leader))
+    } else if text.starts_with("no leader at term") {
+        meaning.add(Fact::Leaderless, None)
+    } else if let Some(members) = text.strip_prefix("switched to configuration ") {
+        configuration(members, meaning)
     } else if text.starts_with("stepped down to follower since quorum is not active") {
         meaning.add(Fact::NoQuorum, None)
     } else if let Some([_, heir]) = scan(text, "[term *] starts to transfer leadership to *") {
@@ -91,6 +158,20 @@ fn leaders<'a>(text: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {
         let [_, leader] = scan(text, "[term *] received MsgTimeoutNow from *")?;
         meaning.add(Fact::TakesOver, Some(leader))
     }
+}
+
+/// Reads `voters=(1 2) learners=(3)`, which has the ids in decimal.
+fn configuration(text: &str, meaning: &mut Meaning<'_>) -> Option<()> {
+    let [voters] = scan(text, "voters=(*)")?;
+    let learners = scan(text, "* learners=(*)").map_or("", |[_, learners]| learners);
+
+    let mut members = Vec::new();
+    for (fact, ids) in [(Fact::Voter, voters), (Fact::Nonvoter, learners)] {
+        for id in ids.split_ascii_whitespace() {
+            members.push((fact, format!("{:x}", id.parse::<u64>().ok()?).into()));
+        }
+    }
+    meaning.configure(members)
 }
 
 /// Lines about votes and terms, after the member's id.
@@ -122,20 +203,30 @@ fn zap<'a>(entry: &'a Entry<'_>, meaning: &mut Meaning<'a>) -> Option<()> {
             meaning.settings.version = field("etcd-version").map(str::to_owned);
             meaning.settings.election_timeout = span("election-timeout");
             meaning.settings.heartbeat = span("heartbeat-interval");
-            meaning.settings.pre_vote = field("pre-vote").map(|it| it == "true");
+            meaning.settings.pre_vote = field("pre-vote").map(|value| value == "true");
             initial_cluster(field("initial-cluster").unwrap_or_default(), meaning);
             meaning.add(Fact::Started, None);
-            meaning.add(Fact::Named, Some(field("name")?))
+            meaning.add(Fact::Named, Some(field("name")?));
+            meaning.add(Fact::Named, Some(field("initial-advertise-peer-urls")?))
         }
         "published local member to cluster through raft" => {
             let [name] = scan(field("local-member-attributes")?, "{Name:*")?;
             meaning.add(Fact::Named, Some(name))
         }
-        "added member" => meaning.alias(field("added-peer-id")?, field("added-peer-peer-urls")?),
+        "added member" => meaning.link(field("added-peer-id")?, field("added-peer-peer-urls")?),
         "recovered/added member from store" => {
-            meaning.alias(field("recovered-remote-peer-id")?, field("recovered-remote-peer-urls")?)
+            meaning.link(field("recovered-remote-peer-id")?, field("recovered-remote-peer-urls")?)
         }
-        "restarting local member" | "starting local member" => meaning.add(Fact::Started, None),
+        "added remote peer" | "updated remote peer" => {
+            meaning.link(field("remote-peer-id")?, field("remote-peer-urls")?)
+        }
+        "alarm disarmed" => meaning.add(Fact::Disarmed, None),
+        "peer became active" => meaning.add(Fact::Reached, Some(field("peer-id")?)),
+        "failed to reach the peer URL" => {
+            meaning.add(Fact::of_connection(field("error")?)?, Some(field("remote-member-id")?))
+        }
+        "failed to publish local member to cluster through raft" => meaning.add(Fact::Leaderless, None),
+        "Running: " | "restarting local member" | "starting local member" => meaning.add(Fact::Started, None),
         "received signal; shutting down" | "closing etcd server" => meaning.add(Fact::Stopping, None),
         "data-dir used by this member must be removed" => meaning.add(Fact::Removed, None),
         "leadership transfer starting" => meaning.add(Fact::Transfers, field("transferee-member-id")),
@@ -166,6 +257,12 @@ fn capnslog<'a>(text: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {
         meaning.add(Fact::of_connection(text)?, Some(peer))
     } else if let Some([_, peer]) = scan(text, "failed to * * on ").filter(|[_, peer]| is_id(peer)) {
         meaning.add(Fact::of_connection(text)?, Some(peer))
+    } else if let Some([peer]) = scan(text, "peer * became active") {
+        meaning.add(Fact::Reached, Some(peer))
+    } else if text.starts_with("alarm disarmed") {
+        meaning.add(Fact::Disarmed, None)
+    } else if text.starts_with("publish error: etcdserver: request timed out") {
+        meaning.add(Fact::Leaderless, None)
     } else if let Some([peer, drift]) = scan(text, "the clock difference against peer * is too high [*") {
         meaning.add(Fact::Drift(span(drift)?), Some(peer))
     } else if let Some([_]) = scan(text, "received * signal, shutting down") {
@@ -178,8 +275,12 @@ fn capnslog<'a>(text: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {
         meaning.add(Fact::Started, None)
     } else if let Some([name]) = scan(text, "published {Name:*") {
         meaning.add(Fact::Named, Some(name))
+    } else if let Some([url]) = scan(text, "initial advertise peer URLs = *") {
+        meaning.add(Fact::Named, Some(url))
+    } else if let Some([name]) = scan(text, "name = *") {
+        meaning.add(Fact::Named, Some(name))
     } else if let Some([id, url]) = scan(text, "added member * [*]") {
-        meaning.alias(id, url)
+        meaning.link(id, url)
     } else if let Some([timeout]) = scan(text, "election = *") {
         meaning.settings.election_timeout = span(timeout);
         Some(())
@@ -197,6 +298,6 @@ fn capnslog<'a>(text: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {
 
 fn initial_cluster<'a>(members: &'a str, meaning: &mut Meaning<'a>) {
     for (name, url) in members.split(',').filter_map(|member| member.split_once('=')) {
-        meaning.alias(url, name);
+        meaning.link(url, name);
     }
 }

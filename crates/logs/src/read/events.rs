@@ -1,11 +1,12 @@
 //! Keeps the events of logs of any size in bounded memory.
 //!
-//! When the list is full, copies go first, then background that is far from every other event. Mere signs of
+//! When the list is full, copies go first, then background that is far from every other event and from the end. Mere signs of
 //! life may have to be ever nearer to stay. If that is not enough, the oldest events go, and the report says
 //! so.
 
 use crate::event::{Event, Fact};
 use crate::time::{MINUTE, SECOND, Time};
+use std::collections::BTreeMap;
 
 /// Maximum number of events. Each takes at most some 350 bytes.
 const MOST: usize = if cfg!(test) { 20_000 } else { 250_000 };
@@ -34,8 +35,7 @@ impl Events {
         let key = |event: &Event| (event.time, event.stream, event.fact, event.own, event.peer);
         self.list.sort_unstable_by_key(|event| (key(event), event.line));
         self.list.dedup_by_key(|event| key(event));
-        let anchors: Vec<Time> =
-            self.list.iter().filter(|event| !event.fact.is_background()).map(|event| event.time).collect();
+        let anchors = self.anchors();
         for reach in [MINUTE, SECOND * 10, SECOND * 3] {
             self.list.retain(|event| {
                 let reach = if event.fact == Fact::Alive { reach } else { MINUTE };
@@ -54,5 +54,21 @@ impl Events {
             self.list.extend(names);
         }
         self.list.extend(recent);
+    }
+
+    /// The times near which background matters, in order: those of other events, and the end of each stream.
+    fn anchors(&self) -> Vec<Time> {
+        let mut ends = BTreeMap::new();
+        let mut anchors = Vec::new();
+        for event in &self.list {
+            ends.insert(event.stream, event.time);
+            if !event.fact.is_background() {
+                anchors.push(event.time);
+            }
+        }
+
+        anchors.extend(ends.into_values());
+        anchors.sort_unstable();
+        anchors
     }
 }

@@ -1,53 +1,96 @@
 //! The lines of Consul, Nomad and Vault. Those of Raft are from `raft.go` and `replication.go` of HashiCorp's
 //! library, which has values in fields since 1.1.2, and in sentences before.
 
-use super::entry::Entry;
+use super::entry::{Entry, Style};
 use super::meaning::Meaning;
-use crate::diagnosis::System;
+use crate::diagnosis::{Level, System};
 use crate::event::Fact;
-use crate::text::scan;
+use crate::text::{begins, scan};
 use crate::time::Span;
 
-/// `ErrEnqueueTimeout` of the library.
-pub(super) const QUEUE_TIMEOUT: &str = "timed out enqueuing operation";
+/// Texts that give the library away in any logger, even without its name.
+const TEXTS_OF_RAFT: [&str; 7] = [
+    "entering follower state",
+    "entering candidate state",
+    "entering leader state",
+    "heartbeat timeout reached",
+    "election timeout reached",
+    "failed to make requestVote RPC",
+    "failed to contact quorum of nodes",
+];
 
-/// What an entry says, if it is of one of these programs.
+/// How the lines begin in which a connection to a peer has failed.
+const FAILED_CALLS: [&str; 5] = [
+    "failed to heartbeat to",
+    "failed to appendEntries to",
+    "failed to make requestVote RPC",
+    "failed to pipeline appendEntries",
+    "failed to start pipeline replication",
+];
+
+/// What an entry says, if it is of one of these programs or of their Raft in another.
 pub(super) fn meaning<'a>(entry: &'a Entry<'_>) -> Option<Meaning<'a>> {
-    let (module, message) = (&*entry.module, &*entry.message);
-    let system = match module.split('.').next()? {
-        "agent" if module.starts_with("agent.server") => System::Consul,
-        "agent" if module.starts_with("agent.client") => return None,
-        "consul" => System::Consul,
-        "nomad" => System::Nomad,
-        "storage" | "ha" | "core" | "expiration" | "rollback" | "identity" | "secrets" => System::Vault,
-        "agent" | "raft" | "raft-net" | "serf" | "memberlist" | "http" | "worker" | "yamux" => {
-            System::HashiCorp
-        }
-        _ if module.ends_with("raft") || message.starts_with("raft: ") => System::HashiCorp,
-        _ => return None,
-    };
-    let mut meaning = Meaning::new(system);
-    if module.ends_with("raft") || message.starts_with("raft: ") {
-        let message = message.strip_prefix("raft: ").unwrap_or(message);
-        meaning.settings.pre_vote = message.starts_with("pre-vote").then_some(true);
-        roles(entry, message, &mut meaning).or_else(|| peers(entry, message, &mut meaning));
+    let message = &*entry.message;
+    let text = message.strip_prefix("raft: ").or(message.strip_prefix("raft ")).unwrap_or(message);
+    let is_raft = entry.module.ends_with("raft")
+        || message.starts_with("raft: ")
+        || TEXTS_OF_RAFT.iter().any(|words| begins(text, words));
+
+    let system = system(entry).or(is_raft.then_some(System::HashiCorp))?;
+    let mut meaning = Meaning::new(Some(system));
+    if is_raft {
+        meaning.settings.pre_vote = text.starts_with("pre-vote").then_some(true);
+        failed_call(entry, text, &mut meaning)
+            .or_else(|| roles(entry, text, &mut meaning))
+            .or_else(|| configuration(entry, text, &mut meaning))
+            .or_else(|| peers(entry, text, &mut meaning));
     } else {
-        server(entry, &mut meaning);
+        server(entry, &mut meaning).or_else(|| gossip(entry, &mut meaning));
+    }
+
+    if entry.level == Level::Fatal {
+        meaning.add(Fact::Fatal, None);
     }
     Some(meaning)
 }
 
-fn begins(text: &str, words: &str) -> bool {
-    text.as_bytes().get(..words.len()).is_some_and(|start| start.eq_ignore_ascii_case(words.as_bytes()))
+/// The system that has the module of an entry.
+fn system(entry: &Entry<'_>) -> Option<System> {
+    let module = &*entry.module;
+    let (first, is_nested) = module.split_once('.').map_or((module, false), |(first, _)| (first, true));
+
+    // Without the level in brackets, a common word is too little to go by.
+    let is_telling = is_nested || matches!(first, "nomad" | "consul" | "memberlist" | "serf");
+    match first {
+        _ if entry.style != Style::HashiCorp && (entry.style != Style::Bare || !is_telling) => None,
+        "agent" if module.starts_with("agent.server") || module.starts_with("agent.client") => {
+            Some(System::Consul)
+        }
+        "consul" if !module.starts_with("consul.sync") => Some(System::Consul),
+        "nomad" => Some(System::Nomad),
+        "storage" | "ha" | "core" | "expiration" | "rollback" | "identity" | "secrets" => Some(System::Vault),
+        "agent" | "raft-net" | "serf" | "memberlist" | "http" | "worker" | "yamux" => Some(System::HashiCorp),
+        "" if entry.message.starts_with("proxy environment") => Some(System::Vault),
+        _ => None,
+    }
+}
+
+/// Lines about a call of a peer that has failed. They are tried first, since they come in floods.
+fn failed_call<'a>(entry: &'a Entry<'_>, text: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {
+    FAILED_CALLS.iter().find(|words| begins(text, words))?;
+    let peer = peer(entry, text, meaning)?;
+    meaning.add(Fact::of_connection(entry.error().unwrap_or(text))?, Some(peer))
 }
 
 /// Lines about the member's role.
 fn roles<'a>(entry: &'a Entry<'_>, message: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {
     let field = |keys: &[&str]| keys.iter().find_map(|key| entry.field(key));
+
     // In JSON the member is an empty object, so these lines don't say whose they are.
     let node = field(&["node", "follower", "leader"]).and_then(|node| scan(node, "Node at * ["));
     let sentence = scan(message, "Node at * [*] ");
-    meaning.own = node.map(|[own]| own).or(sentence.map(|[own, _]| own));
+    meaning.own = node.map(|[own]| own).or(sentence.map(|[own, _]| own)).filter(|own| !is_any_address(own));
+
     let text = sentence.and_then(|_| message.split_once("] ")).map_or(message, |(_, text)| text);
     let term = || field(&["term"]).or(scan(text, "* in term *").map(|[_, term]| term))?.parse().ok();
     if begins(text, "entering candidate state") {
@@ -59,98 +102,177 @@ fn roles<'a>(entry: &'a Entry<'_>, message: &'a str, meaning: &mut Meaning<'a>) 
         meaning.add(Fact::Won(None), None)
     } else if begins(text, "entering follower state") {
         meaning.add(Fact::Follower(None), None);
-        let leader = field(&["leader-address", "leader"]).or(scan(text, "*(Leader: \"*\"").map(|[_, it]| it));
-        let leader = known(leader, field(&["leader-id"]), meaning)?;
+        if meaning.own.is_some() {
+            meaning.add(Fact::Named, meaning.own);
+        }
+        let in_sentence = scan(text, "*(Leader: \"*\"").map(|[_, leader]| leader);
+        let leader = server_word(
+            field(&["leader-address", "leader"]).or(in_sentence),
+            field(&["leader-id"]),
+            meaning,
+        )?;
         meaning.add(Fact::Believes, Some(leader))
     } else if begins(text, "heartbeat timeout") && text.contains("starting election") {
-        let leader =
-            field(&["last-leader-addr", "last-leader"]).or(scan(text, "* from \"*\"").map(|[_, it]| it));
         meaning.add(Fact::TimedOut, None);
-        let leader = known(leader, field(&["last-leader-id"]), meaning)?;
+        let in_sentence = scan(text, "* from \"*\"").map(|[_, leader]| leader);
+        let address = field(&["last-leader-addr", "last-leader"]).or(in_sentence);
+        let leader = server_word(address, field(&["last-leader-id"]), meaning)?;
         meaning.add(Fact::Lost, Some(leader))
     } else if begins(text, "election timeout reached") {
         meaning.add(Fact::TimedOut, None)
+    } else if text.contains("aborting election") {
+        meaning.add(Fact::Leaderless, None)
     } else if begins(text, "failed to contact quorum") {
         meaning.add(Fact::NoQuorum, None)
     } else if begins(text, "removed ourself") {
         meaning.add(Fact::Removed, None)
-    } else if begins(text, "initial configuration") {
-        for server in field(&["servers"]).unwrap_or(text).split("Suffrage:") {
-            scan(server, "* ID:* Address:*}")
-                .and_then(|[_, id, address]| known(Some(address), Some(id), meaning));
-        }
-        meaning.add(Fact::Started, None)
     } else {
         None
     }
 }
 
+/// Whether an address stands for all of a machine's, so that every member may have it.
+fn is_any_address(address: &str) -> bool {
+    ["[::]:", "0.0.0.0:", ":"].iter().any(|any| address.starts_with(any))
+}
+
+/// Lines about the members and timers of the cluster.
+fn configuration<'a>(entry: &'a Entry<'_>, text: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {
+    if begins(text, "creating Raft") {
+        // Vault triples its timeouts until it has heard a leader. The lease stays half of the real ones.
+        let config = entry.fields.get("config").unwrap_or(text);
+        let [_, lease] = scan(config, "*LeaderLeaseTimeout:*,")?;
+        meaning.settings.election_timeout = Span::parse(lease, 1e-9).map(|lease| lease * 2);
+        let [_, id] = scan(config, "*LocalID:*,")?;
+        meaning.own = Some(id.trim_matches(['\\', '"']));
+        return meaning.add(Fact::Named, meaning.own);
+    }
+
+    if begins(text, "initial configuration") {
+        meaning.add(Fact::Started, None);
+    } else if !begins(text, "updating configuration") {
+        return None;
+    }
+
+    // A list that was cut short would lack members.
+    let list = entry.field("servers").unwrap_or(text).trim_end_matches('"');
+    let mut members = Vec::new();
+    for server in list.split("{Suffrage:").skip(1) {
+        let Some([suffrage, id, address]) = scan(server, "* ID:* Address:*}") else { return Some(()) };
+        let fact = if suffrage == "Voter" { Fact::Voter } else { Fact::Nonvoter };
+        members.extend(server_word(Some(address), Some(id), meaning).map(|word| (fact, word.into())));
+    }
+    if list.ends_with(']') { meaning.configure(members) } else { Some(()) }
+}
+
 /// Lines about other members.
 fn peers<'a>(entry: &'a Entry<'_>, text: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {
     let field = |keys: &[&str]| keys.iter().find_map(|key| entry.field(key));
-    if begins(text, "rejecting") && text.contains("since we have a leader") {
+    if begins(text, "rejecting") {
         let sentence = scan(text, "* from * since we have a leader: *");
-        let leader = field(&["leader"]).or(sentence.map(|[_, _, leader]| leader));
-        meaning.add(Fact::Refused, field(&["from"]).or(sentence.map(|[_, candidate, _]| candidate)));
-        let leader = known(leader, field(&["leader-id"]), meaning)?;
+        meaning.peer = field(&["from"]).or(sentence.map(|[_, candidate, _]| candidate));
+        text.contains("since we have a leader").then_some(())?;
+
+        meaning.add(Fact::Refused, meaning.peer);
+        let address = field(&["leader"]).or(sentence.map(|[_, _, leader]| leader));
+        let leader = server_word(address, field(&["leader-id"]), meaning)?;
         return meaning.add(Fact::Believes, Some(leader));
-    } else if begins(text, "failed to contact") {
+    }
+    if begins(text, "failed to contact") {
         let sentence = scan(text, "Failed to contact * in *");
         let [peer, time] = sentence.or_else(|| Some([field(&["server-id"])?, field(&["time"])?]))?;
         return meaning.add(Fact::Unheard(Span::parse(time, 1e-9)?), Some(peer));
     }
-    // A peer is written as its address, or as `{Voter ID ADDRESS}`.
-    let in_braces = || scan(text, "*{*}").map(|[_, server]| server);
-    let in_sentence = || scan(text, "Failed to * to *").map(|[_, address]| address);
-    let peer = field(&["peer", "target"]).or_else(in_braces).or_else(in_sentence)?;
-    let mut words = peer.trim_matches(['{', '}']).rsplit(' ');
-    let (address, id) = (words.next(), words.next());
-    let peer = known(address, id, meaning)?;
+
+    let peer = peer(entry, text, meaning)?;
+    meaning.peer = Some(peer);
     if text.contains("has newer term") {
         meaning.add(Fact::Overtaken(None), Some(peer))
+    } else if begins(text, "pipelining replication") {
+        meaning.add(Fact::Reached, Some(peer))
     } else {
-        let failure = Fact::of_connection(field(&["error"]).unwrap_or(text));
-        meaning.add(failure.or(id.map(|_| Fact::Alive))?, Some(peer))
+        None
     }
 }
 
-/// The address of a server. Notes its id, which in Vault is often a name.
-fn known<'a>(address: Option<&'a str>, id: Option<&'a str>, meaning: &mut Meaning<'a>) -> Option<&'a str> {
+/// The peer of a line of Raft, which is written as its address or as `{Voter ID ADDRESS}`.
+fn peer<'a>(entry: &'a Entry<'_>, text: &'a str, meaning: &mut Meaning<'a>) -> Option<&'a str> {
+    let in_sentence = || {
+        let server = scan(text, "*{Voter *}").or(scan(text, "*{Nonvoter *}")).map(|[_, server]| server);
+        server.or(scan(text, "Failed to * to *").map(|[_, address]| address))
+    };
+    let server = entry.field("peer").or_else(|| entry.field("target")).or_else(in_sentence)?;
+
+    let mut words = server.trim_matches(['{', '}']).rsplit(' ');
+    let address = words.next().filter(|address| address.contains(':'));
+    server_word(address, words.next(), meaning)
+}
+
+/// The word for a server: its id, which outlasts a change of address, or else the address.
+fn server_word<'a>(
+    address: Option<&'a str>,
+    id: Option<&'a str>,
+    meaning: &mut Meaning<'a>,
+) -> Option<&'a str> {
     let address = address.filter(|address| !address.is_empty())?;
-    if let Some(id) = id {
-        let is_random = id.len() == 36 && id.matches('-').count() == 4;
-        if is_random {
-            meaning.alias(id, address)
-        } else {
-            meaning.alias(address, id)
-        };
-    }
-    Some(address)
+    let Some(id) = id.filter(|id| !id.is_empty()) else { return Some(address) };
+    meaning.link(id, address);
+    Some(id)
 }
 
-/// Lines of the programs around Raft.
+/// Lines of the programs around Raft about themselves.
 fn server<'a>(entry: &'a Entry<'_>, meaning: &mut Meaning<'a>) -> Option<()> {
-    const STOPS: [&str; 5] = [
+    const STOPS: [&str; 4] = [
         "shutting down server",
         "server starting leave",
         "gracefully shutting down agent",
         "requesting shutdown",
-        "marked as sealed",
     ];
+
     let text = &*entry.message;
-    if begins(text, "new leader elected") {
-        let leader = entry.field("payload").or(scan(text, "New leader elected: *").map(|[name]| name))?;
-        meaning.add(Fact::Announced, Some(leader))
-    } else if text.contains(QUEUE_TIMEOUT)
-        || entry.fields.get("error").is_some_and(|it| it.contains(QUEUE_TIMEOUT))
-    {
+
+    let has = |words: &str| entry.error().into_iter().chain([text]).any(|text| text.contains(words));
+    if has("timed out enqueuing operation") {
         meaning.add(Fact::WriteTimedOut, None)
+    } else if has("No cluster leader") || has("active cluster node not found") {
+        meaning.add(Fact::Leaderless, None)
     } else if STOPS.iter().any(|words| begins(text, words)) {
         meaning.add(Fact::Stopping, None)
-    } else if begins(text, "adding LAN server") || begins(text, "adding server") {
-        let [name, address] = scan(entry.field("server").unwrap_or(text), "* (Addr: *)")?;
-        meaning.alias(address.trim_start_matches("tcp/"), name.rsplit(' ').next()?)
+    } else if begins(text, "proxy environment") {
+        // This is the first line of Vault, which starts sealed.
+        meaning.add(Fact::Started, None);
+        meaning.add(Fact::Sealed, None)
+    } else if begins(text, "marked as sealed") {
+        meaning.add(Fact::Sealed, None);
+        meaning.add(Fact::Stopping, None)
+    } else if begins(text, "vault is unsealed") {
+        meaning.add(Fact::Unsealed, None)
+    } else if begins(text, "security barrier initialized") {
+        meaning.add(Fact::Initialised, None)
     } else {
+        None
+    }
+}
+
+/// What the servers of Consul and Nomad learn of each other by gossip.
+fn gossip<'a>(entry: &'a Entry<'_>, meaning: &mut Meaning<'a>) -> Option<()> {
+    let text = &*entry.message;
+    if entry.module.starts_with("agent.client") {
+        None
+    } else if begins(text, "new leader elected") {
+        meaning.announced = entry.field("payload").or(scan(text, "New leader elected: *").map(|[name]| name));
+        meaning.add(Fact::Announced, Some(meaning.announced?))
+    } else if begins(text, "adding LAN server") || begins(text, "adding server") {
+        let described = scan(entry.field("server").unwrap_or(text), "* (Addr: *)");
+        let [name, address] = described.or_else(|| Some([entry.field("name")?, entry.field("addr")?]))?;
+        meaning.link(name.rsplit(' ').next()?, address.trim_start_matches("tcp/"))
+    } else if begins(text, "found expected number of peers") {
+        let addresses = entry.field("peers")?.split(',');
+        meaning.configure(addresses.map(|address| (Fact::Voter, address.into())).collect())
+    } else {
+        if entry.level > Level::Info {
+            meaning.peer = entry.field("server");
+        }
         let [name] = scan(text, "serf: EventMemberJoin: *")?;
         meaning.joined = Some(name).filter(|_| !entry.module.ends_with("wan"));
         None

@@ -1,22 +1,52 @@
 //! What one entry says.
 
-use crate::diagnosis::System;
+use super::entry::Entry;
+use super::programs::Program;
+use crate::diagnosis::{Level, System};
 use crate::event::Fact;
+use crate::text::dialled;
 use crate::time::Span;
+use std::borrow::Cow;
 
 /// The facts of an entry, and what it tells about names and settings.
 #[derive(Debug)]
 pub(super) struct Meaning<'a> {
-    pub(super) system: System,
+    /// `None` if the entry could be of any program.
+    pub(super) system: Option<System>,
+    /// The name of the program, if it is not the system's own.
+    pub(super) program: Option<&'static str>,
+    /// A program that the entry mentions.
+    pub(super) hint: Option<Program>,
+    /// The source that the entry is about, if that is not the one that wrote it.
+    pub(super) source: Option<String>,
+    /// Whether a supervisor or the kernel wrote it about the member.
+    pub(super) is_reported: bool,
+    pub(super) level: Level,
+    pub(super) is_complaint: bool,
     /// The id or address of the member that wrote it.
     pub(super) own: Option<&'a str>,
+    /// The peer that a field of it names. That alone makes no member, since strangers knock too.
+    pub(super) peer: Option<&'a str>,
     /// Facts, each with its peer.
-    pub(super) facts: Vec<(Fact, Option<&'a str>)>,
-    /// Pairs of words for one member; the second is better to read.
-    pub(super) aliases: Vec<(&'a str, &'a str)>,
-    /// A member that joined the gossip. A server that starts sees itself join first.
+    pub(super) facts: Vec<(Fact, Option<Cow<'a, str>>)>,
+    /// Pairs of words for one member.
+    pub(super) links: Vec<[&'a str; 2]>,
+    /// A member that joined the gossip, and one that gossip names as the new leader.
     pub(super) joined: Option<&'a str>,
+    pub(super) announced: Option<&'a str>,
+    pub(super) banner: Option<Banner>,
+    /// The member's name or address, as the program prints it above its log.
+    pub(super) banner_name: Option<&'a str>,
     pub(super) settings: Settings,
+}
+
+/// What HashiCorp's programs print beside their log.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Banner {
+    Start,
+    /// The start has failed.
+    Failure,
+    Shutdown,
 }
 
 /// What a member logs about its settings, mostly when it starts.
@@ -40,24 +70,60 @@ impl Settings {
 
 /// The methods that add something return `Some`, so that a rule can end with them.
 impl<'a> Meaning<'a> {
-    pub(super) fn new(system: System) -> Self {
-        let (facts, aliases) = (Vec::new(), Vec::new());
-        Self { system, own: None, facts, aliases, joined: None, settings: Settings::default() }
+    pub(super) fn new(system: Option<System>) -> Self {
+        Self {
+            system,
+            program: None,
+            hint: None,
+            source: None,
+            is_reported: false,
+            level: Level::Info,
+            is_complaint: false,
+            own: None,
+            peer: None,
+            facts: Vec::new(),
+            links: Vec::new(),
+            joined: None,
+            announced: None,
+            banner: None,
+            banner_name: None,
+            settings: Settings::default(),
+        }
     }
 
     pub(super) fn add(&mut self, fact: Fact, peer: Option<&'a str>) -> Option<()> {
-        self.facts.push((fact, peer));
+        self.peer = self.peer.or(peer);
+        self.facts.push((fact, peer.map(Cow::Borrowed)));
         Some(())
     }
 
-    pub(super) fn alias(&mut self, word: &'a str, better: &'a str) -> Option<()> {
-        (word != better && !word.is_empty() && !better.is_empty()).then(|| self.aliases.push((word, better)))
+    /// Adds a configuration, which lists each member as a voter or not.
+    pub(super) fn configure(&mut self, members: Vec<(Fact, Cow<'a, str>)>) -> Option<()> {
+        let voters = members.iter().filter(|(fact, _)| *fact == Fact::Voter).count();
+        self.add(Fact::Configured(voters), None);
+        self.facts.extend(members.into_iter().map(|(fact, member)| (fact, Some(member))));
+        Some(())
+    }
+
+    pub(super) fn link(&mut self, one: &'a str, other: &'a str) -> Option<()> {
+        (one != other && !one.is_empty() && !other.is_empty()).then(|| self.links.push([one, other]))
+    }
+
+    pub(super) fn has(&self, sought: Fact) -> bool {
+        self.facts.iter().any(|(fact, _)| *fact == sought)
+    }
+
+    /// Whom a complaint is about: the peer that it names, or else the address that it could not reach.
+    pub(super) fn about<'b>(&'b self, entry: &'b Entry<'_>) -> Option<&'b str> {
+        self.peer.or_else(|| dialled(entry.error().unwrap_or(&entry.message)))
     }
 
     pub(super) fn is_empty(&self) -> bool {
         self.own.is_none()
             && self.facts.is_empty()
-            && self.aliases.is_empty()
+            && self.links.is_empty()
+            && self.banner.is_none()
+            && self.banner_name.is_none()
             && self.settings == Settings::default()
     }
 }

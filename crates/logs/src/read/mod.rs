@@ -1,4 +1,7 @@
-//! From bytes to events.
+//! From bytes to events and runs of complaints.
+//!
+//! A line passes through `entry`, which takes it apart, and through `etcd`, `hashicorp` or `plain`, which say
+//! what it means. Its facts go to `events`. If it is a complaint, known or not, it also counts in `runs`.
 
 mod entry;
 mod etcd;
@@ -6,34 +9,43 @@ mod events;
 mod hashicorp;
 mod input;
 mod json;
+mod loggers;
 mod meaning;
 mod metrics;
+mod names;
+mod plain;
+mod programs;
 mod query;
+mod quote;
+mod runs;
 mod scrape;
+mod stream;
 
-use crate::diagnosis::{Diagnosis, File, System};
+use crate::diagnosis::{Diagnosis, File, Level, System};
 use crate::event::{Event, Fact, Id};
-use crate::text::{printable, start};
-use crate::time::{DAY, MILLISECOND, SECOND, Span, Time};
+use crate::text::printable;
 use entry::{Entry, Envelope, Style};
 use events::Events;
 use meaning::Meaning;
 pub(crate) use meaning::Settings;
 use metrics::Scrapes;
+pub(crate) use names::Names;
+pub(crate) use programs::Program;
+pub(crate) use runs::Run;
+use runs::Runs;
 use std::collections::BTreeMap;
 use std::{fmt, io};
+use stream::Moment;
+pub(crate) use stream::Stream;
 
-/// Maximum number of ids, addresses and names of members; and of sources in one file.
-const NAMES: usize = 4_096;
+/// Maximum number of sources in one file. The lines of further ones count as lines without a prefix.
+const MOST_SOURCES: usize = 4_096;
+
 /// Shorter lines hold no entry.
-const SHORTEST: usize = 20;
-/// Maximum length of a quoted line, in bytes.
-const QUOTE: usize = 220;
-/// Of background that repeats, one line in this time is kept.
-const THINNING: Span = Span(200 * MILLISECOND.0);
-/// Fields that are quoted with the message.
-const QUOTED: [&str; 9] =
-    ["took", "exceeded-duration", "clock-drift", "signal", "term", "time", "from", "remote-peer-id", "error"];
+const SHORTEST: usize = 12;
+
+/// So many skipped lines of a file are searched for the signs of a program that can't be read.
+const SEARCHED_FOR_SIGNS: u64 = 200;
 
 /// Logs that have been read.
 #[derive(Debug, Default)]
@@ -41,38 +53,14 @@ pub struct Logs {
     pub(crate) files: Vec<File>,
     pub(crate) streams: Vec<Stream>,
     pub(crate) events: Events,
+    pub(crate) runs: Runs,
     pub(crate) scrapes: Scrapes,
-    /// Ids, addresses and names, by their number.
-    pub(crate) names: Vec<String>,
-    numbers: BTreeMap<String, Id>,
-    /// For an id or address, another word for the same member that is better to read.
-    pub(crate) aliases: BTreeMap<Id, Id>,
+    pub(crate) names: Names,
     /// The streams of the file that is being read, by their source.
     sources: BTreeMap<String, Vec<usize>>,
+    /// Number of lines so far that had to do without any time.
+    untimed_lines: u64,
 }
-
-/// The lines of one file that have the same prefix and are of the same system. Usually they are one member's.
-#[derive(Debug)]
-pub(crate) struct Stream {
-    pub(crate) file: usize,
-    pub(crate) source: String,
-    pub(crate) system: System,
-    pub(crate) settings: Settings,
-    /// Its earliest and latest time.
-    pub(crate) period: (Time, Time),
-    /// What to add to a time of syslog, which has neither year nor zone, going by lines that have two times.
-    pub(crate) syslog_shift: Option<Span>,
-    pub(crate) lacks_zone: bool,
-    previous: Option<Time>,
-    highest_term: u64,
-    /// The last line that tells whose name may follow, with its time.
-    cue: Option<(Fact, Time)>,
-    /// The background of the current interval of thinning.
-    background: (i64, Vec<Kind>),
-}
-
-/// A fact with its member and peer.
-type Kind = (Fact, Option<Id>, Option<Id>);
 
 /// Why a file can't be read as a log.
 #[derive(Debug)]
@@ -107,6 +95,15 @@ impl fmt::Display for Unreadable {
 
 impl std::error::Error for Unreadable {}
 
+/// An entry with its place and time.
+struct Line<'a> {
+    entry: &'a Entry<'a>,
+    stream: usize,
+    number: u64,
+    moment: Moment,
+    own: Option<Id>,
+}
+
 impl Logs {
     /// Reads one log or scrapes of metrics, plain or packed with gzip. Evidence is cited by `name`.
     ///
@@ -116,38 +113,51 @@ impl Logs {
         self.read_lines(name, &mut input)
     }
 
-    /// Not generic, so that it is compiled with this crate's optimisation and not with the caller's.
-    fn read_lines(&mut self, name: &str, input: &mut dyn io::Read) -> Result<(), Unreadable> {
-        self.sources.clear();
-        let mut file = File { name: printable(name), ..File::default() };
-        let result = input::lines(input, |line, ended| {
-            file.lines += 1;
-            if self.scrapes.take(line, &mut file) {
-                return Ok(());
-            }
-            let mut is_known = line.trim_start().is_empty();
-            for part in entry::parts(line).filter(|part| part.len() >= SHORTEST) {
-                let added = entry::parse(part, |envelope, entry| self.add(envelope, entry, &mut file, ended));
-                is_known |= added.unwrap_or(Ok(false))?;
-            }
-            file.skipped += u64::from(!is_known);
-            Ok(())
-        });
-        self.scrapes.end_file(&mut file);
-        file.problem = match &result {
-            Ok(error) => error.as_ref().map(|error| format!("it ends early: {error}")).or(file.problem),
-            Err(error) => Some(error.problem.clone()),
-        };
-        self.files.push(file);
-        result.map(drop)
-    }
-
     /// Judges all that has been read.
     pub fn diagnose(self) -> Diagnosis {
         crate::judge::diagnose(self)
     }
 
-    /// Adds the events of an entry. Returns whether it is of a known system.
+    /// Not generic, so that it is compiled with this crate's optimisation and not with the caller's.
+    fn read_lines(&mut self, name: &str, input: &mut dyn io::Read) -> Result<(), Unreadable> {
+        self.sources.clear();
+        let mut file = File { name: printable(name), ..File::default() };
+        let result = input::lines(input, |line, ended| self.read_line(line, ended, &mut file));
+
+        self.scrapes.end_file(&mut file);
+        file.problem = match &result {
+            Ok(error) => error.as_ref().map(|error| format!("it ends early: {error}")).or(file.problem),
+            Err(error) => Some(error.problem.clone()),
+        };
+        if file.raft > 0 {
+            file.unread_program = None;
+        }
+        self.files.push(file);
+        result.map(drop)
+    }
+
+    fn read_line(&mut self, line: &str, ended: bool, file: &mut File) -> Result<(), Unreadable> {
+        file.lines += 1;
+        if self.scrapes.take(line, file) {
+            return Ok(());
+        }
+
+        let mut is_known = line.trim_start().is_empty();
+        for part in entry::parts(line).filter(|part| part.len() >= SHORTEST) {
+            let added = entry::parse(part, |envelope, entry| self.add(envelope, entry, file, ended));
+            is_known |= added.unwrap_or(Ok(false))?;
+        }
+
+        if !is_known {
+            file.skipped += 1;
+            if file.skipped <= SEARCHED_FOR_SIGNS && file.unread_program.is_none() {
+                file.unread_program = programs::unread(line).map(str::to_owned);
+            }
+        }
+        Ok(())
+    }
+
+    /// Adds what an entry says. Returns whether it is of a program that is read.
     fn add(
         &mut self,
         envelope: &Envelope,
@@ -155,169 +165,155 @@ impl Logs {
         file: &mut File,
         ended: bool,
     ) -> Result<bool, Unreadable> {
-        let meaning = match entry.style {
-            Style::HashiCorp => hashicorp::meaning(entry),
-            Style::Bare if envelope.source.ends_with(" etcd") => {
-                etcd::meaning(entry).or(Some(Meaning::new(System::Etcd)))
-            }
-            Style::Etcd | Style::Bare => etcd::meaning(entry),
-        };
-        let Some(mut meaning) = meaning else { return Ok(false) };
-        let number = self.stream(&envelope.source, meaning.system);
+        let Some(mut meaning) = self.interpret(envelope, entry) else { return Ok(false) };
+        let source = meaning.source.take();
+        let number = self.stream(source.as_deref().unwrap_or(&envelope.source), meaning.system);
         let stream = &mut self.streams[number];
-        let Some((time, coarse)) = stream.time(envelope) else {
-            file.untimed += u64::from(!meaning.facts.is_empty());
-            return Ok(false);
-        };
+
         // A last line that is torn within its term would name a lower one.
         let term = meaning.facts.iter().find_map(|(fact, _)| fact.term());
         if !ended && entry.fields.is_empty() && term.is_some_and(|term| term < stream.highest_term) {
             return Ok(false);
         }
         stream.highest_term = stream.highest_term.max(term.unwrap_or(0));
-        stream.settings.update(std::mem::take(&mut meaning.settings));
-        if !entry.fields.is_empty() {
-            meaning.own = meaning.own.or(stream.own_name(&meaning, time));
+
+        let moment = stream.moment(envelope, &mut self.untimed_lines);
+        stream.take_in(&mut meaning, moment, entry);
+        let is_recognised = stream.system.is_some();
+
+        // Among lines with times, an election without one can't be placed.
+        if moment.is_borrowed {
+            let all = meaning.facts.len();
+            meaning.facts.retain(|(fact, _)| matches!(fact, Fact::Panicked | Fact::StartFailed));
+            file.untimed += u64::from(meaning.facts.len() < all);
         }
-        for (word, better) in meaning.aliases {
-            let (word, better) = (self.number(word)?, self.number(better)?);
-            self.aliases.insert(word, better);
-        }
-        let own = meaning.own.map(|own| self.number(own)).transpose()?;
         file.raft += u64::from(!meaning.facts.is_empty());
-        let alive = meaning.facts.is_empty().then_some((Fact::Alive, None));
-        for (fact, peer) in meaning.facts.into_iter().chain(alive) {
-            let peer = peer.map(|peer| self.number(peer)).transpose()?;
-            let may_flood = fact.is_background() || fact == Fact::WriteTimedOut;
-            if !may_flood || self.streams[number].is_new(time, (fact, own, peer)) {
-                let (line, text) = (file.lines, quote(entry, fact));
-                self.events.push(Event {
-                    time,
-                    coarse,
-                    fact,
-                    own,
-                    peer,
-                    stream: number,
-                    line,
-                    position: line,
-                    text,
-                });
-            }
+
+        self.add_names(&meaning, number, moment)?;
+        let own = meaning.own.map(|own| self.names.number(own)).transpose()?;
+        let line = Line { entry, stream: number, number: file.lines, moment, own };
+        self.add_events(&line, &meaning)?;
+        if meaning.is_complaint {
+            let about = meaning.about(entry).and_then(|word| self.names.number_if_room(word));
+            let row = self.runs.count(&line, meaning.level, about);
+            self.streams[number].take_hint(row);
         }
-        Ok(true)
+        Ok(is_recognised)
     }
 
-    /// The number of the stream for a line of the current file.
-    fn stream(&mut self, source: &str, system: System) -> usize {
-        let source =
-            if self.sources.len() < NAMES || self.sources.contains_key(source) { source } else { "" };
+    /// What an entry says; `None` if it has nothing to do with a Raft.
+    fn interpret<'a>(&self, envelope: &Envelope, entry: &'a Entry<'_>) -> Option<Meaning<'a>> {
+        let is_plain = matches!(entry.style, Style::Bare | Style::Other);
+        let program = if is_plain { envelope.source.rsplit(' ').next().unwrap_or_default() } else { "" };
+        if is_plain && plain::is_supervisor(program) {
+            let reported = plain::reported(&envelope.source, entry);
+            if reported.is_some() || entry.style == Style::Bare {
+                return reported;
+            }
+        }
+
+        let stated = match entry.style {
+            Style::HashiCorp => hashicorp::meaning(entry),
+            _ => etcd::meaning(entry).or_else(|| hashicorp::meaning(entry)),
+        };
+        let mut meaning = stated.unwrap_or_else(|| Meaning::new(None));
+        meaning.level = entry.level;
+        meaning.is_complaint = entry.level == Level::Info && plain::tells_of_trouble(entry);
+        if entry.style == Style::Bare {
+            plain::add_to(&mut meaning, entry, program, envelope.inner.is_some());
+        }
+        meaning.is_complaint |= meaning.level > Level::Info;
+
+        // A program that embeds a Raft, as k3s does, has much else to complain of.
+        if entry.style == Style::Other && meaning.system.is_none() {
+            meaning.hint = Program::named_in(&entry.message);
+            meaning.is_complaint &= meaning.level == Level::Fatal || programs::mentions_raft(entry);
+        }
+        (meaning.system.is_some() || self.may_matter(&envelope.source, entry, &meaning)).then_some(meaning)
+    }
+
+    /// Whether a line that could be of any program may be of a member.
+    fn may_matter(&self, source: &str, entry: &Entry<'_>, meaning: &Meaning<'_>) -> bool {
+        // An unknown line still shows that the process of its stream ran, if it is in that program's style.
+        let is_in_style = matches!(entry.style, Style::Etcd | Style::HashiCorp);
+        if !meaning.is_empty() || (is_in_style && self.has_stream(source, entry.style)) {
+            return true;
+        }
+
+        // A system's log has many other programs, each under a prefix of its own.
+        let is_foreign = !source.is_empty() && !self.sources.contains_key(source);
+        let is_remark =
+            meaning.level == Level::Info && entry.style == Style::Bare && !self.has_system(source);
+        let is_telling = !is_foreign || is_in_style || meaning.level == Level::Fatal;
+        (meaning.is_complaint && !is_remark && is_telling) || (meaning.hint.is_some() && !is_foreign)
+    }
+
+    fn has_system(&self, source: &str) -> bool {
+        self.has_stream(source, Style::Etcd) || self.has_stream(source, Style::HashiCorp)
+    }
+
+    /// Whether this source has had lines of a system that logs in this style.
+    fn has_stream(&self, source: &str, style: Style) -> bool {
+        let mut streams = self.sources.get(source).into_iter().flatten();
+        let fits = |system: System| (system == System::Etcd) == (style == Style::Etcd);
+        streams.any(|number| self.streams[*number].system.is_some_and(fits))
+    }
+
+    /// The number of the stream for a line of the current file. A line of no known system continues the last.
+    fn stream(&mut self, source: &str, system: Option<System>) -> usize {
+        let has_room = self.sources.len() < MOST_SOURCES || self.sources.contains_key(source);
+        let source = if has_room { source } else { "" };
+
         for number in self.sources.get(source).into_iter().flatten().rev() {
-            let stream = &mut self.streams[*number];
-            if let Some(both) = stream.system.together(system) {
-                stream.system = both;
+            if self.streams[*number].accepts(system) {
                 return *number;
             }
         }
+
         self.sources.entry(source.to_owned()).or_default().push(self.streams.len());
         self.streams.push(Stream::new(self.files.len(), source, system));
         self.streams.len() - 1
     }
 
-    fn number(&mut self, name: &str) -> Result<Id, Unreadable> {
-        let name = start(name, 100);
-        if let Some(number) = self.numbers.get(name) {
-            return Ok(*number);
-        } else if self.names.len() == NAMES {
-            let problem = format!("the logs have more than {NAMES} ids, addresses and names of members");
-            return Err(Unreadable::new(problem, "give the logs of one cluster at a time"));
+    /// Notes what a line says about who is who.
+    fn add_names(&mut self, meaning: &Meaning<'_>, stream: usize, moment: Moment) -> Result<(), Unreadable> {
+        for [one, other] in &meaning.links {
+            self.names.link([one, other], stream, moment.time)?;
         }
-        self.numbers.insert(name.to_owned(), self.names.len());
-        self.names.push(printable(name));
-        Ok(self.names.len() - 1)
-    }
-}
-
-impl Stream {
-    fn new(file: usize, source: &str, system: System) -> Self {
-        Self {
-            file,
-            source: printable(source),
-            system,
-            settings: Settings::default(),
-            period: (Time::LAST, Time::FIRST),
-            syslog_shift: None,
-            lacks_zone: false,
-            previous: None,
-            highest_term: 0,
-            cue: None,
-            background: (0, Vec::new()),
+        if let Some(word) = meaning.banner_name {
+            self.streams[stream].banner_name = Some(self.names.number(word)?);
         }
+        Ok(())
     }
 
-    /// The time of the next line, and whether it has only whole seconds.
-    fn time(&mut self, envelope: &Envelope) -> Option<(Time, bool)> {
-        let stamp = envelope.stamp()?;
-        let mut time = stamp.time;
-        if !time.has_year() {
-            let is_new_year = self.previous.is_some_and(|it| !it.has_year() && it - time > DAY * 300);
-            time = time + self.syslog_shift.unwrap_or(DAY * (366 * i64::from(is_new_year)));
-        } else if let Some(outer) = envelope.outer.filter(|outer| !outer.time.has_year()) {
-            self.syslog_shift = Some((time - outer.time).nearest_zone());
-        }
-        // etcd 3.4 gives whole seconds for Raft, between lines that have fractions.
-        if let Some(previous) = self.previous.filter(|it| stamp.coarse && (time..time + SECOND).contains(it))
-        {
-            time = previous;
-        }
-        self.cue = self.cue.filter(|_| self.previous <= Some(time));
-        self.lacks_zone |= !stamp.has_zone;
-        self.previous = Some(time);
-        self.period = (self.period.0.min(time), self.period.1.max(time));
-        Some((time, stamp.coarse))
-    }
+    fn add_events(&mut self, line: &Line<'_>, meaning: &Meaning<'_>) -> Result<(), Unreadable> {
+        // Every line of the program itself shows that it ran then.
+        let is_sign_of_life = meaning.facts.is_empty() && !meaning.is_reported && line.moment.is_own();
+        let is_recognised = self.streams[line.stream].system.is_some();
+        let alive = (is_sign_of_life && is_recognised).then_some((Fact::Alive, None));
 
-    /// The member's own name, if this line gives it away: a server sees itself join when it starts, and
-    /// announces itself when it has won.
-    fn own_name<'a>(&mut self, meaning: &Meaning<'a>, time: Time) -> Option<&'a str> {
-        let cue = self.cue.filter(|(_, at)| (*at..*at + SECOND).contains(&time)).map(|(fact, _)| fact);
-        let name = match (meaning.facts.first(), cue) {
-            (Some((fact @ (Fact::Started | Fact::Won(_)), _)), _) => {
-                self.cue = Some((*fact, time));
-                None
+        for (fact, peer) in meaning.facts.iter().chain(&alive) {
+            let peer = peer.as_deref().map(|peer| self.names.number(peer)).transpose()?;
+            if self.streams[line.stream].is_worth_keeping(line, *fact, peer) {
+                self.events.push(Event { peer, ..line.event(*fact, quote::of_fact(line.entry, *fact)) });
             }
-            (Some((Fact::Announced, leader)), Some(Fact::Won(_))) => *leader,
-            (None, Some(Fact::Started)) => meaning.joined,
-            _ => None,
-        };
-        name.inspect(|_| self.cue = None)
-    }
-
-    /// Whether this background is the first of its kind in its interval.
-    fn is_new(&mut self, time: Time, kind: Kind) -> bool {
-        let (interval, seen) = &mut self.background;
-        if *interval != time.0 / THINNING.0 {
-            *interval = time.0 / THINNING.0;
-            seen.clear();
         }
-        let is_new = seen.len() < 32 && !seen.contains(&kind);
-        seen.extend(is_new.then_some(kind));
-        is_new
+        Ok(())
     }
 }
 
-/// The part of an entry that a report may quote.
-fn quote(entry: &Entry<'_>, fact: Fact) -> Box<str> {
-    let message = start(&entry.message, QUOTE);
-    // Lines that are not about Raft may hold keys and values, which come after these marks.
-    let head = || message.split(['"', ':', '=', '{', '/']).next().unwrap_or_default().trim_end();
-    match fact {
-        Fact::Alive => return head().into(),
-        Fact::WriteTimedOut => return format!("{}: {}", head(), hashicorp::QUEUE_TIMEOUT).into(),
-        _ => {}
+impl Line<'_> {
+    const fn event(&self, fact: Fact, text: Box<str>) -> Event {
+        Event {
+            time: self.moment.time,
+            coarse: self.moment.coarse,
+            fact,
+            own: self.own,
+            peer: None,
+            stream: self.stream,
+            line: self.number,
+            position: self.number,
+            text,
+        }
     }
-    let mut text = message.to_owned();
-    for (key, value) in QUOTED.iter().filter_map(|key| Some((key, entry.fields.get(key)?))) {
-        text.extend([" ", key, "=", start(value, QUOTE)]);
-    }
-    start(&text, QUOTE).into()
 }

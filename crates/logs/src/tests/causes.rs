@@ -54,7 +54,6 @@ fn writes_that_time_out_under_consuls_leader_point_to_its_disk() {
     assert_eq!((cluster.findings[0].example.cause, writes.why.certainty), (Disk, Likely));
     assert!(!format!("{cluster:?}").contains("secret"));
     assert!(consul(&[CONSUL_ELECTS_B, &fails(50)].concat(), "ABC").failed_writes.is_empty());
-    assert!(consul("", "ABC").notes.iter().any(|note| note.contains("disk hangs")));
 }
 
 #[test]
@@ -261,8 +260,7 @@ fn a_leader_that_a_candidate_names_when_it_gives_up_was_not_lost() {
         2026/01/05 10:00:03 [INFO] raft: Node at n:1 [Candidate] entering Candidate state in term 8
         2026/01/05 10:00:03 [INFO] raft: Node at n:1 [Follower] entering Follower state (Leader: \"m:1\")\n";
     let cluster = only(&[("log".into(), log)]);
-    let ends: Vec<_> = cluster.outages.iter().map(|outage| outage.new_leader.as_deref()).collect();
-    assert_eq!(ends, [Some("m:1")]);
+    assert_eq!((cluster.leaders[0].leader.as_str(), cluster.outages.len()), ("m:1", 0));
 }
 
 #[test]
@@ -337,12 +335,7 @@ fn warnings_alone_are_no_sign_of_calm() {
     let warnings = "
         10 A slow fdatasync | took=1.5s
         11 B lost TCP streaming connection with remote peer | local-member-id=$B,remote-peer-id=$A";
-    let is_warned = |story: &str| {
-        only(&files(&lines(story, id), "AB", Line::zap))
-            .notes
-            .iter()
-            .any(|note| note.contains("warnings alone"))
-    };
-    assert!(is_warned(warnings));
-    assert!(!is_warned(&[ETCD_BEGINS, warnings].concat()));
+    let can_write = |story: &str| only(&files(&lines(story, id), "ABC", Line::zap)).standing.can_write;
+    assert_eq!(can_write(warnings), None);
+    assert_eq!(can_write(&[ETCD_BEGINS, warnings].concat()), Some(true));
 }

@@ -48,6 +48,29 @@ fn an_incident_survives_a_flood_of_other_lines() {
 }
 
 #[test]
+#[ignore = "slow"]
+fn last_words_survive_a_flood_of_different_complaints() {
+    let word = |number: u32| {
+        number.to_string().bytes().map(|digit| char::from(digit - b'0' + b'a')).collect::<String>()
+    };
+    let line = |text: String| format!("2026-01-05 10:00:00.000000 {text}\n");
+    let flood = |numbers: std::ops::Range<u32>| {
+        numbers.map(|number| line(format!("W | etcdserver: odd {}", word(number))))
+    };
+    let log: String = flood(0..10_000)
+        .chain([line("C | etcdmain: the last words".into())])
+        .chain(flood(10_000..20_000))
+        .collect();
+
+    let mut logs = Logs::default();
+    logs.read("log", log.as_bytes()).unwrap();
+    assert!(logs.runs.list.len() <= 2_000);
+    let cluster = logs.diagnose().clusters.remove(0);
+    assert_eq!(cluster.findings[0].example.evidence[0].text, "the last words");
+    assert!(cluster.notes[0].contains("too many different complaints"));
+}
+
+#[test]
 fn a_talkative_log_loses_no_election() {
     let line = |second: u32| match second % 100 {
         0 => format!("\n{second} A $A became leader at term {}", second / 100 + 2),
@@ -79,12 +102,18 @@ pub(super) fn seeded() -> ProptestConfig {
 }
 
 /// Judges anything, and holds the result to what is always true.
-fn assert_sound(files: &[(String, impl AsRef<[u8]>)]) {
+pub(super) fn assert_sound(files: &[(String, impl AsRef<[u8]>)]) {
     for cluster in clusters(files) {
         assert!(cluster.from <= cluster.until);
         assert!(cluster.leaders.is_sorted_by_key(|reign| reign.from), "{cluster:#?}");
         assert!(cluster.leaders.iter().all(|reign| reign.from <= reign.until));
         assert!(cluster.outages.iter().all(|outage| outage.length >= Span(0)));
+        assert!(cluster.members.iter().all(|member| member.states.is_sorted_by_key(|period| period.from)));
+
+        // Health needs a leader, and leaves no room for a finding.
+        let standing = &cluster.standing;
+        assert!(standing.can_write != Some(true) || standing.leader.is_some(), "{cluster:#?}");
+        assert!(!standing.is_healthy || (standing.can_write == Some(true) && cluster.findings.is_empty()));
         assert!(!serde_json::to_string(&cluster).unwrap().contains("\\u00"));
     }
 }

@@ -1,8 +1,10 @@
 //! Stories of clusters, written as the systems log them.
 
 mod causes;
+mod complaints;
 mod forms;
 mod limits;
+mod members;
 mod metrics;
 
 use crate::time::{SECOND, Stamp};

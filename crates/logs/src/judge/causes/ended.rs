@@ -4,6 +4,7 @@ use super::{Answer, Case, Verdict};
 use crate::cause::Cause;
 use crate::diagnosis::System;
 use crate::event::{Event, Fact, Id};
+use crate::judge::advice;
 use crate::time::{MINUTE, SECOND, Span, Time};
 
 /// A server that has begun to shut down may go on leading for up to this long.
@@ -61,6 +62,7 @@ pub(super) fn shut_down(case: &Case<'_>) -> Option<Answer> {
         Fact::Stopping => {
             Verdict::shown(Cause::Shutdown, format!("{name} was shut down without handing over"))
         }
+        Fact::Sealed => Verdict::shown(Cause::Sealed, format!("{name} was sealed")),
         Fact::Removed => Verdict::shown(Cause::Shutdown, format!("{name} was removed from the cluster")),
         _ => Verdict::shown(Cause::Crash, format!("{name} ended with a fatal error")),
     };
@@ -94,7 +96,7 @@ pub(super) fn crashed(case: &Case<'_>) -> Option<Answer> {
 
     // Whatever the verdict, the evidence that would settle it is that of a crash.
     let mut why = case.explain(crash_verdict(case, gone), &[closed, restart]);
-    why.to_decide = why.to_decide.and(Cause::Crash.to_decide(history.system, name));
+    why.to_decide = why.to_decide.and(advice::to_decide(history, Cause::Crash, Some(name)));
 
     // Closed connections mark the start if they came clearly before the first campaign. If nobody campaigned
     // before the leader was back, the others were down too, and its last line marks the start.
@@ -162,14 +164,19 @@ impl<'a> Case<'a> {
     /// The line in which the leader said that it ends.
     fn last_words(&self) -> Option<&'a Event> {
         let Self { gap, history, leader, .. } = *self;
-        let is_end = |fact| matches!(fact, Fact::Stopping | Fact::Removed | Fact::Fatal);
-        if let Some(line) = self.said(self.earliest().min(gap.noticed - LONGEST_SHUTDOWN), is_end) {
+        let is_end = |fact| matches!(fact, Fact::Stopping | Fact::Sealed | Fact::Removed | Fact::Fatal);
+
+        // What follows a restart is said by another process, such as one that fails to start.
+        let restart = self.restart().map(|restart| restart.time);
+        let is_of_leader = |line: &&Event| restart.is_none_or(|restart| line.time < restart);
+        let recent = self.said(self.earliest().min(gap.noticed - LONGEST_SHUTDOWN), is_end);
+        if let Some(line) = recent.filter(is_of_leader) {
             return Some(line);
         }
 
         // If the whole cluster was down, the outage is noticed only at the restart, however late that is.
-        let until = self.restart()?.time.min(gap.noticed);
-        history.by(leader, gap.floor, until).find(|event| is_end(event.fact))
+        let until = restart?.min(gap.noticed);
+        history.by(leader, gap.floor, until).filter(is_of_leader).find(|event| is_end(event.fact))
     }
 
     /// The leader's next start, if it did not step down before that.
@@ -185,6 +192,15 @@ impl<'a> Case<'a> {
 
     /// The first line in a period in which the leader's machine closed or refused a connection.
     fn closed_between(&self, from: Time, until: Time) -> Option<&'a Event> {
-        self.history.near(from, until).find(|event| event.fact == Fact::Closed && event.is_about(self.leader))
+        let history = self.history;
+        let in_raft =
+            history.near(from, until).find(|event| event.fact == Fact::Closed && event.is_about(self.leader));
+
+        // HashiCorp's followers don't call their leader in Raft, but they forward the requests of clients to it.
+        let later = &history.runs[history.runs.partition_point(|run| run.quote.time < from)..];
+        let mut complaints = later.iter().map(|run| &run.quote).take_while(|line| line.time <= until);
+        let forwarded =
+            complaints.find(|line| line.is_about(self.leader) && line.text.contains("connection refused"));
+        [in_raft, forwarded].into_iter().flatten().min_by_key(|line| line.time)
     }
 }

@@ -7,6 +7,7 @@ mod ended;
 mod quorum;
 mod stalled;
 
+use super::advice;
 use super::history::{History, NEAR};
 use super::outages::{Gap, TIMEOUTS_TO_CAMPAIGN};
 use crate::cause::Cause;
@@ -56,6 +57,12 @@ pub(super) struct Answer {
 pub(super) fn explain(gap: &Gap<'_>) -> Answer {
     let Some(old) = gap.old else { return quorum::without_old_leader(gap) };
     let case = Case { gap, history: gap.history, leader: old.leader, name: gap.history.name(old.leader) };
+
+    // Every rule goes by the times between lines.
+    if !gap.history.has_times() {
+        let verdict = Verdict::unknown(format!("{} ceased to lead", case.name));
+        return Answer { why: case.explain(verdict, &[gap.stepped_down]), start: None };
+    }
     RULES.iter().find_map(|rule| rule(&case)).unwrap_or_else(|| went_silent(&case))
 }
 
@@ -95,14 +102,26 @@ impl Verdict {
         Self { cause: Cause::Unknown, certainty: Unknown, summary }
     }
 
-    /// The explanation that blames a member, with these lines as its evidence.
+    /// The explanation that blames a member, with these lines as its evidence, in the order of time.
     pub(super) fn blaming<'a>(
         self,
         history: &History,
         member: Option<Id>,
         lines: impl IntoIterator<Item = Option<&'a Event>>,
     ) -> Explanation {
-        history.explanation((self.cause, self.certainty), member, self.summary, lines)
+        let mut lines: Vec<&Event> = lines.into_iter().flatten().collect();
+        lines.sort_by_key(|event| (event.time, event.stream, event.position));
+        lines.dedup_by_key(|event| (event.stream, event.line));
+        self.citing(history, member, &lines)
+    }
+
+    /// The same with the lines in the order in which they are given.
+    pub(super) fn citing(self, history: &History, member: Option<Id>, lines: &[&Event]) -> Explanation {
+        let Self { cause, certainty, summary } = self;
+        let member = member.map(|member| history.name(member).to_owned());
+        let to_decide = advice::to_decide(history, cause, member.as_deref()).filter(|_| certainty != Shown);
+        let evidence = lines.iter().map(|line| history.evidence(line)).collect();
+        Explanation { cause, certainty, member, summary, lasted: None, to_decide, evidence }
     }
 }
 

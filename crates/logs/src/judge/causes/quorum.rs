@@ -1,14 +1,12 @@
-//! Why a member found no quorum: was it cut off, or were the others down?
+//! Why a member found no quorum, by its own lines. If the states of the others show that too many of them were
+//! away, `downtime` puts that in place of these answers.
 
 use super::{Answer, Case, Unheard, Verdict};
 use crate::cause::Cause;
 use crate::diagnosis::{Explanation, System};
-use crate::event::{Event, Fact, Id};
-use crate::judge::history::History;
+use crate::event::{Event, Fact};
 use crate::judge::outages::{Gap, TIMEOUTS_TO_CAMPAIGN};
-use crate::text::listed;
-use crate::time::{MILLISECOND, SECOND, Span, Time};
-use std::collections::BTreeMap;
+use crate::time::{MILLISECOND, MINUTE, SECOND, Span, Time};
 
 /// An etcd leader that runs steps down within this many timeouts of losing its quorum.
 const TIMEOUTS_TO_STEP_DOWN: i64 = 2;
@@ -28,8 +26,8 @@ const LEASE_STEP: Span = Span(500 * MILLISECOND.0);
 /// A leader that runs checks its quorum within this time of the end of its lease.
 const PUNCTUAL: Span = Span(100 * MILLISECOND.0);
 
-/// Maximum number of absent followers whose lines are cited, so that the evidence stays short.
-const MOST_CITED: usize = 4;
+/// The members of a new cluster are usually all started within this time.
+const LONGEST_ROLLOUT: Span = MINUTE;
 
 /// A member may take this long from its start until its election timer runs.
 const LONGEST_START: Span = Span(10 * SECOND.0);
@@ -64,10 +62,6 @@ fn why_lost<'a>(case: &Case<'a>, gave_up: &'a Event, unheard: Option<Unheard<'a>
         let summary = format!("{name} was cut off: it ran, but it and the others did not hear each other");
         let verdict = Verdict::shown(Cause::Isolation, summary);
         return case.explain(verdict, &[Some(gave_up), complaint, rival, apart]);
-    }
-
-    if let Some(why) = followers_down(case, gave_up) {
-        return why;
     }
 
     // HashiCorp's leader checks as soon as its lease ends. If it checked later, it was held up, but only a
@@ -138,109 +132,37 @@ fn signs_of_a_cut<'a>(case: &Case<'a>, gave_up: &Event) -> Cut<'a> {
     Cut { rival, apart: apart.filter(|campaign| is_unheard_until(campaign.time)) }
 }
 
-/// The explanation if half of the members or more were down, or waited for their disks.
-fn followers_down(case: &Case<'_>, gave_up: &Event) -> Option<Explanation> {
-    let Case { gap, history, leader, name } = *case;
-    let mut away = down(history, gap.floor, gave_up.time);
-    away.remove(&leader);
-
-    // A follower that waits for its disk answers no more than one that is down.
-    let mut has_slow_disk = false;
-    for follower in (0..history.members.len()).filter(|member| *member != leader) {
-        if let Some((sync, _)) = history.slow_sync(follower, gave_up.time) {
-            away.insert(follower, sync);
-            has_slow_disk = true;
-        }
-    }
-    if !history.is_half(away.len()) {
-        return None;
-    }
-
-    // A slow disk is blamed on the first follower whose own line shows that it was away.
-    let names = names(history, &away);
-    let lines = away.values().take(MOST_CITED).map(|event| Some(*event)).chain([Some(gave_up)]);
-    if has_slow_disk {
-        let summary = format!("{name} lost its quorum, with {names} down or waiting for a disk");
-        let blamed = away.iter().find(|(_, event)| event.fact != Fact::Closed).map(|(member, _)| *member);
-        return Some(Verdict::likely(Cause::Disk, summary).blaming(history, blamed, lines));
-    }
-
-    // A member's own log confirms that it was down, if it has a shutdown or goes on with a start.
-    let is_confirmed = away.iter().all(|(member, sign)| {
-        let next = history.of(*member, gave_up.time).find(|event| event.fact != Fact::Alive);
-        sign.fact != Fact::Closed || next.is_some_and(|next| next.fact == Fact::Started)
-    });
-    let summary = format!("{name} lost its quorum, with {names} down");
-    Some(Verdict::shown_if(is_confirmed, Cause::QuorumDown, summary).blaming(history, Some(leader), lines))
-}
-
-/// Explains campaigns before any leader is known.
+/// Explains a period without a leader before any leader is known.
 pub(super) fn without_old_leader(gap: &Gap<'_>) -> Answer {
     let history = gap.history;
-    let member = gap.timed_out.and_then(|campaign| campaign.own);
+    let member = gap.timed_out.and_then(|sign| sign.own);
     let name = member.map_or("a member", |member| history.name(member));
     let answer = |verdict: Verdict, line| Answer {
         why: verdict.blaming(history, member, [line, gap.timed_out]),
         start: None,
     };
 
-    // Members start one after another, so their being down matters only if the election takes long.
-    let is_long = gap.new.is_none() || gap.until - gap.noticed > history.timeout * FIRST_ELECTION_TIMEOUTS;
-    let down = down(history, gap.floor, gap.until + history.slack());
-    if is_long && history.is_half(down.len()) {
-        let summary = format!("{name} found no quorum, with {} down", names(history, &down));
-        return answer(Verdict::likely(Cause::QuorumDown, summary), down.values().next().copied());
-    }
-
-    // A short election right after a start is normal. A start may be logged before the member's id is known.
+    // A start may be logged before the member's id is known.
     let since = gap.noticed - history.timeout * TIMEOUTS_TO_CAMPAIGN - LONGEST_START;
-    let started = history.near(since, gap.noticed + history.slack()).find(|event| {
-        let may_be_own = event.own == member || event.own.is_none();
-        event.fact == Fact::Started && may_be_own
-    });
-    if !is_long && started.is_some() {
+    let is_start = |event: &&Event| matches!(event.fact, Fact::Started | Fact::Unsealed);
+    let mut starts = history.near(since, gap.noticed + history.slack()).filter(is_start);
+    let started = starts.find(|event| event.own == member || event.own.is_none() || member.is_none());
+
+    // Members start one after another, so the first election may have to wait for the last of them.
+    let election = history.timeout * FIRST_ELECTION_TIMEOUTS;
+    let length = gap.until - gap.noticed;
+    let follows_start = history.near(gap.until - election, gap.until).any(|event| is_start(&event));
+    let is_normal = length <= election || (length <= LONGEST_ROLLOUT && follows_start);
+    if gap.new.is_some() && is_normal && started.is_some() {
         let summary = format!("{name} had just started, and knew no leader");
         return answer(Verdict::shown(Cause::Start, summary), started);
     }
 
     // The cause stays open, and a failed connection is the only hint.
     let summary = match gap.new {
-        None => format!("{name} found no quorum: it was cut off, or the others were down"),
+        None => format!("{name} found no leader: it was cut off, or the others were down"),
         Some(_) => format!("{name} had no leader when the logs begin"),
     };
-    let failed =
-        history.near(since, gap.until).find(|event| matches!(event.fact, Fact::Unreachable | Fact::Closed));
+    let failed = history.near(since, gap.until).find(|event| event.fact.is_failed_connection());
     answer(Verdict::unknown(summary), failed)
-}
-
-/// The members that stopped or closed their connections in a period and are not back, each with that line.
-fn down(history: &History, from: Time, until: Time) -> BTreeMap<Id, &Event> {
-    let mut down = BTreeMap::new();
-    for event in history.between(from, until) {
-        match (event.fact, event.own, event.peer) {
-            (Fact::Stopping | Fact::Fatal, Some(own), _) => {
-                down.insert(own, event);
-            }
-            (Fact::Closed, _, Some(peer)) => {
-                down.entry(peer).or_insert(event);
-            }
-            // Any later line refutes a closed connection. A member that shuts down goes on logging for a
-            // while, so only a start brings it back.
-            (fact, Some(own), _) => {
-                let closed = down.get(&own).filter(|sign| sign.fact == Fact::Closed);
-                let is_refuted = closed.is_some_and(|closed| event.time > closed.time + history.slack());
-                if fact == Fact::Started || is_refuted {
-                    down.remove(&own);
-                }
-            }
-            _ => {}
-        }
-    }
-    down
-}
-
-/// The names of these members, as a list in a sentence.
-fn names(history: &History, members: &BTreeMap<Id, &Event>) -> String {
-    let names: Vec<String> = members.keys().map(|member| history.name(*member).to_owned()).collect();
-    listed(&names)
 }

@@ -72,7 +72,10 @@ fn margin_of_sync(took: Span) -> Span {
 /// The rule for a leader that logged a heartbeat late enough to cost it its office.
 pub(super) fn late_heartbeat(case: &Case<'_>) -> Option<Answer> {
     let Case { gap, history, leader, name } = *case;
-    let mut lines = history.by(leader, gap.noticed - history.timeout, gap.noticed + LONGEST_STALL);
+
+    // A follower that a stall has made campaign may depose the leader only a timeout or two later.
+    let before = if gap.deposed.is_some() { history.timeout * 2 } else { history.timeout };
+    let mut lines = history.by(leader, gap.noticed - before, gap.noticed + LONGEST_STALL);
     let (line, late) = lines.find_map(|event| Some((event, fatal_lateness(case, event)?)))?;
 
     // A line from the middle of the delay shows that the process ran.
@@ -80,6 +83,10 @@ pub(super) fn late_heartbeat(case: &Case<'_>) -> Option<Answer> {
     let ran = during.find(|event| event.latest() + MARGIN < line.time);
     let verdict = if ran.is_some() {
         Verdict::likely(Cause::Overload, format!("{name} ran, but sent a heartbeat {late} late"))
+    } else if gap.deposed.is_some_and(|deposed| line.time < deposed.time - MARGIN) {
+        let summary =
+            format!("{name} sent a heartbeat {late} late, from load or a slow disk, and was deposed");
+        Verdict::likely(Cause::Overload, summary)
     } else {
         Verdict::likely(Cause::Pause, format!("{name} stalled, and sent a heartbeat {late} late"))
     };

@@ -1,0 +1,118 @@
+//! What each member complains of, known or not, in groups of lines with the same pattern and peer.
+
+use super::history::History;
+use crate::diagnosis::{Complaint, Level};
+use crate::event::{Event, Fact, Id};
+use crate::known::{Match, Weight};
+use crate::read::Run;
+use crate::time::{SECOND, Span, Time};
+
+/// Complaints go on if the next would not be due yet: within this many of their usual pauses, or this time.
+const PAUSES: i64 = 3;
+const SHORTEST_WAIT: Span = Span(6 * SECOND.0);
+
+/// The runs of one member that have the same pattern and peer.
+pub(super) struct Group<'a> {
+    /// In order.
+    pub(super) runs: Vec<&'a Run>,
+    pub(super) own: Option<Id>,
+    pub(super) peer: Option<Id>,
+    pub(super) level: Level,
+    pub(super) known: Option<Match>,
+    pub(super) quote: &'a Event,
+    pub(super) count: u64,
+    pub(super) first: Time,
+    pub(super) last: Time,
+    /// The longest time that a complaint of slowness names.
+    pub(super) slowest: Span,
+    /// Whether they go on until the logs end.
+    pub(super) goes_on: bool,
+}
+
+pub(super) fn groups(history: &History) -> Vec<Group<'_>> {
+    let key = |run: &Run| (run.quote.own, run.pattern, run.level, run.quote.peer.ok_or(run.about));
+    let mut runs: Vec<&Run> = history.runs.iter().collect();
+    runs.sort_by_key(|run| (key(run), run.first));
+
+    // Files that overlap have the same runs twice.
+    runs.dedup_by(|one, other| {
+        key(one) == key(other) && one.is_timed && (one.first, one.last) == (other.first, other.last)
+    });
+    runs.chunk_by(|one, next| key(one) == key(next)).map(|runs| Group::new(history, runs)).collect()
+}
+
+impl<'a> Group<'a> {
+    fn new(history: &History, runs: &[&'a Run]) -> Self {
+        let slowest = runs.iter().rev().max_by_key(|run| run.slowest).unwrap_or(&runs[0]);
+        let mut group = Self {
+            runs: runs.to_vec(),
+            own: slowest.quote.own,
+            peer: slowest.quote.peer.filter(|peer| Some(*peer) != slowest.quote.own),
+            level: slowest.level,
+            known: slowest.known,
+            quote: &slowest.quote,
+            count: runs.iter().map(|run| run.count).sum(),
+            first: runs[0].first,
+            last: runs.iter().map(|run| run.last).max().unwrap_or(runs[0].last),
+            slowest: slowest.slowest,
+            goes_on: false,
+        };
+        group.goes_on = group.lasts_to_the_end(history);
+        group
+    }
+
+    /// The weight of its row, if it has one.
+    pub(super) fn weight(&self) -> Option<Weight> {
+        self.known.map(|known| known.row.weight)
+    }
+
+    /// Whether some of its lines are in a period.
+    pub(super) fn overlaps(&self, from: Time, until: Time) -> bool {
+        let later = self.runs.partition_point(|run| run.last < from);
+        self.runs.get(later).is_some_and(|run| run.first <= until)
+    }
+
+    /// Whether a line says that an alarm was cleared after them. etcd 3.6 has no such line.
+    pub(super) fn is_cleared(&self, history: &History) -> bool {
+        history.between(self.last - SECOND, Time::LAST).iter().any(|event| event.fact == Fact::Disarmed)
+    }
+
+    fn lasts_to_the_end(&self, history: &History) -> bool {
+        if !history.has_times() {
+            return true;
+        }
+
+        // The last words of a process hold until it works again.
+        let mut later = self.own.into_iter().flat_map(|own| history.of(own, self.last.after(1)));
+        if self.level == Level::Fatal {
+            return !later.any(|event| {
+                event.fact.is_cooperation() || matches!(event.fact, Fact::Unsealed | Fact::Follower(None))
+            });
+        }
+        if self.weight() == Some(Weight::Alarm) && self.is_cleared(history) {
+            return false;
+        }
+
+        // Lines of one moment have no usual pause. Slowness is logged when it is over.
+        if self.last - self.first < SECOND {
+            return self.weight() != Some(Weight::Strain) && history.end() - self.last <= SECOND;
+        }
+        let usual_pause = (self.last - self.first) / (self.count as i64 - 1).max(1);
+        history.end() - self.last <= (usual_pause * PAUSES).max(SHORTEST_WAIT)
+    }
+
+    /// The group as a diagnosis has it.
+    pub(super) fn complaint(&self, history: &History) -> Complaint {
+        Complaint {
+            example: history.evidence(self.quote),
+            peer: self.peer.map(|peer| history.name(peer).to_owned()),
+            level: self.level,
+            first: self.first,
+            last: self.last,
+            count: self.count,
+            goes_on: self.goes_on,
+            meaning: self.known.map(|known| known.row.means.to_owned()),
+            source: self.known.map(|known| known.wording.source.to_owned()),
+        }
+    }
+}

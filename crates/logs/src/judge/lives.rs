@@ -1,0 +1,223 @@
+//! The processes of a member, and the spells that its own log shows between and in them.
+
+use super::history::History;
+use super::states::{Source, Spell};
+use crate::diagnosis::System;
+use crate::event::{Event, Fact, Id};
+use crate::state::State;
+use crate::time::{SECOND, Span, Time};
+
+/// A process that ends with an error within this time of its start has failed to start.
+const SHORT_LIFE: Span = Span(30 * SECOND.0);
+
+/// A process that has printed its last words may log for this long until it is gone.
+const DYING: Span = Span(10 * SECOND.0);
+
+/// Only so many lines about a member that is gone are looked at.
+const MOST_MISSES: usize = 20;
+
+/// The events of one process. There is at least one.
+pub(super) struct Life<'a> {
+    pub(super) events: Vec<&'a Event>,
+}
+
+/// The processes of a member, in order. The start of the first may be before the logs.
+pub(super) fn find(history: &History, member: Id) -> Vec<Life<'_>> {
+    let mut lives: Vec<Life<'_>> = Vec::new();
+    for event in history.of(member, Time::FIRST) {
+        if let Some(life) =
+            lives.last_mut().filter(|life| event.fact != Fact::Started || life.goes_on_with(event))
+        {
+            life.events.push(event);
+            continue;
+        }
+
+        // A process logs a few lines before the one that is taken for its start.
+        if let Some(before) = lives.last_mut() {
+            let is_of_next = |line: &mut &Event| {
+                event.time - line.time < SECOND && (line.fact == Fact::Alive || line.fact.is_introduction())
+            };
+            while before.events.pop_if(is_of_next).is_some() {}
+        }
+        lives.pop_if(|before| before.events.is_empty());
+        lives.push(Life { events: vec![event] });
+    }
+    lives
+}
+
+/// Whether this is the first line of a process of Vault. Its Raft logs a start of its own later.
+pub(super) fn is_start_of_vault(line: &Event) -> bool {
+    line.text.starts_with("proxy environment")
+}
+
+impl<'a> Life<'a> {
+    pub(super) fn first(&self) -> &'a Event {
+        self.events[0]
+    }
+
+    pub(super) fn last(&self) -> &'a Event {
+        self.events[self.events.len() - 1]
+    }
+
+    pub(super) fn start(&self) -> Option<&'a Event> {
+        Some(self.first()).filter(|event| event.fact == Fact::Started)
+    }
+
+    /// Whether a line about a start is of this process. A start has several such lines, each of which comes once.
+    /// Vault has one more whenever it is unsealed.
+    fn goes_on_with(&self, start: &Event) -> bool {
+        let mut is_starting = self.start().is_some();
+        let mut is_sealed = false;
+        for event in &self.events {
+            match event.fact {
+                Fact::Started if event.text == start.text && event.line == self.first().line => return false,
+                Fact::Sealed => is_sealed = true,
+                Fact::Unsealed => is_sealed = false,
+                Fact::Stopping | Fact::Fatal | Fact::Panicked | Fact::StartFailed => is_starting = false,
+                fact if fact.term().is_some() || fact.is_cooperation() || fact == Fact::Follower(None) => {
+                    is_starting = false;
+                }
+                _ => {}
+            }
+        }
+
+        (is_starting || is_sealed) && !is_start_of_vault(start)
+    }
+
+    /// The line with which it ended, if it has one. An error counts before the shutdown that it brings about.
+    fn end(&self) -> Option<&'a Event> {
+        let last_work =
+            self.events.iter().rfind(|event| event.fact.is_cooperation() || event.fact == Fact::Unsealed);
+        let ends = || {
+            let is_late = |event: &&Event| last_work.is_none_or(|work| work.position < event.position);
+            self.events.iter().copied().filter(is_late)
+        };
+        let is_error =
+            |event: &&Event| matches!(event.fact, Fact::Fatal | Fact::Panicked | Fact::StartFailed);
+        let error = ends().filter(is_error).find(|event| self.last().time - event.time <= DYING);
+
+        // Sealing stops only Raft. A leader that shuts down hands over first, and so follows its heir.
+        let is_sealing = |stop: &Event| {
+            self.events.iter().any(|event| event.fact == Fact::Sealed && event.line == stop.line)
+        };
+        let is_stop =
+            |event: &&Event| event.fact == Fact::Stopping && self.last().time - event.time <= SHORT_LIFE;
+        let stop = self.events.iter().copied().filter(is_stop).find(|stop| !is_sealing(stop));
+
+        // A shutdown that was asked for may end with an exit code that a supervisor calls a failure.
+        match (stop, error) {
+            (Some(stop), Some(error)) if error.fact == Fact::Fatal && !self.has_failed_early(error) => {
+                Some(stop)
+            }
+            _ => error.or(stop),
+        }
+    }
+
+    /// Whether an error ended it before it had been of use.
+    fn has_failed_early(&self, error: &Event) -> bool {
+        let is_short = self.start().is_some_and(|start| error.time - start.time < SHORT_LIFE);
+        is_short && !self.events.iter().any(|event| event.fact.is_cooperation())
+    }
+}
+
+/// The line of a member's last start with an empty configuration, if an earlier process of it was in the cluster.
+/// etcd begins every start so, but HashiCorp's Raft only if it finds no data.
+pub(super) fn empty_restart(history: &History, member: Id) -> Option<&Event> {
+    let is_listed = |event: &&Event| event.fact == Fact::Reached && event.is_about(member);
+    let first_listed = history.events.iter().find(is_listed).filter(|_| history.system != System::Etcd)?;
+    history.of(member, first_listed.time + SECOND).filter(|event| event.fact == Fact::Configured(0)).last()
+}
+
+/// The spells in which a member was down, failing to start, sealed, removed or in another cluster.
+pub(super) fn spells(history: &History, member: Id) -> Vec<Spell<'_>> {
+    let lives = find(history, member);
+    let mut spells = Vec::new();
+    let mut has_crashed_before = false;
+    for (at, life) in lives.iter().enumerate() {
+        let next = lives.get(at + 1).map(|next| next.first().time);
+        let spell = |state, line| Spell::new(history, member, state, line).until(next);
+        within(life, at == 0, &spell, &mut spells);
+
+        let Some(end) = life.end() else {
+            spells.extend(next.map(|next| unexplained_end(history, member, life, next)));
+            has_crashed_before = true;
+            continue;
+        };
+
+        // A process that ends soon again is in a crash loop, even if it gets as far as to follow a leader.
+        let is_short = life.start().is_some_and(|start| end.time - start.time < SHORT_LIFE);
+        let has_failed =
+            end.fact != Fact::Stopping && (life.has_failed_early(end) || is_short && has_crashed_before);
+        has_crashed_before = end.fact != Fact::Stopping;
+
+        spells.push(match end.fact {
+            _ if has_failed => Spell { from: life.first().time, ..spell(State::FailingToStart, end) },
+            Fact::Stopping => Spell { is_routine: true, ..spell(State::Down, end) },
+            Fact::Fatal => spell(State::Down, end),
+            fact => {
+                // The line has no time, so the others have to tell when the process was gone.
+                let state = if fact == Fact::StartFailed { State::FailingToStart } else { State::Down };
+                let gone = unexplained_end(history, member, life, next.unwrap_or(history.end()));
+                let stop = life.events.iter().find(|event| event.fact == Fact::Stopping);
+                let from = stop.map_or(gone.from, |stop| stop.time);
+                Spell { from, is_exact: gone.is_exact || stop.is_some(), ..spell(state, end) }
+            }
+        });
+    }
+    spells
+}
+
+/// Adds the spells in which a process ran without being a member that works. `spell` makes one that lasts as
+/// long as the process.
+fn within<'a>(
+    life: &Life<'a>,
+    is_first: bool,
+    spell: &dyn Fn(State, &'a Event) -> Spell<'a>,
+    spells: &mut Vec<Spell<'a>>,
+) {
+    let mut sealed: Option<&Event> = None;
+    for event in life.events.iter().copied() {
+        match event.fact {
+            Fact::Sealed => sealed = sealed.or(Some(event)),
+            Fact::Unsealed => {
+                // Every start of Vault begins sealed.
+                let Some(line) = sealed.take() else { continue };
+                let is_routine =
+                    line.line == life.first().line || is_first || event.time - line.time < SECOND;
+                spells.push(Spell { is_routine, ..spell(State::Sealed, line).until(Some(event.time)) });
+            }
+            Fact::Removed => spells.push(spell(State::Removed, event)),
+            Fact::Strayed => spells.push(spell(State::InAnotherCluster, event)),
+            _ => {}
+        }
+    }
+
+    if let Some(line) = sealed {
+        let whole = spell(State::Sealed, line);
+        spells.push(life.end().map_or(whole, |end| whole.until(Some(end.time.max(line.time)))));
+    }
+}
+
+/// The spell after a process that ended without a word. It was gone when a connection to it failed, or else at
+/// some time after its last line.
+fn unexplained_end<'a>(history: &'a History, member: Id, life: &Life<'a>, back: Time) -> Spell<'a> {
+    let last = life.last();
+
+    // A witness that has started since then was down itself, and tells nothing of the time before.
+    let has_started = |witness, until| {
+        history.by(witness, last.time.after(1), until).any(|event| event.fact == Fact::Started)
+    };
+    let is_missed = |event: &&Event| {
+        event.fact.is_failed_connection()
+            && event.is_about(member)
+            && !event.own.is_some_and(|own| has_started(own, event.time))
+    };
+    let mut misses = history
+        .near(last.time - history.slack(), back)
+        .filter(|event| event.is_about(member))
+        .take(MOST_MISSES);
+    let missed = misses.find(is_missed);
+
+    let spell = Spell::new(history, member, State::Down, missed.unwrap_or(last)).until(Some(back));
+    Spell { is_exact: missed.is_some(), source: Source::OwnLog, ..spell }
+}

@@ -1,0 +1,136 @@
+//! Who was in office at a time, and who could vote.
+
+use super::history::History;
+use super::reigns::Reign;
+use crate::diagnosis::System;
+use crate::event::{Event, Fact, Id};
+use crate::time::{SECOND, Span, Time};
+use std::ops::RangeInclusive;
+
+/// A configuration that its member replaces within this time is a step of a replay, as etcd logs at each start.
+const REPLAY: Span = SECOND;
+
+/// Few clusters have fewer members, so logs that name fewer probably miss some.
+pub(super) const USUAL_VOTERS: usize = 3;
+
+/// The reigns, and the periods without a leader between them.
+pub(super) struct Office<'a> {
+    pub(super) reigns: &'a [Reign],
+    /// In order.
+    pub(super) vacancies: Vec<RangeInclusive<Time>>,
+}
+
+impl Office<'_> {
+    /// Whether there was no leader at some time in a period.
+    pub(super) fn is_vacant(&self, from: Time, until: Time) -> bool {
+        let later = self.vacancies.partition_point(|vacancy| *vacancy.end() < from);
+        self.vacancies.get(later).is_some_and(|vacancy| *vacancy.start() <= until)
+    }
+
+    /// The last leader up to a time, whether it was still in office or not.
+    pub(super) fn last_reign(&self, time: Time) -> Option<&Reign> {
+        let begun = self.reigns.partition_point(|reign| reign.from <= time);
+        let led_earlier = self.reigns.first().filter(|first| !first.election_seen);
+        self.reigns[..begun].last().or(led_earlier)
+    }
+
+    pub(super) fn leader(&self, time: Time) -> Option<Id> {
+        // A vacancy ends at the very moment of the election.
+        let just_after = time.after(1);
+        self.last_reign(time).filter(|_| !self.is_vacant(just_after, just_after)).map(|reign| reign.leader)
+    }
+}
+
+/// The members of a cluster from a line on.
+pub(super) struct Configuration<'a> {
+    pub(super) line: &'a Event,
+    /// Number of voters. The lists lack those that can't be told from a nameless member.
+    pub(super) size: usize,
+    pub(super) voters: Vec<Id>,
+    pub(super) nonvoters: Vec<Id>,
+}
+
+impl Configuration<'_> {
+    /// Whether it has the member, or may have it under another word.
+    pub(super) fn has(&self, member: Id) -> bool {
+        self.may_vote(member) || self.nonvoters.contains(&member)
+    }
+
+    fn may_vote(&self, member: Id) -> bool {
+        self.voters.contains(&member) || (self.voters.len() < self.size && !self.nonvoters.contains(&member))
+    }
+}
+
+/// The configurations of a cluster over time.
+pub(super) struct Voters<'a> {
+    pub(super) configurations: Vec<Configuration<'a>>,
+    history: &'a History,
+}
+
+impl<'a> Voters<'a> {
+    pub(super) fn new(history: &'a History, office: &Office<'_>) -> Self {
+        let mut configurations: Vec<Configuration<'a>> = Vec::new();
+        for (at, line) in history.events.iter().enumerate() {
+            let Fact::Configured(size @ 1..) = line.fact else { continue };
+            let Some(own) = line.own else { continue };
+            let is_replaced =
+                |later: &Event| matches!(later.fact, Fact::Configured(_)) && later.position > line.position;
+            if history.by(own, line.time, line.time + REPLAY).any(is_replaced) {
+                continue;
+            }
+
+            // A member that was away may have an old configuration, so the leader's own counts more.
+            let leader = office.leader(line.time);
+            if leader != Some(own)
+                && leader.is_some()
+                && configurations.last().is_some_and(|last| last.line.own == leader)
+            {
+                continue;
+            }
+
+            let same_time = history.events[at..].iter().take_while(|event| event.time == line.time);
+            let listed = same_time.filter(|event| (event.stream, event.line) == (line.stream, line.line));
+            let listed_as = |fact| {
+                listed.clone().filter(|event| event.fact == fact).filter_map(|event| event.peer).collect()
+            };
+            let configuration = Configuration {
+                line,
+                size,
+                voters: listed_as(Fact::Voter),
+                nonvoters: listed_as(Fact::Nonvoter),
+            };
+
+            // HashiCorp's server that has just joined never logs that it has got its vote.
+            if history.system == System::Etcd || !configuration.nonvoters.contains(&own) {
+                configurations.push(configuration);
+            }
+        }
+        Self { configurations, history }
+    }
+
+    /// The configuration at a time. Before the first that is logged, it is taken to be that one.
+    pub(super) fn at(&self, time: Time) -> Option<&Configuration<'a>> {
+        let begun = self.configurations.partition_point(|configuration| configuration.line.time <= time);
+        self.configurations.get(begun.saturating_sub(1))
+    }
+
+    pub(super) fn is_voter(&self, member: Id, time: Time) -> bool {
+        !self.history.members[member].may_be_another
+            && self.at(time).is_none_or(|configuration| configuration.may_vote(member))
+    }
+
+    /// Number of voters at a time: logged, or else guessed from the members that are named.
+    pub(super) fn count(&self, time: Time) -> usize {
+        self.at(time).map_or_else(|| self.named().max(USUAL_VOTERS), |configuration| configuration.size)
+    }
+
+    /// Number of different members that the logs name.
+    pub(super) fn named(&self) -> usize {
+        self.history.members.iter().filter(|member| !member.may_be_another).count()
+    }
+
+    /// Whether the absence of so many voters leaves no quorum.
+    pub(super) fn are_too_many(&self, absent: usize, time: Time) -> bool {
+        absent * 2 >= self.count(time)
+    }
+}

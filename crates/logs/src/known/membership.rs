@@ -1,0 +1,153 @@
+//! Complaints about who belongs to the cluster, and about the settings, versions and seals of members.
+
+use super::Weight::Harm;
+use super::{Row, wordings};
+use crate::cause::Cause;
+use crate::diagnosis::System::{Consul, Etcd, Nomad, Vault};
+
+pub(super) const ROWS: &[Row] = &[
+    Row {
+        cause: Cause::ClusterId,
+        weight: Harm,
+        wordings: wordings!["cluster id mismatch" => "etcd: server/etcdserver/api/rafthttp/http.go"],
+        means: "Members belong to different clusters. One was started as a new cluster, was restored alone, or \
+            has another list of first members or another token",
+        remedy: "Decide which cluster has the right data, and keep clients away from the other. Remove each \
+            stray member, empty its data directory, and add it again.",
+        steps: &[(Etcd, "After `etcdctl member add`, start it with `--initial-cluster-state=existing`.")],
+        can_lose_data: true,
+    },
+    Row {
+        cause: Cause::Membership,
+        weight: Harm,
+        wordings: wordings![
+            "permanently removed from the cluster" => "etcd: server/etcdserver/server.go",
+            "data-dir used by this member must be removed" => "etcd: server/etcdserver/server.go",
+        ],
+        means: "The member was removed from the cluster, and can't come back with its old data",
+        remedy: "If it is to be a member, add it again and start it with an empty data directory.",
+        steps: &[(Etcd, "After `etcdctl member add`, start it with `--initial-cluster-state=existing`.")],
+        can_lose_data: true,
+    },
+    Row {
+        cause: Cause::Membership,
+        wordings: wordings![
+            "member count is unequal" => "etcd: server/etcdserver/api/membership/cluster.go",
+            "error validating peerurls" => "etcd: server/etcdserver/bootstrap.go",
+        ],
+        means: "The members that this one was told of are not those that the cluster has",
+        remedy: "Add the member before it starts, and give it exactly the cluster's list of members.",
+        steps: &[(Etcd, "`etcdctl member add` prints the value for `--initial-cluster`.")],
+        ..Row::PLAIN
+    },
+    Row {
+        cause: Cause::Membership,
+        wordings: wordings![
+            "has conflicting node id" => "Consul: agent/consul/merge.go",
+            "node name*is reserved by node" => "Consul: agent/consul/state/catalog.go",
+            "conflicting address for" => "memberlist: state.go",
+            "name conflict for" => "serf: serf/serf.go",
+            "found duplicate id in configuration" => "hashicorp/raft: configuration.go",
+            "found duplicate address in configuration" => "hashicorp/raft: configuration.go",
+        ],
+        means: "Two servers have the same name, id or address, as after a machine or its data was copied",
+        remedy: "Give each server a name and an id of its own. The id is in the data directory, or in the settings.",
+        ..Row::PLAIN
+    },
+    Row {
+        cause: Cause::Address,
+        wordings: wordings![
+            "not a member of the etcd cluster" => "k3s: pkg/etcd/etcd.go",
+            "need at least one voter in configuration" => "hashicorp/raft: configuration.go",
+        ],
+        means: "The cluster has stored another name or address for this member than it has now",
+        remedy: "Give the member its old name and address back, or correct what the cluster has stored.",
+        can_lose_data: true,
+        ..Row::PLAIN
+    },
+    Row {
+        cause: Cause::Bootstrap,
+        wordings: wordings![
+            "should be in bootstrap mode" => "Consul: agent/consul/leader.go",
+            "has a conflicting expect value" => "Consul: agent/consul/server_serf.go",
+            "has bootstrap mode. expect disabled" => "Consul: agent/consul/server_serf.go",
+        ],
+        means: "The servers disagree on how to form the cluster, so they form none or several",
+        remedy: "Give all servers the same `bootstrap_expect`, and none `bootstrap`. If several have led \
+            already, keep the data of one, and empty that of the others.",
+        can_lose_data: true,
+        ..Row::PLAIN
+    },
+    Row {
+        cause: Cause::Bootstrap,
+        wordings: wordings![
+            "couldn't find local name" => "etcd: server/config/config.go",
+            "but missing from --initial-cluster" => "etcd: server/config/config.go",
+            "to match --initial-cluster" => "etcd: server/config/config.go",
+        ],
+        means: "The member's own name or address is not in its list of first members",
+        remedy: "Make `--name` and `--initial-advertise-peer-urls` agree with an entry of `--initial-cluster`.",
+        ..Row::PLAIN
+    },
+    Row {
+        cause: Cause::Version,
+        weight: Harm,
+        wordings: wordings![
+            "cluster cannot be downgraded" => "etcd 3.3: etcdserver/membership/cluster.go",
+            "invalid downgrade" => "etcd: server/etcdserver/version/downgrade.go",
+            "incompatible with current running cluster" => "etcd: server/etcdserver/bootstrap.go",
+            "server version incompatibility" => "etcd: server/etcdserver/api/rafthttp/stream.go",
+            "unknown message type, upgrade to newer version" => "Consul: agent/consul/fsm/fsm.go",
+            "failed to apply request: []byte" => "Nomad: nomad/fsm.go",
+        ],
+        means: "This version of the program does not fit the cluster or its data",
+        remedy: "Run the version that wrote the data, and change versions only in the steps that its makers name.",
+        ..Row::PLAIN
+    },
+    Row {
+        cause: Cause::Sealed,
+        wordings: wordings![
+            "failed to unseal core" => "Vault: command/server.go",
+            "error parsing seal configuration" => "Vault: command/server.go",
+            "error configuring seal" => "OpenBao: internal/command/server.go",
+            "failed to decrypt keys from storage" => "Vault: vault/seal.go",
+        ],
+        means: "The server can't get the key that unseals it",
+        remedy: "The end of the line says why. Check that the seal's key service is reachable, has the key, and \
+            lets this server use it.",
+        ..Row::PLAIN
+    },
+    Row {
+        cause: Cause::Configuration,
+        weight: Harm,
+        wordings: wordings![
+            "flag provided but not defined" => "Go: flag/flag.go",
+            "failed to verify flags" => "etcd: server/etcdmain/etcd.go",
+            "error verifying flags" => "etcd 3.3: etcdmain/etcd.go",
+            "conflicting environment variable" => "etcd: pkg/flags/flag.go",
+            "error loading configuration" => "Nomad: command/agent/command.go",
+            "failed to parse peers.json" => "Consul: agent/consul/server.go",
+        ],
+        means: "The program refuses its settings",
+        remedy: "Correct what the line names.",
+        ..Row::PLAIN
+    },
+    // This comes last, since a server is also removed for other trouble.
+    Row {
+        cause: Cause::Membership,
+        wordings: wordings![
+            "since node is not in configuration" => "hashicorp/raft: raft.go",
+            "not part of stable configuration" => "hashicorp/raft: raft.go",
+            "from removed member" => "etcd: server/etcdserver/server.go",
+            "from remote peer because it was removed" => "etcd: server/etcdserver/api/rafthttp/http.go",
+        ],
+        means: "A server runs that is no voter of the cluster: it was removed, or never added",
+        remedy: "Stop that server, or let it join again.",
+        steps: &[
+            (Consul, "`consul operator raft list-peers` shows the members."),
+            (Nomad, "`nomad operator raft list-peers` shows the members."),
+            (Vault, "`vault operator raft list-peers` shows the members."),
+        ],
+        ..Row::PLAIN
+    },
+];

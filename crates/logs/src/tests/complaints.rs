@@ -1,0 +1,229 @@
+//! Complaints, known or not, and what people paste.
+
+use super::limits::{assert_sound, seeded};
+use super::*;
+use crate::known::{self, Weight};
+use crate::{State, System};
+use proptest::prelude::*;
+
+fn pasted(text: &str) -> Cluster {
+    only(&[("pasted".into(), text)])
+}
+
+/// The cause of the first finding, and its first line.
+fn first(cluster: &Cluster) -> (Cause, &str) {
+    let example = &cluster.findings[0].example;
+    (example.cause, &example.evidence[0].text)
+}
+
+/// Consul with a leader and more lines, in which `!` at the start of a message marks an error.
+fn consul_with_errors(story: &str) -> Cluster {
+    let write = |line: &Line| line.hclog().replace("[INFO]  agent.server!", "[ERROR] agent.server");
+    only(&files(&lines(&[CONSUL_BEGINS, story].concat(), address), "ABC", write))
+}
+
+fn every_five_seconds(seconds: std::ops::Range<u32>, line: &str) -> String {
+    seconds
+        .step_by(5)
+        .map(|second| format!("\n{second} {}", line.replace('#', &second.to_string())))
+        .collect()
+}
+
+#[test]
+fn each_wording_finds_its_own_row_and_has_a_place() {
+    for row in known::rows() {
+        for wording in row.wordings {
+            let found = known::look_up(&wording.text.replace('*', " … ")).unwrap();
+            assert_eq!((found.row.cause, found.row.weight), (row.cause, row.weight), "{}", wording.text);
+            assert_eq!(wording.text, wording.text.to_ascii_lowercase());
+            assert!(wording.source.contains(": "), "{}", wording.text);
+        }
+    }
+}
+
+#[test]
+fn each_cause_in_the_table_has_a_remedy_and_a_loss_of_data_asks_for_a_backup() {
+    for row in known::rows().filter(|row| row.weight >= Weight::Strain) {
+        let advice = row.advice(Some(System::Etcd)).unwrap();
+        let destroys = ["empty", "restore", "drop old"].iter().any(|words| advice.contains(words));
+        assert!(row.can_lose_data || !destroys, "{advice}");
+        assert_eq!(row.can_lose_data, advice.contains("take a backup first"), "{advice}");
+    }
+}
+
+#[test]
+fn an_unknown_complaint_that_goes_on_is_one_group_and_ends_the_claim_of_health() {
+    assert!(consul_with_errors("\n60 A : tick").standing.is_healthy);
+
+    let cluster =
+        consul_with_errors(&every_five_seconds(30..65, "A !: gadget # jammed | url=/v1/kv/secret-x"));
+    assert_eq!(first(&cluster), (Cause::Complaint, "gadget 30 jammed:"));
+    assert_eq!((cluster.standing.can_write, cluster.standing.is_healthy), (None, false));
+    let [complaint] = &cluster.complaints[..] else { panic!("{:#?}", cluster.complaints) };
+    assert_eq!(
+        (complaint.count, complaint.first, complaint.last, complaint.goes_on),
+        (7, at(30.0), at(60.0), true)
+    );
+}
+
+#[test]
+fn an_unknown_complaint_during_the_start_is_no_finding() {
+    let cluster = consul_with_errors(&(every_five_seconds(1..12, "A !: gadget not ready") + "\n60 A : tick"));
+    assert!(cluster.standing.is_healthy && cluster.complaints.is_empty(), "{cluster:#?}");
+}
+
+#[test]
+fn an_unknown_complaint_just_before_the_loss_of_a_leader_is_quoted_first() {
+    let story = "
+        24 A !: gadget jammed
+        24 A .raft: entering follower state | follower=Node at $A [Follower]";
+    let cluster = consul_with_errors(&[story, CONSUL_ELECTS_B, "\n90 B : tick"].concat());
+    assert_eq!(first(&cluster), (Cause::Complaint, "gadget jammed"));
+    assert_eq!(cluster.findings[0].example.certainty, Certainty::Likely);
+}
+
+#[test]
+fn a_client_with_a_bad_certificate_is_not_blamed_for_a_later_outage() {
+    let client = every_five_seconds(30..400, "A !.rpc: failed to read byte | error=tls: bad certificate");
+    let at_five_minutes = CONSUL_ELECTS_B.replace("\n    ", "\n    3");
+    let cluster = consul_with_errors(&(client + &at_five_minutes));
+    assert_eq!(cluster.outages[0].why.cause, Cause::Unknown);
+    assert!(cluster.findings.iter().all(|finding| finding.example.certainty != Certainty::Shown));
+}
+
+#[test]
+fn lines_without_times_give_a_cause_and_no_history() {
+    let cluster = pasted(
+        r#"[WARN]  agent.server.raft: Election timeout reached, restarting election
+        [ERROR] agent.server.raft: failed to make requestVote RPC: target="{Voter b b.example:8300}" error="dial tcp: lookup b.example on 192.0.2.53:53: no such host""#,
+    );
+    assert_eq!(
+        (first(&cluster).0, cluster.outages.len(), cluster.from.is_known()),
+        (Cause::Resolution, 0, false)
+    );
+    assert!(
+        serde_json::to_value(&cluster).unwrap()["findings"][0]["example"]["evidence"][0]["time"].is_null()
+    );
+}
+
+#[test]
+fn what_systemd_and_the_kernel_say_about_the_process_counts_for_its_member() {
+    let cluster = pasted(
+        "Jan  5 10:00:00 host etcd[7]: 2026-01-05 10:00:00.000000 I | raft: aaaaaaaaaaaaaaaa became leader at term 2
+        Jan  5 10:00:08 host kernel: Out of memory: Killed process 9 (java) total-vm:1kB
+        Jan  5 10:00:09 host kernel: Out of memory: Killed process 7 (etcd) total-vm:2kB
+        Jan  5 10:00:09 host sshd[8]: error: connection refused
+        Jan  5 10:00:09 host systemd[1]: etcd.service: Main process exited, code=killed, status=9/KILL\n",
+    );
+    assert_eq!(first(&cluster), (Cause::Memory, "Out of memory: Killed process 7 (etcd) total-vm:2kB"));
+    let [member] = &cluster.members[..] else { panic!("{:#?}", cluster.members) };
+    assert_eq!(member.states.last().unwrap().state, State::Down);
+    assert!(cluster.complaints.iter().all(|complaint| complaint.example.text.contains("etcd")));
+}
+
+#[test]
+fn what_a_program_prints_after_its_log_is_quoted_in_any_words() {
+    let mut all = files(
+        &lines(&[CONSUL_BEGINS, "\n30 C : shutting down server\n40 A : tick"].concat(), address),
+        "ABC",
+        Line::hclog,
+    );
+    all[2].1 += "The gadget needs a sprocket\n";
+    assert_eq!(first(&only(&all)), (Cause::Complaint, "The gadget needs a sprocket"));
+}
+
+#[test]
+fn an_error_of_several_lines_is_one_complaint() {
+    let cluster = pasted(
+        "2026-01-05T10:00:00Z [ERROR] core: failed to audit:\n  error=\n  | write x: no space left on device\n",
+    );
+    assert_eq!(first(&cluster), (Cause::DiskFull, "failed to audit: write x: no space left on device"));
+}
+
+#[test]
+fn the_lines_of_both_libraries_are_read_in_the_wrappers_of_other_programs() {
+    let etcd = "aaaaaaaaaaaaaaaa became leader at term 2";
+    let hashicorp = r#"[INFO]  raft: entering leader state: leader="Node at a:1 [Leader]""#;
+    for (line, program) in [
+        (format!(r#"[2026/01/05 10:00:01.000 +00:00] [INFO] [raft.go:7] ["{etcd}"]"#), Some("PD")),
+        (
+            format!(r#"time="2026-01-05T10:00:01Z" level=info msg="{etcd}" module=raft node.id=x"#),
+            Some("Docker Swarm"),
+        ),
+        (format!(r#"2026-01-05T10:00:01Z <6> some logger: "{etcd}""#), None),
+        (format!("Jan  5 10:00:01 host rqlited[7]: 2026-01-05T10:00:01.000Z {hashicorp}"), Some("rqlite")),
+        (
+            format!(
+                "Jan  5 10:00:01 host bao[7]: 2026-01-05T10:00:01.000Z {}",
+                hashicorp.replace("raft", "storage.raft")
+            ),
+            Some("OpenBao"),
+        ),
+        (format!(r#"{{"level":"info","time":"2026-01-05T10:00:01Z","msg":{hashicorp:?}}}"#), None),
+    ] {
+        let cluster = pasted(&(line.clone() + "\n"));
+        assert_eq!((cluster.program.as_deref(), cluster.leaders[0].from), (program, at(1.0)), "{line}");
+    }
+}
+
+#[test]
+fn a_remedy_has_the_commands_of_its_own_program_only() {
+    let advice = |line: &str| pasted(line).findings.remove(0).advice.unwrap();
+    assert!(
+        advice("Jan  5 10:00:00 h bao[1]: [ERROR] storage.raft: checksum error")
+            .contains("`bao operator raft")
+    );
+    assert!(
+        !advice(r#"time="2026-01-05T10:00:01Z" level=error msg="walpb: crc mismatch" node.id=x"#)
+            .contains("etcdctl")
+    );
+}
+
+#[test]
+fn a_program_that_cannot_be_read_is_named() {
+    let mut logs = Logs::default();
+    logs.read(
+        "etcd.log",
+        &b"2026-01-05 10:00:00,000 [myid:1] - WARN [QuorumPeer] - Cannot open channel to 2\n"[..],
+    )
+    .unwrap();
+    let found = logs.diagnose();
+    assert_eq!((found.clusters.len(), found.files[0].unread_program.as_deref()), (0, Some("ZooKeeper")));
+}
+
+/// Pieces of all formats, from which lines are put together.
+const PIECES: [&str; 24] = [
+    "\n",
+    "\n",
+    " ",
+    "Jan  5 10:00:00 ",
+    "2026-01-05T10:00:07Z ",
+    "host etcd[1]: ",
+    "systemd[1]: etcd ",
+    "[WARN] ",
+    "[pod/a/b] ",
+    "E0105 10:00:00.000000 1 a.go:1] ",
+    "[a.go:1] [\"",
+    "time=\"",
+    "level=fatal msg=",
+    "C | etcdserver: ",
+    "raft: ",
+    "panic: ",
+    "==> ",
+    "  | ",
+    "dial tcp é:1: ",
+    "url=",
+    "key:\\\"",
+    "aaaaaaaaaaaaaaaa switched to configuration voters=(1 2)",
+    "initial configuration: servers=\"[{Suffrage:Voter ID:",
+    "no space left on device",
+];
+
+proptest! {
+    #![proptest_config(seeded())]
+
+    #[test]
+    fn any_mixture_of_formats_is_judged(pieces in prop::collection::vec(prop_oneof![9 => prop::sample::select(&PIECES[..]).prop_map(String::from), 1 => "\\PC{0,4}"], 0..80)) {
+        assert_sound(&[("etcd.log".into(), pieces.concat().replace("\\u00", ""))]);
+    }
+}

@@ -1,0 +1,124 @@
+//! Who is who, the timers, and what counts as evidence of health.
+
+use super::*;
+use crate::{Origin, State};
+
+fn states(cluster: &Cluster) -> Vec<(&str, State)> {
+    cluster.members.iter().map(|member| (member.name.as_str(), member.states.last().unwrap().state)).collect()
+}
+
+#[test]
+fn a_member_that_comes_back_at_another_address_is_the_same() {
+    let story = "
+        30 C .raft: initial configuration | index=1
+        30 C .raft: entering follower state | follower=Node at 10.0.0.9:8300 [Follower]";
+    let cluster = consul(story, "AC");
+    assert_eq!(cluster.members.iter().map(|member| member.name.as_str()).collect::<Vec<_>>(), ["a", "c"]);
+}
+
+#[test]
+fn members_that_swap_their_addresses_stay_apart() {
+    let server = |id: &str, address: &str| format!("{{Suffrage:Voter ID:{id} Address:{address}}}");
+    let line = |second: u32, [a, b]: [&str; 2]| {
+        let servers = [server("a", a), server("b", b)].join(" ");
+        format!(
+            "2026-01-05T10:00:{second}Z [INFO]  storage.raft: updating configuration: servers=\"[{servers}]\"\n"
+        )
+    };
+    let own =
+        "2026-01-05T10:00:00Z [INFO]  storage.raft: entering leader state: leader=\"Node at x:1 [Leader]\"\n";
+    let log = [own, &line(10, ["x:1", "y:1"]), &line(20, ["y:1", "x:1"])].concat();
+    assert_eq!(only(&[("log".into(), log)]).members.len(), 2);
+}
+
+#[test]
+fn a_log_that_names_no_writer_is_that_of_the_one_member_without_a_log() {
+    let story = "
+        7 A .raft: pipelining replication | peer={Voter b $B}
+        7 A .raft: pipelining replication | peer={Voter c $C}";
+    let cluster = consul(story, "ABC");
+    assert_eq!(
+        (cluster.members.len(), &cluster.members[1].name, &cluster.members[1].files[0]),
+        (3, &"b".into(), &"B.log".into())
+    );
+}
+
+#[test]
+fn a_stranger_that_knocks_is_no_member() {
+    let story =
+        "\n20 A .raft: rejecting vote request since node is not in configuration | from=10.0.0.77:8300";
+    assert_eq!(consul(story, "ABC").members.len(), 3);
+}
+
+#[test]
+fn the_timeout_is_guessed_only_if_several_waits_rule_the_default_out() {
+    let timeout = |times: &[f64]| {
+        let campaign =
+            |time| format!("\n{time} C .raft: entering candidate state | node=Node at $C [Candidate],term=3");
+        let cluster = consul(&times.iter().map(campaign).collect::<String>(), "ABC");
+        (cluster.likely_election_timeout.micros() / 1_000, cluster.election_timeout_origin)
+    };
+    assert_eq!(timeout(&[20.0, 21.5]), (5_000, Origin::Default));
+    assert_eq!(timeout(&[20.0, 21.5, 23.0, 40.0]), (5_000, Origin::Default));
+    assert_eq!(timeout(&[20.0, 27.0, 33.0, 41.0]), (5_000, Origin::Default));
+    assert_eq!(timeout(&[20.0, 21.2, 23.0, 24.5]), (1_000, Origin::Estimated));
+    assert_eq!(etcd("", "ABC").election_timeout_origin, Origin::Logged);
+}
+
+#[test]
+fn health_needs_the_logs_of_those_who_would_complain() {
+    let standing = etcd("", "ABC").standing;
+    assert_eq!((standing.is_healthy, standing.spare_failures), (true, Some(1)));
+
+    let alone = etcd("", "B");
+    assert_eq!((alone.standing.can_write, alone.standing.is_healthy), (None, false));
+}
+
+#[test]
+fn a_follower_that_is_down_at_the_end_costs_the_margin_and_is_a_finding() {
+    let story =
+        "\n10 A lost TCP streaming connection with remote peer | remote-peer-id=$C,error=unexpected EOF";
+    let cluster = etcd(story, "ABC");
+    assert_eq!(states(&cluster), [("a", State::Serving), ("b", State::Serving), ("c", State::Down)]);
+    assert_eq!((cluster.standing.can_write, cluster.standing.spare_failures), (Some(true), Some(0)));
+    assert_eq!((cluster.findings[0].example.cause, cluster.findings[0].goes_on), (Cause::MemberDown, true));
+}
+
+#[test]
+fn a_follower_that_was_restarted_in_good_order_is_no_finding() {
+    let story = "
+        10 C received signal; shutting down | signal=terminated
+        10.1 A lost TCP streaming connection with remote peer | remote-peer-id=$C,error=EOF
+        20 C starting an etcd server | name=c
+        20.1 A peer became active | peer-id=$C
+        20.2 C raft.node: $C elected leader $A at term 2
+        23 A prober detected unhealthy status | remote-peer-id=$C,error=connection refused";
+    assert!(etcd(story, "ABC").standing.is_healthy);
+}
+
+#[test]
+fn a_follower_that_is_cut_off_does_not_make_the_others_look_down() {
+    let round = |second: u32| {
+        format!(
+            "\n{second} C $C is starting a new election at term 2
+            {second} C prober detected unhealthy status | remote-peer-id=$B,error=i/o timeout
+            {second} C prober detected unhealthy status | remote-peer-id=$A,error=connection refused
+            {second} A request stats\n{second} B request stats"
+        )
+    };
+    let cluster = etcd(&(10..30).step_by(2).map(round).collect::<String>(), "ABC");
+    assert_eq!(states(&cluster), [("a", State::Serving), ("b", State::Serving), ("c", State::CutOff)]);
+    assert!(cluster.outages.is_empty());
+}
+
+#[test]
+fn a_member_whose_snapshots_keep_failing_is_behind_for_good() {
+    let fails = |second| {
+        format!("\n{second} A .raft: failed to send snapshot to | peer={{Voter c $C}},error=too big")
+    };
+    let cluster = consul(&(20..90).step_by(20).map(fails).collect::<String>(), "ABC");
+    assert_eq!(
+        (states(&cluster)[2], cluster.findings[0].example.cause),
+        (("c", State::Behind), Cause::Snapshot)
+    );
+}

@@ -1,0 +1,153 @@
+//! The causes with their lines and remedies, and the complaints that are left.
+
+use super::{MOST_MEMBERS, history, moment};
+use crate::render::page::{Block, FAINT, Page, TITLE};
+use anstyle::Style;
+use squall_judges::report::format::{count, counted, wrap};
+use squall_logs::{Bound, Cause, Certainty, Cluster, Complaint, Evidence, Finding, Span};
+
+/// Maximum width of a quoted line, with its indent.
+const WIDEST: usize = 100;
+
+pub(crate) fn fill(page: &mut Page<'_>, cluster: &Cluster) {
+    for (at, finding) in cluster.findings.iter().enumerate() {
+        let example = &finding.example;
+        let title = match at {
+            _ if example.cause == Cause::Unknown => finding.title.clone(),
+            0 => format!("Cause: {}", finding.title),
+            _ => format!("Also: {}", finding.title),
+        };
+        page.heading(&title, &certainty(finding));
+
+        let style = if example.certainty == Certainty::Shown { TITLE } else { Style::new() };
+        page.paragraph(&format!("{}.", example.summary), style);
+        if let Some(cost) = cost(cluster, finding) {
+            page.paragraph(&cost, Style::new());
+        }
+        evidence(page, cluster, &example.evidence);
+        if let Some(source) = &example.to_decide {
+            page.paragraph(&format!("To be sure, look at {source}."), Style::new());
+        }
+        if let Some(advice) = &finding.advice {
+            page.paragraph(advice, Style::new());
+        }
+    }
+}
+
+/// How sure a finding is.
+fn certainty(finding: &Finding) -> String {
+    let words = match finding.example.certainty {
+        Certainty::Shown => "the lines show it",
+        Certainty::Likely => "likely",
+        _ => return String::new(),
+    };
+    if finding.cases_as_certain == finding.cases {
+        return format!("({words})");
+    }
+    format!(
+        "({words} in {} of {} cases)",
+        count(finding.cases_as_certain as u64),
+        count(finding.cases as u64)
+    )
+}
+
+/// What a cause has cost and whom it struck, as a sentence.
+fn cost(cluster: &Cluster, finding: &Finding) -> Option<String> {
+    let cause = finding.example.cause;
+    let mut outages = history::outages(cluster);
+    outages.retain(|outage| {
+        outage.why.cause == cause || outage.kept_going_by.is_some_and(|kept| kept.cause == cause)
+    });
+    let bound = match history::bound_of_sum(&outages) {
+        Bound::Exact => "",
+        Bound::AtLeast => "at least ",
+        Bound::AtMost => "at most ",
+        _ => "about ",
+    };
+
+    let mut costs = Vec::new();
+    if finding.without_leader > Span::default() {
+        let outages = counted(finding.outages as u64, "outage");
+        let in_all = if finding.outages > 1 { " in all" } else { "" };
+        costs.push(format!("began {outages} of {bound}{}{in_all}", finding.without_leader));
+    }
+    if finding.without_writes > Span::default() {
+        costs.push(format!("kept clients from writing for {bound}{}", finding.without_writes));
+    }
+    if finding.campaigns_in_vain > 0 {
+        costs.push(format!("led to {} in vain", counted(finding.campaigns_in_vain as u64, "campaign")));
+    }
+    if finding.members.len() > 1 {
+        costs.push(format!(
+            "concerns {}",
+            finding.members[..finding.members.len().min(MOST_MEMBERS)].join(", ")
+        ));
+    }
+    (!costs.is_empty()).then(|| format!("This {}.", costs.join(", and ")))
+}
+
+/// The complaints that no finding quotes, at most `most` of them. Effects of other trouble are left to `--json`.
+pub(crate) fn other_complaints(page: &mut Page<'_>, cluster: &Cluster, most: usize) {
+    let is_quoted = |complaint: &Complaint| {
+        let mut lines = cluster.findings.iter().flat_map(|finding| &finding.example.evidence);
+        lines.any(|line| is_same_line(line, &complaint.example))
+    };
+    let others =
+        cluster.complaints.iter().filter(|complaint| complaint.meaning.is_none() && !is_quoted(complaint));
+    let lines: Vec<Evidence> = others.map(|complaint| complaint.example.clone()).collect();
+    if lines.is_empty() {
+        return;
+    }
+
+    page.heading("Other complaints", "(Squall does not know them)");
+    evidence(page, cluster, &lines[..lines.len().min(most)]);
+    if lines.len() > most {
+        page.paragraph(
+            &format!("These are {most} of {}; `--json` has more.", count(lines.len() as u64)),
+            FAINT,
+        );
+    }
+}
+
+fn is_same_line(one: &Evidence, other: &Evidence) -> bool {
+    one.line == other.line && one.file == other.file
+}
+
+/// Quotes lines, each below its place.
+pub(crate) fn evidence(page: &mut Page<'_>, cluster: &Cluster, lines: &[Evidence]) {
+    const INDENT: &str = "    ";
+    let width = page.room().min(WIDEST) - INDENT.len();
+
+    let mut text = String::new();
+    let mut block = Vec::new();
+    for line in lines {
+        let place = place(cluster, line);
+        for part in wrap(&place, width).lines() {
+            text += &format!("{INDENT}{}\n", page.styled(FAINT, part));
+        }
+        for part in wrap(&line.text, width).lines() {
+            text += &format!("{INDENT}  {part}\n");
+        }
+        block.push((false, format!("{place}  {}", line.text)));
+    }
+    if !block.is_empty() {
+        page.add_as(Block::Lines(block), &text);
+    }
+}
+
+/// Where a line is, and for a complaint how often it comes.
+fn place(cluster: &Cluster, line: &Evidence) -> String {
+    let mut place = format!("{}:{}", line.file, line.line);
+    if line.time.is_known() {
+        place += &format!(" at {}", moment(cluster, line.time));
+    }
+
+    let complaint = cluster.complaints.iter().find(|complaint| is_same_line(&complaint.example, line));
+    if let Some(complaint) = complaint.filter(|complaint| complaint.count > 1) {
+        place += &format!(", {} times", count(complaint.count));
+        if complaint.last.is_known() && complaint.last > complaint.first {
+            place += &format!(" until {}", moment(cluster, complaint.last));
+        }
+    }
+    place
+}

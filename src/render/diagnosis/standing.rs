@@ -1,0 +1,61 @@
+//! How things stand when the logs end.
+
+use super::{MOST_MEMBERS, moment};
+use crate::render::page::{BAD, GOOD, Grid, ODD, Page};
+use anstyle::Style;
+use squall_judges::report::format::counted;
+use squall_logs::{Cluster, Member, Standing, State};
+
+pub(crate) fn fill(page: &mut Page<'_>, cluster: &Cluster) {
+    let standing = &cluster.standing;
+    let (style, verdict) = verdict(standing);
+    page.alert(style, &verdict, "");
+    page.paragraph(&standing.reason, Style::new());
+
+    let mut grid = Grid { names: &["member", "state"], ..Grid::default() };
+    for member in cluster.members.iter().take(MOST_MEMBERS) {
+        grid.push_styled(vec![member.name.clone(), state(cluster, member)], []);
+    }
+    if !grid.rows.is_empty() {
+        page.gap();
+        page.grid(grid);
+    }
+}
+
+/// Whether the cluster can write, and how many more failures it can take.
+fn verdict(standing: &Standing) -> (Style, String) {
+    let margin = match standing.spare_failures {
+        None => String::new(),
+        Some(0) => ", but one more failure would stop it".into(),
+        Some(spare) => format!(", and can lose {}", counted(spare as u64, "more member")),
+    };
+    match standing.can_write {
+        Some(true) if standing.is_healthy => {
+            (GOOD, format!("Healthy: at the end the cluster can write{margin}."))
+        }
+        Some(true) => (ODD, format!("At the end the cluster can write{margin}.")),
+        Some(false) => (BAD, "At the end the cluster cannot write.".into()),
+        None => (ODD, "These logs don't show that the cluster can write at the end.".into()),
+    }
+}
+
+/// The last state of a member, and since when it has that.
+fn state(cluster: &Cluster, member: &Member) -> String {
+    let Some(last) = member.states.last() else { return State::Unknown.to_string() };
+    let leads = last.state == State::Serving && cluster.standing.leader.as_ref() == Some(&member.name);
+    let state = match last.state {
+        _ if leads => "serving as the leader".into(),
+        State::CutOff if member.files.is_empty() => "not reached by the others".into(),
+        state => state.to_string(),
+    };
+
+    // A state that the logs begin with may be much older.
+    let has_start = last.from.is_known() && member.states.len() > 1 && last.state != State::Unknown;
+    let since = match last.exact {
+        _ if !has_start || last.state == State::Serving => String::new(),
+        true => format!(" since {}", moment(cluster, last.from)),
+        false => format!(" since some time after {}", moment(cluster, last.from)),
+    };
+    let log = if member.files.is_empty() { " (no log)" } else { "" };
+    format!("{state}{since}{log}")
+}

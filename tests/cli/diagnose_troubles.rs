@@ -1,0 +1,174 @@
+//! `squall diagnose` on clusters in trouble, and on healthy ones.
+//!
+//! The folders in `tests/fixtures/troubles` are cut down to the lines that matter. Most are from real clusters of
+//! etcd, Consul, Nomad and Vault, whose truth was told by their status APIs and a writing client. Those dated March
+//! have the programs' own messages, in the situations of public bug reports.
+
+use super::{exits, squall, stdout};
+use serde_json::Value;
+
+/// For each folder: whether the cluster can write at the end, the last states of its members, the first cause, and
+/// words of the first line that is quoted.
+const TRUTH: &str = "
+    consul-all-restarted             yes      serving,serving,serving            all_down
+    consul-enable-syslog             yes      serving,serving,serving            disk_full     no space left
+    consul-removed-server            yes      serving,serving,removed            membership    not in configuration
+    consul-two-bootstrapped          yes      serving,in_another_cluster,serving bootstrap     bootstrap mode
+    corrupt-data-at-start            no       waiting,failing_to_start,failing_to_start damaged_data
+    dns-vault                        no       cut_off,cut_off,cut_off            resolution    no such host
+    elections-denied                 unknown  cut_off,cut_off,waiting            certificate   bad certificate
+    etcd-all-power-cut               yes      serving,serving,serving            all_down
+    etcd-cert-expired                no       cut_off,cut_off,cut_off            certificate   has expired
+    etcd-changed-address             no       cut_off,cut_off,waiting            address       dial tcp 127.0.1.
+    etcd-corrupt-wal                 yes      failing_to_start,serving,serving   damaged_data  crc mismatch
+    etcd-defrag-leader               yes      serving,serving,serving            maintenance   defragmenting
+    etcd-disk-full                   yes      failing_to_start,serving,serving   disk_full     no space left
+    etcd-firewall                    yes      serving,serving,serving            isolation
+    etcd-follower-down-leader-killed yes      serving,serving,serving            quorum_down
+    etcd-follower-down-leader-paused yes      serving,serving,serving            quorum_down
+    etcd-nospace                     no       out_of_space,out_of_space,out_of_space quota     no space
+    etcd-one-log-corrupt-wal         unknown  failing_to_start,unknown,unknown   damaged_data  crc mismatch
+    etcd-other-cluster-id            yes      serving,in_another_cluster,serving cluster_id    ID mismatch
+    etcd-remove-leader               yes      serving,removed,serving            membership    removed
+    etcd-rolling-too-fast            yes      serving,serving,serving            quorum_down
+    etcd-second-never-starts         no       down,waiting                       membership    configuration
+    format-pd                        unknown  unknown,serving                    unknown
+    late-heartbeat-blames-follower   unknown  serving,serving                    overload      870.5ms
+    never-bootstrapped               no       waiting,waiting,waiting            resolution    no such host
+    nomad-bad-config                 yes      failing_to_start,serving,serving   configuration log_levle
+    nomad-disk-full                  yes      serving,serving,out_of_space       disk_full     no space left
+    nomad-kills                      yes      serving,serving,serving            crash
+    nomad-lost-data                  yes      removed,serving,serving            damaged_data  servers=[]
+    nomad-rolling-too-fast           yes      serving,serving,serving            quorum_down
+    old-addresses-nomad              no       cut_off,cut_off,cut_off            address       no route to host
+    phantom-member                   yes      serving,serving,removed            membership    RemoveServer
+    quorum-refused-vault             no       waiting,down                       quorum_down   connection refused
+    slow-disk-no-election            unknown  serving                            disk          slow fdatasync
+    vault-kills-with-init            yes      serving,serving,serving            crash
+    vault-restart-sealed             yes      serving,serving,serving            sealed
+    vault-seal-leader                yes      sealed,serving,serving             sealed        marked as sealed
+    vault-wrong-permissions          yes      failing_to_start,serving,serving   access        permission denied";
+
+const HEALTHY: [&str; 6] = [
+    "etcd-healthy",
+    "nomad-healthy",
+    "vault-healthy-step-down",
+    "healthy-consul-routine",
+    "healthy-etcd-routine",
+    "healthy-vault-routine",
+];
+
+fn report(trouble: &str, more: &[&str]) -> String {
+    let output = squall([&["diagnose", &format!("tests/fixtures/troubles/{trouble}")], more].concat());
+    exits(&output, 0);
+    stdout(&output)
+}
+
+fn cluster(trouble: &str) -> Value {
+    let mut found: Value = serde_json::from_str(&report(trouble, &["--json"])).expect("JSON");
+    assert_eq!(list(&found["clusters"]).len(), 1, "{trouble}");
+    found["clusters"][0].take()
+}
+
+fn list(value: &Value) -> &[Value] {
+    value.as_array().expect("a list")
+}
+
+fn text(value: &Value) -> &str {
+    value.as_str().expect("a text")
+}
+
+fn last_state(member: &Value) -> &str {
+    text(&list(&member["states"]).last().expect("a state")["state"])
+}
+
+#[test]
+fn each_cluster_in_trouble_gets_its_state_and_its_cause() {
+    for row in TRUTH.trim().lines() {
+        let words: Vec<&str> = row.split_whitespace().collect();
+        let [trouble, can_write, states, cause, ref quoted @ ..] = words[..] else { panic!("{row}") };
+        let cluster = cluster(trouble);
+
+        let standing = &cluster["standing"];
+        let found = standing["can_write"].as_bool().map_or("unknown", |can| if can { "yes" } else { "no" });
+        assert_eq!((found, &standing["is_healthy"]), (can_write, &Value::Bool(false)), "{trouble}");
+
+        assert_eq!(
+            list(&cluster["members"]).iter().map(last_state).collect::<Vec<_>>().join(","),
+            states,
+            "{trouble}"
+        );
+
+        let example = &cluster["findings"][0]["example"];
+        assert_eq!(example["cause"], cause, "{trouble}");
+        assert!(text(&example["evidence"][0]["text"]).contains(&quoted.join(" ")), "{trouble}: {example}");
+    }
+}
+
+#[test]
+fn a_healthy_cluster_gets_no_finding_no_complaint_and_no_note() {
+    for name in HEALTHY {
+        let cluster = cluster(name);
+        assert_eq!(cluster["standing"]["is_healthy"], true, "{name}");
+        for key in ["findings", "complaints", "notes"] {
+            assert_eq!(list(&cluster[key]).len(), 0, "{name}: {}", cluster[key]);
+        }
+    }
+}
+
+#[test]
+fn outages_are_as_long_as_clients_found_them() {
+    // The trouble, the seconds without writes, and by how much the logs may be off.
+    let measured: [(&str, &[f64], f64); 7] = [
+        ("consul-all-restarted", &[25.8], 0.5),
+        ("etcd-follower-down-leader-killed", &[19.2], 0.5),
+        ("etcd-follower-down-leader-paused", &[8.2], 1.0),
+        ("etcd-rolling-too-fast", &[10.4], 0.5),
+        ("nomad-kills", &[2.4, 2.4, 1.4], 1.0),
+        ("vault-kills-with-init", &[13.1, 11.5, 10.0], 1.5),
+        ("vault-restart-sealed", &[35.1], 1.5),
+    ];
+    for (trouble, lengths, tolerance) in measured {
+        let cluster = cluster(trouble);
+        let found: Vec<f64> =
+            list(&cluster["outages"]).iter().filter_map(|outage| outage["length"].as_f64()).collect();
+        let are_near = found.iter().zip(lengths).all(|(found, length)| (found - length).abs() < tolerance);
+        assert!(found.len() == lengths.len() && are_near, "{trouble}: {found:?}");
+    }
+}
+
+#[test]
+fn a_length_that_the_logs_only_bound_is_given_as_a_bound() {
+    for (trouble, bound) in
+        [("etcd-all-power-cut", "≤31"), ("never-bootstrapped", "≥5m10s"), ("etcd-nospace", "≥1")]
+    {
+        let report = report(trouble, &[]);
+        assert!(report.contains(&format!("Outages  {bound}")), "{report}");
+    }
+}
+
+#[test]
+fn an_outage_has_what_began_it_and_what_kept_it_going() {
+    let outage = &cluster("etcd-follower-down-leader-killed")["outages"][0];
+    assert_eq!([&outage["cause"], &outage["kept_going_by"]["cause"]], ["crash", "quorum_down"]);
+    assert_eq!(outage["kept_going_by"]["summary"], "There was no quorum, with m1 and m3 down");
+}
+
+#[test]
+fn no_remedy_is_given_that_the_evidence_contradicts() {
+    for (trouble, wrong) in [
+        ("consul-all-restarted", "Hand over"),
+        ("consul-removed-server", "firewall"),
+        ("corrupt-data-at-start", "one member at a time"),
+        ("etcd-changed-address", "firewall"),
+        ("etcd-corrupt-wal", "OOM"),
+        ("etcd-disk-full", "OOM"),
+        ("etcd-one-log-corrupt-wal", "shut down"),
+        ("etcd-other-cluster-id", "firewall"),
+        ("etcd-second-never-starts", "There is no log"),
+        ("old-addresses-nomad", "firewall"),
+    ] {
+        let report = report(trouble, &[]).split_whitespace().collect::<Vec<_>>().join(" ");
+        assert!(!report.contains(wrong), "{report}");
+    }
+}
