@@ -150,12 +150,11 @@ impl<'a> Faults<'a> {
         list.sort_shared_by_key(|it| it.at);
         schedule(&mut list, timeout);
         let members = cluster.members.iter().map(|it| it.name.as_str()).collect();
-        let beyond = cluster
-            .findings
-            .iter()
-            .map(|finding| finding.example.cause)
-            .filter(|cause| !can_be_simulated(*cause) && !(has_followers && *cause == Cause::QuorumDown))
-            .collect();
+
+        let is_simulated =
+            |cause: Cause| can_be_simulated(cause) || (has_followers && cause == Cause::QuorumDown);
+        let causes = cluster.findings.iter().map(|finding| finding.example.cause);
+        let beyond = causes.filter(|cause| !is_simulated(*cause)).collect();
         Self { list, left_out, beyond, too_many: voters.div_ceil(2), followers: voters - 1, members }
     }
 
