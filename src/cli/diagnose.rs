@@ -1,4 +1,5 @@
-//! `squall diagnose`: how a cluster stands, its outages and their causes, from the logs and metrics of a real cluster.
+//! `squall diagnose`: how a cluster stands, its outages and their causes, from the logs and metrics of a real
+//! cluster.
 
 use super::files::{is_same_file, write_file};
 use super::laboratory::Threads;
@@ -143,7 +144,10 @@ impl Simulated {
             (Some(file), None) => {
                 page.heading("Scenario", &format!("{file}, without faults"));
                 let text = incident.beyond_simulation().unwrap_or_else(|| {
-                    format!("The logs show no fault to repeat. `squall advise {file}` finds timers that suit this cluster.")
+                    format!(
+                        "The logs show no fault to repeat. `squall advise {file}` finds timers that suit \
+                        this cluster."
+                    )
                 });
                 page.paragraph(&text, Style::new());
             }

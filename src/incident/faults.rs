@@ -151,8 +151,11 @@ impl<'a> Faults<'a> {
         schedule(&mut list, timeout);
         let members = cluster.members.iter().map(|it| it.name.as_str()).collect();
 
-        let is_simulated =
-            |cause: Cause| can_be_simulated(cause) || (has_followers && cause == Cause::QuorumDown);
+        let is_simulated = |cause| match cause {
+            Cause::QuorumDown => has_followers,
+            Cause::Slowness => list.iter().any(|fault| fault.kind.is_stall()),
+            _ => can_be_simulated(cause),
+        };
         let causes = cluster.findings.iter().map(|finding| finding.example.cause);
         let beyond = causes.filter(|cause| !is_simulated(*cause)).collect();
         Self { list, left_out, beyond, too_many: voters.div_ceil(2), followers: voters - 1, members }
@@ -172,8 +175,8 @@ impl<'a> Faults<'a> {
     }
 }
 
-/// Whether a simulation has this cause, and shows more than the logs do. It has no certificates, names or quotas.
-/// And that a cluster without a majority takes no writes would only repeat the reading of the logs.
+/// Whether a simulation has this cause, and shows more than the logs do. It has no certificates, names or
+/// quotas. And that a cluster without a majority takes no writes would only repeat the reading of the logs.
 const fn can_be_simulated(cause: Cause) -> bool {
     use Cause::{Crash, Disk, Disruption, Isolation, Link, Overload, Pause, Shutdown, Transfer, Unknown};
     matches!(

@@ -75,11 +75,7 @@ impl Symptom {
             0 if self.campaigns_in_vain => "campaigns in vain under a leader that stayed".into(),
             0 if self.failed_writes => "failed writes under a leader that stayed".into(),
             0 => "no outage".into(),
-            outages => format!(
-                "{}, {} without a leader",
-                counted(outages, "outage"),
-                short_ns(self.without_leader_ns)
-            ),
+            outages => format!("{}, {} in all", counted(outages, "outage"), short_ns(self.without_leader_ns)),
         }
     }
 }
@@ -147,15 +143,16 @@ impl Recurrence {
         let assumed = faults.list.iter().filter(|it| it.is_assumed()).count();
         if assumed > 0 {
             let text = format!(
-                "Assumed, since the logs don't tell the cause: {}. Other faults would have the same symptom, so these runs \
-                 prove nothing about the cause.",
+                "Assumed, since the logs don't tell the cause: {}. Other faults would have the same symptom, \
+                 so these runs prove nothing about the cause.",
                 counted(assumed as u64, "fault")
             );
             page.paragraph(&text, ODD);
         }
         let Some(deployment) = &self.deployment else {
-            let text = "So the scenario misses something, and there is no advice. Correct what it marks as assumed, or add the \
-                        logs of more members. Then try `squall run` and `squall advise` with it.";
+            let text = "So the scenario misses something, and there is no advice. Correct what it marks as \
+                assumed, or add the logs of more members. Then try `squall run` and `squall advise` with \
+                it.";
             return page.paragraph(text, Style::new());
         };
         page.heading("Would have helped", &format!("for all servers of {}", incident.system.name()));

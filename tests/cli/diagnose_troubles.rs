@@ -1,17 +1,17 @@
 //! `squall diagnose` on clusters in trouble, and on healthy ones.
 //!
-//! The folders in `tests/fixtures/troubles` are cut down to the lines that matter. Most are from real clusters of
-//! etcd, Consul, Nomad and Vault, whose truth was told by their status APIs and a writing client. Those dated March
-//! have the programs' own messages, in the situations of public bug reports.
+//! The folders in `tests/fixtures/troubles` are cut down to the lines that matter. Most are from real
+//! clusters of etcd, Consul, Nomad and Vault, whose truth was told by their status APIs and a writing client.
+//! Those dated March have the programs' own messages, in the situations of public bug reports.
 
 use super::{exits, squall, stdout};
 use serde_json::Value;
 
-/// For each folder: whether the cluster can write at the end, the last states of its members, the first cause, and
-/// words of the first line that is quoted.
+/// For each folder: whether the cluster can write at the end, the last states of its members, the first
+/// cause, and words of the first line that is quoted.
 const TRUTH: &str = "
     consul-all-restarted             yes      serving,serving,serving            all_down
-    consul-enable-syslog             yes      serving,serving,serving            disk_full     no space left
+    consul-enable-syslog             yes      out_of_space,serving,serving       disk_full     no space left
     consul-removed-server            yes      serving,serving,removed            membership    not in configuration
     consul-two-bootstrapped          yes      serving,in_another_cluster,serving bootstrap     bootstrap mode
     corrupt-data-at-start            no       waiting,failing_to_start,failing_to_start damaged_data

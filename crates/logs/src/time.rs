@@ -23,13 +23,32 @@ const NO_YEAR: i64 = 2000;
 const MONTHS: [&str; 12] =
     ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
+/// The short names of each month in Dutch, French, German, Italian, Portuguese, Russian and Spanish.
+const FOREIGN_MONTHS: [&str; 12] = [
+    "jan janv gen ene янв",
+    "feb févr fev фев",
+    "mar mrt mars mär мар",
+    "apr avril abr апр",
+    "may mei mai mag мая май",
+    "jun juin giu июн",
+    "jul juil lug июл",
+    "aug août ago авг",
+    "sep sept set сен",
+    "oct okt ott out окт",
+    "nov ноя",
+    "dec déc dez dic дек",
+];
+
+/// Maximum length of the name of a month, in bytes.
+const LONGEST_MONTH: usize = 6;
+
 impl Time {
     /// Before and after every time in a log, with room for arithmetic.
     pub(crate) const FIRST: Self = Self(i64::MIN / 8);
     pub(crate) const LAST: Self = Self(i64::MAX / 8);
 
-    /// What stands in for the time of a line that has none. These are a second apart, in the order of reading,
-    /// and long before every real time.
+    /// What stands in for the time of a line that has none. These are a second apart, in the order of
+    /// reading, and long before every real time.
     pub(crate) const fn of_untimed_line(number: u64) -> Self {
         Self(i64::MIN / 16 + number as i64 * SECOND.0)
     }
@@ -95,6 +114,20 @@ impl Time {
         let month = (from_march + 2) % 12 + 1;
         (year + era * 400 + i64::from(month <= 2), month, of_year - (153 * from_march + 2) / 5 + 1)
     }
+}
+
+/// The number of the month that a word of syslog names. `journalctl` writes it in its user's language.
+fn month(word: &str) -> Option<i64> {
+    if let Some(at) = MONTHS.iter().position(|month| *month == word) {
+        return Some(at as i64 + 1);
+    }
+    if let Some(number) = word.strip_suffix(['月', '월']) {
+        return number.parse().ok().filter(|month| (1..=12).contains(month));
+    }
+
+    let word = word.trim_end_matches('.').to_lowercase();
+    let at = FOREIGN_MONTHS.iter().position(|spellings| spellings.split(' ').any(|known| known == word))?;
+    Some(at as i64 + 1)
 }
 
 /// Days since 1970, by Howard Hinnant's `days_from_civil`.
@@ -227,10 +260,11 @@ impl Cursor<'_> {
             self.one_of(b"-/")?;
             return Some(days(year, month, self.number(2, 31)?));
         }
-        let month = MONTHS.iter().position(|month| self.0.starts_with(month))?;
-        self.0 = self.0[3..].trim_start_matches(' ');
+        let end = self.0.bytes().take(LONGEST_MONTH + 1).position(|byte| byte == b' ')?;
+        let (word, rest) = self.0.split_at(end);
+        self.0 = rest.trim_start_matches(' ');
         let day = self.number(2, 31).or_else(|| self.number(1, 9))?;
-        Some(days(NO_YEAR, month as i64 + 1, day))
+        Some(days(NO_YEAR, month(word)?, day))
     }
 
     /// Microseconds.

@@ -4,23 +4,29 @@ use super::{MOST_MEMBERS, history, moment};
 use crate::render::page::{Block, FAINT, Page, TITLE};
 use anstyle::Style;
 use squall_judges::report::format::{count, counted, wrap};
-use squall_logs::{Bound, Cause, Certainty, Cluster, Complaint, Evidence, Finding, Span};
+use squall_logs::{Bound, Cause, Certainty, Cluster, Complaint, Evidence, Finding, Member, Span};
 
 /// Maximum width of a quoted line, with its indent.
 const WIDEST: usize = 100;
+
+/// The same in a page, where a longer one would have to be scrolled.
+const WIDEST_IN_PAGE: usize = 96;
 
 pub(crate) fn fill(page: &mut Page<'_>, cluster: &Cluster) {
     for (at, finding) in cluster.findings.iter().enumerate() {
         let example = &finding.example;
         let title = match at {
-            _ if example.cause == Cause::Unknown => finding.title.clone(),
+            0 if example.cause == Cause::Unknown => finding.title.clone(),
             0 => format!("Cause: {}", finding.title),
+            _ if example.cause == Cause::Unknown => "Also: Trouble without a known cause".into(),
             _ => format!("Also: {}", finding.title),
         };
         page.heading(&title, &certainty(finding));
 
         let style = if example.certainty == Certainty::Shown { TITLE } else { Style::new() };
-        page.paragraph(&format!("{}.", example.summary), style);
+        let is_one_of_several = finding.outages > 1 && finding.members.len() > 1 && names_member(finding);
+        let opening = if is_one_of_several { "For example: " } else { "" };
+        page.paragraph(&format!("{opening}{}.", example.summary), style);
         if let Some(cost) = cost(cluster, finding) {
             page.paragraph(&cost, Style::new());
         }
@@ -32,6 +38,11 @@ pub(crate) fn fill(page: &mut Page<'_>, cluster: &Cluster) {
             page.paragraph(advice, Style::new());
         }
     }
+}
+
+/// Whether the summary of a finding says whom it is about.
+fn names_member(finding: &Finding) -> bool {
+    finding.members.iter().any(|member| finding.example.summary.contains(member))
 }
 
 /// How sure a finding is.
@@ -69,7 +80,8 @@ fn cost(cluster: &Cluster, finding: &Finding) -> Option<String> {
     if finding.without_leader > Span::default() {
         let outages = counted(finding.outages as u64, "outage");
         let in_all = if finding.outages > 1 { " in all" } else { "" };
-        costs.push(format!("began {outages} of {bound}{}{in_all}", finding.without_leader));
+        let verb = if cause == Cause::Unknown { "goes for" } else { "began" };
+        costs.push(format!("{verb} {outages} of {bound}{}{in_all}", finding.without_leader));
     }
     if finding.without_writes > Span::default() {
         costs.push(format!("kept clients from writing for {bound}{}", finding.without_writes));
@@ -77,16 +89,17 @@ fn cost(cluster: &Cluster, finding: &Finding) -> Option<String> {
     if finding.campaigns_in_vain > 0 {
         costs.push(format!("led to {} in vain", counted(finding.campaigns_in_vain as u64, "campaign")));
     }
-    if finding.members.len() > 1 {
-        costs.push(format!(
-            "concerns {}",
-            finding.members[..finding.members.len().min(MOST_MEMBERS)].join(", ")
-        ));
+    // The member of a lost quorum is its leader, and the summary has those that were away.
+    let members = &finding.members[..finding.members.len().min(MOST_MEMBERS)];
+    let adds_names = members.iter().any(|member| !finding.example.summary.contains(member));
+    if adds_names && cause != Cause::QuorumDown {
+        costs.push(format!("concerns {}", members.join(", ")));
     }
     (!costs.is_empty()).then(|| format!("This {}.", costs.join(", and ")))
 }
 
-/// The complaints that no finding quotes, at most `most` of them. Effects of other trouble are left to `--json`.
+/// The complaints that no finding quotes, at most `most` of them. Effects of other trouble are left to
+/// `--json`.
 pub(crate) fn other_complaints(page: &mut Page<'_>, cluster: &Cluster, most: usize) {
     let is_quoted = |complaint: &Complaint| {
         let mut lines = cluster.findings.iter().flat_map(|finding| &finding.example.evidence);
@@ -128,7 +141,8 @@ pub(crate) fn evidence(page: &mut Page<'_>, cluster: &Cluster, lines: &[Evidence
         for part in wrap(&line.text, width).lines() {
             text += &format!("{INDENT}  {part}\n");
         }
-        block.push((false, format!("{place}  {}", line.text)));
+        block.push((false, place));
+        block.extend(wrap(&line.text, WIDEST_IN_PAGE).lines().map(|part| (false, format!("  {part}"))));
     }
     if !block.is_empty() {
         page.add_as(Block::Lines(block), &text);
@@ -142,10 +156,19 @@ fn place(cluster: &Cluster, line: &Evidence) -> String {
         place += &format!(" at {}", moment(cluster, line.time));
     }
 
+    let is_start =
+        |member: &Member| line.member.as_ref() == Some(&member.name) && member.starts.contains(&line.time);
     let complaint = cluster.complaints.iter().find(|complaint| is_same_line(&complaint.example, line));
+    if complaint.is_none() && cluster.members.iter().any(is_start) {
+        place += ", as it starts";
+    }
     if let Some(complaint) = complaint.filter(|complaint| complaint.count > 1) {
         place += &format!(", {} times", count(complaint.count));
         if complaint.last.is_known() && complaint.last > complaint.first {
+            // Of complaints of slowness, a later line may be quoted.
+            if complaint.first < line.time {
+                place += &format!(" from {}", moment(cluster, complaint.first));
+            }
             place += &format!(" until {}", moment(cluster, complaint.last));
         }
     }

@@ -133,7 +133,8 @@ fn fill_leaders(page: &mut Page<'_>, cluster: &Cluster, most: usize) {
     for reign in &leaders[leaders.len().saturating_sub(most)..] {
         let term = reign.term.map_or("an unknown term".into(), |term| format!("term {term}"));
         let (mark, seen) = if reign.election_seen { ("", "") } else { ("≥", ", elected earlier") };
-        let length = format!("{mark}{}", reign.until - reign.from);
+        let is_open = !reign.election_seen && reign.until == reign.from;
+        let length = if is_open { "?".into() } else { format!("{mark}{}", reign.until - reign.from) };
         rows.push(vec![moment(cluster, reign.from), length, format!("{} in {term}{seen}", reign.leader)]);
     }
     list(page, Grid { rows, names: &["from", "for", "leader"], ..Grid::default() }, leaders.len(), "last");

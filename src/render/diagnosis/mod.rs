@@ -67,8 +67,8 @@ pub(super) fn several(found: &Diagnosis) -> Option<String> {
     let (_, one) =
         clusters.find(|(at, one)| found.clusters[..*at].iter().any(|other| are_side_by_side(one, other)))?;
     Some(format!(
-        "These logs are of separate clusters of {}, whose members never name each other. If they should be one, \
-         that is the trouble: each takes writes of its own.",
+        "These logs are of separate clusters of {}, whose members never name each other. If they should be \
+         one, that is the trouble: each takes writes of its own.",
         one.system
     ))
 }

@@ -97,10 +97,16 @@ fn draw(frame: Frame, cluster: &Cluster, lanes: &[Lane]) -> Drawing {
         }
         @for (row, lane) in lanes.iter().enumerate() {
             @let top = 8.0 + LANE * row as f64;
-            @let class = match lane.shows { Shows::Leader => "leader", Shows::Outages => "vacant", Shows::Trouble => "pre" };
+            @let class = match lane.shows {
+                Shows::Leader => "leader",
+                Shows::Outages => "vacant",
+                Shows::Trouble => "pre",
+            };
             text.end x=(n(left - 8.0)) y=(n(top + 13.0)) { (lane.name) }
             @for (from, until) in bars(lane) {
-                @if lane.shows == Shows::Outages { rect.vacancy x=(n(from)) y="4" width=(n(until - from)) height=(n(bottom - 4.0)) {} }
+                @if lane.shows == Shows::Outages {
+                    rect.vacancy x=(n(from)) y="4" width=(n(until - from)) height=(n(bottom - 4.0)) {}
+                }
                 rect class=(class) x=(n(from)) y=(n(top)) width=(n(until - from)) height=(n(BAR)) {}
             }
         }

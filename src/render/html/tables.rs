@@ -35,8 +35,12 @@ pub(crate) fn blocks(blocks: &[Block]) -> Markup {
 
 fn heading_of(title: &str, more: &str) -> Markup {
     html! {
-        h2 { (title) }
-        @if !more.is_empty() { p { (more) "." } }
+        @if more.starts_with('(') {
+            h2 { (title) " " small.faint { (more) } }
+        } @else {
+            h2 { (title) }
+            @if !more.is_empty() { p { (more) "." } }
+        }
     }
 }
 

@@ -88,6 +88,11 @@ fn harmless(history: &History, cause: Cause, goes_on: bool) -> Option<String> {
         Cause::Sealed => {
             "Unseal each server before the next is restarted, or let them unseal themselves.".into()
         }
+        Cause::DamagedData if goes_on => {
+            "Start it with its old data directory, or remove it from the cluster and let \
+            it join anew. Keep that directory on a disk that outlasts the process."
+                .into()
+        }
         Cause::DamagedData => "Keep the data directory on a disk that outlasts the process.".into(),
         Cause::Disruption => against_disruption(history).into(),
         _ => return None,
@@ -130,7 +135,8 @@ pub(super) fn to_decide(history: &History, cause: Cause, member: Option<&str>) -
              (`journalctl -k`)"
         ),
         Cause::Disk | Cause::Pause | Cause::Overload => format!(
-            "the disk's latency on {member} (`iostat -x` or {disk}), and at its steal time, swapping and CPU throttling"
+            "the disk's latency on {member} (`iostat -x` or {disk}), and at its steal time, swapping and CPU \
+             throttling"
         ),
         Cause::Isolation | Cause::Link | Cause::Disruption => {
             format!("{logs}{network} or the packet loss between {member} and the others")

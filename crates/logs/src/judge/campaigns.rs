@@ -16,7 +16,7 @@ const MOST_ROWS: usize = 2_000;
 /// The rows of campaigns outside all periods without a leader, in order.
 pub(super) fn in_vain(history: &History, office: &Office<'_>) -> Vec<Campaigns> {
     let reigns = office.reigns;
-    let is_in_outage = |time: Time| office.is_vacant(time - history.slack(), time);
+    let is_in_outage = |time: Time| office.lacks_leader(time - history.slack(), time);
 
     let mut all = Vec::new();
     for member in 0..history.members.len() {

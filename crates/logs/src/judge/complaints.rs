@@ -1,11 +1,12 @@
 //! What each member complains of, known or not, in groups of lines with the same pattern and peer.
 
 use super::history::History;
+use crate::cause::Cause;
 use crate::diagnosis::{Complaint, Level};
 use crate::event::{Event, Fact, Id};
 use crate::known::{Match, Weight};
 use crate::read::Run;
-use crate::time::{SECOND, Span, Time};
+use crate::time::{MINUTE, SECOND, Span, Time};
 
 /// Complaints go on if the next would not be due yet: within this many of their usual pauses, or this time.
 const PAUSES: i64 = 3;
@@ -38,7 +39,16 @@ pub(super) fn groups(history: &History) -> Vec<Group<'_>> {
     runs.dedup_by(|one, other| {
         key(one) == key(other) && one.is_timed && (one.first, one.last) == (other.first, other.last)
     });
+    runs.retain(|run| !is_torn(history, run));
     runs.chunk_by(|one, next| key(one) == key(next)).map(|runs| Group::new(history, runs)).collect()
+}
+
+/// Whether a run is the last line of the logs, and only the beginning of a complaint that came before it.
+fn is_torn(history: &History, run: &Run) -> bool {
+    let is_last = history.runs.last().is_some_and(|last| std::ptr::eq(last, run));
+    let is_whole =
+        |other: &Run| other.pattern != run.pattern && other.quote.text.starts_with(&*run.quote.text);
+    is_last && run.count == 1 && run.level != Level::Fatal && history.runs.iter().any(is_whole)
 }
 
 impl<'a> Group<'a> {
@@ -93,12 +103,27 @@ impl<'a> Group<'a> {
             return false;
         }
 
+        if self.known.is_some_and(|known| known.row.cause == Cause::DiskFull) && self.is_unmended(history) {
+            return true;
+        }
+
         // Lines of one moment have no usual pause. Slowness is logged when it is over.
         if self.last - self.first < SECOND {
             return self.weight() != Some(Weight::Strain) && history.end() - self.last <= SECOND;
         }
         let usual_pause = (self.last - self.first) / (self.count as i64 - 1).max(1);
         history.end() - self.last <= (usual_pause * PAUSES).max(SHORTEST_WAIT)
+    }
+
+    /// Whether they ceased shortly before the end, and no line shows that their member has written since. A
+    /// full disk stays full, but is noticed only when something is written.
+    fn is_unmended(&self, history: &History) -> bool {
+        let has_written = |event: &Event| match event.fact {
+            Fact::Reached => event.peer == self.own,
+            Fact::Won(_) | Fact::Follows(_) => event.own == self.own,
+            _ => false,
+        };
+        history.end() - self.last < MINUTE && !history.near(self.last + SECOND, Time::LAST).any(has_written)
     }
 
     /// The group as a diagnosis has it.

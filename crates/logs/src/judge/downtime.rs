@@ -1,8 +1,8 @@
 //! When clients could not write: what began it, and what kept it going.
 //!
-//! There are two signs of that. One is a period without a leader, which `outages` finds and `causes` explains by
-//! the old leader's fate. The other is a period in which the states of the members leave no quorum, whether or not
-//! anybody campaigned. Where both apply, they are one outage.
+//! There are two signs of that. One is a period without a leader, which `outages` finds and `causes` explains
+//! by the old leader's fate. The other is a period in which the states of the members leave no quorum,
+//! whether or not anybody campaigned. Where both apply, they are one outage.
 
 use super::causes::{self, Answer, Verdict};
 use super::history::History;
@@ -23,7 +23,7 @@ const MOST_CITED: usize = 4;
 /// A member that goes down with the others does so within this many changes of its state.
 const MOST_STEPS: usize = 4;
 
-/// A leader that has added a voter in vain steps down within so many timeouts.
+/// A leader that has added a voter in vain steps down within this many timeouts.
 const TIMEOUTS_AFTER_ADDING: i64 = 10;
 
 /// The outage of a period without a leader, as the old leader's fate explains it.
@@ -79,8 +79,8 @@ pub(super) fn of_gap(gap: &Gap<'_>) -> Outage {
     }
 }
 
-/// An etcd leader that runs steps down one to two timeouts after it has lost its quorum. A follower that campaigned
-/// earlier than that was alone.
+/// An etcd leader that runs steps down one to two timeouts after it has lost its quorum. A follower that
+/// campaigned earlier than that was alone.
 fn bounded_by_quorum_check(gap: &Gap<'_>, cause: Cause, estimate: Time) -> Time {
     let history = gap.history;
     let has_run = history.system == System::Etcd && matches!(cause, Cause::Unknown | Cause::Isolation);
@@ -136,8 +136,8 @@ impl<'a> Quorum<'a, '_> {
         outages.sort_by_key(|outage| outage.from);
     }
 
-    /// The voters that were away at a time. One that runs and reaches nobody may be the only one that is sound,
-    /// and a peer that it can't reach may be sound too. So those don't count.
+    /// The voters that were away at a time. One that runs and reaches nobody may be the only one that is
+    /// sound, and a peer that it can't reach may be sound too. So those don't count.
     pub(super) fn away(&self, time: Time) -> Vec<Spell<'a>> {
         let mut spells = self.states.absent_voters(self.voters, time);
         spells.retain(|spell| {
@@ -244,8 +244,8 @@ impl<'a> Quorum<'a, '_> {
         })
     }
 
-    /// Who was away, and how. A member may pass through several states, of which that in the middle counts, or the
-    /// last if the shortage has no end.
+    /// Who was away, and how. A member may pass through several states, of which that in the middle counts,
+    /// or the last if the shortage has no end.
     fn explain(&self, shortage: Shortage) -> Option<Explanation> {
         let history = self.history;
         let Shortage { from, until, is_open } = shortage;
@@ -271,28 +271,36 @@ impl<'a> Quorum<'a, '_> {
         let has = |sought: fn(&Spell<'_>) -> bool| away.iter().find(|spell| sought(spell));
         let stalled = has(|spell| matches!(spell.line.fact, Fact::SlowSync(_)));
         let silent = has(|spell| spell.state == State::Silent);
-        let cause = match () {
-            () if away.iter().all(|spell| spell.state == State::OutOfSpace) && self.has_quota_alarm() => {
-                Cause::Quota
-            }
-            () if stalled.is_some() => Cause::Disk,
-            () if has(|spell| spell.state == State::Sealed).is_some() => Cause::Sealed,
-            () if away.iter().all(|spell| spell.state == State::Silent) => Cause::Silence,
-            () => Cause::QuorumDown,
+        let sealed = has(|spell| spell.state == State::Sealed);
+        let are_all = |state| away.iter().all(|spell| spell.state == state);
+        let cause = if are_all(State::OutOfSpace) && self.has_quota_alarm() {
+            Cause::Quota
+        } else if stalled.is_some() {
+            Cause::Disk
+        } else if sealed.is_some() {
+            Cause::Sealed
+        } else if are_all(State::Silent) {
+            Cause::Silence
+        } else {
+            Cause::QuorumDown
         };
 
-        // Others can't tell a member that is down from a firewall that refuses them, and silence shows nothing.
+        // Others can't tell a member that is down from a firewall that refuses them, and silence shows
+        // nothing.
         let is_shown = silent.is_none() && away.iter().all(|spell| spell.source != Source::Witness);
         let verdict =
             Verdict::shown_if(is_shown, cause, format!("There was no quorum, with {}", self.describe(&away)));
-        let blamed =
-            stalled.map(|spell| spell.member).or(self.office.last_reign(from).map(|reign| reign.leader));
+        let blamed = stalled
+            .or(sealed)
+            .map(|spell| spell.member)
+            .or(self.office.last_reign(from).map(|reign| reign.leader));
         let why =
             verdict.blaming(history, blamed, away.iter().take(MOST_CITED).map(|spell| Some(spell.line)));
         (!away.is_empty()).then_some(why)
     }
 
-    /// The spells of all voters, if they went down together at about this time, and none was back before the last.
+    /// The spells of all voters, if they went down together at about this time, and none was back before the
+    /// last.
     fn all_at_once(&self, time: Time) -> Option<Vec<Spell<'a>>> {
         let mut spells = Vec::new();
         for member in (0..self.states.steps.len()).filter(|member| self.voters.is_voter(*member, time)) {

@@ -8,7 +8,7 @@ use super::states::{Source, Spell};
 use super::weighing::{Charge, Rank, order};
 use crate::cause::{Cause, Certainty};
 use crate::diagnosis::{Campaigns, Explanation, FailedWrites, Finding, Outage};
-use crate::event::{Event, Fact};
+use crate::event::{Event, Fact, Id};
 use crate::state::State;
 use crate::time::Span;
 use std::cmp::Reverse;
@@ -25,6 +25,8 @@ struct Case {
     advice: Option<Advice>,
     /// Whether it is a group of complaints, which costs nothing by itself.
     is_complaint: bool,
+    /// The member that complains, and the peer that it complains of.
+    parties: Option<[String; 2]>,
     outage: Option<Span>,
     without_writes: Span,
     campaigns: usize,
@@ -67,6 +69,7 @@ impl<'a> Cases<'a> {
             goes_on,
             advice,
             is_complaint: false,
+            parties: None,
             outage: None,
             without_writes: Span(0),
             campaigns: 0,
@@ -99,7 +102,10 @@ impl<'a> Cases<'a> {
     }
 
     pub(super) fn add_charge(&mut self, charge: &Charge<'_, '_>) {
+        let history = self.history;
         let case = self.add(&charge.why, charge.goes_on);
+        let parties = charge.group.own.zip(charge.group.peer).map(<[Id; 2]>::from);
+        case.parties = parties.map(|parties| parties.map(|member| history.name(member).to_owned()));
         case.rank = charge.rank;
         case.advice.clone_from(&charge.advice);
         case.is_complaint = true;
@@ -120,7 +126,7 @@ impl<'a> Cases<'a> {
         let history = self.history;
         let name = history.name(spell.member);
         let length = match spell.is_exact && history.has_times() {
-            true if spell.is_open => " until the logs end".to_owned(),
+            true if spell.is_open => " for the rest of the logs".to_owned(),
             true => format!(" for {}", spell.until - spell.from),
             false => String::new(),
         };
@@ -134,6 +140,10 @@ impl<'a> Cases<'a> {
             State::Down if !is_own && history.members[spell.member].files.is_empty() => {
                 Verdict::likely(Cause::MemberDown, format!("{name} refused connections{length}"))
             }
+            State::Down if spell.line.text.contains("code=exited") => Verdict::shown(
+                Cause::MemberDown,
+                format!("{name} exited with an error, and was down{length}"),
+            ),
             State::Down => Verdict::shown_if(
                 is_own,
                 Cause::MemberDown,
@@ -170,7 +180,8 @@ impl<'a> Cases<'a> {
         }
     }
 
-    /// Notes that the member whose end began an outage is still away. Returns whether there is such an outage.
+    /// Notes that the member whose end began an outage is still away. Returns whether there is such an
+    /// outage.
     pub(super) fn is_still_away(&mut self, spell: &Spell<'_>) -> bool {
         let name = self.history.name(spell.member);
         let is_its_end = |case: &&mut Case| case.why.member.as_deref() == Some(name) && case.outage.is_some();
@@ -180,32 +191,20 @@ impl<'a> Cases<'a> {
     }
 
     pub(super) fn findings(mut self) -> Vec<Finding> {
-        // Effects are findings only if there is nothing better, and the rest is none at all.
-        let best = self.list.iter().map(|case| case.rank).max().unwrap_or(Rank::Nothing);
-        let first_effect = self.list.iter().find(|case| case.rank == Rank::Effect).map(|case| case.why.cause);
-
-        // Beside a stated cause, other complaints most likely follow from it.
-        let stated = self.list.iter().filter(|case| case.rank >= Rank::Stated).map(|case| case.goes_on).max();
-        let is_stated = |goes_on: bool| stated >= Some(goes_on);
-        self.list.retain(|case| match case.rank {
-            Rank::Nothing => !case.is_complaint,
-            Rank::Effect => {
-                best == Rank::Effect && [first_effect, Some(Cause::Unknown)].contains(&Some(case.why.cause))
-            }
-            Rank::Aside | Rank::Suspect | Rank::Forerunner if case.is_complaint => !is_stated(case.goes_on),
-            _ => true,
-        });
+        self.drop_what_adds_nothing();
 
         // Complaints keep their order, and stand before the outages that they explain.
         self.list.sort_by_key(|case| {
-            let harm = (!case.is_complaint).then_some((
-                case.why.certainty,
-                case.outage,
-                case.without_writes,
-                case.campaigns,
-            ));
+            let harm = (case.why.certainty, case.outage, case.without_writes, case.campaigns);
+            let harm = (!case.is_complaint).then_some(harm);
             (Reverse(order(case.rank, case.goes_on)), !case.is_complaint, Reverse(harm))
         });
+
+        // Where no cause is known, what happened says more than a complaint that follows from it.
+        if self.list.iter().all(|case| case.rank <= Rank::Effect) {
+            self.list.sort_by_key(|case| case.why.cause == Cause::Unknown && case.is_complaint);
+        }
+
         let mut causes: Vec<Cause> = Vec::new();
         for case in &self.list {
             causes.extend(Some(case.why.cause).filter(|cause| !causes.contains(cause)));
@@ -213,7 +212,33 @@ impl<'a> Cases<'a> {
         causes.into_iter().map(|cause| self.finding(cause)).collect()
     }
 
-    /// Whether a complaint says why a process or the quorum was gone, so that the usual advice is beside the point.
+    fn drop_what_adds_nothing(&mut self) {
+        let best = self.list.iter().map(|case| case.rank).max().unwrap_or(Rank::Nothing);
+        let first_effect = self.list.iter().find(|case| case.rank == Rank::Effect).map(|case| case.why.cause);
+        let stated = self.list.iter().filter(|case| case.rank >= Rank::Stated).map(|case| case.goes_on).max();
+        let fate = |case: &Case| (case.why.member.clone(), case.goes_on);
+        let explained: BTreeSet<_> =
+            self.list.iter().filter(|case| case.rank == Rank::Harm).map(fate).collect();
+
+        self.list.retain(|case| match case.rank {
+            // An outage without a cause is told, unless it goes on beside a complaint that may be its cause.
+            Rank::Nothing => !(case.is_complaint || (case.goes_on && stated == Some(true))),
+            // Effects are findings only if there is nothing better.
+            Rank::Effect => {
+                best == Rank::Effect && [first_effect, Some(Cause::Unknown)].contains(&Some(case.why.cause))
+            }
+            // Beside a stated cause, other complaints most likely follow from it.
+            Rank::Aside | Rank::Suspect | Rank::Forerunner if case.is_complaint => {
+                stated < Some(case.goes_on)
+            }
+            // A process may end with several lines, of which one names the cause.
+            Rank::LastWords => !explained.contains(&fate(case)),
+            _ => true,
+        });
+    }
+
+    /// Whether a complaint says why a process or the quorum was gone, so that the usual advice is beside the
+    /// point.
     fn is_explained_further(&self, case: &Case) -> bool {
         let mut last_words = self.list.iter().filter(|other| other.rank >= Rank::LastWords);
         match case.why.cause {
@@ -232,7 +257,8 @@ impl<'a> Cases<'a> {
             *cases.iter().find(is_shown).filter(|_| cases[0].rank < Rank::Process).unwrap_or(&cases[0]);
         let mut example = best.why.clone();
         let is_as_telling = |case: &&&Case| {
-            case.is_complaint && best.is_complaint && (cause != Cause::Complaint || case.rank == best.rank)
+            let is_like_best = best.is_complaint && (cause != Cause::Complaint || case.rank == best.rank);
+            case.is_complaint && (is_like_best || cause == Cause::Unknown)
         };
         for case in cases.iter().skip(1).filter(is_as_telling) {
             // The same words of another member add nothing.
@@ -246,7 +272,7 @@ impl<'a> Cases<'a> {
 
         let advice = best.advice.clone().filter(|_| !self.is_explained_further(best));
         let harmful: Vec<&Case> = cases.iter().copied().filter(|case| !case.is_complaint).collect();
-        let members: BTreeSet<&String> = cases.iter().filter_map(|case| case.why.member.as_ref()).collect();
+
         let lengths = || harmful.iter().filter_map(|case| case.outage);
         let sum = |lengths: &mut dyn Iterator<Item = Span>| {
             lengths.filter(|_| self.history.has_times()).fold(Span(0), |sum, length| sum + length)
@@ -254,7 +280,7 @@ impl<'a> Cases<'a> {
         let as_certain = harmful.iter().filter(|case| case.why.certainty >= example.certainty).count();
         Finding {
             title: cause.title().into(),
-            members: members.into_iter().cloned().collect(),
+            members: concerned(&cases).into_iter().cloned().collect(),
             outages: lengths().count(),
             without_leader: sum(&mut lengths()),
             campaigns_in_vain: harmful.iter().map(|case| case.campaigns).sum(),
@@ -267,6 +293,19 @@ impl<'a> Cases<'a> {
             example,
         }
     }
+}
+
+/// The members that these cases happened to. Where members complain of each other, the fault is with the one
+/// that is a party to every complaint. If there is no such one, it is with those that are complained of.
+fn concerned<'a>(cases: &[&'a Case]) -> BTreeSet<&'a String> {
+    let pairs: Vec<&[String; 2]> = cases.iter().filter_map(|case| case.parties.as_ref()).collect();
+    let Some(first) = pairs.first() else {
+        return cases.iter().filter_map(|case| case.why.member.as_ref()).collect();
+    };
+
+    let common: BTreeSet<&String> =
+        first.iter().filter(|member| pairs.iter().all(|pair| pair.contains(member))).collect();
+    if common.len() == 1 { common } else { pairs.iter().map(|[_, peer]| peer).collect() }
 }
 
 /// Whether two quotes differ only in their numbers and ids.

@@ -13,7 +13,7 @@ const SHORT_LIFE: Span = Span(30 * SECOND.0);
 /// A process that has printed its last words may log for this long until it is gone.
 const DYING: Span = Span(10 * SECOND.0);
 
-/// Only so many lines about a member that is gone are looked at.
+/// Only this many lines about a member that is gone are looked at.
 const MOST_MISSES: usize = 20;
 
 /// The events of one process. There is at least one.
@@ -63,8 +63,8 @@ impl<'a> Life<'a> {
         Some(self.first()).filter(|event| event.fact == Fact::Started)
     }
 
-    /// Whether a line about a start is of this process. A start has several such lines, each of which comes once.
-    /// Vault has one more whenever it is unsealed.
+    /// Whether a line about a start is of this process. A start has several such lines, each of which comes
+    /// once. Vault has one more whenever it is unsealed.
     fn goes_on_with(&self, start: &Event) -> bool {
         let mut is_starting = self.start().is_some();
         let mut is_sealed = false;
@@ -120,8 +120,8 @@ impl<'a> Life<'a> {
     }
 }
 
-/// The line of a member's last start with an empty configuration, if an earlier process of it was in the cluster.
-/// etcd begins every start so, but HashiCorp's Raft only if it finds no data.
+/// The line of a member's last start with an empty configuration, if an earlier process of it was in the
+/// cluster. etcd begins every start so, but HashiCorp's Raft only if it finds no data.
 pub(super) fn empty_restart(history: &History, member: Id) -> Option<&Event> {
     let is_listed = |event: &&Event| event.fact == Fact::Reached && event.is_about(member);
     let first_listed = history.events.iter().find(is_listed).filter(|_| history.system != System::Etcd)?;
@@ -198,8 +198,8 @@ fn within<'a>(
     }
 }
 
-/// The spell after a process that ended without a word. It was gone when a connection to it failed, or else at
-/// some time after its last line.
+/// The spell after a process that ended without a word. It was gone when a connection to it failed, or else
+/// at some time after its last line.
 fn unexplained_end<'a>(history: &'a History, member: Id, life: &Life<'a>, back: Time) -> Spell<'a> {
     let last = life.last();
 

@@ -166,11 +166,12 @@ fn latest_reigns(history: &mut History) -> Vec<Reign> {
     reigns
 }
 
-/// The office, which is vacant in each gap. After a gap without a successor, it stays so.
+/// Who led when. Nobody leads in a gap, nor after a gap without a successor.
 fn office<'a>(reigns: &'a [Reign], gaps: &[Gap<'_>], outages: &[Outage]) -> Office<'a> {
-    let vacancy = |(gap, outage): (&Gap<'_>, &Outage)| {
+    let mut without_leader = Vec::new();
+    for (gap, outage) in gaps.iter().zip(outages) {
         let until = if gap.new.is_some() { gap.until } else { Time::LAST };
-        outage.from.min(gap.noticed)..=until
-    };
-    Office { reigns, vacancies: gaps.iter().zip(outages).map(vacancy).collect() }
+        without_leader.push(outage.from.min(gap.noticed)..=until);
+    }
+    Office { reigns, without_leader }
 }

@@ -7,7 +7,8 @@ use crate::event::{Event, Fact, Id};
 use crate::time::{SECOND, Span, Time};
 use std::ops::RangeInclusive;
 
-/// A configuration that its member replaces within this time is a step of a replay, as etcd logs at each start.
+/// A configuration that its member replaces within this time is a step of a replay, as etcd logs at each
+/// start.
 const REPLAY: Span = SECOND;
 
 /// Few clusters have fewer members, so logs that name fewer probably miss some.
@@ -17,14 +18,14 @@ pub(super) const USUAL_VOTERS: usize = 3;
 pub(super) struct Office<'a> {
     pub(super) reigns: &'a [Reign],
     /// In order.
-    pub(super) vacancies: Vec<RangeInclusive<Time>>,
+    pub(super) without_leader: Vec<RangeInclusive<Time>>,
 }
 
 impl Office<'_> {
     /// Whether there was no leader at some time in a period.
-    pub(super) fn is_vacant(&self, from: Time, until: Time) -> bool {
-        let later = self.vacancies.partition_point(|vacancy| *vacancy.end() < from);
-        self.vacancies.get(later).is_some_and(|vacancy| *vacancy.start() <= until)
+    pub(super) fn lacks_leader(&self, from: Time, until: Time) -> bool {
+        let later = self.without_leader.partition_point(|period| *period.end() < from);
+        self.without_leader.get(later).is_some_and(|period| *period.start() <= until)
     }
 
     /// The last leader up to a time, whether it was still in office or not.
@@ -35,9 +36,9 @@ impl Office<'_> {
     }
 
     pub(super) fn leader(&self, time: Time) -> Option<Id> {
-        // A vacancy ends at the very moment of the election.
+        // A period without a leader ends at the very moment of the election.
         let just_after = time.after(1);
-        self.last_reign(time).filter(|_| !self.is_vacant(just_after, just_after)).map(|reign| reign.leader)
+        self.last_reign(time).filter(|_| !self.lacks_leader(just_after, just_after)).map(|reign| reign.leader)
     }
 }
 
@@ -129,7 +130,7 @@ impl<'a> Voters<'a> {
         self.history.members.iter().filter(|member| !member.may_be_another).count()
     }
 
-    /// Whether the absence of so many voters leaves no quorum.
+    /// Whether the absence of this many voters leaves no quorum.
     pub(super) fn are_too_many(&self, absent: usize, time: Time) -> bool {
         absent * 2 >= self.count(time)
     }

@@ -195,9 +195,12 @@ impl<'a> Ending<'a> {
             return true;
         };
 
-        // A leader that still logs well afterwards would have logged its step down too.
+        // A leader that still logs well afterwards would have logged its step down too. Against a single
+        // follower that has not heard it since a restart, a shorter time will do.
         let later = noticed + history.timeout * TIMEOUTS_TO_CAMPAIGN;
-        let logs_on = history.by(old.leader, later, Time::LAST).next().is_some();
+        let is_alone = self.losses.len() == 1 && self.losses.values().all(|loss| loss.restarted);
+        let enough = if is_alone { noticed + history.timeout } else { later };
+        let logs_on = history.by(old.leader, enough, Time::LAST).next().is_some();
         if logs_on && self.stepped_down.is_none() {
             return true;
         }
@@ -244,6 +247,8 @@ fn step_down(history: &History, reign: Reign, from: Time, event_count: usize) ->
         Fact::Campaigned(term) | Fact::Follows(term) => reign.term.is_some_and(|own| term > own),
         Fact::Follower(term) => term > reign.term,
         Fact::Lost => event.is_about(reign.leader),
+        // Gossip is weaker than the member's own word.
+        Fact::Leaderless => reign.term.is_none() && won.is_none() && event.time > surely_won,
         _ => false,
     })
 }

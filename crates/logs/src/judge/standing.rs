@@ -1,7 +1,7 @@
 //! How things stand when the logs end.
 //!
-//! Logs have no line for a write that succeeds, so **silence proves nothing by itself**. A cluster can write only
-//! if the logs have its leader's election, and the logs of those who would complain if that had changed.
+//! Logs have no line for a write that succeeds, so **silence proves nothing by itself**. A cluster can write
+//! only if the logs have its leader's election, and the logs of those who would complain if that had changed.
 
 use super::downtime::Quorum;
 use super::weighing::{Charge, Rank};
@@ -65,7 +65,11 @@ impl Quorum<'_, '_> {
         }
 
         let Some(reign) = self.office.last_reign(end) else {
-            return Answer::open("No line names a leader. Elections are logged at level info, and may be older than these logs.".into());
+            return Answer::open(
+                "No line names a leader. Elections are logged at level info, and may be \
+                older than these logs."
+                    .into(),
+            );
         };
         let leader = history.name(reign.leader);
         let state = self.states.at(reign.leader, end).map_or(State::Unknown, |step| step.state);
@@ -122,14 +126,19 @@ impl Quorum<'_, '_> {
         } else if self.history.has_times() && outage.length <= self.history.timeout * ELECTION_TIMEOUTS {
             Answer::open("The logs end during an election.".into())
         } else if is_of_warnings_alone && outage.length < LONG_OUTAGE {
-            Answer::open("The logs end without a leader. But they have only warnings, and an election is logged at level info.".into())
+            Answer::open(
+                "The logs end without a leader. But they have only warnings, and an election is \
+                logged at level info."
+                    .into(),
+            )
         } else if self.voters.are_too_many(stuck.len(), end) {
             Answer::no("It has no leader.".into())
         } else if stuck.is_empty() {
             Answer::open("These lines say that there is no leader, but they are of no server's Raft.".into())
         } else {
             Answer::open(format!(
-                "Writes through {waiting} fail, for lack of a leader. The members whose logs are missing may have one."
+                "Writes through {waiting} fail, for lack of a leader. The members whose logs are missing may \
+                 have one."
             ))
         }
     }
@@ -159,7 +168,7 @@ impl Quorum<'_, '_> {
         let is_unaccounted = are_all_serving && worst >= Some(Rank::Suspect);
         let answer = match answer.can_write {
             _ if failed.iter().any(|period| period.goes_on) => {
-                Answer::no("It refuses writes, whether or not it has a leader.".into())
+                Answer::no("It refuses writes until the logs end, for the cause below.".into())
             }
             Some(true) if charges.iter().any(is_raised) => Answer::open(
                 "It has a leader with a quorum, but no line shows that the alarm was cleared.".into(),

@@ -17,7 +17,7 @@ use crate::state::State;
 use crate::time::Time;
 use std::collections::BTreeSet;
 
-/// Only so many members get states. No cluster has more.
+/// Only this many members get states. No cluster has more.
 pub(super) const MOST_MEMBERS: usize = 64;
 
 /// A period in which a member was not serving.
@@ -220,8 +220,8 @@ impl<'a> Sources<'a, '_> {
         Some(Spell { from: group.first, source: Source::Complaint, ..spell })
     }
 
-    /// A member that campaigns in vain is cut off. But if the leader needed it for a quorum, and neither stepped
-    /// down nor logged anything, it is the leader that did not run.
+    /// A member that campaigns in vain is cut off. But if the leader needed it for a quorum, and neither
+    /// stepped down nor logged anything, it is the leader that did not run.
     fn spell_of_campaigns(&self, row: &Campaigns, states: &States<'a>) -> Option<Spell<'a>> {
         let history = self.history;
         let member = history.member(row.why.member.as_deref()).filter(|_| row.why.cause != Cause::Start)?;
@@ -255,7 +255,7 @@ impl<'a> Sources<'a, '_> {
         let history = self.history;
         let mut times = vec![history.period.0];
         times.extend(spells.iter().flat_map(|spell| [spell.from, spell.until]));
-        times.extend(self.office.vacancies.iter().flat_map(|vacancy| [*vacancy.start(), *vacancy.end()]));
+        times.extend(self.office.without_leader.iter().flat_map(|period| [*period.start(), *period.end()]));
         times.extend(self.office.reigns.iter().map(|reign| reign.from));
         times.extend(history.members[member].period.map(|(first, _)| first));
         times.retain(|time| *time <= history.end());
@@ -290,7 +290,7 @@ impl<'a> Sources<'a, '_> {
     fn state_between_spells(&self, member: Id, time: Time) -> State {
         let has_log = self.history.members[member].period.is_some_and(|(first, _)| first <= time);
         let Some(leader) = self.office.leader(time) else {
-            return if has_log && self.office.is_vacant(time, time) {
+            return if has_log && self.office.lacks_leader(time, time) {
                 State::Waiting
             } else {
                 State::Unknown
@@ -305,7 +305,8 @@ impl<'a> Sources<'a, '_> {
         let begun = &self.office.reigns[..self.office.reigns.partition_point(|reign| reign.from <= time)];
         let Some(reign) = self.office.last_reign(time) else { return false };
 
-        // A follower without a leader would campaign. But the silence of a leader that was lost shows nothing.
+        // A follower without a leader would campaign. But the silence of a leader that was lost shows
+        // nothing.
         let was_lost = begun.iter().rev().nth(1).is_some_and(|before| before.leader == member);
         let logs_again = history.of(member, reign.from - history.timeout).next().is_some();
         if has_log && (!was_lost || logs_again) {

@@ -12,7 +12,7 @@ const LONGEST_INIT: Span = MINUTE;
 /// Two leaders are side by side if both run for this long after the later has won.
 const SIDE_BY_SIDE: Span = Span(5 * SECOND.0);
 
-/// Only so many processes of a member are looked at.
+/// Only this many processes of a member are looked at.
 const MOST_LIVES: usize = 20;
 
 /// A process that won an election, until it ceased to lead.

@@ -81,13 +81,14 @@ fn member(history: &History, states: &States<'_>, member: Id) -> Member {
     }
 }
 
-/// Adds the notes that bear on this cluster, and takes out the periods if there are no times to measure them by.
+/// Adds the notes that bear on this cluster, and takes out the periods if there are no times to measure them
+/// by.
 pub(super) fn complete(history: &History, cluster: &mut Cluster) {
     let mut notes = history.notes.clone();
     if history.is_cut_short {
         notes.push(format!(
-            "The logs have too many elections to judge at once, so the report begins at {} {}. Give the earlier \
-             lines alone to see the rest.",
+            "The logs have too many elections to judge at once, so the report begins at {} {}. Give the \
+             earlier lines alone to see the rest.",
             history.period.0.day(),
             history.period.0.clock()
         ));
@@ -123,9 +124,7 @@ pub(super) fn complete(history: &History, cluster: &mut Cluster) {
         && cluster.outages.iter().any(|outage| outage.new_leader.is_none())
         && cluster.standing.can_write.is_none()
     {
-        notes.push(
-            "These are the logs of a minority. The others may have had a leader in its outages.".into(),
-        );
+        notes.push("These logs are of a minority. The other members may have had a leader all along.".into());
     }
 
     if cluster.failed_writes.iter().any(|period| period.why.cause == Cause::Disk) {

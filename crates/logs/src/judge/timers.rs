@@ -6,7 +6,7 @@ use crate::diagnosis::{Origin, System};
 use crate::event::Fact;
 use crate::time::{MILLISECOND, SECOND, Span, Time};
 
-/// So many waits have to agree.
+/// This many waits have to agree.
 const AGREEING: usize = 3;
 
 /// The timeout of HashiCorp's Raft is a multiple of this, and its leader's lease is half as long.

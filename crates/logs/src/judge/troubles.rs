@@ -1,5 +1,5 @@
-//! All that went wrong in a cluster: outages, campaigns in vain, and absent members. Complaints are weighed against
-//! these, and take the place of a guess where they name the cause.
+//! All that went wrong in a cluster: outages, campaigns in vain, and absent members. Complaints are weighed
+//! against these, and take the place of a guess where they name the cause.
 
 use super::campaigns::{self, longest_wait};
 use super::downtime::Quorum;
@@ -21,7 +21,7 @@ const LONGEST_SILENCE: Span = Span(60 * SECOND.0);
 /// A server that leaves its cluster has shut down within this time.
 const LONGEST_LEAVE: Span = Span(15 * SECOND.0);
 
-/// Only so many of the weightiest complaints are tried as explanations.
+/// Only this many of the weightiest complaints are tried as explanations.
 const MOST_TRIED: usize = 100;
 
 pub(super) struct Troubles<'a> {
@@ -97,7 +97,8 @@ impl<'a> Troubles<'a> {
         periods
     }
 
-    /// Puts the causes that complaints name in the place of guesses, and adds them where they kept an outage going.
+    /// Puts the causes that complaints name in the place of guesses, and adds them where they kept an outage
+    /// going.
     pub(super) fn explain_by(&mut self, charges: &[Charge<'_, '_>]) {
         let history = self.history;
         let stated: Vec<&Charge<'_, '_>> =
@@ -230,8 +231,8 @@ fn outage_at(outages: &[Outage], time: Time) -> Option<&Outage> {
     begun.last().filter(|outage| time <= outage.from + outage.length)
 }
 
-/// Whether an outage lasts until the logs end. The followers of Nomad and Vault don't log a new leader, so one
-/// may have ended although the logs name none: then the campaigns cease.
+/// Whether an outage lasts until the logs end. The followers of Nomad and Vault don't log a new leader, so
+/// one may have ended although the logs name none: then the campaigns cease.
 fn goes_on(history: &History, outage: &Outage) -> bool {
     let last_sign = outage.from + outage.length;
     let has_settled = history

@@ -28,10 +28,10 @@ const RECENT: Span = Span(600 * SECOND.0);
 /// A cause shows in the logs at most this many timeouts before its trouble does.
 const LEAD_TIMEOUTS: i64 = 3;
 
-/// So many errors of one kind are no accident. It takes twice as many warnings.
+/// This many errors of one kind are no accident. It takes twice as many warnings.
 const REPEATED: u64 = 3;
 
-/// Slowness is a finding from this length on, or from so many lines on that are each over a second.
+/// Slowness is a finding from this length on, or from this many lines on that are each over a second.
 const VERY_SLOW: Span = Span(2 * SECOND.0);
 const OFTEN_SLOW: u64 = 5;
 
@@ -137,6 +137,7 @@ impl<'a> Scales<'a, '_> {
         let rank = match row.map(|row| row.weight) {
             _ if self.is_fatal(group) => fatal_rank(row),
             None if self.is_printed_last(group) => Rank::Forerunner,
+            weight if group.runs[0].is_remark && weight < Some(Weight::Obstacle) => return None,
             Some(Weight::Noise) => return None,
             Some(Weight::Effect) if bearing.overlaps_open_trouble && self.is_unformed(group) => {
                 Rank::Inferred
@@ -163,8 +164,8 @@ impl<'a> Scales<'a, '_> {
         Some(Charge { group, rank, goes_on, why: self.explain(group, row, rank), advice })
     }
 
-    /// The row of a group. A failed connection to something that is no member is no mere effect, and the row's
-    /// words about peers would mislead.
+    /// The row of a group. A failed connection to something that is no member is no mere effect, and the
+    /// row's words about peers would mislead.
     fn row(&self, group: &Group<'_>) -> Option<&'static Row> {
         let row = group.known?.row;
         let members = &self.history.members;
@@ -191,8 +192,8 @@ impl<'a> Scales<'a, '_> {
         }
     }
 
-    /// Whether a member that is gone has printed these lines beside its log, after all that it logged. That is where
-    /// programs say why they don't start, in any words.
+    /// Whether a member that is gone has printed these lines beside its log, after all that it logged. That
+    /// is where programs say why they don't start, in any words.
     fn is_printed_last(&self, group: &Group<'_>) -> bool {
         let history = self.history;
         let Some(own) = group.own.filter(|_| history.has_times() && !group.runs[0].is_timed) else {
@@ -309,12 +310,16 @@ impl<'a> Scales<'a, '_> {
         let is_repeated = group.count >= enough || (group.goes_on && group.count >= REPEATED);
         let is_consequence =
             bearing.overlaps_trouble && !bearing.overlaps_unexplained_trouble && !group.goes_on;
-        Some(match () {
-            () if bearing.precedes_own_trouble => Rank::Forerunner,
-            () if bearing.is_chronic => Rank::Aside,
-            () if is_consequence => Rank::Nothing,
-            () if is_repeated || bearing.overlaps_unexplained_trouble || self.is_in_doubt => Rank::Suspect,
-            () => Rank::Nothing,
+        let is_suspect = is_repeated || bearing.overlaps_unexplained_trouble || self.is_in_doubt;
+
+        Some(if bearing.precedes_own_trouble {
+            Rank::Forerunner
+        } else if bearing.is_chronic {
+            Rank::Aside
+        } else if is_suspect && !is_consequence {
+            Rank::Suspect
+        } else {
+            Rank::Nothing
         })
     }
 
@@ -326,7 +331,7 @@ impl<'a> Scales<'a, '_> {
         let verdict = if let Some(row) = row {
             // A complaint about a peer is about the cluster. Others may be about some client.
             let is_shown = rank == Rank::Harm || (rank == Rank::Stated && group.peer.is_some());
-            Verdict::shown_if(is_shown, row.cause, row.means.to_owned())
+            Verdict::shown_if(is_shown && !row.may_mislead, row.cause, row.means.to_owned())
         } else if rank >= Rank::LastWords {
             Verdict::shown(Cause::Complaint, format!("The process of {name} ended with this line"))
         } else if rank == Rank::Forerunner {
@@ -340,7 +345,9 @@ impl<'a> Scales<'a, '_> {
         } else {
             Verdict::likely(Cause::Complaint, format!("{name} logged this{about}"))
         };
-        verdict.citing(history, group.own, &[group.quote])
+        // A failed call happened to the member that was called.
+        let is_failed_call = row.is_some_and(|row| row.weight == Weight::Effect);
+        verdict.citing(history, group.peer.filter(|_| is_failed_call).or(group.own), &[group.quote])
     }
 
     /// The explanation if a member is called at an address that it has no more.

@@ -1,7 +1,7 @@
 //! The spells of members that the failed connections of others show.
 //!
-//! A member that is cut off complains of everybody, so not every complaint is believed. While there is a leader,
-//! its view counts. Without its log, that of followers counts unless they campaign.
+//! A member that is cut off complains of everybody, so not every complaint is believed. While there is a
+//! leader, its view counts. Without its log, that of followers counts unless they campaign.
 
 use super::history::History;
 use super::states::{MOST_MEMBERS, Source, Sources, Spell};
@@ -13,7 +13,7 @@ use crate::time::{SECOND, Span, Time};
 /// Members complain of a peer that stays away at least this often. etcd probes a healthy one every 30 s.
 pub(super) const LONGEST_PAUSE: Span = Span(35 * SECOND.0);
 
-/// A peer that is missed for less than so many timeouts was only slow, or not connected yet.
+/// A peer that is missed for less than this many timeouts was only slow, or not connected yet.
 const SHORTEST_TIMEOUTS: i64 = 2;
 
 /// A peer that nobody has reached yet may take this long to start.
@@ -121,8 +121,8 @@ impl<'a> Missed<'a> {
         is_probe && self.reached.is_some_and(|reached| sign.time - reached < STALE_PROBES)
     }
 
-    /// The spell if no line says that the member is back, and nobody misses it again until `now`. Nothing is logged
-    /// when a slow member answers again, but complaints go on about one that is gone.
+    /// The spell if no line says that the member is back, and nobody misses it again until `now`. Nothing is
+    /// logged when a slow member answers again, but complaints go on about one that is gone.
     fn spell_until_silence(&self, history: &'a History, member: Id, now: Time) -> Option<Spell<'a>> {
         let last = self.signs.last()?.time;
         let next_line = history.of(member, last).next().map(|event| event.time);
@@ -143,8 +143,8 @@ impl<'a> Missed<'a> {
         let first = *self.signs.first()?;
         let from = if let Fact::Unheard(length) = first.fact { first.time - length } else { first.time };
 
-        // The last failure tells best how things stand. A line of the member itself after the first shows that
-        // it ran all the same.
+        // The last failure tells best how things stand. A line of the member itself after the first shows
+        // that it ran all the same.
         let failure = self.signs.iter().rfind(|sign| sign.fact.is_failed_connection()).copied();
         let last = self.signs[self.signs.len() - 1];
         let mut own_lines = history.by(member, first.time + history.timeout, last.time - history.slack());

@@ -1,8 +1,8 @@
 //! Writes that failed while the cluster had a leader.
 //!
-//! etcd refuses writes while an alarm is raised. HashiCorp's leader sends heartbeats from other threads than the
-//! one that writes its log: if its disk hangs it stays in office, and the only trace is that writes give up
-//! waiting for that thread.
+//! etcd refuses writes while an alarm is raised. HashiCorp's leader sends heartbeats from other threads than
+//! the one that writes its log: if its disk hangs it stays in office, and the only trace is that writes give
+//! up waiting for that thread.
 
 use super::causes::Verdict;
 use super::history::History;
@@ -27,7 +27,7 @@ pub(super) fn failed(
     charges: &[Charge<'_, '_>],
 ) -> Vec<FailedWrites> {
     let is_under_leader = |event: &&Event| {
-        event.fact == Fact::WriteTimedOut && !office.is_vacant(event.time - PATIENCE, event.time)
+        event.fact == Fact::WriteTimedOut && !office.lacks_leader(event.time - PATIENCE, event.time)
     };
     let lines: Vec<&Event> = history.events.iter().filter(is_under_leader).collect();
     let periods = lines.chunk_by(|one, next| next.time - one.time <= MINUTE).rev().take(MOST);

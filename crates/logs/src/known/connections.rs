@@ -12,8 +12,8 @@ pub(super) const ROWS: &[Row] = &[
             "tls: expired certificate" => "Go: crypto/tls/alert.go",
         ],
         means: "A certificate has expired, or a clock is so wrong that it is not yet valid",
-        remedy: "Check the clocks, and the dates of the certificates and their authority (`openssl x509 -noout \
-            -dates -in FILE`). Renew those that have expired, and restart their members.",
+        remedy: "Check the clocks, and the dates of the certificates and their authority (`openssl x509 \
+            -noout -dates -in FILE`). Renew those that have expired, and restart their members.",
         ..Row::PLAIN
     },
     Row {
@@ -26,8 +26,8 @@ pub(super) const ROWS: &[Row] = &[
             "does not match any of dnsnames" => "etcd: client/pkg/transport/listener_tls.go",
         ],
         means: "A certificate lacks the name or address under which its member is known",
-        remedy: "Issue the certificate with that name among its subject alternative names, or use a name that \
-            it has.",
+        remedy: "Issue the certificate with that name among its subject alternative names, or use a name \
+            that it has.",
         ..Row::PLAIN
     },
     Row {
@@ -37,13 +37,15 @@ pub(super) const ROWS: &[Row] = &[
             "unknown certificate authority" => "Go: crypto/tls/alert.go",
         ],
         means: "A certificate is signed by an authority that the other side does not trust",
-        remedy: "Let all members and clients trust the same authority, and use certificates that it has signed.",
+        remedy: "Let all members and clients trust the same authority, and use certificates that it has \
+            signed.",
         ..Row::PLAIN
     },
     Row {
         cause: Cause::Certificate,
         wordings: wordings!["incompatible key usage" => "Go: crypto/x509/verify.go"],
-        means: "A certificate is not made for this use. That of a member has to serve as a server's and as a client's",
+        means: "A certificate is not made for this use. That of a member has to serve as a server's and as a \
+            client's",
         remedy: "Issue it with the extended key usages serverAuth and clientAuth.",
         ..Row::PLAIN
     },
@@ -57,7 +59,8 @@ pub(super) const ROWS: &[Row] = &[
             "tls connection attempted, server not configured for tls" => "Nomad: nomad/rpc.go",
         ],
         means: "One side of a connection uses TLS, and the other does not",
-        remedy: "Turn TLS on or off alike on both sides, and let their addresses begin with `https` or `http` to match.",
+        remedy: "Turn TLS on or off alike on both sides, and let their addresses begin with `https` or \
+            `http` to match.",
         ..Row::PLAIN
     },
     Row {
@@ -70,8 +73,8 @@ pub(super) const ROWS: &[Row] = &[
             "x509: " => "Go: crypto/x509/verify.go",
         ],
         means: "A certificate was refused, or is missing",
-        remedy: "Check its dates, names and authority (`openssl x509 -noout -text -in FILE`). The log of the side \
-            that refuses it has the reason.",
+        remedy: "Check its dates, names and authority (`openssl x509 -noout -text -in FILE`). The log of the \
+            side that refuses it has the reason.",
         ..Row::PLAIN
     },
     Row {
@@ -82,7 +85,8 @@ pub(super) const ROWS: &[Row] = &[
             "encryption is not configured" => "memberlist: net.go",
         ],
         means: "The servers have different keys for their gossip, or only some have one",
-        remedy: "Give all the same `encrypt` key. A keyring file in the data directory overrules that setting.",
+        remedy: "Give all the same `encrypt` key. A keyring file in the data directory overrules that \
+            setting.",
         ..Row::PLAIN
     },
     Row {
@@ -116,8 +120,8 @@ pub(super) const ROWS: &[Row] = &[
             "no private ipv4 address found" => "Consul: agent/config/builder.go",
         ],
         means: "The member has no address of this machine to listen on",
-        remedy: "Set an address that the machine has. If its address has changed, the others have to learn the \
-            new one too.",
+        remedy: "Set an address that the machine has. If its address has changed, the others have to learn \
+            the new one too.",
         ..Row::PLAIN
     },
     Row {
@@ -126,7 +130,8 @@ pub(super) const ROWS: &[Row] = &[
             "prober found high clock drift" => "etcd: server/etcdserver/api/rafthttp/probing_status.go",
             "the clock difference against peer" => "etcd 3.3: rafthttp/probing_status.go",
         ],
-        means: "The clocks of two members seem to differ by over a second. Answers that come late look the same",
+        means: "The clocks of two members seem to differ by over a second. Answers that come late look the \
+            same",
         remedy: "Check that all machines keep their time by NTP. If they do, look for load and delays.",
         weight: super::Weight::Strain,
         ..Row::PLAIN

@@ -1,11 +1,20 @@
 //! Complaints that name no cause: the effects of trouble, and the noise of healthy clusters.
 
-use super::Weight::{Effect, Noise};
+use super::Weight::{Effect, Harm, Noise};
 use super::{Row, wordings};
 use crate::cause::Cause;
 
 /// Lines that may have the text of a cause in it, so they are tried before all other rows.
 pub(super) const MISLEADING: &[Row] = &[
+    Row {
+        cause: Cause::Configuration,
+        weight: Harm,
+        wordings: wordings!["failed to lock memory" => "Vault: vault/core.go"],
+        means: "Vault may not lock its memory",
+        remedy: "Give it the capability `IPC_LOCK` and `LimitMEMLOCK=infinity`, or set `disable_mlock = \
+            true`.",
+        ..Row::PLAIN
+    },
     Row {
         weight: Effect,
         wordings: wordings![
@@ -14,7 +23,8 @@ pub(super) const MISLEADING: &[Row] = &[
         ],
         cause: Cause::Bootstrap,
         means: "This server has no data yet: Vault was never initialised, or the server has not joined",
-        remedy: "If the cluster is new, initialise one server. Otherwise let this one join, or give it its old data back.",
+        remedy: "If the cluster is new, initialise one server. Otherwise let this one join, or give it its \
+            old data back.",
         ..Row::PLAIN
     },
     Row {
@@ -78,8 +88,8 @@ pub(super) const ROWS: &[Row] = &[
             "closed tcp streaming connection" => "etcd: server/etcdserver/api/rafthttp/stream.go",
             "closed an existing tcp streaming connection" => "etcd 3.3: rafthttp/stream.go",
             "established tcp streaming connection" => "etcd: server/etcdserver/api/rafthttp/stream.go",
-        "stopped tcp streaming connection" => "etcd: server/etcdserver/api/rafthttp/stream.go",
-        "stepping down from active operation" => "Vault: vault/ha.go",
+            "stopped tcp streaming connection" => "etcd: server/etcdserver/api/rafthttp/stream.go",
+            "stepping down from active operation" => "Vault: vault/ha.go",
             "nothing new to snapshot" => "hashicorp/raft: api.go",
             // Probes of a port, and clients that go away or ask for what they may not have.
             "tls handshake error from*: eof" => "Go: net/http/server.go",
@@ -97,9 +107,9 @@ pub(super) const ROWS: &[Row] = &[
     Row {
         cause: Cause::Bootstrap,
         weight: Effect,
-        wordings: wordings!["no known peers, aborting election" => "hashicorp/raft: raft.go"],
-        means: "The server is in no cluster yet. It waits for as many servers as `bootstrap_expect` says, or to be \
-            added to a cluster",
+        wordings: wordings!["no known peers*aborting election" => "hashicorp/raft: raft.go"],
+        means: "The server is in no cluster yet. It waits for as many servers as `bootstrap_expect` says, or \
+            to be added to a cluster",
         remedy: "Check that enough servers run, and that they find each other by their join addresses.",
         ..Row::PLAIN
     },
@@ -112,11 +122,12 @@ pub(super) const ROWS: &[Row] = &[
             "i/o timeout" => "Go: internal/poll/fd.go",
             "i/o deadline reached" => "yamux: const.go",
             "connection timed out" => "Go: syscall/zerrors_linux_amd64.go",
+            "sendto: operation not permitted" => "Go: syscall/zerrors_linux_amd64.go",
         ],
-        means: "A peer does not answer: its machine is down or stalled, its address has changed, or the network \
-            drops the packets",
-        remedy: "See whether the peer runs at that address. If it does, check routes and firewalls for the port, \
-            both ways.",
+        means: "A peer does not answer: its machine is down or stalled, its address has changed, or the \
+            network drops the packets",
+        remedy: "See whether the peer runs at that address. If it does, check routes and firewalls for the \
+            port, both ways.",
         ..Row::PLAIN
     },
     Row {
@@ -190,9 +201,9 @@ pub(super) const ROWS: &[Row] = &[
             "failed to find local node" => "etcd: server/etcdserver/api/rafthttp/stream.go",
             "failed to find member" => "etcd 3.3: rafthttp/http.go",
             "keepalive timeout" => "yamux: const.go",
-        "last request still outstanding" => "Consul: agent/consul/stats_fetcher.go",
-        "error during forwarded rpc request" => "Vault: vault/request_forwarding.go",
-        "unable to get address for se" => "hashicorp/raft: net_transport.go",
+            "last request still outstanding" => "Consul: agent/consul/stats_fetcher.go",
+            "error during forwarded rpc request" => "Vault: vault/request_forwarding.go",
+            "unable to get address for se" => "hashicorp/raft: net_transport.go",
             "error during forwarding rpc request" => "Vault: vault/request_forwarding.go",
             "failed to re-join any previously known node" => "serf: serf/serf.go",
             "join cluster failed, will retry" => "Consul: agent/retry_join.go",
@@ -205,6 +216,8 @@ pub(super) const ROWS: &[Row] = &[
             "main process exited" => "systemd: src/core/service.c",
             "failed with result" => "systemd: src/core/unit.c",
             "entered failed state" => "systemd: src/core/unit.c",
+            ".service failed." => "systemd 219: src/core/unit.c",
+            "operation timed out. terminating" => "systemd: src/core/service.c",
             "start request repeated too quickly" => "systemd: src/core/unit.c",
             "crashloopbackoff" => "Kubernetes: pkg/kubelet/container/sync_result.go",
         ],

@@ -10,12 +10,13 @@ pub(super) const ROWS: &[Row] = &[
         cause: Cause::ClusterId,
         weight: Harm,
         wordings: wordings!["cluster id mismatch" => "etcd: server/etcdserver/api/rafthttp/http.go"],
-        means: "Members belong to different clusters. One was started as a new cluster, was restored alone, or \
-            has another list of first members or another token",
+        means: "Members belong to different clusters. One was started as a new cluster, was restored alone, \
+            or has another list of first members or another token",
         remedy: "Decide which cluster has the right data, and keep clients away from the other. Remove each \
             stray member, empty its data directory, and add it again.",
         steps: &[(Etcd, "After `etcdctl member add`, start it with `--initial-cluster-state=existing`.")],
         can_lose_data: true,
+        ..Row::PLAIN
     },
     Row {
         cause: Cause::Membership,
@@ -28,6 +29,7 @@ pub(super) const ROWS: &[Row] = &[
         remedy: "If it is to be a member, add it again and start it with an empty data directory.",
         steps: &[(Etcd, "After `etcdctl member add`, start it with `--initial-cluster-state=existing`.")],
         can_lose_data: true,
+        ..Row::PLAIN
     },
     Row {
         cause: Cause::Membership,
@@ -51,7 +53,8 @@ pub(super) const ROWS: &[Row] = &[
             "found duplicate address in configuration" => "hashicorp/raft: configuration.go",
         ],
         means: "Two servers have the same name, id or address, as after a machine or its data was copied",
-        remedy: "Give each server a name and an id of its own. The id is in the data directory, or in the settings.",
+        remedy: "Give each server a name and an id of its own. The id is in the data directory, or in the \
+            settings.",
         ..Row::PLAIN
     },
     Row {
@@ -86,7 +89,8 @@ pub(super) const ROWS: &[Row] = &[
             "to match --initial-cluster" => "etcd: server/config/config.go",
         ],
         means: "The member's own name or address is not in its list of first members",
-        remedy: "Make `--name` and `--initial-advertise-peer-urls` agree with an entry of `--initial-cluster`.",
+        remedy: "Make `--name` and `--initial-advertise-peer-urls` agree with an entry of \
+            `--initial-cluster`.",
         ..Row::PLAIN
     },
     Row {
@@ -101,7 +105,8 @@ pub(super) const ROWS: &[Row] = &[
             "failed to apply request: []byte" => "Nomad: nomad/fsm.go",
         ],
         means: "This version of the program does not fit the cluster or its data",
-        remedy: "Run the version that wrote the data, and change versions only in the steps that its makers name.",
+        remedy: "Run the version that wrote the data, and change versions only in the steps that its makers \
+            name.",
         ..Row::PLAIN
     },
     Row {
@@ -113,8 +118,8 @@ pub(super) const ROWS: &[Row] = &[
             "failed to decrypt keys from storage" => "Vault: vault/seal.go",
         ],
         means: "The server can't get the key that unseals it",
-        remedy: "The end of the line says why. Check that the seal's key service is reachable, has the key, and \
-            lets this server use it.",
+        remedy: "The end of the line says why. Check that the seal's key service is reachable, has the key, \
+            and lets this server use it.",
         ..Row::PLAIN
     },
     Row {
@@ -130,6 +135,22 @@ pub(super) const ROWS: &[Row] = &[
         ],
         means: "The program refuses its settings",
         remedy: "Correct what the line names.",
+        ..Row::PLAIN
+    },
+    Row {
+        cause: Cause::Configuration,
+        weight: Harm,
+        wordings: wordings![
+            "failed at step" => "systemd: src/core/execute.c",
+            "status=200/chdir" => "systemd: src/shared/exit-status.c",
+            "status=203/exec" => "systemd: src/shared/exit-status.c",
+            "status=216/group" => "systemd: src/shared/exit-status.c",
+            "status=217/user" => "systemd: src/shared/exit-status.c",
+            "status=226/namespace" => "systemd: src/shared/exit-status.c",
+        ],
+        means: "systemd could not start the program: its file, working directory or user is missing or may \
+            not be used",
+        remedy: "Check `ExecStart`, `WorkingDirectory` and `User` of the unit (`systemctl cat UNIT`).",
         ..Row::PLAIN
     },
     // This comes last, since a server is also removed for other trouble.

@@ -30,6 +30,8 @@ pub(crate) struct Row {
     /// How to do that in particular ones.
     pub(crate) steps: &'static [(System, &'static str)],
     pub(crate) can_lose_data: bool,
+    /// Whether other causes can leave the same line, so that it never shows this one.
+    pub(crate) may_mislead: bool,
 }
 
 /// A text of a complaint, and where it comes from.
@@ -88,8 +90,8 @@ pub(crate) fn look_up(line: &str) -> Option<Match> {
     None
 }
 
-/// The triples of bytes that a line has, as a Bloom filter. It rules out nearly every wording without a search,
-/// which matters if all lines of a log are different.
+/// The triples of bytes that a line has, as a Bloom filter. It rules out nearly every wording without a
+/// search, which matters if all lines of a log are different.
 struct Triples([bool; 1 << Self::BITS]);
 
 impl Triples {
@@ -127,6 +129,7 @@ impl Row {
         remedy: "",
         steps: &[],
         can_lose_data: false,
+        may_mislead: false,
     };
 
     /// What to do. `system` is `None` for a program whose commands the table does not have.

@@ -3,10 +3,20 @@
 use super::Weight::{Alarm, Harm, Strain};
 use super::{Row, wordings};
 use crate::cause::Cause;
-use crate::diagnosis::System::{Consul, Etcd, Nomad, Vault};
+use crate::diagnosis::System::{self, Consul, Etcd, Nomad, Vault};
 
 const REPLACE_IN_ETCD: &str = "That is `etcdctl member remove`, `etcdctl member add`, and a start with \
     `--initial-cluster-state=existing`; or `etcdutl snapshot restore`.";
+
+const REPLACE_OR_RESTORE: &str = "If a majority of the others is sound, remove the member, empty its data \
+    directory and add it again. Otherwise restore the cluster from a snapshot.";
+
+const STEPS_TO_REPLACE: &[(System, &str)] = &[
+    (Etcd, REPLACE_IN_ETCD),
+    (Consul, "See `consul operator raft remove-peer` and `consul snapshot restore`."),
+    (Nomad, "See `nomad operator raft remove-peer` and `nomad operator snapshot restore`."),
+    (Vault, "See `vault operator raft remove-peer` and `vault operator raft snapshot restore`."),
+];
 
 pub(super) const ROWS: &[Row] = &[
     Row {
@@ -17,8 +27,8 @@ pub(super) const ROWS: &[Row] = &[
             "disk quota exceeded" => "Go: syscall/zerrors_linux_amd64.go",
         ],
         means: "The disk is full",
-        remedy: "Free or add space on the file system that the line names, and start the member again if it has \
-            ended. Delete no file of Raft's log or database.",
+        remedy: "Free or add space on the file system that the line names, and start the member again if it \
+            has ended. Delete no file of Raft's log or database.",
         ..Row::PLAIN
     },
     Row {
@@ -30,8 +40,8 @@ pub(super) const ROWS: &[Row] = &[
             "message exceeded backend quota" => "etcd: server/etcdserver/server.go",
             "alarm*nospace" => "etcd: server/etcdserver/api/etcdhttp/health.go",
         ],
-        means: "The database has reached its quota. etcd has raised the alarm NOSPACE, and refuses writes until \
-            that is cleared",
+        means: "The database has reached its quota. etcd has raised the alarm NOSPACE, and refuses writes \
+            until that is cleared",
         remedy: "Raise the quota, or drop old revisions and defragment each member. Then clear the alarm.",
         steps: &[(
             Etcd,
@@ -39,6 +49,7 @@ pub(super) const ROWS: &[Row] = &[
              disarm`.",
         )],
         can_lose_data: true,
+        ..Row::PLAIN
     },
     Row {
         cause: Cause::DamagedData,
@@ -57,6 +68,7 @@ pub(super) const ROWS: &[Row] = &[
             "`etcdctl endpoint hashkv --cluster` has the hashes. End with `etcdctl alarm disarm`.",
         )],
         can_lose_data: true,
+        ..Row::PLAIN
     },
     Row {
         cause: Cause::DamagedData,
@@ -65,11 +77,13 @@ pub(super) const ROWS: &[Row] = &[
             "is out of range [lastindex" => "etcd-io/raft: log.go",
             "has already been bootstrapped" => "etcd: server/etcdserver/bootstrap.go",
         ],
-        means: "The member has lost data that the cluster knows it had, as when its data directory was emptied",
-        remedy: "If the old data directory still exists, start the member with it. Otherwise remove the member \
-            from the cluster, and add it again as a new one.",
+        means: "The member has lost data that the cluster knows it had, as when its data directory was \
+            emptied",
+        remedy: "If the old data directory still exists, start the member with it. Otherwise remove the \
+            member from the cluster, and add it again as a new one.",
         steps: &[(Etcd, REPLACE_IN_ETCD)],
         can_lose_data: true,
+        ..Row::PLAIN
     },
     Row {
         cause: Cause::DamagedData,
@@ -95,19 +109,14 @@ pub(super) const ROWS: &[Row] = &[
             "invalid database" => "bbolt: errors/errors.go",
             "checksum error" => "bbolt: errors/errors.go",
             "file size too small" => "bbolt: db.go",
-            "failed to load any existing snapshots" => "hashicorp/raft: api.go",
+
             "failed to get last log at index" => "hashicorp/raft: api.go",
         ],
         means: "The member's data is damaged or incomplete",
-        remedy: "If a majority of the others is sound, remove the member, empty its data directory and add it \
-            again. Otherwise restore the cluster from a snapshot.",
-        steps: &[
-            (Etcd, REPLACE_IN_ETCD),
-            (Consul, "See `consul operator raft remove-peer` and `consul snapshot restore`."),
-            (Nomad, "See `nomad operator raft remove-peer` and `nomad operator snapshot restore`."),
-            (Vault, "See `vault operator raft remove-peer` and `vault operator raft snapshot restore`."),
-        ],
+        remedy: REPLACE_OR_RESTORE,
+        steps: STEPS_TO_REPLACE,
         can_lose_data: true,
+        ..Row::PLAIN
     },
     Row {
         cause: Cause::Access,
@@ -149,7 +158,7 @@ pub(super) const ROWS: &[Row] = &[
         weight: Harm,
         wordings: wordings![
             "out of memory" => "Go: runtime/malloc.go",
-            "cannot allocate memory" => "Go: syscall/zerrors_linux_amd64.go",
+
             "oom-kill" => "Linux: mm/oom_kill.c",
             "oom killer" => "systemd: src/core/unit.c",
             "oomkilled" => "Kubernetes: pkg/kubelet/kuberuntime",
@@ -159,11 +168,44 @@ pub(super) const ROWS: &[Row] = &[
         ..Row::PLAIN
     },
     Row {
+        cause: Cause::Memory,
+        weight: Harm,
+        wordings: wordings!["cannot allocate memory" => "Go: syscall/zerrors_linux_amd64.go"],
+        means: "The kernel refused the process more memory",
+        remedy: "Look at the machine's free memory, and at the limits of the process (`/proc/PID/limits`).",
+        may_mislead: true,
+        ..Row::PLAIN
+    },
+    Row {
+        cause: Cause::DamagedData,
+        weight: Harm,
+        wordings: wordings![
+            "fatal error: fault*bolt" => "Go: runtime/signal_unix.go",
+            "runtime error: *bolt" => "Go: runtime/error.go",
+        ],
+        means: "The process crashed while it read its database, as it does if that file is damaged or cut \
+            short",
+        remedy: REPLACE_OR_RESTORE,
+        steps: STEPS_TO_REPLACE,
+        can_lose_data: true,
+        may_mislead: true,
+    },
+    Row {
+        cause: Cause::DamagedData,
+        weight: Harm,
+        wordings: wordings!["failed to load any existing snapshots" => "hashicorp/raft: api.go"],
+        means: "The member can read none of its snapshots: they are damaged, or of another version",
+        remedy: REPLACE_OR_RESTORE,
+        steps: STEPS_TO_REPLACE,
+        can_lose_data: true,
+        may_mislead: true,
+    },
+    Row {
         cause: Cause::Limit,
         weight: Harm,
         wordings: wordings!["too many open files" => "Go: syscall/zerrors_linux_amd64.go"],
         means: "The process has as many files and connections open as it may",
-        remedy: "Raise its limit (`LimitNOFILE` in systemd), and see which clients hold so many connections.",
+        remedy: "Raise its limit (`LimitNOFILE` in systemd), and see which clients hold the connections.",
         ..Row::PLAIN
     },
     Row {
@@ -177,8 +219,8 @@ pub(super) const ROWS: &[Row] = &[
             "database snapshot*failed to be sent out" => "etcd 3.3: rafthttp/snapshot_sender.go",
         ],
         means: "A member is so far behind that it needs a snapshot, and the snapshot does not arrive",
-        remedy: "The end of the line says what stops it. If it only takes too long, make the data smaller, or \
-            the link and the member's disk faster.",
+        remedy: "The end of the line says what stops it. If it only takes too long, make the data smaller, \
+            or the link and the member's disk faster.",
         ..Row::PLAIN
     },
     Row {
@@ -212,7 +254,8 @@ pub(super) const ROWS: &[Row] = &[
             "finished scheduled compaction" => "etcd: server/storage/mvcc/kvstore_compaction.go",
         ],
         means: "Maintenance of the database took long. A member serves no request while it defragments",
-        remedy: "Defragment one member at a time and the leader last, and compact often so that each turn is short.",
+        remedy: "Defragment one member at a time and the leader last, and compact often so that each turn is \
+            short.",
         ..Row::PLAIN
     },
     Row {
@@ -222,9 +265,10 @@ pub(super) const ROWS: &[Row] = &[
             "apply request took too long" => "etcd: server/etcdserver/txn/util.go",
             "took too long (*) to execute" => "etcd 3.3: etcdserver/util.go",
         ],
-        means: "Requests took long. A slow disk does that, as do large requests, a lack of processor time and a \
-            missing leader",
-        remedy: "Look at the disk's latency first, then at the load of the machine and the size of the requests.",
+        means: "Requests took long. A slow disk does that, as do large requests, a lack of processor time \
+            and a missing leader",
+        remedy: "Look at the disk's latency first, then at the load of the machine and the size of the \
+            requests.",
         ..Row::PLAIN
     },
 ];

@@ -21,7 +21,7 @@ const WORDS_BEFORE_TIME: usize = 2;
 const FILLERS: [&str; 11] = ["stdout", "stderr", "F", "P", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 
 /// What may stand between the parts of a prefix, or before a quoted line.
-const PADDING: [char; 8] = [' ', '\t', '\0', '\u{feff}', '\u{a0}', '|', '>', '`'];
+const PADDING: [char; 7] = [' ', '\t', '\0', '\u{feff}', '|', '>', '`'];
 
 /// Whose logger an entry looks like.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -77,10 +77,13 @@ impl Envelope {
         self.inner = stamp.or(self.inner);
     }
 
-    /// Whether the last word of the source is the program in a prefix of syslog. Up to `settled`, the source is
-    /// known to be a prefix already.
+    /// Whether the last word of the source is the program in a prefix of syslog. Up to `settled`, the source
+    /// is known to be a prefix already.
     fn is_program(&self, word: &str, settled: usize) -> bool {
-        let has_process_id = word.ends_with(']') && !word.starts_with('[') && self.inner.is_some();
+        let name = word.strip_suffix(']').and_then(|word| word.split_once('[')).map(|(name, _)| name);
+        let has_process_id = name.is_some_and(|name| {
+            !name.is_empty() && (self.inner.is_some() || Program::called(name).is_some())
+        });
         let follows_host = self.source.contains(' ') && Program::called(word).is_some();
         let has_program_already = self.source[..settled].contains(' ');
         (has_process_id || follows_host || word == "kernel") && !has_program_already
@@ -177,6 +180,10 @@ pub(super) fn parts(line: &str) -> impl Iterator<Item = &str> {
 /// Calls `found` with the entry of a line, if it has one.
 pub(super) fn parse<T>(line: &str, found: impl FnOnce(&Envelope, &Entry<'_>) -> T) -> Option<T> {
     let (mut envelope, mut line) = (Envelope::default(), uncoloured(line));
+    // Lines that were copied from a page or a mail may have spaces that don't break.
+    if !line.is_ascii() {
+        line = line.replace('\u{a0}', " ").into();
+    }
     // Docker and the journal wrap lines in JSON, and one may wrap the other.
     for _ in 0..3 {
         let inner = match unwrap(line.trim_end(), &mut envelope)? {
@@ -208,7 +215,8 @@ impl<'a> Bare<'a> {
         Self { message, source: envelope.source.len(), outer: envelope.outer, inner: envelope.inner }
     }
 
-    /// The entry of a line that has turned out to have no level. The envelope forgets the words of the message.
+    /// The entry of a line that has turned out to have no level. The envelope forgets the words of the
+    /// message.
     fn entry(self, line: &str, envelope: &mut Envelope) -> Entry<'a> {
         envelope.source.truncate(self.source);
         (envelope.outer, envelope.inner) = (self.outer, self.inner);

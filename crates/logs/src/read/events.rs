@@ -1,8 +1,8 @@
 //! Keeps the events of logs of any size in bounded memory.
 //!
-//! When the list is full, copies go first, then background that is far from every other event and from the end. Mere signs of
-//! life may have to be ever nearer to stay. If that is not enough, the oldest events go, and the report says
-//! so.
+//! When the list is full, copies go first, then background that is far from every other event and from the
+//! end. Mere signs of life may have to be ever nearer to stay. If that is not enough, the oldest events go,
+//! and the report says so.
 
 use crate::event::{Event, Fact};
 use crate::time::{MINUTE, SECOND, Time};

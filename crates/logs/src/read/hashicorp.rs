@@ -34,7 +34,8 @@ pub(super) fn meaning<'a>(entry: &'a Entry<'_>) -> Option<Meaning<'a>> {
     let text = message.strip_prefix("raft: ").or(message.strip_prefix("raft ")).unwrap_or(message);
     let is_raft = entry.module.ends_with("raft")
         || message.starts_with("raft: ")
-        || TEXTS_OF_RAFT.iter().any(|words| begins(text, words));
+        || TEXTS_OF_RAFT.iter().any(|words| begins(text, words))
+        || is_piece_of_failed_call(entry);
 
     let system = system(entry).or(is_raft.then_some(System::HashiCorp))?;
     let mut meaning = Meaning::new(Some(system));
@@ -77,9 +78,14 @@ fn system(entry: &Entry<'_>) -> Option<System> {
 
 /// Lines about a call of a peer that has failed. They are tried first, since they come in floods.
 fn failed_call<'a>(entry: &'a Entry<'_>, text: &'a str, meaning: &mut Meaning<'a>) -> Option<()> {
-    FAILED_CALLS.iter().find(|words| begins(text, words))?;
+    (FAILED_CALLS.iter().any(|words| begins(text, words)) || is_piece_of_failed_call(entry)).then_some(())?;
     let peer = peer(entry, text, meaning)?;
     meaning.add(Fact::of_connection(entry.error().unwrap_or(text))?, Some(peer))
+}
+
+/// Whether a line that has lost its beginning still has a server of Raft and an error.
+fn is_piece_of_failed_call(entry: &Entry<'_>) -> bool {
+    entry.style == Style::Bare && entry.message.contains("=\"{Voter ") && entry.field("error").is_some()
 }
 
 /// Lines about the member's role.
@@ -203,6 +209,8 @@ fn peer<'a>(entry: &'a Entry<'_>, text: &'a str, meaning: &mut Meaning<'a>) -> O
     };
     let server = entry.field("peer").or_else(|| entry.field("target")).or_else(in_sentence)?;
 
+    // Those who paste a log may put several words in the place of an address.
+    let server = Some(server).filter(|server| !server.contains('<') || server.split(' ').count() <= 3)?;
     let mut words = server.trim_matches(['{', '}']).rsplit(' ');
     let address = words.next().filter(|address| address.contains(':'));
     server_word(address, words.next(), meaning)
@@ -238,6 +246,9 @@ fn server<'a>(entry: &'a Entry<'_>, meaning: &mut Meaning<'a>) -> Option<()> {
         meaning.add(Fact::Leaderless, None)
     } else if STOPS.iter().any(|words| begins(text, words)) {
         meaning.add(Fact::Stopping, None)
+    } else if begins(text, "exit code") {
+        meaning.is_error_exit = !text.ends_with('0');
+        Some(())
     } else if begins(text, "proxy environment") {
         // This is the first line of Vault, which starts sealed.
         meaning.add(Fact::Started, None);

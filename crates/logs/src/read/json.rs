@@ -56,7 +56,7 @@ impl<'a> Visitor<'a> for &mut Fields<'a> {
 }
 
 /// Any value as text. An object becomes its values with blanks between them, as Go prints a struct; a list
-/// becomes its first item.
+/// becomes its first item. Go's `TCPAddr` becomes the address as other lines have it.
 #[derive(Default)]
 struct Text<'a>(Cow<'a, str>);
 
@@ -97,10 +97,16 @@ impl<'a> Visitor<'a> for Text<'a> {
     }
 
     fn visit_map<M: MapAccess<'a>>(self, mut map: M) -> Result<Self, M::Error> {
-        let mut values = Vec::new();
-        while let Some((IgnoredAny, Text(value))) = map.next_entry()? {
-            values.push(value);
+        let mut fields = Fields::default();
+        while let Some((Text(key), Text(value))) = map.next_entry()? {
+            fields.0.push((key, value));
         }
-        Ok(Self(values.join(" ").into()))
+
+        let text = match fields.get("IP").zip(fields.get("Port")) {
+            Some((host, port)) if host.contains(':') => format!("[{host}]:{port}"),
+            Some((host, port)) => format!("{host}:{port}"),
+            None => fields.iter().map(|(_, value)| value).collect::<Vec<_>>().join(" "),
+        };
+        Ok(Self(text.into()))
     }
 }

@@ -1,4 +1,5 @@
-//! The formats of loggers. Each function takes the text after a line's prefix, and fails if it is not its own.
+//! The formats of loggers. Each function takes the text after a line's prefix, and fails if it is not its
+//! own.
 
 use super::entry::{Entry, Style};
 use super::json::Fields;

@@ -23,6 +23,15 @@ pub(super) struct Meaning<'a> {
     pub(super) is_reported: bool,
     pub(super) level: Level,
     pub(super) is_complaint: bool,
+    /// Whether it has neither a level nor a word of trouble. Only its row or its place can make it a
+    /// complaint.
+    pub(super) is_remark: bool,
+    /// Whether it is a further line of the error with which a program refuses to start.
+    pub(super) continues_refusal: bool,
+    /// Whether it says that the process has exited with an error.
+    pub(super) is_error_exit: bool,
+    /// The function that a line of a stack trace names.
+    pub(super) function: Option<&'a str>,
     /// The id or address of the member that wrote it.
     pub(super) own: Option<&'a str>,
     /// The peer that a field of it names. That alone makes no member, since strangers knock too.
@@ -79,6 +88,10 @@ impl<'a> Meaning<'a> {
             is_reported: false,
             level: Level::Info,
             is_complaint: false,
+            is_remark: false,
+            continues_refusal: false,
+            is_error_exit: false,
+            function: None,
             own: None,
             peer: None,
             facts: Vec::new(),

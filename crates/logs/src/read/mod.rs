@@ -44,7 +44,7 @@ const MOST_SOURCES: usize = 4_096;
 /// Shorter lines hold no entry.
 const SHORTEST: usize = 12;
 
-/// So many skipped lines of a file are searched for the signs of a program that can't be read.
+/// This many skipped lines of a file are searched for the signs of a program that can't be read.
 const SEARCHED_FOR_SIGNS: u64 = 200;
 
 /// Logs that have been read.
@@ -121,6 +121,7 @@ impl Logs {
     /// Not generic, so that it is compiled with this crate's optimisation and not with the caller's.
     fn read_lines(&mut self, name: &str, input: &mut dyn io::Read) -> Result<(), Unreadable> {
         self.sources.clear();
+        self.runs.begin_file();
         let mut file = File { name: printable(name), ..File::default() };
         let result = input::lines(input, |line, ended| self.read_line(line, ended, &mut file));
 
@@ -193,12 +194,24 @@ impl Logs {
         let own = meaning.own.map(|own| self.names.number(own)).transpose()?;
         let line = Line { entry, stream: number, number: file.lines, moment, own };
         self.add_events(&line, &meaning)?;
-        if meaning.is_complaint {
-            let about = meaning.about(entry).and_then(|word| self.names.number_if_room(word));
-            let row = self.runs.count(&line, meaning.level, about);
-            self.streams[number].take_hint(row);
-        }
+        self.add_complaint(&line, &meaning);
         Ok(is_recognised)
+    }
+
+    /// Counts a complaint, or adds what a line says about the one above it.
+    fn add_complaint(&mut self, line: &Line<'_>, meaning: &Meaning<'_>) {
+        // The exit code after a shutdown says nothing about the last line.
+        if meaning.is_error_exit {
+            self.runs.mark_last_words(line, |stream| !self.streams[stream].is_stopping);
+        }
+
+        if let Some(function) = meaning.function {
+            self.runs.place_panic(line, function);
+        } else if meaning.is_complaint {
+            let about = meaning.about(line.entry).and_then(|word| self.names.number_if_room(word));
+            let row = self.runs.count(line, meaning, about);
+            self.streams[line.stream].take_hint(row);
+        }
     }
 
     /// What an entry says; `None` if it has nothing to do with a Raft.
@@ -220,7 +233,7 @@ impl Logs {
         meaning.level = entry.level;
         meaning.is_complaint = entry.level == Level::Info && plain::tells_of_trouble(entry);
         if entry.style == Style::Bare {
-            plain::add_to(&mut meaning, entry, program, envelope.inner.is_some());
+            plain::add_to(&mut meaning, entry, program);
         }
         meaning.is_complaint |= meaning.level > Level::Info;
 
@@ -236,7 +249,9 @@ impl Logs {
     fn may_matter(&self, source: &str, entry: &Entry<'_>, meaning: &Meaning<'_>) -> bool {
         // An unknown line still shows that the process of its stream ran, if it is in that program's style.
         let is_in_style = matches!(entry.style, Style::Etcd | Style::HashiCorp);
-        if !meaning.is_empty() || (is_in_style && self.has_stream(source, entry.style)) {
+        let is_of_known_source = meaning.function.is_some() && self.sources.contains_key(source);
+        if !meaning.is_empty() || is_of_known_source || (is_in_style && self.has_stream(source, entry.style))
+        {
             return true;
         }
 

@@ -77,7 +77,7 @@ const REFUSALS: [&str; 6] = [
 ];
 
 /// Adds what a line without a level says. `program` is the one that syslog names.
-pub(super) fn add_to<'a>(meaning: &mut Meaning<'a>, entry: &'a Entry<'_>, program: &str, has_time: bool) {
+pub(super) fn add_to<'a>(meaning: &mut Meaning<'a>, entry: &'a Entry<'_>, program: &str) {
     let text = entry.whole;
     let is_logged = meaning.system.is_some();
     let called = Program::called(program).filter(|program| program.name.is_none());
@@ -94,13 +94,17 @@ pub(super) fn add_to<'a>(meaning: &mut Meaning<'a>, entry: &'a Entry<'_>, progra
         meaning.level = Level::Fatal;
         meaning.banner = Some(Banner::Failure);
         meaning.add(Fact::StartFailed, None);
-    } else if (may_be_printed && banner(text, meaning).is_some()) || is_stack_trace(text) || is_help(entry) {
+    } else if is_stack_trace(text) {
+        meaning.is_complaint = false;
+        meaning.function = failed_function(text);
+    } else if (may_be_printed && banner(text, meaning).is_some()) || is_help(entry) {
         meaning.is_complaint = false;
     } else if has_trouble(text) {
         meaning.level = Level::Warning;
-    } else {
-        // Whatever else a program prints beside its log may be its last words.
-        meaning.is_complaint |= may_be_printed && !entry.is_indented && !has_time;
+    } else if !meaning.is_complaint && meaning.is_empty() && !entry.is_indented {
+        // Whatever else a program says may be its last words.
+        meaning.is_complaint = true;
+        meaning.is_remark = true;
     }
 
     if meaning.system.is_none() && (meaning.level > Level::Info || is_stack_trace(text)) {
@@ -120,6 +124,16 @@ fn is_stack_trace(text: &str) -> bool {
     let is_call =
         text.ends_with(')') && (text.contains("(0x") || text.contains("({0x") || !text.contains(' '));
     is_call || text.contains(".go:") && text.split(' ').count() <= 5 || text.starts_with("goroutine ")
+}
+
+/// The function in a line of a stack trace, unless that only passes a panic on.
+fn failed_function(text: &str) -> Option<&str> {
+    const MESSENGERS: [&str; 6] = ["runtime.", "runtime/", "log.", "zap", "capnslog.", "Logger)."];
+
+    let (path, _) = text.strip_suffix(')')?.rsplit_once('(')?;
+    let function = path.rsplit_once("/vendor/").map_or(path, |(_, function)| function);
+    let is_messenger = MESSENGERS.iter().any(|part| function.contains(part));
+    (function.contains('.') && !function.contains(' ') && !is_messenger).then_some(function)
 }
 
 /// Whether it is a line of the help that a program prints after a wrong flag. Those are indented by spaces.
@@ -181,7 +195,8 @@ pub(super) fn tells_of_trouble(entry: &Entry<'_>) -> bool {
 }
 
 pub(super) fn is_supervisor(program: &str) -> bool {
-    SUPERVISORS.contains(&program)
+    // systemd puts the name of a program in parentheses while it prepares the start.
+    SUPERVISORS.contains(&program) || (program.starts_with('(') && program.ends_with(')'))
 }
 
 /// What a supervisor says, if it is trouble with the process of a member. The line joins that member's.
@@ -194,6 +209,10 @@ pub(super) fn reported<'a>(source: &str, entry: &'a Entry<'_>) -> Option<Meaning
     let text = entry.whole;
     let is_exit = text.contains("Main process exited") || text.contains("main process exited");
     let is_trouble = is_exit || text.contains("too quickly") || text.contains("BackOff") || has_trouble(text);
+    // systemd follows the reason with this line, which has only the description of the unit.
+    if text.starts_with("Failed to start ") {
+        return None;
+    }
     let mut words = text.split(|letter: char| !letter.is_ascii_alphanumeric());
     let name = words.find(|word| Program::called(word).is_some()).filter(|_| is_trouble)?;
     let program = Program::called(name)?;
@@ -205,6 +224,7 @@ pub(super) fn reported<'a>(source: &str, entry: &'a Entry<'_>) -> Option<Meaning
     meaning.is_reported = true;
     meaning.is_complaint = true;
     meaning.level = Level::Error;
+    meaning.is_error_exit = is_exit && text.contains("code=exited") && !text.contains("status=0");
     if is_exit || text.contains("Killed process") {
         meaning.add(Fact::Fatal, None);
     }

@@ -55,7 +55,7 @@ impl Program {
     }
 
     /// The program that runs under this name, as syslog gives it.
-    pub(super) fn called(name: &str) -> Option<Self> {
+    pub(crate) fn called(name: &str) -> Option<Self> {
         let name = match name {
             "bao" => "openbao",
             "rqlited" => "rqlite",

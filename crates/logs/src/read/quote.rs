@@ -13,7 +13,11 @@ const LONGEST_COMPLAINT: usize = 400;
 /// Maximum length of the first words of a line, in bytes.
 const LONGEST_HEAD: usize = 60;
 
-/// Of a complaint that is too long, so much of the start is kept. Go's errors have their cause at the end.
+/// Maximum length of the name of a function, in bytes, and what stands between a panic and that name.
+const LONGEST_FUNCTION: usize = 120;
+pub(super) const BEFORE_FUNCTION: &str = "… in ";
+
+/// Of a complaint that is too long, this much of the start is kept. Go's errors have their cause at the end.
 const KEPT_START: usize = 160;
 
 /// The fields that are quoted with a fact. Of a list such as `args`, that is only the first item.
@@ -60,8 +64,8 @@ fn is_private_field(entry: &Entry<'_>, key: &[u8]) -> bool {
     }
 }
 
-/// Whether the text of a word up to a sign makes all of it private: a field before `=`, or etcd's way to print a
-/// request, which is `key:\"/registry\"`.
+/// Whether the text of a word up to a sign makes all of it private: a field before `=`, or etcd's way to
+/// print a request, which is `key:\"/registry\"`.
 fn ends_public_part(entry: &Entry<'_>, before: &[u8], sign: u8) -> bool {
     match sign {
         b'=' => is_private_field(entry, before),
@@ -105,7 +109,12 @@ pub(super) fn of_fact(entry: &Entry<'_>, fact: Fact) -> Box<str> {
             text.extend([" ", key, "=", start(value, LONGEST_FACT)]);
         }
     }
-    start(&text, LONGEST_FACT).into()
+    cut(&text, LONGEST_FACT)
+}
+
+/// A text of at most this many bytes, and a mark if it had more.
+fn cut(text: &str, bytes: usize) -> Box<str> {
+    if text.len() <= bytes { text.into() } else { format!("{}…", start(text, bytes)).into() }
 }
 
 /// The whole public text of a complaint, with its error before the other fields.
@@ -127,6 +136,12 @@ pub(super) fn of_complaint(entry: &Entry<'_>) -> Quote {
     Quote { text, essential }
 }
 
+/// The function in which a panic happened, to follow its message.
+pub(super) fn of_function(function: &str) -> Quote {
+    let text = format!("{BEFORE_FUNCTION}{}", start(function, LONGEST_FUNCTION));
+    Quote { essential: text.len(), text }
+}
+
 /// A complaint before it is cut to its length.
 pub(super) struct Quote {
     pub(super) text: String,
@@ -139,9 +154,10 @@ impl Quote {
     pub(super) fn after(self, head: &str) -> Self {
         Self { text: format!("{head} {}", self.text), essential: head.len() + 1 + self.essential }
     }
+
     pub(super) fn shortened(&self) -> Box<str> {
         if self.essential <= LONGEST_COMPLAINT {
-            return start(&self.text, LONGEST_COMPLAINT).into();
+            return cut(&self.text, LONGEST_COMPLAINT);
         }
 
         let end = self.text.ceil_char_boundary(self.essential - (LONGEST_COMPLAINT - KEPT_START));

@@ -5,7 +5,8 @@
 
 use super::Line;
 use super::entry::Entry;
-use super::quote;
+use super::meaning::Meaning;
+use super::quote::{self, Quote};
 use crate::diagnosis::Level;
 use crate::event::{Event, Fact, Id};
 use crate::known::{self, Match, Weight};
@@ -25,6 +26,12 @@ const WIDENING: i64 = 8;
 /// Maximum number of lines that continue a complaint.
 const MOST_CONTINUED: u64 = 8;
 
+/// The next paragraph of a message begins this many lines after the last.
+const PARAGRAPH_BREAK: u64 = 2;
+
+/// The function that has panicked is within this many lines of the message.
+const STACK_LINES: u64 = 30;
+
 /// Complaints of one kind that follow each other.
 #[derive(Clone, Debug)]
 pub(crate) struct Run {
@@ -43,6 +50,8 @@ pub(crate) struct Run {
     pub(crate) slowest: Span,
     /// Whether its lines have times of their own.
     pub(crate) is_timed: bool,
+    /// Whether its lines have neither a level nor a word of trouble.
+    pub(crate) is_remark: bool,
 }
 
 /// What the lines of a run have in common.
@@ -64,30 +73,50 @@ pub(crate) struct Runs {
     latest: BTreeMap<Kind, usize>,
     /// The pause that ends a run, if it has grown.
     pause: Option<Span>,
-    /// The place of the run that the last complaint began, if it began one.
-    begun: Option<usize>,
+    above: Option<Above>,
+}
+
+/// The last complaint, to which the lines below it may add.
+#[derive(Clone, Copy, Debug)]
+struct Above {
+    /// The place of its run.
+    run: usize,
+    /// The number of its last line.
+    line: u64,
+    /// Whether it is the quote of its run, and has room for more.
+    is_open: bool,
 }
 
 impl Runs {
     /// Counts a complaint. Returns its row in the table.
-    pub(super) fn count(&mut self, line: &Line<'_>, level: Level, about: Option<Id>) -> Option<Match> {
+    pub(super) fn count(
+        &mut self,
+        line: &Line<'_>,
+        meaning: &Meaning<'_>,
+        about: Option<Id>,
+    ) -> Option<Match> {
         if self.list.len() >= MOST {
             self.make_room();
         }
-        self.begun =
-            self.begun.filter(|begun| line.entry.is_continuation && self.list[*begun].is_just_above(line));
-        if let Some(begun) = self.begun {
-            return self.list[begun].continue_with(line.entry);
-        }
 
         let pattern = quote::pattern(line.entry);
+        if let Some(above) = self.above.filter(|above| self.is_continued(*above, line, meaning, pattern)) {
+            self.above = Some(Above { line: line.number, ..above });
+            let run = &mut self.list[above.run];
+            if above.is_open {
+                run.continue_with(quote::of_complaint(line.entry));
+            }
+            return run.known;
+        }
+
+        let level = meaning.level;
         let kind = Kind { pattern, stream: line.stream, own: line.own, about, level };
         let time = line.moment.time;
 
-        let pause = self.pause.unwrap_or(PAUSE);
-        let latest = self.latest.get(&kind).map(|at| &mut self.list[*at]);
-        let earlier = latest.as_ref().map(|run| run.known);
-        if let Some(run) = latest.filter(|run| run.is_near(time, pause)) {
+        let latest = self.latest.get(&kind).copied();
+        if let Some(at) = latest.filter(|at| self.list[*at].is_near(time, self.pause.unwrap_or(PAUSE))) {
+            self.above = Some(Above { run: at, line: line.number, is_open: false });
+            let run = &mut self.list[at];
             run.count += 1;
             run.reach(time);
             run.note_slowness(line);
@@ -96,7 +125,7 @@ impl Runs {
 
         // Looking a text up takes long, so it is done once for each kind.
         let text = quote::of_complaint(line.entry);
-        let known = earlier.unwrap_or_else(|| known::look_up(&text.text));
+        let known = latest.map_or_else(|| known::look_up(&text.text), |at| self.list[at].known);
         let mut run = Run {
             quote: line.event(Fact::Alive, text.shortened()),
             first: time,
@@ -108,12 +137,57 @@ impl Runs {
             known,
             slowest: Span(0),
             is_timed: line.moment.is_own(),
+            is_remark: meaning.is_remark,
         };
         run.note_slowness(line);
-        self.begun = Some(self.list.len());
+        self.above = Some(Above { run: self.list.len(), line: line.number, is_open: true });
         self.latest.insert(kind, self.list.len());
         self.list.push(run);
         known
+    }
+
+    /// Whether a line is a further one of the complaint above it. hclog puts an error of several lines below
+    /// its message, and a program that refuses to start may print several paragraphs.
+    fn is_continued(&self, above: Above, line: &Line<'_>, meaning: &Meaning<'_>, pattern: u64) -> bool {
+        let run = &self.list[above.run];
+        if run.quote.stream != line.stream {
+            return false;
+        }
+
+        let is_same_error = line.entry.is_continuation && line.number <= run.quote.line + MOST_CONTINUED;
+        let is_same_refusal = meaning.continues_refusal
+            && run.level == Level::Fatal
+            && run.pattern != pattern
+            && line.number <= above.line + PARAGRAPH_BREAK;
+        (is_same_error && above.is_open) || is_same_refusal
+    }
+
+    /// Adds to a panic the function in which it happened. The message alone often says nothing.
+    pub(super) fn place_panic(&mut self, line: &Line<'_>, function: &str) {
+        let is_panic = |run: &&mut Run| run.level == Level::Fatal && run.quote.stream == line.stream;
+        let is_near = |run: &&mut Run| (run.quote.line..run.quote.line + STACK_LINES).contains(&line.number);
+
+        // Go prints the signal and other remarks between the two.
+        let mut recent = self.list.iter_mut().rev().take(MOST_CONTINUED as usize);
+        let Some(run) = recent.find(is_panic).filter(is_near) else { return };
+        if !run.quote.text.contains(quote::BEFORE_FUNCTION) {
+            run.continue_with(quote::of_function(function));
+        }
+    }
+
+    /// Takes the line just above an exit with an error for the reason, whatever its level and its words.
+    pub(super) fn mark_last_words(&mut self, exit: &Line<'_>, is_of_running_process: impl Fn(usize) -> bool) {
+        let Some(above) = self.above.filter(|above| above.line + 1 == exit.number) else { return };
+        let run = &mut self.list[above.run];
+        if is_of_running_process(run.quote.stream) && run.weight() != Some(Weight::Noise) {
+            run.level = Level::Fatal;
+            run.is_remark = false;
+        }
+    }
+
+    /// Keeps the lines of a new file from adding to a complaint of the last.
+    pub(super) const fn begin_file(&mut self) {
+        self.above = None;
     }
 
     fn make_room(&mut self) {
@@ -133,7 +207,7 @@ impl Runs {
             self.is_incomplete = true;
         }
 
-        self.begun = None;
+        self.above = None;
         self.latest.clear();
         for (at, run) in self.list.iter().enumerate() {
             let latest = self.latest.entry(run.kind()).or_insert(at);
@@ -159,7 +233,15 @@ impl Run {
     fn worth(&self) -> impl Ord + use<> {
         let names_cause = self.weight() >= Some(Weight::Strain);
         let is_noise = self.weight() == Some(Weight::Noise);
-        (!is_noise, self.level == Level::Fatal, names_cause, self.count > 1, self.level, self.last)
+        (
+            !is_noise,
+            self.level == Level::Fatal,
+            names_cause,
+            !self.is_remark,
+            self.count > 1,
+            self.level,
+            self.last,
+        )
     }
 
     /// Whether a line at this time belongs to it. Logs may have their newest line first.
@@ -167,16 +249,11 @@ impl Run {
         self.first - pause <= time && time <= self.last + pause
     }
 
-    fn is_just_above(&self, line: &Line<'_>) -> bool {
-        self.quote.stream == line.stream && line.number <= self.quote.line + MOST_CONTINUED
-    }
-
-    /// Adds a further line of its error to the quote. hclog puts an error of several lines below its message.
-    fn continue_with(&mut self, entry: &Entry<'_>) -> Option<Match> {
-        let quote = quote::of_complaint(entry).after(&self.quote.text);
+    /// Adds a further part to the quote.
+    fn continue_with(&mut self, more: Quote) {
+        let quote = more.after(&self.quote.text);
         self.known = known::look_up(&quote.text);
         self.quote.text = quote.shortened();
-        self.known
     }
 
     /// Widens it to a time.

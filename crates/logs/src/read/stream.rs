@@ -44,6 +44,8 @@ pub(crate) struct Stream {
     cue: Option<(Fact, Time)>,
     /// The last banner since the last start.
     banner: Option<Banner>,
+    /// Whether its process has begun to shut down.
+    pub(super) is_stopping: bool,
     /// The current interval of thinning, and the background that it has had.
     interval: i64,
     background: Vec<Background>,
@@ -90,6 +92,7 @@ impl Stream {
             previous: None,
             cue: None,
             banner: None,
+            is_stopping: false,
             interval: 0,
             background: Vec::new(),
         }
@@ -142,26 +145,44 @@ impl Stream {
         self.settings.update(std::mem::take(&mut meaning.settings));
         self.program = meaning.program.or(self.program);
         self.hint = self.hint.or(meaning.hint);
-        self.banner = meaning.banner.or(self.banner);
+        self.read_after_banner(meaning, entry);
 
-        // A program that fails to start prints the error first, and then the lines that it had held back.
-        if meaning.has(Fact::Started) && self.banner.take() == Some(Banner::Failure) {
-            meaning.add(Fact::StartFailed, None);
-        }
-
-        // The banner of a start lists settings, in whatever words.
-        if self.banner == Some(Banner::Start) && meaning.level == Level::Info && entry.style == Style::Bare {
-            meaning.is_complaint = false;
-        }
-
-        // Vault seals itself when it shuts down too.
-        if self.banner == Some(Banner::Shutdown) {
-            meaning.facts.retain(|(fact, _)| *fact != Fact::Sealed);
-        }
+        let has_started = meaning.has(Fact::Started) || meaning.banner == Some(Banner::Start);
+        self.is_stopping = meaning.has(Fact::Stopping) || (self.is_stopping && !has_started);
 
         // In text the lines about roles name their member, so gossip has to stand in only in JSON.
         if !entry.fields.is_empty() && meaning.own.is_none() {
             meaning.own = self.own_name(meaning, moment.time);
+        }
+    }
+
+    /// Completes the meaning of a line by the last banner.
+    fn read_after_banner(&mut self, meaning: &mut Meaning<'_>, entry: &Entry<'_>) {
+        let is_printed = entry.style == Style::Bare && !meaning.is_reported;
+        meaning.continues_refusal =
+            self.banner == Some(Banner::Failure) && is_printed && !entry.whole.starts_with("==> ");
+        self.banner = meaning.banner.or(self.banner);
+
+        let is_exit = meaning.is_error_exit && !meaning.is_reported && !self.is_stopping;
+        let has_failed_to_start = match self.banner {
+            // A program prints the error first, and then the lines that it had held back.
+            Some(Banner::Failure) => meaning.has(Fact::Started) || meaning.has(Fact::Stopping),
+            Some(Banner::Start) => is_exit,
+            _ => false,
+        };
+        if has_failed_to_start {
+            meaning.facts.retain(|(fact, _)| !matches!(fact, Fact::Started | Fact::Stopping));
+            meaning.facts.insert(0, (Fact::Started, None));
+            meaning.add(Fact::StartFailed, None);
+        }
+
+        match self.banner {
+            _ if meaning.has(Fact::Started) => self.banner = None,
+            // The banner of a start lists settings, in whatever words.
+            Some(Banner::Start) if meaning.level == Level::Info && is_printed => meaning.is_complaint = false,
+            // Vault seals itself when it shuts down too.
+            Some(Banner::Shutdown) => meaning.facts.retain(|(fact, _)| *fact != Fact::Sealed),
+            _ => {}
         }
     }
 

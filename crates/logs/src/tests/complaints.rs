@@ -227,3 +227,70 @@ proptest! {
         assert_sound(&[("etcd.log".into(), pieces.concat().replace("\\u00", ""))]);
     }
 }
+
+#[test]
+fn the_line_above_an_exit_with_an_error_is_the_reason_unless_a_shutdown_was_asked_for() {
+    let journal = |before: &str| {
+        pasted(&format!(
+            "Jan  5 09:00:00 host etcd[7]: etcd Version: 3.3.0
+Jan  5 10:00:01 host etcd[7]: {before}
+Jan  5 10:00:01 host etcd[7]: the gadget needs a sprocket
+Jan  5 10:00:01 host systemd[1]: etcd.service: Main process exited, code=exited, status=1/FAILURE
+Jan  5 10:00:01 host systemd[1]: Failed to start etcd.service - etcd.\n"
+        ))
+    };
+    assert_eq!(first(&journal("listening for peers")), (Cause::Complaint, "the gadget needs a sprocket"));
+    assert_eq!(first(&journal("received terminated signal, shutting down...")).0, Cause::MemberDown);
+}
+
+#[test]
+fn a_refusal_of_several_lines_is_one_complaint_and_a_panic_names_its_function() {
+    let alone = |text: &str| only(&[("vault.log".into(), text)]);
+    let cluster = alone("Error parsing the gadget.\n\nIts sprocket is not blue.\n");
+    assert_eq!(first(&cluster).1, "Error parsing the gadget. Its sprocket is not blue.");
+
+    let cluster = alone(
+        "fatal error: fault\n\ngoroutine 1 [running]:\nruntime.throw({0x1, 0x2})\n\
+         go.etcd.io/bbolt.(*Tx).page(0x1, 0x2)\nmain.main(0x1, 0x2)\n",
+    );
+    assert_eq!(first(&cluster), (Cause::DamagedData, "fatal error: fault … in go.etcd.io/bbolt.(*Tx).page"));
+    assert_eq!(cluster.findings[0].example.certainty, Certainty::Likely);
+}
+
+#[test]
+fn months_are_read_in_other_languages_and_spaces_need_not_break() {
+    for month in ["Oct", "Okt", "oct.", "окт", "10月"] {
+        let line = format!("{month} 05 10:00:01 host etcd[7]: {} became\u{a0}leader at term 2\n", id('A'));
+        assert_eq!(pasted(&line).leaders[0].from.day(), "Oct 5", "{month}");
+    }
+}
+
+#[test]
+fn an_address_that_is_an_object_of_json_names_its_member() {
+    let cluster = pasted(concat!(
+        r#"{"@level":"info","@message":"adding server","@module":"nomad","name":"a.global","#,
+        r#""addr":{"IP":"192.0.2.1","Port":4647,"Zone":""}}"#,
+        "\n",
+        r#"[INFO]  nomad.raft: entering leader state: leader="Node at 192.0.2.1:4647 [Leader]""#,
+    ));
+    assert_eq!(cluster.leaders[0].leader, "a.global");
+}
+
+#[test]
+fn a_leader_that_logs_on_is_not_deposed_by_one_follower_that_restarts_and_campaigns() {
+    let story = "
+        20 C .raft: initial configuration | index=1
+        28 C .raft: entering candidate state | node=Node at $C [Candidate],term=3
+        36 C .raft: entering candidate state | node=Node at $C [Candidate],term=4
+        38 A : tick";
+    assert_eq!(causes(&consul(story, "ABC")), []);
+}
+
+#[test]
+fn a_fault_is_laid_on_the_member_that_is_a_party_to_every_complaint() {
+    let story = [("A", "C"), ("B", "C"), ("C", "A"), ("C", "B")]
+        .map(|(own, peer)| format!("\n20 {own} failed: cluster ID mismatch | remote-peer-id=${peer}"));
+    let write = |line: &Line| line.zap().replace("info", if line.time == at(20.0) { "warn" } else { "info" });
+    let cluster = only(&files(&lines(&[ETCD_BEGINS, &story.concat()].concat(), id), "ABC", write));
+    assert_eq!(cluster.findings[0].members, ["c"]);
+}

@@ -196,7 +196,8 @@ impl<'a> Case<'a> {
         let in_raft =
             history.near(from, until).find(|event| event.fact == Fact::Closed && event.is_about(self.leader));
 
-        // HashiCorp's followers don't call their leader in Raft, but they forward the requests of clients to it.
+        // HashiCorp's followers don't call their leader in Raft, but they forward the requests of clients to
+        // it.
         let later = &history.runs[history.runs.partition_point(|run| run.quote.time < from)..];
         let mut complaints = later.iter().map(|run| &run.quote).take_while(|line| line.time <= until);
         let forwarded =

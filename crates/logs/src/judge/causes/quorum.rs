@@ -1,12 +1,14 @@
-//! Why a member found no quorum, by its own lines. If the states of the others show that too many of them were
-//! away, `downtime` puts that in place of these answers.
+//! Why a member found no quorum, by its own lines. If the states of the others show that too many of them
+//! were away, `downtime` puts that in place of these answers.
 
 use super::{Answer, Case, Unheard, Verdict};
 use crate::cause::Cause;
 use crate::diagnosis::{Explanation, System};
-use crate::event::{Event, Fact};
+use crate::event::{Event, Fact, Id};
 use crate::judge::outages::{Gap, TIMEOUTS_TO_CAMPAIGN};
+use crate::text::listed;
 use crate::time::{MILLISECOND, MINUTE, SECOND, Span, Time};
+use std::collections::BTreeSet;
 
 /// An etcd leader that runs steps down within this many timeouts of losing its quorum.
 const TIMEOUTS_TO_STEP_DOWN: i64 = 2;
@@ -159,10 +161,29 @@ pub(super) fn without_old_leader(gap: &Gap<'_>) -> Answer {
     }
 
     // The cause stays open, and a failed connection is the only hint.
+    let unanswered = member.map(|member| asked_in_vain(gap, member)).unwrap_or_default();
     let summary = match gap.new {
+        None if !unanswered.is_empty() => format!(
+            "{name} has no quorum, since it gets no vote from {}: down, or not reachable",
+            listed(&unanswered)
+        ),
         None => format!("{name} found no leader: it was cut off, or the others were down"),
         Some(_) => format!("{name} had no leader when the logs begin"),
     };
     let failed = history.near(since, gap.until).find(|event| event.fact.is_failed_connection());
     answer(Verdict::unknown(summary), failed)
+}
+
+/// The names of the peers that a member asked for their votes in a gap, and that gave none.
+fn asked_in_vain(gap: &Gap<'_>, member: Id) -> Vec<String> {
+    let history = gap.history;
+    let peers = |is_sought: fn(Fact) -> bool| -> BTreeSet<Id> {
+        let lines = history.by(member, gap.noticed, Time::LAST).filter(|event| is_sought(event.fact));
+        lines.filter_map(|event| event.peer).collect()
+    };
+
+    // etcd's request for a vote is a sign of life that names a peer.
+    let asked = peers(|fact| fact == Fact::Alive || fact.is_failed_connection());
+    let answered = peers(|fact| matches!(fact, Fact::Counted(_)));
+    asked.difference(&answered).map(|peer| history.name(*peer).to_owned()).collect()
 }

@@ -8,7 +8,7 @@ use crate::event::{Event, Fact, Id};
 use crate::read::Logs;
 use std::collections::BTreeSet;
 
-/// Only so many members of a configuration are told apart, pair by pair.
+/// Only this many members of a configuration are told apart, pair by pair.
 const MOST_COMPARED: usize = 16;
 
 /// What a word is. Reports prefer the earlier kinds.

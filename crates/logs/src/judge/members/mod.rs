@@ -119,7 +119,8 @@ fn fill(history: &mut History, mut events: Vec<Event>, owners: &Owners<'_>, runs
 
 /// Makes a member of each that the events name, and puts its number in them. Returns those numbers.
 fn enrol(history: &mut History, events: &mut [Event], owners: &Owners<'_>) -> BTreeMap<Id, Id> {
-    // The log of a nameless member may be that of any which only a configuration lists. Both would be too many.
+    // The log of a nameless member may be that of any which only a configuration lists. Both would be too
+    // many.
     let has_nameless = events.iter().filter_map(|event| event.own).any(|own| owners.is_nameless(own));
     let active =
         events.iter().flat_map(|event| [event.own, event.peer.filter(|_| !event.fact.is_introduction())]);

@@ -2,15 +2,15 @@
 //!
 //! Only some lines name their member. The others take it from their stream. If a stream has several members
 //! one after the other, they take it from their neighbours; if the members are interleaved, they stay without
-//! one. A stream that never names its member is told by what it calls itself, by its source, by the terms that
-//! it won, or as the one member that it never calls.
+//! one. A stream that never names its member is told by what it calls itself, by its source, by the terms
+//! that it won, or as the one member that it never calls.
 
 use super::identities::{Identities, Kind, is_about_another};
 use crate::diagnosis::System;
 use crate::event::{Event, Fact, Id};
 use crate::judge::history::Known;
 use crate::judge::office::USUAL_VOTERS;
-use crate::read::Logs;
+use crate::read::{Logs, Program};
 use crate::time::{MILLISECOND, SECOND, Span};
 use std::cmp::{Ordering, Reverse};
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,7 +24,7 @@ const CLEAR_MAJORITY: usize = 3;
 /// Logs that were put one after the other have at least this many events each, on average.
 const SHORTEST_BLOCK: usize = 10;
 
-/// The line about a role follows its reason within this time, and within so many events.
+/// The line about a role follows its reason within this time, and within this many events.
 const SAME_MOMENT: Span = Span(20 * MILLISECOND.0);
 const NEXT_EVENTS: usize = 8;
 
@@ -60,7 +60,7 @@ impl<'a> Owners<'a> {
         let mut streams: Vec<&mut [Event]> =
             events.chunk_by_mut(|one, next| one.stream == next.stream).collect();
         streams.sort_by_cached_key(|stream| {
-            (stream.iter().all(|event| event.own.is_none()), !speaks_of_raft(stream))
+            (stream.iter().all(|event| event.own.is_none()), !speaks_of_raft(system, stream))
         });
         for stream in streams {
             put_in_order(stream);
@@ -79,8 +79,8 @@ impl<'a> Owners<'a> {
         self.identities.words_like(member).iter().all(|word| *word >= self.logs.names.words.len())
     }
 
-    /// Whether a member may be another that is known better: nothing tells them apart, and no line could, since they
-    /// have different kinds of words. Raft's own lines have addresses, so those count most.
+    /// Whether a member may be another that is known better: nothing tells them apart, and no line could,
+    /// since they have different kinds of words. Raft's own lines have addresses, so those count most.
     pub(super) fn may_stand_for(&self, member: Id, better: Id) -> bool {
         let kinds = |member: Id| {
             let logged =
@@ -217,10 +217,10 @@ impl<'a> Owners<'a> {
         }
     }
 
-    /// A stream's prefix, or else its file without the marks of rotation.
+    /// A stream's prefix if that says more than the program, or else its file without the marks of rotation.
     fn source(&self, stream: usize) -> String {
         let stream = &self.logs.streams[stream];
-        if !stream.source.is_empty() {
+        if !stream.source.is_empty() && Program::called(&stream.source).is_none() {
             return stream.source.clone();
         }
 
@@ -247,7 +247,8 @@ impl<'a> Owners<'a> {
         let is_joinable =
             |word: &Id| self.system != System::Etcd || self.identities.kind(*word) == Kind::Address;
         let claims = stream.iter().filter(|event| event.fact == Fact::Named).filter_map(|event| event.peer);
-        let banner = self.logs.streams[stream[0].stream].banner_name.filter(|_| speaks_of_raft(stream));
+        let banner =
+            self.logs.streams[stream[0].stream].banner_name.filter(|_| speaks_of_raft(self.system, stream));
         if let Some(word) = claims.chain(banner).find(is_joinable) {
             return Some(word);
         }
@@ -264,8 +265,9 @@ impl<'a> Owners<'a> {
         };
         let on_host =
             || self.sources.iter().find(|(known, _)| known.contains(' ') && self::short(known) == short);
-        let known = named.or_else(|| on_host().filter(|_| !speaks_of_raft(stream)).map(|(_, own)| *own));
-        known.or_else(|| speaks_of_raft(stream).then(|| self.identities.add(short.to_owned())))
+        let known =
+            named.or_else(|| on_host().filter(|_| !speaks_of_raft(self.system, stream)).map(|(_, own)| *own));
+        known.or_else(|| speaks_of_raft(self.system, stream).then(|| self.identities.add(short.to_owned())))
     }
 
     /// The nameless member that won a term is the one that others name as the leader of that term.
@@ -293,8 +295,8 @@ impl<'a> Owners<'a> {
         }
     }
 
-    /// A member that no configuration has under its word is the one listed member that has no log, and that it
-    /// never calls. That tells nameless members, and those whose address has changed.
+    /// A member that no configuration has under its word is the one listed member that has no log, and that
+    /// it never calls. That tells nameless members, and those whose address has changed.
     fn join_by_elimination(&mut self, events: &[Event]) {
         let root = |word: Option<Id>| word.map(|word| self.identities.root(word));
         let mut listed = BTreeSet::new();
@@ -318,7 +320,8 @@ impl<'a> Owners<'a> {
             }
         }
 
-        // A server that is not listed yet waits to be added. Only one that takes itself for a voter campaigns.
+        // A server that is not listed yet waits to be added. Only one that takes itself for a voter
+        // campaigns.
         let mut without_log: Vec<Id> =
             listed.iter().copied().filter(|member| !writers.contains_key(member)).collect();
         for (writer, has_campaigned) in writers {
@@ -345,13 +348,13 @@ fn short(source: &str) -> &str {
     last.split(' ').next().unwrap_or(last)
 }
 
-/// Whether a stream has a line that only a server logs, or with which a process ends.
-fn speaks_of_raft(stream: &[Event]) -> bool {
-    let is_of_any_agent = |fact| {
-        matches!(
-            fact,
-            Fact::Alive | Fact::Stopping | Fact::WriteTimedOut | Fact::Leaderless | Fact::Complained(_)
-        )
+/// Whether a stream has a line that only a server logs, or with which a process ends. The clients of Consul
+/// and Nomad are agents too, and shut down with the same words.
+fn speaks_of_raft(system: System, stream: &[Event]) -> bool {
+    let is_of_any_agent = |fact| match fact {
+        Fact::Stopping | Fact::Leaderless => system != System::Etcd,
+        Fact::Alive | Fact::WriteTimedOut | Fact::Complained(_) => true,
+        _ => false,
     };
     !stream.iter().all(|event| is_of_any_agent(event.fact))
 }

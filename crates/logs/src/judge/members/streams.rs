@@ -10,7 +10,11 @@ use std::collections::BTreeSet;
 /// Gives streams their system, drops the events of those that have none, and completes all times.
 pub(super) fn settle(logs: &mut Logs, runs: &[Run], events: &mut Vec<Event>) {
     settle_systems(logs, runs);
-    events.retain(|event| logs.streams[event.stream].system.is_some());
+    events.retain(|event| match logs.streams[event.stream].system {
+        // Only HashiCorp's programs mark their errors so. Above etcd, these are the lines of some script.
+        Some(System::Etcd) => !event.text.starts_with("==> "),
+        system => system.is_some(),
+    });
     add_years(logs, events);
     place_untimed(logs, events);
 }
@@ -26,8 +30,9 @@ fn settle_systems(logs: &mut Logs, runs: &[Run]) {
     // no known program counts only for such a line. Alone, it counts if it hints at a program.
     for run in runs {
         let is_grave = run.level == Level::Fatal || run.weight() >= Some(Weight::Obstacle);
+        let is_of_a_log = run.is_timed || run.known.is_some();
         let stream = &mut logs.streams[run.quote.stream];
-        if stream.system.is_some() || !(is_grave || stated.is_empty()) {
+        if stream.system.is_some() || !(is_grave || (stated.is_empty() && is_of_a_log)) {
             continue;
         }
 
@@ -68,8 +73,8 @@ fn add_years(logs: &mut Logs, events: &mut [Event]) {
     }
 }
 
-/// If some lines have times, those before the first time of their stream go to that time. A stream without any
-/// goes to the end, since it tells how things stand. Its elections can't be placed, and are dropped.
+/// If some lines have times, those before the first time of their stream go to that time. A stream without
+/// any goes to the end, since it tells how things stand. Its elections can't be placed, and are dropped.
 fn place_untimed(logs: &mut Logs, events: &mut Vec<Event>) {
     let periods =
         logs.streams.iter().filter(|stream| stream.system.is_some()).filter_map(|stream| stream.period);
