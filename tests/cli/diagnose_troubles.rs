@@ -1,7 +1,7 @@
 //! `squall diagnose` on clusters in trouble, and on healthy ones.
 //!
 //! The folders in `tests/fixtures/troubles` are cut down to the lines that matter. Most are from real
-//! clusters of etcd, Consul, Nomad and Vault, whose truth was told by their status APIs and a writing client.
+//! clusters of etcd, Consul, Nomad and Vault, checked against their status APIs and a writing client.
 //! Those dated March have the programs' own messages, in the situations of public bug reports.
 
 use super::{exits, squall, stdout};

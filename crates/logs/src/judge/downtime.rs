@@ -244,7 +244,7 @@ impl<'a> Quorum<'a, '_> {
         })
     }
 
-    /// Who was away, and how. A member may pass through several states, of which that in the middle counts,
+    /// Who was away, and how. A member may pass through several states. The one in the middle counts,
     /// or the last if the shortage has no end.
     fn explain(&self, shortage: Shortage) -> Option<Explanation> {
         let history = self.history;

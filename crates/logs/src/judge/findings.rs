@@ -221,7 +221,7 @@ impl<'a> Cases<'a> {
             self.list.iter().filter(|case| case.rank == Rank::Harm).map(fate).collect();
 
         self.list.retain(|case| match case.rank {
-            // An outage without a cause is told, unless it goes on beside a complaint that may be its cause.
+            // An outage without a cause stays, unless a complaint that goes on with it may explain it.
             Rank::Nothing => !(case.is_complaint || (case.goes_on && stated == Some(true))),
             // Effects are findings only if there is nothing better.
             Rank::Effect => {
@@ -231,7 +231,7 @@ impl<'a> Cases<'a> {
             Rank::Aside | Rank::Suspect | Rank::Forerunner if case.is_complaint => {
                 stated < Some(case.goes_on)
             }
-            // A process may end with several lines, of which one names the cause.
+            // If one of the last lines of a process names the cause, the others add nothing.
             Rank::LastWords => !explained.contains(&fate(case)),
             _ => true,
         });

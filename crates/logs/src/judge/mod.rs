@@ -166,7 +166,7 @@ fn latest_reigns(history: &mut History) -> Vec<Reign> {
     reigns
 }
 
-/// Who led when. Nobody leads in a gap, nor after a gap without a successor.
+/// The reigns and the periods without a leader. A gap without a successor has no end.
 fn office<'a>(reigns: &'a [Reign], gaps: &[Gap<'_>], outages: &[Outage]) -> Office<'a> {
     let mut without_leader = Vec::new();
     for (gap, outage) in gaps.iter().zip(outages) {

@@ -8,7 +8,7 @@ use crate::event::{Event, Fact, Id};
 use crate::read::Logs;
 use std::collections::BTreeSet;
 
-/// Only this many members of a configuration are told apart, pair by pair.
+/// Maximum number of members of a configuration that are compared with each other.
 const MOST_COMPARED: usize = 16;
 
 /// What a word is. Reports prefer the earlier kinds.

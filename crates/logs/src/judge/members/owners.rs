@@ -2,8 +2,8 @@
 //!
 //! Only some lines name their member. The others take it from their stream. If a stream has several members
 //! one after the other, they take it from their neighbours; if the members are interleaved, they stay without
-//! one. A stream that never names its member is told by what it calls itself, by its source, by the terms
-//! that it won, or as the one member that it never calls.
+//! one. A stream that never names its member is identified by what it calls itself, by its source, by the
+//! terms that it won, or as the one member that it never calls.
 
 use super::identities::{Identities, Kind, is_about_another};
 use crate::diagnosis::System;
