@@ -3,7 +3,7 @@
 use crate::common::plan;
 use squall::ids::NodeId;
 use squall::plan::Plan;
-use squall::report::{ExtendedReport, Outage, Source};
+use squall::report::{Cause, ExtendedReport, Outage, Source};
 use squall::runner::{self, Options};
 use squall::time::{Duration, Time};
 use squall::trace::{Body, Hindrance, Impact, Observer, Origin, Outcome, Record, Setting};
@@ -198,4 +198,19 @@ fn the_figures_of_a_slow_period_are_from_that_period() {
         }
     }
     assert!(figures > 0);
+}
+
+#[test]
+fn a_deaf_voter_counts_as_up() {
+    // n2 and n3 are up throughout. Requests that n2 sends just before n1 is back find only n1 down.
+    let faults = r#"(at: "2s", for: "5s", do: Deaf(Node(3))), (at: "2s", for: "400ms", do: Crash(Node(1)))"#;
+    for seed in 0..20 {
+        let mut plan = scenario("raft: (pre_vote: true)", faults, seed);
+        plan.duration = Duration::from_secs(8);
+
+        let elections = runner::report(&plan).elections;
+        let shares = &elections[1].why.shares;
+        let has = |wanted| shares.iter().any(|(cause, _)| *cause == wanted);
+        assert!(has(Cause::NoConnectedQuorum) && !has(Cause::NoQuorumUp), "seed {seed}: {shares:?}");
+    }
 }

@@ -58,6 +58,13 @@ impl Page<'_> {
             Cause::Start | Cause::LeaderDown | Cause::LeaderDeposed | Cause::LeaderGaveUp => {
                 format!("waiting for an election {}", short(*time))
             }
+            // The time in which all wait for a timer counts for whatever took the last leader away.
+            Cause::DiskStalled if *cause == why.lost => {
+                format!("waiting for disks or for an election {}", short(*time))
+            }
+            Cause::Overload | Cause::SlowLink | Cause::BreakerOpen if *cause == why.lost => {
+                format!("{cause}, or waiting for an election {}", short(*time))
+            }
             Cause::DiskStalled => format!("waiting for disks {}", short(*time)),
             _ => format!("{cause} {}", short(*time)),
         });

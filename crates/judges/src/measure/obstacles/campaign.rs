@@ -319,7 +319,9 @@ impl Campaign {
                 }
                 Answer::Refused(why) => Some(refusal(why)),
                 Answer::Lost(Loss::InboxFull) => Some(Cause::Overload),
-                Answer::Lost(Loss::ReceiverDown) | Answer::Panicked => Some(Cause::NoQuorumUp),
+                Answer::Lost(Loss::ReceiverDown) | Answer::Panicked => {
+                    self.found_too_few_up(places).then_some(Cause::NoQuorumUp)
+                }
                 // It was cut off and could not win: another node has to campaign.
                 Answer::Lost(Loss::CutAtSending | Loss::CutAtArrival) => None,
                 Answer::Lost(_) | Answer::Rejected => Some(Cause::FramesLost),
@@ -342,6 +344,18 @@ impl Campaign {
         // A vote that got lost might have been a refusal as well.
         let most = missing.into_iter().max_by_key(|(why, voters)| (*voters, *why != Cause::FramesLost));
         most.map(|(why, _)| why)
+    }
+
+    /// Whether the voters that were up when its requests came were no quorum. A voter that could not be
+    /// reached was up all the same.
+    fn found_too_few_up(&self, places: &Places) -> bool {
+        let was_up = |voter: &NodeId| match self.requests.get(voter).map(|request| request.answer) {
+            Some(Answer::Lost(Loss::ReceiverDown) | Answer::Panicked) => false,
+            Some(Answer::Granted | Answer::Refused(_)) => true,
+            _ => places.can_act(*voter),
+        };
+        let members = places.members(self.node);
+        !members.is_quorum(members.all().iter().filter(was_up).collect())
     }
 
     /// Whether it had enough votes for most of its time, so that only its own had yet to be durable.
