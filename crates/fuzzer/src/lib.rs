@@ -3,6 +3,7 @@
 //! [`fuzz`] and [`runner`] only list what the private modules offer to other crates.
 
 mod draw;
+mod duties;
 mod explain;
 pub mod fuzz;
 mod learn;

@@ -9,6 +9,7 @@ use super::pool::{in_order, in_turns};
 use super::{quiet_probe, timeout_probe};
 use crate::draw::plan::{draw, fit, left_out};
 use crate::draw::timers::{Timers, usual_timeout};
+use crate::duties;
 use crate::learn::learner::{Learner, SERIES, Strategy};
 use crate::learn::situations::Situations;
 use crate::liveness_bounds::owed_recovery::{Exemption, Recovery, Tested, USUAL_BOUND};
@@ -31,6 +32,9 @@ const SERVICE_EVERY: u64 = 8;
 /// One blind run of Squall's Raft out of this many is probed, because watching for probes slows these fast
 /// runs down. Of any software, one in this many runs may have its quorums probed.
 const PROBES_EVERY: u64 = 8;
+
+/// One seed out of this many also tests a duty.
+const DUTY_EVERY: u64 = 4;
 
 /// A thread that has made twice this many runs ahead of their turn waits, since their results take memory.
 const MOST_AHEAD: u64 = 50_000;
@@ -241,6 +245,17 @@ impl<'a> Hunt<'a> {
         }
     }
 
+    /// The run of a seed, unless it has passed and the software misses that seed's duty: then the duty's run.
+    fn with_duty(&self, run: RandomRun, seed: u64) -> RandomRun {
+        if seed % DUTY_EVERY != 1 || Failure::of(&run.report).is_some() {
+            return run;
+        }
+        match duties::missed(&run.plan, seed, self.tested(), self.software) {
+            Some((plan, report)) => RandomRun { plan, report, ..run },
+            None => run,
+        }
+    }
+
     /// Runs a plan that breaks a rule after this time. Its recovery does not matter then, and is left out.
     fn run_broken(&self, mut plan: Plan, after: Duration, left_out: Vec<Unexpressed>) -> RandomRun {
         let needed = plan.settle.map_or(plan.duration, |settle| settle.loaded().since(Time::ZERO)).max(after);
@@ -292,7 +307,7 @@ impl Hunter<'_> {
     pub fn run(&mut self, seed: u64) -> RandomRun {
         let hunt = self.hunt;
         if hunt.strategy == Strategy::Blind {
-            return hunt.run_blind(seed);
+            return hunt.with_duty(hunt.run_blind(seed), seed);
         }
         let first = seed - seed % hunt.series;
         let (mut learner, next) = match self.learned.take() {
@@ -304,7 +319,7 @@ impl Hunter<'_> {
         }
         let run = hunt.run_learned(&mut learner, seed);
         self.learned = Some((learner, seed));
-        run
+        hunt.with_duty(run, seed)
     }
 
     /// The plan of a seed. This takes as long as [`run`](Self::run), since a run lasts until it has

@@ -159,6 +159,11 @@ fn without_numbers(message: &str) -> String {
 
 /// Removes the bound from an expectation.
 fn without_bounds(expectation: &str) -> String {
+    // The members of a random run are drawn too.
+    if expectation.starts_with("Members(") {
+        return "Members(..)".into();
+    }
+
     let mut text = expectation.to_owned();
     for field in ["bound: \"", "within: \"", "Downtime(at_most: \""] {
         let Some(start) = text.find(field).map(|at| at + field.len()) else { continue };

@@ -1,0 +1,160 @@
+//! Waits until a cluster is at rest after its faults: one leader, no election, and no member behind.
+
+use super::FULL_PATIENCE;
+use super::conditions::Conditions;
+use crate::run::one::{Options, watch};
+use crate::shrink::resolve::Resolver;
+use squall_core::ids::{Index, NodeId, NodeSet, Term};
+use squall_core::plan::{Expectation, Moment, Plan, Settle, Span};
+use squall_core::replica::{Members, Role};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, MembersPart, Observer, Record};
+
+/// A cluster is at rest once nothing has changed for this many of its longest election timeouts. Some
+/// implementations wait for two timeouts before they campaign.
+const QUIET_TIMEOUTS: u64 = 3;
+
+/// A cluster at rest.
+pub(super) struct Rest {
+    pub(super) since: Time,
+    pub(super) leader: NodeId,
+    /// The members, according to the leader.
+    pub(super) members: Members,
+    /// The nodes that no node has ever taken for members.
+    pub(super) spares: NodeSet,
+}
+
+/// Runs the plan until the cluster is at rest. Returns the run as a script, and the rest unless it never
+/// comes.
+pub(super) fn wait_for(conditions: &Conditions, options: &Options) -> (Plan, Option<Rest>) {
+    let end = conditions.calm_from() + conditions.timeouts(FULL_PATIENCE);
+    let plan = Plan { duration: end.since(Time::ZERO), ..conditions.plan.clone() };
+    let mut waiting = Waiting::new(conditions);
+
+    // After a panic there is no rest, and the run that demands it shows the panic.
+    let _ = watch(&plan, plan.seed, &mut waiting, options);
+    (waiting.faults.script(&plan, plan.seed), waiting.rest)
+}
+
+/// The script of a run that never came to rest, with the expectation that it does.
+pub(super) fn demanded(script: Plan, conditions: &Conditions) -> Plan {
+    let watched = conditions.timeouts(FULL_PATIENCE / 4);
+    Plan {
+        about: format!("{} After its faults the cluster has to come to rest.", script.about),
+        settle: Some(Settle::at(Time::ZERO + script.duration)),
+        duration: script.duration + watched,
+        expectations: vec![
+            Expectation::LeaderWithin { bound: watched, after: Moment::Settle },
+            Expectation::LeaderChanges { at_least: None, at_most: Some(0), during: Span::Settle },
+            Expectation::Progress { during: Span::Settle },
+            Expectation::NoLaggards { within: watched },
+        ],
+        ..script
+    }
+}
+
+/// Observes a run until it is at rest.
+struct Waiting {
+    faults: Resolver,
+    nodes: Vec<Node>,
+    initial: Members,
+    /// The learners and outgoing voters of the report that is under way. Its voters come last.
+    reported: Members,
+    /// All nodes that any node has taken for members.
+    named: NodeSet,
+    /// The leader of the highest term.
+    leader: Option<(Term, NodeId)>,
+    /// The time from which nothing has changed, and the highest entry that was applied by then.
+    unchanged: (Time, Index),
+    quiet: Duration,
+    rest: Option<Rest>,
+}
+
+#[derive(Clone, Copy)]
+struct Node {
+    members: Members,
+    applied: Index,
+}
+
+impl Waiting {
+    fn new(conditions: &Conditions) -> Self {
+        let cluster = &conditions.plan.cluster;
+        let initial = cluster.members();
+        Self {
+            faults: Resolver::default(),
+            nodes: vec![Node { members: initial, applied: Index::ZERO }; cluster.nodes() as usize],
+            initial,
+            reported: Members::default(),
+            named: initial.all(),
+            leader: None,
+            unchanged: (conditions.calm_from(), Index::ZERO),
+            quiet: conditions.timeouts(QUIET_TIMEOUTS),
+            rest: None,
+        }
+    }
+
+    /// The members, according to the latest leader.
+    fn members(&self) -> Members {
+        self.leader.map_or(self.initial, |(_, leader)| self.nodes[leader.slot()].members)
+    }
+
+    fn start_again(&mut self, now: Time) {
+        let applied = self.nodes.iter().map(|node| node.applied).max().unwrap_or_default();
+        self.unchanged = (now.max(self.unchanged.0), applied);
+    }
+
+    /// Ends the wait if it has lasted, and every member has applied an entry from within it.
+    fn look(&mut self, now: Time) {
+        let (since, applied) = self.unchanged;
+        let Some((_, leader)) = self.leader.filter(|_| now >= since + self.quiet) else { return };
+
+        let members = self.members();
+        let keeps_up = |id: NodeId| self.nodes.get(id.slot()).is_some_and(|node| node.applied > applied);
+        if !members.all().iter().all(keeps_up) {
+            return self.start_again(now);
+        }
+
+        let all = (1..=self.nodes.len() as u32).map(NodeId);
+        let spares = all.filter(|node| !self.named.contains(*node)).collect();
+        self.rest = Some(Rest { since: now, leader, members, spares });
+    }
+}
+
+impl Observer for Waiting {
+    fn observe(&mut self, record: &Record) {
+        self.faults.observe(record);
+        if record.body == Body::Settled {
+            self.start_again(record.time);
+        }
+        let Some(id) = record.node.as_node().filter(|_| self.rest.is_none()) else { return };
+
+        match record.body {
+            Body::Booted { .. } => {
+                self.nodes[id.slot()] = Node { members: self.initial, applied: Index::ZERO }
+            }
+            Body::Applied { index, .. } | Body::Restored { index, .. } => {
+                self.nodes[id.slot()].applied = index;
+                self.look(record.time);
+            }
+            Body::Membership { part: MembersPart::Learners, nodes, .. } => self.reported.learners = nodes,
+            Body::Membership { part: MembersPart::Outgoing, nodes, .. } => self.reported.outgoing = nodes,
+            Body::Membership { part: MembersPart::Voters, nodes, .. } => {
+                let members = Members { voters: nodes, ..std::mem::take(&mut self.reported) };
+                self.nodes[id.slot()].members = members;
+                self.named = self.named.union(members.all());
+                self.start_again(record.time);
+            }
+            Body::RoleChanged { role: Role::Leader, term, .. } => {
+                self.leader = self.leader.max(Some((term, id)));
+                self.start_again(record.time);
+            }
+            // A removed node may go on asking for votes.
+            Body::RoleChanged { .. } if self.members().contains(id) => self.start_again(record.time),
+            _ => {}
+        }
+    }
+
+    fn is_done(&self) -> bool {
+        self.rest.is_some()
+    }
+}
