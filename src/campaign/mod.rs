@@ -3,6 +3,7 @@
 mod covered;
 mod incomplete;
 mod page;
+mod pairs;
 mod results;
 mod sample;
 mod seeds;

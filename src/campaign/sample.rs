@@ -38,7 +38,7 @@ pub struct Sample {
     /// What was drawn but left out, since the implementation can't express it; written as in scenarios.
     #[serde(skip_serializing_if = "Vec::is_empty", default)]
     pub left_out: Vec<String>,
-    /// Its coverage, if recorded.
+    /// Its coverage, if recorded. Otherwise only the points that show which features took effect.
     #[serde(skip_serializing_if = "BTreeSet::is_empty", default)]
     pub reached: BTreeSet<Point>,
 }

@@ -28,6 +28,7 @@ impl Campaign {
         if let Some(covered) = &self.covered {
             page.coverage(&covered.reached());
             page.paragraph(&covered.statement(), FAINT);
+            self.what_never_met(&mut page);
         }
         if !self.regressions.is_empty() {
             self.what_became_of_regressions(&mut page, brief);
@@ -39,13 +40,24 @@ impl Campaign {
             page.gap();
         }
         page.text.extend(self.liveness().filter(|_| !brief).map(|line| line + "\n"));
-        for line in self.unjudged.iter().flat_map(|text| text.lines()) {
+        for line in self.not_tested().iter().chain(&self.unjudged).flat_map(|text| text.lines()) {
             page.text += &(wrap(line, page.room() - 2).replace('\n', "\n  ") + "\n");
         }
         page.text += &self.statement();
         page.gap();
         page.text += &self.last_lines(form);
         page.text
+    }
+
+    fn what_never_met(&self, page: &mut Page<'_>) {
+        let missing = self.pairs.missing(&self.reached);
+        let met = self.pairs.count();
+        let all = met + missing.iter().map(|(_, partners)| partners.len() as u64).sum::<u64>();
+
+        page.heading("Pairs", &format!("{met} of {all} met in a run that had to commit after its faults"));
+        for (feature, partners) in missing {
+            page.paragraph(&format!("{feature}: never with {}", partners.join(", ")), FAINT);
+        }
     }
 
     fn what_became_of_regressions(&self, page: &mut Page<'_>, brief: bool) {
@@ -178,6 +190,12 @@ impl Campaign {
         (!owed.is_empty()).then(|| format!("runs required to recover: {}", owed.join(", ")))
     }
 
+    /// The line about features that a pass says nothing about; none if all took effect.
+    fn not_tested(&self) -> Option<String> {
+        let features = self.untested.join(", ");
+        (!features.is_empty()).then(|| format!("not tested, since they took effect in no run: {features}"))
+    }
+
     /// The conclusion if no run had a verdict, with the reason for the first one.
     fn emptiness(&self) -> String {
         let seeds = counted(self.total.runs, "seed");
@@ -247,6 +265,7 @@ impl Campaign {
             verdict: self.verdict(),
             lacking: self.empty.as_ref().and_then(|empty| empty.reason.as_deref()),
             liveness_not_judged: self.unjudged.as_deref(),
+            not_tested: &self.untested,
             digest: self.total.digest,
             verdicts: self.verdicts.clone(),
             simulated_ns: self.simulated.nanos(),
@@ -257,6 +276,10 @@ impl Campaign {
             findings: self.groups.iter().map(finding).collect(),
             regressions: self.regressions.iter().map(again).collect(),
             coverage: self.covered.as_ref().map(Coverage::new),
+            pairs_never_met: self
+                .covered
+                .as_ref()
+                .map(|_| self.pairs.missing(&self.reached).into_iter().collect()),
             host,
         })
     }
@@ -316,6 +339,9 @@ struct Document<'a> {
     /// Why no run could have failed for want of a leader or of progress; left out if some could.
     #[serde(skip_serializing_if = "Option::is_none")]
     liveness_not_judged: Option<&'a str>,
+    /// The features that the profile draws, but that took effect in no run; left out if there are none.
+    #[serde(skip_serializing_if = "<[_]>::is_empty")]
+    not_tested: &'a [&'static str],
     digest: Digest,
     verdicts: BTreeMap<RunVerdict, u64>,
     simulated_ns: u64,
@@ -329,6 +355,9 @@ struct Document<'a> {
     regressions: Vec<Again>,
     #[serde(skip_serializing_if = "Option::is_none")]
     coverage: Option<Coverage>,
+    /// With coverage: for each feature, the features and faults that it met in no run that had to commit.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pairs_never_met: Option<BTreeMap<&'static str, Vec<String>>>,
     host: &'a Host,
 }
 

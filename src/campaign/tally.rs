@@ -1,14 +1,15 @@
 //! The results of many random runs.
 
 use super::covered::Covered;
+use super::pairs::Pairs;
 use super::sample::Sample;
 use super::seeds::Shard;
 use crate::render::batch::{Figures, Total};
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::fuzz::{Drawn, Failure, Signature, Strategy, slug_of};
-use squall_judges::report::{Interruption, Report, RunVerdict, with_other};
-use std::collections::BTreeMap;
+use squall_judges::report::{Interruption, Point, Report, RunVerdict, with_other};
+use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU64;
 use std::ops::Range;
 
@@ -114,8 +115,14 @@ pub struct Campaign {
     pub(crate) series: Option<NonZeroU64>,
     /// Why no run could have failed for want of a leader or of progress, and what to do.
     pub(crate) unjudged: Option<String>,
+    /// All points that the runs have reached.
+    pub(crate) reached: BTreeSet<Point>,
+    /// The features that the profile draws, but that took effect in no run.
+    pub(crate) untested: Vec<&'static str>,
     /// The version of Squall that made the runs, unless it is this one.
     pub(crate) made_by: Option<String>,
+    /// The pairs of features in runs that had to commit after their faults, if coverage is recorded.
+    pub(super) pairs: Pairs,
     pub(super) verdicts: BTreeMap<RunVerdict, u64>,
     pub(super) simulated: Duration,
     pub(super) faults: u64,
@@ -147,7 +154,10 @@ impl Campaign {
             recover_within: None,
             series: None,
             unjudged: None,
+            reached: BTreeSet::new(),
+            untested: Vec::new(),
             made_by: None,
+            pairs: Pairs::default(),
             verdicts: BTreeMap::new(),
             simulated: Duration::ZERO,
             faults: 0,
@@ -168,6 +178,10 @@ impl Campaign {
             self.total.add(verdict, digest);
         }
         *self.verdicts.entry(verdict).or_default() += 1;
+        let is_judged = drawn.contains(&Drawn::OwesProgress) || drawn.contains(&Drawn::OwesSettled);
+        if is_judged && self.covered.is_some() {
+            self.pairs.add(&reached);
+        }
         for drawn in drawn {
             *self.drawn.entry(drawn).or_default() += 1;
         }
@@ -181,6 +195,7 @@ impl Campaign {
         if let Some(covered) = &mut self.covered {
             covered.add(seed, &reached);
         }
+        self.reached.extend(reached);
         let Some(Failure { signature, at, faults }) = failure else { return };
         let (after, took) = (self.total.runs, before.saturating_add(at.since(Time::ZERO)));
         match self.groups.get_mut(&signature) {

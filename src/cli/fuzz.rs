@@ -310,13 +310,19 @@ pub(super) const fn hunt_of<'a>(campaign: &Campaign, profile: &'a Profile) -> Hu
     hunt
 }
 
-/// Notes after the last run whether a campaign would have passed with a deadlock too.
+/// Notes after the last run whether a campaign would have passed with a deadlock too, and which features it
+/// did not test.
 pub(super) fn conclude(campaign: &mut Campaign, profile: &Profile) {
     if campaign.total.runs > 0 && campaign.total.failed == 0 {
         let runs = |drawn| campaign.drawn.get(&drawn).copied().unwrap_or(0);
         let progress = runs(Drawn::OwesProgress) + runs(Drawn::OwesSettled);
         campaign.unjudged =
             hunt_of(campaign, profile).unjudged(campaign.first, runs(Drawn::OwesLeader), progress);
+
+        // The results of another version need not say which features took effect.
+        if campaign.made_by.is_none() {
+            campaign.untested = hunt_of(campaign, profile).untested(&campaign.reached);
+        }
     }
 }
 
@@ -350,8 +356,8 @@ struct NewRun {
 }
 
 fn make_run(hunter: &mut Hunter<'_>, seed: u64) -> NewRun {
-    let (RandomRun { plan, report, left_out, coverage, .. }, wall_ns) = timed(|| hunter.run(seed));
-    let reached = coverage.map(Coverage::into_reached).unwrap_or_default();
+    let (RandomRun { plan, report, left_out, coverage, effects, .. }, wall_ns) = timed(|| hunter.run(seed));
+    let reached = coverage.map_or_else(|| effects.into_iter().collect(), Coverage::into_reached);
     let sample = Sample { seed, ..Sample::of(&plan, &report) }.without(&left_out).reaching(reached);
     NewRun { plan: sample.failed().then(|| Box::new(plan)), sample, wall_ns }
 }

@@ -219,21 +219,23 @@ impl Storm {
         let jobs = if self.jobs == 0 { cores } else { self.jobs };
         let (mut failing, mut telling, mut empty) = (None, 0, None);
         let run = |hunter: &mut Hunter<'_>, seed: u64| {
-            let RandomRun { plan, report, .. } = hunter.run(seed);
+            let RandomRun { plan, report, effects, .. } = hunter.run(seed);
             let report = self.repeat(report, &plan, seed - seeds.start, seed);
             let lacking = report.reason().filter(|_| report.verdict == RunVerdict::Vacuous);
             let lacking = lacking.map(|reason| reason + &notes(&report));
             let has_failed = report.nondeterminism.is_some() || Failure::of(&report).is_some();
             let owed = [Drawn::OwesLeader, Drawn::OwesProgress].map(|it| Drawn::of(&plan).contains(&it));
-            (has_failed.then_some((seed, plan, report.nondeterminism)), lacking, owed)
+            (has_failed.then_some((seed, plan, report.nondeterminism)), lacking, owed, effects)
         };
         let nanos = |bound: Duration| u64::try_from(bound.as_nanos()).unwrap_or(u64::MAX);
         let recover_within = self.recover_within.map(|it| time::Duration::from_nanos(nanos(it))).or(bound);
         let hunt = Hunt { software: self.software, recover_within, ..Hunt::new(&ranges, self.strategy) };
         hunt.note_on_timers().iter().for_each(|note| eprintln!("{profile}: {note}"));
         let (mut leaders, mut progress) = (0, 0);
+        let mut reached = std::collections::BTreeSet::new();
         let all = (seeds.end.saturating_sub(seeds.start), |number| seeds.start + number);
-        hunt.for_seeds(jobs, all, run, |(failed, lacking, owed)| {
+        hunt.for_seeds(jobs, all, run, |(failed, lacking, owed, effects)| {
+            reached.extend(effects);
             (leaders, progress) = (leaders + u64::from(owed[0]), progress + u64::from(owed[1]));
             failing = failed;
             telling += u64::from(lacking.is_none());
@@ -258,6 +260,13 @@ impl Storm {
             hunt.unjudged(seeds.start, leaders, progress)
                 .iter()
                 .for_each(|it| warn(&format!("{profile}: {it}")));
+            let untested = hunt.untested(&reached);
+            if !untested.is_empty() {
+                warn(&format!(
+                    "{profile}: not tested, since they took effect in no run: {}",
+                    untested.join(", ")
+                ));
+            }
         }
         let (seed, plan, nondeterminism) = failing?;
         if let Some(difference) = nondeterminism {

@@ -49,8 +49,8 @@ pub(crate) const PERFECT_LINK: Link = Link {
 /// Longer runs are not extended any further.
 const LONGEST_MADE_LONGER: Duration = Duration::from_secs(60);
 
-/// Number of seeds from which [`always_left_out`] concludes what all runs have in common.
-const SAMPLE: u64 = 100;
+/// Number of seeds that stand for all runs of a profile.
+pub(crate) const SAMPLE: u64 = 100;
 
 /// The plan of the random run with this seed, with what is expected of it after settling. The run lasts up to
 /// twice as long as the profile says if more can be expected then. What the profile's implementation does not

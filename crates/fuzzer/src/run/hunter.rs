@@ -7,7 +7,7 @@
 use super::one::{Options, judge, outcome, watch};
 use super::pool::{in_order, in_turns};
 use super::{quiet_probe, timeout_probe};
-use crate::draw::plan::{draw, fit, left_out};
+use crate::draw::plan::{SAMPLE, draw, fit, left_out};
 use crate::draw::timers::{Timers, usual_timeout};
 use crate::duties;
 use crate::learn::learner::{Learner, SERIES, Strategy};
@@ -21,8 +21,9 @@ use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{self, Body, Observer, Record};
 use squall_judges::report::format::short;
-use squall_judges::report::{Coverage, Judges, Outcome, Report, RunVerdict};
+use squall_judges::report::{Coverage, Feature, Judges, Outcome, Point, Report, RunVerdict};
 use squall_language::adapters::{SharedSoftware, Unexpressed};
+use std::collections::BTreeSet;
 use std::num::NonZeroU64;
 use std::ops::ControlFlow;
 
@@ -82,6 +83,9 @@ pub struct RandomRun {
     pub left_out: Vec<Unexpressed>,
     /// Its coverage, if recorded.
     pub coverage: Option<Coverage>,
+    /// The points of coverage that show which features took effect.
+    #[doc(hidden)]
+    pub effects: Vec<Point>,
 }
 
 impl<'a> Hunt<'a> {
@@ -169,6 +173,19 @@ impl<'a> Hunt<'a> {
         Some(format!("{what} not judged: {why}\nhelp: {place}{help}"))
     }
 
+    /// The names of the features that the profile draws, but that took no effect in runs with these points.
+    #[doc(hidden)]
+    pub fn untested(&self, reached: &BTreeSet<Point>) -> Vec<&'static str> {
+        let mut idle: Vec<&Feature> =
+            Feature::ALL.iter().filter(|feature| !reached.contains(&feature.point())).collect();
+        if !idle.is_empty() {
+            let plans: Vec<Plan> =
+                (0..SAMPLE).map(|seed| fit(draw(self.profile, seed), self.software)).collect();
+            idle.retain(|feature| plans.iter().any(|plan| feature.is_in(plan)));
+        }
+        idle.into_iter().map(|feature| feature.name).collect()
+    }
+
     fn tested(&self) -> Tested {
         Tested {
             bound: self.recover_within,
@@ -218,7 +235,8 @@ impl<'a> Hunt<'a> {
         let others = [coverage.as_mut().map(|it| it as &mut dyn Observer), probes.map(|it| it as _)];
         let mut others: Vec<&mut dyn Observer> = others.into_iter().flatten().collect();
         let outcome = judge(&plan, &mut judges, &mut others, &Options::over(self.software));
-        RandomRun { report: self.report(&plan, &judges, outcome), plan, left_out, coverage }
+        let report = self.report(&plan, &judges, outcome);
+        RandomRun { effects: Feature::points_of(&judges, &report), report, plan, left_out, coverage }
     }
 
     /// Makes the blind run of a seed.
@@ -296,7 +314,8 @@ impl<'a> Hunt<'a> {
             // early.
             return self.until_recovered(self.run_whole(plan, left_out), &recovery);
         }
-        let run = RandomRun { plan, report, left_out, coverage: scout.coverage };
+        let effects = Feature::points_of(&scout.judges, &report);
+        let run = RandomRun { plan, report, left_out, coverage: scout.coverage, effects };
         self.probed(self.until_recovered(run, &recovery), Some(&scout.probes), turn)
     }
 }

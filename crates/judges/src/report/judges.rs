@@ -1,5 +1,6 @@
 //! Checkers and metrics as one observer.
 
+use super::role_changes::RoleChanges;
 use crate::expect::expectations::{Expectations, Expected, Judgement, Measured, Shortfall};
 use crate::expect::waivers;
 use crate::measure::counted_service::CountedService;
@@ -22,6 +23,7 @@ pub struct Judges {
     excuses_violations: bool,
     stops_at_violation: bool,
     keeps_hindrances: bool,
+    pub(super) role_changes: RoleChanges,
     /// Only for runs that are compared with each other.
     #[doc(hidden)]
     pub counted_service: Option<Box<CountedService>>,
@@ -58,6 +60,7 @@ impl Judges {
             excuses_violations: expects_violation || waivers::may_waive(plan),
             stops_at_violation: false,
             keeps_hindrances: true,
+            role_changes: RoleChanges::default(),
             counted_service: None,
         }
     }
@@ -157,6 +160,9 @@ impl Observer for Judges {
         if let Some(expectations) = &mut self.expectations {
             expectations.led(self.metrics.is_led());
             expectations.observe(record);
+        }
+        if let Body::RoleChanged { .. } | Body::Booted { .. } = record.body {
+            self.role_changes.take(&record.apart());
         }
         if let Body::Invoked { .. } | Body::Returned { .. } = record.body
             && let Some(service) = &mut self.counted_service

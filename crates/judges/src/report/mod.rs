@@ -7,10 +7,12 @@
 mod coverage;
 mod evidence;
 mod extended;
+mod features;
 mod interruption;
 mod judges;
 mod liveness;
 mod lost_writes;
+mod role_changes;
 mod run_report;
 mod verdict;
 
@@ -52,6 +54,8 @@ pub use crate::words::{format, parameters};
 pub use coverage::{Coverage, Group, Point, Reached};
 pub use evidence::{Evidence, LastRecords};
 pub use extended::ExtendedReport;
+#[doc(hidden)]
+pub use features::Feature;
 pub use interruption::Interruption;
 pub use judges::Judges;
 pub use lost_writes::{LostWrites, WriteAudit};
