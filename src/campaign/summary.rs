@@ -140,7 +140,14 @@ impl Campaign {
             page.text +=
                 &format!("  {name}: {}, first with seed {}\n", counted(group.count, "run"), group.first);
             let (seed, at, faults) = (group.seed, moment(group.at), counted(group.faults, "fault"));
-            page.paragraph(&format!("  the smallest with seed {seed}: failed at {at} after {faults}"), FAINT);
+            if self.hanging == Some(seed) {
+                page.paragraph("  a step of the software did not return; replay it in a debugger", FAINT);
+            } else {
+                page.paragraph(
+                    &format!("  the smallest with seed {seed}: failed at {at} after {faults}"),
+                    FAINT,
+                );
+            }
             page.text += &format!("  replay: {}\n", self.replay(group.seed));
         }
     }
@@ -173,7 +180,8 @@ impl Campaign {
             0 => String::new(),
             some => format!("; {some} of {} {what}", counted(self.regressions.len() as u64, "regression")),
         };
-        shown + &silent + &of("failed", |it| it.figures.failed()) + &of("stale", |it| it.stale)
+        let unfinished = if self.ran_out_of_time { "; the next run did not end in time" } else { "" };
+        shown + &silent + unfinished + &of("failed", |it| it.figures.failed()) + &of("stale", |it| it.stale)
     }
 
     /// Number of runs that owed a leader, progress or service, and so could have failed without; none if no

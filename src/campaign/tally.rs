@@ -115,6 +115,10 @@ pub struct Campaign {
     pub(crate) series: Option<NonZeroU64>,
     /// Why no run could have failed for want of a leader or of progress, and what to do.
     pub(crate) unjudged: Option<String>,
+    /// Whether the run after the last one was given up because the time was over.
+    pub(crate) ran_out_of_time: bool,
+    /// The seed of a run that never ended. It can't be made again for its scenario.
+    pub(crate) hanging: Option<u64>,
     /// All points that the runs have reached.
     pub(crate) reached: BTreeSet<Point>,
     /// The features that the profile draws, but that took effect in no run.
@@ -154,6 +158,8 @@ impl Campaign {
             recover_within: None,
             series: None,
             unjudged: None,
+            ran_out_of_time: false,
+            hanging: None,
             reached: BTreeSet::new(),
             untested: Vec::new(),
             made_by: None,
@@ -213,11 +219,33 @@ impl Campaign {
         }
     }
 
+    /// Adds a run that is stuck in a step of the software. Nothing is known about it but its seed.
+    pub(crate) fn add_hanging(&mut self, seed: u64) {
+        self.hanging = Some(seed);
+        self.add(Sample {
+            seed,
+            verdict: RunVerdict::Livelock,
+            digest: 0,
+            failure: Some(Failure {
+                signature: Signature::of_rule("endless step"),
+                at: Time::ZERO,
+                faults: 0,
+            }),
+            reason: Some("a step of the software did not return".into()),
+            simulated: Duration::ZERO,
+            elections: 0,
+            faults: 0,
+            drawn: Vec::new(),
+            left_out: Vec::new(),
+            reached: BTreeSet::new(),
+        });
+    }
+
     /// The most serious verdict, including regressions. It is at least vacuous if no run had a verdict, if
     /// runs are missing, or if coverage is incomplete but required.
     pub fn verdict(&self) -> RunVerdict {
         let regressions = self.regressions.iter().map(|regression| regression.figures.verdict);
-        let is_empty = self.empty.is_some() && self.telling() == 0;
+        let is_empty = (self.empty.is_some() || self.ran_out_of_time) && self.telling() == 0;
         let is_partial = is_empty || !self.missing.is_empty() || self.uncovered().is_some();
         let partial = is_partial.then_some(RunVerdict::Vacuous);
         regressions.chain(partial).fold(self.total.verdict, RunVerdict::max)

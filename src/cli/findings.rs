@@ -38,7 +38,9 @@ impl<'a> Findings<'a> {
     pub(super) fn new(campaign: &'a Campaign, profile: &Profile, mut known: Plans) -> Self {
         let mut hunter = hunt_of(campaign, profile).hunter();
         for seed in campaign.groups.values().map(|group| group.seed).collect::<SortedSet<_>>() {
-            known.entry(seed).or_insert_with(|| hunter.plan(seed));
+            if campaign.hanging != Some(seed) {
+                known.entry(seed).or_insert_with(|| hunter.plan(seed));
+            }
         }
         if campaign.made_by.is_some() {
             for (signature, group) in &campaign.groups {

@@ -10,15 +10,15 @@ use super::options::Jobs;
 use super::shard::{self, Share};
 use super::stopwatch::{Stopwatch, timed};
 use super::{Failure, Output, Status};
-use crate::campaign::{Campaign, Covered, Header, Regression, Sample, Seeds, Shard};
+use crate::campaign::{Campaign, Covered, Header, NewRun, NoRun, Regression, Runs, Sample, Seeds, Shard};
 use crate::files;
 use crate::files::results::ResultsFile;
-use squall_core::plan::{Implementation, Plan, Profile};
+use squall_core::plan::{Implementation, Profile};
 use squall_core::time::Duration;
 use squall_fuzzer::fuzz::{Drawn, SERIES, Strategy};
-use squall_fuzzer::runner::{self, Hunt, Hunter, Progress, RandomRun};
+use squall_fuzzer::runner::{self, Hunt, Progress};
 use squall_judges::report::format::{count, counted, wrap};
-use squall_judges::report::{Coverage, Host, Interruption, option_of_other, shell_word, with_other};
+use squall_judges::report::{Host, Interruption, option_of_other, shell_word, with_other};
 use squall_language::scenario;
 use std::io;
 use std::num::NonZeroU64;
@@ -62,7 +62,7 @@ pub(super) struct Arguments {
     #[arg(long = "for", value_name = "TIME")]
     time: Option<Duration>,
     /// Maximum number of events in a run; a run that needs more fails as a livelock. Unlike --for, this does
-    /// not depend on the machine.
+    /// not depend on the machine. By default it follows from the timers and the load of each run.
     #[arg(long, value_name = "N", value_parser = positive::<NonZeroU64>)]
     events: Option<NonZeroU64>,
     /// Time within which a leader must be elected once the faults are over, such as 30s. By default it
@@ -167,7 +167,8 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     }
     let mut campaign = campaign(&header, &profile, seeds.range.start, seeds.shard);
     campaign.until_covered = arguments.until_covered;
-    let mut runs = hunt_of(&campaign, &profile);
+    // A run that hangs keeps its profile until the program ends.
+    let mut runs = hunt_of(&campaign, Box::leak(Box::new(profile.clone())));
     (runs.has_coverage, runs.has_blame) = (looks, false);
     runs.note_on_timers().iter().for_each(|note| output.diagnose(&note_on_timers(note, &campaign)));
     let done = held.len() as u64;
@@ -195,8 +196,9 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     };
     runner::in_order(jobs, regressions.len() as u64, again, |_, regression| hunt.take_again(regression));
     let enough = held.into_iter().any(|sample| hunt.take(sample).is_break());
-    let left = if enough { 0 } else { seeds.count() - done };
-    runs.for_seeds(jobs, (left, |number| seeds.nth(done + number)), make_run, |run| hunt.take_new(run));
+    if !enough {
+        hunt.take_all(Runs::begin(runs, seeds, done, jobs));
+    }
     hunt.end(&profile, &invalid)
 }
 
@@ -347,21 +349,6 @@ fn block(hash: &str) -> Result<u64, String> {
     Ok(number * SEEDS_OF_COMMIT)
 }
 
-/// A run that was just made.
-struct NewRun {
-    sample: Sample,
-    /// Its plan, if it failed.
-    plan: Option<Box<Plan>>,
-    wall_ns: u64,
-}
-
-fn make_run(hunter: &mut Hunter<'_>, seed: u64) -> NewRun {
-    let (RandomRun { plan, report, left_out, coverage, effects, .. }, wall_ns) = timed(|| hunter.run(seed));
-    let reached = coverage.map_or_else(|| effects.into_iter().collect(), Coverage::into_reached);
-    let sample = Sample { seed, ..Sample::of(&plan, &report) }.without(&left_out).reaching(reached);
-    NewRun { plan: sample.failed().then(|| Box::new(plan)), sample, wall_ns }
-}
-
 /// The regression scenarios of an implementation, if there is a folder of them. With a JUnit file invalid
 /// ones don't stop the hunt.
 fn regressions(
@@ -416,9 +403,30 @@ impl Tally<'_> {
         files::go_on_unless(false)
     }
 
+    /// Takes new runs until there are enough, or the time is over.
+    fn take_all(&mut self, mut runs: Runs) {
+        loop {
+            let is_over = self.arguments.time.is_some().then_some(|| self.is_late());
+            let run = match runs.next(is_over) {
+                Ok(run) => run,
+                Err(NoRun::AllMade) => return,
+                Err(NoRun::TooSlow) => return self.campaign.ran_out_of_time = true,
+                Err(NoRun::Hangs(seed)) => return self.campaign.add_hanging(seed),
+            };
+            if self.take_new(run).is_break() {
+                return;
+            }
+        }
+    }
+
+    /// Whether the time of `--for` is over.
+    fn is_late(&self) -> bool {
+        self.arguments.time.is_some_and(|time| self.watch.nanos() >= time.nanos())
+    }
+
     /// Takes the next run, and keeps its results.
-    fn take_new(&mut self, NewRun { sample, plan, wall_ns }: NewRun) -> ControlFlow<()> {
-        *self.times.total_for(&sample) += std::time::Duration::from_nanos(wall_ns);
+    fn take_new(&mut self, NewRun { sample, plan, took }: NewRun) -> ControlFlow<()> {
+        *self.times.total_for(&sample) += took;
         if let Some(results) = &mut self.results
             && let Err(error) = results.add(&sample)
         {
@@ -441,11 +449,10 @@ impl Tally<'_> {
             progress.failed(self.campaign.total.failed);
         }
         let enough = self.arguments.max_failures.is_some_and(|most| self.campaign.total.failed >= most.get());
-        let late = self.arguments.time.is_some_and(|time| self.watch.nanos() >= time.nanos());
         let is_over = |covered: &Covered| covered.is_complete() || covered.is_hopeless();
         let over = self.arguments.until_covered && self.campaign.covered.as_ref().is_some_and(is_over);
         self.is_enough |= enough || over;
-        files::go_on_unless(self.is_enough || late)
+        files::go_on_unless(self.is_enough || self.is_late())
     }
 
     /// Prints the result and writes the findings.

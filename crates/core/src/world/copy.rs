@@ -26,6 +26,7 @@ impl<'p, O> World<'p, O> {
             events: self.events,
             at_this_instant: self.at_this_instant,
             livelock: self.livelock,
+            pulse: self.pulse.clone(),
             most_events: self.most_events,
             withheld: self.withheld.clone(),
             backoffs: self.backoffs.clone(),

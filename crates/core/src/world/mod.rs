@@ -36,6 +36,7 @@ mod hindrances;
 mod initial_logs;
 mod maintenance;
 mod milestones;
+mod pulse;
 mod reconnecting;
 mod settling;
 mod start;
@@ -48,6 +49,8 @@ mod withholding;
 #[doc(hidden)]
 pub use actions::kind;
 pub use counterfactuals::Remedy;
+#[doc(hidden)]
+pub use pulse::Pulse;
 pub use view::View;
 
 use crate::client::{Client, Timer};
@@ -91,6 +94,7 @@ pub struct World<'p, O> {
     at_this_instant: u32,
     livelock: bool,
     most_events: u64,
+    pulse: Pulse,
     /// The traffic withheld from nodes, one item for each active fault or setting that does so.
     withheld: Vec<(NodeId, Withheld, Origin)>,
     /// The nodes that have failed to reach a peer, by caller and peer.
@@ -162,6 +166,7 @@ impl<'p, O: Observer> World<'p, O> {
                 (self.now, self.at_this_instant) = (time, 0);
             }
             self.events += 1;
+            self.pulse.beat(self.events);
             // Delayed messages were sent before this instant; however many there are, time still passes.
             self.at_this_instant += u32::from(!matches!(event, Event::LateArrival(_)));
             self.handle(event);

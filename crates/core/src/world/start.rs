@@ -69,6 +69,7 @@ impl<'p, O: Observer> World<'p, O> {
             events: 0,
             at_this_instant: 0,
             livelock: false,
+            pulse: super::Pulse::of_this_thread(),
             most_events: plan.events.map_or(u64::MAX, NonZeroU64::get),
             withheld: Vec::new(),
             backoffs: Default::default(),

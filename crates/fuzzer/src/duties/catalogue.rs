@@ -2,6 +2,7 @@
 
 use super::conditions::{Conditions, OPERATIONS};
 use super::rest::Rest;
+use crate::liveness_bounds::event_limit::event_limit;
 use crate::shrink::remove::target_for;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{
@@ -96,6 +97,7 @@ impl<'a> Script<'a> {
         };
         self.plan.about = format!("{} Once the cluster is at rest, {demand}.", self.plan.about);
         self.plan.duration = self.now.since(Time::ZERO);
+        self.plan.events = event_limit(&self.plan);
         Some(self.plan)
     }
 

@@ -2,6 +2,7 @@
 
 use super::FULL_PATIENCE;
 use super::conditions::Conditions;
+use crate::liveness_bounds::event_limit::event_limit;
 use crate::run::one::{Options, watch};
 use crate::shrink::resolve::Resolver;
 use squall_core::ids::{Index, NodeId, NodeSet, Term};
@@ -29,6 +30,7 @@ pub(super) struct Rest {
 pub(super) fn wait_for(conditions: &Conditions, options: &Options) -> (Plan, Option<Rest>) {
     let end = conditions.calm_from() + conditions.timeouts(FULL_PATIENCE);
     let plan = Plan { duration: end.since(Time::ZERO), ..conditions.plan.clone() };
+    let plan = Plan { events: event_limit(&plan), ..plan };
     let mut waiting = Waiting::new(conditions);
 
     // After a panic there is no rest, and the run that demands it shows the panic.

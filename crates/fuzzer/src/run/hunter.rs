@@ -12,6 +12,7 @@ use crate::draw::timers::{Timers, usual_timeout};
 use crate::duties;
 use crate::learn::learner::{Learner, SERIES, Strategy};
 use crate::learn::situations::Situations;
+use crate::liveness_bounds::event_limit::event_limit;
 use crate::liveness_bounds::owed_recovery::{Exemption, Recovery, Tested, USUAL_BOUND};
 use crate::liveness_bounds::probes::Probes;
 use crate::shrink::signature::Failure;
@@ -48,7 +49,7 @@ pub struct Hunt<'a> {
     pub profile: &'a Profile,
     /// How plans are chosen.
     pub strategy: Strategy,
-    /// Maximum number of events in a run, if limited.
+    /// Maximum number of events in a run. By default it follows from the timers and the load of each run.
     pub events: Option<NonZeroU64>,
     /// The software of the nodes, instead of the one that the profile names.
     pub software: Option<SharedSoftware>,
@@ -196,8 +197,7 @@ impl<'a> Hunt<'a> {
     /// The first attempt at the blind run of a seed.
     fn drawn(&self, seed: u64) -> (Plan, Recovery) {
         let tested = self.tested();
-        let plan = fit(draw(&tested.timers.stretched(self.profile), seed), self.software);
-        let mut plan = Plan { events: self.events, ..plan };
+        let mut plan = fit(draw(&tested.timers.stretched(self.profile), seed), self.software);
         let recovery = Recovery::begin(&mut plan, tested);
         (plan, recovery)
     }
@@ -208,6 +208,11 @@ impl<'a> Hunt<'a> {
             run = self.run_whole(run.plan, run.left_out);
         }
         run
+    }
+
+    /// The plan with the most events that it may take.
+    fn limited(&self, plan: Plan) -> Plan {
+        Plan { events: self.events.or_else(|| event_limit(&plan)), ..plan }
     }
 
     fn coverage(&self, plan: &Plan) -> Option<Coverage> {
@@ -231,6 +236,7 @@ impl<'a> Hunt<'a> {
 
     /// The same, with an observer for probes if one is given.
     fn run_watched(&self, plan: Plan, left_out: Vec<Unexpressed>, probes: Option<&mut Probes>) -> RandomRun {
+        let plan = self.limited(plan);
         let (mut judges, mut coverage) = (self.judges(&plan), self.coverage(&plan));
         let others = [coverage.as_mut().map(|it| it as &mut dyn Observer), probes.map(|it| it as _)];
         let mut others: Vec<&mut dyn Observer> = others.into_iter().flatten().collect();
@@ -255,8 +261,10 @@ impl<'a> Hunt<'a> {
         let Some(probes) = probes.filter(|_| Failure::of(&run.report).is_none()) else { return run };
         let (quorums, asking) =
             turn.and_then(|turn| probes.of_disarray(&run.plan, self.tested(), turn)).unwrap_or_default();
+        let quorums: Vec<Plan> = quorums.into_iter().map(|plan| self.limited(plan)).collect();
         let doubtful = quiet_probe::doubtful_quorums(&quorums, self.software).unwrap_or_default();
-        let mut all = probes.of_stall(&run.plan, self.tested()).into_iter().chain(doubtful).chain(asking);
+        let all = probes.of_stall(&run.plan, self.tested()).into_iter().chain(doubtful).chain(asking);
+        let mut all = all.map(|plan| self.limited(plan));
         match all.find_map(|plan| Some((quiet_probe::failure(&plan, self.software)?, plan))) {
             Some((report, plan)) => RandomRun { plan, report, ..run },
             None => run,
@@ -285,8 +293,7 @@ impl<'a> Hunt<'a> {
     /// Runs the plan that the learner chooses, and lets it learn from the run.
     fn run_learned(&self, learner: &mut Learner, seed: u64) -> RandomRun {
         let (choice, plan, left_out) = learner.choose(seed);
-        let mut plan = fit(plan, self.software);
-        plan.events = self.events;
+        let mut plan = self.limited(fit(plan, self.software));
         let turn = (seed % SERVICE_EVERY == SERVICE_EVERY - 1).then_some(seed / SERVICE_EVERY);
         if turn.is_none() {
             plan.expectations.retain(|it| !is_service(it));
@@ -324,9 +331,20 @@ impl Hunter<'_> {
     /// Makes the run of a seed. For learning it first makes the earlier runs of the series, unless it just
     /// has.
     pub fn run(&mut self, seed: u64) -> RandomRun {
+        let run = self.run_by_strategy(seed);
+        let mut run = self.hunt.with_duty(run, seed);
+
+        // A scenario names the usual limit of events only if it fails by that.
+        if run.report.livelock.is_none() {
+            run.plan.events = self.hunt.events;
+        }
+        run
+    }
+
+    fn run_by_strategy(&mut self, seed: u64) -> RandomRun {
         let hunt = self.hunt;
         if hunt.strategy == Strategy::Blind {
-            return hunt.with_duty(hunt.run_blind(seed), seed);
+            return hunt.run_blind(seed);
         }
         let first = seed - seed % hunt.series;
         let (mut learner, next) = match self.learned.take() {
@@ -338,7 +356,7 @@ impl Hunter<'_> {
         }
         let run = hunt.run_learned(&mut learner, seed);
         self.learned = Some((learner, seed));
-        hunt.with_duty(run, seed)
+        run
     }
 
     /// The plan of a seed. This takes as long as [`run`](Self::run), since a run lasts until it has
