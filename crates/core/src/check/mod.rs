@@ -149,6 +149,7 @@ impl Checkers {
     /// Lets a node go by these members until its log names others. Quorums are still those of the cluster.
     pub fn start_with(&mut self, node: NodeId, members: Members) {
         self.written_members.initial[node.slot()] = members;
+        self.written_members.ever_voters = self.written_members.ever_voters.union(members.voters);
     }
 
     /// Remembers committed entries even after all nodes have compacted them. Nodes that forget their past may
@@ -287,6 +288,7 @@ impl Checkers {
         TermAndVote::check_running(node, term, record, &mut self.findings);
         if matches!(role, Role::Candidate | Role::Leader) {
             self.candidacies.stands(node, term);
+            self.promises.stands(node.id, self.written_members.ever_voters, (record.id, record.time));
         }
         if role == Role::Leader && !node.leads(term) {
             self.promises.elected(term);
@@ -405,6 +407,9 @@ impl Observer for Checkers {
             Body::Membership { part, index, nodes } => {
                 self.members.report(node, part, index, nodes);
                 self.written_members.take(node, &record.apart(), findings);
+                if let Some(succession) = self.written_members.succession(node, index) {
+                    self.promises.changes_members(id, &succession, (record.id, record.time));
+                }
             }
             Body::MembersWritten { .. } => self.written_members.take(node, &record.apart(), findings),
             Body::HardStateWritten { write, term, vote } => {

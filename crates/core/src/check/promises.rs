@@ -10,14 +10,19 @@
 //!   linearizability; needs reads by lease.
 //! - **A follower gives no vote while its leader's lease lasts**, also after a restart (6.4.1). Part of
 //!   linearizability; needs notes of that promise.
+//! - **A node that has never been a voter does not stand for election** (thesis, section 4.2.1). Part of
+//!   members.
+//! - **A leader changes the voters only so that old and new quorums meet, and only once the last change is
+//!   committed** (4.1 and 4.3). Part of members; needs the members that entries name.
 //!
 //! A broken promise is reported only if no other rule is broken. Harm is easier to understand, and its chain
 //! of records leads to the promise.
 
 use super::cluster::{Node, Stored};
 use super::finding::{Findings, Property};
-use crate::ids::{Index, NodeId, RecordId, Term, WriteId};
-use crate::replica::Role;
+use super::written_members::{Succession, listed};
+use crate::ids::{Index, NodeId, NodeSet, RecordId, Term, WriteId};
+use crate::replica::{Members, Role};
 use crate::time::{Duration, Time};
 
 /// The record that is judged, and its time.
@@ -46,6 +51,22 @@ struct Past {
 
 fn last_entry(stored: &Stored) -> (Term, Index) {
     (stored.log.term_at(stored.log.last()).unwrap_or_default(), stored.log.last())
+}
+
+/// Whether all majorities of some set of old voters meet all those of some set of new voters. A quorum of a
+/// joint configuration has a majority of each of its two sets, so one such pair is enough.
+fn quorums_meet(old: Members, new: Members) -> bool {
+    let sets =
+        |members: Members| [members.voters, members.outgoing].into_iter().filter(|set| !set.is_empty());
+    sets(old).any(|one| sets(new).any(|other| majorities_meet(one, other)))
+}
+
+/// Whether every majority of one set has a node in common with every majority of the other.
+fn majorities_meet(one: NodeSet, other: NodeSet) -> bool {
+    // To avoid each other, both majorities take as few of the shared nodes as they can.
+    let shared = one.intersection(other).len();
+    let taken = |set: NodeSet| (set.len() / 2 + 1).saturating_sub(set.len() - shared);
+    taken(one) + taken(other) > shared
 }
 
 impl Promises {
@@ -138,6 +159,30 @@ impl Promises {
         }
     }
 
+    /// A node stands for election. `voters` are all nodes that anybody has ever named as voters.
+    pub(super) fn stands(&mut self, candidate: NodeId, voters: NodeSet, place: Place) {
+        if !voters.contains(candidate) {
+            self.accuse(Property::Members, place, || {
+                format!("{candidate} stood for election, although it has never been a voter")
+            });
+        }
+    }
+
+    /// A leader goes by the members of an entry that it has appended.
+    pub(super) fn changes_members(&mut self, leader: NodeId, succession: &Succession, place: Place) {
+        let Succession { old, new, is_old_committed } = *succession;
+        let fault = if !quorums_meet(old, new) {
+            "in one step, although their quorums need not meet"
+        } else if !is_old_committed && (old.voters, old.outgoing) != (new.voters, new.outgoing) {
+            "before the last change was committed"
+        } else {
+            return;
+        };
+        self.accuse(Property::Members, place, || {
+            format!("{leader} changed from {} to {} {fault}", listed(old), listed(new))
+        });
+    }
+
     #[cold]
     fn accuse(&mut self, property: Property, place: Place, message: impl FnOnce() -> String) {
         if !self.are_void {
@@ -157,5 +202,23 @@ impl Promises {
     /// The record at which the first promise was broken.
     pub(super) fn first_broken(&self) -> Option<RecordId> {
         self.broken.as_ref().map(|(_, (record, _), _)| *record)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn majorities_meet_unless_some_division_of_the_nodes_has_both() {
+        let set =
+            |bits: u32| -> NodeSet { (1..=5).filter(|id| bits >> (id - 1) & 1 == 1).map(NodeId).collect() };
+        let is_majority = |part: u32, all: u32| 2 * (part & all).count_ones() > all.count_ones();
+        for one in 1..32 {
+            for other in 1..32 {
+                let can_avoid = (0..32).any(|part| is_majority(part, one) && is_majority(!part, other));
+                assert_eq!(majorities_meet(set(one), set(other)), !can_avoid, "{one:b} {other:b}");
+            }
+        }
     }
 }

@@ -6,13 +6,13 @@
 //! members only after the write. Where members count once they are applied, a node may go by any from the
 //! last applied ones on.
 
-use super::cluster::Node;
+use super::cluster::{Node, Stored};
 use super::finding::{Findings, Property};
 use super::members::{NamedMembers, gather};
 use crate::collections::SortedMap;
 use crate::ids::{Index, NodeSet, Term};
 use crate::replica::Members;
-use crate::trace::{Body, Record};
+use crate::trace::{Body, MembersPart, Record};
 
 /// The members in the bytes of entries, and those that nodes report.
 #[derive(Clone, Debug)]
@@ -26,6 +26,15 @@ pub(super) struct WrittenMembers {
     in_snapshot: Option<Members>,
     /// What each node has last reported since it started.
     reported: Vec<Members>,
+    /// All nodes that were voters at first, or that any entry or node has named as voters.
+    pub(super) ever_voters: NodeSet,
+}
+
+/// The members that an entry names, and those that the log names before it.
+pub(super) struct Succession {
+    pub(super) old: Members,
+    pub(super) new: Members,
+    pub(super) is_old_committed: bool,
 }
 
 impl WrittenMembers {
@@ -37,12 +46,18 @@ impl WrittenMembers {
             parts: Members::default(),
             in_snapshot: None,
             reported,
+            ever_voters: initial.voters,
         }
     }
 
     /// Takes a record after which the node may have other members.
     #[cold]
     pub(super) fn take(&mut self, node: &mut Node, record: &Record, findings: &mut Findings) {
+        if let Body::Membership { part, nodes, .. } | Body::MembersWritten { part, nodes, .. } = record.body
+            && part == MembersPart::Voters
+        {
+            self.ever_voters = self.ever_voters.union(nodes);
+        }
         match record.body {
             Body::Booted { .. } => self.reported[node.id.slot()] = self.initial[node.id.slot()],
             Body::Membership { part, nodes, .. } => {
@@ -92,6 +107,25 @@ impl WrittenMembers {
             .map(|(entry, named)| (entry.0, named.0))
     }
 
+    /// How the entry at this index changes the members, if this node leads and has appended it in its term.
+    pub(super) fn succession(&self, node: &Node, index: Index) -> Option<Succession> {
+        let term = node.memory.log.term_at(index).filter(|term| node.leads(*term))?;
+        let (new, _) = *self.entries.get(&(index, term))?;
+
+        let earlier = self.held_by(node).find(|((earlier, _), _)| *earlier < index);
+        let (old, is_old_committed) =
+            earlier.map_or((self.initial[node.id.slot()], true), |(_, named)| *named);
+        Some(Succession { old, new, is_old_committed })
+    }
+
+    /// The entries with members that a node has in its log or its snapshot, the latest first.
+    fn held_by(&self, node: &Node) -> impl Iterator<Item = &((Index, Term), (Members, bool))> {
+        let Stored { log, snapshot } = &node.memory;
+        self.entries.iter().rev().filter(|&&((index, term), (_, is_committed))| {
+            log.term_at(index) == Some(term) || is_committed && index <= log.base().max(*snapshot)
+        })
+    }
+
     fn check_snapshot(&mut self, initial: Members, last: Index, record: &Record, findings: &mut Findings) {
         let named = self.in_snapshot.take().unwrap_or(initial);
         if self.entries.is_empty() {
@@ -126,11 +160,8 @@ impl WrittenMembers {
         }
         node.has_unchecked_members = false;
         findings.examined(Property::Members);
-        let (reported, log) = (self.reported[node.id.slot()], &node.memory.log);
-        let mut held = self.entries.iter().rev().filter(|&&((index, term), (_, is_committed))| {
-            log.term_at(index) == Some(term) || is_committed && index <= log.base().max(node.memory.snapshot)
-        });
-        let due = held.find(|&&(entry, (members, _))| {
+        let reported = self.reported[node.id.slot()];
+        let due = self.held_by(node).find(|&&(entry, (members, _))| {
             members == reported || entry.0 <= node.applied || named.counts_at_once(entry)
         });
         let initial = self.initial[node.id.slot()];
