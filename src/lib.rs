@@ -91,6 +91,8 @@ mod render;
 #[cfg(feature = "program")]
 mod score;
 #[cfg(feature = "program")]
+mod stuck;
+#[cfg(feature = "program")]
 mod study_results;
 
 pub use squall_core::{check, ids, plan, property, raft, replica, rng, rpc, statistics, time, world};

@@ -21,6 +21,7 @@ use super::numbers::{between, positive, seeds};
 use super::options::Jobs;
 use super::shrink::{Given, read};
 use super::{Failure, Output, Status};
+use crate::stuck::Stuck;
 use answer::Answer;
 use squall_fuzzer::runner;
 use squall_judges::report::Report;
@@ -106,6 +107,7 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     } else {
         page.failures(&answer);
         page.stories(&answer);
+        Stuck::of(&plan, &report).iter().for_each(|stuck| page.stuck(stuck));
     }
     // The trials take seconds, in which the causes can be read.
     output.print(std::mem::take(&mut page.text))?;

@@ -6,6 +6,7 @@ use super::periods::{self, Period, total};
 use super::words;
 use crate::render::page::{BAD, FAINT, ODD, Page};
 use crate::render::text::blamed_faults;
+use crate::stuck::Stuck;
 use anstyle::Style;
 use squall_core::check::Verdict;
 use squall_core::collections::SharedSort;
@@ -20,6 +21,9 @@ use squall_judges::report::{
 /// active.
 const ORDERS: usize = 2;
 const ACTIVE: usize = 2;
+
+/// Maximum number of nodes of a stuck cluster that are described.
+const STUCK_NODES: usize = 9;
 
 impl Page<'_> {
     /// The title, then all that failed.
@@ -91,19 +95,49 @@ impl Page<'_> {
         }
     }
 
+    /// A paragraph for each node of a cluster that is stuck.
+    pub(super) fn stuck(&mut self, stuck: &Stuck) {
+        self.heading(
+            "Stuck",
+            &format!("the nodes at the end, and their messages from {} on", moment(stuck.from)),
+        );
+        for node in stuck.nodes.iter().take(STUCK_NODES) {
+            let mut text = format!("{} {}.", node.node, node.state);
+            text.extend(node.waits_for.iter().map(|awaited| format!(" It waits for {awaited}.")));
+            text.extend(node.last_change.iter().map(|change| format!(" Last change: it {change}.")));
+            self.paragraph(&text, Style::new());
+
+            for repeat in &node.repeats {
+                self.paragraph(&format!("- sent {repeat}"), FAINT);
+            }
+        }
+        if stuck.nodes.len() > STUCK_NODES {
+            self.paragraph("--json has the other nodes.", FAINT);
+        }
+    }
+
     fn expectation(&mut self, answer: &Answer<'_>, failed: &Failed<'_>, expected: &Expected) {
         self.heading("Expectation failed", &expected.text);
         self.paragraph(&format!("Evidence: {}.", expected.why), BAD);
-        let is_awaited = |it: &Failed<'_>| match (&it.what, expected.expectation) {
-            (What::Order(order, _), Expectation::Members { .. }) => matches!(order.task, Task::Change(_)),
-            (What::Order(order, _), Expectation::NoFailedTransfer { .. }) => {
-                matches!(order.task, Task::Handover(_))
+
+        // The members at the end depend on the last change that failed. Earlier ones may be made up for.
+        let awaited = match expected.expectation {
+            Expectation::Members { .. } => answer
+                .report
+                .orders
+                .iter()
+                .rfind(|order| matches!(order.task, Task::Change(_)) && order.state != OrderState::Done),
+            Expectation::NoFailedTransfer { .. } => {
+                answer.failed.iter().find_map(|failed| match failed.what {
+                    What::Order(order @ Order { task: Task::Handover(_), .. }, _) => Some(order),
+                    _ => None,
+                })
             }
-            _ => false,
+            _ => None,
         };
         let skipped = answer.report.skipped.first().filter(|_| failed.period.is_none());
-        match (answer.failed.iter().find(|it| is_awaited(it)).map(|it| &it.what), skipped) {
-            (Some(What::Order(order, _)), _) => {
+        match (awaited, skipped) {
+            (Some(order), _) => {
                 let text = format!("Behind it: the {} {}.", task(order.task), ending(order));
                 self.paragraph(&text, Style::new());
             }
