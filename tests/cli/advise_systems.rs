@@ -22,7 +22,11 @@ fn imported(files: &[(&str, &str)]) -> String {
     });
     let output = squall(["from".to_owned()].into_iter().chain(paths));
     exits(&output, 0);
-    assert!(!stderr(&output).contains("ignored"), "{files:?}: {}", stderr(&output));
+
+    // Advice comes as a later file here, and so may replace the old values.
+    let warnings = stderr(&output).split_whitespace().collect::<Vec<_>>().join(" ");
+    let warnings = warnings.replace("is ignored: a later file replaces", "");
+    assert!(!warnings.contains("ignored"), "{files:?}: {warnings}");
     stdout(&output)
 }
 

@@ -354,3 +354,36 @@ fn nothing_that_changes_a_timer_is_passed_over_in_silence() {
         stderr(&variable)
     );
 }
+
+#[test]
+fn a_later_file_replaces_a_whole_block_where_the_system_does() {
+    let both = |first: &str, second: &str| {
+        let [(_one, first), (_other, second)] = [first, second].map(written);
+        squall(["from", &first, &second])
+    };
+    let fast = "storage \"raft\" {\n  path = \"/data\"\n  performance_multiplier = 1\n}\n";
+    let usual = "storage \"raft\" {\n  path = \"/data\"\n}\n";
+    let pathless = "storage \"raft\" {\n  performance_multiplier = 2\n}\n";
+    assert_eq!(cluster(&both(usual, fast)), "3 100ms 1s..2s true");
+    assert_eq!(cluster(&both(fast, usual)), "3 500ms 5s..10s true");
+    for (output, message) in [
+        (import(&format!("{usual}{pathless}")), ":4: Vault does not start with two `storage` blocks"),
+        (both(usual, pathless), "does not start without `path`"),
+        (both(fast, &usual.replace("raft", "file")), "no Raft of its own"),
+    ] {
+        exits(&output, 2);
+        assert!(stderr(&output).contains(message), "{}", stderr(&output));
+    }
+
+    let heartbeat = "etcd-arg:\n- heartbeat-interval=250\n";
+    assert_eq!(cluster(&both(heartbeat, "etcd-arg:\n- election-timeout=3000\n")), "3 500ms 3s..6s true");
+    assert_eq!(cluster(&both(heartbeat, "etcd-arg+:\n- election-timeout=3000\n")), "3 250ms 3s..6s true");
+}
+
+#[test]
+fn k3s_drops_an_argument_without_a_value() {
+    let loses_flushes = |argument: &str| {
+        stdout(&import(&format!("cluster-init: true\netcd-arg:\n- {argument}\n"))).contains("LoseFlush")
+    };
+    assert!(loses_flushes("unsafe-no-fsync=true") && !loses_flushes("unsafe-no-fsync"));
+}

@@ -93,7 +93,8 @@ pub(super) fn entries(words: &[Word]) -> Vec<Entry> {
 /// A setting that k3s writes into the configuration file of its etcd.
 pub(super) fn etcd_argument(text: &str, line: usize) -> Entry {
     let text = text.trim_start_matches('-');
-    let (key, value) = text.split_once('=').unwrap_or((text, "true"));
+    // k3s drops an argument without a value (`ToConfigFile`), and an empty value is never taken.
+    let (key, value) = text.split_once('=').unwrap_or((text, ""));
     Entry::new(Syntax::Shell, Form::Key, &format!("{ETCD_ARGUMENT}.{key}"), value, line)
 }
 

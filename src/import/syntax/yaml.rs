@@ -197,7 +197,7 @@ impl List {
         check_key(key, node.line)?;
         self.spend(key.len() + frame.len() + node.scalar().map_or(0, str::len), node.line)?;
 
-        if COMMANDS.contains(&place.name()) || place.name() == ETCD_ARGUMENT {
+        if COMMANDS.contains(&place.name()) || place.name().trim_end_matches('+') == ETCD_ARGUMENT {
             self.add_words(node, place)?;
             let mut others = node.items().iter().filter(|item| item.scalar().is_none());
             others.try_for_each(|item| self.add(item, &place.of_item(*part)))?;
@@ -234,7 +234,7 @@ impl List {
             self.spend(text.len() * size_of::<Entry>() + frame.len(), line)?;
             words.extend(shell::words(text, line));
         }
-        let entries = match place.name() {
+        let entries = match place.name().trim_end_matches('+') {
             ETCD_ARGUMENT => words.iter().map(|(word, line)| shell::etcd_argument(word, *line)).collect(),
             _ => shell::entries(&words),
         };

@@ -13,6 +13,7 @@ const ENTRY_BYTES: u64 = 100;
 
 pub(super) fn etcd(settings: &mut Settings) -> Result<Server, Mistake> {
     prefer_own_file(settings)?;
+    keep_last_arguments(settings);
     // By k3s's `pkg/etcd/etcd.go`, which RKE2 shares.
     let is_k3s = settings.all().any(Setting::is_of_k3s);
     let factor = if is_k3s { 5 } else { 1 };
@@ -42,6 +43,19 @@ pub(super) fn etcd(settings: &mut Settings) -> Result<Server, Mistake> {
     });
     server.differences.extend(is_k3s.then_some("k3s and RKE2 have timers of their own: 500 ms and 5 s."));
     Ok(server)
+}
+
+/// The list `etcd-arg` of a later file replaces earlier lists, and `etcd-arg+` adds to them. By k3s's
+/// `pkg/configfilearg/parser.go`.
+fn keep_last_arguments(settings: &mut Settings) {
+    let replacing = settings.all().filter(|setting| setting.entry.frame.contains("etcd-arg:"));
+    let Some(last_file) = replacing.map(|setting| setting.part.0).max() else { return };
+
+    for setting in settings.all_mut() {
+        if setting.entry.frame.contains("etcd-arg") && setting.part.0 < last_file {
+            setting.ignored = Some("a later file replaces this list; write `etcd-arg+` there to add to it");
+        }
+    }
 }
 
 /// Whether a setting is an image of etcd before 3.5.

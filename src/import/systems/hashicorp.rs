@@ -2,9 +2,10 @@
 
 use super::super::Mistake;
 use super::super::draft::Server;
-use super::super::settings::{Misspelt, Settings, Value};
-use super::super::syntax::Syntax;
+use super::super::settings::{Misspelt, Setting, Settings, Value};
+use super::super::syntax::{Form, Syntax};
 use super::count;
+use squall_core::collections::SortedSet;
 use squall_core::time::Duration;
 
 // Where real clusters differ from the scenario. Pre-vote came with hashicorp/raft 1.7.
@@ -46,9 +47,13 @@ pub(super) fn nomad(settings: &mut Settings) -> Result<Server, Mistake> {
 /// By Vault's `physical/raft/raft.go`.
 pub(super) fn vault(settings: &mut Settings) -> Result<Server, Mistake> {
     if_misspelt(settings, Misspelt::Ignored);
-    let has_raft = settings.all().any(|it| it.local.contains("storage.raft") || it.name == "server.ha.raft");
-    let other =
-        settings.all().find(|it| it.local.starts_with("storage.") || it.local.starts_with("backend."));
+    refuse_second_storage(settings)?;
+    keep_last_storage(settings)?;
+
+    let read = || settings.all().filter(|setting| setting.ignored.is_none());
+    let has_raft =
+        read().any(|setting| setting.local.contains("storage.raft") || setting.name == "server.ha.raft");
+    let other = read().find(|setting| is_of_storage(setting) || setting.local.starts_with("backend."));
     if let Some(other) = other.filter(|_| !has_raft) {
         let help =
             "only `storage \"raft\"` has one; if Consul or etcd stores the data, import their settings";
@@ -59,6 +64,51 @@ pub(super) fn vault(settings: &mut Settings) -> Result<Server, Mistake> {
         voters: settings.replicas(&["server.ha.replicas", "spec.replicas"]),
         ..scaled(multiplier, assumed_pre_vote(), VAULT)
     })
+}
+
+/// What helps against any second block of storage.
+const MERGE_STORAGE: &str = "put all its settings into one `storage` block";
+
+fn is_of_storage(setting: &Setting) -> bool {
+    setting.local.starts_with("storage.")
+}
+
+/// By `ParseStorage` in Vault's `command/server/config.go`.
+fn refuse_second_storage(settings: &Settings) -> Result<(), Mistake> {
+    let mut configurations = SortedSet::new();
+    for setting in settings.all().filter(|setting| is_of_storage(setting)) {
+        let entry = &setting.entry;
+        let is_block = entry.syntax == Syntax::Hcl
+            && entry.form == Form::Section
+            && setting.local.split('.').count() == 2;
+
+        // Helm values hold several configurations in one file.
+        if is_block && !configurations.insert((setting.part, &entry.key[..entry.outer])) {
+            let message = "Vault does not start with two `storage` blocks in one file".into();
+            return Err(setting.mistake(message, MERGE_STORAGE));
+        }
+    }
+    Ok(())
+}
+
+/// The storage of a later file replaces that of earlier ones as a whole, by `Merge` in the same source file.
+fn keep_last_storage(settings: &mut Settings) -> Result<(), Mistake> {
+    let is_in_own_file = |setting: &Setting| is_of_storage(setting) && setting.entry.outer == 0;
+    let Some(last) = settings.own().filter(|setting| is_in_own_file(setting)).last() else { return Ok(()) };
+    let last_file = last.part.0;
+
+    let path = settings.own().filter(|setting| setting.local == "storage.raft.path").last();
+    if last.local.starts_with("storage.raft.") && path.is_some_and(|path| path.part.0 < last_file) {
+        let message =
+            "this `storage` block replaces the earlier one, and Vault does not start without `path`";
+        return Err(last.mistake(message.into(), MERGE_STORAGE));
+    }
+
+    for setting in settings.all_mut().filter(|setting| is_in_own_file(setting)) {
+        setting.ignored =
+            (setting.part.0 < last_file).then_some("a later file replaces this `storage` block");
+    }
+    Ok(())
 }
 
 fn if_misspelt(settings: &mut Settings, fate: Misspelt) {
