@@ -2,12 +2,17 @@
 
 #[path = "fuzz/caught.rs"]
 mod caught;
+#[path = "fuzz/duties.rs"]
+mod duties;
 #[path = "fuzz/extremes.rs"]
 mod extremes;
 #[path = "fuzz/golden.rs"]
 mod golden;
 #[path = "fuzz/learning.rs"]
 mod learning;
+#[allow(dead_code, reason = "the tests of a whole program use the rest")]
+#[path = "fuzz/negligent.rs"]
+mod negligent;
 #[path = "fuzz/scripted.rs"]
 mod scripted;
 

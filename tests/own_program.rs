@@ -4,15 +4,25 @@
 #[path = "../examples/primary-with-backups.rs"]
 #[allow(dead_code, reason = "its tests run elsewhere")]
 mod example;
+#[path = "fuzz/negligent.rs"]
+#[allow(dead_code, reason = "other tests use the rest")]
+mod negligent;
 
+use negligent::Negligent;
 use squall::testing::Storm;
 use std::process::{Command, ExitCode, Output};
 use std::time::Duration;
 
 const IS_PROGRAM: &str = "SQUALL_TEST_OWN_PROGRAM";
+const NEGLIGENT: &str = "SQUALL_TEST_NEGLIGENT";
 const SCENARIO: &str = "examples/primary-with-backups/primary-crash.ron";
 
 fn main() -> ExitCode {
+    if let Some(name) = std::env::var_os(NEGLIGENT) {
+        let all = &[Negligent::Hangs, Negligent::Dawdles, Negligent::ClaimsNothing, Negligent::DropsEntries];
+        let software = all.iter().find(|software| *format!("{software:?}") == name).expect("one of these");
+        return squall::cli::main_with("negligent", software);
+    }
     if std::env::var_os(IS_PROGRAM).is_some() {
         match std::env::args().nth(1).as_deref() {
             Some("timed-storm") => {
@@ -29,6 +39,12 @@ fn main() -> ExitCode {
     finds_and_replays();
     compares_with_squall();
     the_workflow_tests_this_program_and_keeps_pages();
+    std::thread::scope(|scope| {
+        scope.spawn(a_step_that_never_returns_is_a_finding);
+        scope.spawn(a_hunt_whose_first_run_outlasts_it_has_no_verdict);
+        a_hunt_names_what_it_has_not_tested();
+        a_stuck_follower_is_explained();
+    });
     println!("own_program: ok");
     ExitCode::SUCCESS
 }
@@ -124,4 +140,47 @@ fn the_workflow_tests_this_program_and_keeps_pages() {
     std::fs::copy(finding, folder.path().join("scenarios/finding.ron")).expect("copied");
     assert_eq!(run(scenarios).status.code(), Some(1));
     assert_eq!(files("failures/scenarios", "finding.page.html").len(), 1);
+}
+
+fn negligent_hunt(software: &str, arguments: &[&str]) -> (Option<i32>, String) {
+    let folder = tempfile::tempdir().expect("a folder");
+    let out = folder.path().to_str().expect("a name");
+    program_with(&[&["fuzz", "handovers", "--out", out], arguments].concat(), Some((NEGLIGENT, software)))
+}
+
+fn a_step_that_never_returns_is_a_finding() {
+    let (code, text) = negligent_hunt("Hangs", &["--for", "1s"]);
+    let is_found = text.contains("endless step: 1 run") && text.contains("--seeds 0..1");
+    assert!(code == Some(3) && is_found, "{code:?}: {text}");
+}
+
+fn a_hunt_whose_first_run_outlasts_it_has_no_verdict() {
+    let (code, text) = negligent_hunt("Dawdles", &["--for", "1s"]);
+    assert!(code == Some(4) && text.contains("did not end in time"), "{code:?}: {text}");
+}
+
+fn a_hunt_names_what_it_has_not_tested() {
+    let (code, text) = negligent_hunt("ClaimsNothing", &["--seeds", "0..40", "--quiet"]);
+    let line = "not tested, since they took effect in no run: pre-vote\n";
+    assert!(code == Some(0) && text.contains(line), "{code:?}: {text}");
+}
+
+fn a_stuck_follower_is_explained() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let file = folder.path().join("stuck.ron");
+    let scenario = r#"(format: 1, name: "stuck", duration: "4s", settle: (from: "2s"), clients: (count: 1),
+        cluster: (voters: 3, first_leader: 1, raft: (pre_vote: true)), expect: [NoLaggards(within: "1s")])"#;
+    std::fs::write(&file, scenario).expect("written");
+    let explain = ["explain", file.to_str().expect("a name"), "--trials", "0"];
+
+    let (_, text) = program_with(&explain, Some((NEGLIGENT, "DropsEntries")));
+    let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
+    for wanted in
+        ["n1 leads in term 1", "sent AppendEntries to n2 n3", "n3 asks for pre-votes", "n1 refused: "]
+    {
+        assert!(text.contains(wanted), "{wanted}: {text}");
+    }
+
+    let (code, text) = program_with(&explain, Some((NEGLIGENT, "ClaimsNothing")));
+    assert!(code == Some(0) && !text.contains("Stuck"), "{code:?}: {text}");
 }

@@ -1,0 +1,82 @@
+//! A hunt fails a Raft that does nothing of what is asked for, and names what it has not tested.
+
+use super::negligent::Negligent;
+use crate::common::some_of;
+use crate::hunt::shipped;
+use squall::fuzz::{Failure, Strategy};
+use squall::plan::{Plan, Profile};
+use squall::report::{Livelock, Report, RunVerdict};
+use squall::runner::{self, Hunt, Options, RandomRun};
+use squall::scenario::{read, write};
+use std::collections::BTreeSet;
+
+fn hunt<'p>(profile: &'p Profile, software: &'static Negligent) -> Hunt<'p> {
+    let mut hunt = Hunt::new(profile, Strategy::Blind);
+    hunt.software = Some(software);
+    hunt.has_blame = false;
+    hunt
+}
+
+/// The first run that fails, of this many seeds that have a duty.
+fn first_failure(profile: &str, software: &'static Negligent, duties: u64) -> Option<RandomRun> {
+    let profile = shipped(profile);
+    let mut hunter = hunt(&profile, software).hunter();
+    (0..duties).map(|duty| hunter.run(4 * duty + 1)).find(|run| Failure::of(&run.report).is_some())
+}
+
+fn replayed(plan: &Plan, software: &'static Negligent) -> Report {
+    let (plan, _) = read(&write(plan)).unwrap_or_else(|errors| panic!("{errors}\n{}", write(plan)));
+    runner::find_with(&plan, &Options { software: Some(software), ..Options::default() }).report
+}
+
+#[test]
+fn a_feature_that_does_nothing_is_a_finding_that_replays() {
+    for (software, profile, demand) in [
+        (&Negligent::RefusesChanges, "changes", "change of members"),
+        (&Negligent::DropsChanges, "changes", "change of members"),
+        (&Negligent::RefusesTransfers, "handovers", "transfer"),
+        (&Negligent::IgnoresPreVote, "handovers", "pre-votes"),
+        (&Negligent::IgnoresStickiness, "quick", "sticky"),
+        (&Negligent::IgnoresCheckQuorum, "quick", "make way"),
+        (&Negligent::NeverCompacts, "compaction", "snapshots"),
+        (&Negligent::ReadsOnlyAtLeaders, "handovers", "a read"),
+    ] {
+        let found = first_failure(profile, software, 200);
+        let RandomRun { plan, report, .. } = found.unwrap_or_else(|| panic!("{software:?} passes"));
+        assert!(plan.about.contains(demand), "{software:?}: {}: {:?}", plan.about, report.reason());
+
+        let again = replayed(&plan, software);
+        assert_eq!((again.verdict, again.digest), (RunVerdict::Expectation, report.digest), "{software:?}");
+    }
+}
+
+#[test]
+fn a_correct_raft_does_its_duties() {
+    for profile in ["changes", "handovers", "compaction", "new-voters"] {
+        let failed = first_failure(profile, &Negligent::Never, some_of(0..100).end);
+        assert_eq!(failed.map(|run| (run.plan.about, run.report.reason())), None);
+    }
+}
+
+#[test]
+fn a_feature_that_is_not_claimed_is_not_owed_but_named_as_untested() {
+    assert!(first_failure("handovers", &Negligent::ClaimsNothing, 50).is_none());
+
+    let profile = shipped("handovers");
+    let untested = |software| {
+        let hunt = hunt(&profile, software);
+        let reached: BTreeSet<_> = (0..40).flat_map(|seed| hunt.hunter().run(seed).effects).collect();
+        hunt.untested(&reached)
+    };
+    assert_eq!(untested(&Negligent::ClaimsNothing), ["pre-vote"]);
+    assert!(untested(&Negligent::Never).is_empty());
+}
+
+#[test]
+#[ignore = "slow"]
+fn a_flood_of_messages_is_a_livelock_that_replays() {
+    let RandomRun { plan, report, .. } =
+        first_failure("handovers", &Negligent::Floods, 1).expect("a finding");
+    assert!(matches!(report.livelock, Some(Livelock::Events(_))), "{:?}", report.reason());
+    assert_eq!(replayed(&plan, &Negligent::Floods).digest, report.digest);
+}
