@@ -131,12 +131,16 @@ fn a_long_timer_is_blamed_on_the_fault_or_the_setting_that_made_it() {
     let timer = r#"election_timeout: ("60s", "61s")"#;
     let fault = format!(r#"(id: "timer", at: "1s", do: Configure(target: Node(3), raft: ({timer}))),"#);
     let (why, blamed) = longest_outage(&only_n3_can_win("", &fault));
-    assert_eq!(blamed, ["crash", "cut", "timer"]);
+    assert_eq!(blamed, ["crash", "timer"], "n3 refuses pre-votes for a minute, with or without the cut");
     assert!(why.contains("the election timeout of n3 was set to 60s to 61s"), "{why}");
 
     let (why, blamed) = longest_outage(&only_n3_can_win(&format!("nodes: [(node: 3, {timer})],"), ""));
-    assert_eq!(blamed, ["ElectionTimeout", "crash", "cut"]);
+    assert_eq!(blamed, ["ElectionTimeout", "crash"]);
     assert!(why.contains("n3 has an election timeout of 60s to 61s"), "{why}");
+
+    let mut uncut = only_n3_can_win("", &fault);
+    uncut.faults.retain(|fault| fault.id.as_deref() != Some("cut"));
+    assert_eq!(longest_outage(&uncut).1, ["crash", "timer"]);
 }
 
 #[test]

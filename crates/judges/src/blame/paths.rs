@@ -181,7 +181,8 @@ impl Moment<'_> {
                 }
                 false => 0,
             };
-            let trip = self.round_trip(candidate.into(), voter.into(), VOTES);
+            let trip =
+                self.round_trip(candidate.into(), voter.into(), VOTES) | self.long_loyalty(voter, outage);
             (!is_loyal(voter)).then(|| {
                 self.and_latent(own | behind | trip | self.on(Channel::Disk(voter)), (candidate, voter))
             })

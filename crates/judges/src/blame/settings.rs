@@ -180,6 +180,24 @@ impl Moment<'_> {
             .map_or(0, |it| self.inquiry.admit_own(it))
     }
 
+    /// The same for a voter that refuses all candidates for that long. With pre-vote or stickiness it relies
+    /// on its last leader until its own shortest timeout is over.
+    pub(super) fn long_loyalty(&self, voter: NodeId, outage: Period) -> Sources {
+        let history = self.inquiry.history;
+        if !history.timers_vary {
+            return 0;
+        }
+
+        let (options, _) = history.options(voter, self.at);
+        let has_leader = history.turns(voter, self.at).last().is_some_and(|turn| turn.is_led);
+        let is_loyal = has_leader && (options.pre_vote || options.sticky);
+        if is_loyal && self.at < outage.0 + options.election_timeout.0 {
+            self.long_timer(voter, outage)
+        } else {
+            0
+        }
+    }
+
     /// The ways in which this leader could have committed faster, if an outage of this length is only a few
     /// round trips to its nearest quorum: over shorter links, or with nearer voters that faults keep from it.
     pub(super) fn distance(&self, leader: NodeId, length: Duration) -> Ways {
