@@ -214,3 +214,25 @@ fn a_deaf_voter_counts_as_up() {
         assert!(has(Cause::NoConnectedQuorum) && !has(Cause::NoQuorumUp), "seed {seed}: {shares:?}");
     }
 }
+
+#[test]
+fn a_new_voter_lags_while_all_commits_wait_for_its_snapshot() {
+    let cluster = r#"like: Vault, spares: 1, raft: (snapshot_every: 5000, snapshot_transfer: "30s")"#;
+    let faults = r#"(at: "20s", do: Crash(Node(3))), (at: "25s", do: AddVoter(Node(4))),"#;
+    for (more, ends) in [("", true), (r#"(at: "40s", do: Crash(Node(2)))"#, false)] {
+        let report = runner::extended_report(&scenario(cluster, &format!("{faults} {more}"), 0));
+        let lag = report.lags.iter().find(|lag| lag.node == NodeId(4)).expect("n4 lags");
+        assert_eq!((lag.from, lag.to.is_some()), (second(25), ends), "{lag:?}");
+        assert!(lag.why.as_ref().is_some_and(|why| why.contains("compacted entries that n4")), "{lag:?}");
+    }
+}
+
+#[test]
+fn clients_that_wait_at_a_node_without_a_leader_are_hindered() {
+    let faults = r#"(id: "cut", at: "10s", for: "20s", do: Partition(oneway: (from: [1, 2], to: 3)))"#;
+    for seed in 0..10 {
+        let report = runner::extended_report(&scenario("like: Etcd", faults, seed));
+        let [period, ..] = &report.slow_periods[..] else { panic!("seed {seed} is not slow") };
+        assert_eq!(period.blame.faults().count(), 1, "seed {seed}: {}", period.why);
+    }
+}

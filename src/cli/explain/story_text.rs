@@ -67,7 +67,7 @@ impl Page<'_> {
             }
             None => self.heading(&words::title(&all), &extent),
         }
-        let why = corrected.or(main.why).unwrap_or("no fault was in its way");
+        let why = corrected.or(main.why).unwrap_or("no cause was found");
         let mut text = match (is_series, episode) {
             (false, _) => format!("Why: {why}."),
             (true, [one]) if one.kind != Kind::Outage => {

@@ -385,12 +385,14 @@ impl<'p> Client<'p> {
             (Errand::Operation(operation), Reply::Unknown) if self.model.sessions.is_none() => {
                 self.end(operation, Outcome::Unknown, wire);
             }
-            (_, Reply::NotLeader { hint: None }) if self.spread.is_some() => self.wait_at(errand, from, wire),
+            (_, Reply::NotLeader { hint: None }) if self.spread.is_some() => {
+                self.note_put_off(from, wire);
+                self.wait_at(errand, from, wire);
+            }
             (_, Reply::NotLeader { hint }) => self.follow_hint(errand, from, hint, wire),
             (_, Reply::Busy) if self.leaves_busy => self.follow_hint(errand, from, None, wire),
             (_, Reply::Busy) => {
-                let link = Channel::Link(self.address(), from.into());
-                wire.hinder(link, Impact::Dropped, Setting::ClientWait, Some(Function::Propose));
+                self.note_put_off(from, wire);
                 self.retry_same_node(errand, wire);
             }
             // In a session it is safe to send the operation again.
@@ -549,6 +551,12 @@ impl<'p> Client<'p> {
         } else if self.may_retry(errand, wire) {
             self.send_request(errand, wire);
         }
+    }
+
+    /// Reports that the client stays with a node which has not served its request.
+    fn note_put_off<O: Observer>(&self, node: NodeId, wire: &mut Wire<'_, O>) {
+        let link = Channel::Link(self.address(), node.into());
+        wire.hinder(link, Impact::Dropped, Setting::ClientWait, Some(Function::Propose));
     }
 
     /// Records that a call was not answered in time, and takes another node for the leader. Draws one random

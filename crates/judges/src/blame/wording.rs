@@ -274,8 +274,11 @@ impl History<'_> {
             (None, None) => return waited(blame),
             (first, then) => first.or(then)?,
         };
-        let is_loss =
-            |it: &Evidence| it.root.channel == Channel::Log(lag.node) && it.root.grip == Grip::Blocks;
+        let is_loss = |Evidence { root, .. }: &Evidence| {
+            root.channel == Channel::Log(lag.node)
+                && root.grip == Grip::Blocks
+                && root.by != Origin::Setting(Setting::Compaction)
+        };
         let has_lost_entries = blame.shares.iter().any(|share| share.evidence.iter().any(is_loss));
         let limit = self.plan.extras.raft.max_snapshots_sent;
         let limit = limit

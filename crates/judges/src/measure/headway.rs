@@ -87,7 +87,9 @@ impl Headway {
 
     /// Whether a leader compacted entries that this node lacked in this period, so that it needed a snapshot.
     pub(crate) fn was_outrun(&self, node: NodeId, (from, to): (Time, Time)) -> bool {
-        self.nodes[node.slot()].outrun.iter().any(|(at, _)| (from..=to).contains(at))
+        let node = &self.nodes[node.slot()];
+        // A new member was outrun before it joined. If its log never grew, it still lacked those entries.
+        node.outrun.iter().any(|(at, last)| *at <= to && (from <= *at || *last == node.last))
     }
 
     /// A node has applied an entry, or installed a snapshot.

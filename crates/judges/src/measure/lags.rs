@@ -165,6 +165,9 @@ impl Lags {
     /// This entry is committed for the first time.
     #[inline]
     pub(crate) fn committed(&mut self, now: Time, index: Index) {
+        if now >= self.next {
+            self.mark_standstill(now);
+        }
         match self.commits.back_mut() {
             Some((at, commit)) if *at == now => *commit = index,
             _ => {
@@ -180,6 +183,7 @@ impl Lags {
 
     /// A node installs a leader's snapshot up to this entry.
     pub(crate) fn installed(&mut self, now: Time, node: NodeId, index: Index) {
+        self.mark_standstill(now);
         if let Some(member) = self.nodes.get_mut(node.slot()) {
             member.installed.push(now);
         }
@@ -212,6 +216,25 @@ impl Lags {
             let lag = &mut self.all[*place];
             lag.entries = std::mem::take(peaks).into_iter().fold(lag.entries, u64::max);
             (lag.to, *lags) = (Some(now), false);
+        }
+    }
+
+    /// Makes up for the marks of a time without commits, if a member has joined in it. The quorum may have
+    /// waited for that member, whose lag would then be over before the next commit.
+    #[cold]
+    fn mark_standstill(&mut self, now: Time) {
+        /// The marks from a member's joining to the one at which its lag is noticed.
+        const MARKS: u64 = 3;
+
+        let new = self.members.iter().filter(|node| !self.marks[0].members.contains(*node));
+        let joined = new.filter_map(|node| Some(self.nodes.get(node.slot())?.joined)).max();
+        let Some(joined) = joined.filter(|joined| *joined > Time::ZERO) else { return };
+
+        let from = joined.max(self.next);
+        if now >= from + self.apart.saturating_mul(MARKS) {
+            for number in 0..MARKS {
+                self.mark(from + self.apart.saturating_mul(number), self.commit);
+            }
         }
     }
 
