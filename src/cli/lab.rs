@@ -57,6 +57,9 @@ pub struct Arguments {
     /// With --play: only print the address, and open no browser.
     #[arg(long, requires = "play")]
     no_open: bool,
+    /// With --play: listen on this port of 127.0.0.1. By default a free one.
+    #[arg(long, value_name = "PORT", requires = "play")]
+    port: Option<u16>,
 }
 
 const EXAMPLES: &str = "\
@@ -154,9 +157,9 @@ impl Terminal<'_> {
         objection: fn(&Plan) -> Option<&'static str>,
     ) -> Result<(), Trouble> {
         let scenario = arguments.play.as_ref().and_then(Option::as_deref);
-        play::serve(scenario, play::Played::Solution(implementation, objection), !arguments.no_open, self.0)
-            .map(drop)
-            .map_err(|failure| {
+        let played = play::Played::Solution(implementation, objection);
+        play::serve(scenario, played, arguments.port, !arguments.no_open, self.0).map(drop).map_err(
+            |failure| {
                 let text = anstream::adapter::strip_str(&failure.to_string()).to_string();
                 let message = text.strip_prefix("error: ").unwrap_or(&text).to_owned();
                 if failure.status() == Status::BadInput {
@@ -164,7 +167,8 @@ impl Terminal<'_> {
                 } else {
                     Trouble::Failed(message)
                 }
-            })
+            },
+        )
     }
 
     /// The HTML page of a plan's run, in the terms of the lab. The plan's `about` stands below its title.

@@ -2,7 +2,7 @@
 
 use super::{exits, squall, stderr, written};
 use std::io::{BufRead, BufReader, Read, Write};
-use std::net::TcpStream;
+use std::net::{TcpListener, TcpStream};
 use std::process::{Child, Command, Stdio};
 
 /// A server of this test's own. It ends with the test.
@@ -49,6 +49,13 @@ fn the_server_answers_only_its_own_page() {
     for (head, status) in [
         ("GET /TOKEN/ HTTP/1.1\nHost: HOST", "200"),
         (QUESTION, "200"),
+        ("GET /TOKEN/?from=editor/1 HTTP/1.1\nHost: localhost:8080", "200"),
+        ("GET /TOKEN/ HTTP/1.1\nHost: [::1]", "200"),
+        ("GET /TOKEN HTTP/1.1\nHost: HOST", "302"),
+        ("POST /TOKEN/run HTTP/1.1\nHost: localhost:8080\nOrigin: http://localhost:8080", "200"),
+        ("POST /TOKEN/run HTTP/1.1\nHost: localhost:8080\nOrigin: http://localhost:8081", "403"),
+        ("GET /TOKEN/ HTTP/1.1\nHost: localhost.example.invalid:8080", "403"),
+        ("GET /wrong HTTP/1.1\nHost: HOST", "403"),
         ("GET / HTTP/1.1\nHost: HOST", "403"),
         ("GET // HTTP/1.1\nHost: HOST", "403"),
         ("GET /00000000000000000000000000000000/ HTTP/1.1\nHost: HOST", "403"),
@@ -65,6 +72,19 @@ fn the_server_answers_only_its_own_page() {
     }
     let other = Server::start(&[]);
     assert_ne!(server.address.rsplit('/').nth(1), other.address.rsplit('/').nth(1), "each has its own token");
+}
+
+#[test]
+fn the_port_can_be_chosen_unless_it_is_taken() {
+    let listener = TcpListener::bind("127.0.0.1:0").expect("a free port");
+    let port = listener.local_addr().expect("an address").port().to_string();
+    let output = squall(["play", "--no-open", "--port", &port]);
+    exits(&output, 2);
+    assert!(stderr(&output).contains("choose another port"), "{}", stderr(&output));
+
+    drop(listener);
+    let server = Server::start(&["--port", &port]);
+    assert!(server.address.starts_with(&format!("http://127.0.0.1:{port}/")), "{}", server.address);
 }
 
 #[test]

@@ -25,11 +25,14 @@ pub(super) struct Arguments {
     /// Only print the address, and open no browser.
     #[arg(long)]
     no_open: bool,
+    /// Listen on this port of 127.0.0.1, for example behind a tunnel. By default a free one.
+    #[arg(long, value_name = "PORT")]
+    port: Option<u16>,
 }
 
 pub(super) fn play(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let played = Played::Software(arguments.whose.implementation);
-    serve(arguments.scenario.as_deref(), played, !arguments.no_open, output)
+    serve(arguments.scenario.as_deref(), played, arguments.port, !arguments.no_open, output)
 }
 
 /// What runs on the nodes of the live page.
@@ -45,6 +48,7 @@ pub(super) enum Played {
 pub(super) fn serve(
     scenario: Option<&Path>,
     played: Played,
+    port: Option<u16>,
     opens_browser: bool,
     output: &Output,
 ) -> Result<Status, Failure> {
@@ -65,7 +69,13 @@ pub(super) fn serve(
     let place = file.map_or(String::new(), |file| format!("{}: ", file.display()));
     let engine = engine.map_err(|error| Failure::bad_input(place + &error))?;
 
-    let server = Server::bind(engine).context("no port of 127.0.0.1 can be opened")?;
+    let server = match (Server::bind(engine, port), port) {
+        (Err(error), Some(port)) => {
+            let help = "help: choose another port, or leave out `--port` to get a free one";
+            return Err(Failure::bad_input(format!("port {port} can't be opened: {error}\n{help}")));
+        }
+        (server, _) => server.context("no port of 127.0.0.1 can be opened")?,
+    };
     let address = server.address() + fragment.unwrap_or_default();
     output.print(format_args!("{address}\n"))?;
     let is_opened = opens_browser && open(&address);

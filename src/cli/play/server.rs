@@ -2,7 +2,8 @@
 //! file.
 //!
 //! Other users of the machine don't know the token. Other sites in the same browser fail by their `Origin`,
-//! or by their `Host` if they point a name of their own at 127.0.0.1.
+//! or by their `Host` if they point a name of their own at 127.0.0.1. The port in `Host` may be any, since a
+//! tunnel has its own.
 
 use squall_page::{Engine, Host, LONGEST_QUESTION};
 use std::io::{self, BufRead, BufReader, Read, Write};
@@ -32,10 +33,17 @@ pub(super) struct Server {
 /// The status line of a request that is not served.
 type Refusal = &'static str;
 
+enum Response {
+    /// The type of the content, and the content.
+    Content(&'static str, String),
+    /// Leads to the address with its final slash, which the page needs to find `run`.
+    Redirect,
+}
+
 impl Server {
-    /// Listens on a free port of 127.0.0.1.
-    pub(super) fn bind(engine: Engine) -> io::Result<Self> {
-        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0))?;
+    /// Listens on this port of 127.0.0.1, or else on a free one.
+    pub(super) fn bind(engine: Engine, port: Option<u16>) -> io::Result<Self> {
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port.unwrap_or(0)))?;
         let mut secret = [0; 16];
         getrandom::fill(&mut secret).map_err(|error| io::Error::other(error.to_string()))?;
         let token = format!("{:032x}", u128::from_le_bytes(secret));
@@ -64,8 +72,13 @@ impl Server {
         stream.set_nodelay(true)?;
         let mut reader = BufReader::new(stream);
         let head = read_head(&mut reader)?;
+        let mut location = String::new();
         let (status, (kind, body)) = match self.respond(&head, &mut reader) {
-            Ok(content) => ("200 OK", content),
+            Ok(Response::Content(kind, body)) => ("200 OK", (kind, body)),
+            Ok(Response::Redirect) => {
+                location = format!("Location: {}/\r\n", self.token);
+                ("302 Found", ("text/plain", String::new()))
+            }
             Err(status) => (
                 status,
                 ("text/plain", format!("{status}\nUse the address that `squall play` has printed.\n")),
@@ -74,7 +87,7 @@ impl Server {
         let response = format!(
             "HTTP/1.1 {status}\r\nContent-Type: {kind}; charset=utf-8\r\nContent-Length: {}\r\nConnection: close\r\n\
              Cache-Control: no-store\r\nX-Content-Type-Options: nosniff\r\nX-Frame-Options: DENY\r\n\
-             Referrer-Policy: same-origin\r\n\r\n{body}",
+             Referrer-Policy: same-origin\r\n{location}\r\n{body}",
             body.len()
         );
         stream.write_all(response.as_bytes())?;
@@ -83,8 +96,7 @@ impl Server {
         io::copy(&mut reader.take(LONGEST_QUESTION as u64), &mut io::sink()).map(drop)
     }
 
-    /// The type and the content of the response.
-    fn respond(&self, head: &[u8], body: &mut impl Read) -> Result<(&'static str, String), Refusal> {
+    fn respond(&self, head: &[u8], body: &mut impl Read) -> Result<Response, Refusal> {
         let mut headers = [httparse::EMPTY_HEADER; 64];
         let mut request = httparse::Request::new(&mut headers);
         if !request.parse(head).is_ok_and(|status| status.is_complete()) {
@@ -95,18 +107,17 @@ impl Server {
             found.map(|header| String::from_utf8_lossy(header.value))
         };
         let host = header("host").unwrap_or_default();
-        let is_own_host =
-            ["127.0.0.1", "localhost"].iter().any(|name| host == format!("{name}:{}", self.port));
         let is_own_origin =
             header("origin").map_or(request.method == Some("GET"), |it| it == format!("http://{host}"));
-        let path = request.path.and_then(|path| path.strip_prefix('/')?.split_once('/'));
-        let Some((_, path)) = path.filter(|(token, _)| is_own_host && is_own_origin && self.is_token(token))
-        else {
+        let (token, path) = token_and_path(request.path.unwrap_or_default());
+        if !(is_loopback(&host) && is_own_origin && self.is_token(token)) {
             return Err("403 Forbidden");
-        };
+        }
+
         match (request.method, path) {
-            (Some("GET"), "") => Ok(("text/html", squall_page::render_live(Host::Server))),
-            (Some("POST"), "run") => {
+            (Some("GET"), "") => Ok(Response::Redirect),
+            (Some("GET"), "/") => Ok(Response::Content("text/html", squall_page::render_live(Host::Server))),
+            (Some("POST"), "/run") => {
                 let length =
                     header("content-length").and_then(|it| it.parse().ok()).ok_or("411 Length Required")?;
                 if length > LONGEST_QUESTION {
@@ -114,7 +125,10 @@ impl Server {
                 }
                 let mut question = vec![0; length];
                 body.read_exact(&mut question).map_err(|_| "400 Bad Request")?;
-                Ok(("application/json", self.engine.answer(&String::from_utf8_lossy(&question))))
+                Ok(Response::Content(
+                    "application/json",
+                    self.engine.answer(&String::from_utf8_lossy(&question)),
+                ))
             }
             _ => Err("404 Not Found"),
         }
@@ -126,6 +140,22 @@ impl Server {
             text.bytes().zip(self.token.bytes()).fold(0, |bits, (one, other)| bits | one ^ other);
         text.len() == self.token.len() && difference == 0
     }
+}
+
+/// Whether a `Host` header names the browser's own machine, with any port or none.
+fn is_loopback(host: &str) -> bool {
+    let name = match host.rsplit_once(':') {
+        Some((name, port)) if port.parse::<u16>().is_ok() => name,
+        _ => host,
+    };
+    ["127.0.0.1", "localhost", "[::1]"].iter().any(|own| name.eq_ignore_ascii_case(own))
+}
+
+/// Splits `/TOKEN/run?query` into `TOKEN` and `/run`. Editors add a query when they forward a port.
+fn token_and_path(target: &str) -> (&str, &str) {
+    let path = target.split_once('?').map_or(target, |(path, _)| path);
+    let path = path.strip_prefix('/').unwrap_or_default();
+    path.split_at(path.find('/').unwrap_or(path.len()))
 }
 
 /// Reads up to the first empty line, or [`LONGEST_HEAD`] bytes.
