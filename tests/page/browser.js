@@ -6,19 +6,17 @@ import { existsSync, readFileSync, readdirSync, statSync, writeFileSync } from '
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import puppeteer from 'puppeteer-core';
 import { checkCaptions, traceOf } from './captions.js';
-import { addressOf } from './driver.js';
+import { addressOf, launch } from './driver.js';
 
-const { BROWSER_PROGRAM, SQUALL, FOLDER } = process.env;
+const { SQUALL, FOLDER } = process.env;
 const scenarios = join(import.meta.dirname, '../../scenarios');
 
 /** @type {import('puppeteer-core').Browser} */
 let browser;
 
 before(async () => {
-  // As root, in a container, Chromium can't put itself into a sandbox. It opens our own files only.
-  browser = await puppeteer.launch({ executablePath: BROWSER_PROGRAM, args: ['--no-sandbox'], pipe: true });
+  browser = await launch();
 });
 after(() => browser.close());
 
@@ -44,7 +42,8 @@ async function open(file, { hash = '', width = 1440 } = {}) {
 const textOf = (page, selector) => page.$eval(selector, (element) => element.textContent);
 
 /** Whether two boxes overlap. */
-const meet = (a, b) => a !== b && a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
+const meet = (a, b) =>
+  a !== b && a.x < b.x + b.width && b.x < a.x + a.width && a.y < b.y + b.height && b.y < a.y + a.height;
 
 /** Writes a scenario with these fields, and returns its file. */
 function scenarioOf(name, fields) {
@@ -63,7 +62,10 @@ test('a stranger sees who led, when, and why it changed', async () => {
   const file = pageOf(join(scenarios, 'leader-crash.ron'), 'crash');
   assert.ok(statSync(file).size < 2_000_000, 'a page of 20 s is below 2 MB');
   const page = await open(file);
-  assert.match(await textOf(page, '.reigns'), /n4 led from 0\.2 s for 4\.8 s.*n4 crashed: no leader for 190 ms.*n2 led from 5\.2 s for 14\.8 s/);
+  assert.match(
+    await textOf(page, '.reigns'),
+    /n4 led from 0\.2 s for 4\.8 s.*n4 crashed: no leader for 190 ms.*n2 led from 5\.2 s for 14\.8 s/,
+  );
   assert.match(await textOf(page, '.caption'), /All nodes are followers/);
 
   await page.select('.controls .group select', 'fault');
@@ -77,7 +79,10 @@ test('a stranger sees who led, when, and why it changed', async () => {
   const hasElected = () => {
     const { story } = player.film;
     const from = story.findIndex((it) => /n2 leads term 2/.test(it.title));
-    return from >= 0 && story.slice(from).some((it) => document.querySelector('.caption').textContent.includes(it.title));
+    return (
+      from >= 0 &&
+      story.slice(from).some((it) => document.querySelector('.caption').textContent.includes(it.title))
+    );
   };
   await page.waitForFunction(hasElected, { timeout: 60_000 });
   await page.click('.play');
@@ -88,7 +93,10 @@ test('a stranger sees who led, when, and why it changed', async () => {
 test('a link shows its moment, and a click on an event its causes', async () => {
   const page = await open(join(FOLDER, 'crash.html'), { hash: '#t=5.188s' });
   assert.equal(await textOf(page, 'output'), '5.1880 s');
-  assert.match(await page.$eval('.server[aria-label^="n2,"]', (server) => server.getAttribute('aria-label')), /n2, candidate, term 2/);
+  assert.match(
+    await page.$eval('.server[aria-label^="n2,"]', (server) => server.getAttribute('aria-label')),
+    /n2, candidate, term 2/,
+  );
 
   // The mark of n2 when it is elected, 2.1 ms below the line of the moment.
   const place = await page.evaluate(() => {
@@ -100,10 +108,14 @@ test('a link shows its moment, and a click on an event its causes', async () => 
   assert.match(await textOf(page, '.why strong'), /n2 is leader in term 2/);
   const steps = await page.$$eval('.why .causes li', (items) => items.map((item) => item.textContent));
   assert.match(steps[0], /Fault: crash of n4/);
-  assert.match(steps.join('\n'), /n2 has heard nothing from n4[^]*n2 asks n3 for its vote[^]*n3 gives n2 its vote[^]*n1 gives n2 its vote[^]*n2 is leader/);
+  assert.match(
+    steps.join('\n'),
+    /n2 has heard nothing from n4[^]*n2 asks n3 for its vote[^]*n3 gives n2 its vote[^]*n1 gives n2 its vote[^]*n2 is leader/,
+  );
   assert.doesNotMatch(steps.join(), /n5/, 'its vote came too late');
   const labels = await page.evaluate(() => player.diagram.labels.map((label) => label.text));
-  for (const label of ['crash', 'timer', 'elected']) assert.ok(labels.includes(label), `the diagram shows the whole chain: ${labels}`);
+  for (const label of ['crash', 'timer', 'elected'])
+    assert.ok(labels.includes(label), `the diagram shows the whole chain: ${labels}`);
   assert.match(await addressOf(page), /event=52272/);
   await page.click('.why .causes button');
   assert.equal(await textOf(page, 'output'), '5.0000 s');
@@ -120,22 +132,37 @@ test('a broken rule is what one sees first', async () => {
 
 test('a split brain has two leaders', async () => {
   const faults = '(at: "2s", do: Partition(isolate: Node(3))), (at: "3s", do: ForceVoters(Node(3)))';
-  const page = await open(pageOf(scenarioOf('split', `duration: "6s", cluster: (voters: 3, first_leader: 1), faults: [${faults}]`), 'split'));
+  const page = await open(
+    pageOf(
+      scenarioOf('split', `duration: "6s", cluster: (voters: 3, first_leader: 1), faults: [${faults}]`),
+      'split',
+    ),
+  );
   assert.match(await textOf(page, '.reigns'), /n3 led from 3\.0 s for 3 s.*n1 led from 3\.0 s for 3 s/);
   await page.close();
 });
 
 test('a split brain is no time without a leader', async () => {
   const page = await open(pageOf('bugs/vote-not-persisted', 'rival'));
-  assert.match(await textOf(page, '.reigns'), /n1 was cut off: no leader for 259 ms.*n3 led from 0\.266 s for 734 ms$/);
+  assert.match(
+    await textOf(page, '.reigns'),
+    /n1 was cut off: no leader for 259 ms.*n3 led from 0\.266 s for 734 ms$/,
+  );
   await page.close();
 });
 
 test('captions say what the records say', async () => {
-  const follower = scenarioOf('follower', 'duration: "2s", cluster: (voters: 3, first_leader: 1), faults: [(at: "1s", do: Crash(Node(2)))]');
+  const follower = scenarioOf(
+    'follower',
+    'duration: "2s", cluster: (voters: 3, first_leader: 1), faults: [(at: "1s", do: Crash(Node(2)))]',
+  );
   const runs = [
     [follower, '2s', /n2 loses power Two of three voters are left: still a majority\. n1 goes on as leader/],
-    ['leader-crash', '5500ms', /A majority has entry 1 .*without a command.*answers the client It has applied entry 2,/],
+    [
+      'leader-crash',
+      '5500ms',
+      /A majority has entry 1 .*without a command.*answers the client It has applied entry 2,/,
+    ],
     ['membership/grow', '3s', /Three voters and two spares start/],
     ['elections/split-votes', '1s', /Nobody won/],
     ['elections/figure-7', '1s', /throws entr/],
@@ -145,24 +172,45 @@ test('captions say what the records say', async () => {
     const trace = traceOf(scenario, '--until', until, '--page', file);
     const page = await open(file);
     assert.ok((await checkCaptions(page, trace)) > 3);
-    assert.match(await page.evaluate(() => player.film.story.map((it) => `${it.title} ${it.text}`).join(' ')), story);
+    assert.match(
+      await page.evaluate(() => player.film.story.map((it) => `${it.title} ${it.text}`).join(' ')),
+      story,
+    );
     await page.close();
   }
 });
 
 test('no label is on a link or another label, and each row of the timeline has its name', async () => {
-  const split = 'duration: "4s", faults: [(at: "1s", do: Partition(groups: [[Leader, Follower(1)], [Rest]]))]';
-  const sized = [3, 5, 7, 9, 31].map((voters) => scenarioOf(`of-${voters}`, `cluster: (voters: ${voters}), ${split}`));
+  const split =
+    'duration: "4s", faults: [(at: "1s", do: Partition(groups: [[Leader, Follower(1)], [Rest]]))]';
+  const sized = [3, 5, 7, 9, 31].map((voters) =>
+    scenarioOf(`of-${voters}`, `cluster: (voters: ${voters}), ${split}`),
+  );
   for (const scenario of [...sized, 'incidents/lazy-fsync-one-node']) {
     const page = await open(pageOf(scenario, 'labels'), { hash: '#t=2s' });
     const { crossed, labels, lane } = await page.evaluate(() => {
-      const points = [...document.querySelectorAll('line.wire')].flatMap((line) => Array.from({ length: 100 }, (_, at) => line.getPointAtLength((at / 100) * line.getTotalLength()).matrixTransform(line.getScreenCTM())));
-      const covers = (box) => points.some(({ x, y }) => box.left < x && x < box.right && box.top < y && y < box.bottom);
-      const texts = [...document.querySelectorAll('.server > text')].filter((text) => covers(text.getBoundingClientRect()));
-      return { crossed: texts.map((text) => text.textContent), labels: player.timeline.labels, lane: player.track.clientHeight / player.head.nodes };
+      const points = [...document.querySelectorAll('line.wire')].flatMap((line) =>
+        Array.from({ length: 100 }, (_, at) =>
+          line.getPointAtLength((at / 100) * line.getTotalLength()).matrixTransform(line.getScreenCTM()),
+        ),
+      );
+      const covers = (box) =>
+        points.some(({ x, y }) => box.left < x && x < box.right && box.top < y && y < box.bottom);
+      const texts = [...document.querySelectorAll('.server > text')].filter((text) =>
+        covers(text.getBoundingClientRect()),
+      );
+      return {
+        crossed: texts.map((text) => text.textContent),
+        labels: player.timeline.labels,
+        lane: player.track.slider.clientHeight / player.head.nodes,
+      };
     });
     assert.deepEqual(crossed, [], scenario);
-    assert.deepEqual(labels.filter((one) => labels.some((other) => meet(one, other))), [], scenario);
+    assert.deepEqual(
+      labels.filter((one) => labels.some((other) => meet(one, other))),
+      [],
+      scenario,
+    );
     assert.ok(lane > 12, scenario);
     await page.close();
   }
@@ -172,8 +220,11 @@ test('names in scenarios stay text', async () => {
   const evil = '</script><script>document.title=1</script><img src=x onerror=alert(1)>"\'&amp;';
   const scenario = join(FOLDER, 'evil.ron');
   const text = JSON.stringify(evil);
-  writeFileSync(scenario, `(format: 1, name: ${text}, about: ${text}, duration: "1s", cluster: (voters: 3),
-    faults: [(id: ${text}, at: "500ms", for: "100ms", do: Crash(Leader))])`);
+  writeFileSync(
+    scenario,
+    `(format: 1, name: ${text}, about: ${text}, duration: "1s", cluster: (voters: 3),
+    faults: [(id: ${text}, at: "500ms", for: "100ms", do: Crash(Leader))])`,
+  );
   const page = await open(pageOf(scenario, 'evil'));
   assert.match(await page.title(), /^<\/script>/);
   assert.equal(await page.$('img'), null);
@@ -208,12 +259,18 @@ test('a click tells what a cut link or an entry is', async () => {
     await page.mouse.click(box.x + box.width / 2, box.y + box.height / 2);
   };
   await clickLink('from n2 to n3');
-  assert.match(await textOf(page, '.why'), /from n2 to n3 is cut.*from n3 to n2 is cut.*Fault: partition \(n1 n2 \| n3 n4 n5\)/);
+  assert.match(
+    await textOf(page, '.why'),
+    /from n2 to n3 is cut.*from n3 to n2 is cut.*Fault: partition \(n1 n2 \| n3 n4 n5\)/,
+  );
   // The fault that cut this link first is over.
   await clickLink('from n2 to n5');
   assert.match(await textOf(page, '.why .causes'), /Fault: partition \(n1 n2 \| n3 n4 n5\).*from n2 to n5/);
   await page.click('.logs tbody tr:nth-child(3) td:nth-of-type(2)');
-  assert.match(await textOf(page, '.why'), /Entry 2 of n3's log.*Term 2: on disk, not known to be committed.*n1 sends n3 log entries/);
+  assert.match(
+    await textOf(page, '.why'),
+    /Entry 2 of n3's log.*Term 2: on disk, not known to be committed.*n1 sends n3 log entries/,
+  );
   assert.equal(await textOf(page, 'output'), '0.3000 s');
   await page.close();
 });
@@ -221,14 +278,20 @@ test('a click tells what a cut link or an entry is', async () => {
 test('the timeline explains faults and outages, and zooms', async () => {
   const page = await open(join(FOLDER, 'crash.html'));
   await clickTimeline(page, 10, 48);
-  assert.match(await textOf(page, '.why'), /Crash of n4.*From 5\.000 s to 15\.000 s.*What it led to.*n2 is leader in term 2/);
+  assert.match(
+    await textOf(page, '.why'),
+    /Crash of n4.*From 5\.000 s to 15\.000 s.*What it led to.*n2 is leader in term 2/,
+  );
   await clickTimeline(page, 5.1, 29);
   assert.match(await textOf(page, '.why'), /No leader for 190 ms.*n4 crashed/);
   await page.click('[aria-label="Zoom in"]');
   assert.equal(await page.evaluate(() => Math.round((player.timeline.to - player.timeline.from) / 1e9)), 8);
   await clickTimeline(page, 9, 5);
   await page.click('[aria-label="Show all of the run"]');
-  assert.ok(await page.evaluate(() => Math.abs(player.playhead.offsetLeft - player.timeline.x(9e9)) < 3), 'the playhead moves along');
+  assert.ok(
+    await page.evaluate(() => Math.abs(player.track.playhead.offsetLeft - player.timeline.x(9e9)) < 3),
+    'the playhead moves along',
+  );
   await page.setViewport({ width: 60, height: 60 });
   await page.evaluate(() => player.redraw());
   await page.close();
@@ -247,12 +310,19 @@ test('a corrupted message looks so, and leads to its fault', async () => {
 
 test('in a storm, each election but the first leads back to a fault', async () => {
   const page = await open(pageOf('storms/leaders-only', 'storm'));
-  const origins = await page.evaluate(() => {
+  const origins = await page.evaluate(async () => {
+    const { say } = await import('words.js');
+    const { chainTo } = await import('why.js');
     const { film } = player;
-    return film.story.filter((caption) => /leads term/.test(caption.title)).map((caption) => say(film.run, chainTo(film, caption.record)[0]));
+    return film.story
+      .filter((caption) => /leads term/.test(caption.title))
+      .map((caption) => say(film.run, chainTo(film, caption.record)[0]));
   });
   assert.ok(origins.length > 10);
-  assert.deepEqual(origins.slice(1).filter((origin) => !origin.startsWith('Fault: ')), []);
+  assert.deepEqual(
+    origins.slice(1).filter((origin) => !origin.startsWith('Fault: ')),
+    [],
+  );
   await page.close();
 });
 
@@ -260,8 +330,16 @@ test('each lesson starts at its beginning, tells its story, and has no label on 
   const file = join(FOLDER, 'learn.html');
   execFileSync(SQUALL, ['learn', '--out', file]);
   const stories = [
-    /leads term 1/, /Nobody won/, /A majority has entry/, /says no.*throws entr/, /commits an old entry/, /steps down/, /asks whether it could win/,
-    /promote/, /shortens its log.*takes over a snapshot/, /checks that it still leads.*answers a read.*can't confirm/,
+    /leads term 1/,
+    /Nobody won/,
+    /A majority has entry/,
+    /says no.*throws entr/,
+    /commits an old entry/,
+    /steps down/,
+    /asks whether it could win/,
+    /promote/,
+    /shortens its log.*takes over a snapshot/,
+    /checks that it still leads.*answers a read.*can't confirm/,
   ];
   const page = await open(file);
   for (const [place, story] of stories.entries()) {
@@ -270,19 +348,28 @@ test('each lesson starts at its beginning, tells its story, and has no label on 
     await page.waitForSelector(`${lesson}[aria-current]`);
     assert.equal(await page.evaluate(() => player.time), 0);
     assert.match(await textOf(page, '.story'), story);
-    const moments = await page.evaluate(() => player.film.story.slice(0, 12).map((caption) => {
-      player.jump(caption.at);
-      return player.diagram.labels.filter((label) => label.text);
-    }));
+    const moments = await page.evaluate(() =>
+      player.film.story.slice(0, 12).map((caption) => {
+        player.jump(caption.at);
+        return player.diagram.labels.filter((label) => label.text);
+      }),
+    );
     assert.ok(moments.flat().length > 0);
-    for (const labels of moments) assert.deepEqual(labels.filter((one) => labels.some((other) => meet(one, other))), []);
+    for (const labels of moments)
+      assert.deepEqual(
+        labels.filter((one) => labels.some((other) => meet(one, other))),
+        [],
+      );
   }
   await page.close();
 });
 
 test('a long run is there to its end, and its excerpt agrees with the full records', async () => {
-  const scenario = scenarioOf('long', `duration: "120s", cluster: (voters: 5), clients: (count: 4),
-    faults: [(at: "25s", for: "1s", do: Crash(Leader)), (at: "110s", for: "1s", do: Crash(Leader))]`);
+  const scenario = scenarioOf(
+    'long',
+    `duration: "120s", cluster: (voters: 5), clients: (count: 4),
+    faults: [(at: "25s", for: "1s", do: Crash(Leader)), (at: "110s", for: "1s", do: Crash(Leader))]`,
+  );
   const file = pageOf(scenario, 'long');
   assert.ok(statSync(file).size < 2_000_000);
   const page = await open(file, { hash: '#t=110.9s' });
@@ -291,14 +378,25 @@ test('a long run is there to its end, and its excerpt agrees with the full recor
   await page.click('.caption button');
   assert.match(await textOf(page, '.causes'), /^110\.000000 sFault: crash.*asks.*gives.*is leader/);
   await page.evaluate(() => player.jump(60e9));
-  assert.match(await textOf(page, '.gap-note:not([hidden])'), /squall run .*long\.ron --seed 0 --until 60010ms/);
+  assert.match(
+    await textOf(page, '.gap-note:not([hidden])'),
+    /squall run .*long\.ron --seed 0 --until 60010ms/,
+  );
 
   const resumed = await page.evaluate(() => player.head.periods[1][0]);
-  const stateOf = (it) => it.evaluate((time) => ({
-    // The two pages number their records differently.
-    servers: player.film.history.after(countUpTo(player.film.run, time)).servers.map((server) => ({ ...server, heardBy: 0, ballots: 0 })),
-    served: player.timeline.answers.filter((answer) => answer.to <= time).reduce((sum, answer) => sum + answer.done, 0),
-  }), resumed);
+  const stateOf = (it) =>
+    it.evaluate(
+      async (time) => ({
+        // The two pages number their records differently.
+        servers: player.film.history
+          .after((await import('state.js')).countUpTo(player.film.run, time))
+          .servers.map((server) => ({ ...server, heardBy: 0, ballots: 0 })),
+        served: player.timeline.answers
+          .filter((answer) => answer.to <= time)
+          .reduce((sum, answer) => sum + answer.done, 0),
+      }),
+      resumed,
+    );
   const whole = await open(pageOf(scenario, 'whole', '--until', '25s'));
   assert.equal(await whole.evaluate(() => player.head.periods.length), 1);
   assert.deepEqual(await stateOf(page), await stateOf(whole));
@@ -306,17 +404,23 @@ test('a long run is there to its end, and its excerpt agrees with the full recor
 });
 
 test('ten minutes with many restarts are there to their end', async () => {
-  const scenario = scenarioOf('restarts', `duration: "10m", cluster: (voters: 5), clients: (count: 2, arrival: OpenLoop(rate: 50)),
-    storm: [(every: Exponential(mean: "10s"), for: Uniform("500ms", "5s"), do: Crash(Random))]`);
+  const scenario = scenarioOf(
+    'restarts',
+    `duration: "10m", cluster: (voters: 5), clients: (count: 2, arrival: OpenLoop(rate: 50)),
+    storm: [(every: Exponential(mean: "10s"), for: Uniform("500ms", "5s"), do: Crash(Random))]`,
+  );
   const page = await open(pageOf(scenario, 'restarts'));
   assert.equal(await page.evaluate(() => player.head.end), 600e9);
   await page.close();
 });
 
 test('a rule that breaks late in a long run opens with its chain', async () => {
-  const scenario = scenarioOf('late', `duration: "250s", cluster: (voters: 5, raft: (read: Local)),
+  const scenario = scenarioOf(
+    'late',
+    `duration: "250s", cluster: (voters: 5, raft: (read: Local)),
     clients: (count: 60, arrival: OpenLoop(rate: 60), keys: 2),
-    faults: [(at: "240s", for: "3s", do: Partition(isolate: Leader))], expect: [Violates(Linearizability)]`);
+    faults: [(at: "240s", for: "3s", do: Partition(isolate: Leader))], expect: [Violates(Linearizability)]`,
+  );
   const page = await open(pageOf(scenario, 'late'));
   assert.ok(await page.evaluate(() => player.head.periods.length > 1));
   assert.match(await textOf(page, '.why'), /A rule is broken.*240\.000000 sFault: /s);
@@ -328,7 +432,10 @@ test('reports link to the page and the picture, whatever their name', async () =
   const name = 'a (b) #1?';
   execFileSync(SQUALL, ['run', scenarioOf(name, 'duration: "1s", cluster: (voters: 3)'), '--report', FOLDER]);
   const links = [...readFileSync(join(FOLDER, `${name}.md`), 'utf8').matchAll(/\]\(([^ )]+)\)/g)];
-  assert.deepEqual(links.map(([, url]) => existsSync(new URL(url, pathToFileURL(`${FOLDER}/`)))), [true, true]);
+  assert.deepEqual(
+    links.map(([, url]) => existsSync(new URL(url, pathToFileURL(`${FOLDER}/`)))),
+    [true, true],
+  );
   const page = await open(join(FOLDER, `${name}.html`));
   await page.click('a');
   await page.waitForSelector('html[data-ready]');
@@ -342,11 +449,19 @@ test('no sample report scrolls sideways, cuts a chart or shrinks its text', asyn
     await page.$$eval('details', (all) => all.forEach((details) => (details.open = true)));
     for (const width of [400, 600, 900, 2000]) {
       await page.setViewport({ width, height: 800 });
-      const wide = await page.$$eval('html, .table', (all) => all.filter((it) => it.scrollWidth > it.clientWidth).map((it) => it.ariaLabel));
-      const unreadable = await page.$$eval('svg text', (all) => all.filter((text) => {
-        const [box, chart] = [text, text.ownerSVGElement].map((it) => it.getBoundingClientRect());
-        return box.width > 0 && (box.left < chart.left - 1 || box.right > chart.right + 1 || box.height < 11);
-      }).map((text) => text.textContent));
+      const wide = await page.$$eval('html, .table', (all) =>
+        all.filter((it) => it.scrollWidth > it.clientWidth).map((it) => it.ariaLabel),
+      );
+      const unreadable = await page.$$eval('svg text', (all) =>
+        all
+          .filter((text) => {
+            const [box, chart] = [text, text.ownerSVGElement].map((it) => it.getBoundingClientRect());
+            return (
+              box.width > 0 && (box.left < chart.left - 1 || box.right > chart.right + 1 || box.height < 11)
+            );
+          })
+          .map((text) => text.textContent),
+      );
       assert.deepEqual([...wide, ...unreadable], [], `${name} at ${width} px`);
     }
     await page.close();

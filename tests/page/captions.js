@@ -9,7 +9,10 @@ import { join } from 'node:path';
 export function traceOf(scenario, ...options) {
   const file = join(process.env.FOLDER, 'trace.ndjson');
   spawnSync(process.env.SQUALL, ['run', scenario, '--quiet', '--trace', file, ...options]);
-  return readFileSync(file, 'utf8').trim().split('\n').map((line) => JSON.parse(line));
+  return readFileSync(file, 'utf8')
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line));
 }
 
 /** The terms of a node's log, by index, after these records. */
@@ -28,19 +31,75 @@ const nodesOf = (past) => [...new Set(past.map((it) => it.node))].filter((node) 
 
 /** Each claim that a caption can make, and what makes it true. `past` ends with the caption's record. */
 const CLAIMS = [
-  [/^(n\d+) is a candidate for term (\d+)/, ({ record }, node, term) => record.node === node && record.role === 'Candidate' && record.term === +term],
-  [/^(n\d+) leads term (\d+)/, ({ record }, node, term) => record.node === node && record.role === 'Leader' && record.term === +term],
-  [/ ((?:n\d+(?:, | and )?)+) voted for it/, ({ past, record }, voters) => voters.match(/n\d+/g).every((voter) => past.some((it) => it.node === voter && it.to === record.node && it.grants_vote && it.term === record.term))],
+  [
+    /^(n\d+) is a candidate for term (\d+)/,
+    ({ record }, node, term) => record.node === node && record.role === 'Candidate' && record.term === +term,
+  ],
+  [
+    /^(n\d+) leads term (\d+)/,
+    ({ record }, node, term) => record.node === node && record.role === 'Leader' && record.term === +term,
+  ],
+  [
+    / ((?:n\d+(?:, | and )?)+) voted for it/,
+    ({ past, record }, voters) =>
+      voters
+        .match(/n\d+/g)
+        .every((voter) =>
+          past.some(
+            (it) => it.node === voter && it.to === record.node && it.grants_vote && it.term === record.term,
+          ),
+        ),
+  ],
   [/its timer has run out/, ({ past, record }) => past[record.cause - 1].what === 'woke'],
-  [/Nobody won.*votes in term (\d+)/, ({ past }, term) => !past.some((it) => it.role === 'Leader' && it.term === term - 1)],
-  [/^(n\d+) steps down/, ({ past, record }, node) => leads(past.slice(0, -1), node) && record.role === 'Follower'],
-  [/^(n\d+) takes a command.*entry (\d+)/, ({ record }, node, index) => record.what === 'accepted' && record.node === node && record.index === +index],
-  [/answers the client.*entry (\d+)/, ({ past, record }, index) => record.what === 'acknowledged' && past.some((it) => it.what === 'accepted' && it.index === +index)],
-  [/^A majority has entry (\d+)/, ({ past, record }, index) => record.what === 'committed' && nodesOf(past).filter((node) => logOf(past, node)[index] === record.term).length >= 2],
-  [/entry (\d+).*without a command/, ({ past, record }, index) => !past.some((it) => it.what === 'accepted' && it.index === +index && it.term === record.term)],
-  [/^Entry (\d+) is on a majority, but not committed (.*) have it/, ({ past, record }, index, nodes) => nodes.match(/n\d+/g).every((node) => logOf(past, node)[index] === record.term) && !past.some((it) => it.what === 'committed' && it.index >= +index)],
-  [/^(n\d+) throws entr\w+ (\d+)/, ({ record }, node, from) => record.what === 'truncated' && record.node === node && record.from === +from],
-  [/throws entr\w+ (\d+).*Nobody had committed/, ({ past, record }, index) => !past.some((it) => it.what === 'committed' && it.index >= +index && logOf(past.slice(0, it.id), it.node)[index] === logOf(past.slice(0, -1), record.node)[index])],
+  [
+    /Nobody won.*votes in term (\d+)/,
+    ({ past }, term) => !past.some((it) => it.role === 'Leader' && it.term === term - 1),
+  ],
+  [
+    /^(n\d+) steps down/,
+    ({ past, record }, node) => leads(past.slice(0, -1), node) && record.role === 'Follower',
+  ],
+  [
+    /^(n\d+) takes a command.*entry (\d+)/,
+    ({ record }, node, index) =>
+      record.what === 'accepted' && record.node === node && record.index === +index,
+  ],
+  [
+    /answers the client.*entry (\d+)/,
+    ({ past, record }, index) =>
+      record.what === 'acknowledged' && past.some((it) => it.what === 'accepted' && it.index === +index),
+  ],
+  [
+    /^A majority has entry (\d+)/,
+    ({ past, record }, index) =>
+      record.what === 'committed' &&
+      nodesOf(past).filter((node) => logOf(past, node)[index] === record.term).length >= 2,
+  ],
+  [
+    /entry (\d+).*without a command/,
+    ({ past, record }, index) =>
+      !past.some((it) => it.what === 'accepted' && it.index === +index && it.term === record.term),
+  ],
+  [
+    /^Entry (\d+) is on a majority, but not committed (.*) have it/,
+    ({ past, record }, index, nodes) =>
+      nodes.match(/n\d+/g).every((node) => logOf(past, node)[index] === record.term) &&
+      !past.some((it) => it.what === 'committed' && it.index >= +index),
+  ],
+  [
+    /^(n\d+) throws entr\w+ (\d+)/,
+    ({ record }, node, from) => record.what === 'truncated' && record.node === node && record.from === +from,
+  ],
+  [
+    /throws entr\w+ (\d+).*Nobody had committed/,
+    ({ past, record }, index) =>
+      !past.some(
+        (it) =>
+          it.what === 'committed' &&
+          it.index >= +index &&
+          logOf(past.slice(0, it.id), it.node)[index] === logOf(past.slice(0, -1), record.node)[index],
+      ),
+  ],
   [/^(n\d+) loses power/, ({ next }, node) => next.what === 'crashed' && next.node === node],
   [/(n\d+) (?:was the leader|goes on as leader)/, ({ past }, node) => leads(past, node)],
   [/^(n\d+) loses power.*wait until a timer runs out/, ({ past }, node) => leads(past, node)],
@@ -57,7 +116,11 @@ export async function checkCaptions(page, trace) {
     for (const [pattern, holds] of CLAIMS) {
       const found = pattern.exec(text);
       count += Number(Boolean(found));
-      if (found) assert.ok(holds({ past, record: past.at(-1), next: trace[caption.record] }, ...found.slice(1)), `${pattern} is false in: ${text}`);
+      if (found)
+        assert.ok(
+          holds({ past, record: past.at(-1), next: trace[caption.record] }, ...found.slice(1)),
+          `${pattern} is false in: ${text}`,
+        );
     }
   }
   return count;

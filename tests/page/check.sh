@@ -15,6 +15,7 @@ has node npm || { skip "the page's code, and the page in a browser" "Node.js is 
 run_installer npm ci --no-audit --no-fund
 npx tsc --project .
 (cd ../.. && tests/page/node_modules/.bin/eslint --config tests/page/eslint.config.js crates/page/code site/worker.js tests/page/*.js)
+npx prettier --log-level warn --check ../../crates/page/code ../../site/worker.* ./*.js
 
 find_browser() { command -v chromium || command -v chromium-browser || command -v google-chrome; }
 if ! find_browser >/dev/null && ! get_from_debian chromium chromium; then
@@ -33,7 +34,7 @@ if [ -z "${SITE:-}" ]; then
     fi
 fi
 
-tests=(browser.js play.js)
+tests=(browser.js play.js lessons.js)
 if [ -x "$lab_pages" ]; then
     tests+=(lab.js)
 else

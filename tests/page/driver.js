@@ -1,4 +1,4 @@
-// Starts `squall play`, and works its page as a user would: only by clicks, and by what the page shows.
+// Starts `squall play`, and works its page as a user would.
 
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -7,6 +7,18 @@ import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
+import puppeteer from 'puppeteer-core';
+
+/** Starts the browser, with this folder for its downloads. */
+export function launch(folder = process.env.FOLDER) {
+  return puppeteer.launch({
+    executablePath: process.env.BROWSER_PROGRAM ?? '/usr/bin/chromium',
+    // As root, Chromium can't put itself into a sandbox.
+    args: process.getuid?.() === 0 ? ['--no-sandbox'] : [],
+    pipe: true,
+    downloadBehavior: folder && { policy: 'allow', downloadPath: folder },
+  });
+}
 
 /**
  * Starts a server, and returns its address and a function that ends it.
@@ -29,7 +41,7 @@ export async function serveWith(program, command) {
 
 /** The address of a page, once it has caught up with what is on show. */
 export async function addressOf(page) {
-  await page.waitForFunction(() => coming === null);
+  await page.waitForFunction(async () => `#${(await import('address.js')).readAddress()}` === location.hash);
   return page.evaluate(() => location.href);
 }
 
@@ -39,7 +51,10 @@ export class Driver {
     this.page = page;
   }
 
-  /** Opens a live page in the window of a small laptop. An error there, or a request to another host, fails the test. */
+  /**
+   * Opens a live page in the window of a small laptop. An error there, or a request to another host, fails
+   * the test.
+   */
   static async open(browser, address, viewport = { width: 1366, height: 657 }) {
     const page = await browser.newPage();
     page.on('pageerror', (error) => assert.fail(error));
@@ -57,17 +72,84 @@ export class Driver {
 
   /** Waits for the engine, and expects no complaint. */
   async settle() {
-    await this.page.waitForSelector('html:not([data-busy])');
+    // A new address reaches the page in a task of its own.
+    await this.page.evaluate(async () => {
+      await new Promise((resolve) => setTimeout(resolve));
+      await session.last;
+    });
     assert.equal(await this.page.$eval('.trouble', (it) => (it.hidden ? '' : it.textContent)), '');
   }
 
   /** Clicks the button whose text or label begins like this. */
   async press(text) {
-    const find = (wanted) => [...document.querySelectorAll('button')].find((it) => it.checkVisibility() && (it.ariaLabel ?? it.textContent).startsWith(wanted));
-    const button = (await this.page.evaluateHandle(find, text)).asElement();
-    assert.ok(button, `there is no button "${text}"`);
-    await button.click();
+    const find = (wanted) => {
+      const buttons = [...(document.querySelector('dialog[open]') ?? document).querySelectorAll('button')];
+      const found = buttons.find(
+        (button) => button.checkVisibility() && (button.ariaLabel ?? button.textContent).startsWith(wanted),
+      );
+      found?.scrollIntoView({ block: 'nearest' });
+      return found?.getBoundingClientRect().toJSON();
+    };
+    const box = await this.page.evaluate(find, text);
+    assert.ok(box, `there is no button "${text}"`);
+    await this.page.mouse.click(box.x + box.width / 2, box.y + box.height / 2);
     await this.settle();
+  }
+
+  /** Presses some keys, one after the other. */
+  async type(...keys) {
+    for (const key of keys) {
+      await this.page.keyboard.press(key);
+      await this.settle();
+    }
+  }
+
+  /** Opens a panel of the top bar, and then clicks some buttons. */
+  async inPanel(name, ...buttons) {
+    const isOpen = await this.page.evaluate((view) => session.screen.view === view && !player.chosen, name);
+    for (const text of isOpen ? buttons : [name, ...buttons]) await this.press(text);
+  }
+
+  /** Keeps the cluster from running on after an action, so that each happens at a known moment. */
+  holdTime() {
+    return this.inPanel('Options', 'Run on after an action');
+  }
+
+  /** Plants the bug whose description begins like this. */
+  async plant(description) {
+    await this.inPanel('Options', 'Plant a bug');
+    await this.page.$$eval('dialog details', (groups) => groups.forEach((group) => (group.open = true)));
+    await this.press(description);
+  }
+
+  /** Goes to another address of the same page. */
+  async visit(hash) {
+    await this.page.evaluate(
+      (wanted) =>
+        new Promise((resolve) => {
+          addEventListener('hashchange', () => resolve(), { once: true });
+          location.hash = wanted;
+        }),
+      hash,
+    );
+    await this.settle();
+  }
+
+  /** What the step of a lesson waits for. */
+  phase() {
+    return this.page.$eval('.lesson', (card) => card.dataset.phase);
+  }
+
+  /** Skips to the end of what a step has to show. */
+  async watch() {
+    // A click of the mouse could come just after the step has ended by itself.
+    await this.page.evaluate(() => document.querySelector('[data-phase=watching] .onward button')?.click());
+    assert.equal(await this.phase(), 'result', 'what this step waits for never happens');
+  }
+
+  async digest() {
+    await this.inPanel('Options');
+    return this.text('.digest');
   }
 
   /** Clicks a server, and then some buttons. */
@@ -79,31 +161,36 @@ export class Driver {
   /** Jumps from caption to caption until one says this, and returns the match. */
   async until(pattern) {
     for (let jumps = 0; jumps < 80; jumps++) {
-      await this.press('Jump on');
+      await this.press('Skip');
       const found = pattern.exec(await this.text('.caption strong'));
       if (found) return found;
     }
-    assert.fail(`no caption ${pattern} in: ${await this.text('.story')}`);
+    assert.fail(`no caption ${pattern} `);
   }
 
-  /** Clicks into the timeline. */
-  async goTo(seconds) {
-    await this.page.click('.track', { offset: { x: await this.page.evaluate((time) => player.timeline.x(time), seconds * 1e9), y: 5 } });
+  /** Goes to a moment, as if the user had played up to there. */
+  goTo(seconds) {
+    return this.page.evaluate((time) => player.jump(time), seconds * 1e9);
   }
 
   /** Saves the scenario, and returns its file in the browser's folder for downloads. */
   async download(folder) {
     const file = join(folder, 'play.ron');
     rmSync(file, { force: true });
-    await this.press('Save scenario');
-    for (let waited = 0; waited < 200 && !(existsSync(file) && readFileSync(file).length > 0); waited++) await sleep(50);
+    await this.inPanel('Options', 'Save scenario');
+    for (let waited = 0; waited < 200 && !(existsSync(file) && readFileSync(file).length > 0); waited++)
+      await sleep(50);
     return file;
   }
 
   /** What is on show: the lesson, the moment in nanoseconds, the chosen event, and the digest of the run. */
   async place() {
-    const shown = await this.page.evaluate(() => ({ lesson: player.hand.session.lesson ?? null, time: Math.round(player.time), event: player.event || null }));
-    return { ...shown, digest: await this.text('.digest') };
+    const shown = await this.page.evaluate(() => ({
+      lesson: session.lesson ?? null,
+      time: Math.round(player.time),
+      event: player.event || null,
+    }));
+    return { ...shown, digest: await this.digest() };
   }
 
   /** What a server is at the moment on show. */

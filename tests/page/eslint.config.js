@@ -1,17 +1,18 @@
 import js from '@eslint/js';
 
-// For the code of the page, and what tests it. Names are looked after by `tsc`, which knows all parts of the page.
+// For the code of the page, and what tests it. Names are looked after by `tsc`, which knows all parts of the
+// page.
 export default [
   js.configs.recommended,
   {
     rules: {
       'no-undef': 'off',
-      'no-unused-vars': 'off',
+
       eqeqeq: 'error',
       'no-var': 'error',
       'prefer-const': 'error',
       complexity: ['error', 40],
-      'max-lines-per-function': ['error', { max: 80, skipComments: true }],
+      'max-lines-per-function': ['error', { max: 100, skipComments: true, skipBlankLines: true }],
     },
   },
 ];

@@ -6,15 +6,26 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import puppeteer from 'puppeteer-core';
-import { Driver, serveWith } from './driver.js';
+import { Driver, serveWith, launch } from './driver.js';
 
-const { BROWSER_PROGRAM, SQUALL, LAB_PAGES, FOLDER } = process.env;
+const { SQUALL, LAB_PAGES, FOLDER } = process.env;
 
 /** What the lab does not have, or Squall does not know of a solution. */
 const FOREIGN = [
-  /\bn\d/, /\bnodes?\b/i, /timer/i, /disk/i, /power/, /heartbeat/i, /\bset x\b/i, /corrupted/, /nextIndex/,
-  /faults\[/, /ends with log/, /not answered in time$/, /known to be committed/, /log is behind|later term/,
+  /\bn\d/,
+  /\bnodes?\b/i,
+  /timer/i,
+  /disk/i,
+  /power/,
+  /heartbeat/i,
+  /\bset x\b/i,
+  /corrupted/,
+  /nextIndex/,
+  /faults\[/,
+  /ends with log/,
+  /not answered in time$/,
+  /known to be committed/,
+  /log is behind|later term/,
 ];
 
 /** Elections, crashes, a partition and commands, with disks that take time. */
@@ -30,9 +41,7 @@ const EVENTFUL = `duration: "4s", cluster: (voters: 3, first_leader: 1, disk: (f
 let browser;
 
 before(async () => {
-  const downloadBehavior = { policy: 'allow', downloadPath: FOLDER };
-  const options = { executablePath: BROWSER_PROGRAM, args: ['--no-sandbox'], pipe: true, downloadBehavior };
-  browser = await puppeteer.launch(options);
+  browser = await launch();
 });
 after(() => browser.close());
 
@@ -61,11 +70,12 @@ async function open(scenario, { isLab = true } = {}) {
 
 /** Every text that a reader can get to see or hear: at each caption, in each panel, and of each record. */
 function allTexts(user) {
-  return user.page.evaluate(() => {
+  return user.page.evaluate(async () => {
+    const { say } = await import('words.js');
     const texts = new Set();
     CanvasRenderingContext2D.prototype.fillText = (text) => texts.add(text);
     const read = () => {
-      for (const element of player.element.querySelectorAll('*')) {
+      for (const element of document.querySelectorAll('.player *')) {
         for (const child of element.childNodes) if (child instanceof Text) texts.add(child.data);
         for (const name of ['aria-label', 'title']) texts.add(element.getAttribute(name) ?? '');
       }
@@ -95,13 +105,20 @@ const foreignIn = (texts) => FOREIGN.map((pattern) => texts.find((text) => patte
 test('the page says S0, and nothing about timers, disks and keys', async () => {
   const scenario = scenarioOf(EVENTFUL);
   const ordinary = foreignIn(await allTexts(await open(scenario, { isLab: false })));
-  assert.deepEqual(FOREIGN.filter((_, place) => !ordinary[place]), [], 'the run has all of these');
+  assert.deepEqual(
+    FOREIGN.filter((_, place) => !ordinary[place]),
+    [],
+    'the run has all of these',
+  );
 
   const user = await open(scenario);
   const texts = await allTexts(user);
   assert.deepEqual(foreignIn(texts).filter(Boolean), []);
   const expected = [
-    'S0 leads term 1', 'S0 crashes', 'S0 restarts', 'Fault: crash of S0',
+    'S0 leads term 1',
+    'S0 crashes',
+    'S0 restarts',
+    'Fault: crash of S0',
     'Client 1 wants to call Start(1001)',
   ];
   for (const text of expected) assert.ok(texts.includes(text), text);
@@ -121,7 +138,10 @@ test('the arrow keys pass over the workings of the simulator', async () => {
     lines.push(await user.text('.event'));
   }
   assert.ok(lines.includes('S0 is leader in term 1'), lines.join('\n'));
-  assert.deepEqual(lines.filter((line) => / runs$/.test(line)), []);
+  assert.deepEqual(
+    lines.filter((line) => / runs$/.test(line)),
+    [],
+  );
 });
 
 test('an old vote that makes a second leader is told with its delay', async () => {
@@ -162,14 +182,17 @@ test('the live page acts on the server that it names, and offers what the lab ha
   const server = await serveWith(LAB_PAGES, ['lab', '--play']);
   context.after(server.stop);
   const user = await Driver.open(browser, server.address);
+  await user.holdTime();
   await user.goTo(0.6);
   await user.page.click('.server[aria-label^="S0,"] .disc');
   assert.doesNotMatch(await user.text('.actions'), /disk|Set x/);
   await user.press('Start(1001)');
   await user.press('Crash');
+  await user.inPanel('Options');
   assert.match(await user.text('.deeds'), /command at S0.*crash of S0/);
   assert.equal(await user.page.$('.digest'), null);
 
+  await user.type('1');
   await user.press('The link to S1');
   await user.press('Cut S0 → S1');
   assert.match(await user.text('.why strong'), /The link from S0 to S1 is cut/);

@@ -1,18 +1,19 @@
-// Tries the live page in a browser: each action, links and files, the lessons, and the static site if `SITE` names its folder.
+// Tries the live page in a browser: each action, links and files, keys, the hidden future, and the static
+// site if `SITE` names its folder.
 
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { connect, createServer as createTcpServer } from 'node:net';
 import { basename, extname, join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { deflateSync } from 'node:zlib';
-import puppeteer from 'puppeteer-core';
-import { checkCaptions, traceOf } from './captions.js';
-import { Driver, addressOf, serve } from './driver.js';
+import { SIZES, flawsOf } from './layout.js';
+import { Driver, addressOf, serve, launch } from './driver.js';
 
-const { BROWSER_PROGRAM, SQUALL, FOLDER, SITE } = process.env;
+const { SQUALL, FOLDER, SITE } = process.env;
 
 /** @type {import('puppeteer-core').Browser} */
 let browser;
@@ -20,8 +21,7 @@ let browser;
 let server;
 
 before(async () => {
-  const downloadBehavior = { policy: 'allow', downloadPath: FOLDER };
-  browser = await puppeteer.launch({ executablePath: BROWSER_PROGRAM, args: ['--no-sandbox'], pipe: true, downloadBehavior });
+  browser = await launch();
   server = await serve();
 });
 after(() => {
@@ -35,13 +35,16 @@ const linkTo = (scenario) => `${server.address}#scenario=${deflateSync(scenario)
 async function save(user) {
   const file = await user.download(FOLDER);
   const { stdout, stderr } = spawnSync(SQUALL, ['run', file], { encoding: 'utf8' });
-  assert.equal(/^digest: (\w+)/m.exec(stdout)?.[1], await user.text('.digest'), stderr);
+  assert.equal(/^digest: (\w+)/m.exec(stdout)?.[1], await user.digest(), stderr);
   return file;
 }
 
-/** Opens free play at a moment at which a leader is settled. Returns the user, the leader and its followers. */
+/**
+ * Opens free play at a moment at which a leader is settled. Returns the user, the leader and its followers.
+ */
 async function settled(address = server.address) {
   const user = await Driver.open(browser, address);
+  await user.holdTime();
   const leader = Number((await user.until(/n(\d) leads term/))[1]);
   await user.goTo(0.6);
   return { user, leader, others: [1, 2, 3, 4, 5].filter((node) => node !== leader) };
@@ -59,9 +62,9 @@ test('servers crash, pause and lose their links, and come back', async () => {
   assert.match(await user.server(leader), new RegExp(`follower.*of n${next}`));
 
   const other = others.find((node) => node !== Number(next));
-  await user.at(other, 'Pause');
-  assert.match(await user.server(other), /paused/);
-  await user.press('Resume');
+  await user.at(other, 'Freeze');
+  assert.match(await user.server(other), /frozen/);
+  await user.press('Wake');
   assert.match(await user.server(other), /follower/);
   await user.press('Isolate');
   assert.equal((await user.page.$$('.wire.cut[x1]')).length, 4);
@@ -79,9 +82,14 @@ test('a link is cut one way or both, and repaired', async () => {
   await user.press('Cut n2 → n1');
   assert.match(await user.text('.why'), /from n2 to n1 is cut.*The other direction works/);
   await user.press('Repair');
-  assert.match(await user.text('.why'), /works in both directions/);
+  assert.match(await user.text('.why'), /pass in both directions/);
   await user.at(3, 'The link to n4', 'Cut both ways');
   assert.match(await user.text('.why'), /from n3 to n4 is cut.*from n4 to n3 is cut/);
+
+  const marked = () => user.page.$$eval('.corrupts', (links) => links.map((link) => link.ariaLabel));
+  await user.at(1, 'The link to n5', 'Corrupt n5');
+  await user.at(2, 'The link to n5', 'Corrupt n2', 'End corruption');
+  assert.deepEqual(await marked(), ['The link between n1 and n5']);
   await save(user);
   await user.page.close();
 });
@@ -93,17 +101,28 @@ test('the client writes and reads, and stalled disks hold a write up', async () 
   await user.at(leader, 'Read x');
   await user.until(/Read x: x is 1/);
   assert.match(await user.text('.client-line'), /read x → x is 1/);
-  await user.page.click('.logs tbody tr:first-child td:nth-of-type(2)');
+  await user.page.click('.logs tbody tr:first-child .write');
   assert.match(await user.text('.why'), /Its command: set x = 1/);
   for (const node of others.slice(0, 3)) await user.at(node, 'Stall disk');
   await user.at(leader, 'Set x = 3');
-  assert.match(await user.text('.story'), /Set x = 3: no answer/);
-  await user.until(/takes a command/);
+  await user.until(/Set x = 3: no answer/);
+  await user.press('Back');
   await user.at(others[0], 'Release disk');
-  assert.match(await user.text('.story'), /Set x = 3: done/);
+  await user.until(/Set x = 3: done/);
   await user.goTo(2);
-  assert.deepEqual(await user.page.$$eval(`.logs tbody tr:nth-child(${others[3]}) .index`, (all) => all.map((it) => it.textContent)), ['5', '4']);
-  assert.deepEqual(await user.page.$$eval(`.logs tbody tr:nth-child(${others[1]}) .index`, (all) => all.map((it) => it.textContent)), ['4', '3']);
+  await user.at(leader);
+  assert.deepEqual(
+    await user.page.$$eval(`.logs tbody tr:nth-child(${others[3]}) .index`, (all) =>
+      all.map((it) => it.textContent),
+    ),
+    ['5', '4'],
+  );
+  assert.deepEqual(
+    await user.page.$$eval(`.logs tbody tr:nth-child(${others[1]}) .index`, (all) =>
+      all.map((it) => it.textContent),
+    ),
+    ['4', '3'],
+  );
   await save(user);
   await user.page.close();
 });
@@ -112,74 +131,101 @@ test('a message shows its fields, and is dropped or delayed alone', async () => 
   const { user, others } = await settled();
   await user.at(others[0], 'Time out');
   assert.match(await user.server(others[0]), /candidate, term 2/);
-  const asked = () => user.page.evaluate(() => player.film.flights.all.filter((it) => it.start > 6e8 && player.film.run.messages[it.kind].name === 'RequestVote').slice(0, 4));
+  const asked = () =>
+    user.page.evaluate(() =>
+      player.film.flights.all
+        .filter((it) => it.start > 6e8 && player.film.run.messages[it.kind].name === 'RequestVote')
+        .slice(0, 4),
+    );
   const [first] = await asked();
   await user.page.evaluate((time) => player.jump(time), first.start + 5e6);
   await user.page.click(`.dot[data-record="${first.done}"]`);
   assert.match(await user.text('.why dl'), /RequestVoteterm2lastLogIndex1lastLogTerm1/);
   await user.press('Drop');
-  assert.deepEqual((await asked()).map((it) => it.isLost), [true, false, false, false]);
+  assert.deepEqual(
+    (await asked()).map((it) => it.isLost),
+    [true, false, false, false],
+  );
   await user.press('Undo');
   await user.page.click(`.dot[data-record="${first.done}"]`);
   await user.press('Delay by 50 ms');
-  assert.deepEqual((await asked()).map((it) => it.end - it.start > 5e7), [true, false, false, false]);
+  assert.deepEqual(
+    (await asked()).map((it) => it.end - it.start > 5e7),
+    [true, false, false, false],
+  );
   await save(user);
   await user.page.close();
 });
 
 test('leadership and members change, pre-vote is switched, and a planted bug breaks a rule', async () => {
   const { user, leader, others } = await settled();
-  await user.at(others[0], 'Make leader');
+  await user.at(others[0], 'Hand over');
   await user.until(new RegExp(`n${others[0]} leads term 2`));
   await user.goTo(1);
-  await user.press('Add a node');
+  await user.inPanel('Options', 'Add a node');
   await user.goTo(1.4);
   assert.match(await user.server(6), /follower, term 2, of/);
   await user.at(leader, 'Remove');
   await user.goTo(1.8);
   assert.equal(await user.page.evaluate((node) => player.state.servers[node - 1].voters, others[0]), 5);
-  await user.page.click('[name=pre-vote]');
-  await user.settle();
+  await user.inPanel('Failures', 'Pre-vote');
   await user.at(6, 'Isolate');
   await user.until(/n6 asks whether it could win/);
   await user.goTo(1);
-  assert.equal(await user.page.$eval('[name=pre-vote]', (it) => it.checked), false);
-  await user.page.select('[name=bug]', 'VoteNotPersisted');
-  await user.settle();
-  assert.match(await user.text('.verdict'), /broken rule/);
+  await user.inPanel('Failures');
+  assert.equal(await user.page.$eval('[role=switch]', (preVote) => preVote.ariaChecked), 'false');
+  await user.plant('The term is written to disk without the vote');
+  assert.match(await user.text('.verdict:not([hidden])'), /broken rule/);
   await save(user);
   await user.page.close();
 });
 
 test('one acts while it plays, changes the past, undoes, and shares a link', async () => {
   const { user, leader, others } = await settled();
-  const digests = [await user.text('.digest')];
+  const digests = [await user.digest()];
   await user.press('▶ Play');
   await user.at(leader, 'Crash');
   await user.press('❚❚ Pause');
-  digests.push(await user.text('.digest'));
+  digests.push(await user.digest());
+  const played = await user.page.evaluate(() => player.time / 1e9);
   await user.goTo(0.4);
   await user.at(others[0], 'Crash');
-  assert.match(await user.text('.deeds'), new RegExp(`^0\\.[34].*crash of n${others[0]}.*crash of n${leader}`));
+  await user.inPanel('Options');
+  assert.doesNotMatch(await user.text('.deeds'), new RegExp(`n${leader}`), 'that is the future again');
+  await user.goTo(played + 0.1);
+  assert.match(
+    await user.text('.deeds'),
+    new RegExp(`^0\\.[34].*crash of n${others[0]}.*crash of n${leader}`),
+  );
 
   const shared = await serve(await addressOf(user.page));
   const other = await Driver.open(browser, shared.address).finally(shared.stop);
-  assert.deepEqual([await other.text('.digest'), await other.text('output')], [await user.text('.digest'), await user.text('output')]);
+  assert.deepEqual(
+    [await other.digest(), await other.text('output')],
+    [await user.digest(), await user.text('output')],
+  );
   await other.page.close();
 
   await user.press('Undo');
-  assert.equal(await user.text('.digest'), digests[1]);
+  assert.equal(await user.digest(), digests[1]);
+  await user.goTo(played + 0.1);
   await user.press('Take back');
-  assert.equal(await user.text('.digest'), digests[0]);
+  assert.equal(await user.digest(), digests[0]);
   await user.page.close();
 });
 
 /** The names and values in a scenario, in order. */
-const wordsOf = (file) => readFileSync(file, 'utf8').replace(/^\s*\/\/.*$/gm, '').split(/[\s()[\],\\]+/).filter(Boolean);
+const wordsOf = (file) =>
+  readFileSync(file, 'utf8')
+    .replace(/^\s*\/\/.*$/gm, '')
+    .split(/[\s()[\],\\]+/)
+    .filter(Boolean);
 
 test('the links that releases made open whole, at their lesson and their moment', async () => {
   const released = join(import.meta.dirname, '../released');
-  const folders = readdirSync(released).map((commit) => join(released, commit)).filter((folder) => existsSync(join(folder, 'links.json')));
+  const folders = readdirSync(released)
+    .map((commit) => join(released, commit))
+    .filter((folder) => existsSync(join(folder, 'links.json')));
   assert.ok(folders.length > 0);
   const today = spawnSync(SQUALL, ['--version'], { encoding: 'utf8' }).stdout.trim();
 
@@ -201,7 +247,11 @@ test('the links that releases made open whole, at their lesson and their moment'
       if (link.includes('scenario=')) {
         const kept = wordsOf(await save(user));
         const isKept = (word) => kept.splice(0, kept.indexOf(word) + 1).length > 0;
-        assert.equal(wordsOf(join(folder, file)).find((word) => !isKept(word)), undefined, file);
+        assert.equal(
+          wordsOf(join(folder, file)).find((word) => !isKept(word)),
+          undefined,
+          file,
+        );
       }
       await user.page.close();
     }
@@ -210,66 +260,195 @@ test('the links that releases made open whole, at their lesson and their moment'
 
 test('the text in a link stays text, and a bad link says what is wrong', async () => {
   const name = '<img src=x onerror=alert(1)></script>';
-  const user = await Driver.open(browser, linkTo(`(format: 1, name: "${name}", about: "${name}", duration: "1s", cluster: (voters: 3))`));
+  const user = await Driver.open(
+    browser,
+    linkTo(`(format: 1, name: "${name}", about: "${name}", duration: "1s", cluster: (voters: 3))`),
+  );
   assert.equal(await user.text('h1'), name);
-  for (const [address, complaint] of [[`${server.address}#scenario=abc`, /damaged/], [linkTo(' '.repeat(1e7)), /too long/], [linkTo(name), /help: /]]) {
+  for (const [address, complaint] of [
+    [`${server.address}#scenario=abc`, /damaged/],
+    [linkTo(' '.repeat(1e7)), /too long/],
+    [linkTo(name), /help: /],
+  ]) {
     await user.page.goto(address);
-    await user.page.waitForFunction((source) => new RegExp(source).test(document.querySelector('.trouble:not([hidden])')?.textContent), {}, complaint.source);
+    await user.page.waitForFunction(
+      (source) => new RegExp(source).test(document.querySelector('.trouble:not([hidden])')?.textContent),
+      {},
+      complaint.source,
+    );
   }
   assert.equal(await user.page.$('img'), null);
   await user.page.close();
 });
 
-test('servers, logs, the client and Play are on the first screen of a laptop and a phone', async () => {
-  for (const viewport of [{ width: 1366, height: 657 }, { width: 390, height: 750 }]) {
-    for (const hash of ['#t=1s', '#lesson=8&t=1s']) {
-      const { page } = await Driver.open(browser, server.address + hash, viewport);
-      const hidden = await page.$$eval('.server, .client, .play, .logs tbody tr, .task', (all) => all.filter((it) => {
-        const box = it.getBoundingClientRect();
-        const frame = it.closest('.scroll')?.getBoundingClientRect();
-        return box.height === 0 || box.bottom > frame?.bottom || box.left < 0 || box.right > innerWidth || box.bottom > innerHeight;
-      }).map((it) => it.textContent));
-      assert.deepEqual(hidden, [], `${hash} at ${viewport.width}`);
-      assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
-      await page.close();
+test('no panel of free play is cut off or covered', async () => {
+  const { user, leader } = await settled();
+  await user.at(leader, 'Set x');
+  await user.goTo(1);
+  for (const size of SIZES) {
+    await user.type('Escape', 'Escape');
+    for (const key of ['Escape', 'f', 'o', '1']) {
+      await user.type(key);
+      assert.deepEqual(await flawsOf(user.page, size), [], `${key} on a ${size.name}`);
     }
   }
+  await user.page.close();
 });
 
-/** What each lesson's hint says to do. A number is a server, a text a button, and a pattern or a time is waited for. */
-const SOLUTIONS = [
-  [3, 'Time out'],
-  [/n1 leads/, 1, 'Crash'],
-  [/n1 leads/, 2, 'Set x'],
-  [/n1 leads/, 4, 'Crash', 5, 'Crash', 1, 'Set x'],
-  [1, 'Time out', 2, 'Time out', 3, 'Time out'],
-  [/n1 leads/, 1, 'Isolate', 'Set x', /n[23] leads/, 1, 'Reconnect'],
-  [3, 'Time out', /says no/, { seconds: 0.8 }, 3, 'Time out'],
-  [/Entry 2 is on a majority/, 1, 'Crash', 2, 'Crash', 5, 'Restart'],
-  [/n1 leads/, 1, 'Isolate', /n[23] leads/, 2, 'Set x', /done/, 1, 'Read x'],
-  ['pre-vote', /n1 leads/, 2, 'Isolate', /n2 asks whether/, 2, 'Reconnect'],
-  [/A majority has entry 1/, 4, 'Add', { seconds: 0.4 }, 4, 'Make leader'],
-  [/n1 leads/, 3, 'Crash', 1, 'Set x', 'Set x', 'Set x', 'Set x', /Set x = 4: done/, 3, 'Restart'],
-];
-
-test('the task of each lesson is solved with the page alone, and its captions agree with the records', async (context) => {
-  const user = await Driver.open(browser, `${server.address}#lesson=1`);
-  for (const [place, steps] of SOLUTIONS.entries()) {
-    await context.test(`lesson ${place + 1}`, async () => {
-      await user.press(`${place + 1} `);
-      await user.page.waitForSelector(`.lessons [aria-current][aria-label^="${place + 1} "]`);
-      assert.equal(await user.page.$('.solved'), null);
-      for (const step of steps) {
-        if (step instanceof RegExp) await user.until(step);
-        else if (step.seconds) await user.goTo(step.seconds);
-        else if (step === 'pre-vote') await user.page.click('[name=pre-vote]').then(() => user.settle());
-        else await (typeof step === 'number' ? user.at(step) : user.press(step));
-      }
-      assert.match(await user.text('.lesson'), /Solved at/);
-      assert.ok((await checkCaptions(user.page, traceOf(await save(user)))) > 2);
-    });
+/** All that each panel shows: its texts and the pixels of its canvases. */
+async function everything(user) {
+  const read = () => [
+    document.querySelector('.screen').innerText.replace(/Digest.*/, ''),
+    ...[...document.querySelectorAll('canvas')].map((canvas) => canvas.toDataURL()),
+  ];
+  const seen = [];
+  for (const key of ['Escape', 'e', 'm', 'o', 'f', '2', 'n']) {
+    await user.type(key);
+    await user.page.evaluate(() => player.redraw());
+    seen.push(await user.page.evaluate(read));
   }
-  assert.equal((await user.page.$$('.lessons button')).length, SOLUTIONS.length + 1);
+  await user.press('Why?');
+  return [...seen, await user.page.evaluate(read)];
+}
+
+test('two runs that differ only in their future look the same, in every panel', async () => {
+  const scenario = (faults, requests) => `(format: 1, name: "test", duration: "3s",
+    cluster: (voters: 3, first_leader: 1, raft: (read: Local)), faults: [${faults}],
+    network: (default: (latency: Constant("10ms"))),
+    clients: (count: 1, arrival: Scripted, keys: 1, requests: [${requests}]))`;
+  const cut = 'at: "510ms", do: Partition(isolate: Node(1))';
+  const calm = scenario(`(${cut}, until: "560ms")`, '');
+  const stale = scenario(
+    `(${cut}), (at: "2s", do: Crash(Node(3)))`,
+    '(at: "1.2s", node: 2, do: Put), (at: "1.6s", node: 1, do: Get)',
+  );
+
+  const views = [];
+  for (const text of [calm, stale]) {
+    const user = await Driver.open(browser, `${linkTo(text)}&t=0.525s`);
+    await user.type('t', 'End');
+    await user.page.click('.track', { offset: { x: 500, y: 5 } });
+    assert.equal(await user.text('output'), '0.525 s', 'the timeline does not lead ahead');
+    const early = await everything(user);
+    await user.goTo(2.5);
+    await user.type('e');
+    views.push({ early, late: await user.page.$eval('.screen', (screen) => screen.innerText) });
+    await user.page.close();
+  }
+  assert.deepEqual(views[0].early, views[1].early);
+  assert.doesNotMatch(views[0].late, /broken rule|loses power/);
+  assert.match(views[1].late, /1 broken rule[^]*leads term 2[^]*n3 loses power/);
+});
+
+test('an action shows before its run is there, the cluster runs on, and Space never acts', async () => {
+  const user = await Driver.open(browser, `${server.address}#t=0.6s`);
+  await user.page.evaluate(() => {
+    const { fetch } = window;
+    const released = new Promise((resolve) => (window.release = resolve));
+    window.fetch = (...request) => released.then(() => fetch(...request));
+  });
+  await user.type('4');
+  await user.page.focus('.actions button');
+  await user.page.keyboard.press('Enter');
+  assert.equal(await user.text('.notice'), 'Crash n4 …');
+  assert.ok(await user.page.$('.server[aria-label^="n4,"] .pending'));
+
+  await user.page.evaluate(() => window.release());
+  await user.page.waitForFunction(() => player.time > 0.601e9);
+  assert.equal(await user.text(':focus'), 'Restart n4');
+  for (const label of [/Play/, /Pause/]) {
+    await user.type('Space');
+    assert.match(await user.text('.play'), label);
+    assert.match(await user.server(4), /down/);
+  }
+  assert.doesNotMatch(await user.text('.why dl'), /committed|applied/);
+  await user.type('c');
+  assert.match(await user.server(4), /follower/);
+  await user.page.close();
+});
+
+test('each of the four failures does its harm, unless its cure is on', async () => {
+  const { user, leader } = await settled();
+  const story = async (seconds) => {
+    await user.goTo(seconds);
+    await user.inPanel('Events');
+    return user.text('.story');
+  };
+  const cases = [
+    { failure: 'Isolate', cure: 'Pre-vote', sign: /candidate for term 2/, usually: true },
+    { failure: 'Freeze', cure: 'Circuit breakers', sign: /opens a circuit breaker/, usually: false },
+    { failure: 'Flood', cure: 'Priority', sign: new RegExp(`n${leader} steps down`), usually: true },
+    { failure: 'Corrupt', cure: 'Checksums', sign: /believes a corrupted/, usually: false },
+  ];
+  for (const { failure, cure, sign, usually } of cases) {
+    await user.inPanel('Failures', failure);
+    assert.equal(sign.test(await story(2)), usually, failure);
+    await user.goTo(0.6);
+    await user.inPanel('Failures', cure);
+    assert.equal(sign.test(await story(2)), !usually, cure);
+    await user.type('u', 'u');
+  }
+  await user.page.close();
+});
+
+test('the x on show is the one that reads find, through retries, crashes and snapshots', async () => {
+  const user = await Driver.open(
+    browser,
+    linkTo(`(format: 1, name: "test", duration: "6s",
+    cluster: (voters: 3, raft: (read: Local, snapshot_every: 2000)),
+    clients: (count: 3, arrival: OpenLoop(rate: 100), keys: 2, deletes: 0.1),
+    storm: [(every: Constant("1s"), for: Constant("700ms"), do: Crash(Leader))])`),
+  );
+  const reads = await user.page.evaluate(async () => {
+    const { Kind, Operation, Outcome } = await import('records.js');
+    const { run, commands } = player.film;
+    const ofX = new Set();
+    const pairs = [];
+    for (let at = 0; at < run.count; at++) {
+      if (
+        run.kind[at] === Kind.invoked &&
+        run.invoked.kind[at] === Operation.get &&
+        run.invoked.key[at] === 0
+      )
+        ofX.add(run.invoked.operation[at]);
+      if (
+        run.kind[at] !== Kind.returned ||
+        run.returned.outcome[at] !== Outcome.done ||
+        !ofX.has(run.returned.operation[at])
+      )
+        continue;
+      const reply = run.cause[run.cause[at] - 1];
+      pairs.push([commands.valueOf(run.node[reply - 1], reply), String(run.returned.found[at] || '–')]);
+    }
+    return pairs;
+  });
+  await user.goTo(5);
+  assert.deepEqual(await flawsOf(user.page, SIZES[0]), [], 'long commands fit, too');
+
+  const known = reads.filter(([shown]) => shown !== '?');
+  assert.ok(known.length > 50 && known.length > 0.9 * reads.length, `${known.length} of ${reads.length}`);
+  assert.deepEqual(
+    known.filter(([shown, found]) => shown !== found),
+    [],
+  );
+  await user.page.close();
+});
+
+test('it works through a tunnel, with a query and without the final slash', async (context) => {
+  const { port, pathname } = new URL(server.address);
+  const tunnel = createTcpServer((near) => {
+    const far = connect(Number(port), '127.0.0.1');
+    for (const socket of [near, far]) socket.on('error', () => socket.destroy()).unref();
+    near.pipe(far).pipe(near);
+  }).listen(0, '127.0.0.1');
+  context.after(() => tunnel.close());
+  await once(tunnel, 'listening');
+
+  const user = await Driver.open(
+    browser,
+    `http://127.0.0.1:${tunnel.address().port}${pathname.slice(0, -1)}?editor=1#lesson=2`,
+  );
+  assert.equal(await user.text('h1'), '2. A crash');
   await user.page.close();
 });
 

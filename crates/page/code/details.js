@@ -1,6 +1,16 @@
 // The panel that says what the reader has clicked, what led to it, and what it led to.
 
-class Details {
+import { button, labelled, make } from './elements.js';
+import { sendingOf } from './flights.js';
+import { lab, timesOfMessage } from './lab.js';
+import { isDetailed } from './state.js';
+import { LONGEST_CHAIN, stepsOf } from './why.js';
+import { ROLES, brokenText, capital, fieldsOf, moment, nameOf, say, upTo } from './words.js';
+
+/** The facts that a node has only in its memory, and so loses in a crash. */
+const VOLATILE = ['leader it knows', 'log', 'committed', 'applied'];
+
+export class Details {
   /**
    * @param {Film} film
    * @param {(time: number) => void} jump
@@ -14,7 +24,11 @@ class Details {
     /** What can be done to it, in the live page. */
     this.actions = make('div', 'actions');
     const head = make('div', 'head', this.title, button('✕', close, '', 'Close'));
-    this.element = labelled(make('section', 'panel why', head, this.actions, this.body), 'region', 'What you have chosen');
+    this.element = labelled(
+      make('section', 'panel why', head, this.actions, this.body),
+      'region',
+      'What you have chosen',
+    );
     this.element.hidden = true;
   }
 
@@ -32,8 +46,9 @@ class Details {
    * @param {{record: number} | Note} choice
    * @param {number[]} chain
    * @param {number[]} effects
+   * @param {number} horizon
    */
-  show(choice, chain, effects) {
+  show(choice, chain, effects, horizon) {
     const { run, story } = this.film;
     const { record } = choice;
     const broken = run.head.broken.filter((rule) => rule.record === record);
@@ -42,19 +57,30 @@ class Details {
     else {
       const rules = broken.flatMap((rule) => {
         const { sentence, drawing } = brokenText(rule);
-        return [make('p', '', sentence), ...(drawing ? [make('pre', '', drawing)] : []), make('p', 'faint', `The rule: ${rule.about}.`)];
+        return [
+          make('p', '', sentence),
+          ...(drawing ? [make('pre', '', drawing)] : []),
+          make('p', 'faint', `The rule: ${rule.about}.`),
+        ];
       });
-      const suspects = story.filter((caption) => caption.kind === 'rule' && caption.record < record && chain.includes(caption.record));
-      const hints = suspects.map((caption) => make('p', 'hint', make('b', '', `Earlier, ${caption.title}. `), caption.text));
+      const suspects = story.filter(
+        (caption) => caption.kind === 'rule' && caption.record < record && chain.includes(caption.record),
+      );
+      const hints = suspects.map((caption) =>
+        make('p', 'hint', make('b', '', `Earlier, ${caption.title}. `), caption.text),
+      );
       this.fill(`A rule is broken: ${broken.map((rule) => rule.rule).join(', ')}`, 'bad', ...rules, ...hints);
     }
     this.element.scrollTop = 0;
     if (!record) return;
     const sent = 'title' in choice ? 0 : sendingOf(run, record);
-    if (sent) this.body.append(definitions(lab ? timesOfMessage(this.film, record) : fieldsOf(run, sent)));
+    if (sent)
+      this.body.append(definitions(lab ? timesOfMessage(this.film, record, horizon) : fieldsOf(run, sent)));
     const causes = stepsOf(this.film, chain);
     if (causes.length > 1) this.list('What led to it', 'causes', causes);
-    const isWhole = chain.length < LONGEST_CHAIN - 1 && (broken.length > 0 || chain.every((it) => isDetailed(run, run.time[it - 1])));
+    const isWhole =
+      chain.length < LONGEST_CHAIN - 1 &&
+      (broken.length > 0 || chain.every((cause) => isDetailed(run, run.time[cause - 1])));
     const causeless = lab
       ? 'Squall has seen no message and no fault that led directly to it.'
       : 'No other event led to it: it comes from the scenario, a client or a timer.';
@@ -71,10 +97,15 @@ class Details {
    */
   list(title, className, steps) {
     const { run, story } = this.film;
-    const wrong = new Set(story.filter((caption) => caption.kind === 'rule').map((caption) => caption.record));
+    const wrong = new Set(
+      story.filter((caption) => caption.kind === 'rule').map((caption) => caption.record),
+    );
     const items = steps.map(({ record, text }) => {
       const item = button('', () => this.jump(run.time[record - 1]), 'plain');
-      item.append(make('time', '', moment(run.time[record - 1], 6)), wrong.has(record) ? make('b', 'bad', text) : make('span', '', text));
+      item.append(
+        make('time', '', moment(run.time[record - 1], 6)),
+        wrong.has(record) ? make('b', 'bad', text) : make('span', '', text),
+      );
       return make('li', '', item);
     });
     this.body.append(make('h2', '', title), make('ol', className, ...items));
@@ -97,24 +128,21 @@ class Details {
       if (lab.shows_log) facts.push(['log', upTo(server.last)]);
       facts.push(['applied', upTo(server.applied)]);
     } else if (hasLogs) {
-      facts.push(['log', upTo(server.last)], ['on disk', upTo(server.durable)], ['committed', upTo(server.committed)], ['applied', upTo(server.applied)]);
+      facts.push(
+        ['log', upTo(server.last)],
+        ['on disk', upTo(server.durable)],
+        ['committed', upTo(server.committed)],
+        ['applied', upTo(server.applied)],
+      );
       if (server.base) facts.push(['snapshot', upTo(server.base)]);
     }
-    this.fill(`${nameOf(node)} at ${moment(time, 6)}`, '', definitions(facts));
+
+    const kept = facts.filter(([name]) => server.state !== 'down' || !VOLATILE.includes(name));
+    this.fill(`${nameOf(node)} at ${moment(time, this.film.commands ? 3 : 6)}`, '', definitions(kept));
   }
 }
 
 /** @param {string[][]} facts each a name and a value */
-function definitions(facts) {
+export function definitions(facts) {
   return make('dl', '', ...facts.flatMap(([name, value]) => [make('dt', '', name), make('dd', '', value)]));
-}
-
-/**
- * The record that sent the message which this record is about; 0 if it is about none.
- * @param {Run} run
- * @param {number} record
- */
-function sendingOf(run, record) {
-  const sent = [run.K.delivered, run.K.lost].includes(run.kind[record - 1]) ? run.cause[record - 1] : record;
-  return run.kind[sent - 1] === run.K.sent ? sent : 0;
 }

@@ -1,5 +1,14 @@
 // Who said what to whom: a line down for each server, time downwards, messages across.
 
+import { fit, style } from './elements.js';
+import { flightsBetween } from './flights.js';
+import { isHidden } from './lab.js';
+import { CLIENTS, Kind, Role } from './records.js';
+import { SHAPES } from './stage.js';
+import { countUpTo } from './state.js';
+import { roundStep } from './timeline.js';
+import { SECOND, lasting, nameOf } from './words.js';
+
 /** Where the moment stands, from the top. */
 const NOW = 0.6;
 /** Height of the heading, and of time that is folded away, in pixels. */
@@ -7,7 +16,7 @@ const FOLD = 24;
 /** A chain with more episodes shows its first and its last ones. */
 const MOST_EPISODES = 6;
 
-class Diagram {
+export class Diagram {
   /**
    * @param {HTMLCanvasElement} canvas
    * @param {Film} film
@@ -26,9 +35,15 @@ class Diagram {
     this.time = 0;
     /** The records of the chain that is lit up. @type {Set<number>} */
     this.lit = new Set();
-    /** The periods in which that chain has events, if they don't fit into `span`. @type {[number, number][]} */
+    /**
+     * The periods in which that chain has events, if they don't fit into `span`.
+     * @type {[number, number][]}
+     */
     this.episodes = [];
-    /** The periods on show, from top to bottom. The time between them is folded away. @type {{from: number, to: number, top: number}[]} */
+    /**
+     * The periods on show, from top to bottom. The time between them is folded away.
+     * @type {{from: number, to: number, top: number}[]}
+     */
     this.parts = [];
     /** Pixels for a nanosecond. */
     this.scale = 1;
@@ -56,11 +71,17 @@ class Diagram {
     this.episodes.splice(1, this.episodes.length - MOST_EPISODES);
   }
 
-  /** Chooses the periods to show: the whole chain while the moment is in it, or else the time around the moment. */
+  /**
+   * Chooses the periods to show: the whole chain while the moment is in it, or else the time around the
+   * moment.
+   */
   layOut() {
     const isInChain = this.episodes.some(([from, to]) => from <= this.time && this.time <= to);
-    const periods = isInChain ? this.episodes : [[this.time - this.span * NOW, this.time + this.span * (1 - NOW)]];
-    this.scale = (this.bottom - FOLD * periods.length) / periods.reduce((sum, [from, to]) => sum + to - from, 0);
+    const periods = isInChain
+      ? this.episodes
+      : [[this.time - this.span * NOW, this.time + this.span * (1 - NOW)]];
+    this.scale =
+      (this.bottom - FOLD * periods.length) / periods.reduce((sum, [from, to]) => sum + to - from, 0);
     let bottom = 0;
     this.parts = periods.map(([from, to]) => {
       const top = bottom + FOLD;
@@ -78,14 +99,20 @@ class Diagram {
 
   /** @param {number} time */
   y(time) {
-    const place = Math.max(0, this.parts.findLastIndex((part) => part.from <= time));
+    const place = Math.max(
+      0,
+      this.parts.findLastIndex((part) => part.from <= time),
+    );
     const [part, next] = [this.parts[place], this.parts[place + 1]];
     if (next && time > part.to) return next.top - (FOLD * (next.from - time)) / (next.from - part.to);
     return part.top + (time - part.from) * this.scale;
   }
 
-  /** @param {number} time */
-  show(time) {
+  /**
+   * @param {number} time
+   * @param {number} horizon nothing later is drawn
+   */
+  show(time, horizon) {
     this.time = time;
     const { context, width, height } = fit(this.canvas);
     if (width < 100) return;
@@ -96,9 +123,16 @@ class Diagram {
     context.font = '12px system-ui, sans-serif';
     context.textBaseline = 'middle';
     for (const part of this.parts) this.drawTime(context, part);
-    this.drawLanes(context);
-    const flights = [...new Set(this.parts.flatMap(({ from, to }) => flightsBetween(this.film.flights, from, to, 700)))];
+
+    context.save();
+    context.beginPath();
+    context.rect(0, 0, width, Math.min(height, this.y(horizon)));
+    context.clip();
+    this.drawLanes(context, horizon);
+    const flights = this.flightsUpTo(horizon);
     for (const flight of flights) this.drawFlight(context, flight);
+    context.restore();
+
     this.drawFolds(context);
     context.strokeStyle = style('ink');
     context.lineWidth = 1.5;
@@ -106,7 +140,7 @@ class Diagram {
     context.moveTo(0, this.y(time));
     context.lineTo(width, this.y(time));
     context.stroke();
-    for (const part of this.parts) this.drawMarks(context, part);
+    for (const { from, to } of this.parts) this.drawMarks(context, { from, to: Math.min(to, horizon) });
     for (const flight of flights.toReversed()) this.labelFlight(context, flight);
     context.clearRect(0, 0, width, FOLD);
     context.fillStyle = style('ink');
@@ -142,7 +176,13 @@ class Diagram {
   /** @param {CanvasRenderingContext2D} context */
   drawFolds(context) {
     this.parts.slice(1).forEach((part, before) => {
-      const box = { x: 0, y: part.top - FOLD, width: this.width, height: FOLD, text: `${lasting(part.from - this.parts[before].to)} later` };
+      const box = {
+        x: 0,
+        y: part.top - FOLD,
+        width: this.width,
+        height: FOLD,
+        text: `${lasting(part.from - this.parts[before].to)} later`,
+      };
       context.fillStyle = style('disc');
       context.fillRect(box.x, box.y, box.width, box.height);
       context.fillStyle = style('ink');
@@ -157,12 +197,35 @@ class Diagram {
     return this.lit.has(flight.sent) || this.lit.has(flight.done);
   }
 
-  /** @param {CanvasRenderingContext2D} context */
-  drawLanes(context) {
+  /**
+   * The messages in view. One that is still on its way at the horizon looks as if it took the usual time.
+   * @param {number} horizon
+   */
+  flightsUpTo(horizon) {
+    const { flights } = this.film;
+    const inView = new Set(
+      this.parts.flatMap(({ from, to }) => flightsBetween(flights, from, Math.min(to, horizon), 700)),
+    );
+    return [...inView].map((flight) => {
+      if (flight.end <= horizon) return flight;
+      return {
+        ...flight,
+        end: Math.max(flight.start + flights.usual, horizon + flights.usual / 4),
+        done: 0,
+        isLost: false,
+      };
+    });
+  }
+
+  /**
+   * @param {CanvasRenderingContext2D} context
+   * @param {number} horizon
+   */
+  drawLanes(context, horizon) {
     const [from, to] = [this.parts[0].from, this.parts[this.parts.length - 1].to];
     this.lanes.forEach((lane, place) => {
       for (const stretch of lane) {
-        if (stretch.to < from || stretch.from > to) continue;
+        if (stretch.to < from || stretch.from > Math.min(to, horizon)) continue;
         const [top, bottom] = [Math.max(20, this.y(stretch.from)), Math.min(this.bottom, this.y(stretch.to))];
         const isAway = stretch.what === 'down' || stretch.what === 'paused';
         context.strokeStyle = style(isAway ? 'grid' : stretch.what);
@@ -185,8 +248,22 @@ class Diagram {
     const { run } = this.film;
     const kind = run.messages[flight.kind];
     const isLit = this.isLit(flight);
-    const colour = flight.isLost || flight.isAltered ? 'vacant' : flight.grants ? 'good' : flight.isHeartbeat ? 'follower' : { vote: 'candidate', entries: 'entries', snapshot: 'fault', client: 'faint', other: 'fault' }[kind.family];
-    const [x1, y1, x2, y2] = [this.x(flight.from), this.y(flight.start), this.x(flight.to), this.y(flight.end)];
+    const colour =
+      flight.isLost || flight.isAltered
+        ? 'vacant'
+        : flight.grants
+          ? 'good'
+          : flight.isHeartbeat
+            ? 'follower'
+            : { vote: 'candidate', entries: 'entries', snapshot: 'fault', client: 'faint', other: 'fault' }[
+                kind.family
+              ];
+    const [x1, y1, x2, y2] = [
+      this.x(flight.from),
+      this.y(flight.start),
+      this.x(flight.to),
+      this.y(flight.end),
+    ];
     // The mark of a lost one lies just before the line of its receiver.
     const part = flight.isLost ? 1 - 0.3 / Math.max(1, Math.abs(flight.to - flight.from)) : 1;
     const [x, y] = [x1 + (x2 - x1) * part, flight.isLost ? y1 + (y2 - y1) * part : y2];
@@ -243,16 +320,32 @@ class Diagram {
   labelFlight(context, flight) {
     const kind = this.film.run.messages[flight.kind];
     if (kind.family !== 'vote' || (this.lit.size > 0 && !this.isLit(flight))) return;
-    const text = flight.grants ? 'yes' : kind.isReply ? (kind.isPreVote ? 'answer' : 'no') : kind.isPreVote ? 'PreVote' : 'RequestVote';
-    const [x1, y1, x2, y2] = [this.x(flight.from), this.y(flight.start), this.x(flight.to), this.y(flight.end)];
+    const text = flight.grants
+      ? 'yes'
+      : kind.isReply
+        ? kind.isPreVote
+          ? 'answer'
+          : 'no'
+        : kind.isPreVote
+          ? 'PreVote'
+          : 'RequestVote';
+    const [x1, y1, x2, y2] = [
+      this.x(flight.from),
+      this.y(flight.start),
+      this.x(flight.to),
+      this.y(flight.end),
+    ];
     // The requests of one campaign share a label, beside their sender.
     const aside = (context.measureText(text).width / 2 + 12) * (x1 < this.width / 3 ? 1 : -1);
-    const places = kind.isReply ? [0.25, 0.4, 0.55].map((part) => [x1 + (x2 - x1) * part, y1 + (y2 - y1) * part]) : [[x1 + aside, y1 - 6]];
+    const places = kind.isReply
+      ? [0.25, 0.4, 0.55].map((part) => [x1 + (x2 - x1) * part, y1 + (y2 - y1) * part])
+      : [[x1 + aside, y1 - 6]];
     this.label(context, text, flight.grants ? 'good' : 'ink', places);
   }
 
   /**
-   * Writes a text around the first of these points at which it covers no other label and no mark, or not at all.
+   * Writes a text around the first of these points at which it covers no other label and no mark, or not at
+   * all.
    * @param {CanvasRenderingContext2D} context
    * @param {string} text
    * @param {string} colour
@@ -260,9 +353,20 @@ class Diagram {
    */
   label(context, text, colour, places) {
     const [width, height] = [context.measureText(text).width + 4, 14];
-    const isFree = (/** @type {Box} */ { x, y }) => x >= 0 && x + width <= this.width && y >= FOLD
-      && this.labels.every((other) => x > other.x + other.width || other.x > x + width || y > other.y + other.height || other.y > y + height);
-    const box = places.map(([x, y]) => ({ x: x - width / 2, y: y - height / 2, width, height, text })).find(isFree);
+    const isFree = (/** @type {Box} */ { x, y }) =>
+      x >= 0 &&
+      x + width <= this.width &&
+      y >= FOLD &&
+      this.labels.every(
+        (other) =>
+          x > other.x + other.width ||
+          other.x > x + width ||
+          y > other.y + other.height ||
+          other.y > y + height,
+      );
+    const box = places
+      .map(([x, y]) => ({ x: x - width / 2, y: y - height / 2, width, height, text }))
+      .find(isFree);
     if (!box) return;
     this.labels.push(box);
     context.fillStyle = style('panel');
@@ -279,23 +383,47 @@ class Diagram {
    */
   drawMarks(context, { from, to }) {
     const { run } = this.film;
-    const { K } = run;
     const [first, last] = [countUpTo(run, from - 1), countUpTo(run, to)];
-    const notable = new Set([K.became, K.crashed, K.stopped, K.booted, K.paused, K.resumed, K.truncated, K.notable, K.newLearner, K.promotion, K.handover]);
-    const plumbing = new Set([K.sent, K.delivered, K.held, K.flushed, K.lost, K.voted]);
+    const notable = new Set([
+      Kind.became,
+      Kind.crashed,
+      Kind.stopped,
+      Kind.booted,
+      Kind.paused,
+      Kind.resumed,
+      Kind.truncated,
+      Kind.notable,
+      Kind.newLearner,
+      Kind.promotion,
+      Kind.handover,
+    ]);
+    const plumbing = new Set([Kind.sent, Kind.delivered, Kind.held, Kind.flushed, Kind.lost, Kind.voted]);
     const named = [];
     for (let at = first; at < last; at++) {
       const isLit = this.lit.has(at + 1);
       const node = run.node[at];
       const isBroken = run.head.broken.some((rule) => rule.record === at + 1);
       if (isHidden(run, at)) continue;
-      if (node < 1 || node >= CLIENTS || !(isBroken || (isLit && !plumbing.has(run.kind[at])) || notable.has(run.kind[at]))) continue;
+      if (
+        node < 1 ||
+        node >= CLIENTS ||
+        !(isBroken || (isLit && !plumbing.has(run.kind[at])) || notable.has(run.kind[at]))
+      )
+        continue;
       const [x, y] = [this.x(node), this.y(run.time[at])];
-      const isFault = run.kind[at] === K.crashed || run.kind[at] === K.stopped || run.kind[at] === K.paused;
+      const isFault =
+        run.kind[at] === Kind.crashed || run.kind[at] === Kind.stopped || run.kind[at] === Kind.paused;
       const before = this.shapes.at(-1);
       // One step of a server is one mark, which stands for its most telling record.
-      if (before?.x1 === x && before.x2 === x && before.y1 === y && !isBroken && !notable.has(run.kind[at])) continue;
-      const colour = isFault ? 'fault' : isBroken ? 'vacant' : run.kind[at] === K.became ? ['follower', 'pre', 'candidate', 'leader'][run.a[at]] : 'ink';
+      if (before?.x1 === x && before.x2 === x && before.y1 === y && !isBroken && !notable.has(run.kind[at]))
+        continue;
+      const colour = isFault
+        ? 'fault'
+        : isBroken
+          ? 'vacant'
+          : run.kind[at] === Kind.became
+            ? ['follower', 'pre', 'candidate', 'leader'][run.became.role[at]]
+            : 'ink';
       context.globalAlpha = this.lit.size > 0 && !isLit ? 0.35 : 1;
       context.fillStyle = style(colour);
       context.strokeStyle = style('panel');
@@ -307,11 +435,15 @@ class Diagram {
       context.globalAlpha = 1;
       this.shapes.push({ x1: x, y1: y, x2: x, y2: y, record: at + 1 });
       this.labels.push({ x: x - 5, y: y - 5, width: 10, height: 10, text: '' });
-      if (isLit || this.lit.size === 0) named.push({ x, y, colour, text: isBroken ? 'rule broken' : markName(run, at) });
+      if (isLit || this.lit.size === 0)
+        named.push({ x, y, colour, text: isBroken ? 'rule broken' : markName(run, at) });
     }
     for (const { x, y, colour, text } of named.filter((mark) => mark.text)) {
       const aside = context.measureText(text).width / 2 + 12;
-      this.label(context, text, colour, [[x + aside, y - 9], [x - aside, y - 9]]);
+      this.label(context, text, colour, [
+        [x + aside, y - 9],
+        [x - aside, y - 9],
+      ]);
     }
   }
 
@@ -325,7 +457,8 @@ class Diagram {
     for (const shape of this.shapes) {
       const [dx, dy] = [shape.x2 - shape.x1, shape.y2 - shape.y1];
       const long = dx * dx + dy * dy;
-      const part = long === 0 ? 0 : Math.max(0, Math.min(1, ((x - shape.x1) * dx + (y - shape.y1) * dy) / long));
+      const part =
+        long === 0 ? 0 : Math.max(0, Math.min(1, ((x - shape.x1) * dx + (y - shape.y1) * dy) / long));
       // What is a point comes before the lines that meet in it.
       const distance = Math.hypot(shape.x1 + part * dx - x, shape.y1 + part * dy - y) - (long === 0 ? 6 : 0);
       if (distance < best) [best, record] = [distance, shape.record];
@@ -340,8 +473,15 @@ class Diagram {
  * @param {number} at
  */
 function markName(run, at) {
-  const { K } = run;
-  if (run.kind[at] === K.became) return run.a[at] === 3 ? 'elected' : '';
-  if (run.kind[at] === K.committed) return `commits ${run.a[at]}`;
-  return { [K.crashed]: 'crash', [K.stopped]: 'stops', [K.paused]: 'freezes', [K.cut]: 'link cut', [K.woke]: 'timer' }[run.kind[at]] ?? '';
+  if (run.kind[at] === Kind.became) return run.became.role[at] === Role.leader ? 'elected' : '';
+  if (run.kind[at] === Kind.committed) return `commits ${run.committed.index[at]}`;
+  return (
+    {
+      [Kind.crashed]: 'crash',
+      [Kind.stopped]: 'stops',
+      [Kind.paused]: 'freezes',
+      [Kind.cut]: 'link cut',
+      [Kind.woke]: 'timer',
+    }[run.kind[at]] ?? ''
+  );
 }

@@ -10,7 +10,7 @@ const SVG = 'http://www.w3.org/2000/svg';
  * @param {...(string | Node)} children
  * @returns {HTMLElementTagNameMap[T]}
  */
-function make(name, className = '', ...children) {
+export function make(name, className = '', ...children) {
   const element = document.createElement(name);
   if (className) element.className = className;
   element.append(...children);
@@ -23,7 +23,7 @@ function make(name, className = '', ...children) {
  * @param {string} [className]
  * @param {string} [label]
  */
-function button(text, press, className, label) {
+export function button(text, press, className, label) {
   const element = make('button', className, text);
   element.type = 'button';
   if (label) element.setAttribute('aria-label', label);
@@ -38,7 +38,7 @@ function button(text, press, className, label) {
  * @param {'slider' | 'img' | 'region' | 'status'} role
  * @param {string} label
  */
-function labelled(element, role, label) {
+export function labelled(element, role, label) {
   element.setAttribute('role', role);
   element.setAttribute('aria-label', label);
   if (role === 'slider' || role === 'region') element.tabIndex = 0;
@@ -50,7 +50,7 @@ function labelled(element, role, label) {
  * @param {Record<string, string | number>} [attributes]
  * @param {Element} [parent]
  */
-function draw(name, attributes = {}, parent) {
+export function draw(name, attributes = {}, parent) {
   const element = document.createElementNS(SVG, name);
   for (const [key, value] of Object.entries(attributes)) element.setAttribute(key, String(value));
   parent?.append(element);
@@ -58,14 +58,15 @@ function draw(name, attributes = {}, parent) {
 }
 
 /** The values that `style` has looked up. Cleared when the colours change. @type {Map<string, string>} */
-const styles = new Map();
+export const styles = new Map();
 
 /**
  * A colour or font of the page's style.
  * @param {string} name
  */
-function style(name) {
-  const value = styles.get(name) ?? getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
+export function style(name) {
+  const value =
+    styles.get(name) ?? getComputedStyle(document.documentElement).getPropertyValue(`--${name}`).trim();
   styles.set(name, value);
   return value;
 }
@@ -74,7 +75,7 @@ function style(name) {
  * Makes a canvas as sharp as its screen. Returns its width and height in units of the page.
  * @param {HTMLCanvasElement} canvas
  */
-function fit(canvas) {
+export function fit(canvas) {
   const scale = window.devicePixelRatio || 1;
   const { clientWidth: width, clientHeight: height } = canvas;
   if (canvas.width !== Math.round(width * scale) || canvas.height !== Math.round(height * scale)) {
@@ -92,13 +93,38 @@ function fit(canvas) {
  * @param {SVGElement} element
  * @param {() => void} press
  */
-function pressable(element, press) {
+export function pressable(element, press) {
   element.setAttribute('role', 'button');
   element.tabIndex = 0;
   element.addEventListener('click', press);
   element.addEventListener('keydown', (event) => {
-    if (event.key !== 'Enter' && event.key !== ' ') return;
+    if (event.key !== 'Enter') return;
     event.preventDefault();
     press();
   });
+}
+
+/**
+ * @template Value
+ * @param {[string, Value][]} options each with its text
+ * @param {(value: Value) => void} choose
+ */
+export function dropDown(options, choose) {
+  const list = make('select', '', ...options.map(([text]) => make('option', '', text)));
+  list.addEventListener('change', () => choose(options[list.selectedIndex][1]));
+  return list;
+}
+
+/**
+ * Sets a text unless it is there already, which saves the browser a layout in each frame.
+ * @param {Element} element
+ * @param {string} text
+ */
+export function setText(element, text) {
+  if (element.textContent !== text) element.textContent = text;
+}
+
+/** The size of the page's font in pixels. In the live page it grows with the window. */
+export function rem() {
+  return parseFloat(getComputedStyle(document.documentElement).fontSize);
 }

@@ -1,13 +1,14 @@
 // Messages on their way: each from when it was sent until it arrived or got lost.
 
+import { CLIENTS, Kind, YES } from './records.js';
+
 /**
  * The messages between servers, or else those from and to clients.
  * @param {Run} run
  * @param {'servers' | 'clients'} whose
  * @returns {Flights}
  */
-function collectFlights(run, whose) {
-  const { K } = run;
+export function collectFlights(run, whose) {
   /** @type {Flight[]} */
   const all = [];
   /** By the record that sent it: the flight that is still on its way, by its place and one more. */
@@ -17,14 +18,30 @@ function collectFlights(run, whose) {
   const begin = (/** @type {number} */ at, /** @type {number} */ sent) => {
     const origin = sent - 1;
     const from = run.node[origin];
-    const to = run.a[origin];
-    if (from === 0 || from === CLIENTS || to === CLIENTS || (Math.max(from, to) > CLIENTS) !== (whose === 'clients')) return;
-    const kind = run.b[origin] >> 1;
-    const isHeartbeat = run.messages[kind].family === 'entries' && run.d[origin] <= run.messages[kind].least;
+    const to = run.sent.to[origin];
+    if (
+      from === 0 ||
+      from === CLIENTS ||
+      to === CLIENTS ||
+      Math.max(from, to) > CLIENTS !== (whose === 'clients')
+    )
+      return;
+    const kind = run.sent.kind[origin];
+    const isHeartbeat =
+      run.messages[kind].family === 'entries' && run.sent.bytes[origin] <= run.messages[kind].least;
     /** @type {Flight} */
     const flight = {
-      sent, from, to, start: run.time[at], end: run.head.end, kind, grants: run.b[origin] % 2 === 1, isHeartbeat, done: 0,
-      isLost: false, isAltered: false,
+      sent,
+      from,
+      to,
+      start: run.time[at],
+      end: run.head.end,
+      kind,
+      grants: run.sent.grantsVote[origin] === YES,
+      isHeartbeat,
+      done: 0,
+      isLost: false,
+      isAltered: false,
     };
     all.push(flight);
     if (open[sent] === 0) open[sent] = all.length;
@@ -43,19 +60,24 @@ function collectFlights(run, whose) {
   };
   for (let at = 0; at < run.count; at++) {
     const kind = run.kind[at];
-    if (kind === K.sent) begin(at, at + 1);
-    else if (kind === K.again && run.cause[at]) begin(at, run.cause[at]);
-    else if (kind === K.delivered) end(at, false);
-    else if (kind === K.lost) end(at, true);
-    else if (kind === K.altered && open[run.cause[at]] > 0) all[open[run.cause[at]] - 1].isAltered = true;
+    if (kind === Kind.sent) begin(at, at + 1);
+    else if (kind === Kind.again && run.cause[at]) begin(at, run.cause[at]);
+    else if (kind === Kind.delivered) end(at, false);
+    else if (kind === Kind.lost) end(at, true);
+    else if (kind === Kind.altered && open[run.cause[at]] > 0) all[open[run.cause[at]] - 1].isAltered = true;
   }
   const arrived = all.filter((flight) => flight.done && !flight.isLost && flight.end > flight.start);
   // A thousand or two tell the median well enough.
   const step = Math.max(1, Math.floor(arrived.length / 1000));
-  const sorted = Float64Array.from(arrived.filter((_, place) => place % step === 0), (flight) => flight.end - flight.start).sort();
+  const sorted = Float64Array.from(
+    arrived.filter((_, place) => place % step === 0),
+    (flight) => flight.end - flight.start,
+  ).sort();
   const usual = sorted[sorted.length >> 1] ?? 1e6;
   // What is lost at once flies on for a while, so that one sees it.
-  for (const flight of all) if (flight.isLost && flight.end === flight.start) flight.end = Math.min(flight.start + usual * 0.6, run.head.end);
+  for (const flight of all)
+    if (flight.isLost && flight.end === flight.start)
+      flight.end = Math.min(flight.start + usual * 0.6, run.head.end);
   const latest = new Float64Array(all.length);
   let most = 0;
   all.forEach((flight, place) => (latest[place] = most = Math.max(most, flight.end)));
@@ -69,7 +91,7 @@ function collectFlights(run, whose) {
  * @param {number} to
  * @param {number} most
  */
-function flightsBetween(flights, from, to, most) {
+export function flightsBetween(flights, from, to, most) {
   let [low, high] = [0, flights.all.length];
   while (low < high) {
     const middle = (low + high) >> 1;
@@ -82,4 +104,28 @@ function flightsBetween(flights, from, to, most) {
     if (flight.end >= from) found.push(flight);
   }
   return found;
+}
+
+/**
+ * The record that sent the message which this record is about; 0 if it is about none.
+ * @param {Run} run
+ * @param {number} record
+ */
+export function sendingOf(run, record) {
+  const sent = [Kind.delivered, Kind.lost].includes(run.kind[record - 1]) ? run.cause[record - 1] : record;
+  return run.kind[sent - 1] === Kind.sent ? sent : 0;
+}
+
+/** More messages than this are no picture. */
+const MOST_AT_ONCE = 300;
+
+/**
+ * The messages of nodes and clients that are on their way at a moment.
+ * @param {Film} film
+ * @param {number} time
+ */
+export function flightsAt({ flights, calls }, time) {
+  return [flights, calls]
+    .flatMap((some) => flightsBetween(some, time, time, MOST_AT_ONCE))
+    .filter((flight) => flight.start < flight.end);
 }

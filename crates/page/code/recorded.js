@@ -1,22 +1,206 @@
-// Starts a page that holds its runs.
+// Starts a page that holds its runs, and lays out all parts of a run at once.
+
+import { readAddress } from './address.js';
+import { button, dropDown, make, setText } from './elements.js';
+import { load } from './film.js';
+import { lab } from './lab.js';
+import { Player } from './player.js';
+import { putOnShow, start } from './start.js';
+import { SECOND, counted, lasting, moment, nameOf, nodeWord } from './words.js';
+
+/**
+ * How much time goes by in a second of watching; 0 goes slowly where something happens.
+ * @type {[string, number][]}
+ */
+const SPEEDS = [
+  ['slow where it matters', 0],
+  ['10 µs a second', 1e4],
+  ['100 µs a second', 1e5],
+  ['1 ms a second', 1e6],
+  ['10 ms a second', 1e7],
+  ['100 ms a second', 1e8],
+  ['as it was', 1e9],
+  ['10 s a second', 1e10],
+  ['1 min a second', 6e10],
+  ['10 min a second', 6e11],
+];
+
+/** What one can jump to. @type {[string, CaptionKind | ''][]} */
+const TARGETS = [
+  ['anything', ''],
+  ['election', 'election'],
+  ['fault', 'fault'],
+  ['broken rule', 'rule'],
+];
 
 const recordings = [.../** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll('script.run'))];
 let shownRecording = -1;
+/** @type {Player | null} */
+let shownPlayer = null;
 
 start(async (page) => {
-  const address = readAddress();
-  const wanted = Math.max(0, Math.min(recordings.length - 1, (parseInt(address.get('run') ?? '') || 1) - 1));
+  const wanted = Math.max(
+    0,
+    Math.min(recordings.length - 1, (parseInt(readAddress().get('run') ?? '') || 1) - 1),
+  );
   if (wanted !== shownRecording) {
     shownRecording = wanted;
-    if (player) player.isPlaying = false;
+    if (shownPlayer) shownPlayer.isPlaying = false;
     const film = await load(recordings[wanted].textContent ?? '');
     if (wanted !== shownRecording) return;
+
     const hadFocus = !!document.activeElement?.closest('.lessons');
-    player = new Player(film);
-    const list = lessons(recordings.map((run, place) => [String(place + 1), run.dataset.title ?? '', `run=${place + 1}`]), wanted);
-    page.replaceChildren(...(recordings.length > 1 ? [list] : []), player.element);
-    if (hadFocus) player.playButton.focus({ preventScroll: true });
+    shownPlayer = new Player(film);
+    putOnShow(shownPlayer);
+    const list = lessons(
+      recordings.map((run, place) => [String(place + 1), run.dataset.title ?? '', `run=${place + 1}`]),
+      wanted,
+    );
+    page.replaceChildren(...(recordings.length > 1 ? [list] : []), layOut(shownPlayer));
+    if (hadFocus) /** @type {HTMLElement} */ (page.querySelector('.play')).focus({ preventScroll: true });
   }
-  player?.timeline.draw();
-  player?.follow();
+  shownPlayer?.follow();
 });
+
+/** @param {Player} player */
+function layOut(player) {
+  player.track.bar.prepend(reignsOf(player));
+  const cluster = make('div', 'cluster', player.stagePanel, player.logsPanel, player.captions.panel);
+  const main = make(
+    'div',
+    'main',
+    headerOf(player.head),
+    controlsOf(player),
+    cluster,
+    player.track.panel,
+    player.messagesPanel,
+  );
+  const side = make('div', 'side', player.details.element, player.captions.listPanel);
+  return make('div', 'player', main, side);
+}
+
+/** @param {Player} player */
+function controlsOf(player) {
+  const play = button('', () => player.play(!player.isPlaying), 'play');
+  const clock = Object.assign(make('output'), { ariaLive: 'off' });
+  player.onShow = () => {
+    setText(play, player.isPlaying ? '❚❚ Pause' : '▶ Play');
+    setText(clock, player.clock);
+  };
+
+  const speed = dropDown(SPEEDS, (value) => (player.speed = value));
+  const target = dropDown(TARGETS, (value) => (player.target = value));
+  const jumps = [
+    button('◀', () => player.next(-1), '', 'Jump back'),
+    button('▶', () => player.next(1), '', 'Jump on'),
+  ];
+  return make(
+    'div',
+    'controls',
+    play,
+    clock,
+    make('label', 'speed', 'Speed', speed),
+    make('span', 'group', make('label', '', 'Jump to', target), ...jumps),
+  );
+}
+
+/** @param {Head} head */
+function headerOf(head) {
+  const expected = head.mood === 'good' && head.broken.length > 0 ? ', as expected' : '';
+  const verdict = make(
+    'span',
+    `verdict ${head.mood}`,
+    `${head.broken.length > 0 ? `${counted(head.broken.length, 'broken rule')}${expected}` : head.verdict}`,
+  );
+  const size = `${counted(head.nodes, nodeWord())}, ${lasting(head.duration)}`;
+  const facts = `${size}, seed ${head.seed}${head.implementation}`;
+  const about = make('details', '', make('summary', '', 'About this run, and keys'));
+  if (!lab) about.append(make('p', '', head.about));
+  if (head.reason) about.append(make('p', '', `Verdict: ${head.verdict} (${head.reason})`));
+  if (head.replay) about.append(make('p', '', 'Run it again: ', make('code', '', head.replay)));
+  about.append(
+    make(
+      'p',
+      '',
+      'Keys: space plays; ← and → go from event to event, with Shift from caption to caption; Enter ' +
+        'on the timeline shows the causes; + and − zoom; Escape closes.',
+    ),
+  );
+  const header = make(
+    'header',
+    '',
+    make('h1', '', head.lesson?.title ?? head.scenario),
+    verdict,
+    make('span', 'faint', facts),
+  );
+  // The lab has rules of its own, such as deadlines. Only this text tells of one that was broken.
+  if (lab && head.about) header.append(make('p', '', head.about));
+  if (head.lost_writes) header.append(make('p', 'bad', make('strong', '', head.lost_writes)));
+  if (head.unserved_group) header.append(make('p', 'odd', head.unserved_group));
+  if (head.end < head.duration)
+    header.append(make('p', 'odd', `This run has too many events: the page ends at ${moment(head.end)}.`));
+  for (const rule of head.broken.filter(({ record }) => !record))
+    header.append(make('p', 'bad', `At ${moment(rule.time)} ${rule.rule} is broken: ${rule.message}.`));
+  if (head.lesson) header.append(make('p', '', head.lesson.text));
+  header.append(about);
+  return header;
+}
+
+/**
+ * Who led, and why that changed.
+ * @param {Player} player
+ */
+function reignsOf(player) {
+  const list = make('ol', 'reigns');
+  list.setAttribute('aria-label', 'Who led, and why it changed');
+  const { reigns, outages } = player.head;
+  const item = (
+    /** @type {string} */ className,
+    /** @type {number} */ time,
+    /** @type {(string | Node)[]} */ ...text
+  ) => {
+    const element = button('', () => player.jump(time), 'plain-text');
+    element.append(...text);
+    list.append(make('li', className, element));
+  };
+  const most = 9;
+  const digits = player.head.end < 5 * SECOND ? 3 : 1;
+  const gaps = outages.filter((outage) => outage.leader === null);
+  const all = [
+    ...reigns.map((reign) => ({ at: reign.from, reign, outage: null })),
+    ...gaps.map((outage) => ({ at: outage.from, reign: null, outage })),
+  ].sort((one, other) => one.at - other.at);
+  for (const { reign, outage } of all.slice(0, most)) {
+    const { from, to } = reign ?? outage;
+    const length = ` for ${lasting(to - from)}`;
+    if (reign) {
+      const since = ` from ${moment(from, digits)}`;
+      item('led', from, make('b', '', `${nameOf(reign.leader)} led`), since + length);
+    } else if (outage.why === null) item('gap', from, make('b', '', 'no leader'), length);
+    else item('gap', from, make('b', '', outage.why), `: no leader${length}`);
+  }
+  if (all.length > most) list.append(make('li', 'faint', `and ${all.length - most} more: see the timeline`));
+  return list;
+}
+
+/**
+ * Buttons that lead from lesson to lesson. Only the current one shows its title.
+ * @param {[string, string, string][]} all the mark, the title and the address of each
+ * @param {number} current
+ */
+function lessons(all, current) {
+  const items = all.map(([mark, title, address], place) => {
+    const item = button(
+      place === current ? `${mark}  ${title}` : mark,
+      () => (location.hash = address),
+      '',
+      `${mark} ${title}`,
+    );
+    item.title = title;
+    if (place === current) item.setAttribute('aria-current', 'true');
+    return make('li', '', item);
+  });
+  const list = make('ol', 'lessons', ...items);
+  list.setAttribute('aria-label', 'Lessons');
+  return list;
+}

@@ -1,10 +1,18 @@
 // The servers at a moment, in a ring, and the messages on their way between them.
 
-/** More dots than this are no picture. */
-const MOST_DOTS = 300;
+import { draw, pressable, setText } from './elements.js';
+import { flightsAt } from './flights.js';
+import { lab } from './lab.js';
+import { CLIENTS, Role } from './records.js';
+import { activeFaults, blockedBy, corruptionsOf, countUpTo, isDetailed } from './state.js';
+import { ROLES, nameOf, names, nodeWord, say } from './words.js';
 
 /** Outlines that differ without colour, too. */
-const SHAPES = { grant: 'M0-9L8 6H-8Z', gone: 'M-6-6L6 6M6-6L-6 6', altered: 'M3-9L-7 2H-1L-3 9L7-2H1Z' };
+export const SHAPES = {
+  grant: 'M0-9L8 6H-8Z',
+  gone: 'M-6-6L6 6M6-6L-6 6',
+  altered: 'M3-9L-7 2H-1L-3 9L7-2H1Z',
+};
 
 /**
  * The shape of a message: its outline around (0, 0).
@@ -35,7 +43,13 @@ const LABEL = { x: 46, y: 15 };
 /** With more servers there is no room for labels and links. */
 const MOST_LABELLED = 9;
 
-class Stage {
+/** The live page draws up to this many servers large, each with its x, and with its label at its side. */
+const MOST_LARGE = 6;
+
+/** In that picture: the height from the highest server to the lowest, and the margin around their centres. */
+const LARGE = { height: 256, margin: 58 };
+
+export class Stage {
   /**
    * @param {Element} parent
    * @param {Film} film
@@ -46,15 +60,35 @@ class Stage {
     this.pick = pick;
     const { nodes, clients } = film.run.head;
     this.size = nodes <= 6 ? 1 : nodes <= MOST_LABELLED ? 0.85 : Math.min(0.85, 14.5 / nodes);
-    this.radius = nodes === 1 ? { x: 0, y: 0 } : nodes <= MOST_LABELLED ? { x: 130, y: 110 } : { x: 190, y: 152 };
+    this.radius =
+      nodes === 1 ? { x: 0, y: 0 } : nodes <= MOST_LABELLED ? { x: 130, y: 110 } : { x: 190, y: 152 };
     // A small ring with an odd number of servers has none at its bottom.
     const height = nodes === 3 ? 305 : nodes === 5 ? 345 : 360;
-    const [viewBox, label] = [`-260 -180 520 ${height}`, `The ${nodeWord()}s at this moment`];
-    this.svg = draw('svg', { viewBox, role: 'group', 'aria-label': label }, parent);
+    let viewBox = `-260 -180 520 ${height}`;
+    this.client = { x: -222, y: -158 };
+
+    this.isLarge = film.commands !== undefined && nodes > 1 && nodes <= MOST_LARGE;
+    if (this.isLarge) {
+      const lowest = this.direction(Math.floor(nodes / 2) + 1);
+      this.size = nodes <= 4 ? 1.35 : 1.2;
+      this.radius = { x: nodes === 3 ? 152 : 136, y: LARGE.height / (1 + lowest.y) };
+      this.client = { x: -225, y: -this.radius.y - 14 };
+      viewBox = `-295 ${-this.radius.y - LARGE.margin} 590 ${LARGE.height + 2 * LARGE.margin}`;
+    }
+
+    /** The times in which messages wait at a node. */
+    this.backlogs = film.run.head.faults.filter((fault) => ['pause', 'flood'].includes(fault.action));
+    const label = `The ${nodeWord()}s at this moment`;
+    this.svg = draw(
+      'svg',
+      { viewBox, class: this.isLarge ? 'large' : '', role: 'group', 'aria-label': label },
+      parent,
+    );
     this.wires = draw('g', {}, this.svg);
+    this.dots = draw('g', {}, this.svg);
     this.servers = Array.from({ length: nodes }, (_, place) => this.server(place + 1));
     if (clients > 0) this.drawClient(clients);
-    this.dots = draw('g', {}, this.svg);
+
     this.cut = '';
   }
 
@@ -69,7 +103,7 @@ class Stage {
 
   /** @param {number} address a server or a client */
   place(address) {
-    if (address > CLIENTS) return { x: -222, y: -158 };
+    if (address > CLIENTS) return this.client;
     const { x, y } = this.direction(address);
     return { x: x * this.radius.x, y: y * this.radius.y };
   }
@@ -82,6 +116,27 @@ class Stage {
     draw('text', { class: 'role', y: 5 }, group).textContent = count === 1 ? 'client' : 'clients';
   }
 
+  /**
+   * Draws the plate for a server's x, and returns its text.
+   * @param {Element} body
+   */
+  drawValue(body) {
+    const plate = draw('g', { class: 'plate' }, body);
+    draw('rect', { x: -27, y: 22, width: 54, height: 18, rx: 9 }, plate);
+    return draw('text', { y: 35 }, plate);
+  }
+
+  /**
+   * Draws the eye to one server, or with 0 to none.
+   * @param {number} node
+   * @param {'chosen' | 'pending'} reason
+   */
+  mark(node, reason) {
+    this.servers.forEach(({ halo }, place) =>
+      halo.setAttribute('class', place + 1 === node ? `halo ${reason}` : 'halo'),
+    );
+  }
+
   /** @param {number} node */
   server(node) {
     const { x, y } = this.place(node);
@@ -91,17 +146,20 @@ class Stage {
     const away = this.direction(node);
     const edge = 38 * this.size;
     const reach = Math.min((edge + LABEL.x) / Math.abs(away.x), (edge + LABEL.y) / Math.abs(away.y));
-    const label = { x: away.x * reach, y: away.y * reach };
+    const beside = { x: (away.x < -0.1 ? -1 : 1) * (edge + 52), y: away.y * 12 };
+    const label = this.isLarge ? beside : { x: away.x * reach, y: away.y * reach };
     const isLabelled = this.film.run.head.nodes <= MOST_LABELLED;
     const parts = {
       group,
+      halo: draw('circle', { class: 'halo', r: 40 }, body),
       track: draw('circle', { class: 'dial', r: 33 }, body),
       timer: draw('circle', { class: 'timer', r: 33, transform: 'rotate(-90)', pathLength: 100 }, body),
       disc: draw('circle', { class: 'disc', r: 28 }, body),
-      name: draw('text', isLabelled ? { class: 'name', y: 1 } : { class: 'name alone', y: 10 }, body),
-      term: draw('text', { class: 'term', y: 16 }, body),
+      name: draw('text', isLabelled ? { class: 'name', y: -1 } : { class: 'name alone', y: 10 }, body),
+      term: draw('text', { class: 'term', y: 13 }, body),
+      value: this.isLarge && !lab ? this.drawValue(body) : null,
       role: draw('text', { class: 'role', x: label.x, y: label.y - 2 }, group),
-      more: draw('text', { class: 'more', x: label.x, y: label.y + 13 }, group),
+      more: draw('text', { class: 'more', x: label.x, y: label.y + (this.isLarge ? 16 : 13) }, group),
     };
     parts.name.textContent = isLabelled ? nameOf(node) : nameOf(node).slice(1);
     // Where they would be too small to read, the colour has to do; a click tells the rest.
@@ -116,7 +174,7 @@ class Stage {
    */
   show(state, time) {
     state.servers.forEach((server, place) => this.showServer(server, place + 1, time));
-    this.showWires(state);
+    this.showWires(state, time);
     this.showDots(time);
   }
 
@@ -128,9 +186,13 @@ class Stage {
   showServer(server, node, time) {
     const parts = this.servers[node - 1];
     const isUp = server.state === 'up';
-    const leads = this.film.run.head.reigns.some((reign) => reign.leader === node && reign.from <= time && time < reign.to);
-    const role = isUp ? ['follower', 'pre', 'candidate', leads ? 'leader' : 'pretender'][server.role] : server.state;
-    const name = isUp ? ROLES[server.role] : server.state;
+    const leads = this.film.run.head.reigns.some(
+      (reign) => reign.leader === node && reign.from <= time && time < reign.to,
+    );
+    const role = isUp
+      ? ['follower', 'pre', 'candidate', leads ? 'leader' : 'pretender'][server.role]
+      : server.state;
+    const name = isUp ? ROLES[server.role] : server.state === 'paused' ? 'frozen' : 'down';
     const more = this.remark(server, node, time, leads);
     const label = `${nameOf(node)}, ${name}, term ${server.term}${more ? `, ${more}` : ''}`;
     if (parts.group.getAttribute('aria-label') !== label) {
@@ -140,7 +202,15 @@ class Stage {
       parts.role.textContent = name;
       parts.more.textContent = more;
     }
-    const hasTimer = !lab && isUp && server.role !== 3 && server.isVoter;
+
+    if (parts.value) {
+      const value = this.film.commands?.valueOf(node, countUpTo(this.film.run, time));
+      setText(parts.value, `x = ${value}`);
+      parts.value.classList.toggle('long', Number(value) >= 100);
+    }
+    parts.group.classList.toggle('is-flooded', this.suffers(node, 'flood', time));
+
+    const hasTimer = !lab && isUp && server.role !== Role.leader && server.isVoter;
     const left = hasTimer && isDetailed(this.film.run, time) ? this.timerLeft(server, node, time) : 0;
     parts.timer.setAttribute('stroke-dasharray', `${(left * 100).toFixed(1)} 100`);
     parts.timer.setAttribute('class', left < 0.25 ? 'timer late' : 'timer');
@@ -155,12 +225,47 @@ class Stage {
    */
   remark(server, node, time, leads) {
     if (server.state !== 'up') return '';
-    if (activeFaults(this.film.run, time).some((fault) => fault.action === 'disk-stall' && fault.nodes.includes(node))) return 'disk stalled';
+    if (this.suffers(node, 'flood', time)) return 'flooded';
+    if (this.suffers(node, 'disk-stall', time)) return 'disk stalled';
     if (!server.isVoter) return 'has no vote';
-    if (server.role === 3) return leads ? '' : 'no majority';
-    if (server.role === 2) return `${server.votes.length} of ${Math.floor(server.voters / 2) + 1} votes`;
-    if (server.role === 0 && server.leader) return `of ${nameOf(server.leader)}`;
-    return server.role === 0 && server.vote ? `voted for ${nameOf(server.vote)}` : '';
+    if (server.role === Role.leader) return leads ? '' : 'no majority';
+    if (server.role === Role.candidate)
+      return `${server.votes.length} of ${Math.floor(server.voters / 2) + 1} votes`;
+    if (server.role === Role.follower && server.leader) return `of ${nameOf(server.leader)}`;
+    return server.role === Role.follower && server.vote ? `voted for ${nameOf(server.vote)}` : '';
+  }
+
+  /**
+   * @param {number} node
+   * @param {string} action that of a fault
+   * @param {number} time
+   */
+  suffers(node, action, time) {
+    return activeFaults(this.film.run, time).some(
+      (fault) => fault.action === action && fault.nodes.includes(node),
+    );
+  }
+
+  /**
+   * How much of its way a message has come, from 0 to 1. Its record of arrival is made only when the receiver
+   * gets to it, so a message for a frozen or flooded node is drawn as queueing in front of that node.
+   * @param {Flight} flight
+   * @param {Flight[]} all those on their way
+   * @param {number} time
+   */
+  progress(flight, all, time) {
+    const even = (time - flight.start) / (flight.end - flight.start);
+    const waits = this.backlogs.some(
+      (fault) =>
+        fault.nodes.includes(flight.to) && fault.from < flight.end && flight.start < (fault.to ?? Infinity),
+    );
+    if (!waits) return even;
+
+    const ahead = all.filter(
+      (other) => other.from === flight.from && other.to === flight.to && other.sent < flight.sent,
+    ).length;
+    const placeInQueue = Math.max(0.15, 0.88 - 0.08 * ahead);
+    return Math.min(placeInQueue, Math.max(even, (time - flight.start) / this.film.flights.usual));
   }
 
   /**
@@ -170,13 +275,19 @@ class Stage {
    * @param {number} time
    */
   timerLeft(server, node, time) {
-    const end = this.film.history.endOfTimer(node, server.heard) ?? server.heard + this.film.run.head.election_timeout[1];
+    const end =
+      this.film.history.endOfTimer(node, server.heard) ??
+      server.heard + this.film.run.head.election_timeout[1];
     return Math.max(0, Math.min(1, (end - time) / Math.max(1, end - server.heard)));
   }
 
-  /** @param {State} state */
-  showWires(state) {
-    const key = [...state.cut.values()].join();
+  /**
+   * @param {State} state
+   * @param {number} time
+   */
+  showWires(state, time) {
+    const corruptions = activeFaults(this.film.run, time).filter((fault) => fault.action === 'corrupt');
+    const key = JSON.stringify([...state.cut.values(), corruptions]);
     if (key === this.cut && this.wires.childElementCount > 0) return;
     this.cut = key;
     const { nodes } = this.film.run.head;
@@ -184,8 +295,8 @@ class Stage {
     for (let one = 1; one <= nodes; one++) {
       for (let other = one + 1; other <= nodes; other++) {
         const [there, back] = [blockedBy(state, one, other), blockedBy(state, other, one)];
-        if (back && !there) lines.push(this.wire(state, other, one));
-        else if (there || nodes <= MOST_LABELLED) lines.push(this.wire(state, one, other));
+        if (back && !there) lines.push(this.wire(state, time, other, one));
+        else if (there || nodes <= MOST_LABELLED) lines.push(this.wire(state, time, one, other));
       }
     }
     this.wires.replaceChildren(...lines);
@@ -194,44 +305,65 @@ class Stage {
   /**
    * A link. If only this direction is blocked, an arrow shows it.
    * @param {State} state
+   * @param {number} time
    * @param {number} sender
    * @param {number} receiver
    */
-  wire(state, sender, receiver) {
+  wire(state, time, sender, receiver) {
     const [from, to] = [this.place(sender), this.place(receiver)];
     const note = linkNote(this.film.run, state, sender, receiver);
     const group = draw('g', { class: 'link', 'aria-label': note.title });
     draw('title', {}, group).textContent = note.title;
     const weight = this.film.run.head.nodes > MOST_LABELLED ? ' thin' : '';
-    for (const look of ['reach', note.record ? `wire cut${weight}` : 'wire']) draw('line', { class: look, x1: from.x, y1: from.y, x2: to.x, y2: to.y }, group);
+    group.classList.toggle('corrupts', corruptionsOf(this.film.run, time, sender, receiver).length > 0);
+    for (const look of ['reach', note.record ? `wire cut${weight}` : 'wire'])
+      draw('line', { class: look, x1: from.x, y1: from.y, x2: to.x, y2: to.y }, group);
     const angle = (Math.atan2(to.y - from.y, to.x - from.x) * 180) / Math.PI;
     const transform = `translate(${(from.x + to.x) / 2} ${(from.y + to.y) / 2}) rotate(${angle})`;
-    if (note.record && !blockedBy(state, receiver, sender)) draw('path', { class: 'gone', d: 'M-5-5L2 0L-5 5M5-6V6', transform }, group);
+    if (note.record && !blockedBy(state, receiver, sender))
+      draw('path', { class: 'gone', d: 'M-5-5L2 0L-5 5M5-6V6', transform }, group);
     pressable(group, () => this.pick(note));
+    // In the live page the keyboard reaches a link through its nodes.
+    if (this.film.commands) group.tabIndex = -1;
     return group;
   }
 
   /** @param {number} time */
   showDots(time) {
-    const { flights, calls } = this.film;
-    const dots = [flights, calls].flatMap((some) => flightsBetween(some, time, time, MOST_DOTS)).filter((flight) => flight.start < flight.end);
+    const { flights } = this.film;
+    const dots = flightsAt(this.film, time);
     while (this.dots.childElementCount > dots.length) this.dots.lastElementChild?.remove();
     dots.forEach((flight, place) => {
       const dot = this.dots.children[place] ?? this.dot();
       const [from, to] = [this.place(flight.from), this.place(flight.to)];
       const isShort = flight.isLost && flight.end - flight.start <= flights.usual * 0.6;
-      const part = ((time - flight.start) / (flight.end - flight.start)) * (isShort ? 0.5 : 1);
+      const part = this.progress(flight, dots, time) * (isShort ? 0.5 : 1);
       const distance = Math.hypot(to.x - from.x, to.y - from.y) || 1;
       // From edge to edge, and a little aside, so that a question and its answer do not meet.
-      const [along, edge] = [{ x: (to.x - from.x) / distance, y: (to.y - from.y) / distance }, 36 * this.size];
+      const [along, edge] = [
+        { x: (to.x - from.x) / distance, y: (to.y - from.y) / distance },
+        36 * this.size,
+      ];
       const way = edge + part * (distance - 2 * edge);
       const x = from.x + along.x * way - along.y * 6;
       const y = from.y + along.y * way + along.x * 6;
-      const isGone = flight.isLost && part > (isShort ? 0.4 : 0.9);
+      const isGone = flight.isLost && flight.end - time < flights.usual * 0.12;
       const { family } = this.film.run.messages[flight.kind];
-      dot.setAttribute('transform', `translate(${x.toFixed(1)} ${y.toFixed(1)}) scale(${Math.max(this.size, 0.5)})`);
+      dot.setAttribute(
+        'transform',
+        `translate(${x.toFixed(1)} ${y.toFixed(1)}) scale(${Math.max(this.size, 0.5)})`,
+      );
       dot.setAttribute('class', isGone ? 'dot gone' : `dot ${classOf(this.film, flight)}`);
-      dot.lastElementChild?.setAttribute('d', isGone ? SHAPES.gone : flight.isAltered ? SHAPES.altered : flight.grants ? SHAPES.grant : outline(family, flight.isHeartbeat));
+      dot.lastElementChild?.setAttribute(
+        'd',
+        isGone
+          ? SHAPES.gone
+          : flight.isAltered
+            ? SHAPES.altered
+            : flight.grants
+              ? SHAPES.grant
+              : outline(family, flight.isHeartbeat),
+      );
       dot.setAttribute('data-record', String(flight.done || flight.sent));
     });
   }
@@ -254,15 +386,23 @@ class Stage {
  * @param {number} other
  * @returns {Note & {link: [number, number]}}
  */
-function linkNote(run, state, one, other) {
+export function linkNote(run, state, one, other) {
   const [record, second] = [blockedBy(state, one, other), blockedBy(state, other, one)].filter(Boolean);
   const title = `The link between ${names([one, other])}`;
-  if (!record) return { title, text: 'It works in both directions.', record: 0, link: [one, other] };
-  return { title: say(run, record), text: second ? `${say(run, second)}, too.` : 'The other direction works.', record, link: [one, other] };
+  if (!record) return { title, text: 'Messages pass in both directions.', record: 0, link: [one, other] };
+  return {
+    title: say(run, record),
+    text: second ? `${say(run, second)}, too.` : 'The other direction works.',
+    record,
+    link: [one, other],
+  };
 }
 
-/** What the shapes of messages mean. */
-function legend() {
+/**
+ * What the shapes of messages mean.
+ * @param {boolean} isBrief whether to leave out the rare ones, which a caption explains when they come
+ */
+export function legend(isBrief) {
   const list = document.createElement('ul');
   list.className = 'legend';
   /** @type {[string, string, string][]} */
@@ -278,6 +418,7 @@ function legend() {
     ['wire cut', 'M-10 0H11', 'cut link'],
   ];
   const absent = lab ? ['heartbeat', 'altered'] : [];
+  if (isBrief) absent.push('snapshot', 'gone', 'altered', 'wire cut');
   for (const [look, path, text] of all.filter(([look]) => !absent.includes(look))) {
     const item = document.createElement('li');
     const svg = draw('svg', { viewBox: '-10 -10 20 20', 'aria-hidden': 'true' }, item);

@@ -1,5 +1,8 @@
 // What each server is at a moment, worked out from the records up to there.
 
+import { lab } from './lab.js';
+import { FORM_NAMES, Kind, Role, YES } from './records.js';
+
 /** After how many records a state is kept, from which later ones are worked out. */
 const STRIDE = 4096;
 
@@ -9,7 +12,7 @@ const STRIDE = 4096;
  * @param {number} to
  * @param {number} holds
  */
-function linkKey(from, to, holds) {
+export function linkKey(from, to, holds) {
   return (from * 2 ** 24 + to) * 2 + holds;
 }
 
@@ -19,7 +22,7 @@ function linkKey(from, to, holds) {
  * @param {number} from
  * @param {number} to
  */
-function blockedBy(state, from, to) {
+export function blockedBy(state, from, to) {
   return state.cut.get(linkKey(from, to, 0))?.[0] ?? state.cut.get(linkKey(from, to, 1))?.[0] ?? 0;
 }
 
@@ -28,8 +31,32 @@ function blockedBy(state, from, to) {
  * @param {Run} run
  * @param {number} time
  */
-function activeFaults(run, time) {
-  return run.head.faults.filter((fault) => !fault.is_moment && fault.from <= time && time < (fault.to ?? Infinity));
+export function activeFaults(run, time) {
+  return run.head.faults.filter(
+    (fault) => !fault.is_moment && fault.from <= time && time < (fault.to ?? Infinity),
+  );
+}
+
+/**
+ * The faults that corrupt messages between two nodes at a moment, in either direction.
+ * @param {Run} run
+ * @param {number} time
+ * @param {number} one
+ * @param {number} other
+ */
+export function corruptionsOf(run, time, one, other) {
+  return activeFaults(run, time).filter((fault) => {
+    if (fault.action !== 'corrupt') return false;
+
+    // At its start a fault has a record for each link that it hits.
+    for (let at = countUpTo(run, fault.from - 1); run.time[at] === fault.from; at++) {
+      if (run.kind[at] !== Kind.afflicted) continue;
+      const ends = [run.node[at], run.afflicted.to[at]];
+      const isOwn = run.head.faults[run.faultStarted.fault[run.cause[at] - 1]] === fault;
+      if (isOwn && ends.includes(one) && ends.includes(other)) return true;
+    }
+    return false;
+  });
 }
 
 /**
@@ -37,7 +64,7 @@ function activeFaults(run, time) {
  * @param {Run} run
  * @param {number} time
  */
-function isDetailed(run, time) {
+export function isDetailed(run, time) {
   return run.head.periods.some(([from, to]) => from <= time && time <= to);
 }
 
@@ -48,8 +75,25 @@ function isDetailed(run, time) {
  */
 function newServer(node, voters) {
   return {
-    state: 'up', why: '', role: 0, term: 0, vote: 0, leader: 0, stretches: [], base: 0, last: 0, durable: 0,
-    committed: 0, applied: 0, writes: [], votes: [], ballots: [], voters, isVoter: node <= voters, heard: 0, heardBy: 0,
+    state: 'up',
+    why: '',
+    role: Role.follower,
+    term: 0,
+    vote: 0,
+    leader: 0,
+    stretches: [],
+    base: 0,
+    last: 0,
+    durable: 0,
+    committed: 0,
+    applied: 0,
+    writes: [],
+    votes: [],
+    ballots: [],
+    voters,
+    isVoter: node <= voters,
+    heard: 0,
+    heardBy: 0,
   };
 }
 
@@ -58,7 +102,7 @@ function newServer(node, voters) {
  * @param {State} state
  * @returns {State}
  */
-function copyState(state) {
+export function copyState(state) {
   return { servers: state.servers.map((server) => ({ ...server })), cut: new Map(state.cut) };
 }
 
@@ -67,7 +111,7 @@ function copyState(state) {
  * @param {Server} server
  * @param {number} index
  */
-function termAt(server, index) {
+export function termAt(server, index) {
   if (index > server.last || index <= server.base) return 0;
   const stretch = server.stretches.findLast(([first]) => first <= index);
   return stretch ? stretch[1] : 0;
@@ -90,7 +134,7 @@ function append(server, index, term) {
  * @param {number} at
  */
 function isFromLeader(run, at) {
-  const kind = run.messages[run.b[at]];
+  const kind = run.messages[run.delivered.kind[at]];
   return !!kind && !kind.isReply && (kind.family === 'entries' || kind.family === 'snapshot');
 }
 
@@ -111,58 +155,85 @@ function restartTimer(run, server, at) {
  * @param {number} at
  */
 function apply(run, state, at) {
-  const { K } = run;
-  const { a, b, c } = run;
   const kind = run.kind[at];
   const node = run.node[at];
-  if (kind === K.cut || kind === K.cutAgain || kind === K.healed || kind === K.faultEnded) changeLinks(run, state.cut, at);
+  if (kind === Kind.cut || kind === Kind.cutAgain || kind === Kind.healed || kind === Kind.faultEnded)
+    changeLinks(run, state.cut, at);
   const server = state.servers[node - 1];
   if (!server) return;
   switch (kind) {
-    case K.became:
-      if (b[at] > server.term) server.vote = 0;
-      [server.role, server.term, server.leader] = [a[at], b[at], a[at] === 3 ? node : c[at]];
-      if (a[at] === 2) [server.votes, server.ballots] = [[node], []];
-      if (a[at] !== 0 || c[at]) restartTimer(run, server, at);
+    case Kind.became:
+      // A leader has no election timer, so one begins when it steps down.
+      if (server.role === Role.leader) restartTimer(run, server, at);
+      if (run.became.term[at] > server.term) server.vote = 0;
+      [server.role, server.term, server.leader] = [
+        run.became.role[at],
+        run.became.term[at],
+        run.became.role[at] === Role.leader ? node : run.became.leader[at],
+      ];
+      if (run.became.role[at] === Role.candidate) [server.votes, server.ballots] = [[node], []];
+      if (run.became.role[at] !== Role.follower || run.became.leader[at]) restartTimer(run, server, at);
       break;
-    case K.voted: [server.term, server.vote] = [b[at], c[at]]; break;
-    case K.sent: if (b[at] % 2 === 1) restartTimer(run, server, at); break;
-    case K.delivered: {
+    case Kind.voted:
+      [server.term, server.vote] = [run.voted.term[at], run.voted.vote[at]];
+      break;
+    case Kind.sent:
+      if (run.sent.grantsVote[at] === YES) restartTimer(run, server, at);
+      break;
+    case Kind.delivered: {
       const sent = run.cause[at] - 1;
-      if (a[at] === server.leader && isFromLeader(run, at)) restartTimer(run, server, at);
-      if (server.role === 2 && sent >= 0 && run.kind[sent] === K.sent && b[sent] % 2 === 1 && c[sent] === server.term) {
-        server.votes = [...new Set([...server.votes, a[at]])];
+      if (run.delivered.from[at] === server.leader && isFromLeader(run, at)) restartTimer(run, server, at);
+      if (
+        server.role === Role.candidate &&
+        sent >= 0 &&
+        run.kind[sent] === Kind.sent &&
+        run.sent.grantsVote[sent] === YES &&
+        run.sent.term[sent] === server.term
+      ) {
+        server.votes = [...new Set([...server.votes, run.delivered.from[at]])];
         server.ballots = [...server.ballots, at + 1];
       }
       break;
     }
-    case K.preloaded:
-      append(server, a[at], b[at]);
+    case Kind.preloaded:
+      append(server, run.preloaded.index[at], run.preloaded.term[at]);
       server.durable = server.last;
       break;
-    case K.appended:
-      append(server, b[at], c[at]);
-      server.writes = [...server.writes, [a[at], server.last]];
+    case Kind.appended:
+      append(server, run.appended.index[at], run.appended.term[at]);
+      server.writes = [...server.writes, [run.appended.write[at], server.last]];
       break;
-    case K.truncated:
-      server.stretches = server.stretches.filter(([first]) => first < b[at]);
-      server.last = b[at] - 1;
+    case Kind.truncated:
+      server.stretches = server.stretches.filter(([first]) => first < run.truncated.from[at]);
+      server.last = run.truncated.from[at] - 1;
       server.durable = Math.min(server.durable, server.last);
       server.writes = server.writes.map(([write, last]) => [write, Math.min(last, server.last)]);
       break;
-    case K.flushed:
-      for (const [write, last] of server.writes) if (write <= a[at]) server.durable = Math.min(last, server.last);
-      server.writes = server.writes.filter(([write]) => write > a[at]);
+    case Kind.flushed:
+      for (const [write, last] of server.writes)
+        if (write <= run.flushed.write[at]) server.durable = Math.min(last, server.last);
+      server.writes = server.writes.filter(([write]) => write > run.flushed.write[at]);
       break;
-    case K.committed: server.committed = a[at]; break;
-    case K.applied: server.applied = a[at]; break;
-    case K.compacted: server.base = a[at]; break;
-    case K.restored:
-      Object.assign(server, { base: a[at], last: Math.max(server.last, a[at]), applied: a[at] });
-      server.committed = Math.max(server.committed, a[at]);
-      server.durable = Math.max(server.durable, a[at]);
+    case Kind.committed:
+      server.committed = run.committed.index[at];
       break;
-    default: live(run, server, at);
+    case Kind.applied:
+      server.applied = run.applied.index[at];
+      break;
+    case Kind.compacted:
+      server.base = run.compacted.index[at];
+      break;
+    case Kind.restored:
+      Object.assign(server, {
+        base: run.restored.index[at],
+        last: Math.max(server.last, run.restored.index[at]),
+        applied: run.restored.index[at],
+      });
+      server.committed = Math.max(server.committed, run.restored.index[at]);
+      server.durable = Math.max(server.durable, run.restored.index[at]);
+      break;
+    default:
+      live(run, server, at);
   }
 }
 
@@ -173,17 +244,23 @@ function apply(run, state, at) {
  * @param {number} at
  */
 function changeLinks(run, links, at) {
-  const { K, a } = run;
-  const key = (/** @type {number} */ holds) => linkKey(run.node[at], a[at], holds);
+  const key = (/** @type {number} */ holds) => linkKey(run.node[at], run.cut.to[at], holds);
   switch (run.kind[at]) {
-    case K.cut: links.set(key(run.b[at]), [at + 1]); break;
-    case K.healed: links.delete(key(run.b[at])); break;
-    case K.cutAgain:
-      for (const link of [key(0), key(1)]) if (links.has(link)) links.set(link, [...(links.get(link) ?? []), at + 1]);
+    case Kind.cut:
+      links.set(key(run.cut.holds[at]), [at + 1]);
+      break;
+    case Kind.healed:
+      links.delete(key(run.healed.holds[at]));
+      break;
+    case Kind.cutAgain:
+      for (const link of [key(0), key(1)])
+        if (links.has(link)) links.set(link, [...(links.get(link) ?? []), at + 1]);
       break;
     default:
       for (const [link, records] of links) {
-        const others = records.filter((record) => a[run.cause[record - 1] - 1] !== a[at]);
+        const others = records.filter(
+          (record) => run.faultStarted.fault[run.cause[record - 1] - 1] !== run.faultEnded.fault[at],
+        );
         if (others.length > 0) links.set(link, others);
       }
   }
@@ -196,53 +273,74 @@ function changeLinks(run, links, at) {
  * @param {number} at
  */
 function live(run, server, at) {
-  const { K } = run;
-  const { a, b, c } = run;
   switch (run.kind[at]) {
-    case K.booted: {
-      const last = c[at];
+    case Kind.booted: {
+      const last = run.booted.last[at];
       const stretches = server.stretches.filter(([first]) => first <= last);
       const base = Math.min(server.base, last);
-      const isUp = { state: /** @type {const} */ ('up'), why: '', role: 0, leader: 0 };
-      Object.assign(server, isUp, { term: a[at], vote: b[at], last, durable: last, stretches, base, writes: [] });
+      const isUp = { state: /** @type {const} */ ('up'), why: '', role: Role.follower, leader: 0 };
+      Object.assign(server, isUp, {
+        term: run.booted.term[at],
+        vote: run.booted.vote[at],
+        last,
+        durable: last,
+        stretches,
+        base,
+        writes: [],
+      });
       Object.assign(server, { committed: base, applied: base, heard: run.time[at], heardBy: at + 1 });
       break;
     }
-    case K.voters: [server.voters, server.isVoter] = [a[at], b[at] === 1]; break;
-    case K.crashed:
-      Object.assign(server, { state: 'down', role: 0, leader: 0, writes: [] });
+    case Kind.voters:
+      [server.voters, server.isVoter] = [run.voters.count[at], run.voters.isVoter[at] === YES];
+      break;
+    case Kind.crashed:
+      Object.assign(server, { state: 'down', role: Role.follower, leader: 0, writes: [] });
       server.why = lab ? 'crashed' : 'no power';
       break;
-    case K.stopped: Object.assign(server, { state: 'down', why: run.head.texts[a[at]], role: 0, leader: 0 }); break;
-    case K.paused: Object.assign(server, { state: 'paused', why: 'frozen' }); break;
-    case K.resumed: if (server.state === 'paused') Object.assign(server, { state: 'up', why: '' }); break;
+    case Kind.stopped:
+      Object.assign(server, {
+        state: 'down',
+        why: run.head.texts[run.stopped.text[at]],
+        role: Role.follower,
+        leader: 0,
+      });
+      break;
+    case Kind.paused:
+      Object.assign(server, { state: 'paused', why: 'frozen' });
+      break;
+    case Kind.resumed:
+      if (server.state === 'paused') Object.assign(server, { state: 'up', why: '' });
+      break;
   }
 }
 
 /**
- * A leader's nextIndex and matchIndex for each other server, as figure 2 of the Raft paper derives them from the messages of its term.
- * Servers of which these show nothing are missing.
+ * A leader's nextIndex and matchIndex for each other server, as figure 2 of the Raft paper derives them from
+ * the messages of its term. Servers of which these show nothing are missing.
  * @param {Run} run
  * @param {number} leader
  * @param {number} count the number of records up to the moment
  * @returns {Map<number, {next: number, match: number}>}
  */
-function progressOf(run, leader, count) {
-  const { K, a, c } = run;
+export function progressOf(run, leader, count) {
   const [form, index] = run.fields;
   /** @type {Map<number, {next: number, match: number}>} */
   const progress = new Map();
   let first = count - 1;
-  while (first > 0 && !(run.kind[first] === K.became && run.node[first] === leader)) first--;
+  while (first > 0 && !(run.kind[first] === Kind.became && run.node[first] === leader)) first--;
   for (let at = first + 1; at < count; at++) {
     if (run.node[at] !== leader) continue;
-    const sent = run.kind[at] === K.delivered ? run.cause[at] - 1 : run.kind[at] === K.sent ? at : -1;
-    if (sent < 0 || c[sent] !== run.b[first]) continue;
-    const match = progress.get(a[at])?.match ?? 0;
+    const sent = run.kind[at] === Kind.delivered ? run.cause[at] - 1 : run.kind[at] === Kind.sent ? at : -1;
+    if (sent < 0 || run.sent.term[sent] !== run.became.term[first]) continue;
+    const peer = sent === at ? run.sent.to[at] : run.delivered.from[at];
+    const match = progress.get(peer)?.match ?? 0;
     const name = FORM_NAMES[form[sent]];
-    if (sent !== at && name === 'acknowledgement' && index[sent] > match) progress.set(a[at], { next: index[sent] + 1, match: index[sent] });
+    if (sent !== at && name === 'acknowledgement' && index[sent] > match)
+      progress.set(peer, { next: index[sent] + 1, match: index[sent] });
     // Before the first acknowledgement, the lowest place that the leader has tried counts.
-    else if (sent === at && name === 'entries' && match === 0) progress.set(a[at], { next: Math.min(index[at] + 1, progress.get(a[at])?.next ?? Infinity), match });
+    else if (sent === at && name === 'entries' && match === 0)
+      progress.set(peer, { next: Math.min(index[at] + 1, progress.get(peer)?.next ?? Infinity), match });
   }
   return progress;
 }
@@ -252,16 +350,16 @@ function progressOf(run, leader, count) {
  * @param {Run} run
  * @param {number} at
  */
-function invocationOf(run, at) {
+export function invocationOf(run, at) {
   for (let steps = 0; at >= 0 && steps < 200; steps++) {
-    if (run.kind[at] === run.K.invoked) return at;
+    if (run.kind[at] === Kind.invoked) return at;
     at = run.cause[at] - 1;
   }
   return -1;
 }
 
 /** The states of a run: some are kept, the others are worked out from these. */
-class StateHistory {
+export class StateHistory {
   /**
    * @param {Run} run
    * @param {((at: number, before: State) => void)[]} watchers see each record with the state before it
@@ -272,12 +370,18 @@ class StateHistory {
     this.kept = [];
     /** @type {Campaign[][]} */
     this.campaigns = Array.from({ length: run.head.nodes }, () => []);
-    const state = { servers: Array.from({ length: run.head.nodes }, (_, place) => newServer(place + 1, run.head.voters)), cut: new Map() };
-    const became = run.K.became;
+    const state = {
+      servers: Array.from({ length: run.head.nodes }, (_, place) => newServer(place + 1, run.head.voters)),
+      cut: new Map(),
+    };
+    const became = Kind.became;
     for (let at = 0; at < run.count; at++) {
       if (at % STRIDE === 0) this.kept.push(copyState(state));
       const node = run.node[at];
-      if (run.kind[at] === became && (run.a[at] === 1 || run.a[at] === 2)) {
+      if (
+        run.kind[at] === became &&
+        (run.became.role[at] === Role.preCandidate || run.became.role[at] === Role.candidate)
+      ) {
         this.campaigns[node - 1].push({ heard: state.servers[node - 1].heard, at: run.time[at] });
       }
       for (const watch of watchers) watch(at, state);
@@ -308,7 +412,10 @@ class StateHistory {
    * @param {number} heard
    */
   endOfTimer(node, heard) {
-    return this.campaigns[node - 1].find((campaign) => campaign.heard === heard && campaign.at >= heard)?.at ?? null;
+    return (
+      this.campaigns[node - 1].find((campaign) => campaign.heard === heard && campaign.at >= heard)?.at ??
+      null
+    );
   }
 }
 
@@ -317,7 +424,7 @@ class StateHistory {
  * @param {Run} run
  * @param {number} time
  */
-function countUpTo(run, time) {
+export function countUpTo(run, time) {
   let [low, high] = [0, run.count];
   while (low < high) {
     const middle = (low + high) >> 1;

@@ -43,13 +43,43 @@ interface Head {
   lab?: Solution;
 }
 
-interface Solution { shows_log: boolean }
+interface Solution {
+  shows_log: boolean;
+}
 
-interface Tally { from: number; to: number; done: number; failed: number }
-interface Reign { leader: number; term: number; from: number; to: number }
-interface Lag { node: number; from_ns: number; to_ns: number | null; entries: number; snapshots: number }
-interface Outage { from: number; to: number; leader: number | null; why: string | null; faults: string[] }
-interface SlowPeriod { from: number; to: number; failed: number; why: string; faults: string[] }
+interface Tally {
+  from: number;
+  to: number;
+  done: number;
+  failed: number;
+}
+interface Reign {
+  leader: number;
+  term: number;
+  from: number;
+  to: number;
+}
+interface Lag {
+  node: number;
+  from_ns: number;
+  to_ns: number | null;
+  entries: number;
+  snapshots: number;
+}
+interface Outage {
+  from: number;
+  to: number;
+  leader: number | null;
+  why: string | null;
+  faults: string[];
+}
+interface SlowPeriod {
+  from: number;
+  to: number;
+  failed: number;
+  why: string;
+  faults: string[];
+}
 interface Fault {
   name: string | null;
   /** Its place in the scenario; none if a storm brought it. */
@@ -74,20 +104,13 @@ interface Broken {
 }
 
 /** The records of a run, a column for each thing. A record's number is its place and one more; 0 is none. */
-interface Run {
+interface Run extends Columns {
   head: Head;
-  /** The numbers of the kinds of record. */
-  K: Record<RecordKind, number>;
   count: number;
   kind: Uint8Array;
   node: Uint32Array;
   time: Float64Array;
   cause: Uint32Array;
-  /** Up to four numbers of each record; what they mean depends on its kind. */
-  a: Float64Array;
-  b: Float64Array;
-  c: Float64Array;
-  d: Float64Array;
   /** For a record that sent a message: the number of its form in `FORMS`, and its fields. */
   fields: Float64Array[];
   /** What a record builds upon beside its cause. */
@@ -109,7 +132,7 @@ interface MessageKind {
 interface Server {
   state: 'up' | 'down' | 'paused';
   why: string;
-  /** 0 follower, 1 pre-candidate, 2 candidate, 3 leader. */
+  /** A `Role`. */
   role: number;
   term: number;
   vote: number;
@@ -143,7 +166,10 @@ interface State {
 }
 
 /** A campaign: when the timer that began at `heard` ran out. */
-interface Campaign { heard: number; at: number }
+interface Campaign {
+  heard: number;
+  at: number;
+}
 
 interface Flight {
   sent: number;
@@ -169,7 +195,14 @@ interface Flights {
 }
 
 /** What a server was for a while, and how much of its lane that fills. */
-interface Stretch { from: number; to: number; what: string; height: number; term: number; record: number }
+interface Stretch {
+  from: number;
+  to: number;
+  what: string;
+  height: number;
+  term: number;
+  record: number;
+}
 
 type CaptionKind = 'start' | 'election' | 'fault' | 'log' | 'change' | 'rule' | 'end';
 
@@ -181,30 +214,52 @@ interface Caption {
   text: string;
 }
 
-interface Step { record: number; text: string }
+interface Step {
+  record: number;
+  text: string;
+}
 
 /** Something that is no event, such as an entry of a log: its description, and the record behind it or 0. */
-interface Note { title: string; text: string; record: number }
+interface Note {
+  title: string;
+  text: string;
+  record: number;
+}
 
 /** What the reader has clicked. */
 type Choice = { record: number } | { node: number } | (Note & { link?: [number, number] });
 
-interface Box { x: number; y: number; width: number; height: number }
+interface Box {
+  x: number;
+  y: number;
+  width: number;
+  height: number;
+}
 
 /** All that is known of a run once it is unpacked. */
 interface Film {
   run: Run;
-  history: StateHistory;
+  history: import('./state.js').StateHistory;
   flights: Flights;
   /** The messages from and to clients. */
   calls: Flights;
   story: Caption[];
+  /** Only in the live page. */
+  commands?: import('./live/commands.js').Commands;
 }
 
 /** A change of the scenario, as `play/edit.rs` reads it. Without `at` it is made at the moment on show. */
-interface Change { do: string; at?: number; [field: string]: unknown }
+interface Change {
+  do: string;
+  at?: number;
+  [field: string]: unknown;
+}
 
-interface Question { scenario?: string; lesson?: number; edit?: Change }
+interface Question {
+  scenario?: string;
+  lesson?: number;
+  edit?: Change;
+}
 
 /** What the engine answers, as `play/mod.rs` describes it. */
 interface Answer {
@@ -216,6 +271,9 @@ interface Answer {
   pre_vote: [number, boolean][];
   bug: string | null;
   bugs: string[];
+  bug_meanings: Record<string, string>;
+  cures: Record<string, boolean>;
+  has_costs: boolean;
   impossible: string[];
   requests: [number, number, boolean][];
   lessons: string[];
@@ -223,13 +281,55 @@ interface Answer {
   solved: number | null;
 }
 
-/** A button that changes the scenario: its text, and the change. */
-type Offer = [string, Change];
+/** A scenario with its run. */
+interface Version {
+  answer: Answer;
+  film: Film;
+}
 
-/** As `recorder.rs` names them. */
-type RecordKind =
-  | 'other' | 'notable' | 'woke' | 'delivered' | 'flushed' | 'sent' | 'held' | 'lost' | 'again' | 'altered'
-  | 'appended' | 'truncated' | 'committed' | 'applied' | 'compacted' | 'restored' | 'preloaded' | 'voted' | 'became'
-  | 'booted' | 'crashed' | 'stopped' | 'paused' | 'resumed' | 'cut' | 'cutAgain' | 'healed' | 'faultStarted' | 'faultEnded'
-  | 'invoked' | 'returned' | 'accepted' | 'acknowledged' | 'voters' | 'readRound' | 'served' | 'voteRefused'
-  | 'newLearner' | 'promotion' | 'handover';
+/** Something that the user can do to the cluster. */
+interface Offer {
+  /** What lessons call it. */
+  name: string;
+  text: string;
+  /** The key that does it. */
+  key: string;
+  change: Change;
+  /** The node that it hits, if it hits one. */
+  node?: number;
+}
+
+/** What a log entry holds, in a word or two. */
+interface Label {
+  text: string;
+  look: 'write' | 'plain' | 'damaged';
+}
+
+/** Finds the first moment from `from` on at which something has happened; Infinity if it never does. */
+type Moment = (film: Film, from: number) => number;
+
+/** The name of an offer, and the node or the two ends of the link that it is for. */
+type LessonAction = [name: string, node?: number, other?: number];
+
+/** A step of a lesson. Its parts come in this order. */
+interface LessonStep {
+  say: string;
+  /** Asked before the actions, so that playing on can't give the answer away. */
+  ask?: { question: string; options: string[]; right: number };
+  actions?: LessonAction[];
+  /** After the actions, time goes back by this many steps, to show the same again with a cure. */
+  replays?: number;
+  /** The cluster runs until then. */
+  until?: Moment;
+  /** A factor on the speed, for a step that would take long. */
+  pace?: number;
+  /** What was to be seen. */
+  result?: string;
+}
+
+interface LessonScript {
+  begins?: Moment;
+  steps: LessonStep[];
+}
+
+type Columns = ReturnType<typeof import('./records.js').nameColumns>;

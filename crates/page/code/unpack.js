@@ -1,5 +1,7 @@
 // Unpacks the records of a run, as `packed.rs` and `recorder.rs` have packed them.
 
+import { Kind, nameColumns } from './records.js';
+
 /** A stream of numbers, seven bits a byte. */
 class Numbers {
   /** @param {Uint8Array} bytes */
@@ -40,7 +42,13 @@ class Numbers {
   }
 }
 
-/** The first stream of the fields of messages and their number; the same for the numbers of each kind of record. */
+/** The streams that all kinds of record share. */
+const STREAM = { kind: 0, node: 1, time: 2, cause: 3, later: 4, earlier: 5 };
+
+/**
+ * The first stream of the fields of messages and their number; the same for the numbers of each kind of
+ * record.
+ */
 const FIRST_FIELD = 6;
 const FIELDS = 5;
 const FIRST_NUMBER = FIRST_FIELD + FIELDS;
@@ -73,8 +81,10 @@ function messageKind(name) {
  * The bytes of a text in Base64.
  * @param {string} text
  */
-function bytesOf(text) {
-  const { fromBase64 } = /** @type {{fromBase64?: (text: string) => Uint8Array<ArrayBuffer>}} */ (/** @type {unknown} */ (Uint8Array));
+export function bytesOf(text) {
+  const { fromBase64 } = /** @type {{fromBase64?: (text: string) => Uint8Array<ArrayBuffer>}} */ (
+    /** @type {unknown} */ (Uint8Array)
+  );
   // Browsers have it since 2025.
   if (fromBase64) return fromBase64(text);
   const letters = atob(text);
@@ -88,7 +98,7 @@ function bytesOf(text) {
  * @param {BufferSource} bytes
  * @returns {ReadableStream<BufferSource>}
  */
-function streamOf(bytes) {
+export function streamOf(bytes) {
   return new ReadableStream({
     start(controller) {
       controller.enqueue(bytes);
@@ -118,31 +128,31 @@ async function streams(text) {
  * @param {string} text
  * @returns {Promise<Run>}
  */
-async function unpack(text) {
+export async function unpack(text) {
   const [head, ...parts] = await streams(text);
   const at = (/** @type {number} */ place) => new Numbers(parts[place] ?? new Uint8Array());
-  const count = at(0).bytes.length;
+  const count = at(STREAM.kind).bytes.length;
   /** @type {Head} */
   const told = JSON.parse(new TextDecoder().decode(head));
+  if (told.record_kinds.join() !== Object.keys(Kind).join())
+    throw new Error('the page and its engine differ in their kinds of record');
+
+  const columns = Array.from({ length: NUMBERS }, () => new Float64Array(count));
   /** @type {Run} */
   const run = {
     head: told,
-    K: /** @type {Record<RecordKind, number>} */ (Object.fromEntries(told.record_kinds.map((name, number) => [name, number]))),
     count,
     kind: new Uint8Array(count),
     node: new Uint32Array(count),
     time: new Float64Array(count),
     cause: new Uint32Array(count),
-    a: new Float64Array(count),
-    b: new Float64Array(count),
-    c: new Float64Array(count),
-    d: new Float64Array(count),
+    ...nameColumns(columns, new Uint8Array(count)),
     fields: Array.from({ length: FIELDS }, () => new Float64Array(count)),
     upon: new Map(),
     messages: told.message_kinds.map(messageKind),
   };
-  readRecords(run, at);
-  const [later, earlier] = [at(4), at(5)];
+  readRecords(run, columns, at);
+  const [later, earlier] = [at(STREAM.later), at(STREAM.earlier)];
   let link = 0;
   while (!later.isOver) {
     link += later.next();
@@ -158,13 +168,15 @@ async function unpack(text) {
 /**
  * Fills the columns of a run.
  * @param {Run} run
+ * @param {Float64Array[]} columns
  * @param {(place: number) => Numbers} at opens a stream
  */
-function readRecords(run, at) {
-  const [kinds, nodes, times, causes] = [at(0), at(1), at(2), at(3)];
-  const { a, b, c, d, count } = run;
-  const { sent } = run.K;
-  const streams = Array.from({ length: FIRST_NUMBER + run.head.record_kinds.length * NUMBERS }, (_, place) => at(place));
+function readRecords(run, columns, at) {
+  const [kinds, nodes, times, causes] = [at(STREAM.kind), at(STREAM.node), at(STREAM.time), at(STREAM.cause)];
+  const { count } = run;
+  const streams = Array.from({ length: FIRST_NUMBER + run.head.record_kinds.length * NUMBERS }, (_, place) =>
+    at(place),
+  );
   /** The last number of each node in each stream. @type {Map<number, Float64Array>} */
   const last = new Map();
   /** @type {Float64Array} */
@@ -184,11 +196,15 @@ function readRecords(run, at) {
       before = /** @type {Float64Array} */ (last.get(node));
     }
     const first = FIRST_NUMBER + kind * NUMBERS;
-    a[record] = before[first] += streams[first].difference();
-    b[record] = before[first + 1] += streams[first + 1].difference();
-    c[record] = before[first + 2] += streams[first + 2].difference();
-    d[record] = before[first + 3] += streams[first + 3].difference();
-    for (let place = 0; kind === sent && place < FIELDS; place++) {
+    for (let place = 0; place < NUMBERS; place++) {
+      columns[place][record] = before[first + place] += streams[first + place].difference();
+    }
+    if (kind !== Kind.sent) continue;
+
+    // The lowest bit of a message's kind says whether it grants a vote.
+    run.sent.grantsVote[record] = run.sent.kind[record] & 1;
+    run.sent.kind[record] >>= 1;
+    for (let place = 0; place < FIELDS; place++) {
       run.fields[place][record] = before[FIRST_FIELD + place] += streams[FIRST_FIELD + place].difference();
     }
   }
@@ -199,10 +215,9 @@ function readRecords(run, at) {
  * @param {Run} run
  */
 function weigh(run) {
-  const sent = run.K.sent;
   for (let record = 0; record < run.count; record++) {
-    if (run.kind[record] !== sent) continue;
-    const kind = run.messages[run.b[record] >> 1];
-    kind.least = Math.min(kind.least, run.d[record]);
+    if (run.kind[record] !== Kind.sent) continue;
+    const kind = run.messages[run.sent.kind[record]];
+    kind.least = Math.min(kind.least, run.sent.bytes[record]);
   }
 }

@@ -1,7 +1,12 @@
 // What led to a record, and what it led to.
 
+import { isHidden, lab, lateness } from './lab.js';
+import { Kind, Obstacle, Role } from './records.js';
+import { blockedBy, countUpTo } from './state.js';
+import { capital, lasting, nameOf, say } from './words.js';
+
 /** More steps than anybody reads. */
-const LONGEST_CHAIN = 400;
+export const LONGEST_CHAIN = 400;
 
 /**
  * Whether a timer that ran out made its server ask for votes.
@@ -9,10 +14,11 @@ const LONGEST_CHAIN = 400;
  * @param {number} woke
  */
 function isCampaign(run, woke) {
-  const { K } = run;
   for (let at = woke; at < run.count && run.time[at] === run.time[woke - 1]; at++) {
-    if (run.cause[at] === woke && run.kind[at] === K.became && run.a[at] > 0) return true;
-    if (run.cause[at] === woke && run.kind[at] === K.sent && run.messages[run.b[at] >> 1].isPreVote) return true;
+    if (run.cause[at] === woke && run.kind[at] === Kind.became && run.became.role[at] !== Role.follower)
+      return true;
+    if (run.cause[at] === woke && run.kind[at] === Kind.sent && run.messages[run.sent.kind[at]].isPreVote)
+      return true;
   }
   return false;
 }
@@ -23,11 +29,11 @@ function isCampaign(run, woke) {
  * @param {number} before
  * @param {number} kind
  * @param {number} node
- * @param {number} [to]
+ * @param {(at: number) => boolean} [fits] a further condition
  */
-function lastOf(run, before, kind, node, to) {
+export function lastOf(run, before, kind, node, fits = () => true) {
   for (let at = before - 2; at >= 0; at--) {
-    if (run.kind[at] === kind && run.node[at] === node && (to === undefined || run.a[at] === to)) return at + 1;
+    if (run.kind[at] === kind && run.node[at] === node && fits(at)) return at + 1;
   }
   return 0;
 }
@@ -38,22 +44,33 @@ function lastOf(run, before, kind, node, to) {
  * @param {number} woke
  */
 function causeOfSilence({ run, history }, woke) {
-  const { K } = run;
   const node = run.node[woke - 1];
   const state = history.after(woke - 1);
   const { leader, heardBy } = state.servers[node - 1];
   if (!leader) {
-    const blocked = run.kind[heardBy - 1] === K.booted && state.servers.map((_, place) => blockedBy(state, place + 1, node)).find(Boolean);
+    const blocked =
+      run.kind[heardBy - 1] === Kind.booted &&
+      state.servers.map((_, place) => blockedBy(state, place + 1, node)).find(Boolean);
     return blocked || heardBy;
   }
   // Its last message may have arrived after the leader was gone.
   let sent = heardBy;
   while (sent && run.node[sent - 1] === node) sent = run.cause[sent - 1];
-  const away = Math.max(...[K.crashed, K.stopped, K.paused].map((kind) => lastOf(run, woke, kind, leader)));
+  const away = Math.max(
+    ...[Kind.crashed, Kind.stopped, Kind.paused].map((kind) => lastOf(run, woke, kind, leader)),
+  );
   if (state.servers[leader - 1]?.state !== 'up' || away > (sent || heardBy)) return away;
-  const since = [lastOf(run, woke, K.paused, node), lastOf(run, woke, K.lost, leader, node), lastOf(run, woke, K.altered, leader), lastOf(run, woke, K.became, leader)];
-  const concerns = (/** @type {number} */ record) => run.kind[record - 1] !== K.altered || run.a[run.cause[record - 1] - 1] === node;
-  return blockedBy(state, leader, node) || (since.find((record) => record > heardBy && concerns(record)) ?? 0);
+  const since = [
+    lastOf(run, woke, Kind.paused, node),
+    lastOf(run, woke, Kind.lost, leader, (at) => run.lost.to[at] === node),
+    lastOf(run, woke, Kind.altered, leader),
+    lastOf(run, woke, Kind.became, leader),
+  ];
+  const concerns = (/** @type {number} */ record) =>
+    run.kind[record - 1] !== Kind.altered || run.sent.to[run.cause[record - 1] - 1] === node;
+  return (
+    blockedBy(state, leader, node) || (since.find((record) => record > heardBy && concerns(record)) ?? 0)
+  );
 }
 
 /**
@@ -64,21 +81,38 @@ function causeOfSilence({ run, history }, woke) {
  */
 function causesOf(film, record) {
   const { run, history } = film;
-  const { K } = run;
   const at = record - 1;
   const [node, cause, upon] = [run.node[at], run.cause[at], run.upon.get(record) ?? 0];
   switch (run.kind[at]) {
-    case K.woke: return !lab && isCampaign(run, record) ? [causeOfSilence(film, record)] : [];
-    case K.invoked: case K.faultStarted: return [];
-    case K.became: return run.a[at] === 3 ? [cause, ...history.after(at).servers[node - 1].ballots] : [cause];
-    case K.altered: case K.again: case K.booted: return [upon || cause];
-    case K.delivered: return [cause, run.kind[upon - 1] === K.booted ? 0 : upon];
-    case K.lost: {
-      const [isCut, isDown] = [run.d[at] === 1, run.d[at] === 2];
-      const down = () => Math.max(lastOf(run, record, K.crashed, run.a[at]), lastOf(run, record, K.stopped, run.a[at]));
-      return [(isCut ? blockedBy(history.after(at), node, run.a[at]) : isDown ? down() : 0) || cause];
+    case Kind.woke:
+      return !lab && isCampaign(run, record) ? [causeOfSilence(film, record)] : [];
+    case Kind.invoked:
+    case Kind.faultStarted:
+      return [];
+    case Kind.became:
+      return run.became.role[at] === Role.leader
+        ? [cause, ...history.after(at).servers[node - 1].ballots]
+        : [cause];
+    case Kind.altered:
+    case Kind.again:
+    case Kind.booted:
+      return [upon || cause];
+    case Kind.delivered:
+      return [cause, run.kind[upon - 1] === Kind.booted ? 0 : upon];
+    case Kind.lost: {
+      const [isCut, isDown] = [
+        run.lost.obstacle[at] === Obstacle.cutLink,
+        run.lost.obstacle[at] === Obstacle.receiverDown,
+      ];
+      const down = () =>
+        Math.max(
+          lastOf(run, record, Kind.crashed, run.lost.to[at]),
+          lastOf(run, record, Kind.stopped, run.lost.to[at]),
+        );
+      return [(isCut ? blockedBy(history.after(at), node, run.lost.to[at]) : isDown ? down() : 0) || cause];
     }
-    default: return [cause];
+    default:
+      return [cause];
   }
 }
 
@@ -87,13 +121,14 @@ function causesOf(film, record) {
  * @param {Film} film
  * @param {number} record
  */
-function chainTo(film, record) {
+export function chainTo(film, record) {
   const { run } = film;
   const broken = run.head.broken.find((rule) => rule.record === record && rule.chain.length > 0);
   const chain = new Set(broken?.chain ?? [record]);
   // The proof of a broken rule is the shortest one. Of an election, readers want every vote.
-  if (broken && run.kind[record - 1] === run.K.became) {
-    for (const ballot of causesOf(film, record)) if (run.kind[ballot - 1] === run.K.delivered) chain.add(ballot).add(run.cause[ballot - 1]);
+  if (broken && run.kind[record - 1] === Kind.became) {
+    for (const ballot of causesOf(film, record))
+      if (run.kind[ballot - 1] === Kind.delivered) chain.add(ballot).add(run.cause[ballot - 1]);
   }
   for (const later of broken ? [] : chain) {
     if (later && chain.size < LONGEST_CHAIN) for (const cause of causesOf(film, later)) chain.add(cause);
@@ -103,24 +138,31 @@ function chainTo(film, record) {
 }
 
 /**
- * The records that this one led to within a short while. For a step of a server they include its other steps with the same cause.
- * For a fault they include the next election, if its causes lead back there.
+ * The records that this one led to within a short while. For a step of a server they include its other steps
+ * with the same cause. For a fault they include the next election, if its causes lead back there.
  * @param {Film} film
  * @param {number} record
  * @param {number} most
+ * @param {number} horizon the latest moment that counts
  */
-function effectsOf(film, record, most) {
+export function effectsOf(film, record, most, horizon) {
   const { run, story } = film;
-  const { K } = run;
-  const isStep = [K.became, K.appended, K.committed, K.truncated].includes(run.kind[record - 1]);
+  const isStep = [Kind.became, Kind.appended, Kind.committed, Kind.truncated].includes(run.kind[record - 1]);
   const found = new Set([record, (isStep && run.cause[record - 1]) || record]);
-  const end = Math.min(run.count, record + 20_000);
+  const end = Math.min(countUpTo(run, horizon), record + 20_000);
   for (let at = record; at < end && found.size <= most; at++) {
-    if (found.has(run.cause[at]) && run.kind[at] !== K.faultEnded) found.add(at + 1);
+    if (found.has(run.cause[at]) && run.kind[at] !== Kind.faultEnded) found.add(at + 1);
   }
-  const elected = story.find((caption) => caption.record > record && run.kind[caption.record - 1] === K.became && run.a[caption.record - 1] === 3);
-  const chain = elected ? chainTo(film, elected.record) : [];
-  const isFault = [K.faultStarted, K.crashed, K.stopped, K.paused, K.cut].includes(run.kind[record - 1]);
+  const elected = story.find(
+    (caption) =>
+      caption.record > record &&
+      run.kind[caption.record - 1] === Kind.became &&
+      run.became.role[caption.record - 1] === Role.leader,
+  );
+  const chain = elected && elected.at <= horizon ? chainTo(film, elected.record) : [];
+  const isFault = [Kind.faultStarted, Kind.crashed, Kind.stopped, Kind.paused, Kind.cut].includes(
+    run.kind[record - 1],
+  );
   return (isFault && chain.includes(record) ? chain : [...found]).filter((effect) => effect > record);
 }
 
@@ -130,18 +172,17 @@ function effectsOf(film, record, most) {
  * @param {number[]} chain
  * @returns {Step[]}
  */
-function stepsOf(film, chain) {
+export function stepsOf(film, chain) {
   const { run } = film;
-  const { K } = run;
   const inChain = new Set(chain);
   const steps = [];
   for (const [place, record] of chain.entries()) {
     const at = record - 1;
     const kind = run.kind[at];
     const isLast = place === chain.length - 1;
-    const isTold = kind === K.delivered && inChain.has(run.cause[at]) && !(lab && lateness(run, at));
+    const isTold = kind === Kind.delivered && inChain.has(run.cause[at]) && !(lab && lateness(run, at));
     if (isHidden(run, at)) continue;
-    if (!isLast && (kind === K.held || kind === K.flushed || isTold)) continue;
+    if (!isLast && (kind === Kind.held || kind === Kind.flushed || isTold)) continue;
     steps.push({ record, text: capital(sayStep(film, record)) });
   }
   return steps;
@@ -155,12 +196,11 @@ function stepsOf(film, chain) {
 function sayStep(film, record) {
   const { run, history } = film;
   const at = record - 1;
-  const { K } = run;
-  if (lab || run.kind[at] !== K.woke || !isCampaign(run, record)) return say(run, record);
+  if (lab || run.kind[at] !== Kind.woke || !isCampaign(run, record)) return say(run, record);
   const server = history.after(at).servers[run.node[at] - 1];
   const passed = run.time[at] - server.heard;
   if (passed < 1e3) return `${nameOf(run.node[at])}'s timer runs out at once`;
   const silence = lasting(passed);
-  const whom = server.leader && server.role === 0 ? nameOf(server.leader) : 'any leader';
+  const whom = server.leader && server.role === Role.follower ? nameOf(server.leader) : 'any leader';
   return `${nameOf(run.node[at])} has heard nothing from ${whom} for ${silence}: its timer runs out`;
 }

@@ -1,20 +1,22 @@
 // Names, times and records in words.
 
-const SECOND = 1e9;
-const CLIENTS = 65536;
+import { FIRST_COMMAND, lab, sayInLab } from './lab.js';
+import { CLIENTS, FORMS, FORM_NAMES, Kind, Operation, Outcome, Role, YES } from './records.js';
+
+export const SECOND = 1e9;
 
 /**
  * Who has this address.
  * @param {number} address
  */
-function nameOf(address) {
+export function nameOf(address) {
   if (address === 0) return 'the world';
   if (address < CLIENTS) return lab ? `S${address - 1}` : `n${address}`;
   return address === CLIENTS ? 'a flood' : `client ${address - CLIENTS}`;
 }
 
 /** What the members of a cluster are called. */
-function nodeWord() {
+export function nodeWord() {
   return lab ? 'server' : 'node';
 }
 
@@ -22,7 +24,7 @@ function nodeWord() {
  * Several names as a list in a sentence.
  * @param {number[]} nodes
  */
-function names(nodes) {
+export function names(nodes) {
   const all = nodes.map(nameOf);
   return all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`;
 }
@@ -32,20 +34,22 @@ function names(nodes) {
  * @param {string} one
  * @param {string} [many]
  */
-function counted(count, one, many = `${one}s`) {
+export function counted(count, one, many = `${one}s`) {
   return `${count.toLocaleString('en')} ${count === 1 ? one : many}`;
 }
 
 /** @param {number} number */
-function small(number) {
-  return ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'][number] ?? String(number);
+export function small(number) {
+  return (
+    ['no', 'one', 'two', 'three', 'four', 'five', 'six', 'seven', 'eight', 'nine'][number] ?? String(number)
+  );
 }
 
 /**
  * As a sentence begins; names of servers stay as they are.
  * @param {string} text
  */
-function capital(text) {
+export function capital(text) {
   return /^n[0-9]/.test(text) ? text : text.charAt(0).toUpperCase() + text.slice(1);
 }
 
@@ -53,10 +57,16 @@ function capital(text) {
  * A length of time with three digits that count.
  * @param {number} nanos
  */
-function lasting(nanos) {
-  if (nanos >= 120 * SECOND) return `${Math.floor(nanos / 60 / SECOND)} min ${Math.round((nanos / SECOND) % 60)} s`;
+export function lasting(nanos) {
+  if (nanos >= 120 * SECOND)
+    return `${Math.floor(nanos / 60 / SECOND)} min ${Math.round((nanos / SECOND) % 60)} s`;
   /** @type {[number, string][]} */
-  const units = [[SECOND, 's'], [1e6, 'ms'], [1e3, 'µs'], [1, 'ns']];
+  const units = [
+    [SECOND, 's'],
+    [1e6, 'ms'],
+    [1e3, 'µs'],
+    [1, 'ns'],
+  ];
   const [unit, name] = units.find(([unit]) => nanos >= unit) ?? [1, 'ns'];
   const value = nanos / unit;
   return `${Number(value.toFixed(value >= 100 ? 0 : value >= 10 ? 1 : 2))} ${name}`;
@@ -67,7 +77,7 @@ function lasting(nanos) {
  * @param {number} nanos
  * @param {number} [digits]
  */
-function moment(nanos, digits = 3) {
+export function moment(nanos, digits = 3) {
   return `${(nanos / SECOND).toFixed(digits)} s`;
 }
 
@@ -75,9 +85,11 @@ function moment(nanos, digits = 3) {
  * A moment as it stands in an address, to the nanosecond.
  * @param {number} nanos
  */
-function momentInAddress(nanos) {
+export function momentInAddress(nanos) {
   const rounded = Math.round(nanos);
-  const rest = String(rounded % SECOND).padStart(9, '0').replace(/0+$/, '');
+  const rest = String(rounded % SECOND)
+    .padStart(9, '0')
+    .replace(/0+$/, '');
   return `${Math.floor(rounded / SECOND)}${rest ? `.${rest}` : ''}s`;
 }
 
@@ -85,27 +97,24 @@ function momentInAddress(nanos) {
  * The nanoseconds of a text such as 5.188s, 20ms or 1.5m; none if it is no time.
  * @param {string} text
  */
-function parseMoment(text) {
+export function parseMoment(text) {
   const parts = /^([0-9]*\.?[0-9]+)(ns|us|µs|ms|s|m|min|h)?$/.exec(text.trim());
   if (!parts) return null;
   /** @type {Record<string, number>} */
-  const units = { ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: SECOND, m: 60 * SECOND, min: 60 * SECOND, h: 3600 * SECOND };
+  const units = {
+    ns: 1,
+    us: 1e3,
+    µs: 1e3,
+    ms: 1e6,
+    s: SECOND,
+    m: 60 * SECOND,
+    min: 60 * SECOND,
+    h: 3600 * SECOND,
+  };
   return Math.round(Number(parts[1]) * units[parts[2] ?? 's']);
 }
 
-const ROLES = ['follower', 'pre-candidate', 'candidate', 'leader'];
-
-/** The fields of each form of message, as figures 2 and 13 of the Raft paper name them. `recorder.rs` numbers the forms. */
-const FORMS = {
-  none: [],
-  candidacy: ['lastLogIndex', 'lastLogTerm'],
-  vote: ['voteGranted'],
-  entries: ['prevLogIndex', 'prevLogTerm', 'entries', 'leaderCommit'],
-  acknowledgement: ['matchIndex'],
-  refusal: ['refused prevLogIndex'],
-  snapshot: ['lastIncludedIndex'],
-};
-const FORM_NAMES = /** @type {(keyof typeof FORMS)[]} */ (Object.keys(FORMS));
+export const ROLES = ['follower', 'pre-candidate', 'candidate', 'leader'];
 
 /**
  * The fields of a message with their values, as far as its software reveals them.
@@ -113,31 +122,40 @@ const FORM_NAMES = /** @type {(keyof typeof FORMS)[]} */ (Object.keys(FORMS));
  * @param {number} sent the record that sent it
  * @returns {string[][]}
  */
-function fieldsOf(run, sent) {
+export function fieldsOf(run, sent) {
   const [number, ...values] = run.fields.map((column) => column[sent - 1]);
   const form = FORM_NAMES[number];
-  const fields = FORMS[form].map((name, place) => [name, form === 'vote' ? String(values[0] === 1) : String(values[place])]);
-  if (form === 'entries') fields[2][1] = values[2] === 0 ? 'none: a heartbeat' : entries(values[0] + 1, values[0] + values[2]);
-  if (form === 'acknowledgement' || form === 'refusal') fields.unshift(['success', String(form === 'acknowledgement')]);
-  const kind = run.messages[run.b[sent - 1] >> 1];
-  return [['message', kind.name], ...(kind.family === 'client' ? [] : [['term', String(run.c[sent - 1])]]), ...fields];
+  const fields = FORMS[form].map((name, place) => [
+    name,
+    form === 'vote' ? String(values[0] === 1) : String(values[place]),
+  ]);
+  if (form === 'entries')
+    fields[2][1] = values[2] === 0 ? 'none: a heartbeat' : entries(values[0] + 1, values[0] + values[2]);
+  if (form === 'acknowledgement' || form === 'refusal')
+    fields.unshift(['success', String(form === 'acknowledgement')]);
+  const kind = run.messages[run.sent.kind[sent - 1]];
+  return [
+    ['message', kind.name],
+    ...(kind.family === 'client' ? [] : [['term', String(run.sent.term[sent - 1])]]),
+    ...fields,
+  ];
 }
 
 /**
  * @param {number} first
  * @param {number} last
  */
-function entries(first, last) {
+export function entries(first, last) {
   return first === last ? `entry ${first}` : `entries ${first} to ${last}`;
 }
 
 /** @param {number} index the last entry, or 0 */
-function upTo(index) {
+export function upTo(index) {
   return index ? `up to entry ${index.toLocaleString('en')}` : 'nothing';
 }
 
 /** @param {number} key */
-function keyName(key) {
+export function keyName(key) {
   return 'xyz'[key] ?? `key ${key}`;
 }
 
@@ -146,10 +164,15 @@ function keyName(key) {
  * @param {Run} run
  * @param {number} at the place of the record that began it
  */
-function operationName(run, at) {
-  if (lab) return `Start(${FIRST_COMMAND + run.a[at]})`;
-  const key = keyName(run.c[at]);
-  return [`read ${key}`, `set ${key} = ${run.a[at]}`, `compare and set ${key}`, `delete ${key}`][run.b[at]];
+export function operationName(run, at) {
+  if (lab) return `Start(${FIRST_COMMAND + run.invoked.operation[at]})`;
+  const key = keyName(run.invoked.key[at]);
+  return [
+    `read ${key}`,
+    `set ${key} = ${run.invoked.operation[at]}`,
+    `compare and set ${key}`,
+    `delete ${key}`,
+  ][run.invoked.kind[at]];
 }
 
 /**
@@ -157,7 +180,7 @@ function operationName(run, at) {
  * @param {Run} run
  * @param {number} at
  */
-function wishName(run, at) {
+export function wishName(run, at) {
   return lab ? `call ${operationName(run, at)}` : operationName(run, at);
 }
 
@@ -167,10 +190,13 @@ function wishName(run, at) {
  * @param {number} invoked the place of the record that began it
  * @param {number} returned the place of the record that ended it
  */
-function outcomeName(run, invoked, returned) {
-  if (run.b[returned] !== 0) return run.b[returned] === 1 ? 'refused' : 'no answer';
-  if (run.b[invoked] !== 0) return 'done';
-  return run.c[returned] ? `${keyName(run.c[invoked])} is ${run.c[returned]}` : `${keyName(run.c[invoked])} is not set`;
+export function outcomeName(run, invoked, returned) {
+  if (run.returned.outcome[returned] !== Outcome.done)
+    return run.returned.outcome[returned] === Outcome.refused ? 'refused' : 'no answer';
+  if (run.invoked.kind[invoked] !== Operation.get) return 'done';
+  return run.returned.found[returned]
+    ? `${keyName(run.invoked.key[invoked])} is ${run.returned.found[returned]}`
+    : `${keyName(run.invoked.key[invoked])} is not set`;
 }
 
 /**
@@ -178,11 +204,11 @@ function outcomeName(run, invoked, returned) {
  * @param {Run} run
  * @param {number} sent the record that sent it
  */
-function sayMessage(run, sent) {
+export function sayMessage(run, sent) {
   const at = sent - 1;
-  const kind = run.messages[run.b[at] >> 1];
-  const grants = run.b[at] % 2 === 1;
-  const to = nameOf(run.a[at]);
+  const kind = run.messages[run.sent.kind[at]];
+  const grants = run.sent.grantsVote[at] === YES;
+  const to = nameOf(run.sent.to[at]);
   const from = nameOf(run.node[at]);
   const content = run.head.contents?.[sent];
   if (content) return `${from} sends ${to} ${content}`;
@@ -191,13 +217,18 @@ function sayMessage(run, sent) {
       if (kind.isPreVote) return `${from} answers whether ${to} could win`;
       return grants ? `${from} gives ${to} its vote` : `${from} refuses ${to} its vote`;
     }
-    return kind.isPreVote ? `${from} asks ${to} whether it would vote for it` : `${from} asks ${to} for its vote`;
+    return kind.isPreVote
+      ? `${from} asks ${to} whether it would vote for it`
+      : `${from} asks ${to} for its vote`;
   }
   if (kind.family === 'entries') {
     if (kind.isReply) return `${from} answers ${to}`;
-    return run.d[at] <= kind.least ? `${from} sends ${to} a heartbeat` : `${from} sends ${to} log entries`;
+    return run.sent.bytes[at] <= kind.least
+      ? `${from} sends ${to} a heartbeat`
+      : `${from} sends ${to} log entries`;
   }
-  if (kind.family === 'snapshot') return kind.isReply ? `${from} answers ${to}` : `${from} sends ${to} a snapshot`;
+  if (kind.family === 'snapshot')
+    return kind.isReply ? `${from} answers ${to}` : `${from} sends ${to} a snapshot`;
   if (kind.family === 'client') return kind.isReply ? `${from} answers ${to}` : `${from} asks ${to}`;
   return `${from} sends ${to} ${kind.name}`;
 }
@@ -207,10 +238,10 @@ function sayMessage(run, sent) {
  * @param {Run} run
  * @param {number} at
  */
-function fill(run, at) {
-  const numbers = [run.b[at], run.c[at], run.d[at]];
+export function fill(run, at) {
+  const numbers = [run.worded.first[at], run.worded.second[at], run.worded.third[at]];
   // eslint-disable-next-line no-control-regex -- it marks the gaps
-  return (run.head.texts[run.a[at]] ?? '').replace(/\u0001/g, () => String(numbers.shift() ?? ''));
+  return (run.head.texts[run.worded.text[at]] ?? '').replace(/\u0001/g, () => String(numbers.shift() ?? ''));
 }
 
 /**
@@ -219,48 +250,94 @@ function fill(run, at) {
  * @param {number} record
  * @returns {string}
  */
-function say(run, record) {
+export function say(run, record) {
   const at = record - 1;
   const inLab = lab && sayInLab(run, at);
   if (inLab) return inLab;
 
-  const { a, b, c } = run;
   const who = nameOf(run.node[at]);
-  const { K } = run;
   const cause = run.cause[at];
-  const message = () => run.messages[b[at]]?.name ?? 'a message';
+  const message = (/** @type {number} */ kind) => run.messages[kind]?.name ?? 'a message';
   switch (run.kind[at]) {
-    case K.woke: return `${who}'s timer runs out`;
-    case K.delivered: return cause && run.kind[cause - 1] === K.sent ? `${who} hears: ${sayMessage(run, cause)}` : `${who} receives ${message()}`;
-    case K.flushed: return `${who}'s disk has written all up to write ${a[at]}`;
-    case K.sent: return sayMessage(run, record);
-    case K.held: return `${who} keeps ${message()} to ${nameOf(a[at])} back until its disk has written`;
-    case K.lost: return `${who}'s message to ${nameOf(a[at])} is lost: ${run.head.texts[c[at]]}`;
-    case K.again: return `The message to ${nameOf(a[at])} is on its way once more`;
-    case K.altered: return `${who}'s ${fill(run, at)}`;
-    case K.appended: return `${who} adds entry ${b[at]} of term ${c[at]} to its log`;
-    case K.truncated: return `${who} throws away its log from entry ${b[at]} on`;
-    case K.committed: return `${who} counts entry ${a[at]} of term ${b[at]} as committed`;
-    case K.applied: return `${who} applies entry ${a[at]}`;
-    case K.compacted: return `${who} cuts its log up to entry ${a[at]}, which a snapshot stands for`;
-    case K.restored: return `${who} takes over a snapshot up to entry ${a[at]}`;
-    case K.preloaded: return `${who} has entry ${a[at]} of term ${b[at]} from the beginning`;
-    case K.voted: return c[at] ? `${who} writes down: term ${b[at]}, vote for ${nameOf(c[at])}` : `${who} writes down: term ${b[at]}, no vote yet`;
-    case K.became: {
-      const leader = a[at] === 0 && c[at] ? ` of ${nameOf(c[at])}` : '';
-      return `${who} is ${ROLES[a[at]]}${leader} in term ${b[at]}`;
+    case Kind.woke:
+      return `${who}'s timer runs out`;
+    case Kind.delivered:
+      return cause && run.kind[cause - 1] === Kind.sent
+        ? `${who} hears: ${sayMessage(run, cause)}`
+        : `${who} receives ${message(run.delivered.kind[at])}`;
+    case Kind.flushed:
+      return `${who}'s disk has written all up to write ${run.flushed.write[at]}`;
+    case Kind.sent:
+      return sayMessage(run, record);
+    case Kind.held:
+      return (
+        `${who} keeps ${message(run.held.kind[at])} to ${nameOf(run.held.to[at])} back until its disk ` +
+        'has written'
+      );
+    case Kind.lost:
+      return `${who}'s message to ${nameOf(run.lost.to[at])} is lost: ${run.head.texts[run.lost.text[at]]}`;
+    case Kind.again:
+      return `The message to ${nameOf(run.again.to[at])} is on its way once more`;
+    case Kind.altered:
+      return `${who}'s ${fill(run, at)}`;
+    case Kind.appended:
+      return `${who} adds entry ${run.appended.index[at]} of term ${run.appended.term[at]} to its log`;
+    case Kind.truncated:
+      return `${who} throws away its log from entry ${run.truncated.from[at]} on`;
+    case Kind.committed:
+      return `${who} counts entry ${run.committed.index[at]} of term ${run.committed.term[at]} as committed`;
+    case Kind.applied:
+      return `${who} applies entry ${run.applied.index[at]}`;
+    case Kind.compacted:
+      return `${who} cuts its log up to entry ${run.compacted.index[at]}, which a snapshot stands for`;
+    case Kind.restored:
+      return `${who} takes over a snapshot up to entry ${run.restored.index[at]}`;
+    case Kind.preloaded:
+      return (
+        `${who} has entry ${run.preloaded.index[at]} of term ${run.preloaded.term[at]} from ` +
+        'the beginning'
+      );
+    case Kind.voted:
+      return run.voted.vote[at]
+        ? `${who} writes down: term ${run.voted.term[at]}, vote for ${nameOf(run.voted.vote[at])}`
+        : `${who} writes down: term ${run.voted.term[at]}, no vote yet`;
+    case Kind.became: {
+      const leader =
+        run.became.role[at] === Role.follower && run.became.leader[at]
+          ? ` of ${nameOf(run.became.leader[at])}`
+          : '';
+      return `${who} is ${ROLES[run.became.role[at]]}${leader} in term ${run.became.term[at]}`;
     }
-    case K.booted: return `${who} starts with ${counted(c[at], 'entry', 'entries')} in its log, in term ${a[at]}`;
-    case K.crashed: return `${who} loses power`;
-    case K.stopped: return `${who} stops: ${run.head.texts[a[at]]}`;
-    case K.paused: return `${who} freezes`;
-    case K.resumed: return `${who} goes on`;
-    case K.cut: return `The link from ${who} to ${nameOf(a[at])} ${b[at] ? 'is clogged: it holds all messages back' : 'is cut: it loses all messages'}`;
-    case K.cutAgain: return `The link from ${who} to ${nameOf(a[at])} stays blocked`;
-    case K.healed: return `Messages get from ${who} to ${nameOf(a[at])} again`;
-    case K.faultStarted: return `Fault: ${faultName(run.head.faults[a[at]])}`;
-    case K.faultEnded: return `End of the fault: ${faultName(run.head.faults[a[at]])}`;
-    default: return sayService(run, at);
+    case Kind.booted:
+      return (
+        `${who} starts with ${counted(run.booted.last[at], 'entry', 'entries')} in its log, in term ` +
+        `${run.booted.term[at]}`
+      );
+    case Kind.crashed:
+      return `${who} loses power`;
+    case Kind.stopped:
+      return `${who} stops: ${run.head.texts[run.stopped.text[at]]}`;
+    case Kind.paused:
+      return `${who} freezes`;
+    case Kind.resumed:
+      return `${who} goes on`;
+    case Kind.cut:
+      return (
+        `The link from ${who} to ${nameOf(run.cut.to[at])} ` +
+        `${run.cut.holds[at] ? 'is clogged: it holds all messages back' : 'is cut: it loses all messages'}`
+      );
+    case Kind.afflicted:
+      return `A fault begins to hit messages from ${who} to ${nameOf(run.afflicted.to[at])}`;
+    case Kind.cutAgain:
+      return `The link from ${who} to ${nameOf(run.cutAgain.to[at])} stays blocked`;
+    case Kind.healed:
+      return `Messages get from ${who} to ${nameOf(run.healed.to[at])} again`;
+    case Kind.faultStarted:
+      return `Fault: ${faultName(run.head.faults[run.faultStarted.fault[at]])}`;
+    case Kind.faultEnded:
+      return `End of the fault: ${faultName(run.head.faults[run.faultEnded.fault[at]])}`;
+    default:
+      return sayService(run, at);
   }
 }
 
@@ -270,17 +347,27 @@ function say(run, record) {
  * @param {number} at
  */
 function sayService(run, at) {
-  const { a, b, K } = run;
   const who = nameOf(run.node[at]);
   switch (run.kind[at]) {
-    case K.voters: return `${who} counts ${counted(a[at], 'voter')}`;
-    case K.readRound: return `${who} asks the others whether it still leads, for ${counted(a[at], 'read')}`;
-    case K.served: return `${who} answers a read with its state after entry ${a[at]}`;
-    case K.invoked: return `${capital(who)} wants to ${wishName(run, at)}`;
-    case K.returned: return `${capital(who)} ${['has its answer', 'was refused', 'had no answer in time'][b[at]]}`;
-    case K.accepted: return `${who} takes a client's command as entry ${a[at]}`;
-    case K.acknowledged: return `${who} tells a client that entry ${a[at]} is done`;
-    default: return `${who} ${fill(run, at)}`;
+    case Kind.voters:
+      return `${who} counts ${counted(run.voters.count[at], 'voter')}`;
+    case Kind.readRound:
+      return `${who} asks the others whether it still leads, for ${counted(run.readRound.reads[at], 'read')}`;
+    case Kind.served:
+      return `${who} answers a read with its state after entry ${run.served.applied[at]}`;
+    case Kind.invoked:
+      return `${capital(who)} wants to ${wishName(run, at)}`;
+    case Kind.returned:
+      return (
+        `${capital(who)} ` +
+        `${['has its answer', 'was refused', 'had no answer in time'][run.returned.outcome[at]]}`
+      );
+    case Kind.accepted:
+      return `${who} takes a client's command as entry ${run.accepted.index[at]}`;
+    case Kind.acknowledged:
+      return `${who} tells a client that entry ${run.acknowledged.index[at]} is done`;
+    default:
+      return `${who} ${fill(run, at)}`;
   }
 }
 
@@ -288,7 +375,7 @@ function sayService(run, at) {
  * What a fault is, in a few words.
  * @param {Fault | undefined} fault
  */
-function faultName(fault) {
+export function faultName(fault) {
   if (!fault) return 'something goes wrong';
   const whom = fault.nodes.length < 9 ? names(fault.nodes) : counted(fault.nodes.length, nodeWord());
   if (fault.action === 'deaf') return `${whom} can't hear`;
@@ -302,11 +389,14 @@ function faultName(fault) {
 }
 
 /**
- * How a rule was broken. Some messages end with a drawing in characters, and the sentence before it introduces that.
+ * How a rule was broken. Some messages end with a drawing in characters, and the sentence before it
+ * introduces that.
  * @param {Broken} rule
  */
-function brokenText(rule) {
-  const [first, ...lines] = rule.message.split('\n');
+export function brokenText(rule) {
+  const [first, ...lines] = rule.message
+    .replace(/\bk(\d+)\b/g, (name, key) => (lab ? name : keyName(Number(key))))
+    .split('\n');
   const sentence = lines.length > 0 ? first.replace(/(\. [^.]*)?:$/, '') : first;
   return { sentence: `${capital(sentence)}.`, drawing: lines.join('\n') };
 }

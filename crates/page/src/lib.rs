@@ -10,12 +10,14 @@
 //! **The live page** has no run of its own. It sends a scenario and an edit to an [`Engine`], and shows the
 //! run that comes back.
 //!
-//! **Its code is plain JavaScript** with types in comments, taken in as it stands: nobody needs more than
+//! **Its code is JavaScript modules** with types in comments, and has no build step: nobody needs more than
 //! Rust to build Squall. `tests/page/check.sh` checks its types and tests it in a browser.
 
 mod excerpt;
 #[doc(hidden)]
 pub mod lab;
+mod modules;
+mod origins;
 mod packed;
 mod play;
 mod recorder;
@@ -27,20 +29,11 @@ pub use recorder::Recorder;
 pub use sheet::{Additions, Lesson, Sheet};
 
 const STYLE: &str = include_str!("../code/page.css");
-
-macro_rules! code {
-    ($($name:literal)*) => { concat!($(include_str!(concat!("../code/", $name, ".js"))),*) };
-}
-
-/// The code of every page, in the order in which it has to stand.
-const PLAYER: &str = code!(
-    "unpack" "words" "state" "flights" "why" "story" "lab" "elements" "address"
-    "timeline" "stage" "diagram" "logs" "details" "player"
-);
+const LIVE_STYLE: &str = include_str!("../code/live/live.css");
 
 /// Nothing that a page holds may fetch anything, whatever got into it.
 const POLICY: &str =
-    "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:";
+    "default-src 'none'; script-src 'unsafe-inline' data:; style-src 'unsafe-inline'; img-src data:";
 
 /// Where the engine of a live page runs.
 #[derive(Clone, Copy, Debug)]
@@ -60,7 +53,7 @@ pub fn render(title: &str, sheets: &[Sheet]) -> String {
             script.run type="text/plain" data-title=(sheet.title) { (PreEscaped(&sheet.packed)) }
         }
     };
-    document(title, POLICY, &runs, code!("recorded"))
+    document(title, POLICY, "", &runs, &modules::scripts(modules::RECORDED))
 }
 
 /// The live page.
@@ -70,10 +63,16 @@ pub fn render_live(host: Host) -> String {
         Host::Browser => ("browser", "worker-src"),
     };
     let engine = html! { div #engine hidden data-host=(name) {} };
-    document("Play with Raft", &format!("{POLICY}; {source} 'self'"), &engine, code!("engine" "hand" "live"))
+    document(
+        "Play with Raft",
+        &format!("{POLICY}; {source} 'self'"),
+        LIVE_STYLE,
+        &engine,
+        &modules::scripts(modules::LIVE),
+    )
 }
 
-fn document(title: &str, policy: &str, data: &Markup, start: &str) -> String {
+fn document(title: &str, policy: &str, own_style: &str, data: &Markup, scripts: &Markup) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -84,7 +83,7 @@ fn document(title: &str, policy: &str, data: &Markup, start: &str) -> String {
                 meta name="color-scheme" content="light dark";
                 link rel="icon" href="data:,";
                 title { (title) }
-                style { (PreEscaped(STYLE)) }
+                style { (PreEscaped(STYLE)) (PreEscaped(own_style)) }
             }
             body {
                 main #page {
@@ -92,7 +91,7 @@ fn document(title: &str, policy: &str, data: &Markup, start: &str) -> String {
                     noscript { p { "This page draws the run with JavaScript, which is switched off here." } }
                 }
                 (data)
-                script { (PreEscaped("'use strict';\n")) (PreEscaped(PLAYER)) (PreEscaped(start)) }
+                (scripts)
             }
         }
     };

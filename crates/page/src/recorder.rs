@@ -4,11 +4,14 @@
 //! out, so that a thousand records which say the same are one text.
 
 use super::lab;
+use super::origins::Origins;
 use super::packed::{Effort, Streams};
 use squall_core::collections::{IdMap, SharedSort};
 use squall_core::ids::{Address, NodeId, RecordId};
 use squall_core::replica::{Change, Content, ReadRight, Role, Software, TransferStep};
-use squall_core::trace::{Body, Loss, MembersPart, Observer, Operation, Outcome, Record, Trail, digest};
+use squall_core::trace::{
+    Body, BreakerState, Loss, MembersPart, Observer, Operation, Outcome, Record, Rejection, Trail, digest,
+};
 use squall_fuzzer::runner::kind_name;
 use std::collections::BTreeMap;
 use std::num::NonZeroU64;
@@ -19,7 +22,7 @@ macro_rules! kinds {
         #[derive(Clone, Copy, Debug, PartialEq, Eq)]
         enum Kind { $($kind),* }
 
-        /// Their names in the page's code, in the order of their numbers.
+        /// Their names in `code/records.js`, in the order of their numbers.
         pub(super) const KINDS: &[&str] = &[$($name),*];
     };
 }
@@ -65,6 +68,14 @@ kinds! {
     NewLearner "newLearner"
     Promotion "promotion"
     Handover "handover"
+    BadChecksum "badChecksum"
+    Believed "believed"
+    CallFailed "callFailed"
+    BreakerOpened "breakerOpened"
+    BreakerClosed "breakerClosed"
+    Shed "shed"
+    Unexecuted "unexecuted"
+    Afflicted "afflicted"
 }
 
 /// Runs with more records get an excerpt. This many take less than 2 MB.
@@ -110,6 +121,7 @@ pub struct Recorder {
     /// The same by the number of the record that sent them.
     contents: BTreeMap<u64, String>,
     trail: Trail,
+    origins: Origins,
     most: u64,
     count: u64,
     block_times: Vec<u64>,
@@ -145,6 +157,7 @@ impl Recorder {
             texts: BTreeMap::new(),
             descriptions: IdMap::default(),
             contents: BTreeMap::new(),
+            origins: Origins::default(),
             trail: Trail::of(RecordId(NonZeroU64::MAX)),
             most,
             count: 0,
@@ -222,24 +235,6 @@ impl Recorder {
                 (Kind::Again, [wire(to), kind.into(), 0, 0])
             }
             Body::Corrupted { .. } | Body::Misdirected { .. } => self.as_text(record, Kind::Altered),
-            Body::Invoked { operation, request } => {
-                let kind = match request {
-                    Operation::Get { .. } => 0,
-                    Operation::Put { .. } => 1,
-                    Operation::Cas { .. } => 2,
-                    Operation::Delete { .. } => 3,
-                };
-                (Kind::Invoked, [operation.0, kind, request.key().into(), 0])
-            }
-            Body::Returned { operation, outcome } => {
-                let (outcome, found) = match outcome {
-                    Outcome::Done { previous, .. } => (0, previous),
-                    Outcome::Refused => (1, None),
-                    Outcome::Unknown => (2, None),
-                };
-                (Kind::Returned, [operation.0, outcome, found.map_or(0, |value| value.min(LARGEST)), 0])
-            }
-            Body::Accepted { request, index, term } => (Kind::Accepted, [index.0, term.0, request.0, 0]),
             Body::Acknowledged { index, term, .. } => (Kind::Acknowledged, [index.0, term.0, 0, 0]),
             Body::RoleChanged { role, term, leader } => {
                 let role = match role {
@@ -256,6 +251,7 @@ impl Recorder {
             Body::Resumed => (Kind::Resumed, [0; 4]),
             Body::Cut { to } => (Kind::Cut, [wire(to), 0, 0, 0]),
             Body::Clogged { to } => (Kind::Cut, [wire(to), 1, 0, 0]),
+            Body::Afflicted { to } => (Kind::Afflicted, [wire(to), 0, 0, 0]),
             Body::HitAlready { to } => (Kind::CutAgain, [wire(to), 0, 0, 0]),
             Body::Healed { to } => (Kind::Healed, [wire(to), 0, 0, 0]),
             Body::Unclogged { to } => (Kind::Healed, [wire(to), 1, 0, 0]),
@@ -265,14 +261,41 @@ impl Recorder {
                 let why = self.text(reason.to_string());
                 (Kind::Stopped, [why, 0, 0, 0])
             }
-            _ => Self::state_numbers(record).unwrap_or_else(|| self.as_text(record, text_kind(&record.body))),
+            _ => self.state_numbers(record).unwrap_or_else(|| self.as_text(record, text_kind(&record.body))),
         }
     }
 
-    /// The numbers of a record about a node's log, vote, members or reads.
-    fn state_numbers(record: &Record) -> Option<(Kind, [u64; NUMBERS])> {
+    /// The numbers of a record about an operation, or a node's log, vote, members or reads.
+    fn state_numbers(&mut self, record: &Record) -> Option<(Kind, [u64; NUMBERS])> {
         Some(match record.body {
-            Body::Appended { write, index, term, .. } => (Kind::Appended, [write.0, index.0, term.0, 0]),
+            Body::Invoked { operation, request } => {
+                let kind = match request {
+                    Operation::Get { .. } => 0,
+                    Operation::Put { .. } => 1,
+                    Operation::Cas { .. } => 2,
+                    Operation::Delete { .. } => 3,
+                };
+                (Kind::Invoked, [operation.0, kind, request.key().into(), 0])
+            }
+            Body::Returned { operation, outcome } => {
+                let (outcome, found, has_written) = match outcome {
+                    Outcome::Done { previous, written, .. } => (0, previous, written),
+                    Outcome::Refused => (1, None, false),
+                    Outcome::Unknown => (2, None, false),
+                };
+                (
+                    Kind::Returned,
+                    [operation.0, outcome, found.map_or(0, |value| value.min(LARGEST)), has_written.into()],
+                )
+            }
+            Body::Accepted { request, index, term } => {
+                let operation = self.origins.operation(record).map_or(0, |operation| operation.0);
+                (Kind::Accepted, [index.0, term.0, request.0, operation])
+            }
+            Body::Appended { write, index, term, hash } => {
+                let differs = self.origins.differs(index, term, hash);
+                (Kind::Appended, [write.0, index.0, term.0, differs.into()])
+            }
             Body::Truncated { write, from } => (Kind::Truncated, [write.0, from.0, 0, 0]),
             Body::Committed { index, term, .. } => (Kind::Committed, [index.0, term.0, 0, 0]),
             Body::Applied { index, term, .. } => (Kind::Applied, [index.0, term.0, 0, 0]),
@@ -327,6 +350,7 @@ impl Observer for Recorder {
             return;
         }
         self.trail.observe(record);
+        self.origins.observe(record);
         if let Body::Sent { hash, .. } = record.body
             && let Some(text) = self.descriptions.get(&hash)
         {
@@ -378,6 +402,13 @@ const fn text_kind(body: &Body) -> Kind {
         | Body::Panicked { .. }
         | Body::Wiped
         | Body::DiskReplaced { .. } => Kind::Notable,
+        Body::Rejected { why: Rejection::Checksum, .. } => Kind::BadChecksum,
+        Body::Believed { .. } => Kind::Believed,
+        Body::CallFailed { .. } => Kind::CallFailed,
+        Body::Breaker { is: BreakerState::Open, was: BreakerState::Closed, .. } => Kind::BreakerOpened,
+        Body::Breaker { is: BreakerState::Closed, .. } => Kind::BreakerClosed,
+        Body::Shed { .. } => Kind::Shed,
+        Body::SessionOpened { .. } | Body::Repeated { .. } | Body::Disowned { .. } => Kind::Unexecuted,
         _ => Kind::Other,
     }
 }

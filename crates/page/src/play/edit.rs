@@ -2,7 +2,10 @@
 
 use serde::Deserialize;
 use squall_core::ids::NodeId;
-use squall_core::plan::{Action, Edge, End, Fault, Milestone, Plan, Request, Shape, Start, Target, Tuning};
+use squall_core::plan::{
+    Action, Breaker, Corruption, Edge, End, Fault, Integrity, Lanes, Milestone, Plan, Request, Shape, Start,
+    Target, Tuning,
+};
 use squall_core::replica::Bug;
 use squall_core::rng::{Distribution, Rate};
 use squall_core::time::{Duration, Time};
@@ -74,6 +77,26 @@ enum Change {
     PreVote {
         on: bool,
     },
+    /// Sends a node more requests than it can serve, for a while.
+    Flood {
+        node: u8,
+    },
+    /// Flips a bit in each message on a link.
+    Corrupt {
+        from: u8,
+        to: u8,
+    },
+    /// Switches circuit breakers. This and the next two hold for the whole run.
+    Breaker {
+        on: bool,
+    },
+    /// Lets the messages of nodes go before those of clients.
+    Priority {
+        on: bool,
+    },
+    Checksums {
+        on: bool,
+    },
     /// Plants a bug for the whole run, or none.
     Plant {
         bug: Option<String>,
@@ -89,6 +112,12 @@ enum Change {
 /// A scenario with the client that a cluster without any gets.
 const WITH_CLIENT: &str = r#"(format: 1, name: "client", duration: "1s", cluster: (voters: 1),
     clients: (count: 1, arrival: Scripted, keys: 1, value_bytes: 8))"#;
+
+/// The time that a node needs for a message, if the scenario names none. Without it nothing overloads a node.
+pub(super) const COST_PER_MESSAGE: Duration = Duration::from_millis(1);
+
+/// A flood brings this many requests in the time in which a node serves one.
+const OVERLOAD: u64 = 15;
 
 impl Edit {
     /// Changes a plan. The result has to be written and read before it is run, since that is what validates
@@ -125,6 +154,25 @@ impl Edit {
             Change::AddNew => Action::AddVoter(Target::Node(add_spare(plan))),
             Change::Remove { node } => Action::Remove(target(node)?),
             Change::PreVote { on } => switch_pre_vote(plan, on),
+            Change::Corrupt { from, to } => Action::Corrupt {
+                links: link(from, to, true)?,
+                rate: Rate::ONE,
+                kind: Corruption::BitFlip(1, 1),
+                clients: false,
+            },
+            Change::Flood { node } => return target(node).map(|target| flood(plan, at, target)),
+            Change::Breaker { on } => {
+                plan.cluster.breaker = on.then(|| quick_breaker(plan));
+                return Ok(());
+            }
+            Change::Priority { on } => {
+                plan.cluster.cpu.lanes = if on { Lanes::Two } else { Lanes::One };
+                return Ok(());
+            }
+            Change::Checksums { on } => {
+                plan.cluster.integrity = if on { Integrity::Crc32c } else { Integrity::Unchecked };
+                return Ok(());
+            }
             Change::End { faults } => return faults.into_iter().try_for_each(|place| end(plan, place, at)),
             Change::Put { node } => return id(node).map(|node| request(plan, Request::put(at, node, 0))),
             Change::Get { node } => return id(node).map(|node| request(plan, Request::get(at, node, 0))),
@@ -149,6 +197,24 @@ fn fault(at: Time, action: Action) -> Fault {
         _ => (at, End::Never),
     };
     Fault { id: None, start: Start::At(start), spread: Duration::ZERO, end, action }
+}
+
+/// Adds a flood that outlasts any election timer. It ends by itself, since it makes many records.
+fn flood(plan: &mut Plan, at: Time, target: Target) {
+    let cost = &mut plan.cluster.cpu.cost_per_frame;
+    if *cost == Duration::ZERO {
+        *cost = COST_PER_MESSAGE;
+    }
+    let mean = Duration::from_nanos(cost.nanos().div_ceil(OVERLOAD));
+
+    let (shortest, longest) = plan.cluster.raft.election_timeout;
+    let until = (at + shortest + longest).min(Time::ZERO + plan.duration);
+    plan.faults.push(Fault { end: End::Until(until), ..fault(at, Action::Flood { target, mean, bytes: 8 }) });
+}
+
+/// A circuit breaker that opens after two failed calls in a row, so that one can watch it do so.
+fn quick_breaker(plan: &Plan) -> Breaker {
+    Breaker { window: 2, open_at: Rate::ONE, cool_down: plan.cluster.call_timeout, probes: 1 }
 }
 
 fn end(plan: &mut Plan, place: usize, at: Time) -> Result<(), String> {

@@ -17,11 +17,12 @@ use edit::Edit;
 use lessons::{FREE_PLAY, LESSONS, Lesson};
 use serde::{Deserialize, Serialize};
 use squall_core::collections::SharedSort;
-use squall_core::plan::{Action, Implementation, Plan, Start, Target};
+use squall_core::plan::{Action, Implementation, Integrity, Lanes, Plan, Start, Target};
 use squall_core::replica::Bug;
 use squall_fuzzer::runner::{self, Options};
 use squall_judges::report::{Judges, Report};
 use squall_language::{adapters, scenario};
+use std::collections::BTreeMap;
 use std::num::NonZeroU64;
 use task::Examiner;
 
@@ -68,6 +69,12 @@ struct Answer {
     bug: Option<String>,
     /// The bugs that can be planted.
     bugs: Vec<String>,
+    /// What each bug does, in a sentence.
+    bug_meanings: BTreeMap<&'static str, &'static str>,
+    /// Which of the cures are on that hold for the whole run, by the name of their edit.
+    cures: BTreeMap<&'static str, bool>,
+    /// Whether messages cost a node time. If not, a flood gives them a cost, and so changes the past.
+    has_costs: bool,
     /// The kinds of edit that the implementation can't take.
     impossible: Vec<&'static str>,
     /// Each scripted request: its time, its node and whether it reads.
@@ -82,7 +89,7 @@ struct Answer {
 impl Default for Engine {
     /// An engine whose page opens with five idle servers.
     fn default() -> Self {
-        Self { first: FREE_PLAY.to_owned(), implementation: None, objection: |_| None, is_for_lab: false }
+        Self { first: free_play(None), implementation: None, objection: |_| None, is_for_lab: false }
     }
 }
 
@@ -117,7 +124,7 @@ impl Engine {
     fn beginning_with(self, plan: Option<&Plan>) -> Result<Self, String> {
         let guest =
             plan.map(|it| it.cluster.implementation).filter(|it| matches!(it, Implementation::Guest(_)));
-        let first = plan.map_or_else(|| FREE_PLAY.to_owned(), without_module);
+        let first = plan.map_or_else(|| free_play(self.implementation), without_module);
         let engine = Self { first, implementation: self.implementation.or(guest), ..self };
         engine.run(Question { scenario: None, lesson: None, edit: None })?;
         Ok(engine)
@@ -154,16 +161,30 @@ impl Engine {
     /// The kinds of edit that the implementation of this plan can't take.
     fn impossible(&self, plan: &Plan) -> Vec<&'static str> {
         let is_impossible = |name: &&str| {
-            let edit = serde_json::json!({ "at": 0, "do": name, "node": 1, "on": true });
+            // Each switch is tried in the position that is not its default.
+            let on = *name != "checksums";
+            let edit = serde_json::json!({ "at": 0, "do": name, "node": 1, "from": 1, "to": 2, "on": on });
             let (edit, mut plan) = (Edit::deserialize(edit).expect("an edit"), plan.clone());
             edit.apply(&mut plan).is_err()
                 || !adapters::unexpressed(&plan).is_empty()
                 || (self.objection)(&plan).is_some()
         };
-        ["time_out", "get", "hand_over", "add", "remove", "pre_vote"]
-            .into_iter()
-            .filter(is_impossible)
-            .collect()
+        [
+            "time_out",
+            "get",
+            "hand_over",
+            "add",
+            "remove",
+            "pre_vote",
+            "flood",
+            "corrupt",
+            "breaker",
+            "priority",
+            "checksums",
+        ]
+        .into_iter()
+        .filter(is_impossible)
+        .collect()
     }
 
     fn run(&self, question: Question) -> Result<Answer, String> {
@@ -194,6 +215,13 @@ impl Engine {
             pre_vote: pre_vote(&plan),
             bug: plan.cluster.raft.bug.map(|bug| format!("{bug:?}")),
             bugs: bugs.map(|bug| format!("{bug:?}")).collect(),
+            bug_meanings: bug_meanings(),
+            cures: BTreeMap::from([
+                ("breaker", plan.cluster.breaker.is_some()),
+                ("priority", plan.cluster.cpu.lanes == Lanes::Two),
+                ("checksums", plan.cluster.integrity != Integrity::Unchecked),
+            ]),
+            has_costs: plan.cluster.cpu.cost_per_frame.nanos() > 0,
             requests: plan.extras.requests.iter().map(|it| (it.at.nanos(), it.node.0, it.reads)).collect(),
             impossible: self.impossible(&plan),
             lessons: lessons.iter().map(|it| it.title).collect(),
@@ -201,6 +229,22 @@ impl Engine {
             solved: examiner.solved(&report).map(|time| time.nanos()),
         })
     }
+}
+
+/// The scenario of a page that was given none.
+fn free_play(implementation: Option<Implementation>) -> String {
+    let (mut plan, _) = scenario::read(FREE_PLAY).expect("a valid scenario");
+    // With a cost from the start, a flood leaves the past as it is. Not every implementation takes one.
+    if implementation.and_then(Implementation::other).is_none() {
+        plan.cluster.cpu.cost_per_frame = edit::COST_PER_MESSAGE;
+    }
+    scenario::write(&plan)
+}
+
+/// The sentences of the reference about planted bugs, by their names.
+fn bug_meanings() -> BTreeMap<&'static str, &'static str> {
+    let sections = scenario::vocabulary::vocabulary().filter(|section| section.name == "Bug");
+    sections.flat_map(|section| section.entries.iter()).map(|entry| (entry.name, entry.about)).collect()
 }
 
 /// The text of a plan, for Squall's own Raft if it names a module.

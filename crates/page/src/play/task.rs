@@ -4,9 +4,9 @@ use squall_core::check::Verdict;
 use squall_core::ids::{Index, NodeId, Term};
 use squall_core::plan::Plan;
 use squall_core::property::Property;
-use squall_core::replica::Role;
+use squall_core::replica::{Role, VoteRefusal};
 use squall_core::time::Time;
-use squall_core::trace::{Body, Observer, Outcome, Record};
+use squall_core::trace::{ActionKind, Body, BreakerState, Observer, Outcome, Record, Rejection};
 use squall_judges::report::Report;
 use std::collections::BTreeSet;
 
@@ -15,6 +15,10 @@ use std::collections::BTreeSet;
 pub(super) enum Goal {
     /// This node becomes leader.
     Leads(u32),
+    /// This node becomes leader, and no leader has handed over to it.
+    Elected(u32),
+    /// The same, after it was refused a vote because of its log.
+    ElectedAfterRefusal(u32),
     /// A node becomes leader while the leader before it is down.
     Successor,
     /// A client learns that its write is done, while at least this many nodes are down.
@@ -31,11 +35,21 @@ pub(super) enum Goal {
     QuietReturn,
     /// A node takes over a leader's snapshot.
     Snapshot,
+    /// A circuit breaker closes again, after it has kept a message back.
+    BreakerRecovers,
+    /// A flood ends, and nobody has campaigned during it.
+    FloodWithstood,
+    /// A node that has found a wrong checksum gets an entry after all.
+    CorruptionRepaired,
 }
 
 #[derive(Clone, Debug, Default)]
 struct Node {
     is_down: bool,
+    was_handed_over_to: bool,
+    was_refused_for_its_log: bool,
+    has_shed: bool,
+    has_found_wrong_checksum: bool,
     /// The term in which it asks for pre-votes, if it does.
     asks_in: Option<Term>,
     log: BTreeSet<(Index, Term)>,
@@ -49,6 +63,8 @@ pub(super) struct Examiner {
     solved: Option<Time>,
     nodes: Vec<Node>,
     majority: usize,
+    /// Whether a flood has begun, and nobody has campaigned since.
+    withstands_flood: bool,
     /// The latest leader.
     leader: Option<(NodeId, Term)>,
     /// The highest term with candidates, and their number.
@@ -87,6 +103,9 @@ impl Examiner {
             Body::Accepted { index, term, .. } => _ = node.accepted.insert((index, term)),
             Body::Appended { index, term, .. } | Body::Preloaded { index, term, .. } => {
                 node.log.insert((index, term));
+                if goal == Goal::CorruptionRepaired {
+                    return node.has_found_wrong_checksum;
+                }
                 if self.nodes.iter().filter(|it| it.log.contains(&(index, term))).count() >= self.majority {
                     self.spread.insert((index, term));
                 }
@@ -96,10 +115,26 @@ impl Examiner {
                 return goal == Goal::CommandLost && !lost.is_disjoint(&node.accepted)
                     || goal == Goal::MajorityLost && !lost.is_disjoint(&self.spread);
             }
+            Body::Transfer { to, .. } => self.change(to, |node| node.was_handed_over_to = true),
+            Body::VoteRefused { candidate, why: VoteRefusal::LogBehind, .. } => {
+                self.change(candidate, |node| node.was_refused_for_its_log = true);
+            }
+            Body::Shed { .. } => node.has_shed = true,
+            Body::Breaker { is: BreakerState::Closed, .. } => {
+                return goal == Goal::BreakerRecovers && node.has_shed;
+            }
+            Body::Rejected { why: Rejection::Checksum, .. } => node.has_found_wrong_checksum = true,
             Body::Restored { at_start, .. } => return goal == Goal::Snapshot && !at_start,
             _ => {}
         }
         false
+    }
+
+    /// Changes a node that a record names. A corrupted message may name one that does not exist.
+    fn change(&mut self, id: NodeId, change: impl FnOnce(&mut Node)) {
+        if let Some(node) = self.nodes.get_mut(id.slot()) {
+            change(node);
+        }
     }
 
     fn changes_role(
@@ -117,6 +152,7 @@ impl Examiner {
             }
             Role::Follower => goal == Goal::QuietReturn && leader.is_some() && asks_in.take() == Some(term),
             Role::Candidate => {
+                self.withstands_flood = false;
                 let (last, count) = self.candidates;
                 self.candidates =
                     if term > last { (term, 1) } else { (last, count + u32::from(term == last)) };
@@ -125,9 +161,15 @@ impl Examiner {
             }
             Role::Leader => {
                 let before = self.leader.replace((id, term));
-                goal == Goal::Leads(id.0)
-                    || goal == Goal::Successor
-                        && before.is_some_and(|(old, _)| self.nodes[old.slot()].is_down)
+                let node = &self.nodes[id.slot()];
+                let is_elected = |wanted| id.0 == wanted && !node.was_handed_over_to;
+                match goal {
+                    Goal::Leads(wanted) => id.0 == wanted,
+                    Goal::Elected(wanted) => is_elected(wanted),
+                    Goal::ElectedAfterRefusal(wanted) => is_elected(wanted) && node.was_refused_for_its_log,
+                    Goal::Successor => before.is_some_and(|(old, _)| self.nodes[old.slot()].is_down),
+                    _ => false,
+                }
             }
         }
     }
@@ -137,6 +179,13 @@ impl Observer for Examiner {
     fn observe(&mut self, record: &Record) {
         let Some(goal) = self.goal.filter(|_| self.solved.is_none()) else { return };
         let is_reached = match (record.node.as_node(), record.body, goal) {
+            (_, Body::FaultStarted { action: ActionKind::Flood, .. }, _) => {
+                self.withstands_flood = true;
+                false
+            }
+            (_, Body::FaultEnded { action: ActionKind::Flood, .. }, Goal::FloodWithstood) => {
+                self.withstands_flood
+            }
             (Some(node), body, _) => self.reaches(goal, node, body),
             (
                 _,

@@ -17,8 +17,10 @@ fn play(lesson: Option<usize>, edits: &str) -> Value {
     for edit in edits.split_terminator(", ") {
         let [at, action, number] = edit.split(' ').collect::<Vec<_>>()[..] else { panic!("{edit}") };
         let [at, number] = [at, number].map(|it| it.parse::<u64>().expect("a number"));
-        let edit =
-            json!({ "at": at * MILLISECOND, "do": action, "node": number, "faults": [number], "on": true });
+        let edit = json!({
+            "at": at * MILLISECOND, "do": action, "node": number, "from": 1, "to": number,
+            "faults": [number], "on": true,
+        });
         answer = ask(&json!({ "lesson": lesson, "scenario": answer["scenario"], "edit": edit }));
         assert_eq!(answer["error"], Value::Null, "{edit}");
     }
@@ -44,17 +46,40 @@ fn each_task_is_solved_by_its_solution_and_not_by_a_near_miss() {
         ("100 crash 4, 100 crash 5, 200 put 1", "100 crash 3, 100 crash 4, 100 crash 5, 200 put 1"),
         ("1 time_out 1, 1 time_out 2, 1 time_out 3", "1 time_out 1, 1 time_out 2"),
         ("100 isolate 1, 110 put 1, 900 end 0", "100 put 1, 200 isolate 1, 900 end 0"),
-        ("900 time_out 3", "1 time_out 3"),
+        ("1 time_out 3, 900 time_out 3", "1 time_out 3"),
         ("62 crash 1, 62 crash 2, 63 end 0", "200 crash 1, 200 crash 2, 201 end 0"),
         ("100 isolate 1, 900 put 2, 1200 get 1", "100 isolate 1, 900 get 1, 1200 put 2"),
         ("50 pre_vote 0, 100 isolate 2, 900 end 1", "100 isolate 2, 900 end 0"),
         ("100 add 4, 400 hand_over 4", "100 add 4"),
         ("100 crash 3, 200 put 1, 210 put 1, 220 put 1, 230 put 1, 900 end 0", "100 crash 3, 900 end 0"),
+        ("0 breaker 0, 100 pause 3, 300 put 1, 500 end 0", "100 pause 3, 300 put 1, 500 end 0"),
+        ("0 priority 0, 100 flood 3", "100 flood 3"),
+        ("0 checksums 0, 100 corrupt 3, 100 put 1, 150 end 0", "100 corrupt 3, 100 put 1, 150 end 0"),
     ];
     assert_eq!(attempts.len(), LESSONS.len());
     for (number, (solution, miss)) in (1..).zip(attempts) {
         let solved = ["", miss, solution].map(|edits| play(Some(number), edits)["solved"].is_u64());
         assert_eq!(solved, [false, false, true], "lesson {number}");
+    }
+}
+
+#[test]
+fn a_leader_that_gets_past_the_point_of_a_lesson_does_not_solve_it() {
+    for (lesson, edits) in
+        [(1, "900 hand_over 3"), (7, "900 time_out 3"), (7, "1 time_out 3, 900 hand_over 3")]
+    {
+        let answer = play(Some(lesson), edits);
+        let report = runner::report(&plan_of(&answer));
+        assert!(report.leaderships.iter().any(|reign| reign.leader.0 == 3), "{edits}");
+        assert_eq!(answer["solved"], Value::Null, "{edits}");
+    }
+}
+
+#[test]
+fn each_bug_is_described() {
+    let meanings = bug_meanings();
+    for bug in Bug::ALL {
+        assert!(meanings[format!("{bug:?}").as_str()].contains(' '), "{bug:?}");
     }
 }
 
@@ -79,12 +104,16 @@ fn an_edit_changes_nothing_before_its_moment() {
         let answer = play(Some(11), &format!("100 put 2, 500 {action} 2"));
         assert_eq!(before(&answer), past, "{action}");
     }
+
+    for edit in ["500 flood 2", "500 corrupt 2"] {
+        assert_eq!(before(&play(None, edit)), before(&play(None, "")), "{edit}");
+    }
 }
 
 #[test]
 fn random_edits_give_an_error_or_a_file_with_the_digest_of_the_page() {
     let actions = "crash pause isolate stall_disk time_out cut end drop delay put get hand_over add add_new remove pre_vote plant \
-                   forget_fault forget_request";
+                   forget_fault forget_request flood corrupt breaker priority checksums";
     let actions: Vec<&str> = actions.split(' ').collect();
     let mut made = std::collections::BTreeSet::new();
     for seed in 0..8 {

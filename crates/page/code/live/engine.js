@@ -1,5 +1,10 @@
 // Carries the questions of the live page to its engine, and scenarios into and out of the address.
 
+import { load } from '../film.js';
+import { lab } from '../lab.js';
+import { bytesOf, streamOf } from '../unpack.js';
+import { Commands } from './commands.js';
+
 /** A link may unpack to this many bytes, which is more than the engine takes. */
 const LONGEST_SCENARIO = 300_000;
 
@@ -37,21 +42,33 @@ async function askServer(question) {
 /**
  * Asks the engine, and throws what it refuses. The next question has to wait for the answer.
  * @param {Question} question
- * @returns {Promise<Answer>}
+ * @returns {Promise<Version>}
  */
-async function ask(question) {
+export async function ask(question) {
   const carry = document.getElementById('engine')?.dataset.host === 'server' ? askServer : askWorker;
   const answer = JSON.parse(await carry(JSON.stringify(question)));
   if (answer.error) throw new Error(answer.error);
-  return answer;
+
+  const film = await load(answer.sheet);
+  return { answer, film: { ...film, commands: new Commands(film.run) } };
+}
+
+/**
+ * When an action takes effect: at the next whole microsecond, by which all that is on show has happened.
+ * @param {number} time the moment on show
+ */
+export function justAfter(time) {
+  return (Math.floor(time / 1e3) + 1) * 1e3;
 }
 
 /**
  * A scenario in letters that an address takes as they are.
  * @param {string} scenario
  */
-async function toLink(scenario) {
-  const packed = await new Response(streamOf(new TextEncoder().encode(scenario)).pipeThrough(new CompressionStream('deflate'))).arrayBuffer();
+export async function toLink(scenario) {
+  const packed = await new Response(
+    streamOf(new TextEncoder().encode(scenario)).pipeThrough(new CompressionStream('deflate')),
+  ).arrayBuffer();
   const letters = btoa(Array.from(new Uint8Array(packed), (byte) => String.fromCharCode(byte)).join(''));
   return letters.replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
 }
@@ -60,12 +77,20 @@ async function toLink(scenario) {
  * The scenario in a link.
  * @param {string} letters
  */
-async function fromLink(letters) {
+export async function fromLink(letters) {
   let scenario = '';
   try {
     const packed = streamOf(bytesOf(letters.replaceAll('-', '+').replaceAll('_', '/')));
-    const reader = packed.pipeThrough(new DecompressionStream('deflate')).pipeThrough(new TextDecoderStream()).getReader();
-    for (let part = await reader.read(); !part.done && scenario.length <= LONGEST_SCENARIO; part = await reader.read()) scenario += part.value;
+    const reader = packed
+      .pipeThrough(new DecompressionStream('deflate'))
+      .pipeThrough(new TextDecoderStream())
+      .getReader();
+    for (
+      let part = await reader.read();
+      !part.done && scenario.length <= LONGEST_SCENARIO;
+      part = await reader.read()
+    )
+      scenario += part.value;
   } catch (cause) {
     throw new Error('the scenario in this link is damaged\nhelp: copy the whole address', { cause });
   }

@@ -1,0 +1,63 @@
+//! Puts the JavaScript modules of `code/` into one HTML file, without a bundler.
+//!
+//! Each module becomes a `data:` URL in an import map. Such a URL has no folder to resolve `./stage.js`
+//! against, so imports are rewritten to the bare file name, which the map knows.
+
+use maud::{Markup, PreEscaped, html};
+use std::collections::BTreeMap;
+
+/// The path of a module below `code/`, and its source. No two modules may have the same file name.
+type Module = (&'static str, &'static str);
+
+macro_rules! modules {
+    ($($path:literal)*) => {
+        &[$((concat!($path, ".js"), include_str!(concat!("../code/", $path, ".js")))),*]
+    };
+}
+
+/// The modules of every page.
+const SHARED: &[Module] = modules!(
+    "address" "captions" "details" "diagram" "elements" "film" "flights" "lab" "lab-story" "logs" "player"
+    "records" "stage" "start" "state" "story" "timeline" "track" "unpack" "why" "words"
+);
+
+/// The further modules of a page that holds its runs. The first one starts it.
+pub(super) const RECORDED: &[Module] = modules!("recorded");
+
+/// The further modules of the live page. The first one starts it.
+pub(super) const LIVE: &[Module] = modules!(
+    "live/main" "live/card" "live/commands" "live/engine" "live/failures" "live/guide" "live/keys"
+    "live/lessons" "live/memory" "live/menus" "live/moments" "live/offers" "live/panels" "live/screen"
+    "live/session"
+);
+
+/// The scripts of a page with these modules beside the shared ones.
+pub(super) fn scripts(own: &[Module]) -> Markup {
+    let imports: BTreeMap<&str, String> =
+        SHARED.iter().chain(own).map(|(path, source)| (file_name(path), data_url(path, source))).collect();
+    let (first, _) = own[0];
+
+    html! {
+        script type="importmap" { (PreEscaped(serde_json::json!({ "imports": imports }).to_string())) }
+        script type="module" { (PreEscaped(format!("import '{}';", file_name(first)))) }
+    }
+}
+
+fn file_name(path: &str) -> &str {
+    path.rsplit_once('/').map_or(path, |(_, name)| name)
+}
+
+fn data_url(path: &str, source: &str) -> String {
+    let source = source.replace(" from './", " from '").replace(" from '../", " from '");
+
+    // The comment gives the module its name in the browser's debugger.
+    let mut url = String::from("data:text/javascript;charset=utf-8,");
+    for letter in format!("{source}//# sourceURL={path}").chars() {
+        match letter {
+            // A URL would misread the first three, and `<` could end the script element.
+            '%' | '#' | '\n' | '<' => url += &format!("%{:02X}", u32::from(letter)),
+            _ => url.push(letter),
+        }
+    }
+    url
+}

@@ -1,0 +1,148 @@
+// Takes every step of every lesson in a browser.
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { after, before, test } from 'node:test';
+import { checkCaptions, traceOf } from './captions.js';
+import { Driver, addressOf, launch, serve } from './driver.js';
+import { SIZES, flawsOf } from './layout.js';
+
+let browser;
+let server;
+
+before(async () => {
+  browser = await launch();
+  server = await serve();
+});
+after(() => {
+  server.stop();
+  return browser.close();
+});
+
+/** Opens the page for a user who has done no lesson yet. */
+async function newcomer(hash = '') {
+  const user = await Driver.open(browser, server.address);
+  await user.page.evaluate(() => localStorage.clear());
+  if (hash) await user.visit(hash);
+  return user;
+}
+
+const isTicked = (user) =>
+  user.page.evaluate(() => localStorage.getItem(`squall solved ${session.lesson}`) !== null);
+
+/** The actions that the page offers if one clicks each node. */
+const offered = (user) =>
+  user.page.evaluate(() => {
+    const texts = player.state.servers.flatMap((_, place) => {
+      player.choose({ node: place + 1 });
+      return [...document.querySelectorAll('.offer')].map((button) => button.textContent);
+    });
+    player.choose(null);
+    return texts;
+  });
+
+test('each lesson is solved by its steps and no sooner, and each step fits each screen', async (context) => {
+  const user = await newcomer();
+  const titles = await user.page.evaluate(() => session.current.version.answer.lessons);
+  const scripts = await user.page.evaluate(async () =>
+    JSON.parse(JSON.stringify((await import('lessons.js')).SCRIPTS)),
+  );
+  assert.equal(scripts.length, titles.length);
+
+  for (const [place, { steps }] of scripts.entries()) {
+    await context.test(titles[place], async () => {
+      assert.ok(steps.some((step) => step.ask));
+      for (const { say, result = '', ask, actions } of steps) {
+        for (const text of [say, result]) assert.ok(text.split('. ').length <= 2, text);
+        assert.ok(!ask || actions, 'playing on would give the answer away');
+      }
+
+      await user.visit(`lesson=${place + 1}&t=20s`);
+      assert.equal(await isTicked(user), false, 'waiting solves nothing');
+
+      for (let phase = await user.phase(); phase !== 'finished'; phase = await user.phase()) {
+        if (phase === 'watching') {
+          await user.watch();
+          continue;
+        }
+
+        const onward = phase === 'question' ? '' : await user.text('.lesson .primary');
+        assert.equal(await isTicked(user), onward === 'Finish');
+        assert.deepEqual(
+          (await offered(user)).filter((text) => text !== onward),
+          [],
+        );
+
+        for (const size of SIZES)
+          assert.deepEqual(
+            await flawsOf(user.page, size),
+            [],
+            `${await user.text('.steps h2')} on a ${size.name}`,
+          );
+        await user.type(phase === 'question' ? 'a' : 'Enter');
+      }
+
+      assert.match(await user.text('.lesson'), /Solved/);
+      assert.doesNotMatch(await user.text('.screen'), /vacuous|\bk0/);
+      assert.ok((await checkCaptions(user.page, traceOf(await user.download(process.env.FOLDER)))) > 2);
+    });
+  }
+  await user.page.close();
+});
+
+test('a step plays by itself, pauses at its point, and only then tells the answer', async () => {
+  const user = await newcomer('lesson=3');
+  await user.press('It changes its x');
+  assert.doesNotMatch(await user.text('.lesson'), /Not quite|adds the command/);
+  await user.at(1, 'Set x = 1');
+  await user.page.waitForSelector('[data-phase=result]');
+  assert.match(await user.text('.lesson'), /Not quite. The answer is “It adds the command to its log”/);
+  assert.match(await user.text('.play'), /Play/);
+  assert.equal(await user.text('.logs tbody tr'), 'n1x = –no-opterm 1x←1term 1');
+
+  await user.press('Next');
+  await user.watch();
+  assert.deepEqual(await user.page.$$eval('.plate', (plates) => plates.map((plate) => plate.textContent)), [
+    'x = 1',
+    'x = –',
+    'x = –',
+  ]);
+  await user.page.close();
+});
+
+test('ticks and work are still there after another lesson and a reload', async () => {
+  const user = await newcomer('lesson=5&step=2');
+  await user.watch();
+  await user.visit('lesson=6');
+  await user.type('b', 'Enter', 'Enter');
+  await user.watch();
+  const work = async () => [await user.text('.lesson'), await user.text('.logs'), await user.text('output')];
+  const left = await work();
+
+  await user.type('l');
+  await user.press('2A crash');
+  await user.page.waitForFunction(() => session.lesson === 2);
+  await addressOf(user.page);
+  await user.page.reload();
+  await user.page.waitForSelector('html[data-ready]');
+  await user.type('l');
+  assert.deepEqual(
+    await user.page.$$eval('button:has(.tick)', (items) => items.map((item) => item.textContent)),
+    ['5A split vote✓ solved'],
+  );
+
+  await user.press('6A leader');
+  await user.page.waitForFunction(() => session.lesson === 6);
+  assert.deepEqual(await work(), left);
+  await user.page.close();
+});
+
+test('a link with a solution of its own is solved only once that has been played', async () => {
+  const links = JSON.parse(readFileSync(new URL('../released/49f94ac6/links.json', import.meta.url), 'utf8'));
+  const user = await newcomer(new URL(links.find(({ file }) => file === 'play-solved.ron').link).hash);
+  assert.doesNotMatch(await user.text('.lesson'), /Solved/);
+  assert.deepEqual(await offered(user), ['Time out n1', 'Time out n2', 'Time out n3']);
+  await user.until(/n3 leads/);
+  assert.match(await user.text('.lesson'), /Solved/);
+  await user.page.close();
+});
