@@ -32,15 +32,15 @@ type openCall struct {
 
 // Calls a function of the solution.
 func (n *node) within(name string, call func()) {
-	it := &openCall{name, n.now}
-	n.blocked.calls = append(n.blocked.calls, it)
+	open := &openCall{name, n.now}
+	n.blocked.calls = append(n.blocked.calls, open)
 	call()
-	n.blocked.calls = slices.DeleteFunc(n.blocked.calls, func(other *openCall) bool { return other == it })
+	n.blocked.calls = slices.DeleteFunc(n.blocked.calls, func(other *openCall) bool { return other == open })
 }
 
 func (n *node) checkForDeadlock() {
-	it := &n.blocked
-	if it.isReported {
+	blocked := &n.blocked
+	if blocked.isReported {
 		return
 	}
 	patience := deadlockAfter
@@ -48,12 +48,12 @@ func (n *node) checkForDeadlock() {
 		patience = deadlockAcrossCallsAfter
 	}
 	mayGetReply := n.network.open > n.network.blocked
-	if len(it.calls) == 0 || n.now-max(it.calls[0].since, it.released) < patience || mayGetReply {
+	if len(blocked.calls) == 0 || n.now-max(blocked.calls[0].since, blocked.released) < patience || mayGetReply {
 		n.judge(noDeadlock, "")
 		return
 	}
-	it.isReported = true
-	n.judge(noDeadlock, fmt.Sprintf("is blocked: %s was called at %.3fs, and has not returned", it.calls[0].name, it.calls[0].since.Seconds()))
+	blocked.isReported = true
+	n.judge(noDeadlock, fmt.Sprintf("is blocked: %s was called at %.3fs, and has not returned", blocked.calls[0].name, blocked.calls[0].since.Seconds()))
 	n.tellGoroutines()
 }
 
@@ -63,24 +63,24 @@ type recentCalls struct {
 	otherAt               time.Duration
 }
 
-func (it *recentCalls) add(told *exchange, now time.Duration) {
-	if it.last != nil && it.last.place != told.place {
-		it.other, it.otherAt = it.last, now
+func (recent *recentCalls) add(told *exchange, now time.Duration) {
+	if recent.last != nil && recent.last.place != told.place {
+		recent.other, recent.otherAt = recent.last, now
 	}
-	it.previous, it.last = it.last, told
+	recent.previous, recent.last = recent.last, told
 }
 
 // Returns the last call, after the one from another place if that is recent, or else after the previous one if it differs.
-func (it *recentCalls) worthTelling(now time.Duration) []*exchange {
+func (recent *recentCalls) worthTelling(now time.Duration) []*exchange {
 	switch {
-	case it.last == nil:
+	case recent.last == nil:
 		return nil
-	case it.other != nil && now-it.otherAt < deadlockAfter:
-		return []*exchange{it.other, it.last}
-	case it.previous != nil && *it.previous != *it.last:
-		return []*exchange{it.previous, it.last}
+	case recent.other != nil && now-recent.otherAt < deadlockAfter:
+		return []*exchange{recent.other, recent.last}
+	case recent.previous != nil && *recent.previous != *recent.last:
+		return []*exchange{recent.previous, recent.last}
 	}
-	return []*exchange{it.last}
+	return []*exchange{recent.last}
 }
 
 // Describes the server shortly before a run ends in which the cluster has not recovered.
@@ -147,7 +147,7 @@ func waitingGoroutines(stacks string) (lines []string) {
 	for stack := range strings.SplitSeq(stacks, "\n\n") {
 		rows := strings.Split(stack, "\n")
 		_, doing, _ := strings.Cut(rows[0], "[")
-		if at := slices.IndexFunc(waits, func(it [2]string) bool { return strings.HasPrefix(doing, it[0]) }); at >= 0 {
+		if at := slices.IndexFunc(waits, func(wait [2]string) bool { return strings.HasPrefix(doing, wait[0]) }); at >= 0 {
 			doing = waits[at][1]
 		} else {
 			doing = "running"

@@ -13,14 +13,14 @@ type describer struct {
 }
 
 func describe(name string, value reflect.Value) describer {
-	it := describer{text: append(make([]byte, 0, 256), name...)}
-	it.add(value, 0)
-	return it
+	d := describer{text: append(make([]byte, 0, 256), name...)}
+	d.add(value, 0)
+	return d
 }
 
-func (it *describer) write(text string) { it.text = append(it.text, text...) }
+func (d *describer) write(text string) { d.text = append(d.text, text...) }
 
-func (it *describer) number(number int) { it.text = strconv.AppendInt(it.text, int64(number), 10) }
+func (d *describer) number(number int) { d.text = strconv.AppendInt(d.text, int64(number), 10) }
 
 // The names of the exported fields of structs; empty for the others.
 var fieldNames = map[reflect.Type][]string{}
@@ -39,68 +39,68 @@ func exportedNames(kind reflect.Type) []string {
 	return names
 }
 
-func (it *describer) add(value reflect.Value, depth int) {
+func (d *describer) add(value reflect.Value, depth int) {
 	switch value = follow(value); {
 	case !value.IsValid():
-		it.write("nil")
+		d.write("nil")
 	case value.CanInt(), value.CanUint():
 		number, _ := leaf(value)
-		it.number(number)
+		d.number(number)
 	case value.Kind() == reflect.Bool:
-		it.text = strconv.AppendBool(it.text, value.Bool())
+		d.text = strconv.AppendBool(d.text, value.Bool())
 	case value.Kind() == reflect.String:
 		text := value.String()
-		it.text = strconv.AppendQuote(it.text, text[:min(len(text), 24)])
+		d.text = strconv.AppendQuote(d.text, text[:min(len(text), 24)])
 	case value.Kind() == reflect.Slice && value.Type().Elem().Kind() == reflect.Uint8:
-		it.addBytes(value.Bytes())
+		d.addBytes(value.Bytes())
 	case value.Kind() == reflect.Slice && depth < deepest:
-		it.addList(value, depth)
+		d.addList(value, depth)
 	case value.Kind() == reflect.Struct && depth < deepest:
-		it.write("{")
-		begin := len(it.text)
+		d.write("{")
+		begin := len(d.text)
 		for index, name := range exportedNames(value.Type()) {
 			if name != "" {
-				if len(it.text) > begin {
-					it.write(" ")
+				if len(d.text) > begin {
+					d.write(" ")
 				}
-				it.write(name)
-				it.write(":")
-				it.add(value.Field(index), depth+1)
+				d.write(name)
+				d.write(":")
+				d.add(value.Field(index), depth+1)
 			}
 		}
-		it.write("}")
+		d.write("}")
 	default:
-		it.write("..")
+		d.write("..")
 	}
 }
 
-func (it *describer) addBytes(data []byte) {
+func (d *describer) addBytes(data []byte) {
 	if entries := decodeSnapshot(data); entries != nil {
-		it.snapshot = data
-		it.write("<snapshot up to ")
-		it.number(len(entries))
-		it.write(">")
+		d.snapshot = data
+		d.write("<snapshot up to ")
+		d.number(len(entries))
+		d.write(">")
 		return
 	}
-	it.write("<")
-	it.number(len(data))
-	it.write(" bytes>")
+	d.write("<")
+	d.number(len(data))
+	d.write(" bytes>")
 }
 
 // A long list shows its first and its last element.
-func (it *describer) addList(list reflect.Value, depth int) {
-	it.write("[")
+func (d *describer) addList(list reflect.Value, depth int) {
+	d.write("[")
 	if length := list.Len(); length > 0 {
-		it.add(list.Index(0), depth+1)
+		d.add(list.Index(0), depth+1)
 		if length > 2 {
-			it.write(" ..")
-			it.number(length - 2)
-			it.write(" more..")
+			d.write(" ..")
+			d.number(length - 2)
+			d.write(" more..")
 		}
 		if length > 1 {
-			it.write(" ")
-			it.add(list.Index(length-1), depth+1)
+			d.write(" ")
+			d.add(list.Index(length-1), depth+1)
 		}
 	}
-	it.write("]")
+	d.write("]")
 }

@@ -52,8 +52,8 @@ func hasStart(kind reflect.Type) bool {
 }
 
 // Calls Start. Its parameter may have an interface type with a name of its own.
-func (it *instance) callStart(command int) (index, term int, leads bool) {
-	results := it.value.MethodByName("Start").Call([]reflect.Value{reflect.ValueOf(command)})
+func (server *instance) callStart(command int) (index, term int, leads bool) {
+	results := server.value.MethodByName("Start").Call([]reflect.Value{reflect.ValueOf(command)})
 	return int(results[0].Int()), int(results[1].Int()), results[2].Bool()
 }
 
@@ -84,51 +84,52 @@ func byteFields(persister reflect.Value) (fields []*[]byte) {
 // Returns an instance whose persister holds these bytes. onUse is called at the end of each method of the persister.
 func newInstance(solution *Solution, state, snapshot []byte, onUse func()) *instance {
 	maker := reflect.TypeOf(solution.Make)
-	it := &instance{solution: solution, persister: reflect.New(maker.In(2).Elem()), handlers: map[string]reflect.Value{}}
-	it.applyCh = reflect.MakeChan(reflect.ChanOf(reflect.BothDir, maker.In(3).Elem()), 0)
-	fields := byteFields(it.persister)
-	it.savedState, it.savedSnapshot = fields[0], fields[1]
-	*it.savedState, *it.savedSnapshot = slices.Clone(state), slices.Clone(snapshot)
-	eachLock(it.persister, func(lock *shim.Lock) { lock.OnRelease = onUse })
-	return it
+	server := &instance{solution: solution, persister: reflect.New(maker.In(2).Elem()), handlers: map[string]reflect.Value{}}
+	server.applyCh = reflect.MakeChan(reflect.ChanOf(reflect.BothDir, maker.In(3).Elem()), 0)
+	fields := byteFields(server.persister)
+	server.savedState, server.savedSnapshot = fields[0], fields[1]
+	*server.savedState, *server.savedSnapshot = slices.Clone(state), slices.Clone(snapshot)
+	eachLock(server.persister, func(lock *shim.Lock) { lock.OnRelease = onUse })
+	return server
 }
 
 // Calls Make. call carries an RPC to one of the servers.
-func (it *instance) make(me, servers int, call func(to int, method string, args, reply any) bool) {
+func (server *instance) make(me, servers int, call func(to int, method string, args, reply any) bool) {
 	peers := make([]*labrpc.ClientEnd, servers)
 	for to := range peers {
 		peers[to] = labrpc.NewEnd(func(method string, args, reply any) bool {
 			dot := strings.LastIndex(method, ".")
-			it.checkService(method[:max(0, dot)], method)
+			server.checkService(method[:max(0, dot)], method)
 			return call(to, method[dot+1:], args, reply)
 		})
 	}
-	arguments := []reflect.Value{reflect.ValueOf(peers), reflect.ValueOf(me), it.persister, it.applyCh}
-	it.raft = reflect.ValueOf(it.solution.Make).Call(arguments)[0].Interface().(raft)
-	it.value = reflect.ValueOf(it.raft)
+	arguments := []reflect.Value{reflect.ValueOf(peers), reflect.ValueOf(me), server.persister, server.applyCh}
+	server.raft = reflect.ValueOf(server.solution.Make).Call(arguments)[0].Interface().(raft)
+	server.value = reflect.ValueOf(server.raft)
 }
 
 // Ends the program, as labrpc does, if a call names another service than the type of the Raft.
-func (it *instance) checkService(service, method string) {
-	if !it.value.IsValid() {
+func (server *instance) checkService(service, method string) {
+	if !server.value.IsValid() {
 		return
 	}
-	if name := reflect.Indirect(it.value).Type().Name(); service != name {
+	if name := reflect.Indirect(server.value).Type().Name(); service != name {
 		panic("Call names " + method + ", but labrpc knows only the service " + name)
 	}
 }
 
 // Decodes the arguments of a request, and returns them with its handler and an empty reply.
-func (it *instance) prepare(method string, encoded []byte) (handler, args, reply reflect.Value) {
-	handler, ok := it.handlers[method]
+func (server *instance) prepare(method string, encoded []byte) (handler, args, reply reflect.Value) {
+	handler, ok := server.handlers[method]
 	if !ok {
-		if at := slices.IndexFunc(it.solution.Methods, func(it Method) bool { return it.Name == method }); at >= 0 {
-			handler = it.solution.Methods[at].Of(it.value)
+		isNamed := func(known Method) bool { return known.Name == method }
+		if at := slices.IndexFunc(server.solution.Methods, isNamed); at >= 0 {
+			handler = server.solution.Methods[at].Of(server.value)
 		}
 		if !handler.IsValid() || handler.Type().NumIn() != 2 || handler.Type().In(1).Kind() != reflect.Pointer {
 			panic("Call names the method " + method + ", but Raft has no RPC handler of that name")
 		}
-		it.handlers[method] = handler
+		server.handlers[method] = handler
 	}
 	args = reflect.New(handler.Type().In(0))
 	decode(encoded, args)
@@ -162,8 +163,8 @@ type applyMessage struct {
 }
 
 // Waits for the next message on applyCh.
-func (it *instance) receive() (message applyMessage) {
-	value, isOpen := it.applyCh.Recv()
+func (server *instance) receive() (message applyMessage) {
+	value, isOpen := server.applyCh.Recv()
 	if !isOpen {
 		select {}
 	}
@@ -187,8 +188,8 @@ func (it *instance) receive() (message applyMessage) {
 }
 
 // Whether the service may take over a snapshot that came on applyCh.
-func (it *instance) mayInstall(message applyMessage) bool {
-	installer, ok := it.raft.(conditionalInstaller)
+func (server *instance) mayInstall(message applyMessage) bool {
+	installer, ok := server.raft.(conditionalInstaller)
 	return !ok || installer.CondInstallSnapshot(message.term, message.index, message.snapshot)
 }
 
@@ -205,8 +206,8 @@ func commandIn(value reflect.Value) int {
 // A snapshot is its last index and then all entries up to there, like that of the course's tester.
 func encodeSnapshot(entries []entry) []byte {
 	numbers := make([]int, 0, 2*len(entries))
-	for _, it := range entries {
-		numbers = append(numbers, it.term, it.command)
+	for _, applied := range entries {
+		numbers = append(numbers, applied.term, applied.command)
 	}
 	var buffer bytes.Buffer
 	encoder := labgob.NewEncoder(&buffer)

@@ -45,8 +45,8 @@ func readFlag(all settings, name string) flag {
 	return flag{parsePath(all[name]), all.number(name + ".value")}
 }
 
-func (it flag) holds(value reflect.Value) bool {
-	return it.path != nil && it.path.number(value) == it.value
+func (f flag) holds(value reflect.Value) bool {
+	return f.path != nil && f.path.number(value) == f.value
 }
 
 func readEntries(all settings, name string) entriesLayout {
@@ -54,48 +54,48 @@ func readEntries(all settings, name string) entriesLayout {
 }
 
 func readLayout(all settings) *layout {
-	it := &layout{term: parsePath(all["term"]), vote: parsePath(all["vote"]),
+	l := &layout{term: parsePath(all["term"]), vote: parsePath(all["vote"]),
 		commit: readIndex(all, "commit"), firstVote: all.number("vote.first"), leads: readFlag(all, "leads"),
 		firstIndex: all.number("log.first")}
-	it.base = baseLayout{parsePath(all["base"]), all.has("base.inEntry"), all.number("base.initial"), all.number("base.offset"),
+	l.base = baseLayout{parsePath(all["base"]), all.has("base.inEntry"), all.number("base.initial"), all.number("base.offset"),
 		all.number("base.dummies")}
 	if !all.has("blind") {
-		it.log = readEntries(all, "log")
+		l.log = readEntries(all, "log")
 	}
-	return it
+	return l
 }
 
-func (it *layout) showsLog() bool { return it.log.slice != nil }
+func (l *layout) showsLog() bool { return l.log.slice != nil }
 
 // Appends the elements of a slice, from this position on.
-func (it *entriesLayout) read(to []entry, slice reflect.Value, from int) []entry {
+func (l *entriesLayout) read(to []entry, slice reflect.Value, from int) []entry {
 	for at := from; slice.Kind() == reflect.Slice && at < slice.Len(); at++ {
 		element := slice.Index(at)
-		to = append(to, entry{max(0, it.term.number(element)), commandIn(it.command.in(element))})
+		to = append(to, entry{max(0, l.term.number(element)), commandIn(l.command.in(element))})
 	}
 	return to
 }
 
 // Returns the log's slice, the index of the last entry that is compacted, and the position of the entry after it. The index is negative
 // if the log does not tell it.
-func (it *layout) locateLog(raft reflect.Value) (slice reflect.Value, base, position int) {
-	if slice = it.log.slice.in(raft); slice.Kind() != reflect.Slice {
+func (l *layout) locateLog(raft reflect.Value) (slice reflect.Value, base, position int) {
+	if slice = l.log.slice.in(raft); slice.Kind() != reflect.Slice {
 		return slice, -1, 0
 	}
-	value := it.base.initial
+	value := l.base.initial
 	switch {
-	case it.base.path == nil:
-	case !it.base.isInEntry:
-		value = it.base.path.number(raft)
+	case l.base.path == nil:
+	case !l.base.isInEntry:
+		value = l.base.path.number(raft)
 	case slice.Len() == 0:
 		return slice, -1, 0
 	default:
-		value = it.base.path.number(slice.Index(0))
+		value = l.base.path.number(slice.Index(0))
 	}
-	if base = value + it.base.offset + it.base.dummies - 1; value == it.base.initial || base <= 0 {
-		return slice, 0, 1 - it.firstIndex
+	if base = value + l.base.offset + l.base.dummies - 1; value == l.base.initial || base <= 0 {
+		return slice, 0, 1 - l.firstIndex
 	}
-	return slice, base, it.base.dummies
+	return slice, base, l.base.dummies
 }
 
 // What an RPC is for, and where its request and reply have the fields of figure 2.

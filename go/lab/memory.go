@@ -52,37 +52,37 @@ type outline struct {
 	last                    entry
 }
 
-func (it *memory) begin(entries []squall.Entry) {
-	it.state = state{term: -1, vote: -1, commit: -1}
+func (seen *memory) begin(entries []squall.Entry) {
+	seen.state = state{term: -1, vote: -1, commit: -1}
 	for _, stored := range entries {
 		mirrored := entry{term: int(stored.Term)}
 		if stored.Kind == squall.Command {
 			mirrored.command = commandNumber(stored.Data)
 		}
-		it.log = append(it.log, mirrored)
+		seen.log = append(seen.log, mirrored)
 	}
 }
 
-func (it *memory) learn(snapshot []entry) {
-	if len(snapshot) >= len(it.snapshot) {
-		it.snapshot = snapshot
+func (seen *memory) learn(snapshot []entry) {
+	if len(snapshot) >= len(seen.snapshot) {
+		seen.snapshot = snapshot
 	}
 }
 
 // Returns the term of the entry at this index; 0 at index 0, and -1 beyond the log.
-func (it *state) termAt(index int) int {
+func (s *state) termAt(index int) int {
 	switch {
 	case index <= 0:
 		return 0
-	case index > len(it.log):
+	case index > len(s.log):
 		return -1
 	}
-	return it.log[index-1].term
+	return s.log[index-1].term
 }
 
-func (it *state) lastTerm() int { return it.termAt(len(it.log)) }
+func (s *state) lastTerm() int { return s.termAt(len(s.log)) }
 
-func (it *state) describeLog() string { return describeEnd(len(it.log), it.lastTerm()) }
+func (s *state) describeLog() string { return describeEnd(len(s.log), s.lastTerm()) }
 
 func describeEnd(index, term int) string {
 	if index == 0 {
@@ -94,42 +94,42 @@ func describeEnd(index, term int) string {
 // Reads the solution's memory, and judges what has changed. site is the code that has just run, if that is known. Only a thorough look
 // notices an entry that was replaced in the middle of the log.
 func (n *node) look(site *shim.Site, isThorough bool) {
-	it := &n.memory
-	if n.glance(site, isThorough); it.isReadable && !it.judged.equals(&it.state) {
-		before := it.judged
-		it.judged = it.state
-		n.judgeChanges(&before, &it.state, site)
+	memory := &n.memory
+	if n.glance(site, isThorough); memory.isReadable && !memory.judged.equals(&memory.state) {
+		before := memory.judged
+		memory.judged = memory.state
+		n.judgeChanges(&before, &memory.state, site)
 	}
 }
 
 // Reads the solution's memory, and mirrors and tells what has changed. It judges nothing, since the state may be half changed.
 func (n *node) glance(site *shim.Site, isThorough bool) {
-	it := &n.memory
-	if !it.isReadable {
+	memory := &n.memory
+	if !memory.isReadable {
 		return
 	}
-	before := it.state
-	if it.state = n.read(isThorough); before.equals(&it.state) {
+	before := memory.state
+	if memory.state = n.read(isThorough); before.equals(&memory.state) {
 		return
 	}
-	n.isStale = n.isStale || before.term != it.term || before.leads != it.leads
-	n.tellChanges(&before, &it.state, n.mirror(before.log, it.log), site)
-	if stored := &n.storage; stored.Index > 0 && it.termAt(stored.Index) != stored.IndexTerm {
+	n.isStale = n.isStale || before.term != memory.term || before.leads != memory.leads
+	n.tellChanges(&before, &memory.state, n.mirror(before.log, memory.log), site)
+	if stored := &n.storage; stored.Index > 0 && memory.termAt(stored.Index) != stored.IndexTerm {
 		// The next save has this too.
 		stored.Index, stored.IndexTerm = 0, 0
 	}
 }
 
-func (it *state) equals(other *state) bool {
-	isSameLog := len(it.log) == len(other.log) && (len(it.log) == 0 || &it.log[0] == &other.log[0])
-	return isSameLog && it.term == other.term && it.vote == other.vote && it.commit == other.commit && it.leads == other.leads &&
-		it.base == other.base
+func (s *state) equals(other *state) bool {
+	isSameLog := len(s.log) == len(other.log) && (len(s.log) == 0 || &s.log[0] == &other.log[0])
+	return isSameLog && s.term == other.term && s.vote == other.vote && s.commit == other.commit && s.leads == other.leads &&
+		s.base == other.base
 }
 
 func (n *node) read(isThorough bool) state {
-	layout, it := n.layout, &n.memory
+	layout, memory := n.layout, &n.memory
 	now := state{term: layout.term.number(n.value), vote: -1, commit: layout.commit.number(n.value), leads: layout.leads.holds(n.value),
-		log: it.log, base: it.base}
+		log: memory.log, base: memory.base}
 	if vote, ok := leaf(layout.vote.in(n.value)); ok && now.term != 0 && vote >= layout.firstVote && vote < layout.firstVote+n.servers {
 		now.vote = vote - layout.firstVote
 	}
@@ -138,29 +138,29 @@ func (n *node) read(isThorough bool) state {
 	}
 	slice, base, position := layout.locateLog(n.value)
 	if base < 0 {
-		base = max(it.base, len(decodeSnapshot(n.storage.Snapshot)))
+		base = max(memory.base, len(decodeSnapshot(n.storage.Snapshot)))
 	}
-	seen := outline{base: base, installed: it.installed}
+	seen := outline{base: base, installed: memory.installed}
 	if slice.Kind() == reflect.Slice && slice.Len() > 0 {
 		var last [1]entry
 		seen.address, seen.length, seen.last = slice.Pointer(), slice.Len(), layout.log.read(last[:0], slice, slice.Len()-1)[0]
 	}
-	if seen == it.outline && !isThorough {
+	if seen == memory.outline && !isThorough {
 		return now
 	}
-	compacted := it.snapshot
+	compacted := memory.snapshot
 	if base > len(compacted) {
-		compacted = it.log
+		compacted = memory.log
 	}
 	if base > len(compacted) {
 		// Its snapshot has yet to show.
 		return now
 	}
 	log := layout.log.read(append(make([]entry, 0, base+seen.length), compacted[:base]...), slice, position)
-	if last := it.installed; last > base && (last > len(log) || log[last-1] != it.snapshot[last-1]) {
-		log = it.snapshot[:last:last]
+	if last := memory.installed; last > base && (last > len(log) || log[last-1] != memory.snapshot[last-1]) {
+		log = memory.snapshot[:last:last]
 	}
-	if it.outline, now.base = seen, base; !slices.Equal(log, it.log) {
+	if memory.outline, now.base = seen, base; !slices.Equal(log, memory.log) {
 		now.log = log
 	}
 	return now

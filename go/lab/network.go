@@ -83,9 +83,9 @@ type exchange struct {
 	lateness time.Duration
 }
 
-func (it *network) begin(chance *rand.Rand, servers int) {
+func (net *network) begin(chance *rand.Rand, servers int) {
 	// A reply may arrive after a restart.
-	*it = network{lastCall: chance.Uint64() >> 16, waiting: map[uint64]chan *letter{}, hasLateReplies: chance.IntN(3) == 0,
+	*net = network{lastCall: chance.Uint64() >> 16, waiting: map[uint64]chan *letter{}, hasLateReplies: chance.IntN(3) == 0,
 		recent: make([]recentCalls, servers)}
 }
 
@@ -124,15 +124,15 @@ func (n *node) deliver(message squall.Receive) {
 
 // Carries out labrpc's Call.
 func (n *node) call(to int, method string, args, reply any) bool {
-	site, it, layout := shim.Here(3), &n.network, n.layoutOf(method)
+	site, network, layout := shim.Here(3), &n.network, n.layoutOf(method)
 	if shim.Guards.Holders == 0 {
 		shim.Preempt(false)
 	}
 	n.look(nil, false)
 	value := reflect.ValueOf(args)
 	described, sent := describe(method, value), layout.read(value)
-	it.lastCall++
-	request := &letter{envelope{Call: it.lastCall, Method: method, Body: encode(nil, value), Snapshot: described.snapshot},
+	network.lastCall++
+	request := &letter{envelope{Call: network.lastCall, Method: method, Body: encode(nil, value), Snapshot: described.snapshot},
 		string(described.text)}
 	request.Lateness = n.drawLateness()
 	if n.isDrill {
@@ -149,11 +149,11 @@ func (n *node) call(to int, method string, args, reply any) bool {
 	}
 	n.send(to, squall.Message{Kind: layout.kind, Term: uint64(max(0, sent.term))}, request, 0)
 	lateness := time.Duration(request.Lateness) * time.Millisecond
-	it.open++
+	network.open++
 	answer := n.await(request.Call, lateness)
-	it.open--
+	network.open--
 	told := &exchange{request: request.description, reply: "no reply", peer: to, place: site.String(), handler: layout.handler}
-	it.recent[to].add(told, n.now)
+	network.recent[to].add(told, n.now)
 	if n.hasTalked = true; answer == nil {
 		return false
 	}
@@ -253,26 +253,26 @@ func (n *node) handle(from int, content *letter) {
 	handler, args, reply := n.prepare(content.Method, content.Body)
 	n.memory.learn(decodeSnapshot(content.Snapshot))
 	told := &exchange{request: content.description, peer: from, isIncoming: true, place: layout.handler}
-	it := handled{request: layout.read(args), from: from, layout: layout, envelope: &content.envelope, reply: reply}
+	rpc := handled{request: layout.read(args), from: from, layout: layout, envelope: &content.envelope, reply: reply}
 	before, step, isFree := n.memory.state, n.network.steps, shim.Guards.Holders == 0
 	n.story.cause, n.grace = told, beforeFirstLock
 	stopNotices := n.noticeWhileHandling(from, content)
 	n.within(content.Method, func() { handler.Call([]reflect.Value{args, reply}) })
 	stopNotices()
 	n.story.cause, n.grace = told, noGrace
-	n.look(nil, len(it.entries) > 0)
-	told.reply, it.agrees = string(describe("reply", reply).text), layout.agrees.holds(reply)
+	n.look(nil, len(rpc.entries) > 0)
+	told.reply, rpc.agrees = string(describe("reply", reply).text), layout.agrees.holds(reply)
 	if after := n.memory.state; isFree && step == n.network.steps && n.layout.term != nil {
-		it.before, it.after = &before, &after
+		rpc.before, rpc.after = &before, &after
 	}
 	message := squall.Message{Kind: layout.kind + 1, Term: uint64(max(n.term, n.memory.term))}
 	switch layout.function {
 	case squall.RequestVote:
-		if message.GrantsVote = n.judgeVote(&it); message.GrantsVote {
-			message.Term = uint64(it.term)
+		if message.GrantsVote = n.judgeVote(&rpc); message.GrantsVote {
+			message.Term = uint64(rpc.term)
 		}
 	case squall.AppendEntries, squall.Heartbeat, squall.InstallSnapshot:
-		n.judgeEntries(&it)
+		n.judgeEntries(&rpc)
 	}
 	answer := envelope{Call: content.Call, Body: encode(nil, reply), HasLast: n.layout.showsLog(), LastIndex: len(n.memory.log),
 		LastTerm: n.memory.lastTerm()}

@@ -255,18 +255,18 @@ func commandNumber(put []byte) int {
 // Commands begin here, so that nobody takes one for an index or a term.
 const firstCommand = 1000
 
-func (it entry) forSquall() squall.Entry {
-	if it.command == 0 {
-		return squall.Entry{Term: uint64(it.term)}
+func (e entry) forSquall() squall.Entry {
+	if e.command == 0 {
+		return squall.Entry{Term: uint64(e.term)}
 	}
-	put := binary.LittleEndian.AppendUint64(append(make([]byte, 0, putLength), putHeader...), uint64(it.command-firstCommand))
-	return squall.Entry{Term: uint64(it.term), Kind: squall.Command, Data: put}
+	put := binary.LittleEndian.AppendUint64(append(make([]byte, 0, putLength), putHeader...), uint64(e.command-firstCommand))
+	return squall.Entry{Term: uint64(e.term), Kind: squall.Command, Data: put}
 }
 
 func forSquall(entries []entry) []squall.Entry {
 	all := make([]squall.Entry, len(entries))
-	for at, it := range entries {
-		all[at] = it.forSquall()
+	for at, own := range entries {
+		all[at] = own.forSquall()
 	}
 	return all
 }

@@ -100,20 +100,20 @@ type elections struct {
 
 // Notes a reply that a call returns.
 func (n *node) noteReply(from int, layout *callLayout, sent request, agrees bool, reply *envelope) {
-	it, key := &n.elections, [2]int{sent.term, from}
-	if it.voters == nil {
-		it.voters, it.acknowledged = map[[2]int]bool{}, map[[2]int]int{}
+	elections, key := &n.elections, [2]int{sent.term, from}
+	if elections.voters == nil {
+		elections.voters, elections.acknowledged = map[[2]int]bool{}, map[[2]int]int{}
 	}
 	if reply.HasLast && reply.LastTerm == sent.term {
 		// The follower has the leader's log up to there, and may say so in its reply.
-		it.acknowledged[key] = max(it.acknowledged[key], reply.LastIndex)
+		elections.acknowledged[key] = max(elections.acknowledged[key], reply.LastIndex)
 	}
 	switch {
 	case !agrees || from == n.me:
 	case layout.function == squall.RequestVote:
-		it.voters[key] = true
+		elections.voters[key] = true
 	case sent.previous >= 0:
-		it.acknowledged[key] = max(it.acknowledged[key], sent.previous+len(sent.entries))
+		elections.acknowledged[key] = max(elections.acknowledged[key], sent.previous+len(sent.entries))
 	}
 }
 
@@ -237,131 +237,131 @@ func (n *node) judgeLeader(before, now *state, site *shim.Site) {
 }
 
 // Judges the answer to a candidate. Returns whether it is a vote.
-func (n *node) judgeVote(it *handled) bool {
-	if !it.agrees {
-		if before := it.before; before != nil && it.layout.agrees.path != nil {
-			n.out.VoteRefused(squall.ID(it.from+1), false, whyRefused(it, before))
+func (n *node) judgeVote(rpc *handled) bool {
+	if !rpc.agrees {
+		if before := rpc.before; before != nil && rpc.layout.agrees.path != nil {
+			n.out.VoteRefused(squall.ID(rpc.from+1), false, whyRefused(rpc, before))
 		}
 		return false
 	}
-	before, after, stored := it.before, it.after, &n.storage
-	if it.term <= 0 || it.layout.hasPreVotes && (after == nil || after.term != it.term || after.vote != it.from || before.vote == it.from) {
+	before, after, stored := rpc.before, rpc.after, &n.storage
+	if rpc.term <= 0 || rpc.layout.hasPreVotes && (after == nil || after.term != rpc.term || after.vote != rpc.from || before.vote == rpc.from) {
 		return false
 	}
-	n.story.add(event{kind: "vote", term: it.term, text: fmt.Sprintf("grants its vote to %s in term %d", server(it.from), it.term)})
-	if stored.VoteTerm == it.term && stored.Vote != it.from {
-		n.depart(secondVote, nil, "votes for %s in term %d, in which it has voted for %s", server(it.from), it.term, server(stored.Vote))
-		if before != nil && before.term == it.term && before.vote == stored.Vote {
+	n.story.add(event{kind: "vote", term: rpc.term, text: fmt.Sprintf("grants its vote to %s in term %d", server(rpc.from), rpc.term)})
+	if stored.VoteTerm == rpc.term && stored.Vote != rpc.from {
+		n.depart(secondVote, nil, "votes for %s in term %d, in which it has voted for %s", server(rpc.from), rpc.term, server(stored.Vote))
+		if before != nil && before.term == rpc.term && before.vote == stored.Vote {
 			n.story.note("its state still had that vote when the request came")
 		}
 	} else if after != nil {
-		sender := it.envelope
+		sender := rpc.envelope
 		switch {
-		case it.term < before.term:
-			n.depart(staleVote, nil, "votes for %s in term %d, but is in term %d", server(it.from), it.term, before.term)
-		case it.term == before.term && before.vote == n.me && it.from != n.me:
-			n.depart(secondVote, nil, "votes for %s in term %d, in which it has voted for itself", server(it.from), it.term)
+		case rpc.term < before.term:
+			n.depart(staleVote, nil, "votes for %s in term %d, but is in term %d", server(rpc.from), rpc.term, before.term)
+		case rpc.term == before.term && before.vote == n.me && rpc.from != n.me:
+			n.depart(secondVote, nil, "votes for %s in term %d, in which it has voted for itself", server(rpc.from), rpc.term)
 		case sender.HasLast && (sender.LastTerm < before.lastTerm() || sender.LastTerm == before.lastTerm() && sender.LastIndex < len(before.log)):
-			n.depart(voteForOldLog, nil, "votes for %s, whose log %s, although its own log %s", server(it.from),
+			n.depart(voteForOldLog, nil, "votes for %s, whose log %s, although its own log %s", server(rpc.from),
 				describeEnd(sender.LastIndex, sender.LastTerm), before.describeLog())
-		case after.term < it.term:
-			n.depart(laterTermUnseen, nil, "votes in term %d, but stays in term %d", it.term, after.term)
-		case n.layout.vote != nil && after.vote != it.from:
-			n.noteErasedVote(it.term)
-			n.depart(voteUnrecorded, nil, "votes for %s, but afterwards its state has %s", server(it.from), describeVote(after.vote))
+		case after.term < rpc.term:
+			n.depart(laterTermUnseen, nil, "votes in term %d, but stays in term %d", rpc.term, after.term)
+		case n.layout.vote != nil && after.vote != rpc.from:
+			n.noteErasedVote(rpc.term)
+			n.depart(voteUnrecorded, nil, "votes for %s, but afterwards its state has %s", server(rpc.from), describeVote(after.vote))
 		case n.crashes && (stored.atSave.term != after.term || stored.atSave.vote != after.vote):
-			n.depart(unsaved, nil, "votes for %s in term %d, but what it last saved was term %d with %s", server(it.from), it.term,
+			n.depart(unsaved, nil, "votes for %s in term %d, but what it last saved was term %d with %s", server(rpc.from), rpc.term,
 				max(0, stored.atSave.term), describeVote(stored.atSave.vote))
 		}
 	}
-	n.promiseVote(it.term, it.from)
+	n.promiseVote(rpc.term, rpc.from)
 	return true
 }
 
-func whyRefused(it *handled, before *state) squall.Why {
+func whyRefused(rpc *handled, before *state) squall.Why {
 	switch {
-	case it.term < before.term:
+	case rpc.term < before.term:
 		return squall.TermPast
-	case it.term == before.term && before.vote >= 0 && before.vote != it.from:
+	case rpc.term == before.term && before.vote >= 0 && before.vote != rpc.from:
 		return squall.Voted
 	}
 	return squall.LogBehind
 }
 
 // Judges the answer to a leader.
-func (n *node) judgeEntries(it *handled) {
-	if it.term >= max(n.term, n.memory.term) {
-		n.elections.heardIn, n.elections.leader = it.term, it.from
+func (n *node) judgeEntries(rpc *handled) {
+	if rpc.term >= max(n.term, n.memory.term) {
+		n.elections.heardIn, n.elections.leader = rpc.term, rpc.from
 	}
-	last := it.previous + len(it.entries)
-	isReadable := it.previous >= 0 && it.term >= 0 && n.layout.showsLog()
-	if it.after != nil && it.term >= 0 {
-		if it.after.term < it.term {
-			n.depart(laterTermUnseen, nil, "hears from the leader of term %d, but stays in term %d", it.term, it.after.term)
-		} else if it.agrees && it.term < it.before.term {
-			n.depart(staleEntries, nil, "accepts a request of term %d in term %d", it.term, it.before.term)
+	last := rpc.previous + len(rpc.entries)
+	isReadable := rpc.previous >= 0 && rpc.term >= 0 && n.layout.showsLog()
+	if rpc.after != nil && rpc.term >= 0 {
+		if rpc.after.term < rpc.term {
+			n.depart(laterTermUnseen, nil, "hears from the leader of term %d, but stays in term %d", rpc.term, rpc.after.term)
+		} else if rpc.agrees && rpc.term < rpc.before.term {
+			n.depart(staleEntries, nil, "accepts a request of term %d in term %d", rpc.term, rpc.before.term)
 		} else if isReadable {
-			n.judgeLog(it, last)
+			n.judgeLog(rpc, last)
 		}
 	}
-	if isReadable && it.agrees && len(it.entries) > 0 && n.memory.termAt(last) == it.entries[len(it.entries)-1].term {
-		if n.promiseEntries(last); it.term > n.elections.confirmedIn || last > n.elections.confirmed {
-			n.elections.confirmed, n.elections.confirmedIn = last, it.term
+	if isReadable && rpc.agrees && len(rpc.entries) > 0 && n.memory.termAt(last) == rpc.entries[len(rpc.entries)-1].term {
+		if n.promiseEntries(last); rpc.term > n.elections.confirmedIn || last > n.elections.confirmed {
+			n.elections.confirmed, n.elections.confirmedIn = last, rpc.term
 		}
 	}
 }
 
 // Judges what a request with entries up to last has done to the log.
-func (n *node) judgeLog(it *handled, last int) {
-	before, after := it.before, it.after
+func (n *node) judgeLog(rpc *handled, last int) {
+	before, after := rpc.before, rpc.after
 	missing := 0
-	for at, sent := range it.entries {
-		if index := it.previous + 1 + at; missing == 0 && index > after.base && after.termAt(index) != sent.term {
+	for at, sent := range rpc.entries {
+		if index := rpc.previous + 1 + at; missing == 0 && index > after.base && after.termAt(index) != sent.term {
 			missing = index
 		}
 	}
-	if missing > 0 && it.previous < before.commit {
+	if missing > 0 && rpc.previous < before.commit {
 		// As in etcd, a reply may acknowledge no more than the commit index, which it names.
-		walk(it.reply, func(_ string, field reflect.Value) {
+		walk(rpc.reply, func(_ string, field reflect.Value) {
 			if number, ok := leaf(field); ok && number == before.commit && field.Kind() != reflect.Bool {
 				missing = 0
 			}
 		})
 	}
-	hasPrevious := it.previousTerm < 0 || it.previous <= before.base || before.termAt(it.previous) == it.previousTerm
+	hasPrevious := rpc.previousTerm < 0 || rpc.previous <= before.base || before.termAt(rpc.previous) == rpc.previousTerm
 	switch confirmed := n.elections.confirmed; {
-	case it.agrees && !hasPrevious && it.previous > len(before.log):
-		n.depart(gapAccepted, nil, "accepts entries after index %d, but its log %s", it.previous, before.describeLog())
-	case it.agrees && !hasPrevious:
-		n.depart(gapAccepted, nil, "accepts entries after index %d of term %d, but its entry there has term %d", it.previous, it.previousTerm,
-			before.termAt(it.previous))
+	case rpc.agrees && !hasPrevious && rpc.previous > len(before.log):
+		n.depart(gapAccepted, nil, "accepts entries after index %d, but its log %s", rpc.previous, before.describeLog())
+	case rpc.agrees && !hasPrevious:
+		n.depart(gapAccepted, nil, "accepts entries after index %d of term %d, but its entry there has term %d", rpc.previous, rpc.previousTerm,
+			before.termAt(rpc.previous))
 	case len(after.log) > max(len(before.log), last):
 		n.depart(entriesDoubled, nil, "gets %s, and its log grows from index %d to index %d",
-			describeRange(it.previous+1, last), len(before.log), len(after.log))
-	case it.agrees && missing > len(after.log):
-		n.depart(entriesMissing, nil, "acknowledges %s, but its log %s", describeRange(it.previous+1, last), after.describeLog())
-	case it.agrees && missing > 0:
-		n.depart(entriesMissing, nil, "acknowledges %s, but its entry %d has term %d, not %d", describeRange(it.previous+1, last), missing,
-			after.termAt(missing), it.entries[missing-it.previous-1].term)
-	case n.elections.confirmedIn == it.term && confirmed > len(after.log) && confirmed <= len(before.log):
+			describeRange(rpc.previous+1, last), len(before.log), len(after.log))
+	case rpc.agrees && missing > len(after.log):
+		n.depart(entriesMissing, nil, "acknowledges %s, but its log %s", describeRange(rpc.previous+1, last), after.describeLog())
+	case rpc.agrees && missing > 0:
+		n.depart(entriesMissing, nil, "acknowledges %s, but its entry %d has term %d, not %d", describeRange(rpc.previous+1, last), missing,
+			after.termAt(missing), rpc.entries[missing-rpc.previous-1].term)
+	case n.elections.confirmedIn == rpc.term && confirmed > len(after.log) && confirmed <= len(before.log):
 		n.depart(needlessCut, nil, "deletes %s, although it has acknowledged index %d to this leader",
 			describeRange(len(after.log)+1, len(before.log)), confirmed)
-	case after.commit > before.commit && after.commit > after.base && after.termAt(after.commit) != it.term && n.isUnchecked(it, last):
+	case after.commit > before.commit && after.commit > after.base && after.termAt(after.commit) != rpc.term && n.isUnchecked(rpc, last):
 		n.depart(commitUnchecked, nil, "commits index %d, but this request does not show that its log matches the leader's that far", after.commit)
-	case n.crashes && it.agrees && last > max(after.base, it.previous) && n.storage.atSave.termAt(last) != after.termAt(last):
-		n.depart(unsaved, nil, "acknowledges %s, but the log that it last saved %s", describeRange(it.previous+1, last),
+	case n.crashes && rpc.agrees && last > max(after.base, rpc.previous) && n.storage.atSave.termAt(last) != after.termAt(last):
+		n.depart(unsaved, nil, "acknowledges %s, but the log that it last saved %s", describeRange(rpc.previous+1, last),
 			n.storage.atSave.describeLog())
 	}
 }
 
 // Whether a follower has committed beyond what this leader has compared with its log.
-func (n *node) isUnchecked(it *handled, last int) bool {
+func (n *node) isUnchecked(rpc *handled, last int) bool {
 	checked := 0
-	if it.agrees {
+	if rpc.agrees {
 		checked = last
 	}
-	if n.elections.confirmedIn == it.term {
+	if n.elections.confirmedIn == rpc.term {
 		checked = max(checked, n.elections.confirmed)
 	}
-	return it.after.commit > checked
+	return rpc.after.commit > checked
 }

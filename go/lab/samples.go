@@ -47,26 +47,26 @@ func holdsStructs(kind reflect.Type) bool {
 
 // An entry has no lists that matter, and an element of another list may point back to the Raft.
 func newEntrySample(root reflect.Value) *sample {
-	it := &sample{numbers: map[string]int{}, truths: map[string]int{}}
+	taken := &sample{numbers: map[string]int{}, truths: map[string]int{}}
 	walk(root, func(path string, value reflect.Value) {
 		if number, ok := leaf(value); ok {
-			it.paths, it.numbers[path] = append(it.paths, path), number
+			taken.paths, taken.numbers[path] = append(taken.paths, path), number
 		}
 	})
-	return it
+	return taken
 }
 
 type sampleList []*sample
 
-func (all *sampleList) add(it *sample, truth string, value int) {
-	it.truths[truth] = value
-	*all = append(*all, it)
+func (all *sampleList) add(taken *sample, truth string, value int) {
+	taken.truths[truth] = value
+	*all = append(*all, taken)
 }
 
 // Returns those that have this truth.
 func (all sampleList) with(truth string) sampleList {
-	return slices.DeleteFunc(slices.Clone(all), func(it *sample) bool {
-		_, isKnown := it.truths[truth]
+	return slices.DeleteFunc(slices.Clone(all), func(taken *sample) bool {
+		_, isKnown := taken.truths[truth]
 		return !isKnown
 	})
 }
@@ -119,8 +119,8 @@ func (all sampleList) varies(path string) bool {
 
 // Returns all paths, each once.
 func (all sampleList) paths() (paths []string) {
-	for _, it := range all {
-		for _, path := range it.paths {
+	for _, taken := range all {
+		for _, path := range taken.paths {
 			if !slices.Contains(paths, path) {
 				paths = append(paths, path)
 			}
@@ -173,8 +173,8 @@ func (all sampleList) equalTo(truth string, offset int, share float64) []string 
 // Returns the first path that has one value wherever the truth is 1, and never that value where it is 0.
 func (all sampleList) flagFor(truth string, onlyBools bool) (path string, value int) {
 	all = all.with(truth)
-	at := slices.IndexFunc(all, func(it *sample) bool { return it.truths[truth] == 1 })
-	if at < 0 || !slices.ContainsFunc(all, func(it *sample) bool { return it.truths[truth] == 0 }) {
+	at := slices.IndexFunc(all, func(taken *sample) bool { return taken.truths[truth] == 1 })
+	if at < 0 || !slices.ContainsFunc(all, func(taken *sample) bool { return taken.truths[truth] == 0 }) {
 		return "", 0
 	}
 	for _, path := range all[at].paths {

@@ -27,10 +27,10 @@ type service struct {
 	isRestarted, hasCommands bool
 }
 
-func (it *service) begin(snapshotEvery uint32) {
-	it.requests, it.promises = map[int]squall.Request{}, map[int]position{}
+func (s *service) begin(snapshotEvery uint32) {
+	s.requests, s.promises = map[int]squall.Request{}, map[int]position{}
 	if size := (&squall.Entry{Data: make([]byte, putLength)}).Size(); snapshotEvery > 0 {
-		it.interval = max(3, int(snapshotEvery)/size)
+		s.interval = max(3, int(snapshotEvery)/size)
 	}
 }
 
@@ -47,32 +47,32 @@ func (n *node) serve() {
 }
 
 func (n *node) applyCommand(message applyMessage) {
-	it, index := &n.service, message.index
+	service, index := &n.service, message.index
 	n.look(nil, false)
-	if index <= it.index && (n.allowsRepeats || it.interval == 0) {
-		if index > 0 && it.applied[index-1].command != message.command {
+	if index <= service.index && (n.allowsRepeats || service.interval == 0) {
+		if index > 0 && service.applied[index-1].command != message.command {
 			n.judge(appliedEntries, fmt.Sprintf("sent %s on applyCh for index %d, and before that %s", describeCommand(message.command), index,
-				describeCommand(it.applied[index-1].command)))
+				describeCommand(service.applied[index-1].command)))
 		}
-		n.depart(appliedAgain, nil, "sends index %d on applyCh after index %d", index, it.index)
+		n.depart(appliedAgain, nil, "sends index %d on applyCh after index %d", index, service.index)
 		return
 	}
 	// Entries that the solution has added by itself need not reach the service.
-	for log := n.memory.log; index > it.index+1 && it.index < len(log) && log[it.index].command == 0; it.index++ {
-		if it.index == len(it.applied) {
-			it.applied = append(it.applied, log[it.index])
+	for log := n.memory.log; index > service.index+1 && service.index < len(log) && log[service.index].command == 0; service.index++ {
+		if service.index == len(service.applied) {
+			service.applied = append(service.applied, log[service.index])
 		}
 	}
-	if index != it.index+1 {
-		wrong := fmt.Sprintf("sent index %d on applyCh, but the service expected index %d", index, it.index+1)
-		if it.isRestarted && !it.hasCommands {
+	if index != service.index+1 {
+		wrong := fmt.Sprintf("sent index %d on applyCh, but the service expected index %d", index, service.index+1)
+		if service.isRestarted && !service.hasCommands {
 			wrong += ": it has lost its state in the crash, and lastApplied is volatile"
 		}
 		n.judge(applyOrder, wrong)
 		return
 	}
 	n.judge(applyOrder, "")
-	it.hasCommands = true
+	service.hasCommands = true
 	// Without the log the term is unknown.
 	applied := entry{1, message.command}
 	if n.layout.showsLog() && n.memory.isReadable {
@@ -82,14 +82,14 @@ func (n *node) applyCommand(message applyMessage) {
 		applied = n.memory.log[index-1]
 	}
 	n.judgeStart(index, applied)
-	if it.index = index; index > len(it.applied) {
-		it.applied = append(it.applied, applied)
+	if service.index = index; index > len(service.applied) {
+		service.applied = append(service.applied, applied)
 		n.story.add(event{kind: "apply", term: n.memory.term, first: index, last: index,
 			text: fmt.Sprintf("applies %s at index %d", describeCommand(message.command), index)})
 	}
-	if it.interval > 0 && (index+1)%it.interval == 0 && n.hasSnapshot() {
+	if service.interval > 0 && (index+1)%service.interval == 0 && n.hasSnapshot() {
 		n.tellSizeOfState()
-		snapshot := slices.Clone(it.applied[:index])
+		snapshot := slices.Clone(service.applied[:index])
 		n.memory.learn(snapshot)
 		n.story.cause = &exchange{request: fmt.Sprintf("the service calls Snapshot(%d, ..)", index), peer: -1}
 		n.within("Snapshot", func() { n.callSnapshot(index, encodeSnapshot(snapshot)) })
@@ -172,34 +172,34 @@ func (n *node) applySnapshot(message applyMessage) {
 
 // Puts a snapshot in the place of the service's state.
 func (n *node) restoreService(snapshot []entry, told *event) {
-	it := &n.service
+	service := &n.service
 	if told != nil {
 		n.story.add(*told)
 	}
-	if len(snapshot) < it.index {
-		n.depart(serviceGoesBack, nil, "sends a snapshot up to index %d on applyCh after index %d", len(snapshot), it.index)
+	if len(snapshot) < service.index {
+		n.depart(serviceGoesBack, nil, "sends a snapshot up to index %d on applyCh after index %d", len(snapshot), service.index)
 	}
-	if it.index = len(snapshot); it.index > len(it.applied) {
-		it.applied = append(it.applied, snapshot[len(it.applied):]...)
-		n.memory.installed = it.index
+	if service.index = len(snapshot); service.index > len(service.applied) {
+		service.applied = append(service.applied, snapshot[len(service.applied):]...)
+		n.memory.installed = service.index
 		n.look(nil, false)
 	}
 }
 
 // Hands the applied entries to Squall, which answers their clients. This comes last in a step, after the writes to the mirror.
 func (n *node) publishApplied() {
-	it := &n.service
-	if it.published == len(it.applied) || !n.memory.isReadable {
+	service := &n.service
+	if service.published == len(service.applied) || !n.memory.isReadable {
 		return
 	}
-	for at, applied := range it.applied[it.published:] {
-		if request, ok := it.requests[applied.command]; ok {
-			delete(it.requests, applied.command)
-			n.out.Accepted(request, uint64(it.published+at+1), uint64(applied.term))
+	for at, applied := range service.applied[service.published:] {
+		if request, ok := service.requests[applied.command]; ok {
+			delete(service.requests, applied.command)
+			n.out.Accepted(request, uint64(service.published+at+1), uint64(applied.term))
 		}
 	}
-	n.out.Apply(uint64(it.published+1), forSquall(it.applied[it.published:]))
-	it.published = len(it.applied)
+	n.out.Apply(uint64(service.published+1), forSquall(service.applied[service.published:]))
+	service.published = len(service.applied)
 }
 
 func describeCommand(command int) string {

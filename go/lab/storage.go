@@ -39,9 +39,9 @@ func isSameSlice(one, other []byte) bool {
 	return len(one) == len(other) && (len(one) == 0 || &one[0] == &other[0])
 }
 
-func (it *storage) load(data []byte) {
+func (store *storage) load(data []byte) {
 	if len(data) > 0 {
-		decode(data, reflect.ValueOf(&it.saved))
+		decode(data, reflect.ValueOf(&store.saved))
 	}
 }
 
@@ -55,26 +55,26 @@ func (n *node) save() {
 
 // Called at the end of each method of the persister.
 func (n *node) noticeSave() {
-	it := &n.storage
-	isNewSnapshot := !bytes.Equal(it.Snapshot, *n.savedSnapshot)
-	if !isNewSnapshot && isSameSlice(it.persisted, *n.savedState) && bytes.Equal(it.State, *n.savedState) {
+	store := &n.storage
+	isNewSnapshot := !bytes.Equal(store.Snapshot, *n.savedSnapshot)
+	if !isNewSnapshot && isSameSlice(store.persisted, *n.savedState) && bytes.Equal(store.State, *n.savedState) {
 		return
 	}
-	it.persisted = *n.savedState
-	if it.State = bytes.Clone(*n.savedState); isNewSnapshot {
-		it.Snapshot = bytes.Clone(*n.savedSnapshot)
-		n.memory.learn(decodeSnapshot(it.Snapshot))
+	store.persisted = *n.savedState
+	if store.State = bytes.Clone(*n.savedState); isNewSnapshot {
+		store.Snapshot = bytes.Clone(*n.savedSnapshot)
+		n.memory.learn(decodeSnapshot(store.Snapshot))
 	}
 	site := shim.Here(4)
-	if it.Place = site.String(); isNewSnapshot {
-		it.SnapshotPlace = it.Place
+	if store.Place = site.String(); isNewSnapshot {
+		store.SnapshotPlace = store.Place
 	}
 	if shim.Guards.Holders > 0 {
 		site = shim.Guards.Taken
 	}
 	n.glance(&site, false)
-	it.atSave = n.memory.state
-	it.HadTerm, it.HadVote, it.HadIndex, it.HadLastTerm = it.atSave.term, it.atSave.vote, len(it.atSave.log), it.atSave.lastTerm()
+	store.atSave = n.memory.state
+	store.HadTerm, store.HadVote, store.HadIndex, store.HadLastTerm = store.atSave.term, store.atSave.vote, len(store.atSave.log), store.atSave.lastTerm()
 	if n.crashes {
 		n.story.addToLast("saves")
 	}
@@ -89,8 +89,8 @@ func (n *node) noteErasedVote(term int) {
 
 // Notes a vote that others rely on.
 func (n *node) promiseVote(term, vote int) {
-	if it := &n.storage; term > it.VoteTerm || term == it.VoteTerm && vote != it.Vote {
-		it.VoteTerm, it.Vote = term, vote
+	if store := &n.storage; term > store.VoteTerm || term == store.VoteTerm && vote != store.Vote {
+		store.VoteTerm, store.Vote = term, vote
 		n.save()
 		n.out.HardState(uint64(term), squall.ID(vote+1))
 	}
@@ -98,37 +98,37 @@ func (n *node) promiseVote(term, vote int) {
 
 // Notes that a leader may count on the log up to this index.
 func (n *node) promiseEntries(index int) {
-	if it := &n.storage; index > it.Index && index <= len(n.memory.log) {
-		it.Index, it.IndexTerm = index, n.memory.termAt(index)
+	if store := &n.storage; index > store.Index && index <= len(n.memory.log) {
+		store.Index, store.IndexTerm = index, n.memory.termAt(index)
 		n.save()
 	}
 }
 
 // Takes the first look at a solution that has started, and checks that it has kept its promises. stored is from before its Make.
 func (n *node) recover(isRestart bool, stored *saved) {
-	it, mirrored := &n.storage, n.memory.log
+	store, mirrored := &n.storage, n.memory.log
 	n.memory.isReadable = true
 	n.memory.state = n.read(true)
 	now := &n.memory.state
 	n.memory.judged = *now
 	n.mirror(mirrored, now.log)
-	if it.atSave = *now; !isRestart {
+	if store.atSave = *now; !isRestart {
 		return
 	}
 	n.story.add(event{kind: "restart", term: now.term, text: "restarts" + n.describeState(now.term, now.vote, len(now.log), now.lastTerm())})
-	if it.SnapshotPlace != "" && len(it.Snapshot) == 0 {
-		n.story.note("its snapshot was replaced by an empty one in " + it.SnapshotPlace)
+	if store.SnapshotPlace != "" && len(store.Snapshot) == 0 {
+		n.story.note("its snapshot was replaced by an empty one in " + store.SnapshotPlace)
 	}
 	n.tellLastSave(stored)
 
 	// The leader of that entry's term may still count on it.
 	n.elections.confirmed, n.elections.confirmedIn = stored.Index, stored.IndexTerm
-	if !bytes.Equal(it.State, stored.State) {
-		n.story.note("while it started, it saved something else in " + it.Place)
+	if !bytes.Equal(store.State, stored.State) {
+		n.story.note("while it started, it saved something else in " + store.Place)
 	}
 	if end := len(n.service.applied); n.layout.showsLog() && end > now.base {
 		n.depart(snapshotAhead, nil, "restarts with a snapshot up to index %d, but its log is compacted only up to index %d", end, now.base)
-		n.story.note("the snapshot was saved in " + it.SnapshotPlace)
+		n.story.note("the snapshot was saved in " + store.SnapshotPlace)
 	}
 	n.judge(persistentState, n.forgotten())
 }
@@ -169,15 +169,15 @@ func (n *node) describeState(term, vote, lastIndex, lastTerm int) string {
 
 // Says what a restarted server has forgotten; empty if nothing.
 func (n *node) forgotten() string {
-	it, now := &n.storage, &n.memory.state
-	gave := fmt.Sprintf("it had voted for %s in term %d", server(it.Vote), it.VoteTerm)
-	if it.Vote == n.me {
-		gave = fmt.Sprintf("it had been leader of term %d", it.VoteTerm)
+	store, now := &n.storage, &n.memory.state
+	gave := fmt.Sprintf("it had voted for %s in term %d", server(store.Vote), store.VoteTerm)
+	if store.Vote == n.me {
+		gave = fmt.Sprintf("it had been leader of term %d", store.VoteTerm)
 	}
 	switch {
-	case n.layout.term != nil && now.term < it.VoteTerm:
+	case n.layout.term != nil && now.term < store.VoteTerm:
 		return fmt.Sprintf("restarted in term %d, although %s", now.term, gave)
-	case n.layout.term != nil && n.layout.vote != nil && it.VoteTerm > it.ErasedIn && now.term == it.VoteTerm && now.vote < 0:
+	case n.layout.term != nil && n.layout.vote != nil && store.VoteTerm > store.ErasedIn && now.term == store.VoteTerm && now.vote < 0:
 		return "restarted with no vote, although " + gave
 	case !n.layout.showsLog():
 		return ""
@@ -185,8 +185,8 @@ func (n *node) forgotten() string {
 	if _, base, _ := n.layout.locateLog(n.value); base > len(n.service.applied) {
 		return fmt.Sprintf("restarted with a log that begins after index %d, but %s", base, describeSnapshot(len(n.service.applied)))
 	}
-	if it.Index > now.base && now.termAt(it.Index) != it.IndexTerm {
-		return fmt.Sprintf("restarted without entry %d of term %d, which it had acknowledged; its log %s", it.Index, it.IndexTerm,
+	if store.Index > now.base && now.termAt(store.Index) != store.IndexTerm {
+		return fmt.Sprintf("restarted without entry %d of term %d, which it had acknowledged; its log %s", store.Index, store.IndexTerm,
 			now.describeLog())
 	}
 	return ""

@@ -35,15 +35,15 @@ type event struct {
 func (told *event) isOnApplyCh() bool { return told.kind == "apply" || told.kind == "install" }
 
 // Adds an event. What one request or reply causes is one event, but for departures and what comes on applyCh.
-func (it *story) add(next event) {
-	if it.isOver {
+func (s *story) add(next event) {
+	if s.isOver {
 		return
 	}
 	if !next.isOnApplyCh() {
-		next.cause = it.cause
+		next.cause = s.cause
 	}
-	if count := len(it.events); count > 0 && next.cause != nil && next.rule == "" {
-		if last := &it.events[count-1]; last.cause == next.cause && last.rule == "" {
+	if count := len(s.events); count > 0 && next.cause != nil && next.rule == "" {
+		if last := &s.events[count-1]; last.cause == next.cause && last.rule == "" {
 			last.text, last.term = last.text+"; "+next.text, next.term
 			if next.kind == "vote" || next.kind == "leader" || last.kind == "term" {
 				last.kind = next.kind
@@ -57,32 +57,32 @@ func (it *story) add(next event) {
 			return
 		}
 	}
-	it.events = append(it.events, next)
+	s.events = append(s.events, next)
 }
 
 // Adds a number that Squall compares with a limit of the course. It is no part of a story.
-func (it *story) count(what string, number int, place string) {
-	it.counts = append(it.counts, event{kind: "count " + what, first: number, place: place})
+func (s *story) count(what string, number int, place string) {
+	s.counts = append(s.counts, event{kind: "count " + what, first: number, place: place})
 }
 
 // Adds something that is worth telling only together with a change in the same step.
-func (it *story) addToLast(text string) {
-	if count := len(it.events); count > 0 && it.events[count-1].rule == "" && !it.events[count-1].isOnApplyCh() &&
-		!strings.HasSuffix(it.events[count-1].text, text) {
-		it.events[count-1].text += "; " + text
+func (s *story) addToLast(text string) {
+	if count := len(s.events); count > 0 && s.events[count-1].rule == "" && !s.events[count-1].isOnApplyCh() &&
+		!strings.HasSuffix(s.events[count-1].text, text) {
+		s.events[count-1].text += "; " + text
 	}
 }
 
 // Adds a line to the details of the last event.
-func (it *story) note(text string) {
-	if !it.isOver {
-		last := &it.events[len(it.events)-1]
+func (s *story) note(text string) {
+	if !s.isOver {
+		last := &s.events[len(s.events)-1]
 		last.notes = append(last.notes, text)
 	}
 }
 
-func (it *story) publish(out *squall.Effects) {
-	for _, told := range append(it.events, it.counts...) {
+func (s *story) publish(out *squall.Effects) {
+	for _, told := range append(s.events, s.counts...) {
 		lines := []string{fmt.Sprintf("%s\t%d\t%d\t%d\t%s\t%s", told.kind, max(0, told.term), told.first, told.last, told.rule, told.text)}
 		if cause := told.cause; cause != nil {
 			if lines = append(lines, cause.lines()...); told.place == "" {
@@ -94,22 +94,22 @@ func (it *story) publish(out *squall.Effects) {
 		}
 		out.Remark(strings.Join(append(lines, told.notes...), "\n"))
 	}
-	it.events, it.counts, it.cause = it.events[:0], it.counts[:0], nil
+	s.events, s.counts, s.cause = s.events[:0], s.counts[:0], nil
 }
 
-func (it *exchange) lines() []string {
+func (rpc *exchange) lines() []string {
 	switch {
-	case it.peer < 0:
-		return []string{it.request}
-	case !it.isIncoming && it.lateness > 0:
-		late := fmt.Sprintf("from %s, %.3fs late: ", server(it.peer), it.lateness.Seconds())
-		return []string{"to " + server(it.peer) + ": " + it.request, late + it.reply}
-	case !it.isIncoming:
-		return []string{"to " + server(it.peer) + ": " + it.request, "from " + server(it.peer) + ": " + it.reply}
-	case it.reply == "":
-		return []string{"from " + server(it.peer) + ": " + it.request}
+	case rpc.peer < 0:
+		return []string{rpc.request}
+	case !rpc.isIncoming && rpc.lateness > 0:
+		late := fmt.Sprintf("from %s, %.3fs late: ", server(rpc.peer), rpc.lateness.Seconds())
+		return []string{"to " + server(rpc.peer) + ": " + rpc.request, late + rpc.reply}
+	case !rpc.isIncoming:
+		return []string{"to " + server(rpc.peer) + ": " + rpc.request, "from " + server(rpc.peer) + ": " + rpc.reply}
+	case rpc.reply == "":
+		return []string{"from " + server(rpc.peer) + ": " + rpc.request}
 	}
-	return []string{"from " + server(it.peer) + ": " + it.request, "to " + server(it.peer) + ": " + it.reply}
+	return []string{"from " + server(rpc.peer) + ": " + rpc.request, "to " + server(rpc.peer) + ": " + rpc.reply}
 }
 
 // Tells the changes of a state whose logs share their first entries.

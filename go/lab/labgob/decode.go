@@ -74,7 +74,7 @@ func (from *reader) decode(plan *plan, target reflect.Value) {
 		from.decodeMap(plan, target)
 	case tagStruct:
 		for name := from.number(); name != 0; name = from.number() {
-			if at := slices.IndexFunc(plan.fields, func(it field) bool { return it.name == name }); at >= 0 {
+			if at := slices.IndexFunc(plan.fields, func(XX field) bool { return XX.name == name }); at >= 0 {
 				from.decode(plan.fields[at].plan, target.Field(plan.fields[at].index))
 			} else {
 				from.skip()

@@ -49,8 +49,8 @@ func random(seed int64) *outer {
 	chance := rand.New(rand.NewSource(seed))
 	value, _ := quick.Value(reflect.TypeFor[outer](), chance)
 	thin(value, chance)
-	it := value.Interface().(outer)
-	return &it
+	example := value.Interface().(outer)
+	return &example
 }
 
 // Passes a value through this package and through gob, each into its own target.
@@ -83,16 +83,16 @@ func TestOddValuesFareAsWithGob(t *testing.T) {
 	)
 	Register(inner{})
 	gob.Register(inner{})
-	for _, it := range [][2]any{{0, 7}, {int64(5), 0}, {300, int8(0)}, {1, uint(0)}, {1, ""}, {[]int{}, []int{1}}, {[]int{1}, 0}, {1, []int{}},
+	for _, example := range [][2]any{{0, 7}, {int64(5), 0}, {300, int8(0)}, {1, uint(0)}, {1, ""}, {[]int{}, []int{1}}, {[]int{1}, 0}, {1, []int{}},
 		{hidden{1}, hidden{}}, {partial{1, 2}, partial{}}, {inner{1, 2, "a"}, partial{}}, {[]*inner{nil}, []*inner{}}, {nil, 0},
 		{[]holder{{1}, {"a"}, {nil}, {inner{Term: 3}}}, []holder{}}, {holder{unknown{}}, holder{}}, {[]any{nil, 1}, []any{}},
 		{struct{ At time.Time }{time.Unix(5, 0)}, struct{ At time.Time }{}}} {
-		ours, theirs := reflect.New(reflect.TypeOf(it[1])), reflect.New(reflect.TypeOf(it[1]))
-		ours.Elem().Set(reflect.ValueOf(it[1]))
-		theirs.Elem().Set(reflect.ValueOf(it[1]))
-		ourError, theirError := both(it[0], ours.Interface(), theirs.Interface())
+		ours, theirs := reflect.New(reflect.TypeOf(example[1])), reflect.New(reflect.TypeOf(example[1]))
+		ours.Elem().Set(reflect.ValueOf(example[1]))
+		theirs.Elem().Set(reflect.ValueOf(example[1]))
+		ourError, theirError := both(example[0], ours.Interface(), theirs.Interface())
 		if (ourError == nil) != (theirError == nil) || ourError == nil && !reflect.DeepEqual(ours.Interface(), theirs.Interface()) {
-			t.Errorf("%#v into %#v: %v, %v; %v, %v", it[0], it[1], ours.Elem(), ourError, theirs.Elem(), theirError)
+			t.Errorf("%#v into %#v: %v, %v; %v, %v", example[0], example[1], ours.Elem(), ourError, theirs.Elem(), theirError)
 		}
 	}
 }

@@ -49,13 +49,13 @@ func planOf(kind reflect.Type) *plan {
 	if known, ok := plans[kind]; ok {
 		return known
 	}
-	it := &plan{tag: tagOf(kind)}
-	plans[kind] = it
-	switch it.tag {
+	made := &plan{tag: tagOf(kind)}
+	plans[kind] = made
+	switch made.tag {
 	case tagMap:
-		it.key, it.element = planOf(kind.Key()), planOf(kind.Elem())
+		made.key, made.element = planOf(kind.Key()), planOf(kind.Elem())
 	case tagList:
-		it.element = planOf(kind.Elem())
+		made.element = planOf(kind.Elem())
 	case tagStruct:
 		for index := range kind.NumField() {
 			member := kind.Field(index)
@@ -64,12 +64,12 @@ func planOf(kind reflect.Type) *plan {
 			} else if inner := planOf(member.Type); inner.tag != tagNone {
 				hash := fnv.New32a()
 				hash.Write([]byte(member.Name))
-				it.fields = append(it.fields, field{index, uint64(hash.Sum32()>>4 | 1), inner})
+				made.fields = append(made.fields, field{index, uint64(hash.Sum32()>>4 | 1), inner})
 			}
 		}
-		it.isPrivate = kind.NumField() > 0 && len(it.fields) == 0
+		made.isPrivate = kind.NumField() > 0 && len(made.fields) == 0
 	}
-	return it
+	return made
 }
 
 func tagOf(kind reflect.Type) byte {

@@ -28,13 +28,13 @@ func loopAt(number int) *loop {
 
 // Round is called at the top of each loop that has no more than a condition. The loops of a solution are numbered from 0.
 func Round(number int) {
-	it := loopAt(number)
-	if it.rounds++; it.rounds < fewRounds || it.rounds < manyRounds && !it.spins {
+	loop := loopAt(number)
+	if loop.rounds++; loop.rounds < fewRounds || loop.rounds < manyRounds && !loop.spins {
 		return
 	}
 	now := time.Now()
-	isSameInstant := now.Equal(it.checked)
-	it.rounds, it.checked, it.spins = 0, now, it.spins || isSameInstant
+	isSameInstant := now.Equal(loop.checked)
+	loop.rounds, loop.checked, loop.spins = 0, now, loop.spins || isSameInstant
 	if isSameInstant {
 		time.Sleep(nap)
 	}
@@ -45,8 +45,8 @@ func Begin() { Preempt(false) }
 
 // Spinning returns the numbers of the loops that spin.
 func Spinning() (numbers []int) {
-	for number, it := range loops {
-		if it.spins {
+	for number, loop := range loops {
+		if loop.spins {
 			numbers = append(numbers, number)
 		}
 	}

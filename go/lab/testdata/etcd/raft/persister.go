@@ -12,15 +12,15 @@ type Persister struct {
 }
 
 // Save replaces state and snapshot at once.
-func (it *Persister) Save(state, snapshot []byte) {
-	it.mu.Lock()
-	defer it.mu.Unlock()
-	it.state, it.snapshot = slices.Clone(state), slices.Clone(snapshot)
+func (p *Persister) Save(state, snapshot []byte) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.state, p.snapshot = slices.Clone(state), slices.Clone(snapshot)
 }
 
 // Read returns both.
-func (it *Persister) Read() (state, snapshot []byte) {
-	it.mu.Lock()
-	defer it.mu.Unlock()
-	return it.state, it.snapshot
+func (p *Persister) Read() (state, snapshot []byte) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.state, p.snapshot
 }

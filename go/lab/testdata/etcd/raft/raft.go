@@ -68,9 +68,9 @@ type store struct {
 	members raftpb.ConfState
 }
 
-func (it store) InitialState() (raftpb.HardState, raftpb.ConfState, error) {
-	state, _, err := it.MemoryStorage.InitialState()
-	return state, it.members, err
+func (s store) InitialState() (raftpb.HardState, raftpb.ConfState, error) {
+	state, _, err := s.MemoryStorage.InitialState()
+	return state, s.members, err
 }
 
 func must(err error) {
