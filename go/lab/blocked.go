@@ -106,7 +106,7 @@ func (n *node) reportIfLate() {
 	n.story.cause = nil
 
 	// Its indexes are the last one that it has applied, and its commit index.
-	n.story.add(event{kind: "state", text: text, first: n.service.index, last: max(0, n.memory.commit)})
+	n.story.add(event{kind: stateEvent, text: text, first: n.service.index, last: max(0, n.memory.commit)})
 	if place := n.memory.logPlace; place != "" {
 		n.story.note("its log was last changed in " + place)
 	}
@@ -117,7 +117,7 @@ func (n *node) reportIfLate() {
 	for peer, recent := range n.network.recent {
 		for _, told := range recent.worthTelling(n.now) {
 			// The first index holds the number of the peer's node.
-			n.story.add(event{kind: "call", first: peer + 1, text: "calls " + server(peer), notes: append(told.lines(), "sent in "+told.place, "handled in "+told.handler)})
+			n.story.add(event{kind: callEvent, first: peer + 1, text: "calls " + server(peer), notes: append(told.lines(), "sent in "+told.place, "handled in "+told.handler)})
 		}
 	}
 	n.tellGoroutines()
@@ -126,7 +126,7 @@ func (n *node) reportIfLate() {
 // Tells where each goroutine of the solution waits.
 func (n *node) tellGoroutines() {
 	n.story.cause = nil
-	n.story.add(event{kind: "goroutines", text: "has these goroutines:"})
+	n.story.add(event{kind: goroutinesEvent, text: "has these goroutines:"})
 	stacks := make([]byte, 1<<20)
 	for _, line := range waitingGoroutines(string(stacks[:runtime.Stack(stacks, true)])) {
 		n.story.note(line)

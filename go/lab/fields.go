@@ -89,29 +89,36 @@ func eachLock(root reflect.Value, visit func(*shim.Lock)) {
 type path []pathStep
 
 type pathStep struct {
-	name string
+	Name string
 	// The struct that was met here last, and the place of the field in it.
 	kind  reflect.Type
 	index int
 	// What is added to the number at the end of the path.
-	shift int
+	Shift int
 }
 
 func parsePath(text string) (steps path) {
 	if text != "" {
 		for name := range strings.SplitSeq(text, ".") {
-			steps = append(steps, pathStep{name: name})
+			steps = append(steps, pathStep{Name: name})
 		}
 	}
 	return steps
 }
 
-// Returns the path of a log index. If the solution counts its entries from 0, the path adds 1.
-func readIndex(all settings, name string) path {
-	steps := parsePath(all[name])
-	if steps != nil && all.has(name+".fromZero") {
-		steps[len(steps)-1].shift = 1
+// String returns the path as the user would write it.
+func (steps path) String() string {
+	var names []string
+	for _, step := range steps {
+		names = append(names, step.Name)
 	}
+	return strings.TrimSuffix(strings.Join(names, "."), atomicValue)
+}
+
+// Returns the path of a log index in a solution that counts its entries from 0. It adds 1 to the number.
+func parseIndexFromZero(text string) path {
+	steps := parsePath(text)
+	steps[len(steps)-1].Shift = 1
 	return steps
 }
 
@@ -126,7 +133,7 @@ func (steps path) in(value reflect.Value) reflect.Value {
 			return reflect.Value{}
 		}
 		if value.Type() != step.kind {
-			field, ok := value.Type().FieldByName(step.name)
+			field, ok := value.Type().FieldByName(step.Name)
 			if !ok || len(field.Index) > 1 {
 				return reflect.Value{}
 			}
@@ -140,7 +147,7 @@ func (steps path) in(value reflect.Value) reflect.Value {
 // Returns the field as a number, or -1 if it is not there.
 func (steps path) number(value reflect.Value) int {
 	if number, ok := leaf(steps.in(value)); ok {
-		return number + steps[len(steps)-1].shift
+		return number + steps[len(steps)-1].Shift
 	}
 	return -1
 }

@@ -8,7 +8,6 @@ package lab
 // misbehaved, the misfit is taken for its bug, and the best fit wins.
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 )
@@ -49,16 +48,16 @@ func first(paths []string) string { return append(paths, "")[0] }
 type inference struct {
 	*cluster
 	servers sampleList
-	// What the user has named with --field, and the results.
-	given, found settings
+	// What the user has named with --field.
+	given settings
+	found *findings
 }
 
 // Finds the fields of the Raft and of its RPCs. For each of term, vote, log, base and commit the findings
 // have the field, or else the reason.
-func (c *cluster) infer(given, found settings) {
+func (c *cluster) infer(given settings, found *findings) {
 	in := &inference{c, c.samples.servers, given, found}
 	if len(in.servers) == 0 {
-		found["unobserved"] = "1"
 		return
 	}
 	if c.samples.fresh == nil {
@@ -71,32 +70,30 @@ func (c *cluster) infer(given, found settings) {
 	in.inferLog()
 	in.inferVote()
 	in.inferCommit()
-	path, value := in.servers.flagFor("leads", false)
-	found["leads"], found["leads.value"] = path, fmt.Sprint(value)
+	path, value := in.servers.flagFor(isLeading, false)
+	found.Layout.Leads = flag{parsePath(path), value}
 	for name, calls := range c.calls {
-		in.inferCall("call."+name, calls)
+		found.Calls[name] = in.inferCall(calls)
 	}
 }
 
 // Notes why a field is not found, or why the one that the user has named can't be used. The first reason
 // counts.
-func (in *inference) miss(what, why string) {
-	if !in.found.has("why." + what) {
-		in.found["why."+what] = why
-	}
+func (in *inference) miss(what stateField, why string) {
+	in.missUnless(what, why, "")
 }
 
 // The same, where naming a field would not help. The condition says what would.
-func (in *inference) missUnless(what, why, condition string) {
-	if !in.found.has("why." + what) {
-		in.found["why."+what], in.found["unless."+what] = why, condition
+func (in *inference) missUnless(what stateField, why, condition string) {
+	if _, isNoted := in.found.absences[what]; !isNoted {
+		in.found.absences[what] = absence{why, condition}
 	}
 }
 
 // Returns the numbers and lists at or within the field that the user has named. isNamed is false if the
 // choice is left to the inference.
-func (in *inference) named(what string) (paths []string, isNamed bool) {
-	wanted := in.given["field."+what]
+func (in *inference) named(what stateField) (paths []string, isNamed bool) {
+	wanted := in.given.field(what)
 	if wanted == "" || wanted == "none" {
 		return nil, wanted != ""
 	}
@@ -107,13 +104,13 @@ func (in *inference) named(what string) (paths []string, isNamed bool) {
 		}
 	}
 	if len(paths) == 0 && in.servers.typeOf(wanted) == nil {
-		in.found["unknown"], in.found["fields"] = what, strings.Join(in.servers.paths(), " ")
+		in.found.misnamed, in.found.existingFields = what, in.servers.paths()
 	}
 	return paths, true
 }
 
 // Returns the number that the user has named; empty if that field is no number.
-func (in *inference) namedNumber(what string) (path string, isNamed bool) {
+func (in *inference) namedNumber(what stateField) (path string, isNamed bool) {
 	paths, isNamed := in.named(what)
 	paths = slices.DeleteFunc(paths, func(path string) bool { return !in.servers.hasNumber(path) })
 	switch {
@@ -128,8 +125,8 @@ func (in *inference) namedNumber(what string) (path string, isNamed bool) {
 }
 
 // Says which type the field has that the user has named.
-func (in *inference) describeType(what string) string {
-	if kind := in.servers.typeOf(in.given["field."+what]); kind != nil {
+func (in *inference) describeType(what stateField) string {
+	if kind := in.servers.typeOf(in.given.field(what)); kind != nil {
 		return "its type is " + kind.String()
 	}
 	return "it is a struct"
@@ -137,7 +134,7 @@ func (in *inference) describeType(what string) string {
 
 // Returns the field that equals a truth in this share of the samples; empty if there is none. A field with
 // one of these names needs to fit only once, unless a sound solution has a better one.
-func (in *inference) bestFit(all sampleList, truth string, share float64, names []string) string {
+func (in *inference) bestFit(all sampleList, truth truth, share float64, names []string) string {
 	fitting := all.equalTo(truth, 0, share)
 	for _, path := range all.byHits(truth, 0) {
 		isPlausible := all.hits(path, truth, 0) > 0 || len(all.with(truth)) == 0
@@ -154,12 +151,12 @@ func (in *inference) bestFit(all sampleList, truth string, share float64, names 
 }
 
 func (in *inference) inferTerm() {
-	term, isNamed := in.namedNumber("term")
+	term, isNamed := in.namedNumber(termField)
 	if !isNamed {
-		term = in.bestFit(in.servers, "term", always, currentTermNames)
+		term = in.bestFit(in.servers, trueTerm, always, currentTermNames)
 	}
-	if in.found["term"] = term; term == "" {
-		in.miss("term", "no field rose with the term that GetState returns")
+	if in.found.Layout.Term = parsePath(term); term == "" {
+		in.miss(termField, "no field rose with the term that GetState returns")
 	}
 }
 
@@ -167,7 +164,7 @@ func (in *inference) inferTerm() {
 // may lose one of these two votes at once, and still pass the survey.
 func (in *inference) inferVote() {
 	paths := in.servers.paths()
-	wanted, isNamed := in.namedNumber("vote")
+	wanted, isNamed := in.namedNumber(voteField)
 	if isNamed {
 		paths = []string{wanted}
 	}
@@ -177,12 +174,12 @@ func (in *inference) inferVote() {
 	best := -1
 	// Some solutions count servers from 1, so that 0 is no vote.
 	for _, offset := range []int{0, 1} {
-		fitting := slices.Concat(voters.equalTo("vote", offset, usually),
-			candidates.equalTo("vote", offset, usually))
+		fitting := slices.Concat(voters.equalTo(trueVote, offset, usually),
+			candidates.equalTo(trueVote, offset, usually))
 		for _, path := range paths {
-			score := all.hits(path, "vote", offset)
+			score := all.hits(path, trueVote, offset)
 			isByName := hasName(path, voteNames) && score > 0 && slices.Concat(in.servers, all).varies(path)
-			isOwnNumber := in.servers.hits(path, "me", offset) == len(in.servers)
+			isOwnNumber := in.servers.hits(path, ownNumber, offset) == len(in.servers)
 			if !isNamed && (isOwnNumber || !isByName && !slices.Contains(fitting, path)) {
 				continue
 			}
@@ -191,40 +188,41 @@ func (in *inference) inferVote() {
 				score += len(all)
 			}
 			if score > best {
-				best, in.found["vote"], in.found["vote.first"] = score, path, fmt.Sprint(offset)
+				best = score
+				in.found.Layout.Vote, in.found.Layout.FirstVote = parsePath(path), offset
 			}
 		}
 	}
-	if !in.found.has("vote") {
-		in.miss("vote", "no field held the candidate's number after a vote")
+	if in.found.Layout.Vote == nil {
+		in.miss(voteField, "no field held the candidate's number after a vote")
 	}
 }
 
 func (in *inference) inferCommit() {
-	commit, isNamed := in.namedNumber("commit")
+	commit, isNamed := in.namedNumber(commitField)
 	if !isNamed {
 		commit = first(slices.Concat(in.aheadOfTheService(0), in.aheadOfTheService(-1)))
 	}
 	if !isNamed && in.isFaulty {
 		commit = first(slices.Concat(in.commitsByName(), strings.Fields(commit), in.commitsOfLeaders()))
 	}
-	if in.found["commit"] = commit; commit == "" {
+	if in.found.Layout.Commit = parsePath(commit); commit == "" {
 		if in.samples.stalled == nil {
-			in.miss("commit", "the trial run committed or applied too little to tell it")
+			in.miss(commitField, "the trial run committed or applied too little to tell it")
 		}
-		in.miss("commit", "no single field counted the committed entries")
+		in.miss(commitField, "no single field counted the committed entries")
 	}
 
-	isOneLess := in.servers.hits(commit, "applied", -1) > in.servers.hits(commit, "applied", 0)
+	isOneLess := in.servers.hits(commit, appliedIndex, -1) > in.servers.hits(commit, appliedIndex, 0)
 	if in.samples.fresh.numbers[commit] == -1 && isOneLess {
-		in.found["commit.fromZero"] = "1"
+		in.found.Layout.Commit = parseIndexFromZero(commit)
 	}
 }
 
 // Returns the field that is the last applied index at rest, and runs ahead of all others like it while the
 // service is stalled. The offset is -1 for a solution that counts its entries from 0.
 func (in *inference) aheadOfTheService(offset int) []string {
-	paths := slices.DeleteFunc(in.servers.equalTo("applied", offset, nearlyAlways), func(path string) bool {
+	paths := slices.DeleteFunc(in.servers.equalTo(appliedIndex, offset, nearlyAlways), func(path string) bool {
 		return offset != 0 && in.samples.fresh.numbers[path] != offset || in.isLastIndex(path, offset)
 	})
 	if in.samples.stalled == nil || len(paths) == 0 {
@@ -235,7 +233,7 @@ func (in *inference) aheadOfTheService(offset int) []string {
 	slices.SortStableFunc(paths, func(a, b string) int { return stalled[b] - stalled[a] })
 	isBehind := func(path string) bool { return stalled[path] < stalled[paths[0]] }
 	best := slices.DeleteFunc(slices.Clone(paths), isBehind)
-	if len(best) == 1 && (len(paths) > 1 || stalled[best[0]] >= in.samples.stalled.truths["last"]+offset) {
+	if len(best) == 1 && (len(paths) > 1 || stalled[best[0]] >= in.samples.stalled.truths[lastLogIndex]+offset) {
 		return best
 	}
 
@@ -249,7 +247,7 @@ func (in *inference) aheadOfTheService(offset int) []string {
 // Whether a field has a command's index as soon as Start returns. The commit index has it only later,
 // unless Start waits for that.
 func (in *inference) isLastIndex(path string, offset int) bool {
-	return !hasName(path, commitNames) && slices.Contains(in.servers.equalTo("started", offset, mostly), path)
+	return !hasName(path, commitNames) && slices.Contains(in.servers.equalTo(startedIndex, offset, mostly), path)
 }
 
 // Returns the fields that are named like the commit index. In a solution that never commits nothing else
@@ -264,7 +262,7 @@ func (in *inference) commitsByName() []string {
 // unless there is just one. This needs nothing to come on applyCh.
 func (in *inference) commitsOfLeaders() []string {
 	isLastIndex := func(path string) bool { return in.isLastIndex(path, 0) }
-	paths := slices.DeleteFunc(in.servers.equalTo("committed", 0, mostly), isLastIndex)
+	paths := slices.DeleteFunc(in.servers.equalTo(committedIndex, 0, mostly), isLastIndex)
 	if len(paths) != 1 {
 		return nil
 	}

@@ -16,13 +16,13 @@ var (
 // A list whose elements are entries, with the paths of their term and command.
 type entryList struct{ path, term, command string }
 
-func (list entryList) write(name string, found settings) {
-	found[name], found[name+".term"], found[name+".command"] = list.path, list.term, list.command
+func (list entryList) layout() entriesLayout {
+	return entriesLayout{parsePath(list.path), parsePath(list.term), parsePath(list.command)}
 }
 
 // Finds the log, and then the field that tells where it begins after a compaction.
 func (in *inference) inferLog() {
-	paths, isNamed := in.named("log")
+	paths, isNamed := in.named(logField)
 	if !isNamed {
 		paths = in.servers.paths()
 	}
@@ -31,32 +31,32 @@ func (in *inference) inferLog() {
 
 	switch {
 	case !isFound && isNamed && !slices.ContainsFunc(paths, in.servers.hasList):
-		in.missUnless("log", in.describeType("log"), "it is a slice of structs")
+		in.missUnless(logField, in.describeType(logField), "it is a slice of structs")
 	case !isFound && isNamed:
-		in.missUnless("log", "it did not hold the applied commands with their terms",
+		in.missUnless(logField, "it did not hold the applied commands with their terms",
 			"each element has one command, as Start got it, and its term")
 	case !isFound && !in.hasCommands:
-		in.miss("log", "no command was sent or applied in the trial run")
+		in.miss(logField, "no command was sent or applied in the trial run")
 	case !isFound:
-		in.miss("log", "no slice of structs held the commands with their terms")
-	case !in.found.has("term"):
-		in.missUnless("log", "the term is not known", "the term is read, too")
+		in.miss(logField, "no slice of structs held the commands with their terms")
+	case in.found.Layout.Term == nil:
+		in.missUnless(logField, "the term is not known", "the term is read, too")
 	case in.usesTermZero:
-		in.missUnless("log", "a leader can have term 0", "the first election is in term 1")
+		in.missUnless(logField, "a leader can have term 0", "the first election is in term 1")
 	case dummies > 1:
-		in.missUnless("log", fmt.Sprintf("%s has %d elements from the start", log.path, dummies),
+		in.missUnless(logField, fmt.Sprintf("%s has %d elements from the start", log.path, dummies),
 			"it starts empty, or with one dummy entry")
 	case in.hasUncountedEntries(log, dummies):
-		in.missUnless("log", log.path+" has entries that the indexes of Start do not count",
+		in.missUnless(logField, log.path+" has entries that the indexes of Start do not count",
 			"these indexes count every entry that is added after Make")
 	default:
-		log.write("log", in.found)
-		in.found["log.first"] = fmt.Sprint(1 - dummies)
+		in.found.Layout.Log = log.layout()
+		in.found.Layout.FirstIndex = 1 - dummies
 		in.isFaulty = in.isFaulty || in.hasMisplacedEntries(log, dummies)
 		in.inferBase(log)
 		return
 	}
-	in.missUnless("base", "the log is not read", "the log is read, too")
+	in.missUnless(baseField, "the log is not read", "the log is read, too")
 }
 
 // Returns the number of elements before the first entry of a log that is not compacted.
@@ -65,7 +65,7 @@ func (in *inference) dummiesOf(log entryList) int { return len(in.samples.fresh.
 // Returns the list that has the most commands, among those that keep their commands after applying them.
 func (in *inference) chooseLog(paths []string, isNamed bool) (log entryList, isFound bool) {
 	most := 0
-	whole := in.servers.where("compacted", 0)
+	whole := in.servers.where(compactedIndex, 0)
 	for _, path := range paths {
 		list, holdsEntries := in.entriesIn(in.servers, path)
 		if !holdsEntries {
@@ -75,9 +75,9 @@ func (in *inference) chooseLog(paths []string, isNamed bool) (log entryList, isF
 		total, complete, incomplete := 0, 0, 0
 		for _, server := range whole {
 			count := len(in.positionsIn(server, list))
-			if total += count; count < server.truths["commands"] {
+			if total += count; count < server.truths[appliedCommands] {
 				incomplete++
-			} else if server.truths["commands"] > 0 {
+			} else if server.truths[appliedCommands] > 0 {
 				complete++
 			}
 		}
@@ -113,18 +113,18 @@ func (in *inference) entriesIn(holders sampleList, path string) (list entryList,
 				known, isCommand := in.commands[element.numbers[field]]
 				if isCommand && known.term > 0 && (list.command == "" || list.command == field) {
 					list.command = field
-					elements.add(element, "term", known.term)
+					elements.add(element, trueTerm, known.term)
 				}
 			}
 		}
 	}
 
 	// No design changes the term of an entry, but a bug may do so unnoticed.
-	if list.term = in.bestFit(elements, "term", mostly, termNames); list.term == "" {
+	if list.term = in.bestFit(elements, trueTerm, mostly, termNames); list.term == "" {
 		// The solution never sets it, or never gets beyond its first terms.
 		list.term = first(withName(elements.paths(), termNames))
-		best := first(elements.byHits("term", 0))
-		if list.term == "" && elements.hits(best, "term", 0) == len(elements) {
+		best := first(elements.byHits(trueTerm, 0))
+		if list.term == "" && elements.hits(best, trueTerm, 0) == len(elements) {
 			list.term = best
 		}
 	}
@@ -178,7 +178,7 @@ func (in *inference) firstIndexOf(holder *sample, list entryList) (index int, is
 // Whether a leader's log has entries of its own before a command, and Start has left them out of the index.
 // That is a design, and no fault. Positions in such a log are not the indexes of applyCh.
 func (in *inference) hasUncountedEntries(log entryList, dummies int) bool {
-	for _, leader := range in.servers.where("compacted", 0).where("leads", 1) {
+	for _, leader := range in.servers.where(compactedIndex, 0).where(isLeading, 1) {
 		ownEntries := -dummies
 		for at, element := range leader.lists[log.path] {
 			known, isCommand := in.commands[element.numbers[log.command]]
@@ -186,7 +186,7 @@ func (in *inference) hasUncountedEntries(log entryList, dummies int) bool {
 				ownEntries++
 			}
 			uncounted := at + 1 - dummies - known.index
-			hasStartedIt := known.index > 0 && known.term == leader.truths["term"]
+			hasStartedIt := known.index > 0 && known.term == leader.truths[trueTerm]
 			if hasStartedIt && 0 < uncounted && uncounted <= ownEntries {
 				return true
 			}
@@ -197,7 +197,7 @@ func (in *inference) hasUncountedEntries(log entryList, dummies int) bool {
 
 // Whether any log has a command at another index than Start returned, as it has if it appends twice.
 func (in *inference) hasMisplacedEntries(log entryList, dummies int) bool {
-	for _, server := range in.servers.where("compacted", 0) {
+	for _, server := range in.servers.where(compactedIndex, 0) {
 		for at, element := range server.lists[log.path] {
 			known := in.commands[element.numbers[log.command]]
 			if known.index > 0 && known.index != at+1-dummies {
@@ -209,13 +209,13 @@ func (in *inference) hasMisplacedEntries(log entryList, dummies int) bool {
 }
 
 // A number that may tell where a compacted log begins.
-type baseField struct {
+type baseCandidate struct {
 	path string
 	// The log, if the path begins at its first element. Else it begins at the Raft.
 	inFirstOf string
 }
 
-func (field baseField) in(server *sample) (value int, isThere bool) {
+func (field baseCandidate) in(server *sample) (value int, isThere bool) {
 	if field.inFirstOf != "" {
 		if len(server.lists[field.inFirstOf]) == 0 {
 			return -1, false
@@ -230,7 +230,7 @@ func (field baseField) in(server *sample) (value int, isThere bool) {
 
 // How a field tells where a compacted log begins; see [baseLayout].
 type baseFit struct {
-	baseField
+	baseCandidate
 	offset, dummies int
 }
 
@@ -238,16 +238,16 @@ type baseFit struct {
 func (in *inference) inferBase(log entryList) {
 	// Samples with commands, before and after a compaction.
 	var whole, compacted sampleList
-	for _, server := range in.servers.with("applied") {
-		if index, isKnown := in.firstIndexOf(server, log); isKnown && server.truths["compacted"] > 0 {
-			compacted.add(server, "first", index)
+	for _, server := range in.servers.with(appliedIndex) {
+		if index, isKnown := in.firstIndexOf(server, log); isKnown && server.truths[compactedIndex] > 0 {
+			compacted.add(server, firstLogIndex, index)
 		} else if isKnown {
 			whole = append(whole, server)
 		}
 	}
 	initial := append(whole, in.samples.fresh)[0]
 
-	fields, isNamed := in.baseFields(log)
+	fields, isNamed := in.baseCandidates(log)
 	fit, isFound := exactBase(fields, whole, compacted)
 	// Without a snapshot the layout is a guess. A wrong one would accuse the solution, so only the user may
 	// ask for it.
@@ -256,38 +256,40 @@ func (in *inference) inferBase(log entryList) {
 	}
 	if !isFound {
 		if len(in.samples.compactions) == 0 {
-			in.miss("base", "the trial run did not get as far as a snapshot")
+			in.miss(baseField, "the trial run did not get as far as a snapshot")
 		}
-		in.miss("base", "no field followed the beginning of the log through all snapshots")
+		in.miss(baseField, "no field followed the beginning of the log through all snapshots")
 		return
 	}
 
 	value, _ := fit.in(initial)
-	in.found["base"], in.found["base.initial"] = fit.path, fmt.Sprint(value)
-	in.found["base.offset"], in.found["base.dummies"] = fmt.Sprint(fit.offset), fmt.Sprint(fit.dummies)
-	if fit.inFirstOf != "" {
-		in.found["base.inEntry"] = "1"
+	in.found.Layout.Base = baseLayout{
+		Path:      parsePath(fit.path),
+		IsInEntry: fit.inFirstOf != "",
+		Initial:   value,
+		Offset:    fit.offset,
+		Dummies:   fit.dummies,
 	}
 }
 
 // Returns the fields to choose the base from. An index in the entries can't be out of step with them, so
 // those come first.
-func (in *inference) baseFields(log entryList) (fields []baseField, isNamed bool) {
+func (in *inference) baseCandidates(log entryList) (fields []baseCandidate, isNamed bool) {
 	var firstEntries, afterSnapshots sampleList
 	for _, server := range in.servers {
 		if entries := server.lists[log.path]; len(entries) > 0 {
-			if firstEntries = append(firstEntries, entries[0]); server.truths["compacted"] > 0 {
+			if firstEntries = append(firstEntries, entries[0]); server.truths[compactedIndex] > 0 {
 				afterSnapshots = append(afterSnapshots, entries[0])
 			}
 		}
 	}
 
-	wanted, isInEntry := strings.CutPrefix(in.given["field.base"], log.path+"[0].")
+	wanted, isInEntry := strings.CutPrefix(in.given.field(baseField), log.path+"[0].")
 	if isInEntry && firstEntries.hasNumber(wanted) {
-		return []baseField{{wanted, log.path}}, true
+		return []baseCandidate{{wanted, log.path}}, true
 	}
-	if path, isNamed := in.namedNumber("base"); path != "" {
-		return []baseField{{path: path}}, true
+	if path, isNamed := in.namedNumber(baseField); path != "" {
+		return []baseCandidate{{path: path}}, true
 	} else if isNamed {
 		return nil, true
 	}
@@ -296,30 +298,30 @@ func (in *inference) baseFields(log entryList) (fields []baseField, isNamed bool
 		// A dummy may keep the index in place of its command, but a command of the survey is no index.
 		isCommand := func(entry *sample) bool { return entry.numbers[path] > firstCommand }
 		if !slices.ContainsFunc(afterSnapshots, isCommand) {
-			fields = append(fields, baseField{path, log.path})
+			fields = append(fields, baseCandidate{path, log.path})
 		}
 	}
 	for _, path := range in.servers.paths() {
-		fields = append(fields, baseField{path: path})
+		fields = append(fields, baseCandidate{path: path})
 	}
 	return fields, false
 }
 
 // Returns the first field that keeps its value until a compaction, and then moves with the log in every
 // sample.
-func exactBase(fields []baseField, whole, compacted sampleList) (fit baseFit, isFound bool) {
+func exactBase(fields []baseCandidate, whole, compacted sampleList) (fit baseFit, isFound bool) {
 	if len(whole) == 0 || len(compacted) == 0 {
 		return fit, false
 	}
-	if len(compacted.where("first", compacted[0].truths["first"])) == len(compacted) {
+	if len(compacted.where(firstLogIndex, compacted[0].truths[firstLogIndex])) == len(compacted) {
 		// Any constant would fit.
 		return fit, false
 	}
 
-	fitIn := func(field baseField, server *sample) baseFit {
+	fitIn := func(field baseCandidate, server *sample) baseFit {
 		value, _ := field.in(server)
-		firstIndex := server.truths["first"]
-		return baseFit{field, firstIndex - value, server.truths["compacted"] - firstIndex + 1}
+		firstIndex := server.truths[firstLogIndex]
+		return baseFit{field, firstIndex - value, server.truths[compactedIndex] - firstIndex + 1}
 	}
 	for _, field := range fields {
 		fit = fitIn(field, compacted[0])
@@ -339,14 +341,14 @@ func exactBase(fields []baseField, whole, compacted sampleList) (fit baseFit, is
 
 // Returns the field that a call of Snapshot has set to its index, whatever became of it later. If there is
 // none, the name decides.
-func (in *inference) likelyBase(fields []baseField, isNamed bool, log entryList) (baseFit, bool) {
+func (in *inference) likelyBase(fields []baseCandidate, isNamed bool, log entryList) (baseFit, bool) {
 	dummies := in.dummiesOf(log)
 	kept := in.keptOfSnapshot(log)
 	isOffByOne := in.isFaulty && (kept == -1 || kept == 2)
 	if kept == 0 || kept == 1 {
 		dummies = kept
 	} else if !isOffByOne {
-		in.missUnless("base", "Snapshot did not cut the log at its index",
+		in.missUnless(baseField, "Snapshot did not cut the log at its index",
 			"Snapshot drops the entries that it covers")
 		return baseFit{}, false
 	}
@@ -369,7 +371,7 @@ func (in *inference) likelyBase(fields []baseField, isNamed bool, log entryList)
 		}
 	}
 	if most == 0 && isNamed {
-		in.missUnless("base", "Snapshot did not set it to its index", "it tells where the log begins")
+		in.missUnless(baseField, "Snapshot did not set it to its index", "it tells where the log begins")
 	}
 	return best, most > 0
 }
@@ -387,7 +389,7 @@ func (in *inference) keptOfSnapshot(log entryList) int {
 }
 
 // Returns how many calls of Snapshot have changed a field to their index plus this distance.
-func (in *inference) timesSetBySnapshot(field baseField, distance int) (count int) {
+func (in *inference) timesSetBySnapshot(field baseCandidate, distance int) (count int) {
 	for _, compaction := range in.samples.compactions {
 		before, _ := field.in(compaction.before)
 		if after, _ := field.in(compaction.after); after != before && after == compaction.index+distance {

@@ -2,7 +2,7 @@
 // the solution; it is no library for other programs.
 //
 // The module is loaded twice. The first time it makes a survey: it runs three servers by itself, and finds out from their behaviour which
-// parts are written and which fields hold term, vote and log. The second time it gets these findings as environment variables, and serves
+// parts are written and which fields hold term, vote and log. The second time it gets these findings in an environment variable, and serves
 // one server.
 //
 // A failure is harm that was done: it breaks a rule of Squall or one of [rules]. A departure from the paper is only a remark, which
@@ -37,7 +37,7 @@ type Method struct {
 	Of func(reflect.Value) reflect.Value
 }
 
-// The settings of the module, without their prefix; of a survey its findings.
+// The settings of the module, without their prefix.
 type settings map[string]string
 
 func environment() settings {
@@ -57,6 +57,9 @@ func (all settings) number(name string) int {
 }
 
 func (all settings) has(name string) bool { return all[name] != "" }
+
+// Returns the field that the user has named for some state; empty if none.
+func (all settings) field(what stateField) string { return all["field."+string(what)] }
 
 // What all servers of a module share.
 type setup struct {
@@ -84,14 +87,19 @@ func Serve(solution Solution) {
 		squall.Declare(squall.Traits{Remarks: findings.lines()})
 		return
 	}
-	for _, number := range strings.Fields(all["spins"]) {
-		loop, _ := strconv.Atoi(number)
+
+	found := decodeFindings(all["findings"])
+	for _, loop := range found.SpinningLoops {
 		shim.Spins(loop)
 	}
+	if all.has("blind") {
+		found.Layout.Log = entriesLayout{}
+	}
+
 	shared := &setup{
 		Solution:      solution,
-		layout:        readLayout(all),
-		calls:         readCalls(solution, all),
+		layout:        &found.Layout,
+		calls:         callsOf(solution, found),
 		crashes:       all.has("crashes"),
 		allowsRepeats: all.has("repeats"),
 		isDrill:       all.has("drill"),

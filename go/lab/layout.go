@@ -1,77 +1,74 @@
 package lab
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 
 	"example.org/squall/go"
 )
 
-// Where a solution keeps the state of figure 2, as the survey found it. Any path may be nil.
+// Where a solution keeps the state of figure 2, as the survey found it. Any path may be nil. Fields are exported so that they are encoded with the [findings].
 type layout struct {
-	term, vote, commit path
+	Term, Vote, Commit path
 	// The value of vote for server 0.
-	firstVote int
-	leads     flag
-	log       entriesLayout
+	FirstVote int
+	Leads     flag
+	Log       entriesLayout
 	// The index of the log's first element before any compaction.
-	firstIndex int
-	base       baseLayout
+	FirstIndex int
+	Base       baseLayout
 }
 
 // A field that has one value if something holds, and others if not.
 type flag struct {
-	path  path
-	value int
+	Path  path
+	Value int
 }
 
 // Where a slice of entries is, and where each has its term and command.
-type entriesLayout struct{ slice, term, command path }
+type entriesLayout struct{ Slice, Term, Command path }
 
 // Tells the index of the first element of a compacted log.
 type baseLayout struct {
-	path path
+	Path path
 	// Whether the path begins at that element, not at the Raft.
-	isInEntry bool
+	IsInEntry bool
 	// The value of the field before any compaction.
-	initial int
+	Initial int
 	// That index minus the value of the field.
-	offset int
+	Offset int
 	// 1 if the element only stands for the snapshot, else 0.
-	dummies int
-}
-
-func readFlag(all settings, name string) flag {
-	return flag{parsePath(all[name]), all.number(name + ".value")}
+	Dummies int
 }
 
 func (f flag) holds(value reflect.Value) bool {
-	return f.path != nil && f.path.number(value) == f.value
+	return f.Path != nil && f.Path.number(value) == f.Value
 }
 
-func readEntries(all settings, name string) entriesLayout {
-	return entriesLayout{parsePath(all[name]), parsePath(all[name+".term"]), parsePath(all[name+".command"])}
-}
-
-func readLayout(all settings) *layout {
-	l := &layout{term: parsePath(all["term"]), vote: parsePath(all["vote"]),
-		commit: readIndex(all, "commit"), firstVote: all.number("vote.first"), leads: readFlag(all, "leads"),
-		firstIndex: all.number("log.first")}
-	l.base = baseLayout{parsePath(all["base"]), all.has("base.inEntry"), all.number("base.initial"), all.number("base.offset"),
-		all.number("base.dummies")}
-	if !all.has("blind") {
-		l.log = readEntries(all, "log")
+// Returns each field as the user would write it; empty if it is not found.
+func (l *layout) names() map[stateField]string {
+	base := l.Base.Path.String()
+	if l.Base.IsInEntry {
+		base = l.Log.Slice.String() + "[0]." + base
 	}
-	return l
+
+	return map[stateField]string{
+		termField:   l.Term.String(),
+		voteField:   l.Vote.String(),
+		logField:    l.Log.Slice.String(),
+		baseField:   base,
+		commitField: l.Commit.String(),
+	}
 }
 
-func (l *layout) showsLog() bool { return l.log.slice != nil }
+func (l *layout) showsLog() bool { return l.Log.Slice != nil }
 
 // Appends the elements of a slice, from this position on.
 func (l *entriesLayout) read(to []entry, slice reflect.Value, from int) []entry {
 	for at := from; slice.Kind() == reflect.Slice && at < slice.Len(); at++ {
 		element := slice.Index(at)
-		to = append(to, entry{max(0, l.term.number(element)), commandIn(l.command.in(element))})
+		to = append(to, entry{max(0, l.Term.number(element)), commandIn(l.Command.in(element))})
 	}
 	return to
 }
@@ -79,39 +76,39 @@ func (l *entriesLayout) read(to []entry, slice reflect.Value, from int) []entry 
 // Returns the log's slice, the index of the last entry that is compacted, and the position of the entry after it. The index is negative
 // if the log does not tell it.
 func (l *layout) locateLog(raft reflect.Value) (slice reflect.Value, base, position int) {
-	if slice = l.log.slice.in(raft); slice.Kind() != reflect.Slice {
+	if slice = l.Log.Slice.in(raft); slice.Kind() != reflect.Slice {
 		return slice, -1, 0
 	}
-	value := l.base.initial
+	value := l.Base.Initial
 	switch {
-	case l.base.path == nil:
-	case !l.base.isInEntry:
-		value = l.base.path.number(raft)
+	case l.Base.Path == nil:
+	case !l.Base.IsInEntry:
+		value = l.Base.Path.number(raft)
 	case slice.Len() == 0:
 		return slice, -1, 0
 	default:
-		value = l.base.path.number(slice.Index(0))
+		value = l.Base.Path.number(slice.Index(0))
 	}
-	if base = value + l.base.offset + l.base.dummies - 1; value == l.base.initial || base <= 0 {
-		return slice, 0, 1 - l.firstIndex
+	if base = value + l.Base.Offset + l.Base.Dummies - 1; value == l.Base.Initial || base <= 0 {
+		return slice, 0, 1 - l.FirstIndex
 	}
-	return slice, base, l.base.dummies
+	return slice, base, l.Base.Dummies
 }
 
 // What an RPC is for, and where its request and reply have the fields of figure 2.
 type callLayout struct {
 	// The kind of its request. That of its reply is the next number.
 	kind     uint8
-	function squall.Function
+	Function squall.Function
 	// Its handler with file and line.
 	handler string
-	term    path
+	Term    path
 	// In the reply: the vote is granted, or the entries are accepted.
-	agrees flag
+	Agrees flag
 	// Whether some of its requests ask for a pre-vote.
 	hasPreVotes            bool
-	entries                entriesLayout
-	previous, previousTerm path
+	Entries                entriesLayout
+	Previous, PreviousTerm path
 }
 
 // The function of each kind of request, and then that of its reply. Methods that the survey did not see count as heartbeats.
@@ -125,16 +122,37 @@ func kinds() (all []squall.Kind) {
 	return all
 }
 
-// Returns the layout of each method by its name.
-func readCalls(solution Solution, all settings) map[string]*callLayout {
+// Returns the layout of each method by its name, also of those that the survey did not see.
+func callsOf(solution Solution, found *findings) map[string]*callLayout {
 	calls := map[string]*callLayout{}
 	for _, method := range solution.Methods {
-		name := "call." + method.Name
-		function := squall.Function(all[name])
-		calls[method.Name] = &callLayout{kind: uint8(max(0, slices.Index(functions, function))), function: function,
-			handler: method.Name + " (" + method.Place + ")", term: parsePath(all[name+".term"]), agrees: readFlag(all, name+".agrees"),
-			hasPreVotes: all.has("preVotes"), entries: readEntries(all, name+".entries"),
-			previous: readIndex(all, name+".previous"), previousTerm: parsePath(all[name+".previousTerm"])}
+		call := cmp.Or(found.Calls[method.Name], &callLayout{})
+		call.kind = uint8(max(0, slices.Index(functions, call.Function)))
+		call.handler = method.Name + " (" + method.Place + ")"
+		call.hasPreVotes = found.HasPreVotes
+		calls[method.Name] = call
 	}
 	return calls
+}
+
+// Returns the paper's names of the fields that are not found, and without which the handler can't be judged.
+func (layout *callLayout) missingFields() (missing []string) {
+	need := func(field path, name string) {
+		if field == nil {
+			missing = append(missing, name)
+		}
+	}
+
+	switch layout.Function {
+	case squall.RequestVote:
+		need(layout.Term, "term")
+		need(layout.Agrees.Path, "voteGranted")
+	case squall.AppendEntries:
+		need(layout.Term, "term")
+		need(layout.Previous, "prevLogIndex")
+		need(layout.PreviousTerm, "prevLogTerm")
+		need(layout.Entries.Slice, "entries")
+		need(layout.Agrees.Path, "success")
+	}
+	return missing
 }

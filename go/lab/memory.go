@@ -128,10 +128,10 @@ func (s *state) equals(other *state) bool {
 
 func (n *node) read(isThorough bool) state {
 	layout, memory := n.layout, &n.memory
-	now := state{term: layout.term.number(n.value), vote: -1, commit: layout.commit.number(n.value), leads: layout.leads.holds(n.value),
+	now := state{term: layout.Term.number(n.value), vote: -1, commit: layout.Commit.number(n.value), leads: layout.Leads.holds(n.value),
 		log: memory.log, base: memory.base}
-	if vote, ok := leaf(layout.vote.in(n.value)); ok && now.term != 0 && vote >= layout.firstVote && vote < layout.firstVote+n.servers {
-		now.vote = vote - layout.firstVote
+	if vote, ok := leaf(layout.Vote.in(n.value)); ok && now.term != 0 && vote >= layout.FirstVote && vote < layout.FirstVote+n.servers {
+		now.vote = vote - layout.FirstVote
 	}
 	if !layout.showsLog() {
 		return now
@@ -143,7 +143,7 @@ func (n *node) read(isThorough bool) state {
 	seen := outline{base: base, installed: memory.installed}
 	if slice.Kind() == reflect.Slice && slice.Len() > 0 {
 		var last [1]entry
-		seen.address, seen.length, seen.last = slice.Pointer(), slice.Len(), layout.log.read(last[:0], slice, slice.Len()-1)[0]
+		seen.address, seen.length, seen.last = slice.Pointer(), slice.Len(), layout.Log.read(last[:0], slice, slice.Len()-1)[0]
 	}
 	if seen == memory.outline && !isThorough {
 		return now
@@ -156,7 +156,7 @@ func (n *node) read(isThorough bool) state {
 		// Its snapshot has yet to show.
 		return now
 	}
-	log := layout.log.read(append(make([]entry, 0, base+seen.length), compacted[:base]...), slice, position)
+	log := layout.Log.read(append(make([]entry, 0, base+seen.length), compacted[:base]...), slice, position)
 	if last := memory.installed; last > base && (last > len(log) || log[last-1] != memory.snapshot[last-1]) {
 		log = memory.snapshot[:last:last]
 	}

@@ -139,9 +139,9 @@ func (n *node) call(to int, method string, args, reply any) bool {
 		// The course limits the number of requests, and the commands in them.
 		n.story.count("sent", bytes.Count(request.Body, []byte(labgob.IntInInterface)), site.String())
 	}
-	if layout.function == squall.RequestVote {
+	if layout.Function == squall.RequestVote {
 		if sent.term > n.elections.campaignedIn && n.memory.vote != n.me {
-			n.story.add(event{kind: "vote", term: sent.term, text: fmt.Sprint("asks for votes in term ", sent.term), place: site.String()})
+			n.story.add(event{kind: voteEvent, term: sent.term, text: fmt.Sprint("asks for votes in term ", sent.term), place: site.String()})
 		}
 		n.elections.campaignedIn = max(n.elections.campaignedIn, sent.term)
 		request.HasLast = n.layout.showsLog() && sent.term == n.memory.term
@@ -162,7 +162,7 @@ func (n *node) call(to int, method string, args, reply any) bool {
 	// The target may hold values of an earlier call.
 	fresh := reflect.New(reflect.TypeOf(reply))
 	decode(answer.Body, fresh)
-	n.noteReply(to, layout, sent, layout.agrees.holds(fresh), &answer.envelope)
+	n.noteReply(to, layout, sent, layout.Agrees.holds(fresh), &answer.envelope)
 	return true
 }
 
@@ -231,8 +231,8 @@ type request struct {
 }
 
 func (layout *callLayout) read(args reflect.Value) request {
-	return request{layout.term.number(args), layout.previous.number(args), layout.previousTerm.number(args),
-		layout.entries.read(nil, layout.entries.slice.in(args), 0)}
+	return request{layout.Term.number(args), layout.Previous.number(args), layout.PreviousTerm.number(args),
+		layout.Entries.read(nil, layout.Entries.Slice.in(args), 0)}
 }
 
 // A request that was handled.
@@ -261,12 +261,12 @@ func (n *node) handle(from int, content *letter) {
 	stopNotices()
 	n.story.cause, n.grace = told, noGrace
 	n.look(nil, len(rpc.entries) > 0)
-	told.reply, rpc.agrees = string(describe("reply", reply).text), layout.agrees.holds(reply)
-	if after := n.memory.state; isFree && step == n.network.steps && n.layout.term != nil {
+	told.reply, rpc.agrees = string(describe("reply", reply).text), layout.Agrees.holds(reply)
+	if after := n.memory.state; isFree && step == n.network.steps && n.layout.Term != nil {
 		rpc.before, rpc.after = &before, &after
 	}
 	message := squall.Message{Kind: layout.kind + 1, Term: uint64(max(n.term, n.memory.term))}
-	switch layout.function {
+	switch layout.Function {
 	case squall.RequestVote:
 		if message.GrantsVote = n.judgeVote(&rpc); message.GrantsVote {
 			message.Term = uint64(rpc.term)

@@ -127,7 +127,7 @@ func (n *node) judgeGetState() {
 	}
 
 	wrong := ""
-	if n.layout.term != nil && n.term != n.memory.term && n.now-n.comparedSince >= 2*pollEvery {
+	if n.layout.Term != nil && n.term != n.memory.term && n.now-n.comparedSince >= 2*pollEvery {
 		wrong = fmt.Sprintf("is in term %d, but GetState keeps returning term %d", n.memory.term, n.term)
 	}
 	n.judge(resultOfGetState, wrong)
@@ -176,7 +176,7 @@ func (n *node) inspect() {
 		n.look(nil, false)
 	}
 	// Where term and role can be read, a change of them is a change of the state.
-	if n.isStale || n.hasTalked && (n.layout.term == nil || n.layout.leads.path == nil) {
+	if n.isStale || n.hasTalked && (n.layout.Term == nil || n.layout.Leads.Path == nil) {
 		select {
 		case n.poll <- struct{}{}:
 			squall.Settle()

@@ -77,7 +77,7 @@ var (
 
 // Tells a departure that this server has just made.
 func (n *node) depart(what *departure, site *shim.Site, format string, args ...any) {
-	n.story.add(event{kind: "departure " + what.name, rule: what.rule, term: n.memory.term, text: fmt.Sprintf(format, args...),
+	n.story.add(event{kind: eventKind("departure " + what.name), rule: what.rule, term: n.memory.term, text: fmt.Sprintf(format, args...),
 		place: site.String()})
 }
 
@@ -110,7 +110,7 @@ func (n *node) noteReply(from int, layout *callLayout, sent request, agrees bool
 	}
 	switch {
 	case !agrees || from == n.me:
-	case layout.function == squall.RequestVote:
+	case layout.Function == squall.RequestVote:
 		elections.voters[key] = true
 	case sent.previous >= 0:
 		elections.acknowledged[key] = max(elections.acknowledged[key], sent.previous+len(sent.entries))
@@ -120,8 +120,8 @@ func (n *node) noteReply(from int, layout *callLayout, sent request, agrees bool
 // Whether the replies of all calls with this function can be read.
 func (n *node) knowsReplies(function squall.Function) (knows bool) {
 	for _, layout := range n.calls {
-		if layout.function == function {
-			if knows = true; layout.agrees.path == nil || layout.term == nil || function == squall.AppendEntries && layout.previous == nil {
+		if layout.Function == function {
+			if knows = true; layout.Agrees.Path == nil || layout.Term == nil || function == squall.AppendEntries && layout.Previous == nil {
 				return false
 			}
 		}
@@ -145,7 +145,7 @@ func (n *node) noticeLeadership(term int, leads bool, site *shim.Site) {
 	if n.layout.showsLog() {
 		text += " with a log that " + n.memory.describeLog()
 	}
-	n.story.add(event{kind: "leader", term: term, text: text, place: site.String()})
+	n.story.add(event{kind: leaderEvent, term: term, text: text, place: site.String()})
 	if needed := n.servers / 2; len(voters) < needed && n.knowsReplies(squall.RequestVote) {
 		n.depart(tooFewVotes, site, "becomes leader of term %d with votes of that term from %s; it needs %d besides its own", term,
 			cmp.Or(strings.Join(voters, ", "), "no other server"), needed)
@@ -153,11 +153,11 @@ func (n *node) noticeLeadership(term int, leads bool, site *shim.Site) {
 	if stored := &n.storage; stored.VoteTerm == term && stored.Vote != n.me {
 		n.depart(secondVote, site, "leads term %d, in which it has voted for %s", term, server(stored.Vote))
 	}
-	if n.layout.vote != nil && n.memory.vote < 0 && n.memory.term == term && n.storage.ErasedIn < term {
+	if n.layout.Vote != nil && n.memory.vote < 0 && n.memory.term == term && n.storage.ErasedIn < term {
 		n.noteErasedVote(term)
 		n.depart(voteUnrecorded, site, "leads term %d, but its state has no vote for itself", term)
 	}
-	if saved := &n.storage.atSave; n.crashes && n.layout.term != nil && (saved.term < term || n.layout.vote != nil && saved.vote < 0 && n.memory.vote >= 0) {
+	if saved := &n.storage.atSave; n.crashes && n.layout.Term != nil && (saved.term < term || n.layout.Vote != nil && saved.vote < 0 && n.memory.vote >= 0) {
 		n.depart(unsaved, &n.elections.campaignSite, "leads term %d, but what it last saved was term %d with %s", term, max(0, saved.term),
 			describeVote(saved.vote))
 	}
@@ -180,7 +180,7 @@ func (n *node) judgeChanges(before, now *state, site *shim.Site) {
 	leads := now.leads && shim.Guards.Holders == 0
 	if leads && before.leads && now.term > max(before.term, n.elections.ledIn) {
 		n.elections.ledIn = now.term
-		n.story.add(event{kind: "leader", term: now.term, text: "is still leader", place: site.String()})
+		n.story.add(event{kind: leaderEvent, term: now.term, text: "is still leader", place: site.String()})
 		n.depart(stillLeader, site, "takes term %d, but is still leader when it releases its lock", now.term)
 	}
 	n.noticeLeadership(now.term, leads, site)
@@ -239,7 +239,7 @@ func (n *node) judgeLeader(before, now *state, site *shim.Site) {
 // Judges the answer to a candidate. Returns whether it is a vote.
 func (n *node) judgeVote(rpc *handled) bool {
 	if !rpc.agrees {
-		if before := rpc.before; before != nil && rpc.layout.agrees.path != nil {
+		if before := rpc.before; before != nil && rpc.layout.Agrees.Path != nil {
 			n.out.VoteRefused(squall.ID(rpc.from+1), false, whyRefused(rpc, before))
 		}
 		return false
@@ -248,7 +248,7 @@ func (n *node) judgeVote(rpc *handled) bool {
 	if rpc.term <= 0 || rpc.layout.hasPreVotes && (after == nil || after.term != rpc.term || after.vote != rpc.from || before.vote == rpc.from) {
 		return false
 	}
-	n.story.add(event{kind: "vote", term: rpc.term, text: fmt.Sprintf("grants its vote to %s in term %d", server(rpc.from), rpc.term)})
+	n.story.add(event{kind: voteEvent, term: rpc.term, text: fmt.Sprintf("grants its vote to %s in term %d", server(rpc.from), rpc.term)})
 	if stored.VoteTerm == rpc.term && stored.Vote != rpc.from {
 		n.depart(secondVote, nil, "votes for %s in term %d, in which it has voted for %s", server(rpc.from), rpc.term, server(stored.Vote))
 		if before != nil && before.term == rpc.term && before.vote == stored.Vote {
@@ -266,7 +266,7 @@ func (n *node) judgeVote(rpc *handled) bool {
 				describeEnd(sender.LastIndex, sender.LastTerm), before.describeLog())
 		case after.term < rpc.term:
 			n.depart(laterTermUnseen, nil, "votes in term %d, but stays in term %d", rpc.term, after.term)
-		case n.layout.vote != nil && after.vote != rpc.from:
+		case n.layout.Vote != nil && after.vote != rpc.from:
 			n.noteErasedVote(rpc.term)
 			n.depart(voteUnrecorded, nil, "votes for %s, but afterwards its state has %s", server(rpc.from), describeVote(after.vote))
 		case n.crashes && (stored.atSave.term != after.term || stored.atSave.vote != after.vote):

@@ -14,12 +14,46 @@ type sample struct {
 	// The types of all fields, also of those that are neither.
 	types map[string]reflect.Type
 	// What the survey knows to be true of it.
-	truths map[string]int
+	truths map[truth]int
 }
+
+// Something that the survey knows of a sample, and that a field may equal.
+type truth int
+
+const (
+	// The term of a server, a request or an entry.
+	trueTerm truth = iota
+	// The server's number.
+	ownNumber
+	// 1 if the server leads, else 0.
+	isLeading
+	// The candidate that it has voted for.
+	trueVote
+	// The index that Start has just returned.
+	startedIndex
+	// The index of a leader's last command, after it had the time to commit it.
+	committedIndex
+	// The last index that its service has got.
+	appliedIndex
+	// The number of the survey's commands that its service has got.
+	appliedCommands
+	// The last index of its snapshot.
+	compactedIndex
+	// The index of its log's first element.
+	firstLogIndex
+	// The index of its last command.
+	lastLogIndex
+	// The index of the entry before those of a request.
+	previousIndex
+	// The term of that entry.
+	previousEntryTerm
+	// 1 if a reply grants the vote or accepts the entries, else 0.
+	isAgreeing
+)
 
 func newSample(root reflect.Value) *sample {
 	taken := &sample{numbers: map[string]int{}, lists: map[string][]*sample{},
-		types: map[string]reflect.Type{}, truths: map[string]int{}}
+		types: map[string]reflect.Type{}, truths: map[truth]int{}}
 	walk(root, func(path string, value reflect.Value) {
 		taken.types[path] = value.Type()
 		if number, ok := leaf(value); ok {
@@ -47,7 +81,7 @@ func holdsStructs(kind reflect.Type) bool {
 
 // An entry has no lists that matter, and an element of another list may point back to the Raft.
 func newEntrySample(root reflect.Value) *sample {
-	taken := &sample{numbers: map[string]int{}, truths: map[string]int{}}
+	taken := &sample{numbers: map[string]int{}, truths: map[truth]int{}}
 	walk(root, func(path string, value reflect.Value) {
 		if number, ok := leaf(value); ok {
 			taken.paths, taken.numbers[path] = append(taken.paths, path), number
@@ -58,13 +92,13 @@ func newEntrySample(root reflect.Value) *sample {
 
 type sampleList []*sample
 
-func (all *sampleList) add(taken *sample, truth string, value int) {
+func (all *sampleList) add(taken *sample, truth truth, value int) {
 	taken.truths[truth] = value
 	*all = append(*all, taken)
 }
 
 // Returns those that have this truth.
-func (all sampleList) with(truth string) sampleList {
+func (all sampleList) with(truth truth) sampleList {
 	return slices.DeleteFunc(slices.Clone(all), func(taken *sample) bool {
 		_, isKnown := taken.truths[truth]
 		return !isKnown
@@ -72,7 +106,7 @@ func (all sampleList) with(truth string) sampleList {
 }
 
 // Returns those in which this truth has this value.
-func (all sampleList) where(truth string, value int) sampleList {
+func (all sampleList) where(truth truth, value int) sampleList {
 	differs := func(taken *sample) bool { return taken.truths[truth] != value }
 	return slices.DeleteFunc(all.with(truth), differs)
 }
@@ -130,7 +164,7 @@ func (all sampleList) paths() (paths []string) {
 }
 
 // Returns the number of samples in which a field is the truth plus this offset.
-func (all sampleList) hits(path, truth string, offset int) (count int) {
+func (all sampleList) hits(path string, truth truth, offset int) (count int) {
 	for _, taken := range all {
 		number, isNumber := taken.numbers[path]
 		if value, isKnown := taken.truths[truth]; isNumber && isKnown && number == value+offset {
@@ -141,7 +175,7 @@ func (all sampleList) hits(path, truth string, offset int) (count int) {
 }
 
 // Returns all paths, those with the most hits first.
-func (all sampleList) byHits(truth string, offset int) []string {
+func (all sampleList) byHits(truth truth, offset int) []string {
 	paths, hits := all.paths(), map[string]int{}
 	for _, path := range paths {
 		hits[path] = all.hits(path, truth, offset)
@@ -152,7 +186,7 @@ func (all sampleList) byHits(truth string, offset int) []string {
 
 // Returns the paths whose number is the truth plus this offset in at least this share of the samples, the
 // best first. Those samples have to have several truths or an unusual one, or any constant might fit.
-func (all sampleList) equalTo(truth string, offset int, share float64) []string {
+func (all sampleList) equalTo(truth truth, offset int, share float64) []string {
 	const largestUsual = 2
 
 	all = all.with(truth)
@@ -171,7 +205,7 @@ func (all sampleList) equalTo(truth string, offset int, share float64) []string 
 }
 
 // Returns the first path that has one value wherever the truth is 1, and never that value where it is 0.
-func (all sampleList) flagFor(truth string, onlyBools bool) (path string, value int) {
+func (all sampleList) flagFor(truth truth, onlyBools bool) (path string, value int) {
 	all = all.with(truth)
 	at := slices.IndexFunc(all, func(taken *sample) bool { return taken.truths[truth] == 1 })
 	if at < 0 || !slices.ContainsFunc(all, func(taken *sample) bool { return taken.truths[truth] == 0 }) {
@@ -237,10 +271,10 @@ func (c *cluster) sampleServer(self *member) *sample {
 		return taken
 	}
 
-	c.samples.servers.add(taken, "term", term)
-	taken.truths["me"], taken.truths["compacted"], taken.truths["leads"] = self.me, self.compacted, 0
+	c.samples.servers.add(taken, trueTerm, term)
+	taken.truths[ownNumber], taken.truths[compactedIndex], taken.truths[isLeading] = self.me, self.compacted, 0
 	if leads {
-		taken.truths["leads"] = 1
+		taken.truths[isLeading] = 1
 	}
 	return taken
 }
@@ -257,15 +291,15 @@ func (c *cluster) sampleAll() {
 func (c *cluster) sampleSettled(leader *member, index int) {
 	for _, self := range c.members {
 		taken := c.sampleServer(self)
-		taken.truths["applied"] = self.applied
+		taken.truths[appliedIndex] = self.applied
 		for command := range c.commands {
 			hasCommand := func(applied entry) bool { return applied.command == command }
 			if slices.ContainsFunc(self.entries, hasCommand) {
-				taken.truths["commands"]++
+				taken.truths[appliedCommands]++
 			}
 		}
 		if self == leader && index > 0 {
-			taken.truths["committed"] = index
+			taken.truths[committedIndex] = index
 		}
 	}
 	c.step()
@@ -275,8 +309,8 @@ func (c *cluster) sampleSettled(leader *member, index int) {
 func (c *cluster) sampleVotes(isVote func(ballot) bool) {
 	for _, vote := range c.samples.ballots {
 		if isVote(vote) {
-			c.samples.voters.add(vote.voter, "vote", vote.candidate)
-			vote.calls.replies.add(vote.reply, "agrees", 1)
+			c.samples.voters.add(vote.voter, trueVote, vote.candidate)
+			vote.calls.replies.add(vote.reply, isAgreeing, 1)
 		}
 	}
 	c.samples.ballots = nil
@@ -304,14 +338,14 @@ func (c *cluster) sampleRequest(calls *callSamples, request *sample, from *membe
 	}
 	if !leads && term > from.campaignedIn {
 		from.campaignedIn = term
-		c.samples.candidates.add(newSample(from.value), "vote", from.me)
+		c.samples.candidates.add(newSample(from.value), trueVote, from.me)
 	}
 
 	_, hasCommand := c.lastCommandOf(request)
 	calls.hasCommand, c.hasCommands = calls.hasCommand || hasCommand, c.hasCommands || hasCommand
-	isNew := len(calls.requests) == 0 || calls.requests[len(calls.requests)-1].truths["term"] != term
+	isNew := len(calls.requests) == 0 || calls.requests[len(calls.requests)-1].truths[trueTerm] != term
 	if term >= 0 && (isNew || hasCommand) && (leads || calls.byOthers > calls.byLeaders) {
-		calls.requests.add(request, "term", term)
+		calls.requests.add(request, trueTerm, term)
 	}
 }
 
@@ -334,9 +368,9 @@ func (c *cluster) sampleReply(calls *callSamples, request *sample, reply reflect
 	}
 	// Only entries that are new to the receiver tell: it may answer old ones in any way.
 	if latest := c.lastCommandIn(voter); last.index > receiver.applied && latest == last {
-		calls.replies.add(newSample(reply), "agrees", 1)
+		calls.replies.add(newSample(reply), isAgreeing, 1)
 	} else if last.index > receiver.applied && (latest.term < last.term || latest.index < last.index) {
-		calls.mismatches.add(newSample(reply), "agrees", 0)
+		calls.mismatches.add(newSample(reply), isAgreeing, 0)
 	}
 }
 

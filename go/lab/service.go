@@ -84,7 +84,7 @@ func (n *node) applyCommand(message applyMessage) {
 	n.judgeStart(index, applied)
 	if service.index = index; index > len(service.applied) {
 		service.applied = append(service.applied, applied)
-		n.story.add(event{kind: "apply", term: n.memory.term, first: index, last: index,
+		n.story.add(event{kind: applyEvent, term: n.memory.term, first: index, last: index,
 			text: fmt.Sprintf("applies %s at index %d", describeCommand(message.command), index)})
 	}
 	if service.interval > 0 && (index+1)%service.interval == 0 && n.hasSnapshot() {
@@ -165,7 +165,7 @@ func (n *node) applySnapshot(message applyMessage) {
 			len(snapshot)))
 	default:
 		n.judge(appliedEntries, "")
-		n.restoreService(snapshot, &event{kind: "install", term: n.memory.term, first: message.index, last: message.index,
+		n.restoreService(snapshot, &event{kind: installEvent, term: n.memory.term, first: message.index, last: message.index,
 			text: fmt.Sprintf("sends a snapshot up to index %d on applyCh", message.index)})
 	}
 }

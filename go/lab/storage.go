@@ -115,7 +115,7 @@ func (n *node) recover(isRestart bool, stored *saved) {
 	if store.atSave = *now; !isRestart {
 		return
 	}
-	n.story.add(event{kind: "restart", term: now.term, text: "restarts" + n.describeState(now.term, now.vote, len(now.log), now.lastTerm())})
+	n.story.add(event{kind: restartEvent, term: now.term, text: "restarts" + n.describeState(now.term, now.vote, len(now.log), now.lastTerm())})
 	if store.SnapshotPlace != "" && len(store.Snapshot) == 0 {
 		n.story.note("its snapshot was replaced by an empty one in " + store.SnapshotPlace)
 	}
@@ -152,10 +152,10 @@ func (n *node) tellLastSave(stored *saved) {
 // Returns what is known of a state, as in " (term 2, no vote)".
 func (n *node) describeState(term, vote, lastIndex, lastTerm int) string {
 	var parts []string
-	if n.layout.term != nil && term >= 0 {
+	if n.layout.Term != nil && term >= 0 {
 		parts = append(parts, fmt.Sprint("term ", term))
 	}
-	if n.layout.vote != nil {
+	if n.layout.Vote != nil {
 		parts = append(parts, describeVote(vote))
 	}
 	if n.layout.showsLog() {
@@ -175,9 +175,9 @@ func (n *node) forgotten() string {
 		gave = fmt.Sprintf("it had been leader of term %d", store.VoteTerm)
 	}
 	switch {
-	case n.layout.term != nil && now.term < store.VoteTerm:
+	case n.layout.Term != nil && now.term < store.VoteTerm:
 		return fmt.Sprintf("restarted in term %d, although %s", now.term, gave)
-	case n.layout.term != nil && n.layout.vote != nil && store.VoteTerm > store.ErasedIn && now.term == store.VoteTerm && now.vote < 0:
+	case n.layout.Term != nil && n.layout.Vote != nil && store.VoteTerm > store.ErasedIn && now.term == store.VoteTerm && now.vote < 0:
 		return "restarted with no vote, although " + gave
 	case !n.layout.showsLog():
 		return ""

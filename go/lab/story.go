@@ -19,10 +19,25 @@ type story struct {
 	isOver bool
 }
 
+// What an event is about, by its name in a remark. Each departure and each count is a kind, too.
+type eventKind string
+
+const (
+	voteEvent       eventKind = "vote"
+	leaderEvent     eventKind = "leader"
+	termEvent       eventKind = "term"
+	logEvent        eventKind = "log"
+	commitEvent     eventKind = "commit"
+	applyEvent      eventKind = "apply"
+	installEvent    eventKind = "install"
+	restartEvent    eventKind = "restart"
+	stateEvent      eventKind = "state"
+	callEvent       eventKind = "call"
+	goroutinesEvent eventKind = "goroutines"
+)
+
 type event struct {
-	// One of vote, leader, term, log, commit, apply, install, restart, state, call, goroutines; departure
-	// with its name; or count with what is counted.
-	kind string
+	kind eventKind
 	term int
 	// The indexes that it is about; 0 for none.
 	first, last int
@@ -32,7 +47,7 @@ type event struct {
 	cause             *exchange
 }
 
-func (told *event) isOnApplyCh() bool { return told.kind == "apply" || told.kind == "install" }
+func (told *event) isOnApplyCh() bool { return told.kind == applyEvent || told.kind == installEvent }
 
 // Adds an event. What one request or reply causes is one event, but for departures and what comes on applyCh.
 func (s *story) add(next event) {
@@ -45,7 +60,7 @@ func (s *story) add(next event) {
 	if count := len(s.events); count > 0 && next.cause != nil && next.rule == "" {
 		if last := &s.events[count-1]; last.cause == next.cause && last.rule == "" {
 			last.text, last.term = last.text+"; "+next.text, next.term
-			if next.kind == "vote" || next.kind == "leader" || last.kind == "term" {
+			if next.kind == voteEvent || next.kind == leaderEvent || last.kind == termEvent {
 				last.kind = next.kind
 			}
 			if last.first == 0 || next.first > 0 && next.first < last.first {
@@ -62,7 +77,7 @@ func (s *story) add(next event) {
 
 // Adds a number that Squall compares with a limit of the course. It is no part of a story.
 func (s *story) count(what string, number int, place string) {
-	s.counts = append(s.counts, event{kind: "count " + what, first: number, place: place})
+	s.counts = append(s.counts, event{kind: eventKind("count " + what), first: number, place: place})
 }
 
 // Adds something that is worth telling only together with a change in the same step.
@@ -114,30 +129,30 @@ func (rpc *exchange) lines() []string {
 
 // Tells the changes of a state whose logs share their first entries.
 func (n *node) tellChanges(before, now *state, shared int, site *shim.Site) {
-	tell := func(kind string, first, last int, format string, args ...any) {
+	tell := func(kind eventKind, first, last int, format string, args ...any) {
 		n.story.add(event{kind: kind, term: now.term, first: first, last: last, text: fmt.Sprintf(format, args...), place: site.String()})
 	}
 	n.memory.noteChanges(before, now, n.placeOf(site))
 
 	// A vote for itself may be left from an earlier term.
 	if cause := n.story.cause; now.term != before.term && now.vote == n.me && (cause == nil || !cause.isIncoming) {
-		tell("vote", 0, 0, "starts an election in term %d", now.term)
+		tell(voteEvent, 0, 0, "starts an election in term %d", now.term)
 	} else if now.term != before.term {
-		tell("term", 0, 0, "moves to term %d", now.term)
+		tell(termEvent, 0, 0, "moves to term %d", now.term)
 	}
 	if now.base > before.base {
-		tell("log", min(before.base, shared)+1, now.base, "compacts its log up to index %d", now.base)
+		tell(logEvent, min(before.base, shared)+1, now.base, "compacts its log up to index %d", now.base)
 	}
 	if first := max(shared, now.base) + 1; first <= len(before.log) {
-		tell("log", first, len(before.log), "deletes %s", describeRange(first, len(before.log)))
+		tell(logEvent, first, len(before.log), "deletes %s", describeRange(first, len(before.log)))
 	}
 	if first := max(shared, now.base) + 1; first == len(now.log) {
-		tell("log", first, first, "appends entry %d of term %d, with %s", first, now.lastTerm(), describeCommand(now.log[first-1].command))
+		tell(logEvent, first, first, "appends entry %d of term %d, with %s", first, now.lastTerm(), describeCommand(now.log[first-1].command))
 	} else if first < len(now.log) {
-		tell("log", first, len(now.log), "appends %s, the last of term %d", describeRange(first, len(now.log)), now.lastTerm())
+		tell(logEvent, first, len(now.log), "appends %s, the last of term %d", describeRange(first, len(now.log)), now.lastTerm())
 	}
 	if now.commit > before.commit {
-		tell("commit", before.commit+1, now.commit, "commits up to index %d", now.commit)
+		tell(commitEvent, before.commit+1, now.commit, "commits up to index %d", now.commit)
 	}
 }
 

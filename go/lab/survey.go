@@ -1,11 +1,9 @@
 package lab
 
 import (
-	"fmt"
 	"reflect"
 	"runtime"
 	"slices"
-	"strings"
 	"time"
 
 	"example.org/squall/go/lab/shim"
@@ -59,9 +57,14 @@ type member struct {
 //
 // A panic of the solution ends the module with all its samples. The survey is then made again, and the
 // setting `steps` cuts it short before the panic.
-func survey(solution Solution, given settings) settings {
-	found := settings{"unusable": solution.flaw()}
-	if found.has("unusable") {
+func survey(solution Solution, given settings) *findings {
+	found := &findings{
+		Calls:    map[string]*callLayout{},
+		flaw:     solution.flaw(),
+		written:  given.number("survey"),
+		absences: map[stateField]absence{},
+	}
+	if found.flaw != "" {
 		return found
 	}
 
@@ -78,16 +81,16 @@ func survey(solution Solution, given settings) settings {
 
 	c.repeatStaleRequests()
 	c.infer(given, found)
-	found["spins"] = strings.Trim(fmt.Sprint(shim.Spinning()), "[]")
+	found.SpinningLoops = shim.Spinning()
 	return found
 }
 
 // Tries this number of parts, up to the first that is not written.
-func (c *cluster) runScript(count int, found settings) {
+func (c *cluster) runScript(count int, found *findings) {
 	parts := []func() bool{c.elect, c.replicate, c.hasSaved, c.compact}
 	for at, part := range parts[:count] {
 		if wasFaulty := c.isFaulty; !part() {
-			found["written"], c.isFaulty = fmt.Sprint(at), wasFaulty
+			found.written, c.isFaulty = at, wasFaulty
 			return
 		}
 	}
@@ -98,16 +101,6 @@ func (c *cluster) step() {
 	if c.stepsLeft--; c.stepsLeft == 0 {
 		runtime.Goexit()
 	}
-}
-
-func (all settings) lines() (lines []string) {
-	for name, value := range all {
-		if value != "" {
-			lines = append(lines, name+"="+value)
-		}
-	}
-	slices.Sort(lines)
-	return lines
 }
 
 // Calls a function, and returns whether it has returned in time.
@@ -297,7 +290,7 @@ func (c *cluster) propose(leader *member, count int) (last int) {
 	}
 
 	if taken := c.sampleServer(leader); last > 0 {
-		taken.truths["started"] = last
+		taken.truths[startedIndex] = last
 	}
 	c.step()
 	return last
@@ -368,7 +361,7 @@ func (c *cluster) stall(leader *member) {
 		time.Sleep(300 * time.Millisecond)
 	}
 	c.samples.stalled = newSample(leader.value)
-	c.samples.stalled.truths["last"] = last
+	c.samples.stalled.truths[lastLogIndex] = last
 	leader.isStalled = false
 	c.commitWithout(-1, 1)
 }
@@ -454,7 +447,7 @@ func (c *cluster) repeatStaleRequests() {
 			if term, _ := receiver.state(); term > old.term+1 {
 				handler, args, reply := receiver.prepare(method.Name, old.body)
 				if inTime(100*time.Millisecond, func() { handler.Call([]reflect.Value{args, reply}) }) {
-					c.calls[method.Name].replies.add(newSample(reply), "agrees", 0)
+					c.calls[method.Name].replies.add(newSample(reply), isAgreeing, 0)
 				}
 			}
 		}

@@ -183,11 +183,8 @@ impl Survey {
         })?;
 
         let lines = loaded.about.remarks.iter().filter_map(|line| line.split_once('='));
-        let mut findings: BTreeMap<_, _> =
+        let findings: BTreeMap<_, _> =
             lines.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
-        if is_snapshot_empty {
-            findings.entry("written".to_owned()).or_insert_with(|| parts.to_string());
-        }
         let survey = Self {
             compiled,
             hash: xxh3_64(module),
@@ -231,10 +228,7 @@ impl Survey {
 
     /// The field that was taken for one of [`FIELDS`], as the user would write it.
     pub(super) fn field(&self, what: &str) -> Option<String> {
-        let path = self.finding(what)?;
-        let path = path.strip_suffix(".v").unwrap_or(path);
-        let log = self.finding("log").filter(|_| what == "base" && self.finding("base.inEntry").is_some());
-        Some(log.map_or(path.to_owned(), |log| format!("{log}[0].{path}")))
+        self.finding(what).map(str::to_owned)
     }
 
     /// Why one of [`FIELDS`] is not read; `None` if it is.
@@ -287,7 +281,7 @@ impl Survey {
             ("blind", !self.shows_log(part)),
         ];
         let mut variables = self.variables.clone();
-        variables.extend(self.findings.iter().map(|(name, value)| format!("SQUALL_{name}={value}")));
+        variables.extend(self.finding("encoded").map(|findings| format!("SQUALL_findings={findings}")));
         variables.extend(switches.iter().filter(|it| it.1).map(|(name, _)| format!("SQUALL_{name}=1")));
         // All times have as many digits, so that a deadline changes nothing in the module's memory, or in its
         // runs.
