@@ -48,12 +48,15 @@ func (n *node) checkForDeadlock() {
 		patience = deadlockAcrossCallsAfter
 	}
 	mayGetReply := n.network.open > n.network.blocked
-	if len(blocked.calls) == 0 || n.now-max(blocked.calls[0].since, blocked.released) < patience || mayGetReply {
+	if len(blocked.calls) == 0 || n.now-max(blocked.calls[0].since, blocked.released) < patience ||
+		mayGetReply {
 		n.judge(noDeadlock, "")
 		return
 	}
 	blocked.isReported = true
-	n.judge(noDeadlock, fmt.Sprintf("is blocked: %s was called at %.3fs, and has not returned", blocked.calls[0].name, blocked.calls[0].since.Seconds()))
+	n.judge(noDeadlock,
+		fmt.Sprintf("is blocked: %s was called at %.3fs, and has not returned",
+			blocked.calls[0].name, blocked.calls[0].since.Seconds()))
 	n.tellGoroutines()
 }
 
@@ -70,7 +73,8 @@ func (recent *recentCalls) add(told *exchange, now time.Duration) {
 	recent.previous, recent.last = recent.last, told
 }
 
-// Returns the last call, after the one from another place if that is recent, or else after the previous one if it differs.
+// Returns the last call, after the one from another place if that is recent, or else after the previous one
+// if it differs.
 func (recent *recentCalls) worthTelling(now time.Duration) []*exchange {
 	switch {
 	case recent.last == nil:
@@ -88,6 +92,7 @@ func (n *node) reportIfLate() {
 	if n.blocked.isLateTold || n.now+pollEvery < n.deadline {
 		return
 	}
+
 	n.blocked.isLateTold = true
 
 	text := fmt.Sprintf("is in term %d", max(n.term, n.memory.term))
@@ -103,6 +108,7 @@ func (n *node) reportIfLate() {
 	if n.service.index > 0 || n.layout.showsLog() {
 		text += fmt.Sprintf("; it has applied up to index %d", n.service.index)
 	}
+
 	n.story.cause = nil
 
 	// Its indexes are the last one that it has applied, and its commit index.
@@ -117,7 +123,12 @@ func (n *node) reportIfLate() {
 	for peer, recent := range n.network.recent {
 		for _, told := range recent.worthTelling(n.now) {
 			// The first index holds the number of the peer's node.
-			n.story.add(event{kind: callEvent, first: peer + 1, text: "calls " + server(peer), notes: append(told.lines(), "sent in "+told.place, "handled in "+told.handler)})
+			n.story.add(event{
+				kind:  callEvent,
+				first: peer + 1,
+				text:  "calls " + server(peer),
+				notes: append(told.lines(), "sent in "+told.place, "handled in "+told.handler),
+			})
 		}
 	}
 	n.tellGoroutines()
@@ -137,17 +148,27 @@ func (n *node) tellGoroutines() {
 }
 
 // Go's names for the states of goroutines, by their beginnings.
-var waits = [][2]string{{"sync.Mutex", "waiting for a lock"}, {"sync.RWMutex", "waiting for a lock"}, {"semacquire", "waiting for a lock"},
-	{"sync.Cond", "waiting for a condition"}, {"sync.WaitGroup", "waiting for a WaitGroup"}, {"chan send", "sending on a channel"},
-	{"chan receive", "receiving from a channel"}, {"select", "waiting in a select"}, {"sleep", "sleeping"}}
+var waits = [][2]string{
+	{"sync.Mutex", "waiting for a lock"},
+	{"sync.RWMutex", "waiting for a lock"},
+	{"semacquire", "waiting for a lock"},
+	{"sync.Cond", "waiting for a condition"},
+	{"sync.WaitGroup", "waiting for a WaitGroup"},
+	{"chan send", "sending on a channel"},
+	{"chan receive", "receiving from a channel"},
+	{"select", "waiting in a select"},
+	{"sleep", "sleeping"},
+}
 
-// Returns a line for each group of goroutines that wait at the same place in the solution. Those that wait for a lock come last.
+// Returns a line for each group of goroutines that wait at the same place in the solution. Those that wait
+// for a lock come last.
 func waitingGoroutines(stacks string) (lines []string) {
 	counts := map[string]int{}
 	for stack := range strings.SplitSeq(stacks, "\n\n") {
 		rows := strings.Split(stack, "\n")
 		_, doing, _ := strings.Cut(rows[0], "[")
-		if at := slices.IndexFunc(waits, func(wait [2]string) bool { return strings.HasPrefix(doing, wait[0]) }); at >= 0 {
+		isDoing := func(wait [2]string) bool { return strings.HasPrefix(doing, wait[0]) }
+		if at := slices.IndexFunc(waits, isDoing); at >= 0 {
 			doing = waits[at][1]
 		} else {
 			doing = "running"
@@ -164,14 +185,17 @@ func waitingGoroutines(stacks string) (lines []string) {
 			}
 		}
 	}
-	slices.SortStableFunc(lines, func(a, b string) int { return strings.Count(a, waits[0][1]) - strings.Count(b, waits[0][1]) })
+
+	slices.SortStableFunc(lines,
+		func(a, b string) int { return strings.Count(a, waits[0][1]) - strings.Count(b, waits[0][1]) })
 	for at, line := range lines {
 		lines[at] = fmt.Sprint(counts[line], " ", line)
 	}
 	return lines
 }
 
-// Returns the solution's calls in the stack of one goroutine. Each function has a row, and its place the next.
+// Returns the solution's calls in the stack of one goroutine. Each function has a row, and its place the
+// next.
 func callsIn(rows []string) (calls []string) {
 	for ; len(rows) >= 2 && !strings.HasPrefix(rows[0], "created by"); rows = rows[2:] {
 		place, _, _ := strings.Cut(strings.TrimSpace(rows[1]), " +0x")

@@ -43,15 +43,18 @@ func leaf(value reflect.Value) (int, bool) {
 // Whether the fields of a struct may hold state of the solution.
 func isOpen(kind reflect.Type) bool {
 	from := kind.PkgPath()
-	return from == "" || from == "sync/atomic" || strings.HasPrefix(from+"/", shim.Module+"/") && kind.Name() != "Persister"
+	return from == "" || from == "sync/atomic" ||
+		strings.HasPrefix(from+"/", shim.Module+"/") && kind.Name() != "Persister"
 }
 
-// Calls visit for each field in or behind a struct that is no open struct itself, with its path, in the order of declaration.
+// Calls visit for each field in or behind a struct that is no open struct itself, with its path, in the order
+// of declaration.
 func walk(root reflect.Value, visit func(path string, value reflect.Value)) {
 	type place struct {
 		address uintptr
 		kind    reflect.Type
 	}
+
 	seen := map[place]bool{}
 	var descend func(value reflect.Value, path string, depth int)
 	descend = func(value reflect.Value, path string, depth int) {
@@ -76,10 +79,12 @@ func walk(root reflect.Value, visit func(path string, value reflect.Value)) {
 	}
 }
 
-// Calls visit for each lock in or behind a struct, but not for those in slices and maps: a lock for one peer may be held during a call.
+// Calls visit for each lock in or behind a struct, but not for those in slices and maps: a lock for one peer
+// may be held during a call.
 func eachLock(root reflect.Value, visit func(*shim.Lock)) {
 	walk(root, func(_ string, value reflect.Value) {
-		if kind := value.Type(); value.CanAddr() && (kind == reflect.TypeFor[sync.Mutex]() || kind == reflect.TypeFor[sync.RWMutex]()) {
+		if kind := value.Type(); value.CanAddr() &&
+			(kind == reflect.TypeFor[sync.Mutex]() || kind == reflect.TypeFor[sync.RWMutex]()) {
 			visit((*shim.Lock)(value.Field(0).Addr().UnsafePointer()))
 		}
 	})

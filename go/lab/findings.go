@@ -64,6 +64,7 @@ func (found *findings) lines() (lines []string) {
 		add("why."+string(what), found.absences[what].why)
 		add("unless."+string(what), found.absences[what].unless)
 	}
+
 	for method, call := range found.Calls {
 		add("unread.call."+method, strings.Join(call.missingFields(), ", "))
 	}

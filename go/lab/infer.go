@@ -222,9 +222,10 @@ func (in *inference) inferCommit() {
 // Returns the field that is the last applied index at rest, and runs ahead of all others like it while the
 // service is stalled. The offset is -1 for a solution that counts its entries from 0.
 func (in *inference) aheadOfTheService(offset int) []string {
-	paths := slices.DeleteFunc(in.servers.equalTo(appliedIndex, offset, nearlyAlways), func(path string) bool {
-		return offset != 0 && in.samples.fresh.numbers[path] != offset || in.isLastIndex(path, offset)
-	})
+	paths := slices.DeleteFunc(in.servers.equalTo(appliedIndex, offset, nearlyAlways),
+		func(path string) bool {
+			return offset != 0 && in.samples.fresh.numbers[path] != offset || in.isLastIndex(path, offset)
+		})
 	if in.samples.stalled == nil || len(paths) == 0 {
 		return nil
 	}
@@ -233,7 +234,8 @@ func (in *inference) aheadOfTheService(offset int) []string {
 	slices.SortStableFunc(paths, func(a, b string) int { return stalled[b] - stalled[a] })
 	isBehind := func(path string) bool { return stalled[path] < stalled[paths[0]] }
 	best := slices.DeleteFunc(slices.Clone(paths), isBehind)
-	if len(best) == 1 && (len(paths) > 1 || stalled[best[0]] >= in.samples.stalled.truths[lastLogIndex]+offset) {
+	if len(best) == 1 &&
+		(len(paths) > 1 || stalled[best[0]] >= in.samples.stalled.truths[lastLogIndex]+offset) {
 		return best
 	}
 
@@ -247,7 +249,8 @@ func (in *inference) aheadOfTheService(offset int) []string {
 // Whether a field has a command's index as soon as Start returns. The commit index has it only later,
 // unless Start waits for that.
 func (in *inference) isLastIndex(path string, offset int) bool {
-	return !hasName(path, commitNames) && slices.Contains(in.servers.equalTo(startedIndex, offset, mostly), path)
+	return !hasName(path, commitNames) &&
+		slices.Contains(in.servers.equalTo(startedIndex, offset, mostly), path)
 }
 
 // Returns the fields that are named like the commit index. In a solution that never commits nothing else

@@ -31,6 +31,7 @@ func (in *inference) inferCall(calls *callSamples) *callLayout {
 	if term == "" || in.isFaulty && !found.HasPreVotes {
 		term = in.bestFit(calls.requests, trueTerm, nearlyAlways, termNames)
 	}
+
 	layout.Term = parsePath(term)
 
 	if path, value := calls.agreement(function); path != "" && path != term {

@@ -26,6 +26,7 @@ func (in *inference) inferLog() {
 	if !isNamed {
 		paths = in.servers.paths()
 	}
+
 	log, isFound := in.chooseLog(paths, isNamed)
 	dummies := in.dummiesOf(log)
 
@@ -56,6 +57,7 @@ func (in *inference) inferLog() {
 		in.inferBase(log)
 		return
 	}
+
 	in.missUnless(baseField, "the log is not read", "the log is read, too")
 }
 
@@ -93,6 +95,7 @@ func (in *inference) chooseLog(paths []string, isNamed bool) (log entryList, isF
 	if in.hasApplied {
 		return log, false
 	}
+
 	for _, path := range paths {
 		if in.servers.hasList(path) && (isNamed || in.isFaulty && hasName(path, logNames)) {
 			if list, holdsEntries := entriesByType(path, in.servers.typeOf(path)); holdsEntries {
@@ -245,6 +248,7 @@ func (in *inference) inferBase(log entryList) {
 			whole = append(whole, server)
 		}
 	}
+
 	initial := append(whole, in.samples.fresh)[0]
 
 	fields, isNamed := in.baseCandidates(log)
@@ -301,6 +305,7 @@ func (in *inference) baseCandidates(log entryList) (fields []baseCandidate, isNa
 			fields = append(fields, baseCandidate{path, log.path})
 		}
 	}
+
 	for _, path := range in.servers.paths() {
 		fields = append(fields, baseCandidate{path: path})
 	}
@@ -323,6 +328,7 @@ func exactBase(fields []baseCandidate, whole, compacted sampleList) (fit baseFit
 		firstIndex := server.truths[firstLogIndex]
 		return baseFit{field, firstIndex - value, server.truths[compactedIndex] - firstIndex + 1}
 	}
+
 	for _, field := range fields {
 		fit = fitIn(field, compacted[0])
 		initial, _ := field.in(whole[0])

@@ -35,8 +35,7 @@ type instance struct {
 func (solution *Solution) flaw() string {
 	maker := reflect.TypeOf(solution.Make)
 	switch {
-	case maker.NumIn() != 4 || maker.NumOut() != 1 || maker.In(0) != reflect.TypeFor[[]*labrpc.ClientEnd]() || maker.In(1).Kind() != reflect.Int ||
-		maker.In(2).Kind() != reflect.Pointer || maker.In(2).Elem().Kind() != reflect.Struct || maker.In(3).Kind() != reflect.Chan:
+	case !hasParametersOfMake(maker):
 		return "Make does not take peers, me, persister and applyCh"
 	case !maker.Out(0).Implements(reflect.TypeFor[raft]()) || !hasStart(maker.Out(0)):
 		return "its Raft lacks GetState() (int, bool) or Start(interface{}) (int, int, bool)"
@@ -46,9 +45,21 @@ func (solution *Solution) flaw() string {
 	return ""
 }
 
+func hasParametersOfMake(maker reflect.Type) bool {
+	if maker.NumIn() != 4 || maker.NumOut() != 1 {
+		return false
+	}
+
+	peers, me, persister, applyCh := maker.In(0), maker.In(1), maker.In(2), maker.In(3)
+	return peers == reflect.TypeFor[[]*labrpc.ClientEnd]() && me.Kind() == reflect.Int &&
+		persister.Kind() == reflect.Pointer && persister.Elem().Kind() == reflect.Struct &&
+		applyCh.Kind() == reflect.Chan
+}
+
 func hasStart(kind reflect.Type) bool {
 	start, ok := kind.MethodByName("Start")
-	return ok && start.Type.NumIn() > 0 && start.Type.NumOut() == 3 && start.Type.In(start.Type.NumIn()-1).Kind() == reflect.Interface
+	return ok && start.Type.NumIn() > 0 && start.Type.NumOut() == 3 &&
+		start.Type.In(start.Type.NumIn()-1).Kind() == reflect.Interface
 }
 
 // Calls Start. Its parameter may have an interface type with a name of its own.
@@ -81,10 +92,15 @@ func byteFields(persister reflect.Value) (fields []*[]byte) {
 	return fields
 }
 
-// Returns an instance whose persister holds these bytes. onUse is called at the end of each method of the persister.
+// Returns an instance whose persister holds these bytes. onUse is called at the end of each method of the
+// persister.
 func newInstance(solution *Solution, state, snapshot []byte, onUse func()) *instance {
 	maker := reflect.TypeOf(solution.Make)
-	server := &instance{solution: solution, persister: reflect.New(maker.In(2).Elem()), handlers: map[string]reflect.Value{}}
+	server := &instance{
+		solution:  solution,
+		persister: reflect.New(maker.In(2).Elem()),
+		handlers:  map[string]reflect.Value{},
+	}
 	server.applyCh = reflect.MakeChan(reflect.ChanOf(reflect.BothDir, maker.In(3).Elem()), 0)
 	fields := byteFields(server.persister)
 	server.savedState, server.savedSnapshot = fields[0], fields[1]
@@ -103,7 +119,8 @@ func (server *instance) make(me, servers int, call func(to int, method string, a
 			return call(to, method[dot+1:], args, reply)
 		})
 	}
-	arguments := []reflect.Value{reflect.ValueOf(peers), reflect.ValueOf(me), server.persister, server.applyCh}
+	arguments := []reflect.Value{reflect.ValueOf(peers), reflect.ValueOf(me), server.persister,
+		server.applyCh}
 	server.raft = reflect.ValueOf(server.solution.Make).Call(arguments)[0].Interface().(raft)
 	server.value = reflect.ValueOf(server.raft)
 }
@@ -126,7 +143,8 @@ func (server *instance) prepare(method string, encoded []byte) (handler, args, r
 		if at := slices.IndexFunc(server.solution.Methods, isNamed); at >= 0 {
 			handler = server.solution.Methods[at].Of(server.value)
 		}
-		if !handler.IsValid() || handler.Type().NumIn() != 2 || handler.Type().In(1).Kind() != reflect.Pointer {
+		if !handler.IsValid() || handler.Type().NumIn() != 2 ||
+			handler.Type().In(1).Kind() != reflect.Pointer {
 			panic("Call names the method " + method + ", but Raft has no RPC handler of that name")
 		}
 		server.handlers[method] = handler
@@ -168,10 +186,12 @@ func (server *instance) receive() (message applyMessage) {
 	if !isOpen {
 		select {}
 	}
+
 	number := func(name string) int {
 		number, _ := leaf(reflect.Indirect(value).FieldByName(name))
 		return number
 	}
+
 	command := commandIn(reflect.Indirect(value).FieldByName("Command"))
 	if !reflect.Indirect(value).FieldByName("CommandValid").IsValid() {
 		// The fields of 2017, which some courses still use.
@@ -182,7 +202,12 @@ func (server *instance) receive() (message applyMessage) {
 	}
 	if number("SnapshotValid") == 1 {
 		data := reflect.Indirect(value).FieldByName("Snapshot").Bytes()
-		return applyMessage{isSnapshot: true, index: number("SnapshotIndex"), term: number("SnapshotTerm"), snapshot: data}
+		return applyMessage{
+			isSnapshot: true,
+			index:      number("SnapshotIndex"),
+			term:       number("SnapshotTerm"),
+			snapshot:   data,
+		}
 	}
 	return message
 }
@@ -193,7 +218,8 @@ func (server *instance) mayInstall(message applyMessage) bool {
 	return !ok || installer.CondInstallSnapshot(message.term, message.index, message.snapshot)
 }
 
-// An entry of a log. Commands are positive numbers, and 0 stands for anything that the solution adds by itself.
+// An entry of a log. Commands are positive numbers, and 0 stands for anything that the solution adds by
+// itself.
 type entry struct{ term, command int }
 
 func commandIn(value reflect.Value) int {
@@ -222,7 +248,8 @@ func decodeSnapshot(data []byte) []entry {
 	var index int
 	var numbers []int
 	decoder := labgob.NewDecoder(bytes.NewReader(data))
-	if len(data) == 0 || decoder.Decode(&index) != nil || decoder.Decode(&numbers) != nil || len(numbers) != 2*index {
+	if len(data) == 0 || decoder.Decode(&index) != nil || decoder.Decode(&numbers) != nil ||
+		len(numbers) != 2*index {
 		return nil
 	}
 	entries := make([]entry, index)

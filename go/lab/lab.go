@@ -1,12 +1,12 @@
-// Package lab runs a solution of the Raft lab of MIT 6.824 and 6.5840 in Squall. `squall-guests lab` builds it together with a copy of
-// the solution; it is no library for other programs.
+// Package lab runs a solution of the Raft lab of MIT 6.824 and 6.5840 in Squall. `squall-guests lab` builds
+// it together with a copy of the solution; it is no library for other programs.
 //
-// The module is loaded twice. The first time it makes a survey: it runs three servers by itself, and finds out from their behaviour which
-// parts are written and which fields hold term, vote and log. The second time it gets these findings in an environment variable, and serves
-// one server.
+// The module is loaded twice. The first time it makes a survey: it runs three servers by itself, and finds
+// out from their behaviour which parts are written and which fields hold term, vote and log. The second time
+// it gets these findings in an environment variable, and serves one server.
 //
-// A failure is harm that was done: it breaks a rule of Squall or one of [rules]. A departure from the paper is only a remark, which
-// explains a failure or becomes a warning.
+// A failure is harm that was done: it breaks a rule of Squall or one of [rules]. A departure from the paper
+// is only a remark, which explains a failure or becomes a warning.
 package lab
 
 import (
@@ -33,7 +33,8 @@ type Method struct {
 	Name string
 	// Place is its file and line.
 	Place string
-	// Of looks it up by a constant name. A variable name would make the linker keep all methods of all packages.
+	// Of looks it up by a constant name. A variable name would make the linker keep all methods of all
+	// packages.
 	Of func(reflect.Value) reflect.Value
 }
 
@@ -106,7 +107,15 @@ func Serve(solution Solution) {
 		calm:          time.Duration(all.number("calm")),
 		deadline:      time.Duration(all.number("deadline")),
 	}
-	squall.Serve(squall.About{Package: "your solution", Kinds: append(kinds(), waitNotice), Goroutines: true}, shared.boot)
-	squall.Declare(squall.Traits{HidesLog: !shared.layout.showsLog(), HidesTermAndVote: true, Saves: true,
-		DescribesMessages: true, DelaysMessages: true, Rules: rules})
+
+	squall.Serve(squall.About{Package: "your solution", Kinds: append(kinds(), waitNotice), Goroutines: true},
+		shared.boot)
+	squall.Declare(squall.Traits{
+		HidesLog:          !shared.layout.showsLog(),
+		HidesTermAndVote:  true,
+		Saves:             true,
+		DescribesMessages: true,
+		DelaysMessages:    true,
+		Rules:             rules,
+	})
 }

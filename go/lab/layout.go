@@ -8,7 +8,8 @@ import (
 	"example.org/squall/go"
 )
 
-// Where a solution keeps the state of figure 2, as the survey found it. Any path may be nil. Fields are exported so that they are encoded with the [findings].
+// Where a solution keeps the state of figure 2, as the survey found it. Any path may be nil. Fields are
+// exported so that they are encoded with the [findings].
 type layout struct {
 	Term, Vote, Commit path
 	// The value of vote for server 0.
@@ -73,8 +74,8 @@ func (l *entriesLayout) read(to []entry, slice reflect.Value, from int) []entry 
 	return to
 }
 
-// Returns the log's slice, the index of the last entry that is compacted, and the position of the entry after it. The index is negative
-// if the log does not tell it.
+// Returns the log's slice, the index of the last entry that is compacted, and the position of the entry after
+// it. The index is negative if the log does not tell it.
 func (l *layout) locateLog(raft reflect.Value) (slice reflect.Value, base, position int) {
 	if slice = l.Log.Slice.in(raft); slice.Kind() != reflect.Slice {
 		return slice, -1, 0
@@ -111,13 +112,24 @@ type callLayout struct {
 	Previous, PreviousTerm path
 }
 
-// The function of each kind of request, and then that of its reply. Methods that the survey did not see count as heartbeats.
-var functions = []squall.Function{squall.Heartbeat, squall.AppendEntriesReply, squall.RequestVote, squall.RequestVoteReply, squall.PreVote,
-	squall.PreVoteReply, squall.AppendEntries, squall.AppendEntriesReply, squall.InstallSnapshot, squall.InstallSnapshotReply}
+// The function of each kind of request, and then that of its reply. Methods that the survey did not see count
+// as heartbeats.
+var functions = []squall.Function{
+	squall.Heartbeat, squall.AppendEntriesReply,
+	squall.RequestVote, squall.RequestVoteReply,
+	squall.PreVote, squall.PreVoteReply,
+	squall.AppendEntries, squall.AppendEntriesReply,
+	squall.InstallSnapshot, squall.InstallSnapshotReply,
+}
 
 func kinds() (all []squall.Kind) {
 	for number, function := range functions {
-		all = append(all, squall.Kind{Number: uint8(number), Name: string(function), Function: function, PromisesNothing: true})
+		all = append(all, squall.Kind{
+			Number:          uint8(number),
+			Name:            string(function),
+			Function:        function,
+			PromisesNothing: true,
+		})
 	}
 	return all
 }

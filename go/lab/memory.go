@@ -19,8 +19,8 @@ type state struct {
 	base int
 }
 
-// Squall's disk mirrors the log in the solution's memory, saved or not, so that Squall can judge the rules of figure 3. What the solution
-// fails to save shows at a restart.
+// Squall's disk mirrors the log in the solution's memory, saved or not, so that Squall can judge the rules of
+// figure 3. What the solution fails to save shows at a restart.
 type memory struct {
 	state
 	// The last state that was judged.
@@ -91,8 +91,8 @@ func describeEnd(index, term int) string {
 	return fmt.Sprintf("ends at index %d of term %d", index, term)
 }
 
-// Reads the solution's memory, and judges what has changed. site is the code that has just run, if that is known. Only a thorough look
-// notices an entry that was replaced in the middle of the log.
+// Reads the solution's memory, and judges what has changed. site is the code that has just run, if that is
+// known. Only a thorough look notices an entry that was replaced in the middle of the log.
 func (n *node) look(site *shim.Site, isThorough bool) {
 	memory := &n.memory
 	if n.glance(site, isThorough); memory.isReadable && !memory.judged.equals(&memory.state) {
@@ -102,7 +102,8 @@ func (n *node) look(site *shim.Site, isThorough bool) {
 	}
 }
 
-// Reads the solution's memory, and mirrors and tells what has changed. It judges nothing, since the state may be half changed.
+// Reads the solution's memory, and mirrors and tells what has changed. It judges nothing, since the state may
+// be half changed.
 func (n *node) glance(site *shim.Site, isThorough bool) {
 	memory := &n.memory
 	if !memory.isReadable {
@@ -122,15 +123,22 @@ func (n *node) glance(site *shim.Site, isThorough bool) {
 
 func (s *state) equals(other *state) bool {
 	isSameLog := len(s.log) == len(other.log) && (len(s.log) == 0 || &s.log[0] == &other.log[0])
-	return isSameLog && s.term == other.term && s.vote == other.vote && s.commit == other.commit && s.leads == other.leads &&
-		s.base == other.base
+	return isSameLog && s.term == other.term && s.vote == other.vote && s.commit == other.commit &&
+		s.leads == other.leads && s.base == other.base
 }
 
 func (n *node) read(isThorough bool) state {
 	layout, memory := n.layout, &n.memory
-	now := state{term: layout.Term.number(n.value), vote: -1, commit: layout.Commit.number(n.value), leads: layout.Leads.holds(n.value),
-		log: memory.log, base: memory.base}
-	if vote, ok := leaf(layout.Vote.in(n.value)); ok && now.term != 0 && vote >= layout.FirstVote && vote < layout.FirstVote+n.servers {
+	now := state{
+		term:   layout.Term.number(n.value),
+		vote:   -1,
+		commit: layout.Commit.number(n.value),
+		leads:  layout.Leads.holds(n.value),
+		log:    memory.log,
+		base:   memory.base,
+	}
+	if vote, ok := leaf(layout.Vote.in(n.value)); ok && now.term != 0 && vote >= layout.FirstVote &&
+		vote < layout.FirstVote+n.servers {
 		now.vote = vote - layout.FirstVote
 	}
 	if !layout.showsLog() {
@@ -143,7 +151,8 @@ func (n *node) read(isThorough bool) state {
 	seen := outline{base: base, installed: memory.installed}
 	if slice.Kind() == reflect.Slice && slice.Len() > 0 {
 		var last [1]entry
-		seen.address, seen.length, seen.last = slice.Pointer(), slice.Len(), layout.Log.read(last[:0], slice, slice.Len()-1)[0]
+		seen.address, seen.length = slice.Pointer(), slice.Len()
+		seen.last = layout.Log.read(last[:0], slice, slice.Len()-1)[0]
 	}
 	if seen == memory.outline && !isThorough {
 		return now

@@ -31,7 +31,12 @@ const (
 )
 
 // The kind of those notices. Of Squall's functions only this one is neither request nor reply.
-var waitNotice = squall.Kind{Number: 127, Name: "HandlerWaits", Function: squall.TimeoutNow, PromisesNothing: true}
+var waitNotice = squall.Kind{
+	Number:          127,
+	Name:            "HandlerWaits",
+	Function:        squall.TimeoutNow,
+	PromisesNothing: true,
+}
 
 // Calls over Squall's network, which loses and delays messages. As in the course, a call without a reply
 // returns false after a while, and replies may come seconds late.
@@ -85,8 +90,12 @@ type exchange struct {
 
 func (net *network) begin(chance *rand.Rand, servers int) {
 	// A reply may arrive after a restart.
-	*net = network{lastCall: chance.Uint64() >> 16, waiting: map[uint64]chan *letter{}, hasLateReplies: chance.IntN(3) == 0,
-		recent: make([]recentCalls, servers)}
+	*net = network{
+		lastCall:       chance.Uint64() >> 16,
+		waiting:        map[uint64]chan *letter{},
+		hasLateReplies: chance.IntN(3) == 0,
+		recent:         make([]recentCalls, servers),
+	}
 }
 
 func (n *node) layoutOf(method string) *callLayout {
@@ -101,7 +110,8 @@ func (n *node) send(to int, message squall.Message, content *letter, lateness in
 	message.Data = encode(append([]byte(content.description), '\n'), reflect.ValueOf(&content.envelope))
 	message.Data = binary.LittleEndian.AppendUint32(message.Data, uint32(lateness))
 	if n.hasTalked = true; to == n.me {
-		time.AfterFunc(time.Millisecond, func() { n.deliver(squall.Receive{From: squall.ID(to + 1), Data: message.Data}) })
+		time.AfterFunc(time.Millisecond,
+			func() { n.deliver(squall.Receive{From: squall.ID(to + 1), Data: message.Data}) })
 		return
 	}
 	message.To, message.After = squall.ID(to+1), n.out.Written()
@@ -132,8 +142,13 @@ func (n *node) call(to int, method string, args, reply any) bool {
 	value := reflect.ValueOf(args)
 	described, sent := describe(method, value), layout.read(value)
 	network.lastCall++
-	request := &letter{envelope{Call: network.lastCall, Method: method, Body: encode(nil, value), Snapshot: described.snapshot},
-		string(described.text)}
+	request := &letter{description: string(described.text)}
+	request.envelope = envelope{
+		Call:     network.lastCall,
+		Method:   method,
+		Body:     encode(nil, value),
+		Snapshot: described.snapshot,
+	}
 	request.Lateness = n.drawLateness()
 	if n.isDrill {
 		// The course limits the number of requests, and the commands in them.
@@ -141,7 +156,12 @@ func (n *node) call(to int, method string, args, reply any) bool {
 	}
 	if layout.Function == squall.RequestVote {
 		if sent.term > n.elections.campaignedIn && n.memory.vote != n.me {
-			n.story.add(event{kind: voteEvent, term: sent.term, text: fmt.Sprint("asks for votes in term ", sent.term), place: site.String()})
+			n.story.add(event{
+				kind:  voteEvent,
+				term:  sent.term,
+				text:  fmt.Sprint("asks for votes in term ", sent.term),
+				place: site.String(),
+			})
 		}
 		n.elections.campaignedIn = max(n.elections.campaignedIn, sent.term)
 		request.HasLast = n.layout.showsLog() && sent.term == n.memory.term
@@ -152,7 +172,13 @@ func (n *node) call(to int, method string, args, reply any) bool {
 	network.open++
 	answer := n.await(request.Call, lateness)
 	network.open--
-	told := &exchange{request: request.description, reply: "no reply", peer: to, place: site.String(), handler: layout.handler}
+	told := &exchange{
+		request: request.description,
+		reply:   "no reply",
+		peer:    to,
+		place:   site.String(),
+		handler: layout.handler,
+	}
 	network.recent[to].add(told, n.now)
 	if n.hasTalked = true; answer == nil {
 		return false
@@ -253,7 +279,13 @@ func (n *node) handle(from int, content *letter) {
 	handler, args, reply := n.prepare(content.Method, content.Body)
 	n.memory.learn(decodeSnapshot(content.Snapshot))
 	told := &exchange{request: content.description, peer: from, isIncoming: true, place: layout.handler}
-	rpc := handled{request: layout.read(args), from: from, layout: layout, envelope: &content.envelope, reply: reply}
+	rpc := handled{
+		request:  layout.read(args),
+		from:     from,
+		layout:   layout,
+		envelope: &content.envelope,
+		reply:    reply,
+	}
 	before, step, isFree := n.memory.state, n.network.steps, shim.Guards.Holders == 0
 	n.story.cause, n.grace = told, beforeFirstLock
 	stopNotices := n.noticeWhileHandling(from, content)
@@ -274,7 +306,12 @@ func (n *node) handle(from int, content *letter) {
 	case squall.AppendEntries, squall.Heartbeat, squall.InstallSnapshot:
 		n.judgeEntries(&rpc)
 	}
-	answer := envelope{Call: content.Call, Body: encode(nil, reply), HasLast: n.layout.showsLog(), LastIndex: len(n.memory.log),
-		LastTerm: n.memory.lastTerm()}
+	answer := envelope{
+		Call:      content.Call,
+		Body:      encode(nil, reply),
+		HasLast:   n.layout.showsLog(),
+		LastIndex: len(n.memory.log),
+		LastTerm:  n.memory.lastTerm(),
+	}
 	n.send(from, message, &letter{answer, told.reply}, content.Lateness)
 }

@@ -59,8 +59,15 @@ const (
 )
 
 func (shared *setup) boot(boot squall.Boot, out *squall.Effects) (squall.Node, error) {
-	n := &node{setup: shared, out: out, chance: boot.Rand, me: int(boot.ID) - 1, servers: len(boot.Voters), now: boot.Now,
-		poll: make(chan struct{}, 1)}
+	n := &node{
+		setup:   shared,
+		out:     out,
+		chance:  boot.Rand,
+		me:      int(boot.ID) - 1,
+		servers: len(boot.Voters),
+		now:     boot.Now,
+		poll:    make(chan struct{}, 1),
+	}
 	n.memory.begin(boot.Entries)
 	n.network.begin(n.chance, n.servers)
 	n.service.begin(boot.Options.SnapshotEvery)
@@ -72,7 +79,8 @@ func (shared *setup) boot(boot squall.Boot, out *squall.Effects) (squall.Node, e
 	return n, nil
 }
 
-// All servers start from one image of memory. This gives each its own order of maps and of select, and its own math/rand.
+// All servers start from one image of memory. This gives each its own order of maps and of select, and its
+// own math/rand.
 func shuffleRuntime(chance *rand.Rand) {
 	oldrand.Seed(chance.Int64())
 	ready := make(chan struct{})
@@ -104,10 +112,12 @@ func (n *node) start(isRestart bool) {
 		n.blocked.released = n.now
 		n.look(site, false)
 	}
+
 	n.recover(isRestart, &stored)
 	if one := []int{0, 40, 8}[n.chance.IntN(3)]; one > 0 {
 		shim.Preempt = func(isBeforeLock bool) { n.preempt(one, isBeforeLock) }
 	}
+
 	for {
 		n.grace = wholeCall
 		n.within("GetState", func() { n.term, n.leads = n.raft.GetState() })
@@ -199,7 +209,11 @@ func (n *node) Settled(out *squall.Effects) {
 	if leads {
 		term = n.term
 	}
-	status := squall.Status{Term: uint64(term), Last: uint64(max(len(n.memory.log), n.service.published)), Commit: uint64(n.service.published)}
+	status := squall.Status{
+		Term:   uint64(term),
+		Last:   uint64(max(len(n.memory.log), n.service.published)),
+		Commit: uint64(n.service.published),
+	}
 	switch {
 	case leads:
 		status.Role, status.Leader = squall.Leader, squall.ID(n.me+1)
@@ -259,7 +273,8 @@ func (e entry) forSquall() squall.Entry {
 	if e.command == 0 {
 		return squall.Entry{Term: uint64(e.term)}
 	}
-	put := binary.LittleEndian.AppendUint64(append(make([]byte, 0, putLength), putHeader...), uint64(e.command-firstCommand))
+	put := binary.LittleEndian.AppendUint64(append(make([]byte, 0, putLength), putHeader...),
+		uint64(e.command-firstCommand))
 	return squall.Entry{Term: uint64(e.term), Kind: squall.Command, Data: put}
 }
 

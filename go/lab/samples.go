@@ -52,8 +52,12 @@ const (
 )
 
 func newSample(root reflect.Value) *sample {
-	taken := &sample{numbers: map[string]int{}, lists: map[string][]*sample{},
-		types: map[string]reflect.Type{}, truths: map[truth]int{}}
+	taken := &sample{
+		numbers: map[string]int{},
+		lists:   map[string][]*sample{},
+		types:   map[string]reflect.Type{},
+		truths:  map[truth]int{},
+	}
 	walk(root, func(path string, value reflect.Value) {
 		taken.types[path] = value.Type()
 		if number, ok := leaf(value); ok {
@@ -272,7 +276,9 @@ func (c *cluster) sampleServer(self *member) *sample {
 	}
 
 	c.samples.servers.add(taken, trueTerm, term)
-	taken.truths[ownNumber], taken.truths[compactedIndex], taken.truths[isLeading] = self.me, self.compacted, 0
+	taken.truths[ownNumber] = self.me
+	taken.truths[compactedIndex] = self.compacted
+	taken.truths[isLeading] = 0
 	if leads {
 		taken.truths[isLeading] = 1
 	}

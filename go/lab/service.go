@@ -9,7 +9,8 @@ import (
 	"example.org/squall/go/lab/shim"
 )
 
-// The service above a Raft. Like the course's tester it reads applyCh, and calls Snapshot from the same goroutine.
+// The service above a Raft. Like the course's tester it reads applyCh, and calls Snapshot from the same
+// goroutine.
 type service struct {
 	// The entries that it has had in this life, by commands or snapshots.
 	applied []entry
@@ -51,26 +52,32 @@ func (n *node) applyCommand(message applyMessage) {
 	n.look(nil, false)
 	if index <= service.index && (n.allowsRepeats || service.interval == 0) {
 		if index > 0 && service.applied[index-1].command != message.command {
-			n.judge(appliedEntries, fmt.Sprintf("sent %s on applyCh for index %d, and before that %s", describeCommand(message.command), index,
-				describeCommand(service.applied[index-1].command)))
+			n.judge(appliedEntries,
+				fmt.Sprintf("sent %s on applyCh for index %d, and before that %s",
+					describeCommand(message.command), index,
+					describeCommand(service.applied[index-1].command)))
 		}
 		n.depart(appliedAgain, nil, "sends index %d on applyCh after index %d", index, service.index)
 		return
 	}
+
 	// Entries that the solution has added by itself need not reach the service.
-	for log := n.memory.log; index > service.index+1 && service.index < len(log) && log[service.index].command == 0; service.index++ {
+	isOwnEntry := func(at int) bool { return at < len(n.memory.log) && n.memory.log[at].command == 0 }
+	for ; index > service.index+1 && isOwnEntry(service.index); service.index++ {
 		if service.index == len(service.applied) {
-			service.applied = append(service.applied, log[service.index])
+			service.applied = append(service.applied, n.memory.log[service.index])
 		}
 	}
 	if index != service.index+1 {
-		wrong := fmt.Sprintf("sent index %d on applyCh, but the service expected index %d", index, service.index+1)
+		wrong := fmt.Sprintf("sent index %d on applyCh, but the service expected index %d",
+			index, service.index+1)
 		if service.isRestarted && !service.hasCommands {
 			wrong += ": it has lost its state in the crash, and lastApplied is volatile"
 		}
 		n.judge(applyOrder, wrong)
 		return
 	}
+
 	n.judge(applyOrder, "")
 	service.hasCommands = true
 	// Without the log the term is unknown.
@@ -81,11 +88,17 @@ func (n *node) applyCommand(message applyMessage) {
 		}
 		applied = n.memory.log[index-1]
 	}
+
 	n.judgeStart(index, applied)
 	if service.index = index; index > len(service.applied) {
 		service.applied = append(service.applied, applied)
-		n.story.add(event{kind: applyEvent, term: n.memory.term, first: index, last: index,
-			text: fmt.Sprintf("applies %s at index %d", describeCommand(message.command), index)})
+		n.story.add(event{
+			kind:  applyEvent,
+			term:  n.memory.term,
+			first: index,
+			last:  index,
+			text:  fmt.Sprintf("applies %s at index %d", describeCommand(message.command), index),
+		})
 	}
 	if service.interval > 0 && (index+1)%service.interval == 0 && n.hasSnapshot() {
 		n.tellSizeOfState()
@@ -111,7 +124,8 @@ func (n *node) judgeStart(index int, applied entry) {
 	}
 
 	if wrong != "" {
-		wrong = fmt.Sprintf("was given %s, for which Start returned %s", describeCommand(applied.command), wrong)
+		wrong = fmt.Sprintf("was given %s, for which Start returned %s",
+			describeCommand(applied.command), wrong)
 	}
 	n.judge(resultOfStart, wrong)
 }
@@ -154,19 +168,29 @@ func (n *node) applySnapshot(message applyMessage) {
 	if n.isUp() {
 		n.within("CondInstallSnapshot", func() { mayInstall = n.mayInstall(message) })
 	}
+
 	switch {
 	case !mayInstall:
 	case snapshot == nil && message.index == 0 && n.allowsRepeats:
 	case snapshot == nil:
-		n.judge(appliedEntries, fmt.Sprintf("sent a snapshot on applyCh for index %d whose %d bytes are no snapshot of the service",
-			message.index, len(message.snapshot)))
+		n.judge(appliedEntries,
+			fmt.Sprintf("sent a snapshot on applyCh for index %d whose %d bytes are no snapshot of the "+
+				"service",
+				message.index, len(message.snapshot)))
 	case len(snapshot) != message.index:
-		n.judge(appliedEntries, fmt.Sprintf("sent a snapshot on applyCh with SnapshotIndex %d, but its bytes end at index %d", message.index,
-			len(snapshot)))
+		n.judge(appliedEntries,
+			fmt.Sprintf("sent a snapshot on applyCh with SnapshotIndex %d, but its bytes end at index %d",
+				message.index,
+				len(snapshot)))
 	default:
 		n.judge(appliedEntries, "")
-		n.restoreService(snapshot, &event{kind: installEvent, term: n.memory.term, first: message.index, last: message.index,
-			text: fmt.Sprintf("sends a snapshot up to index %d on applyCh", message.index)})
+		n.restoreService(snapshot, &event{
+			kind:  installEvent,
+			term:  n.memory.term,
+			first: message.index,
+			last:  message.index,
+			text:  fmt.Sprintf("sends a snapshot up to index %d on applyCh", message.index),
+		})
 	}
 }
 
@@ -177,7 +201,8 @@ func (n *node) restoreService(snapshot []entry, told *event) {
 		n.story.add(*told)
 	}
 	if len(snapshot) < service.index {
-		n.depart(serviceGoesBack, nil, "sends a snapshot up to index %d on applyCh after index %d", len(snapshot), service.index)
+		n.depart(serviceGoesBack, nil, "sends a snapshot up to index %d on applyCh after index %d",
+			len(snapshot), service.index)
 	}
 	if service.index = len(snapshot); service.index > len(service.applied) {
 		service.applied = append(service.applied, snapshot[len(service.applied):]...)
@@ -186,7 +211,8 @@ func (n *node) restoreService(snapshot []entry, told *event) {
 	}
 }
 
-// Hands the applied entries to Squall, which answers their clients. This comes last in a step, after the writes to the mirror.
+// Hands the applied entries to Squall, which answers their clients. This comes last in a step, after the
+// writes to the mirror.
 func (n *node) publishApplied() {
 	service := &n.service
 	if service.published == len(service.applied) || !n.memory.isReadable {

@@ -10,7 +10,8 @@ import (
 	"example.org/squall/go/lab/shim"
 )
 
-// What a server keeps across crashes, in one save: the persister's bytes, and the harness's notes of what the server has promised.
+// What a server keeps across crashes, in one save: the persister's bytes, and the harness's notes of what the
+// server has promised.
 type saved struct {
 	State, Snapshot []byte
 	// The last vote that it gave to another server, or that made itself leader.
@@ -57,14 +58,17 @@ func (n *node) save() {
 func (n *node) noticeSave() {
 	store := &n.storage
 	isNewSnapshot := !bytes.Equal(store.Snapshot, *n.savedSnapshot)
-	if !isNewSnapshot && isSameSlice(store.persisted, *n.savedState) && bytes.Equal(store.State, *n.savedState) {
+	if !isNewSnapshot && isSameSlice(store.persisted, *n.savedState) &&
+		bytes.Equal(store.State, *n.savedState) {
 		return
 	}
+
 	store.persisted = *n.savedState
 	if store.State = bytes.Clone(*n.savedState); isNewSnapshot {
 		store.Snapshot = bytes.Clone(*n.savedSnapshot)
 		n.memory.learn(decodeSnapshot(store.Snapshot))
 	}
+
 	site := shim.Here(4)
 	if store.Place = site.String(); isNewSnapshot {
 		store.SnapshotPlace = store.Place
@@ -72,12 +76,15 @@ func (n *node) noticeSave() {
 	if shim.Guards.Holders > 0 {
 		site = shim.Guards.Taken
 	}
+
 	n.glance(&site, false)
 	store.atSave = n.memory.state
-	store.HadTerm, store.HadVote, store.HadIndex, store.HadLastTerm = store.atSave.term, store.atSave.vote, len(store.atSave.log), store.atSave.lastTerm()
+	store.HadTerm, store.HadVote = store.atSave.term, store.atSave.vote
+	store.HadIndex, store.HadLastTerm = len(store.atSave.log), store.atSave.lastTerm()
 	if n.crashes {
 		n.story.addToLast("saves")
 	}
+
 	n.save()
 }
 
@@ -104,7 +111,8 @@ func (n *node) promiseEntries(index int) {
 	}
 }
 
-// Takes the first look at a solution that has started, and checks that it has kept its promises. stored is from before its Make.
+// Takes the first look at a solution that has started, and checks that it has kept its promises. stored is
+// from before its Make.
 func (n *node) recover(isRestart bool, stored *saved) {
 	store, mirrored := &n.storage, n.memory.log
 	n.memory.isReadable = true
@@ -115,7 +123,11 @@ func (n *node) recover(isRestart bool, stored *saved) {
 	if store.atSave = *now; !isRestart {
 		return
 	}
-	n.story.add(event{kind: restartEvent, term: now.term, text: "restarts" + n.describeState(now.term, now.vote, len(now.log), now.lastTerm())})
+	n.story.add(event{
+		kind: restartEvent,
+		term: now.term,
+		text: "restarts" + n.describeState(now.term, now.vote, len(now.log), now.lastTerm()),
+	})
 	if store.SnapshotPlace != "" && len(store.Snapshot) == 0 {
 		n.story.note("its snapshot was replaced by an empty one in " + store.SnapshotPlace)
 	}
@@ -127,7 +139,9 @@ func (n *node) recover(isRestart bool, stored *saved) {
 		n.story.note("while it started, it saved something else in " + store.Place)
 	}
 	if end := len(n.service.applied); n.layout.showsLog() && end > now.base {
-		n.depart(snapshotAhead, nil, "restarts with a snapshot up to index %d, but its log is compacted only up to index %d", end, now.base)
+		n.depart(snapshotAhead, nil,
+			"restarts with a snapshot up to index %d, but its log is compacted only up to index %d",
+			end, now.base)
 		n.story.note("the snapshot was saved in " + store.SnapshotPlace)
 	}
 	n.judge(persistentState, n.forgotten())
@@ -174,19 +188,23 @@ func (n *node) forgotten() string {
 	if store.Vote == n.me {
 		gave = fmt.Sprintf("it had been leader of term %d", store.VoteTerm)
 	}
+
 	switch {
 	case n.layout.Term != nil && now.term < store.VoteTerm:
 		return fmt.Sprintf("restarted in term %d, although %s", now.term, gave)
-	case n.layout.Term != nil && n.layout.Vote != nil && store.VoteTerm > store.ErasedIn && now.term == store.VoteTerm && now.vote < 0:
+	case n.layout.Term != nil && n.layout.Vote != nil && store.VoteTerm > store.ErasedIn &&
+		now.term == store.VoteTerm && now.vote < 0:
 		return "restarted with no vote, although " + gave
 	case !n.layout.showsLog():
 		return ""
 	}
 	if _, base, _ := n.layout.locateLog(n.value); base > len(n.service.applied) {
-		return fmt.Sprintf("restarted with a log that begins after index %d, but %s", base, describeSnapshot(len(n.service.applied)))
+		return fmt.Sprintf("restarted with a log that begins after index %d, but %s",
+			base, describeSnapshot(len(n.service.applied)))
 	}
 	if store.Index > now.base && now.termAt(store.Index) != store.IndexTerm {
-		return fmt.Sprintf("restarted without entry %d of term %d, which it had acknowledged; its log %s", store.Index, store.IndexTerm,
+		return fmt.Sprintf("restarted without entry %d of term %d, which it had acknowledged; its log %s",
+			store.Index, store.IndexTerm,
 			now.describeLog())
 	}
 	return ""

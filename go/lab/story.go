@@ -8,9 +8,11 @@ import (
 	"example.org/squall/go/lab/shim"
 )
 
-// What a server has done in the current step, in the student's terms. Each event becomes a remark for the report:
+// What a server has done in the current step, in the student's terms. Each event becomes a remark for the
+// report:
 //
-//	kind <TAB> term <TAB> first index <TAB> last index <TAB> rule <TAB> what it did <NEWLINE> details, one a line
+//	kind <TAB> term <TAB> first index <TAB> last index <TAB> rule <TAB> what it did
+//	details, one a line
 type story struct {
 	events, counts []event
 	// The request or reply that the server is working on.
@@ -72,6 +74,7 @@ func (s *story) add(next event) {
 			return
 		}
 	}
+
 	s.events = append(s.events, next)
 }
 
@@ -82,7 +85,8 @@ func (s *story) count(what string, number int, place string) {
 
 // Adds something that is worth telling only together with a change in the same step.
 func (s *story) addToLast(text string) {
-	if count := len(s.events); count > 0 && s.events[count-1].rule == "" && !s.events[count-1].isOnApplyCh() &&
+	if count := len(s.events); count > 0 && s.events[count-1].rule == "" &&
+		!s.events[count-1].isOnApplyCh() &&
 		!strings.HasSuffix(s.events[count-1].text, text) {
 		s.events[count-1].text += "; " + text
 	}
@@ -98,7 +102,8 @@ func (s *story) note(text string) {
 
 func (s *story) publish(out *squall.Effects) {
 	for _, told := range append(s.events, s.counts...) {
-		lines := []string{fmt.Sprintf("%s\t%d\t%d\t%d\t%s\t%s", told.kind, max(0, told.term), told.first, told.last, told.rule, told.text)}
+		lines := []string{fmt.Sprintf("%s\t%d\t%d\t%d\t%s\t%s",
+			told.kind, max(0, told.term), told.first, told.last, told.rule, told.text)}
 		if cause := told.cause; cause != nil {
 			if lines = append(lines, cause.lines()...); told.place == "" {
 				told.place = cause.place
@@ -120,22 +125,32 @@ func (rpc *exchange) lines() []string {
 		late := fmt.Sprintf("from %s, %.3fs late: ", server(rpc.peer), rpc.lateness.Seconds())
 		return []string{"to " + server(rpc.peer) + ": " + rpc.request, late + rpc.reply}
 	case !rpc.isIncoming:
-		return []string{"to " + server(rpc.peer) + ": " + rpc.request, "from " + server(rpc.peer) + ": " + rpc.reply}
+		return []string{"to " + server(rpc.peer) + ": " + rpc.request,
+			"from " + server(rpc.peer) + ": " + rpc.reply}
 	case rpc.reply == "":
 		return []string{"from " + server(rpc.peer) + ": " + rpc.request}
 	}
-	return []string{"from " + server(rpc.peer) + ": " + rpc.request, "to " + server(rpc.peer) + ": " + rpc.reply}
+	return []string{"from " + server(rpc.peer) + ": " + rpc.request,
+		"to " + server(rpc.peer) + ": " + rpc.reply}
 }
 
 // Tells the changes of a state whose logs share their first entries.
 func (n *node) tellChanges(before, now *state, shared int, site *shim.Site) {
 	tell := func(kind eventKind, first, last int, format string, args ...any) {
-		n.story.add(event{kind: kind, term: now.term, first: first, last: last, text: fmt.Sprintf(format, args...), place: site.String()})
+		n.story.add(event{
+			kind:  kind,
+			term:  now.term,
+			first: first,
+			last:  last,
+			text:  fmt.Sprintf(format, args...),
+			place: site.String(),
+		})
 	}
 	n.memory.noteChanges(before, now, n.placeOf(site))
 
 	// A vote for itself may be left from an earlier term.
-	if cause := n.story.cause; now.term != before.term && now.vote == n.me && (cause == nil || !cause.isIncoming) {
+	if cause := n.story.cause; now.term != before.term && now.vote == n.me &&
+		(cause == nil || !cause.isIncoming) {
 		tell(voteEvent, 0, 0, "starts an election in term %d", now.term)
 	} else if now.term != before.term {
 		tell(termEvent, 0, 0, "moves to term %d", now.term)
@@ -147,9 +162,11 @@ func (n *node) tellChanges(before, now *state, shared int, site *shim.Site) {
 		tell(logEvent, first, len(before.log), "deletes %s", describeRange(first, len(before.log)))
 	}
 	if first := max(shared, now.base) + 1; first == len(now.log) {
-		tell(logEvent, first, first, "appends entry %d of term %d, with %s", first, now.lastTerm(), describeCommand(now.log[first-1].command))
+		tell(logEvent, first, first, "appends entry %d of term %d, with %s",
+			first, now.lastTerm(), describeCommand(now.log[first-1].command))
 	} else if first < len(now.log) {
-		tell(logEvent, first, len(now.log), "appends %s, the last of term %d", describeRange(first, len(now.log)), now.lastTerm())
+		tell(logEvent, first, len(now.log), "appends %s, the last of term %d",
+			describeRange(first, len(now.log)), now.lastTerm())
 	}
 	if now.commit > before.commit {
 		tell(commitEvent, before.commit+1, now.commit, "commits up to index %d", now.commit)

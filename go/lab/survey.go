@@ -68,8 +68,14 @@ func survey(solution Solution, given settings) *findings {
 		return found
 	}
 
-	c := &cluster{solution: &solution, commands: map[int]position{}, calls: map[string]*callSamples{},
-		oldest: map[string]sentRequest{}, stepsLeft: given.number("steps"), isFaulty: given.has("steps")}
+	c := &cluster{
+		solution:  &solution,
+		commands:  map[int]position{},
+		calls:     map[string]*callSamples{},
+		oldest:    map[string]sentRequest{},
+		stepsLeft: given.number("steps"),
+		isFaulty:  given.has("steps"),
+	}
 	if given["steps"] != "0" {
 		ended := make(chan struct{})
 		go func() {
@@ -195,16 +201,19 @@ func (c *cluster) call(from *member, to int, method string, args, reply any) boo
 		calls = &callSamples{emptyReply: newSample(reflect.ValueOf(reply))}
 		c.calls[method] = calls
 	}
+
 	calls.hasSnapshot = calls.hasSnapshot || hasSnapshot
 	c.sampleRequest(calls, request, from, term, leads)
 	if _, isKnown := c.oldest[method]; !isKnown && term > 0 {
 		c.oldest[method] = sentRequest{term, body}
 	}
+
 	receiver := c.members[to]
 	if !from.isConnected || receiver == nil || !receiver.isConnected || receiver.raft == nil {
 		time.Sleep(50 * time.Millisecond)
 		return false
 	}
+
 	handler, decoded, answer := receiver.prepare(method, body)
 	handler.Call([]reflect.Value{decoded, answer})
 	c.sampleReply(calls, request, answer, from, receiver, term, leads)
@@ -250,6 +259,7 @@ func (c *cluster) elect() bool {
 	for me := range c.members {
 		c.start(me, nil, nil)
 	}
+
 	// If only one server ever leads, these samples tell its role from its number.
 	c.sampleAll()
 	isolated, last := 2, -1
@@ -270,6 +280,7 @@ func (c *cluster) elect() bool {
 		c.sampleVotes(func(vote ballot) bool { return vote.isFirst })
 		c.sampleAll()
 	}
+
 	// A server that never answers is left to the hunt, too.
 	term, _ := c.members[0].state()
 	return c.hasRequests || term != 0

@@ -1,4 +1,5 @@
-// Package deadlock stands in for github.com/sasha-s/go-deadlock, which does not build for WebAssembly. The harness finds deadlocks itself.
+// Package deadlock stands in for github.com/sasha-s/go-deadlock, which does not build for WebAssembly. The
+// harness finds deadlocks itself.
 package deadlock
 
 import (

@@ -51,11 +51,13 @@ func (from *reader) decode(plan *plan, target reflect.Value) {
 	if tag := from.number(); tag != uint64(plan.tag) || tag == tagNone {
 		panic(failure("type mismatch: the next value is no " + pointee(target.Type()).String()))
 	}
+
 	for ; target.Kind() == reflect.Pointer; target = target.Elem() {
 		if target.IsNil() {
 			target.Set(reflect.New(target.Type().Elem()))
 		}
 	}
+
 	switch plan.tag {
 	case tagBool, tagInt, tagUint, tagFloat:
 		setNumber(target, plan.tag, from.number())

@@ -32,6 +32,7 @@ func encode(bytes []byte, plan *plan, value reflect.Value) []byte {
 	if value = follow(value); !value.IsValid() {
 		panic(failure("encodeReflectValue: nil element"))
 	}
+
 	bytes = append(bytes, plan.tag)
 	switch plan.tag {
 	case tagBool:
@@ -68,6 +69,7 @@ func encode(bytes []byte, plan *plan, value reflect.Value) []byte {
 	case tagMarshaled:
 		return appendRun(bytes, marshaled(value))
 	}
+
 	panic(failure("can't encode a value of type " + value.Type().String()))
 }
 

@@ -1,8 +1,9 @@
 // Package labgob stands in for the course's wrapper around encoding/gob.
 //
-// It has its own format, since gob would take most of the time of a run and of a compilation. It keeps the habits of gob that solutions
-// meet: private fields stay behind, a field that is zero does not overwrite its target, a slice reuses its target's memory, and values
-// that are read in the wrong order are errors. A test holds it against gob.
+// It has its own format, since gob would take most of the time of a run and of a compilation. It keeps the
+// habits of gob that solutions meet: private fields stay behind, a field that is zero does not overwrite its
+// target, a slice reuses its target's memory, and values that are read in the wrong order are errors. A test
+// holds it against gob.
 package labgob
 
 import (
@@ -69,9 +70,12 @@ var (
 )
 
 func init() {
-	for _, basic := range []any{0, int8(0), int16(0), int32(0), int64(0), uint(0), uint8(0), uint16(0), uint32(0), uint64(0),
-		float32(0), 0.0, false, "", []byte{}, []int{}, []int32{}, []int64{}, []uint{}, []uint32{}, []uint64{}, []float64{}, []bool{},
-		[]string{}} {
+	for _, basic := range []any{
+		0, int8(0), int16(0), int32(0), int64(0), uint(0), uint8(0), uint16(0), uint32(0), uint64(0),
+		float32(0), 0.0, false, "",
+		[]byte{}, []int{}, []int32{}, []int64{}, []uint{}, []uint32{}, []uint64{},
+		[]float64{}, []bool{}, []string{},
+	} {
 		Register(basic)
 	}
 }

@@ -68,7 +68,8 @@ func both(value, ours, theirs any) (ourError, theirError error) {
 func TestUsedTargetsEndAsWithGob(t *testing.T) {
 	for seed := range int64(3000) {
 		ours, theirs := random(-seed-1), random(-seed-1)
-		if ourError, theirError := both(random(seed), ours, theirs); ourError != nil || theirError != nil || !reflect.DeepEqual(ours, theirs) {
+		if ourError, theirError := both(random(seed), ours, theirs); ourError != nil || theirError != nil ||
+			!reflect.DeepEqual(ours, theirs) {
 			t.Fatalf("seed %d: %v, %v\n%+v\n%+v", seed, ourError, theirError, ours, theirs)
 		}
 	}
@@ -83,16 +84,21 @@ func TestOddValuesFareAsWithGob(t *testing.T) {
 	)
 	Register(inner{})
 	gob.Register(inner{})
-	for _, example := range [][2]any{{0, 7}, {int64(5), 0}, {300, int8(0)}, {1, uint(0)}, {1, ""}, {[]int{}, []int{1}}, {[]int{1}, 0}, {1, []int{}},
-		{hidden{1}, hidden{}}, {partial{1, 2}, partial{}}, {inner{1, 2, "a"}, partial{}}, {[]*inner{nil}, []*inner{}}, {nil, 0},
-		{[]holder{{1}, {"a"}, {nil}, {inner{Term: 3}}}, []holder{}}, {holder{unknown{}}, holder{}}, {[]any{nil, 1}, []any{}},
+	for _, example := range [][2]any{{0, 7}, {int64(5), 0}, {300, int8(0)}, {1, uint(0)}, {1, ""},
+		{[]int{}, []int{1}}, {[]int{1}, 0}, {1, []int{}},
+		{hidden{1}, hidden{}}, {partial{1, 2}, partial{}}, {inner{1, 2, "a"}, partial{}},
+		{[]*inner{nil}, []*inner{}}, {nil, 0},
+		{[]holder{{1}, {"a"}, {nil}, {inner{Term: 3}}}, []holder{}}, {holder{unknown{}}, holder{}},
+		{[]any{nil, 1}, []any{}},
 		{struct{ At time.Time }{time.Unix(5, 0)}, struct{ At time.Time }{}}} {
 		ours, theirs := reflect.New(reflect.TypeOf(example[1])), reflect.New(reflect.TypeOf(example[1]))
 		ours.Elem().Set(reflect.ValueOf(example[1]))
 		theirs.Elem().Set(reflect.ValueOf(example[1]))
 		ourError, theirError := both(example[0], ours.Interface(), theirs.Interface())
-		if (ourError == nil) != (theirError == nil) || ourError == nil && !reflect.DeepEqual(ours.Interface(), theirs.Interface()) {
-			t.Errorf("%#v into %#v: %v, %v; %v, %v", example[0], example[1], ours.Elem(), ourError, theirs.Elem(), theirError)
+		if (ourError == nil) != (theirError == nil) ||
+			ourError == nil && !reflect.DeepEqual(ours.Interface(), theirs.Interface()) {
+			t.Errorf("%#v into %#v: %v, %v; %v, %v",
+				example[0], example[1], ours.Elem(), ourError, theirs.Elem(), theirError)
 		}
 	}
 }

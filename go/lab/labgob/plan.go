@@ -49,6 +49,7 @@ func planOf(kind reflect.Type) *plan {
 	if known, ok := plans[kind]; ok {
 		return known
 	}
+
 	made := &plan{tag: tagOf(kind)}
 	plans[kind] = made
 	switch made.tag {
@@ -60,7 +61,8 @@ func planOf(kind reflect.Type) *plan {
 		for index := range kind.NumField() {
 			member := kind.Field(index)
 			if !member.IsExported() {
-				fmt.Printf("labgob: the field %s of %s is not sent or saved, since it begins with a small letter\n", member.Name, kind.Name())
+				fmt.Printf("labgob: the field %s of %s is not sent or saved, since it begins with a "+
+					"small letter\n", member.Name, kind.Name())
 			} else if inner := planOf(member.Type); inner.tag != tagNone {
 				hash := fnv.New32a()
 				hash.Write([]byte(member.Name))
@@ -77,6 +79,7 @@ func tagOf(kind reflect.Type) byte {
 	case gobEncoder, encoding.BinaryMarshaler:
 		return tagMarshaled
 	}
+
 	switch zero := reflect.Zero(kind); {
 	case zero.CanInt():
 		return tagInt
@@ -87,6 +90,13 @@ func tagOf(kind reflect.Type) byte {
 	case kind.Kind() == reflect.Slice && kind.Elem().Kind() == reflect.Uint8:
 		return tagBytes
 	}
-	return map[reflect.Kind]byte{reflect.Bool: tagBool, reflect.String: tagString, reflect.Slice: tagList, reflect.Array: tagList,
-		reflect.Map: tagMap, reflect.Struct: tagStruct, reflect.Interface: tagInterface}[kind.Kind()]
+	return map[reflect.Kind]byte{
+		reflect.Bool:      tagBool,
+		reflect.String:    tagString,
+		reflect.Slice:     tagList,
+		reflect.Array:     tagList,
+		reflect.Map:       tagMap,
+		reflect.Struct:    tagStruct,
+		reflect.Interface: tagInterface,
+	}[kind.Kind()]
 }

@@ -7,9 +7,11 @@ import (
 	"time"
 )
 
-// Each of these takes a function of the standard library and returns its replacement. So the solution still uses its imports.
+// Each of these takes a function of the standard library and returns its replacement. So the solution still
+// uses its imports.
 
-// Seed replaces rand.Seed by nothing. In the course all servers share one source; here the same seed would give them the same timeouts.
+// Seed replaces rand.Seed by nothing. In the course all servers share one source; here the same seed would
+// give them the same timeouts.
 func Seed(any) func(int64) { return func(int64) {} }
 
 // NewSource replaces rand.NewSource by the server's own source, for the same reason.

@@ -1,4 +1,5 @@
-// Package shim is called from the copy of a solution: by its locks, by its loops, and in place of functions that a module can't have.
+// Package shim is called from the copy of a solution: by its locks, by its loops, and in place of functions
+// that a module can't have.
 package shim
 
 import (
@@ -10,13 +11,15 @@ import (
 
 // Hooks of the harness.
 var (
-	// Preempt may put the goroutine to sleep. It is called before a lock is taken and after one is released, unless a guard is held.
+	// Preempt may put the goroutine to sleep. It is called before a lock is taken and after one is released,
+	// unless a guard is held.
 	Preempt = func(isBeforeLock bool) {}
 	// Unguarded is called when the last guard is released, with the place where the first was taken.
 	Unguarded = func(*Site) {}
 )
 
-// Guards counts the holders of guards, the locks in the solution's Raft. While there is one, its state may be half changed.
+// Guards counts the holders of guards, the locks in the solution's Raft. While there is one, its state may be
+// half changed.
 var Guards struct {
 	Holders int
 	// Taken is where the first of these holders took its lock.
@@ -96,6 +99,7 @@ func (site *Site) String() string {
 	if site == nil {
 		return ""
 	}
+
 	text, ok := places[*site]
 	if !ok {
 		var calls []string
@@ -103,7 +107,8 @@ func (site *Site) String() string {
 		for length > 0 && site[length-1] == 0 {
 			length--
 		}
-		for frames, more := runtime.CallersFrames(site[:length]), length > 0; more && len(calls) < len(site); {
+		frames := runtime.CallersFrames(site[:length])
+		for more := length > 0; more && len(calls) < len(site); {
 			var frame runtime.Frame
 			frame, more = frames.Next()
 			if call := Call(frame.Function, frame.File, frame.Line); call != "" {
@@ -116,10 +121,11 @@ func (site *Site) String() string {
 	return text
 }
 
-// Call names a function of the solution with its place, as in `ticker (raft.go:12)`. It is empty for other functions, and for those that
-// the compiler made.
+// Call names a function of the solution with its place, as in `ticker (raft.go:12)`. It is empty for other
+// functions, and for those that the compiler made.
 func Call(function, file string, line int) string {
-	if !strings.HasPrefix(file, Module+"/") || strings.Contains(function, "wrap") && strings.ContainsAny(function[len(function)-1:], "0123456789") {
+	if !strings.HasPrefix(file, Module+"/") ||
+		strings.Contains(function, "wrap") && strings.ContainsAny(function[len(function)-1:], "0123456789") {
 		return ""
 	}
 	_, name, _ := strings.Cut(path.Base(function), ".")

@@ -2,7 +2,8 @@ package shim
 
 import "time"
 
-// Time stands still while a goroutine runs, so a loop that waits without sleeping would never end. Such a loop is put to sleep.
+// Time stands still while a goroutine runs, so a loop that waits without sleeping would never end. Such a
+// loop is put to sleep.
 const (
 	// A loop spins if it makes this many rounds twice at one instant.
 	manyRounds = 10_000
@@ -26,7 +27,8 @@ func loopAt(number int) *loop {
 	return &loops[number]
 }
 
-// Round is called at the top of each loop that has no more than a condition. The loops of a solution are numbered from 0.
+// Round is called at the top of each loop that has no more than a condition. The loops of a solution are
+// numbered from 0.
 func Round(number int) {
 	loop := loopAt(number)
 	if loop.rounds++; loop.rounds < fewRounds || loop.rounds < manyRounds && !loop.spins {
@@ -40,7 +42,8 @@ func Round(number int) {
 	}
 }
 
-// Begin is called first in each function literal that a go statement starts. Without it goroutines would always begin in their order.
+// Begin is called first in each function literal that a go statement starts. Without it goroutines would
+// always begin in their order.
 func Begin() { Preempt(false) }
 
 // Spinning returns the numbers of the loops that spin.

@@ -21,14 +21,20 @@ type Reply struct {
 	Epoch, Index, Hint, HintAge uint64
 }
 
-var methods = map[raftpb.MessageType]string{raftpb.MsgVote: "Raft.Ballot", raftpb.MsgApp: "Raft.Copy", raftpb.MsgHeartbeat: "Raft.Beat",
-	raftpb.MsgSnap: "Raft.Restore"}
+var methods = map[raftpb.MessageType]string{
+	raftpb.MsgVote:      "Raft.Ballot",
+	raftpb.MsgApp:       "Raft.Copy",
+	raftpb.MsgHeartbeat: "Raft.Beat",
+	raftpb.MsgSnap:      "Raft.Restore",
+}
 
 func (rf *Raft) send(message raftpb.Message) {
-	request := Request{message.Commit, message.LogTerm, message.Index, message.Term, message.From, pages(message.Entries), message.Snapshot.Data}
+	request := Request{message.Commit, message.LogTerm, message.Index, message.Term, message.From,
+		pages(message.Entries), message.Snapshot.Data}
 	if at := message.Snapshot.Metadata; at.Index > 0 {
 		request.After, request.AfterEpoch = at.Index, at.Term
 	}
+
 	var reply Reply
 	ok := rf.call(message, &request, &reply)
 	rf.mu.Lock()
@@ -36,9 +42,18 @@ func (rf *Raft) send(message raftpb.Message) {
 	if mistake == "old votes counted" && reply.Kind == raftpb.MsgVoteResp && !reply.Refused {
 		reply.Epoch = rf.oath.epoch
 	}
-	if ok && reply.Kind != 0 && !(mistake == "refusals ignored" && reply.Refused && reply.Kind == raftpb.MsgAppResp) {
-		must(rf.node.Step(raftpb.Message{Type: reply.Kind, From: message.To, To: rf.id, Term: reply.Epoch, Index: reply.Index,
-			Reject: reply.Refused, RejectHint: reply.Hint, LogTerm: reply.HintAge}))
+	if ok && reply.Kind != 0 &&
+		!(mistake == "refusals ignored" && reply.Refused && reply.Kind == raftpb.MsgAppResp) {
+		must(rf.node.Step(raftpb.Message{
+			Type:       reply.Kind,
+			From:       message.To,
+			To:         rf.id,
+			Term:       reply.Epoch,
+			Index:      reply.Index,
+			Reject:     reply.Refused,
+			RejectHint: reply.Hint,
+			LogTerm:    reply.HintAge,
+		}))
 	} else if message.Type == raftpb.MsgSnap {
 		rf.node.ReportSnapshot(message.To, etcd.SnapshotFailure)
 	}
@@ -74,14 +89,23 @@ func (rf *Raft) Ping(*Request, *Reply) {}
 
 // Takes a request, with the lock held.
 func (rf *Raft) take(kind raftpb.MessageType, request *Request, reply *Reply) {
-	message := raftpb.Message{Type: kind, From: request.From, To: rf.id, Term: request.Epoch, Index: request.After, LogTerm: request.AfterEpoch,
-		Commit: request.Settled, Entries: entries(request.After, request.Pages)}
+	message := raftpb.Message{
+		Type:    kind,
+		From:    request.From,
+		To:      rf.id,
+		Term:    request.Epoch,
+		Index:   request.After,
+		LogTerm: request.AfterEpoch,
+		Commit:  request.Settled,
+		Entries: entries(request.After, request.Pages),
+	}
 	if kind == raftpb.MsgSnap {
 		message.Snapshot = rf.snapshot(request.After, request.AfterEpoch, request.Image)
 	}
 	must(rf.node.Step(message))
 	answer := rf.advance(!(mistake == "entries not saved" && kind == raftpb.MsgApp))
-	*reply = Reply{answer.Reject || answer.Type == 0, answer.Type, answer.Term, answer.Index, answer.RejectHint, answer.LogTerm}
+	*reply = Reply{answer.Reject || answer.Type == 0, answer.Type, answer.Term, answer.Index,
+		answer.RejectHint, answer.LogTerm}
 	if answer.Type != 0 && (kind != raftpb.MsgVote || !answer.Reject) {
 		rf.heard = time.Now()
 	}

@@ -1,5 +1,5 @@
-// Package raft is etcd's library in the shape of the lab, with names that nobody would guess. It is no solution: the library does all the
-// work, and its empty entries fail the course's tests.
+// Package raft is etcd's library in the shape of the lab, with names that nobody would guess. It is no
+// solution: the library does all the work, and its empty entries fail the course's tests.
 //
 // The variable MISTAKE plants one mistake in this wrapper.
 package raft
@@ -88,8 +88,16 @@ func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan 
 	}
 	rf.readPersist()
 	var err error
-	rf.node, err = etcd.NewRawNode(&etcd.Config{ID: rf.id, ElectionTick: 1 << 20, HeartbeatTick: 1, Storage: rf.store, MaxSizePerMsg: 1 << 20,
-		MaxInflightMsgs: 64, Applied: rf.book.Torn, Logger: &etcd.DefaultLogger{Logger: log.New(io.Discard, "", 0)}})
+	rf.node, err = etcd.NewRawNode(&etcd.Config{
+		ID:              rf.id,
+		ElectionTick:    1 << 20,
+		HeartbeatTick:   1,
+		Storage:         rf.store,
+		MaxSizePerMsg:   1 << 20,
+		MaxInflightMsgs: 64,
+		Applied:         rf.book.Torn,
+		Logger:          &etcd.DefaultLogger{Logger: log.New(io.Discard, "", 0)},
+	})
 	must(err)
 	go rf.tick()
 	go rf.apply(applyCh)
@@ -127,12 +135,19 @@ func (rf *Raft) readPersist() {
 	if rf.image, rf.settled = image, rf.book.Torn; rf.book.Torn > 0 {
 		must(rf.store.ApplySnapshot(rf.snapshot(rf.book.Torn, rf.book.TornEpoch, image)))
 	}
-	must(rf.store.SetHardState(raftpb.HardState{Term: rf.oath.epoch, Vote: rf.oath.backed, Commit: rf.book.Torn}))
+	must(rf.store.SetHardState(raftpb.HardState{
+		Term:   rf.oath.epoch,
+		Vote:   rf.oath.backed,
+		Commit: rf.book.Torn,
+	}))
 	must(rf.store.Append(entries(rf.book.Torn, rf.book.Pages)))
 }
 
 func (rf *Raft) snapshot(index, term uint64, image []byte) raftpb.Snapshot {
-	return raftpb.Snapshot{Data: image, Metadata: raftpb.SnapshotMetadata{ConfState: rf.store.members, Index: index, Term: term}}
+	return raftpb.Snapshot{
+		Data:     image,
+		Metadata: raftpb.SnapshotMetadata{ConfState: rf.store.members, Index: index, Term: term},
+	}
 }
 
 func entries(after uint64, pages []*Page) (all []raftpb.Entry) {
@@ -259,19 +274,29 @@ func (rf *Raft) advance(saves bool) (response raftpb.Message) {
 		if at := ready.Snapshot.Metadata; at.Index > 0 {
 			must(rf.store.ApplySnapshot(ready.Snapshot))
 			rf.book, rf.image = &Book{Torn: at.Index, TornEpoch: at.Term}, ready.Snapshot.Data
-			rf.queue = append(rf.queue, ApplyMsg{SnapshotValid: true, Snapshot: rf.image, SnapshotIndex: int(at.Index), SnapshotTerm: int(at.Term)})
+			rf.queue = append(rf.queue, ApplyMsg{
+				SnapshotValid: true,
+				Snapshot:      rf.image,
+				SnapshotIndex: int(at.Index),
+				SnapshotTerm:  int(at.Term),
+			})
 		}
 		if must(rf.store.Append(ready.Entries)); len(ready.Entries) > 0 {
 			kept := ready.Entries[0].Index - rf.book.Torn - 1
 			rf.book.Pages = append(rf.book.Pages[:kept:kept], pages(ready.Entries)...)
 		}
 		status := rf.node.BasicStatus()
-		rf.oath.epoch, rf.oath.backed, rf.settled, rf.isBoss = status.Term, status.Vote, status.Commit, status.RaftState == etcd.StateLeader
+		rf.oath.epoch, rf.oath.backed, rf.settled, rf.isBoss = status.Term, status.Vote, status.Commit,
+			status.RaftState == etcd.StateLeader
 		if saves && (ready.MustSync || !etcd.IsEmptySnap(ready.Snapshot)) {
 			rf.persist()
 		}
 		for at, page := range pages(ready.CommittedEntries) {
-			rf.queue = append(rf.queue, ApplyMsg{CommandValid: true, Command: page.Order, CommandIndex: int(ready.CommittedEntries[at].Index)})
+			rf.queue = append(rf.queue, ApplyMsg{
+				CommandValid: true,
+				Command:      page.Order,
+				CommandIndex: int(ready.CommittedEntries[at].Index),
+			})
 		}
 		for _, message := range ready.Messages {
 			if etcd.IsResponseMsg(message.Type) {

@@ -1,5 +1,5 @@
-// Package raft is a skeleton in the style of 2020 that only holds elections, and wrongly: the variable SKELETON says how. It is no
-// solution.
+// Package raft is a skeleton in the style of 2020 that only holds elections, and wrongly: the variable
+// SKELETON says how. It is no solution.
 package raft
 
 import (
