@@ -122,12 +122,17 @@ func (n *node) reportIfLate() {
 
 	for peer, recent := range n.network.recent {
 		for _, told := range recent.worthTelling(n.now) {
+			outcome := "handled in "
+			if told.isRefused {
+				outcome = "refused in "
+			}
+
 			// The first index holds the number of the peer's node.
 			n.story.add(event{
 				kind:  callEvent,
 				first: peer + 1,
 				text:  "calls " + server(peer),
-				notes: append(told.lines(), "sent in "+told.place, "handled in "+told.handler),
+				notes: append(told.lines(), "sent in "+told.place, outcome+told.handler),
 			})
 		}
 	}

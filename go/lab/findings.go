@@ -23,6 +23,10 @@ type findings struct {
 
 	// How the solution departs from the lab's API; empty if it does not.
 	flaw string
+	// Whether it departs from the API for snapshots.
+	hasOwnSnapshotAPI bool
+	// Whether no server has saved anything through elections and commands.
+	neverSaves bool
 	// The number of parts that are written.
 	written  int
 	absences map[stateField]absence
@@ -55,6 +59,8 @@ func (found *findings) lines() (lines []string) {
 
 	add("encoded", hex.EncodeToString(encode(nil, reflect.ValueOf(found))))
 	add("unusable", found.flaw)
+	add("ownSnapshotAPI", fmt.Sprint(found.hasOwnSnapshotAPI))
+	add("neverSaves", fmt.Sprint(found.neverSaves))
 	add("written", fmt.Sprint(found.written))
 	add("unknown", string(found.misnamed))
 	add("fields", strings.Join(found.existingFields, " "))

@@ -2,6 +2,7 @@ package lab
 
 import (
 	"bytes"
+	"encoding/binary"
 	"reflect"
 	"slices"
 	"strings"
@@ -76,6 +77,20 @@ func (server *instance) hasSnapshot() bool {
 	method := server.value.MethodByName("Snapshot")
 	return method.IsValid() && method.Type().NumIn() == 2 && method.Type().In(0) == reflect.TypeFor[int]() &&
 		reflect.TypeFor[[]byte]().AssignableTo(method.Type().In(1))
+}
+
+// Whether the Raft has one of the lab's methods for snapshots with other parameters. Its author has then
+// changed the tester too, and the harness can't play that tester's part.
+func (server *instance) hasOwnSnapshotAPI() bool {
+	if server.raft == nil {
+		return false
+	}
+
+	_, installsAsUsual := server.raft.(conditionalInstaller)
+	if server.value.MethodByName("CondInstallSnapshot").IsValid() && !installsAsUsual {
+		return true
+	}
+	return server.value.MethodByName("Snapshot").IsValid() && !server.hasSnapshot()
 }
 
 func (server *instance) callSnapshot(index int, snapshot []byte) {
@@ -257,4 +272,20 @@ func decodeSnapshot(data []byte) []entry {
 		entries[at] = entry{numbers[2*at], numbers[2*at+1]}
 	}
 	return entries
+}
+
+// Returns the snapshot in these bytes, which may have the solution's own data around it; nil if there is
+// none.
+func findSnapshot(data []byte) []entry {
+	// A snapshot begins with the length of an encoded number, in four bytes.
+	const longestNumber = 1 + binary.MaxVarintLen64
+
+	for ; len(data) > 4; data = data[1:] {
+		if length := binary.LittleEndian.Uint32(data); length > 0 && length <= longestNumber {
+			if snapshot := decodeSnapshot(data); snapshot != nil {
+				return snapshot
+			}
+		}
+	}
+	return nil
 }

@@ -71,6 +71,8 @@ type setup struct {
 	crashes bool
 	// Whether the tester lets an index come again on applyCh.
 	allowsRepeats bool
+	// Whether the tester never reads the persister's snapshot.
+	mayWrapSnapshots bool
 	// Whether this is a drill. Its network loses and delays nothing, and each server gets its own commands.
 	isDrill bool
 	// Until when replies may be late and goroutines preempted.
@@ -98,14 +100,15 @@ func Serve(solution Solution) {
 	}
 
 	shared := &setup{
-		Solution:      solution,
-		layout:        &found.Layout,
-		calls:         callsOf(solution, found),
-		crashes:       all.has("crashes"),
-		allowsRepeats: all.has("repeats"),
-		isDrill:       all.has("drill"),
-		calm:          time.Duration(all.number("calm")),
-		deadline:      time.Duration(all.number("deadline")),
+		Solution:         solution,
+		layout:           &found.Layout,
+		calls:            callsOf(solution, found),
+		crashes:          all.has("crashes"),
+		allowsRepeats:    all.has("repeats"),
+		mayWrapSnapshots: all.has("wraps"),
+		isDrill:          all.has("drill"),
+		calm:             time.Duration(all.number("calm")),
+		deadline:         time.Duration(all.number("deadline")),
 	}
 
 	squall.Serve(squall.About{Package: "your solution", Kinds: append(kinds(), waitNotice), Goroutines: true},

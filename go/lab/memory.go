@@ -32,6 +32,8 @@ type memory struct {
 	outline   outline
 	// Whether the solution has started, so that its memory can be read.
 	isReadable bool
+	// Whether the last change of the log is not yet mirrored and told.
+	isHeldBack bool
 	// Where the log and the commit index were last changed.
 	logPlace, commitPlace string
 }
@@ -104,20 +106,50 @@ func (n *node) look(site *shim.Site, isThorough bool) {
 
 // Reads the solution's memory, and mirrors and tells what has changed. It judges nothing, since the state may
 // be half changed.
-func (n *node) glance(site *shim.Site, isThorough bool) {
-	memory := &n.memory
+// Returns the state as it is in memory.
+func (n *node) glance(site *shim.Site, isThorough bool) state {
+	memory, stored := &n.memory, &n.storage
 	if !memory.isReadable {
-		return
+		return memory.state
 	}
-	before := memory.state
-	if memory.state = n.read(isThorough); before.equals(&memory.state) {
-		return
+
+	before, outline := memory.state, memory.outline
+	now := n.read(isThorough)
+	if before.equals(&now) {
+		return now
 	}
-	n.isStale = n.isStale || before.term != memory.term || before.leads != memory.leads
-	n.tellChanges(&before, &memory.state, n.mirror(before.log, memory.log), site)
-	if stored := &n.storage; stored.Index > 0 && memory.termAt(stored.Index) != stored.IndexTerm {
+	if stored.Index > 0 && now.termAt(stored.Index) != stored.IndexTerm {
 		// The next save has this too.
 		stored.Index, stored.IndexTerm = 0, 0
+	}
+
+	// Between the two steps of a compaction all entries seem to have other indexes. Nobody can see that while
+	// the lock is held, so the checkers get the log only afterwards.
+	memory.state = now
+	wasHeldBack := memory.isHeldBack
+	memory.isHeldBack = !isThorough && shim.Guards.Holders > 0 && memory.mayBeHalfCompacted(&before, outline)
+	if memory.isHeldBack {
+		memory.log, memory.base, memory.outline = before.log, before.base, outline
+	}
+
+	n.isStale = n.isStale || before.term != memory.term || before.leads != memory.leads
+	n.tellChanges(&before, &memory.state, n.mirror(before.log, memory.log), site)
+	if n.crashes && wasHeldBack && memory.base == stored.atSave.base &&
+		slices.Equal(memory.log, stored.atSave.log) {
+		n.story.addToLast("saves")
+	}
+	return now
+}
+
+// Whether only one of the two steps of a compaction shows: the base has moved, or the first entry has gone.
+func (seen *memory) mayBeHalfCompacted(before *state, earlier outline) bool {
+	switch base := before.base; {
+	case seen.outline.installed != earlier.installed || len(before.log) <= base:
+		return false
+	case seen.base != base:
+		return seen.outline.address == earlier.address && seen.outline.length == earlier.length
+	default:
+		return len(seen.log) <= base || seen.log[base] != before.log[base]
 	}
 }
 
@@ -146,7 +178,7 @@ func (n *node) read(isThorough bool) state {
 	}
 	slice, base, position := layout.locateLog(n.value)
 	if base < 0 {
-		base = max(memory.base, len(decodeSnapshot(n.storage.Snapshot)))
+		base = max(memory.base, len(n.storedSnapshot()))
 	}
 	seen := outline{base: base, installed: memory.installed}
 	if slice.Kind() == reflect.Slice && slice.Len() > 0 {

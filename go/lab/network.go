@@ -86,6 +86,8 @@ type exchange struct {
 	place, handler string
 	// By how much the network has delayed the reply.
 	lateness time.Duration
+	// Whether the reply refuses the vote or the entries.
+	isRefused bool
 }
 
 func (net *network) begin(chance *rand.Rand, servers int) {
@@ -188,7 +190,9 @@ func (n *node) call(to int, method string, args, reply any) bool {
 	// The target may hold values of an earlier call.
 	fresh := reflect.New(reflect.TypeOf(reply))
 	decode(answer.Body, fresh)
-	n.noteReply(to, layout, sent, layout.Agrees.holds(fresh), &answer.envelope)
+	agrees := layout.Agrees.holds(fresh)
+	told.isRefused = layout.Agrees.Path != nil && !agrees
+	n.noteReply(to, layout, sent, agrees, &answer.envelope)
 	return true
 }
 

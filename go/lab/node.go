@@ -102,8 +102,8 @@ func (n *node) start(isRestart bool) {
 	n.storage.load(n.out.Saved())
 	n.instance = newInstance(&n.Solution, n.storage.State, n.storage.Snapshot, n.noticeSave)
 	n.storage.persisted = *n.savedState
-	n.memory.learn(decodeSnapshot(n.storage.Snapshot))
-	n.restoreService(decodeSnapshot(n.storage.Snapshot), nil)
+	n.memory.learn(n.storedSnapshot())
+	n.restoreService(n.storedSnapshot(), nil)
 	go n.serve()
 	stored := n.storage.saved
 	n.within("Make", func() { n.make(n.me, n.servers, n.call) })
@@ -241,7 +241,7 @@ func (n *node) propose(propose squall.Propose) {
 	case leads && n.isDrill:
 		// Outside of drills a client may send a command twice.
 		n.service.promises[command] = promised
-		n.story.count("started", max(0, promised.index), "")
+		n.story.count("started", max(0, promised.index), n.layoutOf("Start").handler)
 	case leads || !isOpen:
 	case n.isDrill:
 		// The leader has got a command of its own.

@@ -223,8 +223,7 @@ func (n *node) noticeLeadership(term int, leads bool, site *shim.Site) {
 	if saved := &n.storage.atSave; n.crashes && n.layout.Term != nil &&
 		(saved.term < term || n.layout.Vote != nil && saved.vote < 0 && n.memory.vote >= 0) {
 		n.depart(unsaved, &n.elections.campaignSite,
-			"leads term %d, but what it last saved was term %d with %s", term, max(0, saved.term),
-			describeVote(saved.vote))
+			"leads term %d, but %s", term, n.storage.describeSavedVote())
 	}
 }
 
@@ -366,9 +365,8 @@ func (n *node) judgeVote(rpc *handled) bool {
 			n.depart(voteUnrecorded, nil, "votes for %s, but afterwards its state has %s",
 				server(rpc.from), describeVote(after.vote))
 		case n.crashes && (stored.atSave.term != after.term || stored.atSave.vote != after.vote):
-			n.depart(unsaved, nil, "votes for %s in term %d, but what it last saved was term %d with %s",
-				server(rpc.from), rpc.term,
-				max(0, stored.atSave.term), describeVote(stored.atSave.vote))
+			n.depart(unsaved, nil, "votes for %s in term %d, but %s",
+				server(rpc.from), rpc.term, stored.describeSavedVote())
 		}
 	}
 	n.promiseVote(rpc.term, rpc.from)
@@ -460,9 +458,8 @@ func (n *node) judgeLog(rpc *handled, last int) {
 			after.commit)
 	case n.crashes && rpc.agrees && last > max(after.base, rpc.previous) &&
 		n.storage.atSave.termAt(last) != after.termAt(last):
-		n.depart(unsaved, nil, "acknowledges %s, but the log that it last saved %s",
-			describeRange(rpc.previous+1, last),
-			n.storage.atSave.describeLog())
+		n.depart(unsaved, nil, "acknowledges %s, but %s",
+			describeRange(rpc.previous+1, last), n.storage.describeSavedLog())
 	}
 }
 

@@ -46,12 +46,41 @@ func (store *storage) load(data []byte) {
 	}
 }
 
+const neverSaved = "it has never saved its state"
+
+func (store *storage) describeSavedVote() string {
+	if len(store.State) == 0 {
+		return neverSaved
+	}
+	return fmt.Sprintf("what it last saved was term %d with %s",
+		max(0, store.atSave.term), describeVote(store.atSave.vote))
+}
+
+func (store *storage) describeSavedLog() string {
+	if len(store.State) == 0 {
+		return neverSaved
+	}
+	return "the log that it last saved " + store.atSave.describeLog()
+}
+
 // The lab's saves take no time. It comes to the same if no later message leaves before the save is durable.
 func (n *node) save() {
 	if n.crashes {
 		n.storage.buffer = encode(n.storage.buffer[:0], reflect.ValueOf(&n.storage.saved))
 		n.out.Save(n.storage.buffer)
 	}
+}
+
+// Returns the snapshot in the persister. Where the course's tester never reads it, a solution may wrap it in
+// a struct of its own, or keep it with its state.
+func (n *node) storedSnapshot() []entry {
+	switch {
+	case !n.mayWrapSnapshots:
+		return decodeSnapshot(n.storage.Snapshot)
+	case len(n.storage.Snapshot) == 0:
+		return findSnapshot(n.storage.State)
+	}
+	return findSnapshot(n.storage.Snapshot)
 }
 
 // Called at the end of each method of the persister.
@@ -66,7 +95,7 @@ func (n *node) noticeSave() {
 	store.persisted = *n.savedState
 	if store.State = bytes.Clone(*n.savedState); isNewSnapshot {
 		store.Snapshot = bytes.Clone(*n.savedSnapshot)
-		n.memory.learn(decodeSnapshot(store.Snapshot))
+		n.memory.learn(n.storedSnapshot())
 	}
 
 	site := shim.Here(4)
@@ -77,11 +106,10 @@ func (n *node) noticeSave() {
 		site = shim.Guards.Taken
 	}
 
-	n.glance(&site, false)
-	store.atSave = n.memory.state
+	store.atSave = n.glance(&site, false)
 	store.HadTerm, store.HadVote = store.atSave.term, store.atSave.vote
 	store.HadIndex, store.HadLastTerm = len(store.atSave.log), store.atSave.lastTerm()
-	if n.crashes {
+	if n.crashes && !n.memory.isHeldBack {
 		n.story.addToLast("saves")
 	}
 
@@ -212,7 +240,7 @@ func (n *node) forgotten() string {
 
 func describeSnapshot(index int) string {
 	if index == 0 {
-		return "its persister has no snapshot"
+		return "its persister has no snapshot that the service can read"
 	}
 	return fmt.Sprintf("the snapshot in its persister ends at index %d", index)
 }

@@ -158,10 +158,16 @@ func (n *node) tellChanges(before, now *state, shared int, site *shim.Site) {
 	if now.base > before.base {
 		tell(logEvent, min(before.base, shared)+1, now.base, "compacts its log up to index %d", now.base)
 	}
-	if first := max(shared, now.base) + 1; first <= len(before.log) {
+
+	// The entries after a snapshot may stay although those that it covers have changed.
+	first := max(shared, now.base) + 1
+	for first <= min(len(before.log), len(now.log)) && before.log[first-1] == now.log[first-1] {
+		first++
+	}
+	if first <= len(before.log) {
 		tell(logEvent, first, len(before.log), "deletes %s", describeRange(first, len(before.log)))
 	}
-	if first := max(shared, now.base) + 1; first == len(now.log) {
+	if first == len(now.log) {
 		tell(logEvent, first, first, "appends entry %d of term %d, with %s",
 			first, now.lastTerm(), describeCommand(now.log[first-1].command))
 	} else if first < len(now.log) {

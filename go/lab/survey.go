@@ -80,21 +80,28 @@ func survey(solution Solution, given settings) *findings {
 		ended := make(chan struct{})
 		go func() {
 			defer close(ended)
-			c.runScript(given.number("survey"), found)
+			c.runScript(given, found)
 		}()
 		<-ended
 	}
 
+	found.hasOwnSnapshotAPI = c.members[0] != nil && c.members[0].hasOwnSnapshotAPI()
 	c.repeatStaleRequests()
 	c.infer(given, found)
 	found.SpinningLoops = shim.Spinning()
 	return found
 }
 
-// Tries this number of parts, up to the first that is not written.
-func (c *cluster) runScript(count int, found *findings) {
-	parts := []func() bool{c.elect, c.replicate, c.hasSaved, c.compact}
-	for at, part := range parts[:count] {
+// Tries the parts that Squall asks for, up to the first that is not written.
+func (c *cluster) runScript(given settings, found *findings) {
+	// Code that should save and never does is a fault, which only the source tells from an unwritten part.
+	persists := func() bool {
+		found.neverSaves = !c.hasSaved()
+		return !found.neverSaves || given.has("persists")
+	}
+
+	parts := []func() bool{c.elect, c.replicate, persists, c.compact}
+	for at, part := range parts[:given.number("survey")] {
 		if wasFaulty := c.isFaulty; !part() {
 			found.written, c.isFaulty = at, wasFaulty
 			return
@@ -147,7 +154,7 @@ func (m *member) state() (int, bool) {
 
 func (c *cluster) start(me int, state, snapshot []byte) {
 	self := &member{instance: newInstance(c.solution, state, snapshot, func() {}), me: me}
-	self.entries = decodeSnapshot(snapshot)
+	self.entries = findSnapshot(snapshot)
 	self.applied, self.compacted = len(self.entries), len(self.entries)
 	c.members[me] = self
 	go c.serve(self)
@@ -394,7 +401,7 @@ func (c *cluster) compact() bool {
 	if leader == nil {
 		return true
 	}
-	if !leader.hasSnapshot() {
+	if !leader.hasSnapshot() || leader.hasOwnSnapshotAPI() {
 		return false
 	}
 

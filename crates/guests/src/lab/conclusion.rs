@@ -103,7 +103,7 @@ impl Problem {
     }
 
     pub(super) fn of_missed(missed: &Recurring<Missed>, mut report: Text, command: String) -> Self {
-        let Recurring { example: Missed { title, test, text, place }, part, seed, .. } = missed;
+        let Recurring { example: Missed { title, test, text, place, .. }, part, seed, .. } = missed;
         report.heading(BAD, &format!("A demand of the course, not of Raft: {title}"));
         report.paragraph(2, &format!("{text} The course's test `{test}` has this demand."));
 
@@ -176,21 +176,21 @@ impl Conclusion {
         if !self.warnings.is_empty() {
             text.heading(TITLE, "Warnings: departures from the paper in runs that did not fail");
         }
-        for warning in &self.warnings {
-            text.lines += &warning.report.lines;
-            warning.write_files(text, 2);
-            text.whole(&format!("  repeat: {}", warning.command));
-        }
 
-        let failure = self.failure.as_ref().map(|(problem, _)| problem);
-        for problem in self.missed.iter().chain(failure) {
+        // The worst problem is the failure, or else the first demand that was missed.
+        let mut failing = self.failure.iter().map(|(problem, _)| problem).chain(&self.missed);
+        let worst = failing.next();
+        for problem in self.warnings.iter().chain(failing) {
             text.lines += &problem.report.lines;
+            problem.write_files(text, 2);
+            text.whole(&format!("  repeat: {}", problem.command));
         }
 
-        let Some(worst) = failure.or(self.missed.first()) else {
+        let Some(worst) = worst else {
             text.lines.push('\n');
             return text.paragraph(0, &self.without_failure());
         };
+        text.lines += &worst.report.lines;
         text.heading(BAD, &format!("The part `{}` fails: {}", worst.part, worst.title));
         if let Some(suspect) = &worst.suspect {
             text.whole(&format!("look first at: {suspect}"));

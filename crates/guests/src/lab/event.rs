@@ -109,6 +109,20 @@ impl Event {
         Some(callers.map_or(&*calls, |(_, callers)| callers).to_owned())
     }
 
+    /// Of [`Kind::Goroutines`]: where the goroutine that holds the lock waits, or else where it took the lock.
+    pub(super) fn holder_of_lock(&self) -> Option<String> {
+        let taken = self.detail_after("the lock is held since ")?;
+        let has_function = |calls: &str, wanted: &str| {
+            calls.split(", from ").any(|call| function_of(call) == function_of(wanted))
+        };
+
+        // Other goroutines may run the same function, but then they wait for the lock or for a reply.
+        let goroutines = self.details.iter().filter_map(|line| line.split_once(" in "));
+        let mut senders = goroutines.filter(|(doing, _)| doing.ends_with("sending on a channel"));
+        let holder = senders.find(|(_, calls)| taken.split(", from ").any(|call| has_function(calls, call)));
+        Some(holder.map_or(taken, |(_, calls)| calls.to_owned()))
+    }
+
     /// The rest of the first detail that begins with these words.
     pub(super) fn detail_after(&self, words: &str) -> Option<String> {
         self.details.iter().find_map(|line| line.strip_prefix(words)).map(str::to_owned)
@@ -117,4 +131,9 @@ impl Event {
     pub(super) fn is_about(&self, index: u64) -> bool {
         (self.indexes.0..=self.indexes.1).contains(&index)
     }
+}
+
+/// The name of the first function in a place such as `ticker (raft.go:12)`.
+pub(super) fn function_of(place: &str) -> &str {
+    place.split(" (").next().unwrap_or(place)
 }

@@ -2,12 +2,13 @@
 //! led there.
 
 use super::drills::end_of;
-use super::event::{Event, Kind};
+use super::event::{Event, Kind, function_of};
 use super::prints::{calls, printed_lines, split_at_panic};
 use super::run::{Failure, MAJORITY, Run};
 use super::solution::Solution;
 use super::storms::beyond_the_course;
 use super::stuck::Stuck;
+use super::survey::Survey;
 use super::text::{BAD, TITLE, Text, seconds, server, servers};
 use squall::check::Property;
 use squall::ids::NodeId;
@@ -25,6 +26,9 @@ const PRINTS: usize = 12;
 
 /// The most calls of a panic in a report. The innermost are shown.
 const CALLS: usize = 5;
+
+/// The same in its last lines.
+const SUSPECTED_CALLS: usize = 3;
 
 /// The most characters of a printed line in a report.
 const LONGEST_PRINT: usize = 200;
@@ -68,6 +72,7 @@ pub(super) struct Finding<'a> {
     pub(super) run: &'a Run,
     pub(super) failure: &'a Failure,
     pub(super) solution: &'a Solution,
+    pub(super) survey: &'a Survey,
 }
 
 impl Finding<'_> {
@@ -88,6 +93,9 @@ impl Finding<'_> {
                 text.paragraph(2, rule);
             }
             text.event(event);
+            if let Some((field, places)) = self.assignments_behind(event) {
+                text.detail(&format!("from there, {field} is set in {}", places.join(", ")));
+            }
         }
 
         let story = self.story(subject);
@@ -96,7 +104,7 @@ impl Finding<'_> {
         }
         for event in story {
             // Its RPC stands above.
-            let is_told = departures.iter().any(|it| (it.time, it.node) == (event.time, event.node));
+            let is_told = departures.iter().any(|told| (told.time, told.node) == (event.time, event.node));
             if is_told { text.timed(event.time, event.node, &event.text) } else { text.event(event) }
         }
 
@@ -116,13 +124,20 @@ impl Finding<'_> {
 
     /// The code that is most likely at fault, with its callers.
     pub(super) fn suspect(&self) -> Option<String> {
-        if let Some(call) = self.calls_of_panic().into_iter().next() {
-            return Some(call);
+        // A panic is mostly in a helper whose caller has given it a wrong index.
+        let calls = self.calls_of_panic();
+        if !calls.is_empty() {
+            return Some(calls[..calls.len().min(SUSPECTED_CALLS)].join(", from "));
+        }
+
+        // A solution that never saves departs in every handler, and none of them is to blame.
+        if self.is_about_saves() && self.survey.never_saves() {
+            return Some(self.solution.persist_places.join(", "));
         }
 
         // The first departure may have brought the others about.
         let subject = self.subject();
-        if let Some(place) = self.departures(subject).into_iter().find_map(Event::place) {
+        if let Some(place) = self.departures(subject).into_iter().find_map(|event| self.place_of(event)) {
             return Some(place);
         }
         if let Some(stuck) = self.stuck() {
@@ -130,7 +145,7 @@ impl Finding<'_> {
         }
 
         let Solution { apply_places, persist_places, .. } = self.solution;
-        let lock = self.goroutines().find_map(|event| event.detail_after("the lock is held since "));
+        let lock = self.goroutines().find_map(Event::holder_of_lock);
         let by_rule = match self.own_rule().map(|rule| rule.name) {
             _ if self.is_about_saves() => Some(persist_places.join(", ")),
             Some(APPLY_ORDER | APPLY_CONTENT) => Some(apply_places.join(", ")),
@@ -144,6 +159,37 @@ impl Finding<'_> {
             .or_else(|| self.last_change(subject))
     }
 
+    /// The field that a departure is about, and the lines that may have set it. The harness sees only where the
+    /// lock was taken, which is often some calls above.
+    fn assignments_behind(&self, departure: &Event) -> Option<(String, Vec<&str>)> {
+        let what = match departure.departure()? {
+            "vote/term-back" => "term",
+            "vote/vote-erased" => "vote",
+            "log/commit-unchecked" | "log/commit-old-term" | "log/commit-few" | "apply/commit-back" => {
+                "commit"
+            }
+            name if name.starts_with("log") => "log",
+            _ => return None,
+        };
+        let field = self.survey.field(what)?.rsplit('.').next()?.to_owned();
+        let places = self.solution.assignments_below(function_of(&departure.place()?), &field);
+        (!places.is_empty()).then_some((field, places))
+    }
+
+    /// The code behind a departure. A helper that sets the commit index mostly decides on it too, while those
+    /// that set other fields do what their callers say.
+    fn place_of(&self, departure: &Event) -> Option<String> {
+        let place = departure.place()?;
+        let is_commit = departure.departure()?.contains("/commit-");
+        let places = self.assignments_behind(departure).map(|(_, places)| places).unwrap_or_default();
+        Some(match places[..] {
+            [only] if is_commit && function_of(only) != function_of(&place) => {
+                format!("{only}, from {place}")
+            }
+            _ => place,
+        })
+    }
+
     /// The message that the server had received in the moment of the failure, with its sender.
     fn received_at_failure(&self) -> Option<(NodeId, &str)> {
         let (time, from, message) = self.run.received.get(&self.node())?;
@@ -155,8 +201,11 @@ impl Finding<'_> {
     /// don't count.
     fn last_change(&self, subject: Subject) -> Option<String> {
         let leader = self.run.events.iter().rfind(|event| event.kind == Kind::Leader).map(|event| event.node);
-        let is_innocent =
-            |event: &Event| self.property() == Some(Property::LogMatching) && Some(event.node) == leader;
+        let is_innocent = |event: &Event| {
+            self.property() == Some(Property::LogMatching)
+                && Some(event.node) == leader
+                && !event.text.contains("deletes")
+        };
         let mut story = self.story(subject);
         story.retain(|event| !is_innocent(event) && event.place().is_some());
 
@@ -212,7 +261,7 @@ impl Finding<'_> {
 
     fn property(&self) -> Option<Property> {
         let Failure::Broken { name, .. } = self.failure else { return None };
-        Property::ALL.into_iter().find(|it| it.name() == *name)
+        Property::ALL.into_iter().find(|property| property.name() == *name)
     }
 
     fn subject(&self) -> Subject {
@@ -234,8 +283,8 @@ impl Finding<'_> {
                 .run
                 .events
                 .iter()
-                .rfind(|it| it.kind == Kind::Leader)
-                .map_or(node, |it| Subject::Term(it.term)),
+                .rfind(|event| event.kind == Kind::Leader)
+                .map_or(node, |event| Subject::Term(event.term)),
         }
     }
 
@@ -324,23 +373,27 @@ impl Finding<'_> {
             Subject::Index(_) => &["vote", "save", "log"],
             Subject::Recovery => &["vote", "save", "log", "apply"],
         };
-        let matters = |it: &&Event| match subject {
-            Subject::Node(node) => it.node == node,
-            Subject::Term(term) => it.term + 1 >= term,
+        let matters = |event: &&Event| match subject {
+            Subject::Node(node) => event.node == node,
+            // What other servers do with their votes makes nobody vote twice.
+            Subject::Term(_) if self.property() == Some(Property::OneVote) && event.node != self.node() => {
+                false
+            }
+            Subject::Term(term) => event.term + 1 >= term,
             Subject::Index(_) => true,
-            Subject::Recovery => self.stuck().is_some_and(|stuck| stuck.may_follow_from(it)),
+            Subject::Recovery => self.stuck().is_some_and(|stuck| stuck.may_follow_from(event)),
         };
         let mut names = BTreeSet::new();
         let mut is_new =
-            |name: &str| areas.iter().any(|it| name.starts_with(it)) && names.insert(name.to_owned());
+            |name: &str| areas.iter().any(|area| name.starts_with(area)) && names.insert(name.to_owned());
         let latest = self
             .run
             .events
             .iter()
             .rev()
             .filter(matters)
-            .filter(|it| self.can_do_harm(it, subject))
-            .filter(|it| it.departure().is_some_and(&mut is_new));
+            .filter(|event| self.can_do_harm(event, subject))
+            .filter(|event| event.departure().is_some_and(&mut is_new));
         let mut shown: Vec<&Event> = latest.take(DEPARTURES).collect();
         shown.reverse();
         shown
@@ -367,23 +420,30 @@ impl Finding<'_> {
     }
 
     fn story(&self, subject: Subject) -> Vec<&Event> {
-        let events =
-            self.run.events.iter().filter(|it| it.departure().is_none() && it.kind != Kind::Goroutines);
+        let events = self
+            .run
+            .events
+            .iter()
+            .filter(|event| event.departure().is_none() && event.kind != Kind::Goroutines);
         let all: Vec<&Event> = match subject {
             Subject::Recovery => return self.stuck().map_or(Vec::new(), |stuck| stuck.final_states()),
-            Subject::Node(node) => return latest_changes(events.filter(|it| it.node == node).collect()),
+            Subject::Node(node) => {
+                return latest_changes(events.filter(|event| event.node == node).collect());
+            }
             Subject::Term(term) => {
                 let is_in_election =
-                    |it: &Event| matches!(it.kind, Kind::Vote | Kind::Leader) && it.term == term;
+                    |event: &Event| matches!(event.kind, Kind::Vote | Kind::Leader) && event.term == term;
                 events
-                    .skip_while(|it| !is_in_election(it))
-                    .filter(|it| is_in_election(it) || it.kind == Kind::Restart)
+                    .skip_while(|event| !is_in_election(event))
+                    .filter(|event| is_in_election(event) || event.kind == Kind::Restart)
                     .collect()
             }
             Subject::Index(index) => {
-                let since = events.skip_while(|it| !it.is_about(index));
+                let since = events.skip_while(|event| !event.is_about(index));
                 since
-                    .filter(|it| it.is_about(index) || matches!(it.kind, Kind::Leader | Kind::Restart))
+                    .filter(|event| {
+                        event.is_about(index) || matches!(event.kind, Kind::Leader | Kind::Restart)
+                    })
                     .collect()
             }
         };
@@ -394,7 +454,7 @@ impl Finding<'_> {
 
     fn faults(&self, text: &mut Text) {
         let plan = &self.run.script;
-        let begun = |it: &&Fault| matches!(it.start, Start::At(at) if at <= self.failure.time());
+        let begun = |fault: &&Fault| matches!(fault.start, Start::At(at) if at <= self.failure.time());
         let faults: Vec<&Fault> = plan.faults.iter().filter(begun).collect();
         let servers = counted(plan.cluster.voters.into(), "server");
         let title = match faults.len() {
@@ -408,8 +468,8 @@ impl Finding<'_> {
         for fault in last(faults.clone(), FAULTS) {
             let Start::At(at) = fault.start else { continue };
             let until = end_of(fault)
-                .filter(|it| *it <= self.failure.time())
-                .map(|it| format!(", until {}", seconds(it)));
+                .filter(|end| *end <= self.failure.time())
+                .map(|end| format!(", until {}", seconds(end)));
             text.hanging(
                 &format!("{:>9}  ", seconds(at)),
                 11,
@@ -423,7 +483,8 @@ impl Finding<'_> {
             text.paragraph(2, &format!("The network has {what}."));
         }
 
-        let beyond: BTreeSet<&str> = faults.iter().filter_map(|it| beyond_the_course(&it.action)).collect();
+        let beyond: BTreeSet<&str> =
+            faults.iter().filter_map(|fault| beyond_the_course(&fault.action)).collect();
         if !beyond.is_empty() {
             let what = Vec::from_iter(beyond).join(", and ");
             text.paragraph(2, &format!("Beyond the course's network: this run has {what}. Real networks do that; the course's tests don't."));
@@ -461,7 +522,9 @@ const fn harm(property: Property) -> &'static str {
 fn sentence(message: &str, server: &str) -> String {
     let message = in_lab_terms(message);
     if let Some(rest) = message.strip_prefix("entry") {
-        return format!("Entry{rest}");
+        return format!("Entry{rest}")
+            .replace("durable on", "stored on")
+            .replace("a quorum needs", "a majority is");
     }
 
     // The checkers take it for a vote that a server becomes leader.
@@ -503,8 +566,8 @@ fn describe(action: &Action) -> String {
             format!("partition into {}", Vec::from_iter(groups.iter().map(group)).join(" | "))
         }
         Action::Partition(Shape::Cut(edges)) => {
-            let links = edges.iter().map(|it| {
-                format!("{}{}{}", named(&it.from), if it.one_way { ">" } else { "-" }, named(&it.to))
+            let links = edges.iter().map(|edge| {
+                format!("{}{}{}", named(&edge.from), if edge.one_way { ">" } else { "-" }, named(&edge.to))
             });
             format!("links cut: {}", Vec::from_iter(links).join(" "))
         }

@@ -39,6 +39,8 @@ pub(super) struct Missed {
     pub(super) test: &'static str,
     /// What happened, and what is demanded.
     pub(super) text: String,
+    /// When it was missed. Its page ends there.
+    pub(super) time: Time,
     /// The code that has to do with it, if that is known.
     pub(super) place: Option<String>,
 }
@@ -59,30 +61,35 @@ pub(super) fn missed(drill: Drill, run: &Run, year: Year) -> Vec<Missed> {
             too_many_when_idle(run),
         ],
         (Drill::Counted, [first, ..]) if !has_commands => {
-            vec![needless_elections(&elections), term_zero(first).filter(|_| year.limits_bytes())]
+            vec![needless_elections(run, &elections), term_zero(first).filter(|_| year.limits_bytes())]
         }
         _ => Vec::new(),
     };
     all.into_iter().flatten().collect()
 }
 
-fn needless_elections(elections: &[&Event]) -> Option<Missed> {
+fn needless_elections(run: &Run, elections: &[&Event]) -> Option<Missed> {
     let (needless, last) = (elections.len() - 1, elections.last()?);
+    let is_campaign =
+        |event: &&Event| event.kind == Kind::Vote && event.node == last.node && event.term == last.term;
+
     (needless > NEEDLESS_ELECTIONS).then(|| Missed {
         title: "needless elections",
+        time: last.time,
         test: "InitialElection",
         text: format!(
             "Without any fault there were {needless} further elections by {}. A leader has to stay in \
              office: its heartbeats must reach each follower before that follower's election timeout.",
             seconds(last.time)
         ),
-        place: None,
+        place: run.events.iter().find(is_campaign).and_then(Event::place),
     })
 }
 
 fn term_zero(first: &Event) -> Option<Missed> {
     (first.term == 0).then(|| Missed {
         title: "a leader in term 0",
+        time: first.time,
         test: "InitialElection",
         text: "The first leader has term 0. A candidate increments its term, so the first is 1.".into(),
         place: first.place(),
@@ -96,6 +103,7 @@ fn too_many_to_elect(run: &Run, election: &Event) -> Option<Missed> {
     let requests = requests(run, Time::ZERO..seen);
     (requests.len() > RPCS_TO_ELECT).then(|| Missed {
         title: "too many RPCs for an election",
+        time: seen,
         test: "Count",
         text: format!(
             "Three servers sent {} RPCs by {}, when the tester sees the first leader. At most \
@@ -108,15 +116,17 @@ fn too_many_to_elect(run: &Run, election: &Event) -> Option<Missed> {
 }
 
 fn first_index(run: &Run) -> Option<Missed> {
-    let index = counts(run, Count::Started).next()?.number();
+    let start = counts(run, Count::Started).next()?;
+    let index = start.number();
     (index != 1).then(|| Missed {
         title: "wrong first index",
+        time: start.time,
         test: "BasicAgree",
         text: format!(
             "The first command got index {index}. The tester expects index 1, so a leader must add no \
              entries of its own."
         ),
-        place: None,
+        place: start.place(),
     })
 }
 
@@ -124,13 +134,14 @@ fn too_slow(run: &Run) -> Option<Missed> {
     let is_late = |start: &&Event| agreed_at(run, start.number()).is_none_or(|at| at > start.time + PROMPTLY);
     counts(run, Count::Started).find(is_late).map(|start| Missed {
         title: "slow agreement",
+        time: start.time + PROMPTLY,
         test: "BasicAgree",
         text: format!(
             "Without any fault, index {} was started at {}, and not applied by all servers within {PROMPTLY}.",
             start.number(),
             seconds(start.time)
         ),
-        place: None,
+        place: usual_place(&requests(run, start.time..start.time + PROMPTLY)),
     })
 }
 
@@ -141,6 +152,7 @@ fn sent_too_often(run: &Run) -> Option<Missed> {
     let sent: u64 = requests.iter().map(|request| request.number()).sum();
     (sent > COMMANDS_SENT).then(|| Missed {
         title: "too many bytes in RPCs",
+        time: IN_TURN.end,
         test: "RPCBytes",
         text: format!(
             "For {COMMANDS_IN_TURN} commands and two followers, the RPCs carried {sent} commands. At most \
@@ -152,9 +164,11 @@ fn sent_too_often(run: &Run) -> Option<Missed> {
 
 fn too_many_for_burst(run: &Run) -> Option<Missed> {
     let last = counts(run, Count::Started).last()?.number();
-    let requests = requests(run, AT_ONCE..agreed_at(run, last)?);
+    let agreed = agreed_at(run, last)?;
+    let requests = requests(run, AT_ONCE..agreed);
     (requests.len() > RPCS_FOR_BURST).then(|| Missed {
         title: "too many RPCs for agreement",
+        time: agreed,
         test: "Count",
         text: format!(
             "Three servers took {} RPCs to agree on {COMMANDS_AT_ONCE} commands that were started at once. \
@@ -169,6 +183,7 @@ fn too_many_when_idle(run: &Run) -> Option<Missed> {
     let requests = requests(run, IDLE);
     (requests.len() > RPCS_WHEN_IDLE).then(|| Missed {
         title: "too many RPCs when idle",
+        time: IDLE.end,
         test: "Count",
         text: format!(
             "Three idle servers sent {} RPCs in a second. At most {RPCS_WHEN_IDLE} are allowed.",
@@ -182,6 +197,7 @@ fn state_too_large(run: &Run) -> Option<Missed> {
     let saved = counts(run, Count::Saved).last()?;
     (saved.number() > STATE_BYTES).then(|| Missed {
         title: "saved state too large",
+        time: saved.time,
         test: "SnapshotBasic",
         text: format!(
             "With a snapshot after every ten entries, the saved state has grown to {} bytes. It has to stay \

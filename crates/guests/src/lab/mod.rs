@@ -91,6 +91,9 @@ impl Lab<'_> {
         if part == Part::Snapshots && !self.solution.year.has_snapshots() {
             return Some("not tested: before 2021 the lab has no common API for them");
         }
+        if part == Part::Snapshots && self.survey.has_own_snapshot_api() {
+            return Some("not tested: Snapshot or CondInstallSnapshot has changed parameters");
+        }
         (!self.survey.is_written(part)).then_some("not written yet")
     }
 
@@ -134,7 +137,7 @@ impl Lab<'_> {
         if failure.is_none() && runner::was_interrupted() {
             return Err(Trouble::Failed("interrupted before the test was over".into()));
         }
-        let (missed, warnings) = (self.missed(&seen), self.warnings(&seen)?);
+        let (missed, warnings) = (self.missed(&seen)?, self.warnings(&seen)?);
         self.conclude(&Conclusion { parts, failure, missed, warnings })
     }
 
@@ -209,7 +212,7 @@ impl Lab<'_> {
             return Ok((problem, RunVerdict::Nondeterminism));
         };
 
-        let finding = Finding { run: &run, failure, solution: &self.solution };
+        let finding = Finding { run: &run, failure, solution: &self.solution, survey: &self.survey };
         finding.write(&mut problem.report);
         (problem.title, problem.suspect) = (finding.title().into(), finding.suspect());
 
@@ -220,12 +223,19 @@ impl Lab<'_> {
         Ok((problem, verdict(failure)))
     }
 
-    fn missed(&self, seen: &Seen) -> Vec<Problem> {
-        let command = |part, seed| self.command(part, seed, false);
-        seen.missed
-            .values()
-            .map(|missed| Problem::of_missed(missed, self.text(), command(missed.part, missed.seed)))
-            .collect()
+    /// The missed demands of the course, each with a page that ends where it was missed.
+    fn missed(&self, seen: &Seen) -> Result<Vec<Problem>, Trouble> {
+        let mut all = Vec::new();
+        for (title, missed) in &seen.missed {
+            let command = self.command(missed.part, missed.seed, false);
+            let mut problem = Problem::of_missed(missed, self.text(), command);
+
+            let file = format!("{}-{}-{}.html", missed.part, missed.seed, title.replace(' ', "-"));
+            let page = self.page(&problem, &missed.script, missed.example.time);
+            self.add_file(&mut problem, "page", &file, &page)?;
+            all.push(problem);
+        }
+        Ok(all)
     }
 
     /// The warnings, each with a page that ends at its example.

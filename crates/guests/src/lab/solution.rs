@@ -1,9 +1,10 @@
 //! A solution on the user's disk: where it is, its year, and the files of its copy. Nothing is written there.
 
+use super::event::function_of;
 use super::source::{HARNESS, Import, Source, last_element};
 use super::toolchain::Go;
 use squall_core::collections::SharedSort;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -13,6 +14,9 @@ pub(super) const MODULE: &str = "solution";
 /// How far below the given folder a solution is looked for, and in how many folders.
 const DEEPEST: usize = 4;
 const MOST_FOLDERS: usize = 5_000;
+
+/// Through how many calls an assignment is looked for. Deeper ones mostly belong to other goroutines.
+const DEEPEST_CALL: usize = 3;
 
 /// Maximum size of a file of Go, in bytes.
 const LONGEST_FILE: u64 = 16 << 20;
@@ -33,6 +37,11 @@ impl Year {
     /// Whether its tests limit the bytes of RPCs, and demand a first term above 0.
     pub(super) const fn limits_bytes(self) -> bool {
         self.0 >= 2020
+    }
+
+    /// Whether its tester restores the service from the persister's snapshot at a restart.
+    pub(super) const fn reads_saved_snapshots(self) -> bool {
+        self.0 >= 2022
     }
 
     /// Whether its tester lets an index come again on `applyCh` when there are snapshots.
@@ -57,6 +66,12 @@ pub(super) struct Solution {
     /// Where it sends on `applyCh`, and where it declares functions that save or read its state.
     pub(super) apply_places: Vec<String>,
     pub(super) persist_places: Vec<String>,
+    /// The places that assign to a field, by the field's name.
+    assignments: BTreeMap<String, Vec<String>>,
+    /// The names that each function calls.
+    callees: BTreeMap<String, BTreeSet<String>>,
+    /// Whether it has code for the part `persistence`, be it ever called or not.
+    pub(super) has_persistence: bool,
     /// The environment variables that it reads.
     pub(super) variables: BTreeSet<String>,
 }
@@ -108,6 +123,9 @@ impl Solution {
             methods: Vec::new(),
             apply_places: Vec::new(),
             persist_places: Vec::new(),
+            assignments: BTreeMap::new(),
+            callees: BTreeMap::new(),
+            has_persistence: false,
             variables: BTreeSet::new(),
         };
         let own = without_tester(all);
@@ -130,17 +148,47 @@ impl Solution {
         Some(format!("{name} ({place})"))
     }
 
+    /// The places that assign to a field in this function, or else in the nearest of the functions that it calls.
+    pub(super) fn assignments_below(&self, function: &str, field: &str) -> Vec<&str> {
+        let mut reached = BTreeSet::from([function]);
+        for _ in 0..=DEEPEST_CALL {
+            let places = self.assignments.get(field).into_iter().flatten().map(String::as_str);
+            let near = Vec::from_iter(places.filter(|place| reached.contains(function_of(place))));
+            if !near.is_empty() {
+                return near;
+            }
+
+            let callees = reached.iter().filter_map(|caller| self.callees.get(*caller));
+            reached = callees.flatten().map(String::as_str).collect();
+        }
+        Vec::new()
+    }
+
     /// Notes the places that reports name.
     fn index(&mut self, files: &Files) {
         for (name, text) in files {
             let source = Source::new(text);
-            for line in source.apply_lines() {
-                let around = source.functions().take_while(|function| function.line <= line).last();
-                self.apply_places.extend(around.map(|function| format!("{} ({name}:{line})", function.name)));
+            self.has_persistence |= source.has_persistence();
+
+            let functions = Vec::from_iter(source.functions());
+            let around = |line: usize| functions.iter().rfind(|function| function.line <= line);
+            let place_of =
+                |line: usize| around(line).map(|function| format!("{} ({name}:{line})", function.name));
+
+            self.apply_places.extend(source.apply_lines().filter_map(place_of));
+            for field in source.assigned_fields() {
+                self.assignments.entry(field.text.into()).or_default().extend(place_of(field.line));
             }
-            for function in source.functions() {
+            for callee in source.called_names() {
+                if let Some(caller) = around(callee.line) {
+                    self.callees.entry(caller.name.into()).or_default().insert(callee.text.into());
+                }
+            }
+
+            for function in &functions {
                 let place = format!("{name}:{}", function.line);
                 let lower = function.name.to_ascii_lowercase();
+                // `MakePersister` and `PersistBytes` come with the course, and save nothing.
                 let is_about_state =
                     lower.contains("persist") && !lower.contains("persister") && lower != "persistbytes";
                 if is_about_state || function.name == "Make" {

@@ -68,6 +68,17 @@ impl<'a> Source<'a> {
         self.tokens.iter().any(|it| it.text == word)
     }
 
+    /// Whether it has code that encodes, decodes or saves state. The course's skeleton has such code only in
+    /// comments.
+    pub(super) fn has_persistence(&self) -> bool {
+        self.tokens.windows(3).any(|call| match [call[0].text, call[1].text, call[2].text] {
+            ["labgob" | "gob", ".", "NewEncoder" | "NewDecoder"] => true,
+            [_, ".", "SaveRaftState" | "SaveStateAndSnapshot"] => true,
+            [receiver, ".", "Save"] => receiver.to_lowercase().contains("persist"),
+            _ => false,
+        })
+    }
+
     pub(super) fn declares_type(&self, name: &str) -> bool {
         self.tokens.windows(2).any(|pair| pair[0].text == name && pair[1].text == "struct")
     }
@@ -128,6 +139,40 @@ impl<'a> Source<'a> {
         self.uses("os")
             .filter(|it| matches!(it[2].text, "Getenv" | "LookupEnv"))
             .filter_map(|it| it[4].unquoted())
+    }
+
+    /// The name of each field that a statement sets, as in `rf.term = 1`, `rf.next[peer]--` or `rf.a, rf.b = f()`.
+    pub(super) fn assigned_fields(&self) -> Vec<Token<'a>> {
+        let mut fields = Vec::new();
+        for line in self.tokens.chunk_by(|one, next| one.line == next.line) {
+            // Without what is in brackets, the targets are names with dots and commas between them.
+            let is_outside =
+                |token: &&Token<'a>| token.depth == line[0].depth && !matches!(token.text, "[" | "]");
+            let outer = Vec::from_iter(line.iter().filter(is_outside));
+            let is_target = |token: &Token<'_>| token.kind == Kind::Word || matches!(token.text, "." | ",");
+            let Some(end) = outer.iter().position(|token| !is_target(token)) else { continue };
+
+            let operator = &self.text[outer[end].start..];
+            let assigns = ["=", "+=", "-=", "++", "--"].iter().any(|sign| operator.starts_with(sign));
+            if !assigns || operator.starts_with("==") {
+                continue;
+            }
+            for target in outer[..end].split(|token| token.text == ",") {
+                if let [.., dot, field] = target
+                    && dot.text == "."
+                {
+                    fields.push(**field);
+                }
+            }
+        }
+        fields
+    }
+
+    /// The name of each function that is called.
+    pub(super) fn called_names(&self) -> impl Iterator<Item = Token<'a>> {
+        let is_call =
+            |pair: &&[Token<'_>]| pair[0].kind == Kind::Word && pair[0].depth > 0 && pair[1].text == "(";
+        self.tokens.windows(2).filter(is_call).map(|pair| pair[0])
     }
 
     /// The lines that send on a channel whose name suggests applyCh.
@@ -217,6 +262,23 @@ pub(super) fn last_element(path: &str) -> &str {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_the_targets_of_assignments_are_set() {
+        let source = Source::new(
+            "func f() {\nrf.a = rf.x\nrf.b[rf.me]--\nrf.c, rf.state.d = 1, 2\nif rf.x == 1 {\nx = rf.x\n}\nrf.x(y)\n}",
+        );
+        let names = Vec::from_iter(source.assigned_fields().iter().map(|field| field.text));
+        assert_eq!(names, ["a", "b", "c", "d"]);
+    }
+
+    #[test]
+    fn persistence_in_comments_and_in_the_persister_is_not_written() {
+        let skeleton = "func (ps *Persister) SaveRaftState() {}\n// e := labgob.NewEncoder(w)\n";
+        assert!(!Source::new(skeleton).has_persistence());
+        assert!(Source::new("func persist() { e := labgob.NewEncoder(w) }").has_persistence());
+        assert!(Source::new("func persist() { rf.persister.Save(data, nil) }").has_persistence());
+    }
 
     const FILE: &str = "package raft // for {\nimport \"sync\"\nimport (\n\tdice \"math/rand\"\n\t\"os\"\n)\nconst Limit = 3\n\
         func (rf *Raft) Tick(a int) {\n\tfor i := 0; i < 3; i++ {}\n\tfor _, x := range []int{1} {}\n\tfor rf.n(a) == 0 {\n\

@@ -115,7 +115,16 @@ impl<'a> Stuck<'a> {
         if self.committed_but_not_applied().is_some() {
             return self.solution.apply_places.first().cloned();
         }
-        self.final_states().iter().rfind(|event| matches!(event.kind, Kind::Call(_)))?.place()
+
+        // If the last call was refused, either side may be wrong. A leader has to cope with refusals, but a
+        // candidate can do nothing about them.
+        let call = self.final_states().into_iter().rfind(|event| matches!(event.kind, Kind::Call(_)))?;
+        let sender = call.place()?;
+        Some(match call.detail_after("refused in ") {
+            Some(handler) if self.stall.had_leader => format!("{sender}; then at {handler}"),
+            Some(handler) => format!("{handler}; then at {sender}"),
+            None => sender,
+        })
     }
 
     /// The state of all servers, the last calls that should have helped, and the goroutines of the server

@@ -1,6 +1,6 @@
 //! The harness's survey of a solution, and the software that is made from it for each part.
 
-use super::solution::Solution;
+use super::solution::{Solution, Year};
 use super::tokens::{Token, tokens};
 use crate::compiled::Compiled;
 use crate::module::{Loaded, Start};
@@ -66,7 +66,7 @@ pub(super) struct Survey {
     pub(super) named: Named,
     /// The user's variables that the solution reads, each as `NAME=value`.
     pub(super) variables: Vec<String>,
-    allows_repeats: bool,
+    year: Year,
 }
 
 /// Why one of [`FIELDS`] is not read.
@@ -166,6 +166,7 @@ impl Survey {
         let attempt = |steps: Option<u32>| {
             let mut all = variables.clone();
             all.push(format!("SQUALL_survey={parts}"));
+            all.extend(solution.has_persistence.then(|| "SQUALL_persists=1".to_owned()));
             all.extend(steps.map(|steps| format!("SQUALL_steps={steps}")));
             all.extend(named.iter().map(|(what, path)| format!("SQUALL_field.{what}={path}")));
 
@@ -191,7 +192,7 @@ impl Survey {
             findings,
             named: named.clone(),
             variables,
-            allows_repeats: solution.year.allows_repeats(),
+            year: solution.year,
         };
         survey.objection(solution).map_or(Ok(survey), |objection| Err(Trouble::BadInput(objection)))
     }
@@ -257,6 +258,16 @@ impl Survey {
         PARTS[..written].iter().any(|(it, _)| *it == part)
     }
 
+    /// Whether its methods for snapshots have other parameters than the course's.
+    pub(super) fn has_own_snapshot_api(&self) -> bool {
+        self.finding("ownSnapshotAPI") == Some("true")
+    }
+
+    /// Whether no server has saved anything through elections and commands.
+    pub(super) fn never_saves(&self) -> bool {
+        self.finding("neverSaves") == Some("true")
+    }
+
     /// Whether the log can be read in the runs of a part.
     pub(super) fn shows_log(&self, part: Part) -> bool {
         let needed: &[&str] =
@@ -277,7 +288,8 @@ impl Survey {
         let switches = [
             ("drill", harness.is_drill),
             ("crashes", part >= Part::Persistence),
-            ("repeats", self.allows_repeats),
+            ("repeats", self.year.allows_repeats()),
+            ("wraps", !self.year.reads_saved_snapshots()),
             ("blind", !self.shows_log(part)),
         ];
         let mut variables = self.variables.clone();

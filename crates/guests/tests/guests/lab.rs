@@ -99,7 +99,7 @@ fn each_mistake_is_told_with_its_rule_and_place() {
             "lock held",
             "d",
             1,
-            ["deadlock", &format!("sending on a channel in apply ({})", place(raft, "\t\t\tapplyCh <- "))],
+            ["deadlock", &format!("look first at: apply ({})", place(raft, "\t\t\tapplyCh <- "))],
         ),
         ("applied in goroutines", "b", 1, ["wrong order on applyCh", &place(raft, "go func() { applyCh")]),
         ("logs not compared", "b", 1, ["at least as up-to-date", "in Ballot (calls.go:"]),
@@ -117,6 +117,44 @@ fn each_mistake_is_told_with_its_rule_and_place() {
 }
 
 #[test]
+fn saves_are_told_as_they_happened() {
+    if !has_go() {
+        return;
+    }
+    let arguments = "--part persistence --seeds 0..40 --no-shrink";
+    let last_save = format!("): persist ({})", place("etcd/raft/raft.go", "The same bytes again"));
+    assert_says(&etcd("vote not saved", arguments), 1, &[&last_save, "that save left something out"]);
+
+    let never = etcd("never saved", arguments);
+    assert_says(&never, 1, &["persistence FAILS", "it had never saved its state", "persist (raft.go:"]);
+    assert!(!never.1.contains("last save") && !never.1.contains("left something out"), "{}", never.1);
+}
+
+#[test]
+fn a_follower_that_spoils_its_log_is_named_and_not_its_leader() {
+    if !has_go() {
+        return;
+    }
+    for (mistake, part, rule, suspect) in [
+        ("appended twice", "log", "append only the entries that are not already in the log", "Copy"),
+        ("last entry not stored", "log", "append any new entries not already in the log", "Copy"),
+        ("suffix dropped", "snapshots", "keep the entries that follow it", "Snapshot"),
+    ] {
+        let result = etcd(mistake, &format!("--part {part} --seeds 0..20 --no-shrink"));
+        assert_says(&result, 1, &["Before that", rule, &format!("look first at: {suspect} (")]);
+    }
+}
+
+#[test]
+fn servers_that_call_each_other_with_their_locks_are_deadlocked() {
+    if !has_go() {
+        return;
+    }
+    let result = etcd("calls with lock", "--part elections --seeds 8..40 --no-shrink");
+    assert_says(&result, 1, &["fails: deadlock", "waiting for a reply in call", "look first at: call ("]);
+}
+
+#[test]
 fn a_departure_without_harm_is_a_warning_and_fails_a_strict_test() {
     if !has_go() {
         return;
@@ -130,7 +168,16 @@ fn a_departure_without_harm_is_a_warning_and_fails_a_strict_test() {
     );
 
     let strict = etcd("vote forgotten", "--part elections --seed 0 --strict");
-    assert_says(&strict, 1, &["fails: a departure from the paper", rule, "look first at: Beat (calls.go:"]);
+    assert_says(
+        &strict,
+        1,
+        &[
+            "fails: a departure from the paper",
+            rule,
+            "backed is set in Beat",
+            "look first at: Beat (calls.go:",
+        ],
+    );
 }
 
 #[test]
@@ -140,6 +187,7 @@ fn a_majority_owes_a_leader_and_agreement_while_others_are_away() {
     }
     for (mistake, part, words) in [
         ("needs everyone", "a", ["fails: no leader", "as long as any majority"]),
+        ("commits need everyone", "b", ["fails: no agreement", "as long as any majority"]),
         ("calls in turn", "a", ["the majority S", "sending on a channel in call"]),
         ("calls with lock", "a", ["waiting for a reply in call", "the lock is held since call"]),
         ("applyCh unused", "b", ["fails: no agreement", "Your code sends on applyCh in apply (raft.go:"]),
@@ -159,7 +207,9 @@ fn the_demands_of_the_course_are_named_as_such() {
         ("state grows", "d", "saved state too large"),
     ] {
         let heading = format!("A demand of the course, not of Raft: {title}");
-        assert_says(&etcd(mistake, &format!("--part {part} --seed 0")), 3, &[&heading]);
+        let result = etcd(mistake, &format!("--part {part} --seed 0"));
+        let page = format!("-0-{}.html repeat:", title.replace(' ', "-"));
+        assert_says(&result, 3, &[&heading, &page, "look first at: "]);
     }
 
     let wrong_term = ["wrong result of GetState", "look first at: GetState (raft.go:"];
@@ -226,7 +276,7 @@ fn a_skeleton_fails_in_its_own_terms_and_its_seed_repeats_that() {
     let failure = |text: &str| text[text.find("Failure at").expect("a failure")..].to_owned();
     let again = skeleton("", &format!("{repeat} --jobs 1"));
     assert!(failure(&again.1).starts_with(&failure(report)), "{}", again.1);
-    let page = report.split("page: ").nth(1).and_then(|it| it.split(" prints:").next()).expect("a page");
+    let page = report.rsplit("page: ").next().and_then(|it| it.split(" prints:").next()).expect("a page");
     assert!(std::fs::read_to_string(page).expect("a page").starts_with("<!DOCTYPE html>"));
 
     // Its number is the same whenever it leads, but is not its role.

@@ -69,19 +69,55 @@ fn a_named_field_is_used_or_refused_with_the_reason() {
     }
 }
 
+/// A copy of the Raft on etcd's library, with these texts replaced.
+fn edited(replacements: &[(&str, &str)]) -> tempfile::TempDir {
+    let folder = tempfile::tempdir().expect("a folder");
+    fs::create_dir(folder.path().join("raft")).expect("a folder");
+    for file in ["go.mod", "go.sum", "raft/calls.go", "raft/persister.go", "raft/raft.go"] {
+        let mut source = fs::read_to_string(data().join("etcd").join(file)).expect("a file");
+        for (old, new) in replacements {
+            source = source.replace(old, new);
+        }
+        fs::write(folder.path().join(file), source).expect("a file");
+    }
+    folder
+}
+
+#[test]
+fn snapshots_that_need_another_tester_are_not_tested() {
+    if !has_go() {
+        return;
+    }
+    let method =
+        "func (rf *Raft) CondInstallSnapshot(a, b, c int, d []byte) bool { return true }\nfunc must(";
+    let folder = edited(&[("func must(", method)]);
+
+    let result = lab(folder.path(), &format!(". --part snapshots {ONE_RUN}"), ("MISTAKE", ""));
+    assert_says(&result, 4, &["not tested: Snapshot or CondInstallSnapshot has changed parameters"]);
+}
+
+#[test]
+fn a_saved_snapshot_may_be_wrapped_in_2021() {
+    if !has_go() {
+        return;
+    }
+    let folder = edited(&[
+        ("Save(", "SaveStateAndSnapshot("),
+        ("func must(", "var applierSnap int\nfunc must("),
+        ("slices.Clone(snapshot)", "append([]byte{7}, snapshot...)"),
+        ("return p.state, p.snapshot", "return p.state, p.snapshot[min(1, len(p.snapshot)):]"),
+    ]);
+
+    let result = lab(folder.path(), ". --part snapshots --seeds 1..4 --no-shrink", ("MISTAKE", ""));
+    assert_says(&result, 0, &["the lab of 2021", "no failure in 3 runs"]);
+}
+
 #[test]
 fn an_empty_snapshot_is_not_written_even_if_nothing_is_applied() {
     if !has_go() {
         return;
     }
-    let folder = tempfile::tempdir().expect("a folder");
-    fs::create_dir(folder.path().join("raft")).expect("a folder");
-    for file in ["go.mod", "go.sum", "raft/calls.go", "raft/persister.go", "raft/raft.go"] {
-        let source = fs::read_to_string(data().join("etcd").join(file)).expect("a file");
-        let emptied =
-            source.replace(") Snapshot(", ") Snapshot(at int, image []byte) {}\nfunc (rf *Raft) cut(");
-        fs::write(folder.path().join(file), emptied).expect("a file");
-    }
+    let folder = edited(&[(") Snapshot(", ") Snapshot(at int, image []byte) {}\nfunc (rf *Raft) cut(")]);
 
     let result = lab(folder.path(), &format!(". --part snapshots {ONE_RUN}"), ("MISTAKE", "applyCh unused"));
     assert_says(&result, 4, &["snapshots not written yet"]);

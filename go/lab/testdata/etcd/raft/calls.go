@@ -74,9 +74,13 @@ func (rf *Raft) call(message raftpb.Message, request *Request, reply *Reply) boo
 	case "calls with lock":
 		rf.mu.Lock()
 		defer rf.mu.Unlock()
-	case "needs everyone":
+	case "needs everyone", "commits need everyone":
+		needy := raftpb.MsgVote
+		if mistake == "commits need everyone" {
+			needy = raftpb.MsgApp
+		}
 		for _, peer := range rf.peers {
-			if message.Type == raftpb.MsgVote && !peer.Call("Raft.Ping", request, &Reply{}) {
+			if message.Type == needy && !peer.Call("Raft.Ping", request, &Reply{}) {
 				return false
 			}
 		}
@@ -131,7 +135,15 @@ func (rf *Raft) Copy(request *Request, reply *Reply) {
 	if mistake == "index unchecked" && request.After > rf.book.Torn {
 		_ = rf.book.Pages[request.After-rf.book.Torn-1]
 	}
+	sent := uint64(len(request.Pages))
+	losesLast := mistake == "last entry not stored" && sent > 1 && request.Pages[sent-1].Order != nil
+	if losesLast {
+		request.Pages = request.Pages[:sent-1]
+	}
 	rf.take(raftpb.MsgApp, request, reply)
+	if losesLast && !reply.Refused {
+		reply.Index = request.After + sent
+	}
 	if mistake == "appended twice" && !reply.Refused {
 		rf.book.Pages = append(rf.book.Pages, request.Pages...)
 	}
@@ -143,6 +155,10 @@ func (rf *Raft) Beat(request *Request, reply *Reply) {
 	defer rf.mu.Unlock()
 	if mistake == "snapshot not subtracted" && request.Settled > 0 {
 		_ = rf.book.Pages[request.Settled-1]
+	}
+	if mistake == "last entry not stored" {
+		// The library would notice the mistake and panic, which a solution does not.
+		request.Settled = min(request.Settled, rf.book.Torn+uint64(len(rf.book.Pages)))
 	}
 	rf.take(raftpb.MsgHeartbeat, request, reply)
 	if mistake == "vote forgotten" {

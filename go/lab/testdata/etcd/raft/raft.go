@@ -120,7 +120,12 @@ func (rf *Raft) persist() {
 		_, old := rf.persister.Read()
 		rf.persister.Save(buffer.Bytes(), old)
 	}
-	rf.persister.Save(buffer.Bytes(), image)
+	if mistake != "never saved" {
+		rf.persister.Save(buffer.Bytes(), image)
+	}
+	if mistake == "vote not saved" {
+		rf.persister.Save(buffer.Bytes(), image) // The same bytes again.
+	}
 }
 
 func (rf *Raft) readPersist() {
@@ -211,7 +216,16 @@ func (rf *Raft) Snapshot(at int, image []byte) error {
 		taken, err := rf.store.CreateSnapshot(index, &rf.store.members, image)
 		must(err)
 		must(rf.store.Compact(index))
+		if whole := *rf.book; mistake == "" {
+			// This is sound: the persister is used while the log is half compacted, and gets what it had.
+			rf.book.Torn = index
+			rf.persister.Save(rf.persister.Read())
+			*rf.book = whole
+		}
 		rf.book, rf.image = &Book{index, taken.Metadata.Term, rf.book.Pages[index-rf.book.Torn:]}, image
+		if mistake == "suffix dropped" && !rf.isBoss {
+			rf.book.Pages = rf.book.Pages[:rf.settled-index]
+		}
 		rf.persist()
 	}
 	return nil
@@ -271,6 +285,13 @@ func (rf *Raft) apply(applyCh chan ApplyMsg) {
 func (rf *Raft) advance(saves bool) (response raftpb.Message) {
 	for rf.node.HasReady() {
 		ready := rf.node.Ready()
+		if last, _ := rf.store.LastIndex(); mistake == "suffix dropped" && last > rf.book.Torn {
+			// The entries come back with the next request, so the mistake mostly does no harm.
+			stored, err := rf.store.Entries(rf.book.Torn+1, last+1, 1<<20)
+			must(err)
+			rf.book.Pages = pages(stored)
+			rf.persist()
+		}
 		if at := ready.Snapshot.Metadata; at.Index > 0 {
 			must(rf.store.ApplySnapshot(ready.Snapshot))
 			rf.book, rf.image = &Book{Torn: at.Index, TornEpoch: at.Term}, ready.Snapshot.Data
