@@ -50,14 +50,9 @@ fn file_name(path: &str) -> &str {
 fn data_url(path: &str, source: &str) -> String {
     let source = source.replace(" from './", " from '").replace(" from '../", " from '");
 
-    // The comment gives the module its name in the browser's debugger.
-    let mut url = String::from("data:text/javascript;charset=utf-8,");
-    for letter in format!("{source}//# sourceURL={path}").chars() {
-        match letter {
-            // A URL would misread the first three, and `<` could end the script element.
-            '%' | '#' | '\n' | '<' => url += &format!("%{:02X}", u32::from(letter)),
-            _ => url.push(letter),
-        }
-    }
-    url
+    // A URL would misread the first three, and `<` could end the script element.
+    let escaped = source.replace('%', "%25").replace('#', "%23").replace('\n', "%0A").replace('<', "%3C");
+
+    // The comment at the end gives the module its name in the browser's debugger.
+    format!("data:text/javascript;charset=utf-8,{escaped}//%23 sourceURL={path}")
 }
