@@ -114,7 +114,7 @@ const WITH_CLIENT: &str = r#"(format: 1, name: "client", duration: "1s", cluster
     clients: (count: 1, arrival: Scripted, keys: 1, value_bytes: 8))"#;
 
 /// The time that a node needs for a message, if the scenario names none. Without it nothing overloads a node.
-pub(super) const COST_PER_MESSAGE: Duration = Duration::from_millis(1);
+const COST_PER_MESSAGE: Duration = Duration::from_millis(1);
 
 /// A flood brings this many requests in the time in which a node serves one.
 const OVERLOAD: u64 = 15;

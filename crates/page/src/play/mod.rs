@@ -89,7 +89,7 @@ struct Answer {
 impl Default for Engine {
     /// An engine whose page opens with five idle servers.
     fn default() -> Self {
-        Self { first: free_play(None), implementation: None, objection: |_| None, is_for_lab: false }
+        Self { first: FREE_PLAY.to_owned(), implementation: None, objection: |_| None, is_for_lab: false }
     }
 }
 
@@ -124,7 +124,7 @@ impl Engine {
     fn beginning_with(self, plan: Option<&Plan>) -> Result<Self, String> {
         let guest =
             plan.map(|it| it.cluster.implementation).filter(|it| matches!(it, Implementation::Guest(_)));
-        let first = plan.map_or_else(|| free_play(self.implementation), without_module);
+        let first = plan.map_or_else(|| FREE_PLAY.to_owned(), without_module);
         let engine = Self { first, implementation: self.implementation.or(guest), ..self };
         engine.run(Question { scenario: None, lesson: None, edit: None })?;
         Ok(engine)
@@ -229,16 +229,6 @@ impl Engine {
             solved: examiner.solved(&report).map(|time| time.nanos()),
         })
     }
-}
-
-/// The scenario of a page that was given none.
-fn free_play(implementation: Option<Implementation>) -> String {
-    let (mut plan, _) = scenario::read(FREE_PLAY).expect("a valid scenario");
-    // With a cost from the start, a flood leaves the past as it is. Not every implementation takes one.
-    if implementation.and_then(Implementation::other).is_none() {
-        plan.cluster.cpu.cost_per_frame = edit::COST_PER_MESSAGE;
-    }
-    scenario::write(&plan)
 }
 
 /// The sentences of the reference about planted bugs, by their names.

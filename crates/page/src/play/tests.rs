@@ -105,9 +105,10 @@ fn an_edit_changes_nothing_before_its_moment() {
         assert_eq!(before(&answer), past, "{action}");
     }
 
-    for edit in ["500 flood 2", "500 corrupt 2"] {
-        assert_eq!(before(&play(None, edit)), before(&play(None, "")), "{edit}");
-    }
+    assert_eq!(before(&play(None, "500 corrupt 2")), before(&play(None, "")));
+
+    // Only the first flood changes the past, since it gives all messages a cost.
+    assert_eq!(before(&play(None, "900 flood 3, 500 flood 2")), before(&play(None, "900 flood 3")));
 }
 
 #[test]
