@@ -107,6 +107,7 @@ test('a step plays by itself, pauses at its point, and only then tells the answe
     'x = –',
     'x = –',
   ]);
+  assert.doesNotMatch(await user.text('.client-line'), /waiting/);
   await user.page.close();
 });
 
@@ -134,6 +135,41 @@ test('ticks and work are still there after another lesson and a reload', async (
   await user.press('6A leader');
   await user.page.waitForFunction(() => session.lesson === 6);
   assert.deepEqual(await work(), left);
+  await user.page.close();
+});
+
+test('a solved lesson stays after a reload, and begins anew when it is chosen again', async () => {
+  const user = await newcomer('lesson=5&step=3');
+  await addressOf(user.page);
+  await user.page.reload();
+  await user.page.waitForSelector('.solved');
+
+  await user.type('l');
+  await user.press('5A split');
+  await user.page.waitForSelector('[data-phase=question]');
+
+  await user.visit('lesson=5&step=3');
+  await user.visit('lesson=4&step=4');
+  await user.press('Next lesson');
+  await user.page.waitForFunction(() => session.lesson === 5);
+  assert.match(await user.text('.lesson'), /Step 1 of/);
+  assert.ok(await isTicked(user));
+  await user.page.close();
+});
+
+test('the causes of an election tell a heartbeat from an election timer', async () => {
+  const user = await newcomer('lesson=14&step=2');
+  await user.press('Why?');
+  assert.match(await user.text('.for-panel'), /n1's next heartbeat.*inbox is full.*n3 has heard nothing/);
+  await user.page.close();
+});
+
+test('a node is called removed once the leader has removed it', async () => {
+  const user = await newcomer('lesson=11&step=3');
+  assert.doesNotMatch(await user.server(1), /removed/);
+  await user.type('Enter');
+  await user.watch();
+  assert.match(await user.server(1), /removed/);
   await user.page.close();
 });
 

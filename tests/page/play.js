@@ -391,6 +391,41 @@ test('each of the four failures does its harm, unless its cure is on', async () 
   await user.page.close();
 });
 
+test('each of the four failures can be ended under another leader', async () => {
+  const { user, others } = await settled();
+  const endings = { Isolate: 'Reconnect', Freeze: 'Wake', Flood: 'Stop flooding', Corrupt: 'End corruption' };
+  for (const [failure, ending] of Object.entries(endings)) {
+    await user.inPanel('Failures', failure);
+    await user.at(others[0], 'Time out');
+    await user.goTo(0.7);
+    assert.match(await user.server(others[0]), /leader/);
+    await user.inPanel('Failures', ending);
+    assert.ok(!(await user.text('.failures')).includes(ending));
+    await user.type('u', 'u', 'u');
+  }
+  await user.page.close();
+});
+
+test('a rejected message does not count as heard', async () => {
+  const { user } = await settled();
+  await user.inPanel('Failures', 'Corrupt');
+  await user.until(/candidate for term 2/);
+  const [, silence] = /heard nothing from n\d for ([\d.]+)\sms/.exec(await user.text('.caption'));
+  assert.ok(silence * 1e6 >= (await user.page.evaluate(() => player.head.election_timeout[0])), silence);
+  await user.page.close();
+});
+
+test('a link with nothing but a moment shows the free play of release 49f94ac6', async () => {
+  const released = `(format: 1, name: "Play with Raft", seed: 1, duration: "60s", cluster: (voters: 5),
+    network: (default: (latency: Uniform("10ms", "15ms")), clients: (latency: Constant("10ms"))),
+    clients: (count: 1, arrival: Scripted, keys: 1, value_bytes: 8))`;
+  const user = await Driver.open(browser, `${linkTo(released)}&t=1s`);
+  const then = await user.place();
+  await user.visit('t=1s');
+  assert.deepEqual(await user.place(), then);
+  await user.page.close();
+});
+
 test('the x on show is the one that reads find, through retries, crashes and snapshots', async () => {
   const user = await Driver.open(
     browser,

@@ -53,6 +53,7 @@ function isOfSimulator(run, at) {
     case Kind.accepted:
       return true;
     case Kind.other:
+    case Kind.rejected:
     case Kind.notable:
     case Kind.voteRefused:
     case Kind.badChecksum:

@@ -63,6 +63,7 @@ export const Kind = numbered([
   'shed',
   'unexecuted',
   'afflicted',
+  'rejected',
 ]);
 
 export const Role = numbered(['follower', 'preCandidate', 'candidate', 'leader']);

@@ -3,9 +3,17 @@
 import { draw, pressable, setText } from './elements.js';
 import { flightsAt } from './flights.js';
 import { lab } from './lab.js';
-import { CLIENTS, Role } from './records.js';
-import { activeFaults, blockedBy, corruptionsOf, countUpTo, isDetailed } from './state.js';
-import { ROLES, nameOf, names, nodeWord, say } from './words.js';
+import { CLIENTS, Kind, Role } from './records.js';
+import {
+  activeFaults,
+  blockedBy,
+  corruptionsOf,
+  countUpTo,
+  isApplied,
+  isDetailed,
+  removalOf,
+} from './state.js';
+import { ROLES, counted, nameOf, names, nodeWord, say } from './words.js';
 
 /** Outlines that differ without colour, too. */
 export const SHAPES = {
@@ -48,6 +56,21 @@ const MOST_LARGE = 6;
 
 /** In that picture: the height from the highest server to the lowest, and the margin around their centres. */
 const LARGE = { height: 256, margin: 58 };
+
+/** Messages begin and end this far from a server's centre: beyond its ring, or the plate for its x. */
+const CLEARANCE = { ring: 36, plate: 51 };
+
+/** A term from this one on is too wide for its server. Corruption makes such terms. */
+const HUGE_TERM = 1000;
+
+/**
+ * A term as it fits into a server. A click on the server tells all its digits.
+ * @param {number} term
+ */
+function termLabel(term) {
+  if (term < HUGE_TERM) return `term ${term}`;
+  return term < 100 * HUGE_TERM ? `t. ${term}` : `t. ${term.toExponential(0).replace('+', '')}`;
+}
 
 export class Stage {
   /**
@@ -198,7 +221,7 @@ export class Stage {
     if (parts.group.getAttribute('aria-label') !== label) {
       parts.group.setAttribute('aria-label', label);
       parts.group.setAttribute('class', `server is-${role}`);
-      parts.term.textContent = `term ${server.term}`;
+      parts.term.textContent = termLabel(server.term);
       parts.role.textContent = name;
       parts.more.textContent = more;
     }
@@ -227,12 +250,34 @@ export class Stage {
     if (server.state !== 'up') return '';
     if (this.suffers(node, 'flood', time)) return 'flooded';
     if (this.suffers(node, 'disk-stall', time)) return 'disk stalled';
+    if (this.isRemoved(node, time)) return 'removed';
     if (!server.isVoter) return 'has no vote';
     if (server.role === Role.leader) return leads ? '' : 'no majority';
-    if (server.role === Role.candidate)
-      return `${server.votes.length} of ${Math.floor(server.voters / 2) + 1} votes`;
+    if (server.role === Role.candidate) {
+      const missing = Math.floor(server.voters / 2) + 1 - server.votes.length;
+      return missing > 0 ? `${counted(missing, 'vote')} short` : '';
+    }
     if (server.role === Role.follower && server.leader) return `of ${nameOf(server.leader)}`;
     return server.role === Role.follower && server.vote ? `voted for ${nameOf(server.vote)}` : '';
+  }
+
+  /**
+   * Whether the entry that removes a server has been applied. A request may be refused, and its entry lost.
+   * @param {number} node
+   * @param {number} time
+   */
+  isRemoved(node, time) {
+    const { run } = this.film;
+    const removal = removalOf(run, node, time);
+    if (!removal) return false;
+
+    for (let at = countUpTo(run, removal.from - 1); run.time[at] === removal.from; at++) {
+      const cause = run.cause[at] - 1;
+      const isOwn =
+        run.kind[cause] === Kind.faultStarted && run.head.faults[run.faultStarted.fault[cause]] === removal;
+      if (isOwn && run.kind[at] === Kind.appended) return isApplied(run, at, time);
+    }
+    return false;
   }
 
   /**
@@ -340,11 +385,9 @@ export class Stage {
       const part = this.progress(flight, dots, time) * (isShort ? 0.5 : 1);
       const distance = Math.hypot(to.x - from.x, to.y - from.y) || 1;
       // From edge to edge, and a little aside, so that a question and its answer do not meet.
-      const [along, edge] = [
-        { x: (to.x - from.x) / distance, y: (to.y - from.y) / distance },
-        36 * this.size,
-      ];
-      const way = edge + part * (distance - 2 * edge);
+      const along = { x: (to.x - from.x) / distance, y: (to.y - from.y) / distance };
+      const start = this.clearance(flight.from, along.y);
+      const way = start + part * (distance - start - this.clearance(flight.to, -along.y));
       const x = from.x + along.x * way - along.y * 6;
       const y = from.y + along.y * way + along.x * 6;
       const isGone = flight.isLost && flight.end - time < flights.usual * 0.12;
@@ -366,6 +409,16 @@ export class Stage {
       );
       dot.setAttribute('data-record', String(flight.done || flight.sent));
     });
+  }
+
+  /**
+   * How far messages keep from the centre of a server or a client.
+   * @param {number} address
+   * @param {number} downward how steeply their link leaves it, from -1 (straight up) to 1
+   */
+  clearance(address, downward) {
+    const crossesPlate = this.servers[address - 1]?.value && downward > 0.5;
+    return this.size * (crossesPlate ? CLEARANCE.plate : CLEARANCE.ring);
   }
 
   dot() {
@@ -412,13 +465,14 @@ export function legend(isBrief) {
     ['heartbeat', outline('entries', true), 'heartbeat'],
     ['entries', outline('entries', false), 'AppendEntries'],
     ['entries reply', outline('entries', false), 'reply'],
+    ['client', outline('client', false), 'client'],
     ['snapshot', outline('snapshot', false), 'InstallSnapshot'],
     ['gone', SHAPES.gone, 'lost'],
     ['altered', SHAPES.altered, 'corrupted'],
     ['wire cut', 'M-10 0H11', 'cut link'],
   ];
-  const absent = lab ? ['heartbeat', 'altered'] : [];
-  if (isBrief) absent.push('snapshot', 'gone', 'altered', 'wire cut');
+  const absent = lab ? ['heartbeat', 'client', 'altered'] : [];
+  if (isBrief) absent.push('snapshot', 'altered', 'wire cut');
   for (const [look, path, text] of all.filter(([look]) => !absent.includes(look))) {
     const item = document.createElement('li');
     const svg = draw('svg', { viewBox: '-10 -10 20 20', 'aria-hidden': 'true' }, item);

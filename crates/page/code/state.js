@@ -38,6 +38,33 @@ export function activeFaults(run, time) {
 }
 
 /**
+ * The request to remove a node, unless one to add it came later. The node may never hear of it.
+ * @param {Run} run
+ * @param {number} node
+ * @param {number} time
+ */
+export function removalOf(run, node, time) {
+  const change = run.head.faults.findLast(
+    (fault) => fault.from <= time && fault.nodes.includes(node) && /^(remove|add-voter)$/.test(fault.action),
+  );
+  return change?.action === 'remove' ? change : undefined;
+}
+
+/**
+ * Whether some node has applied an entry by a moment.
+ * @param {Run} run
+ * @param {number} appended the place of the record that made the entry
+ * @param {number} time
+ */
+export function isApplied(run, appended, time) {
+  for (let at = appended; run.time[at] <= time; at++) {
+    if (run.kind[at] === Kind.applied && run.applied.index[at] === run.appended.index[appended])
+      return run.applied.term[at] === run.appended.term[appended];
+  }
+  return false;
+}
+
+/**
  * The faults that corrupt messages between two nodes at a moment, in either direction.
  * @param {Run} run
  * @param {number} time
@@ -129,6 +156,18 @@ function append(server, index, term) {
 }
 
 /**
+ * Whether a message that arrived was thrown away before Raft saw it.
+ * @param {Run} run
+ * @param {number} delivered the place of the record of its arrival
+ */
+function isRejected(run, delivered) {
+  for (let at = delivered + 1; run.cause[at] === delivered + 1; at++) {
+    if (run.kind[at] === Kind.badChecksum || run.kind[at] === Kind.rejected) return true;
+  }
+  return false;
+}
+
+/**
  * Whether a message keeps its receiver from asking for votes: it comes from the leader.
  * @param {Run} run
  * @param {number} at
@@ -181,6 +220,7 @@ function apply(run, state, at) {
       if (run.sent.grantsVote[at] === YES) restartTimer(run, server, at);
       break;
     case Kind.delivered: {
+      if (isRejected(run, at)) break;
       const sent = run.cause[at] - 1;
       if (run.delivered.from[at] === server.leader && isFromLeader(run, at)) restartTimer(run, server, at);
       if (

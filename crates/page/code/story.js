@@ -32,7 +32,7 @@ const PROTECTIONS = {
   ],
   [Kind.breakerOpened]: [
     'opens a circuit breaker',
-    'Its calls to a node keep failing. For now it sends only heartbeats there.',
+    'Its calls to a node keep failing. An open breaker holds entries back, and lets heartbeats pass.',
   ],
   [Kind.breakerClosed]: ['closes its circuit breaker', 'The node answers again, so it gets entries again.'],
 };
@@ -518,7 +518,10 @@ export class Storyteller {
         `${led} The process stands still, as for a long garbage collection, and does not know it.`,
       ],
       configure: [`The settings of ${whom} change`, fault.strength ? `This concerns ${fault.strength}.` : ''],
-      flood: [`Requests flood ${whom}`, 'Those that it has no time for wait in its inbox.'],
+      flood: [
+        `Requests flood ${whom}`,
+        'Those that it has no time for wait in its inbox. If that is full, messages are lost.',
+      ],
       corrupt: ['Messages get corrupted', 'Their bytes change on the way. A bolt marks each such message.'],
       deaf: [`${capital(whom)} can't hear anybody`, 'It can still speak. But no message reaches it.'],
       mute: [`Nobody hears ${whom}`, `${led} It hears the others, but what it says is lost.`],

@@ -24,6 +24,20 @@ function isCampaign(run, woke) {
 }
 
 /**
+ * Whether a timer that ran out made its server send AppendEntries without entries.
+ * @param {Run} run
+ * @param {number} woke
+ */
+function isHeartbeatDue(run, woke) {
+  for (let at = woke; run.time[at] === run.time[woke - 1]; at++) {
+    if (run.cause[at] !== woke || run.kind[at] !== Kind.sent) continue;
+    const { family, isReply, least } = run.messages[run.sent.kind[at]];
+    if (family === 'entries' && !isReply && run.sent.bytes[at] <= least) return true;
+  }
+  return false;
+}
+
+/**
  * The last record before this one that is of a kind and about a server; 0 if there is none.
  * @param {Run} run
  * @param {number} before
@@ -189,14 +203,17 @@ export function stepsOf(film, chain) {
 }
 
 /**
- * A record in a chain: of a timer it says for how long its server had heard nothing.
+ * A record in a chain: of a timer it says what it was for, or how long its server had heard nothing.
  * @param {Film} film
  * @param {number} record
  */
 function sayStep(film, record) {
   const { run, history } = film;
   const at = record - 1;
-  if (lab || run.kind[at] !== Kind.woke || !isCampaign(run, record)) return say(run, record);
+  if (lab || run.kind[at] !== Kind.woke) return say(run, record);
+  if (isHeartbeatDue(run, record)) return `It is time for ${nameOf(run.node[at])}'s next heartbeat`;
+  if (!isCampaign(run, record)) return say(run, record);
+
   const server = history.after(at).servers[run.node[at] - 1];
   const passed = run.time[at] - server.heard;
   if (passed < 1e3) return `${nameOf(run.node[at])}'s timer runs out at once`;

@@ -76,6 +76,7 @@ kinds! {
     Shed "shed"
     Unexecuted "unexecuted"
     Afflicted "afflicted"
+    Rejected "rejected"
 }
 
 /// Runs with more records get an excerpt. This many take less than 2 MB.
@@ -403,6 +404,7 @@ const fn text_kind(body: &Body) -> Kind {
         | Body::Wiped
         | Body::DiskReplaced { .. } => Kind::Notable,
         Body::Rejected { why: Rejection::Checksum, .. } => Kind::BadChecksum,
+        Body::Rejected { .. } | Body::Denied { .. } => Kind::Rejected,
         Body::Believed { .. } => Kind::Believed,
         Body::CallFailed { .. } => Kind::CallFailed,
         Body::Breaker { is: BreakerState::Open, was: BreakerState::Closed, .. } => Kind::BreakerOpened,

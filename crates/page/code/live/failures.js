@@ -53,7 +53,10 @@ export function failuresPanel(session) {
   const leader = highestLeader(offers.state) || 1;
   const followers = offers.nodes.filter((node) => node !== leader).reverse();
   const ofNodes = [...followers, leader].flatMap((node) => offers.forNode(node));
-  const ofLinks = followers.flatMap((node) => offers.forLink(leader, node));
+  // A new failure hits a link of the leader. One that goes on may have begun under another leader.
+  const ofLinks = [leader, ...followers].flatMap((from) =>
+    followers.filter((to) => to !== from).flatMap((to) => offers.forLink(from, to)),
+  );
 
   const rows = FAILURES.map((failure) => {
     const named = (/** @type {string} */ name) =>
@@ -77,7 +80,9 @@ export function failuresPanel(session) {
     return row;
   });
 
-  const flood = version.answer.has_costs ? '' : ' So does the first flood, which makes messages cost time.';
-  const note = make('p', 'aside', `Switches are cures. All but pre-vote change the past, too.${flood}`);
+  const rerunning = version.answer.has_costs
+    ? 'The last three switches'
+    : 'The last three switches and the first flood';
+  const note = make('p', 'aside', `Set x to see a breaker work. ${rerunning} redo the run from its start.`);
   return panelOf('failures', make('ul', '', ...rows), note);
 }

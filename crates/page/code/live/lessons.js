@@ -102,7 +102,7 @@ const COPYING = {
     },
     {
       say: 'n1 sends the entry to its followers, in a message called AppendEntries.',
-      until: applied([1], 2),
+      until: allOf(applied([1], 2), returns(Outcome.done)),
       result:
         'One reply was enough: with n1 itself, a majority has the entry. ' +
         'So it is committed, and n1 sets its x and answers the client.',
@@ -110,7 +110,7 @@ const COPYING = {
     {
       say: 'The followers have the entry, but do not know yet that it is committed.',
       pace: 1.5,
-      until: allOf(applied([2, 3], 2), returns(Outcome.done)),
+      until: applied([2, 3], 2),
       result: 'The next heartbeat told them. Now x is 1 on every node.',
     },
     {
@@ -299,8 +299,8 @@ const FIGURE_8 = {
       say: 'n1 gets elected, and copies its log to the others, one entry at a time.',
       until: allOf(appends(3, 2), appends(4, 2)),
       result:
-        'Four of five nodes now have the entry 2 of term 2. ' +
-        'Yet n1 does not commit it, because it is not of its own term, 4.',
+        'Four of five nodes have entry 2, but n1 counts only copies of entries of its own term, 4. ' +
+        'Committing its no-op would commit all entries before it, too.',
     },
     {
       say: 'You will crash n1 and n2, and restart n5 with its own entry 2.',
@@ -323,8 +323,8 @@ const FIGURE_8 = {
         applied([3, 4, 5], 3),
       ),
       result:
-        'It took several elections, but only n5 could win: a log counts as newer if its last entry ' +
-        'has a higher term. Then it replaced entry 2 on n3 and n4.',
+        'Only n5 could win, since its last entry had the highest term. ' +
+        'Its entry 2 replaced the other, and was committed along with its no-op.',
     },
   ],
 };
@@ -522,7 +522,7 @@ const UNRESPONSIVE = {
       replays: 2,
       until: inTurn(firstRecord(Kind.shed, 1), returns(Outcome.done)),
       result:
-        'The breaker opened after two failed calls, so the entry is not in the pile. ' +
+        'After two failed calls the breaker opened: like an open switch, it lets no entry through. ' +
         'Only small heartbeats still go to n3.',
     },
     {
@@ -545,9 +545,9 @@ const OVERLOAD = {
         'You will flood the follower n3 with far more client requests than it can serve.',
       ask: quiz('Can that harm the leader, n1?', 'B', 'No, n1 and n2 are a majority', 'Yes, n1 gets deposed'),
       actions: [['flood', 3]],
-      until: inTurn(becomes(3, Role.candidate), becomes(1, Role.follower)),
+      until: inTurn(firstRecord(Kind.lost, 1), becomes(3, Role.candidate), becomes(1, Role.follower)),
       result:
-        'The heartbeats waited behind the requests until the timer of n3 ran out. ' +
+        'Requests filled the inbox of n3, so heartbeats were late or lost, and its timer ran out. ' +
         'Its election then deposed a healthy leader.',
     },
     {

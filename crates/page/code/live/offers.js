@@ -3,7 +3,15 @@
 import { sendingOf } from '../flights.js';
 import { FIRST_COMMAND, LAB_DELAYS, lab } from '../lab.js';
 import { CLIENTS, Kind, Role } from '../records.js';
-import { activeFaults, blockedBy, copyState, corruptionsOf, countUpTo, linkKey } from '../state.js';
+import {
+  activeFaults,
+  blockedBy,
+  copyState,
+  corruptionsOf,
+  countUpTo,
+  linkKey,
+  removalOf,
+} from '../state.js';
 import { capital, lasting, nameOf } from '../words.js';
 
 /** The faults whose end restarts a node. */
@@ -66,12 +74,7 @@ export class Offers {
     );
     const isUp = server.state === 'up';
     const mayLead = isUp && server.role !== Role.leader && server.isVoter;
-    // A server may never hear of its removal.
-    const changes = run.head.faults.filter(
-      (fault) =>
-        fault.from <= time && fault.nodes.includes(node) && /^(remove|add-voter)$/.test(fault.action),
-    );
-    const wasRemoved = changes.at(-1)?.action === 'remove';
+    const wasRemoved = removalOf(run, node, time) !== undefined;
 
     const all = this.possible([
       ending('restart', 'C', `Restart ${who}`, active(TAKES_DOWN)) ??

@@ -239,7 +239,8 @@ export class Session {
     address.set('t', momentInAddress(this.player.time));
     address.delete('event');
 
-    if (this.lesson) keep(`lesson ${this.lesson}`, String(address));
+    // A solved lesson has no work left, and begins anew when it is chosen again.
+    if (this.lesson) keep(`lesson ${this.lesson}`, this.isSolved ? '' : String(address));
     else keep('free play', `${location.pathname}#${address}`);
   }
 

@@ -7,6 +7,8 @@ use super::task::Goal;
 use serde::Serialize;
 
 /// The scenario of a page that was given none. Messages are slow enough to watch.
+///
+/// A link with nothing but a moment stands for this run, so it must not change.
 pub(super) const FREE_PLAY: &str = r#"(format: 1, name: "Play with Raft", seed: 1, duration: "60s", cluster: (voters: 5),
     network: (default: (latency: Uniform("10ms", "15ms")), clients: (latency: Constant("10ms"))),
     clients: (count: 1, arrival: Scripted, keys: 1, value_bytes: 8))"#;
@@ -70,7 +72,8 @@ pub(super) const LESSONS: &[Lesson] = &[
                has it on disk it is committed, and the client gets its answer.",
         task: "Set x, and get the answer.",
         hint: "Press Play until there is a leader. Click any node, then “Set x”. A follower tells the client who leads.",
-        moral: "An entry is committed once a majority has it. Only then do nodes apply it to x.",
+        moral: "A leader commits an entry of its own term once a majority has it. Only then do nodes \
+                apply it to x.",
         goal: Goal::Written { down: 0 },
         cluster: "voters: 3, first_leader: 1",
         faults: "",
@@ -100,8 +103,8 @@ pub(super) const LESSONS: &[Lesson] = &[
         text: "A leader without a majority still takes commands, but can't commit them. The others elect a new leader in a higher term.",
         task: "Make a leader take a command, and later throw it away.",
         hint: "Once n1 leads, isolate it and set x there. Play until another node leads. Then reconnect n1.",
-        moral: "A leader without a majority can take commands, but never commits them. So no promise is broken \
-                when they are lost.",
+        moral: "A leader can take commands while it is cut off, but cannot commit them without a majority. \
+                Until then it promises nothing, so they may be lost.",
         goal: Goal::CommandLost,
         cluster: "voters: 3, first_leader: 1",
         faults: "",
@@ -124,8 +127,8 @@ pub(super) const LESSONS: &[Lesson] = &[
         task: "Get an entry on a majority, and then lose it.",
         hint: "Stop when n3 has entry 2, but not yet entry 3: “Skip” jumps to the moment. Crash n1 and n2, and restart n5. \
                Then play on: only n5 can win.",
-        moral: "An entry of an earlier term can be lost although a majority has it. That is why a leader never commits \
-                one by counting its copies.",
+        moral: "An entry of an earlier term can be lost although a majority has it. So a leader commits it only \
+                by committing a later entry of its own term, such as its no-op.",
         goal: Goal::MajorityLost,
         cluster: "voters: 5, first_leader: 1, logs: Each([[1, 2], [1, 2], [1], [1], [1, 3]]),
             raft: (max_batch_bytes: 1, max_inflight: 1)",
