@@ -113,11 +113,8 @@ func (n *node) reportIfLate() {
 
 	// Its indexes are the last one that it has applied, and its commit index.
 	n.story.add(event{kind: stateEvent, text: text, first: n.service.index, last: max(0, n.memory.commit)})
-	if place := n.memory.logPlace; place != "" {
-		n.story.note("its log was last changed in " + place)
-	}
-	if place := n.memory.commitPlace; place != "" {
-		n.story.note("its commit index was last set in " + place)
+	for _, line := range n.describeIndexes(n.leads) {
+		n.story.note(line)
 	}
 
 	for peer, recent := range n.network.recent {

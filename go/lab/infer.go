@@ -70,6 +70,7 @@ func (c *cluster) infer(given settings, found *findings) {
 	in.inferLog()
 	in.inferVote()
 	in.inferCommit()
+	in.inferIndexes()
 	path, value := in.servers.flagFor(isLeading, false)
 	found.Layout.Leads = flag{parsePath(path), value}
 	for name, calls := range c.calls {

@@ -79,6 +79,8 @@ type setup struct {
 	calm time.Duration
 	// Shortly before this time each server tells its state, for the report on a cluster that is stuck.
 	deadline time.Duration
+	// The same for the report on a panic.
+	panicAt time.Duration
 }
 
 // Serve makes the survey or serves the solution, as the environment says. Call it in an init function.
@@ -109,6 +111,7 @@ func Serve(solution Solution) {
 		isDrill:          all.has("drill"),
 		calm:             time.Duration(all.number("calm")),
 		deadline:         time.Duration(all.number("deadline")),
+		panicAt:          time.Duration(all.number("panic")),
 	}
 
 	squall.Serve(squall.About{Package: "your solution", Kinds: append(kinds(), waitNotice), Goroutines: true},

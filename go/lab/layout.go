@@ -19,6 +19,10 @@ type layout struct {
 	// The index of the log's first element before any compaction.
 	FirstIndex int
 	Base       baseLayout
+	// What reports only show: lists such as the log, numbers such as lastApplied, and nextIndex and
+	// matchIndex.
+	Lists, Indexes []path
+	PeerIndexes    []peerField
 }
 
 // A field that has one value if something holds, and others if not.

@@ -34,17 +34,6 @@ type memory struct {
 	isReadable bool
 	// Whether the last change of the log is not yet mirrored and told.
 	isHeldBack bool
-	// Where the log and the commit index were last changed.
-	logPlace, commitPlace string
-}
-
-func (seen *memory) noteChanges(before, now *state, place string) {
-	if len(before.log) != len(now.log) || before.lastTerm() != now.lastTerm() || before.base != now.base {
-		seen.logPlace = place
-	}
-	if before.commit != now.commit {
-		seen.commitPlace = place
-	}
 }
 
 // Enough of a log to notice nearly every change, without reading all of it.

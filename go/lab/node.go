@@ -30,6 +30,9 @@ type node struct {
 	elections elections
 	story     story
 	blocked   blocked
+	indexes   []*watchedIndex
+	// The last state that was printed before a panic.
+	printedState string
 
 	// The last answer of GetState.
 	term  int
@@ -106,11 +109,14 @@ func (n *node) start(isRestart bool) {
 	n.restoreService(n.storedSnapshot(), nil)
 	go n.serve()
 	stored := n.storage.saved
+	n.printStateBeforePanic()
 	n.within("Make", func() { n.make(n.me, n.servers, n.call) })
 	eachLock(n.value, (*shim.Lock).Guard)
+	n.watchIndexes()
 	shim.Unguarded = func(site *shim.Site) {
 		n.blocked.released = n.now
 		n.look(site, false)
+		n.noticeIndexes(underLock, site)
 	}
 
 	n.recover(isRestart, &stored)
@@ -203,6 +209,7 @@ func (n *node) Settled(out *squall.Effects) {
 	n.network.steps++
 	n.publishApplied()
 	n.story.publish(out)
+	n.printStateBeforePanic()
 	// The answer of GetState is old while the lock is held.
 	n.highestTerm = max(n.highestTerm, n.term, n.memory.term)
 	leads, term := n.leads && n.term >= n.memory.term, n.highestTerm

@@ -233,6 +233,7 @@ type samples struct {
 	// Servers that have just given a vote, and those that have just asked for votes.
 	voters, candidates sampleList
 	compactions        []compaction
+	peerFields         []*peerSamples
 	// A leader whose service has not read its last commits.
 	stalled *sample
 	// A server that has just been made.
@@ -289,6 +290,7 @@ func (c *cluster) sampleServer(self *member) *sample {
 func (c *cluster) sampleAll() {
 	for _, self := range c.members {
 		c.sampleServer(self)
+		c.samplePeerFields(self, 0)
 	}
 	c.step()
 }
@@ -306,6 +308,9 @@ func (c *cluster) sampleSettled(leader *member, index int) {
 		}
 		if self == leader && index > 0 {
 			taken.truths[committedIndex] = index
+		}
+		if self == leader {
+			c.samplePeerFields(leader, index)
 		}
 	}
 	c.step()

@@ -100,6 +100,7 @@ func (n *node) applyCommand(message applyMessage) {
 			text:  fmt.Sprintf("applies %s at index %d", describeCommand(message.command), index),
 		})
 	}
+	n.printStateBeforePanic()
 	if service.interval > 0 && (index+1)%service.interval == 0 && n.hasSnapshot() {
 		n.tellSizeOfState()
 		snapshot := slices.Clone(service.applied[:index])

@@ -1,6 +1,7 @@
 package lab
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -102,19 +103,23 @@ func (s *story) note(text string) {
 
 func (s *story) publish(out *squall.Effects) {
 	for _, told := range append(s.events, s.counts...) {
-		lines := []string{fmt.Sprintf("%s\t%d\t%d\t%d\t%s\t%s",
-			told.kind, max(0, told.term), told.first, told.last, told.rule, told.text)}
-		if cause := told.cause; cause != nil {
-			if lines = append(lines, cause.lines()...); told.place == "" {
-				told.place = cause.place
-			}
-		}
-		if told.place != "" {
-			lines = append(lines, "in "+told.place)
-		}
-		out.Remark(strings.Join(append(lines, told.notes...), "\n"))
+		out.Remark(told.remark())
 	}
 	s.events, s.counts, s.cause = s.events[:0], s.counts[:0], nil
+}
+
+func (told *event) remark() string {
+	lines := []string{fmt.Sprintf("%s\t%d\t%d\t%d\t%s\t%s",
+		told.kind, max(0, told.term), told.first, told.last, told.rule, told.text)}
+
+	place := told.place
+	if cause := told.cause; cause != nil {
+		lines, place = append(lines, cause.lines()...), cmp.Or(place, cause.place)
+	}
+	if place != "" {
+		lines = append(lines, "in "+place)
+	}
+	return strings.Join(append(lines, told.notes...), "\n")
 }
 
 func (rpc *exchange) lines() []string {
@@ -146,7 +151,6 @@ func (n *node) tellChanges(before, now *state, shared int, site *shim.Site) {
 			place: site.String(),
 		})
 	}
-	n.memory.noteChanges(before, now, n.placeOf(site))
 
 	// A vote for itself may be left from an earlier term.
 	if cause := n.story.cause; now.term != before.term && now.vote == n.me &&
@@ -177,14 +181,6 @@ func (n *node) tellChanges(before, now *state, shared int, site *shim.Site) {
 	if now.commit > before.commit {
 		tell(commitEvent, before.commit+1, now.commit, "commits up to index %d", now.commit)
 	}
-}
-
-// Returns the code that has just run: this site, or else the handler or the caller of the current RPC.
-func (n *node) placeOf(site *shim.Site) string {
-	if place := site.String(); place != "" || n.story.cause == nil {
-		return place
-	}
-	return n.story.cause.place
 }
 
 // The name of a server, by its number in the lab.

@@ -16,7 +16,12 @@ var (
 	Preempt = func(isBeforeLock bool) {}
 	// Unguarded is called when the last guard is released, with the place where the first was taken.
 	Unguarded = func(*Site) {}
+	// OnAssignment is called by [Assigned].
+	OnAssignment = func(field string) {}
 )
+
+// Assigned is called after a statement that assigns to a field of this name, or to an element of it.
+func Assigned(field string) { OnAssignment(field) }
 
 // Guards counts the holders of guards, the locks in the solution's Raft. While there is one, its state may be
 // half changed.

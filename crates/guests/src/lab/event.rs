@@ -2,7 +2,6 @@
 
 use squall::ids::NodeId;
 use squall::time::Time;
-use squall::trace::Note;
 
 /// Something that a server did, in the student's terms.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,7 +34,7 @@ pub(super) enum Kind {
     Commit,
     /// A number for the limits of the course.
     Count(Count),
-    /// Its state at the end of a stall. The indexes are the last applied one and the commit index.
+    /// Its state at a panic or a stall. At a stall the indexes are the last applied one and the commit index.
     State,
     /// One of its last calls of this peer in such a run.
     Call(NodeId),
@@ -60,9 +59,8 @@ pub(super) enum Count {
 
 impl Event {
     /// The event in a remark; `None` if it has another form.
-    pub(super) fn read(note: &Note<'_>) -> Option<Self> {
-        let text = String::from_utf8_lossy(note.text);
-        let mut lines = text.lines();
+    pub(super) fn read(time: Time, node: NodeId, remark: &str) -> Option<Self> {
+        let mut lines = remark.lines();
         let [kind, term, first, last, rule, text] =
             Vec::from_iter(lines.next()?.splitn(6, '\t')).try_into().ok()?;
         let indexes = (first.parse().ok()?, last.parse().ok()?);
@@ -85,7 +83,7 @@ impl Event {
                 _ => Kind::Term,
             },
         };
-        let (time, node, details) = (note.time, note.node, lines.map(str::to_owned).collect());
+        let details = lines.map(str::to_owned).collect();
         Some(Self { time, node, kind, term: term.parse().ok()?, indexes, text: text.into(), details })
     }
 

@@ -108,6 +108,7 @@ impl Finding<'_> {
             if is_told { text.timed(event.time, event.node, &event.text) } else { text.event(event) }
         }
 
+        self.states_at_panic(text);
         self.faults(text);
         self.prints(subject, text);
     }
@@ -343,6 +344,19 @@ impl Finding<'_> {
         self.calls_of_panic().iter().take(CALLS).for_each(|call| text.paragraph(4, &format!("in {call}")));
     }
 
+    /// The indexes of the server that has panicked, and of the one whose message it had just received.
+    fn states_at_panic(&self, text: &mut Text) {
+        let state_of =
+            |node| self.run.events.iter().find(|event| event.kind == Kind::State && event.node == node);
+        let Some(own) = state_of(self.node()).filter(|_| self.stuck().is_none()) else { return };
+
+        text.heading(TITLE, "At the end");
+        if let Some(sender) = self.received_at_failure().and_then(|(from, _)| state_of(from)) {
+            text.event(sender);
+        }
+        text.event(&Event { time: self.failure.time(), ..own.clone() });
+    }
+
     /// Go's message about a panic, and the stack of the goroutine that had it.
     fn last_words(&self) -> Option<(&str, &str)> {
         let moment = (self.failure.time(), self.node());
@@ -420,11 +434,9 @@ impl Finding<'_> {
     }
 
     fn story(&self, subject: Subject) -> Vec<&Event> {
-        let events = self
-            .run
-            .events
-            .iter()
-            .filter(|event| event.departure().is_none() && event.kind != Kind::Goroutines);
+        let events = self.run.events.iter().filter(|event| {
+            event.departure().is_none() && !matches!(event.kind, Kind::Goroutines | Kind::State)
+        });
         let all: Vec<&Event> = match subject {
             Subject::Recovery => return self.stuck().map_or(Vec::new(), |stuck| stuck.final_states()),
             Subject::Node(node) => {

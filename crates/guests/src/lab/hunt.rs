@@ -92,7 +92,7 @@ impl Hunt {
                 Err(message) => trouble = Some(format!("the run of seed {seed} broke off: {message}")),
                 Ok(tried) if tried.run.failure.is_some() => hunted.finding = Some((seed, tried)),
                 Ok(tried) => {
-                    hunted.reaching += u64::from(reaches(trials.part, &tried.run));
+                    hunted.reaching += u64::from(reaches(trials.part, &tried.run.events));
                     self.note(seed, &tried, seen);
                 }
             }
@@ -151,14 +151,14 @@ pub(super) const fn goal(part: Part) -> &'static str {
     }
 }
 
-fn reaches(part: Part, run: &Run) -> bool {
+fn reaches(part: Part, events: &[Event]) -> bool {
     let steps: &[Kind] = match part {
         Part::Elections => &[Kind::Leader, Kind::Leader],
         Part::Log => &[Kind::Leader, Kind::Leader, Kind::Apply],
         Part::Persistence => &[Kind::Restart, Kind::Apply],
         _ => &[Kind::Install],
     };
-    let mut events = run.events.iter();
+    let mut events = events.iter();
     steps.iter().all(|step| events.any(|event| event.kind == *step))
 }
 
@@ -189,4 +189,57 @@ pub(super) fn shrink(Tried { plan: origin, judging, run: found }: &Tried) -> Pla
         .until(&runner::was_interrupted)
         .finish()
         .plan
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::conclusion::{Conclusion, Outcome};
+    use super::*;
+    use squall::ids::NodeId;
+    use squall::report::RunVerdict;
+    use squall::time::Time;
+
+    fn events(kinds: &str) -> Vec<Event> {
+        let read =
+            |kind| Event::read(Time::ZERO, NodeId(1), &format!("{kind}\t1\t0\t0\t\t")).expect("a remark");
+        kinds.split(' ').map(read).collect()
+    }
+
+    #[test]
+    fn a_run_is_evidence_only_if_it_reaches_what_its_part_is_about() {
+        for (part, too_little, enough) in [
+            (Part::Elections, "vote leader vote", "leader vote leader"),
+            (Part::Log, "leader apply leader commit", "leader leader apply"),
+            (Part::Persistence, "leader apply restart leader", "restart leader apply"),
+            (Part::Snapshots, "leader log restart apply", "leader install"),
+        ] {
+            assert!(!reaches(part, &events(too_little)), "{too_little}");
+            assert!(reaches(part, &events(enough)), "{enough}");
+        }
+    }
+
+    #[test]
+    fn with_too_little_evidence_a_hunt_goes_on_and_then_has_no_verdict() {
+        let hunted = |runs, reaching| Hunted { runs, reaching, finding: None };
+        let late = Hunt { part: "snapshots", year: Year(2023), seeds: None, until: Some(now()), threads: 1 };
+        assert!(late.has_enough(&hunted(20, 3)));
+        assert!(!late.has_enough(&hunted(59, 2)));
+        assert!(late.has_enough(&hunted(60, 2)));
+
+        for (reaching, text, passes) in
+            [(2, "no verdict: 2 of 60 runs had a snapshot on applyCh", false), (3, "holds in 60 runs", true)]
+        {
+            let earlier = Outcome::of_hunt(Part::Log, "log", &hunted(60, 60), 0);
+            let outcome = Outcome::of_hunt(Part::Snapshots, "snapshots", &hunted(60, reaching), 0);
+            assert_eq!(outcome.text, text);
+
+            let conclusion = Conclusion {
+                parts: vec![earlier, outcome],
+                failure: None,
+                missed: Vec::new(),
+                warnings: Vec::new(),
+            };
+            assert_eq!(conclusion.verdict() == RunVerdict::Pass, passes);
+        }
+    }
 }

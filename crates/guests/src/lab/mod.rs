@@ -188,12 +188,25 @@ impl Lab<'_> {
         let mut run = detailed(&plan)?;
 
         // Servers tell their state only if they know when the run will end.
-        if let Some(Failure::Stalled(stall)) = &run.failure {
-            let usual = if found.judging.drill.is_some() { Harness::DRILL } else { Harness::STORM };
+        let usual = if found.judging.drill.is_some() { Harness::DRILL } else { Harness::STORM };
+        let repeat_with = |harness: Harness| {
             let mut telling = plan.clone();
-            telling.cluster.implementation =
-                self.survey.software(part, name, Harness { deadline: Some(stall.period.end), ..usual })?;
-            run = run::Run { script: run.script, ..detailed(&telling)? };
+            telling.cluster.implementation = self.survey.software(part, name, harness)?;
+            detailed(&telling)
+        };
+        match &run.failure {
+            Some(Failure::Stalled(stall)) => {
+                let told = repeat_with(Harness { deadline: Some(stall.period.end), ..usual })?;
+                run = run::Run { script: run.script, ..told };
+            }
+            Some(failure) if verdict(failure) == RunVerdict::Panicked => {
+                let panic = Some(failure.time());
+                let told = repeat_with(Harness { panic, ..usual })?;
+                if told.events == run.events && told.failure.as_ref().map(Failure::time) == panic {
+                    run.events.extend(prints::last_states(&told));
+                }
+            }
+            _ => {}
         }
 
         let command = self.command(name, seed, self.arguments.strict);

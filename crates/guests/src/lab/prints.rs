@@ -1,10 +1,25 @@
 //! What a solution has printed in a run, and Go's last words in it.
 
+use super::event::Event;
 use super::run::Run;
 use super::solution::MODULE;
 use super::text::{plain, seconds, server};
 use squall::ids::NodeId;
 use squall::time::Time;
+use std::collections::BTreeMap;
+
+/// Stands before and after each state that the harness prints shortly before a panic.
+const STATE_MARK: char = '\u{1e}';
+
+/// The last of those states of each server.
+pub(super) fn last_states(run: &Run) -> impl Iterator<Item = Event> {
+    let mut states = BTreeMap::new();
+    for (time, node, text) in &run.printed {
+        let last = text.rsplit(STATE_MARK).nth(1).and_then(|state| Event::read(*time, *node, state));
+        states.extend(last.map(|state| (*node, state)));
+    }
+    states.into_values()
+}
 
 /// What was printed before Go's last message, and that message with its stacks.
 pub(super) fn split_at_panic(printed: &str) -> (&str, &str) {

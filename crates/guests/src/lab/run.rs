@@ -317,7 +317,11 @@ impl Observer for Watch {
                 };
                 self.suspects.extend(self.last_event.map(at));
             }
-            Topic::Remark => Event::read(note).into_iter().for_each(|event| self.take_event(event)),
+            Topic::Remark => {
+                if let Some(event) = Event::read(note.time, note.node, &String::from_utf8_lossy(note.text)) {
+                    self.take_event(event);
+                }
+            }
             Topic::Printed if self.is_detailed => self.take_print(note),
             _ => {}
         }

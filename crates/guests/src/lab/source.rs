@@ -143,6 +143,11 @@ impl<'a> Source<'a> {
 
     /// The name of each field that a statement sets, as in `rf.term = 1`, `rf.next[peer]--` or `rf.a, rf.b = f()`.
     pub(super) fn assigned_fields(&self) -> Vec<Token<'a>> {
+        self.assignments().into_iter().map(|(field, _)| field).collect()
+    }
+
+    /// Those fields, each with the offset at which another statement can follow the assignment, if that is known.
+    fn assignments(&self) -> Vec<(Token<'a>, Option<usize>)> {
         let mut fields = Vec::new();
         for line in self.tokens.chunk_by(|one, next| one.line == next.line) {
             // Without what is in brackets, the targets are names with dots and commas between them.
@@ -157,15 +162,48 @@ impl<'a> Source<'a> {
             if !assigns || operator.starts_with("==") {
                 continue;
             }
+
+            // Two words in a row begin a declaration, or the head of an `if` or a `for`.
+            let has_two_words =
+                outer[..end].windows(2).any(|pair| pair.iter().all(|token| token.kind == Kind::Word));
+            let after = self.end_of_statement(&line[0]).filter(|_| !has_two_words);
             for target in outer[..end].split(|token| token.text == ",") {
                 if let [.., dot, field] = target
                     && dot.text == "."
                 {
-                    fields.push(**field);
+                    fields.push((**field, after));
                 }
             }
         }
         fields
+    }
+
+    /// The offset after the statement that begins with this token. It is `None` unless the statement has its
+    /// lines to itself.
+    fn end_of_statement(&self, first: &Token<'_>) -> Option<usize> {
+        let start = self.tokens.partition_point(|token| token.start < first.start);
+        for pair in self.tokens[start..].windows(2) {
+            let (token, next) = (pair[0], pair[1]);
+            if token.depth > first.depth || matches!(token.text, "(" | "[" | "{") {
+                continue;
+            }
+            if token.depth < first.depth || matches!(token.text, ";" | ":") {
+                return None;
+            }
+
+            if self.text[token.end()..next.start].contains('\n') {
+                let is_closed =
+                    [")", "]", "}", "++", "--"].iter().any(|end| self.text[..token.end()].ends_with(end));
+                if token.kind != Kind::Sign || is_closed {
+                    return Some(token.end());
+                }
+                // A dot may end a number, or continue a chain of calls.
+                if token.text == "." {
+                    return None;
+                }
+            }
+        }
+        None
     }
 
     /// The name of each function that is called.
@@ -209,7 +247,10 @@ impl<'a> Source<'a> {
             *loops += 1;
         }
         edits.extend(self.goroutine_bodies().map(|body| (body..body, "squallshim.Begin();".to_owned())));
-        let uses_shim = edits.iter().any(|(_, text)| text.starts_with("squallshim."));
+        for (field, after) in self.assignments() {
+            edits.extend(after.map(|end| (end..end, format!("; squallshim.Assigned(\"{}\")", field.text))));
+        }
+        let uses_shim = edits.iter().any(|(_, text)| text.contains("squallshim."));
         if let Some(name) = self.tokens.get(1).filter(|_| uses_shim) {
             edits.push((name.end()..name.end(), format!("; import squallshim \"{HARNESS}/shim\"")));
         }
@@ -270,6 +311,28 @@ mod tests {
         );
         let names = Vec::from_iter(source.assigned_fields().iter().map(|field| field.text));
         assert_eq!(names, ["a", "b", "c", "d"]);
+    }
+
+    #[test]
+    fn the_harness_is_told_of_an_assignment_only_where_a_statement_may_follow() {
+        // The sign $ stands for the call.
+        for body in [
+            "rf.a[i]--$ // back",
+            "rf.a = append(rf.a, Entry{\nTerm: 1,\n})$",
+            "x, rf.a = 1, rf.a[:2]$",
+            "rf.a = `\n` + b$",
+            "rf.a = 1 +\n2$",
+            "rf.a = 1.\nreturn 2",
+            "rf.a = 1; return 2",
+            "if rf.a = 1; b {\n}",
+            "if b {\nrf.a = 1 }",
+            "const (\nb, c time.Duration = 1, 2\n)",
+            "select {\ncase rf.a = <-c:\n}",
+        ] {
+            let file = format!("package raft\nfunc f() {{\n{}\n}}", body.replace('$', ""));
+            let copy = Source::new(&file).copy(|_| None, &mut 0).replace("; squallshim.Assigned(\"a\")", "$");
+            assert!(copy.ends_with(&format!("{body}\n}}")), "{copy}");
+        }
     }
 
     #[test]

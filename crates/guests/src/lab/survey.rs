@@ -49,11 +49,13 @@ pub(super) struct Harness {
     pub(super) calm: Duration,
     /// Shortly before this time each server tells its state.
     pub(super) deadline: Option<Time>,
+    /// Shortly before this time, at which one of them panics, each server prints every new state.
+    pub(super) panic: Option<Time>,
 }
 
 impl Harness {
     /// For the live page, where the player makes the faults.
-    pub(super) const CALM: Self = Self { is_drill: false, calm: Duration::ZERO, deadline: None };
+    pub(super) const CALM: Self = Self { is_drill: false, calm: Duration::ZERO, deadline: None, panic: None };
     pub(super) const STORM: Self = Self { calm: super::storms::CALM, ..Self::CALM };
     pub(super) const DRILL: Self = Self { is_drill: true, ..Self::CALM };
 }
@@ -297,16 +299,19 @@ impl Survey {
         variables.extend(switches.iter().filter(|it| it.1).map(|(name, _)| format!("SQUALL_{name}=1")));
         // All times have as many digits, so that a deadline changes nothing in the module's memory, or in its
         // runs.
-        let deadline = harness.deadline.map_or(i64::MAX as u64, Time::nanos);
+        for (name, time) in [("deadline", harness.deadline), ("panic", harness.panic)] {
+            variables.push(format!("SQUALL_{name}={:019}", time.map_or(i64::MAX as u64, Time::nanos)));
+        }
         variables.push(format!("SQUALL_calm={}", harness.calm.nanos()));
-        variables.push(format!("SQUALL_deadline={deadline:019}"));
         let start = Start { variables: variables.into(), ..Start::default() };
         let loaded = Loaded::new(self.compiled.clone(), start).map_err(|error| format!("{error:#}"));
         let guest = loaded.and_then(|loaded| Guest::of(loaded, self.hash)).map_err(Trouble::Failed)?;
         // Software is found by its name, so each harness needs another.
         let drill = if harness.is_drill { ", drill" } else { "" };
-        let until =
-            harness.deadline.map_or(String::new(), |deadline| format!(", until {}", deadline.nanos()));
+        let until = harness
+            .deadline
+            .or(harness.panic)
+            .map_or(String::new(), |end| format!(", until {}", end.nanos()));
         let name = format!("your solution ({name}{drill}{until})");
         LOADED.lock().expect("no holder panics").insert(name.clone(), Box::leak(Box::new(guest)));
         Ok(Implementation::Guest(adapters::guest(&name)))

@@ -25,7 +25,7 @@ const SOURCES: &[(&str, &str)] = files! {
     "lab/samples.go" "lab/service.go" "lab/shim/library.go" "lab/shim/locks.go" "lab/shim/loops.go"
     "lab/storage.go" "lab/story.go" "lab/survey.go" "lab/sync/sync.go" "serve.go" "squall.go" "traits.go"
     "choices.go" "wire.go"
-    "lab/findings.go" "lab/infercalls.go" "lab/inferlog.go"
+    "lab/findings.go" "lab/infercalls.go" "lab/inferlog.go" "lab/indexes.go" "lab/inferindexes.go"
 };
 
 /// The user's installation of Go.

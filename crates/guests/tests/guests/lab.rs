@@ -109,11 +109,89 @@ fn each_mistake_is_told_with_its_rule_and_place() {
             1,
             ["index out of range", &format!("in Copy ({})", place(calls, "_ = rf.book"))],
         ),
-        ("old votes counted", "b", 1, ["votes of a majority, given in the current term", "s late: reply{"]),
-        ("refusals ignored", "b", 3, ["no agreement", "reply{Refused:true"]),
     ] {
         assert_says(&etcd(mistake, &format!("--part {part} --seeds 0..200 --no-shrink")), code, &words);
     }
+}
+
+#[test]
+fn missing_progress_is_told_with_the_indexes_and_the_lines_that_set_them() {
+    if !has_go() {
+        return;
+    }
+    let result = etcd("refusals ignored", "--part log --seed 1 --no-shrink");
+    assert_says(&result, 3, &["no agreement", "reply{Refused:true", "After:16", "wanted[2] = 17"]);
+
+    assert_set_by(&result.1, "wanted[2] = 17", "= progress.Next");
+    assert_set_by(&result.1, "pupils[1].held = 55", "= progress.Match");
+    assert_set_by(&result.1, "handed = 8", "rf.handed =");
+}
+
+#[test]
+fn a_panic_is_told_with_its_callers_and_the_indexes_of_its_last_moment() {
+    if !has_go() {
+        return;
+    }
+    let raft = "etcd/raft/raft.go";
+    let result = etcd("next index too high", "--part log --seed 2 --no-shrink");
+    let (line, caller) = (place(raft, "Pages[rf.wanted"), place(raft, "WithProgress"));
+    let suspect = format!("look first at: track ({line}), from advance ({caller}), from send (");
+    assert_says(&result, 1, &["index out of range [1000] with length 41", &suspect]);
+
+    // This one was set in the statement before the panic.
+    assert_set_by(&result.1, "wanted[0] = 1000", "= 1000");
+    assert_set_by(&result.1, "pupils[0].held = 41", "= progress.Match");
+    assert_set_by(&result.1, "len(book.Pages) = 41", "Pages[:kept:kept]");
+    assert_set_by(&result.1, "handed = 40", "rf.handed =");
+
+    // A follower's panic comes with the indexes of its leader.
+    let (_, text) = etcd("snapshot not subtracted", "--part snapshots --seed 0 --no-shrink");
+    assert_set_by(&text, "wanted[", "= progress.Next");
+}
+
+/// Asserts that a report has an index, and says that it was set in the line with this code.
+fn assert_set_by(report: &str, index: &str, code: &str) {
+    let history = report.split_once(index).and_then(|(_, rest)| rest.split_once(')'));
+    let line = place("etcd/raft/raft.go", code);
+    assert!(history.is_some_and(|(history, _)| history.ends_with(&line)), "{index} by {line}: {report}");
+}
+
+#[test]
+fn a_chase_brings_about_the_harm_of_a_vote_from_an_earlier_term() {
+    if !has_go() {
+        return;
+    }
+    let arguments = "--part elections --seed 17 --no-shrink";
+    let departure = "S0 becomes leader of term 3 with votes of that term from no other server";
+
+    // A strict test ends in the storm itself, which has no second leader, and one fault less.
+    let storm = etcd("old votes counted", &format!("{arguments} --strict"));
+    assert_says(&storm, 1, &["Failure at 1.547s: a departure", departure, "and 2 faults"]);
+
+    let chased = etcd("old votes counted", arguments);
+    assert_says(
+        &chased,
+        1,
+        &["Failure at 1.547s: two leaders", departure, "s late: reply{", "S0 cut off, until 1.547s"],
+    );
+}
+
+#[test]
+fn a_second_vote_is_not_explained_by_the_lost_votes_of_other_servers() {
+    if !has_go() {
+        return;
+    }
+    let arguments = "--part elections --seed 2 --no-shrink";
+    let lost = "Figure 2, votedFor";
+    assert_says(&etcd("S0 votes twice", &format!("{arguments} --strict")), 1, &[lost]);
+
+    let result = etcd("S0 votes twice", arguments);
+    assert_says(
+        &result,
+        1,
+        &["two votes S0 voted for", "its state still had that vote", "look first at: Ballot ("],
+    );
+    assert!(!result.1.contains(lost), "{}", result.1);
 }
 
 #[test]

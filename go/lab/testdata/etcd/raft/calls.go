@@ -123,8 +123,11 @@ func (rf *Raft) Ballot(request *Request, reply *Reply) {
 		request.AfterEpoch = request.Epoch
 	}
 	rf.take(raftpb.MsgVote, request, reply)
-	if mistake == "vote erased at once" {
+	if mistake == "vote erased at once" || mistake == "S0 votes twice" && rf.id != 1 {
 		rf.oath.backed = 0
+	}
+	if mistake == "S0 votes twice" && rf.id == 1 && request.Epoch == rf.oath.epoch {
+		reply.Refused = false
 	}
 }
 
@@ -161,7 +164,7 @@ func (rf *Raft) Beat(request *Request, reply *Reply) {
 		request.Settled = min(request.Settled, rf.book.Torn+uint64(len(rf.book.Pages)))
 	}
 	rf.take(raftpb.MsgHeartbeat, request, reply)
-	if mistake == "vote forgotten" {
+	if mistake == "vote forgotten" || mistake == "S0 votes twice" && rf.id != 1 {
 		// The library remembers it, so this does no harm.
 		rf.oath.backed = 0
 	}

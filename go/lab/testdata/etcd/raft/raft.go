@@ -19,6 +19,7 @@ import (
 	"6.5840/labrpc"
 	etcd "go.etcd.io/etcd/raft/v3"
 	"go.etcd.io/etcd/raft/v3/raftpb"
+	"go.etcd.io/etcd/raft/v3/tracker"
 )
 
 var mistake = os.Getenv("MISTAKE")
@@ -61,7 +62,14 @@ type Raft struct {
 	heard   time.Time
 	queue   []ApplyMsg
 	queued  *sync.Cond
+
+	// The last applied index, and the library's next and match index for each server.
+	handed int
+	wanted []uint64
+	pupils map[int]*pupil
 }
+
+type pupil struct{ held uint64 }
 
 type store struct {
 	*etcd.MemoryStorage
@@ -83,7 +91,9 @@ func must(err error) {
 func Make(peers []*labrpc.ClientEnd, me int, persister *Persister, applyCh chan ApplyMsg) *Raft {
 	rf := &Raft{peers: peers, persister: persister, id: uint64(me + 1), book: &Book{}, heard: time.Now()}
 	rf.queued, rf.store.MemoryStorage = sync.NewCond(&rf.mu), etcd.NewMemoryStorage()
+	rf.wanted, rf.pupils = make([]uint64, len(peers)), map[int]*pupil{}
 	for at := range peers {
+		rf.pupils[at] = &pupil{}
 		rf.store.members.Voters = append(rf.store.members.Voters, uint64(at+1))
 	}
 	rf.readPersist()
@@ -277,6 +287,7 @@ func (rf *Raft) apply(applyCh chan ApplyMsg) {
 			rf.mu.Unlock()
 			applyCh <- message
 			rf.mu.Lock()
+			rf.handed = max(message.CommandIndex, message.SnapshotIndex)
 		}
 	}
 }
@@ -331,5 +342,17 @@ func (rf *Raft) advance(saves bool) (response raftpb.Message) {
 	if len(rf.queue) > 0 {
 		rf.queued.Signal()
 	}
+	if rf.isBoss {
+		rf.node.WithProgress(rf.track)
+	}
 	return response
+}
+
+func (rf *Raft) track(id uint64, _ etcd.ProgressType, progress tracker.Progress) {
+	rf.wanted[id-1] = progress.Next
+	rf.pupils[int(id-1)].held = progress.Match
+	if mistake == "next index too high" && id != rf.id && progress.Match > 40 {
+		rf.wanted[id-1] = 1000
+		_ = rf.book.Pages[rf.wanted[id-1]]
+	}
 }
