@@ -164,7 +164,7 @@ func (n *node) describeIndexes(withPeers bool) (lines []string) {
 		lines[at] += histories[at]
 	}
 	if withPeers && len(n.layout.PeerIndexes) == 0 && max(len(n.memory.log), n.service.index) > 0 {
-		lines = append(lines, "nextIndex and matchIndex are not found; give them these names to see them here")
+		lines = append(lines, "nextIndex and matchIndex are not found; name them so to see them here")
 	}
 	return lines
 }

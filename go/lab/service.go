@@ -41,7 +41,8 @@ func (n *node) serve() {
 		switch message := n.receive(); {
 		case message.isCommand:
 			n.applyCommand(message)
-		case message.isSnapshot:
+		case message.isSnapshot && n.service.interval > 0:
+			// Where the course's service takes no snapshots, it ignores those that it gets.
 			n.applySnapshot(message)
 		}
 	}

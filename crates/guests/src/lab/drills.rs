@@ -17,12 +17,16 @@ use std::ops::Range;
 use super::progress::AGREEMENT_WITHIN;
 
 /// The commands of [`Drill::Counted`]: one, ten one after the other, and twelve at once. Then it is idle.
+/// Each group has two seconds to itself, so that no later command helps it through.
 pub(super) const FIRST_COMMAND: Time = at(5_000);
-pub(super) const IN_TURN: Range<Time> = at(5_500)..at(8_000);
-pub(super) const AT_ONCE: Time = at(9_000);
-pub(super) const IDLE: Range<Time> = at(11_000)..at(12_000);
+pub(super) const IN_TURN: Range<Time> = at(7_000)..at(9_500);
+pub(super) const AT_ONCE: Time = at(11_500);
+pub(super) const IDLE: Range<Time> = at(13_500)..at(14_500);
 pub(super) const COMMANDS_IN_TURN: u64 = 10;
 pub(super) const COMMANDS_AT_ONCE: u64 = 12;
+
+/// The length of the other drills without faults.
+const FAULTLESS: Duration = Duration::from_secs(12);
 
 /// The commands of [`Drill::LongLog`]: bursts as in the course, and enough to exceed its limit on the state.
 const BURSTS: u64 = 43;
@@ -71,6 +75,7 @@ impl Drill {
     pub(super) fn plan(self, part: Part, storm: Plan) -> Plan {
         let mut plan = reliable(storm);
         match self {
+            Self::Counted if plan.clients.is_none() => plan.duration = FAULTLESS,
             Self::Counted => {
                 plan.duration = IDLE.end.since(Time::ZERO);
                 give(&mut plan, [FIRST_COMMAND]);
@@ -78,8 +83,8 @@ impl Drill {
                 give(&mut plan, (0..COMMANDS_AT_ONCE).map(|_| AT_ONCE));
             }
             Self::LongLog => {
-                plan.duration = IDLE.end.since(Time::ZERO);
-                let bursts = evenly(at(3_000)..IDLE.start, BURSTS);
+                plan.duration = FAULTLESS;
+                let bursts = evenly(at(3_000)..at(11_000), BURSTS);
                 give(&mut plan, bursts.flat_map(|time| [time; BURST]));
             }
             Self::Away(servers) => {

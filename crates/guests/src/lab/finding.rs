@@ -3,6 +3,7 @@
 
 use super::drills::end_of;
 use super::event::{Event, Kind, function_of};
+use super::limits::flood_before;
 use super::prints::{calls, printed_lines, split_at_panic};
 use super::run::{Failure, MAJORITY, Run};
 use super::solution::Solution;
@@ -79,6 +80,11 @@ impl Finding<'_> {
     pub(super) fn write(&self, text: &mut Text) {
         let subject = self.subject();
         text.heading(BAD, &format!("Failure at {}: {}", seconds(self.failure.time()), self.title()));
+        if self.failure.is_overwork() {
+            self.overwork(text);
+            self.faults(text);
+            return self.prints(subject, text);
+        }
         if let Failure::Broken { demand, message, record, .. } = self.failure {
             self.broken(demand, message, record, text);
         }
@@ -116,6 +122,7 @@ impl Finding<'_> {
     /// What has gone wrong, in a few words.
     pub(super) fn title(&self) -> &'static str {
         match (self.failure, self.property(), self.own_rule()) {
+            _ if self.failure.is_overwork() => "too much work",
             (_, Some(property), _) => harm(property),
             (_, _, Some(rule)) => rule.title,
             (Failure::Broken { name, .. }, ..) => name,
@@ -125,6 +132,11 @@ impl Finding<'_> {
 
     /// The code that is most likely at fault, with its callers.
     pub(super) fn suspect(&self) -> Option<String> {
+        if self.failure.is_overwork() {
+            let sender = flood_before(self.run, self.failure.time()).map(|(_, place)| place);
+            return sender.or_else(|| self.received_at_failure().and_then(|_| self.last_handler()));
+        }
+
         // A panic is mostly in a helper whose caller has given it a wrong index.
         let calls = self.calls_of_panic();
         if !calls.is_empty() {
@@ -330,6 +342,22 @@ impl Finding<'_> {
             );
         }
         self.goroutines().for_each(|event| text.event(event));
+    }
+
+    fn overwork(&self, text: &mut Text) {
+        let name = server(self.node());
+        text.paragraph(2, &format!("{name} computed so much that Squall ended it. That is a limit of Squall, not a rule of Raft. \
+                 The usual causes are an endless loop and a flood of RPCs."));
+
+        if let Some((count, place)) = flood_before(self.run, self.failure.time()) {
+            text.paragraph(
+                2,
+                &format!("The servers sent {count} RPCs in the last second, most of them in {place}."),
+            );
+        }
+        if let Some((from, message)) = self.received_at_failure() {
+            text.paragraph(2, &format!("{name} had just received from {}: {message}", server(from)));
+        }
     }
 
     /// Go's message with the solution's calls, or else the limit that was exceeded.

@@ -8,6 +8,7 @@ use super::event::{Count, Event, Kind};
 use super::run::Run;
 use super::solution::Year;
 use super::text::seconds;
+use squall::ids::NodeSet;
 use squall::time::{Duration, Time};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -18,6 +19,9 @@ const BETWEEN_LOOKS: Duration = Duration::from_millis(500);
 const RPCS_TO_ELECT: usize = 30;
 const RPCS_FOR_BURST: usize = 42;
 const RPCS_WHEN_IDLE: usize = 60;
+
+/// More RPCs in a second than the commands of any drill call for.
+const RPCS_OF_FLOOD: usize = 500;
 
 /// Ten commands of 5,000 bytes may take 200,000 bytes, with all else that RPCs have.
 const COMMANDS_SENT: u64 = 39;
@@ -132,16 +136,33 @@ fn first_index(run: &Run) -> Option<Missed> {
 
 fn too_slow(run: &Run) -> Option<Missed> {
     let is_late = |start: &&Event| agreed_at(run, start.number()).is_none_or(|at| at > start.time + PROMPTLY);
-    counts(run, Count::Started).find(is_late).map(|start| Missed {
+    let start = counts(run, Count::Started).find(is_late)?;
+    let deadline = start.time + PROMPTLY;
+
+    // If the entry has reached all logs, the code that sends it has done its part.
+    let events = || run.events.iter().filter(|event| event.is_about(start.number()));
+    let stores = events().filter(|event| event.kind == Kind::Log && event.time < deadline);
+    let is_stored = stores.map(|event| event.node).collect::<NodeSet>().len() == run.script.cluster.voters;
+    let (hint, place) = if is_stored {
+        let late_commit = events().find(|event| event.kind == Kind::Commit && event.time >= deadline);
+        (
+            " All had it in their logs by then, so look at the code that commits and applies.",
+            late_commit.and_then(Event::place),
+        )
+    } else {
+        ("", usual_place(&requests(run, start.time..deadline)))
+    };
+
+    Some(Missed {
         title: "slow agreement",
-        time: start.time + PROMPTLY,
+        time: deadline,
         test: "BasicAgree",
         text: format!(
-            "Without any fault, index {} was started at {}, and not applied by all servers within {PROMPTLY}.",
+            "Without any fault, index {} was started at {}, and not applied by all servers within {PROMPTLY}.{hint}",
             start.number(),
             seconds(start.time)
         ),
-        place: usual_place(&requests(run, start.time..start.time + PROMPTLY)),
+        place,
     })
 }
 
@@ -206,6 +227,14 @@ fn state_too_large(run: &Run) -> Option<Missed> {
         ),
         place: saved.place(),
     })
+}
+
+/// The number of RPCs in the second up to this time, and the code that has sent most; `None` unless they are
+/// a flood. Only drills count them.
+pub(super) fn flood_before(run: &Run, end: Time) -> Option<(usize, String)> {
+    let start = Time::from_nanos(end.nanos().saturating_sub(Duration::from_secs(1).nanos()));
+    let requests = requests(run, start..end);
+    (requests.len() >= RPCS_OF_FLOOD).then_some(requests.len()).zip(usual_place(&requests))
 }
 
 fn requests(run: &Run, span: Range<Time>) -> Vec<&Event> {

@@ -199,7 +199,7 @@ impl Lab<'_> {
                 let told = repeat_with(Harness { deadline: Some(stall.period.end), ..usual })?;
                 run = run::Run { script: run.script, ..told };
             }
-            Some(failure) if verdict(failure) == RunVerdict::Panicked => {
+            Some(failure) if verdict(failure) == RunVerdict::Panicked && !failure.is_overwork() => {
                 let panic = Some(failure.time());
                 let told = repeat_with(Harness { panic, ..usual })?;
                 if told.events == run.events && told.failure.as_ref().map(Failure::time) == panic {

@@ -60,6 +60,12 @@ impl Failure {
         }
     }
 
+    /// Whether Squall has ended a server because it computed too much.
+    pub(super) fn is_overwork(&self) -> bool {
+        let Self::Broken { record, .. } = self else { return false };
+        matches!(record.body, Body::Panicked { message } if message.contains("units of fuel"))
+    }
+
     /// The failure as shrinking tells it from others.
     pub(super) fn for_shrinking(&self, faults: usize) -> fuzz::Failure {
         let signature = match self {

@@ -195,6 +195,35 @@ fn a_second_vote_is_not_explained_by_the_lost_votes_of_other_servers() {
 }
 
 #[test]
+fn a_snapshot_on_apply_ch_is_judged_only_in_its_own_part() {
+    if !has_go() {
+        return;
+    }
+    let in_part = |part| etcd("empty snapshot sent", &format!("--part {part} --seed 0 --no-shrink"));
+    assert_says(&in_part("persistence"), 0, &["no failure in 1 run"]);
+    assert_says(&in_part("snapshots"), 1, &["0 bytes are no snapshot"]);
+}
+
+#[test]
+fn a_command_has_to_be_applied_without_the_help_of_a_second() {
+    if !has_go() {
+        return;
+    }
+    let result = etcd("first command waits", "--part log --seed 0");
+    assert_says(&result, 3, &["slow agreement", "was started at 5.000s", "All had it in their logs"]);
+}
+
+#[test]
+fn the_limit_on_work_is_not_told_as_a_rule_of_raft() {
+    if !has_go() {
+        return;
+    }
+    let result = etcd("too much work", "--part log --seed 2 --no-shrink");
+    assert_says(&result, 1, &["fails: too much work", "a limit of Squall", "look first at: Copy ("]);
+    assert!(!result.1.contains("Broken rule"), "{}", result.1);
+}
+
+#[test]
 fn saves_are_told_as_they_happened() {
     if !has_go() {
         return;

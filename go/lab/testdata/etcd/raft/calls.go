@@ -138,6 +138,10 @@ func (rf *Raft) Copy(request *Request, reply *Reply) {
 	if mistake == "index unchecked" && request.After > rf.book.Torn {
 		_ = rf.book.Pages[request.After-rf.book.Torn-1]
 	}
+	if mistake == "too much work" && request.After > 60 {
+		for round := uint64(1); round > 0; round += 2 {
+		}
+	}
 	sent := uint64(len(request.Pages))
 	losesLast := mistake == "last entry not stored" && sent > 1 && request.Pages[sent-1].Order != nil
 	if losesLast {

@@ -273,7 +273,7 @@ func (rf *Raft) tick() {
 func (rf *Raft) apply(applyCh chan ApplyMsg) {
 	rf.mu.Lock()
 	for {
-		for len(rf.queue) == 0 {
+		for len(rf.queue) == 0 || rf.waitsForSecond() {
 			rf.queued.Wait()
 		}
 		message := rf.queue[0]
@@ -292,8 +292,15 @@ func (rf *Raft) apply(applyCh chan ApplyMsg) {
 	}
 }
 
+func (rf *Raft) waitsForSecond() bool {
+	return mistake == "first command waits" && rf.handed == 1 && len(rf.queue) == 1
+}
+
 // Does what the library asks for. Returns its response to the request that it has just taken.
 func (rf *Raft) advance(saves bool) (response raftpb.Message) {
+	if mistake == "empty snapshot sent" && rf.settled == 0 {
+		rf.queue = append(rf.queue, ApplyMsg{SnapshotValid: true})
+	}
 	for rf.node.HasReady() {
 		ready := rf.node.Ready()
 		if last, _ := rf.store.LastIndex(); mistake == "suffix dropped" && last > rf.book.Torn {
