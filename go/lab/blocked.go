@@ -128,7 +128,7 @@ func (n *node) reportIfLate() {
 			n.story.add(event{
 				kind:  callEvent,
 				first: peer + 1,
-				text:  "calls " + server(peer),
+				text:  "has earlier called " + server(peer),
 				notes: append(told.lines(), "sent in "+told.place, outcome+told.handler),
 			})
 		}

@@ -295,12 +295,7 @@ func (n *node) judgeLeader(before, now *state, site *shim.Site) {
 		return
 	}
 
-	holders := 1
-	for other := range n.servers {
-		if n.elections.acknowledged[[2]int{now.term, other}] >= now.commit {
-			holders++
-		}
-	}
+	holders := n.holdersOf(now.commit, now.term)
 	if holders <= n.servers/2 && n.knowsReplies(squall.AppendEntries) {
 		n.depart(commitTooFew, site,
 			"commits index %d in term %d, but only %d of %d servers have acknowledged it in this term, "+
@@ -310,12 +305,31 @@ func (n *node) judgeLeader(before, now *state, site *shim.Site) {
 			n.story.note(fmt.Sprintf("it has also led term %d; by figure 2 a leader's state is "+
 				"reinitialized after each election", earlier))
 		}
-	} else if term := now.termAt(now.commit); term != now.term && holders < n.servers {
+	} else if term := now.termAt(now.commit); term != now.term && holders < n.servers &&
+		!n.hasReplicatedOwnEntry(now) {
 		n.depart(commitOldTerm, site, "commits index %d of term %d in term %d", now.commit, term, now.term)
 	} else if n.crashes && holders-1 <= n.servers/2 && n.knowsReplies(squall.AppendEntries) &&
 		n.storage.atSave.termAt(now.commit) != term {
 		n.depart(commitUnsaved, site, "commits index %d, which it has not saved", now.commit)
 	}
+}
+
+// Returns the number of servers that have acknowledged an index in this leader's term, itself included.
+func (n *node) holdersOf(index, term int) int {
+	holders := 1
+	for other := range n.servers {
+		if n.elections.acknowledged[[2]int{term, other}] >= index {
+			holders++
+		}
+	}
+	return holders
+}
+
+// Whether a majority has an entry of this leader's term. That commits all entries before it, and the commit
+// index may pass them one by one.
+func (n *node) hasReplicatedOwnEntry(now *state) bool {
+	index := 1 + slices.IndexFunc(now.log, func(stored entry) bool { return stored.term == now.term })
+	return index > 0 && n.holdersOf(index, now.term) > n.servers/2
 }
 
 // Judges the answer to a candidate. Returns whether it is a vote.

@@ -15,6 +15,8 @@ use squall::check::Property;
 use squall::ids::NodeId;
 use squall::plan::{Action, Fault, Shape, Start, Target};
 use squall::report::format::counted;
+use squall::rng::Distribution;
+use squall::time::Duration;
 use squall::trace::{Body, Record};
 use squall_page::lab::{self, in_lab_terms};
 use std::collections::BTreeSet;
@@ -111,7 +113,11 @@ impl Finding<'_> {
         for event in story {
             // Its RPC stands above.
             let is_told = departures.iter().any(|told| (told.time, told.node) == (event.time, event.node));
-            if is_told { text.timed(event.time, event.node, &event.text) } else { text.event(event) }
+            if is_told && event.kind != Kind::Restart {
+                text.timed(event.time, event.node, &event.text)
+            } else {
+                text.event(event)
+            }
         }
 
         self.states_at_panic(text);
@@ -123,6 +129,7 @@ impl Finding<'_> {
     pub(super) fn title(&self) -> &'static str {
         match (self.failure, self.property(), self.own_rule()) {
             _ if self.failure.is_overwork() => "too much work",
+            _ if self.term_kept_in_office().is_some() => "a leader does not step down",
             (_, Some(property), _) => harm(property),
             (_, _, Some(rule)) => rule.title,
             (Failure::Broken { name, .. }, ..) => name,
@@ -303,6 +310,15 @@ impl Finding<'_> {
 
     fn broken(&self, demand: &str, message: &str, record: &Record, text: &mut Text) {
         let name = server(self.node());
+        if let Some(term) = self.term_kept_in_office() {
+            text.paragraph(
+                2,
+                &format!("{name} acts as leader of term {term}, in which it votes for another server."),
+            );
+            return text
+                .paragraph(2, "Broken rule: Figure 2: a server leads only a term in which it was elected.");
+        }
+
         match (self.property(), record.body) {
             (Some(Property::SoundImplementation), Body::Panicked { message }) => self.panic(message, text),
             (Some(Property::LogMatching), Body::Appended { index, term, .. }) => {
@@ -342,6 +358,14 @@ impl Finding<'_> {
             );
         }
         self.goroutines().for_each(|event| text.event(event));
+    }
+
+    /// The term that a leader has just taken without stepping down, if the checkers count that as a second vote.
+    fn term_kept_in_office(&self) -> Option<u64> {
+        let moment = (self.failure.time(), self.node());
+        let mut events = self.run.events.iter().filter(|event| (event.time, event.node) == moment);
+        let stays = events.find(|event| event.departure() == Some("vote/still-leader"))?;
+        (self.property() == Some(Property::OneVote)).then_some(stays.term)
     }
 
     fn overwork(&self, text: &mut Text) {
@@ -521,6 +545,15 @@ impl Finding<'_> {
         if lost.is_some() || late.is_some() {
             let what = Vec::from_iter(lost.into_iter().chain(late)).join(", and ");
             text.paragraph(2, &format!("The network has {what}."));
+        }
+
+        let has_crash = faults.iter().any(|fault| matches!(fault.action, Action::Crash(_)));
+        if has_crash && plan.cluster.flush != Distribution::Constant(Duration::ZERO) {
+            text.paragraph(
+                2,
+                "In this run a save takes a moment, and later messages wait for it. A crash in that \
+                 moment counts as one before the save.",
+            );
         }
 
         let beyond: BTreeSet<&str> =

@@ -80,10 +80,11 @@ fn needless_elections(run: &Run, elections: &[&Event]) -> Option<Missed> {
     (needless > NEEDLESS_ELECTIONS).then(|| Missed {
         title: "needless elections",
         time: last.time,
-        test: "InitialElection",
+        test: "Count",
         text: format!(
             "Without any fault there were {needless} further elections by {}. A leader has to stay in \
-             office: its heartbeats must reach each follower before that follower's election timeout.",
+             office: its heartbeats must reach each follower before that follower's election timeout. \
+             `InitialElection` only warns of that, but later tests give up if the term keeps changing.",
             seconds(last.time)
         ),
         place: run.events.iter().find(is_campaign).and_then(Event::place),

@@ -12,7 +12,7 @@ use squall::replica::{Role, Software, Topic};
 use squall::runner::{self, Options};
 use squall::time::Time;
 use squall::trace::{Body, Loss, Note, Observer, Record, digest};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
 /// Maximum number of bytes that are kept of what a solution prints in a run. The last ones are kept.
@@ -188,6 +188,15 @@ fn last_change(plan: &Plan) -> Time {
     times.filter(|time| *time < Time::ZERO + plan.duration).max().unwrap_or(Time::ZERO)
 }
 
+/// Whether a server has gone on leading its term after a restart.
+///
+/// It may then reuse the index of an entry that was lost in the crash before anyone saw it. The checker of log
+/// matching remembers that entry, although no log has it. True harm still shows in the applied commands.
+fn has_resumed_leadership(events: &[Event]) -> bool {
+    let mut led = BTreeSet::new();
+    events.iter().any(|event| event.kind == Kind::Leader && !led.insert((event.node, event.term)))
+}
+
 impl Watch {
     /// Looks at new violations. The remarks of their step have come by then.
     fn judge(&mut self) {
@@ -198,7 +207,7 @@ impl Watch {
 
         let has_kept_suffix = self.run.events.iter().any(|it| it.departure() == Some(SUFFIX_KEPT));
         let counts = |check: &Check| match Property::ALL.into_iter().find(|it| it.name() == check.name) {
-            Some(Property::LogMatching) => !has_kept_suffix,
+            Some(Property::LogMatching) => !has_kept_suffix && !has_resumed_leadership(&self.run.events),
             property => property.is_none_or(|it| squall_page::lab::rule(it).is_some()),
         };
 
@@ -338,5 +347,19 @@ impl Observer for Watch {
         let is_served = self.progress.served_since().is_some_and(|since| since >= self.last_change);
         let is_early = self.last_event.is_some_and(|last| last.time <= self.judging.lasts_until);
         self.run.failure.is_some() || (is_served && !is_measured && !is_early)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_leadership_is_resumed_only_by_the_same_server_in_the_same_term() {
+        let leads = |node, term| {
+            Event::read(Time::ZERO, NodeId(node), &format!("leader\t{term}\t0\t0\t\t")).expect("a remark")
+        };
+        assert!(has_resumed_leadership(&[leads(1, 3), leads(1, 3)]));
+        assert!(!has_resumed_leadership(&[leads(1, 3), leads(2, 3), leads(1, 4)]));
     }
 }

@@ -164,6 +164,13 @@ impl Solution {
         Vec::new()
     }
 
+    /// These calls without the first, if that only wraps labrpc's `Call`, as the course's `sendRequestVote` does.
+    pub(super) fn without_wrapper<'a>(&self, calls: &'a str) -> &'a str {
+        let is_wrapper =
+            self.callees.get(function_of(calls)).is_some_and(|names| names.iter().all(|name| name == "Call"));
+        calls.split_once(", from ").filter(|_| is_wrapper).map_or(calls, |(_, callers)| callers)
+    }
+
     /// Notes the places that reports name.
     fn index(&mut self, files: &Files) {
         for (name, text) in files {

@@ -119,7 +119,7 @@ impl<'a> Stuck<'a> {
         // If the last call was refused, either side may be wrong. A leader has to cope with refusals, but a
         // candidate can do nothing about them.
         let call = self.final_states().into_iter().rfind(|event| matches!(event.kind, Kind::Call(_)))?;
-        let sender = call.place()?;
+        let sender = self.solution.without_wrapper(&call.place()?).to_owned();
         Some(match call.detail_after("refused in ") {
             Some(handler) if self.stall.had_leader => format!("{sender}; then at {handler}"),
             Some(handler) => format!("{handler}; then at {sender}"),
