@@ -69,8 +69,8 @@ fn making_it_count(run: &Run, departure: &Event) -> Option<(Time, Action)> {
 
 /// For a leader with too few votes: runs in which the others may elect their own leader of that term.
 ///
-/// They have only one try at that term, which a split vote or a late reply spoils. So one run begins with each
-/// server's part in that election, and in the one before it.
+/// They have only one try at that term, which a split vote or a late reply spoils. So one run begins with
+/// each server's part in that election, and in the one before it.
 fn rival_elections(run: &Run, departure: &Event) -> Vec<Plan> {
     if departure.departure() != Some("vote/few-votes") {
         return Vec::new();
@@ -84,8 +84,8 @@ fn rival_elections(run: &Run, departure: &Event) -> Vec<Plan> {
     votes.map(|vote| left_alone(run, departure, before(vote.time, INSTANT))).collect()
 }
 
-/// The run in which a candidate is cut off from this time on, but for the instant of the reply that it counts.
-/// It would give up if it heard of another leader. All other faults end, so that the others can talk.
+/// The run in which a candidate is cut off from this time on, but for the instant of the reply that it
+/// counts. It would give up if it heard of another leader. All other faults end, so that the others can talk.
 fn left_alone(run: &Run, departure: &Event, start: Time) -> Plan {
     let end = departure.time + AFTERMATH;
     let mut plan = Plan { duration: end.since(Time::ZERO), settle: None, ..run.script.clone() };

@@ -107,7 +107,8 @@ impl Event {
         Some(callers.map_or(&*calls, |(_, callers)| callers).to_owned())
     }
 
-    /// Of [`Kind::Goroutines`]: where the goroutine that holds the lock waits, or else where it took the lock.
+    /// Of [`Kind::Goroutines`]: where the goroutine that holds the lock waits, or else where it took the
+    /// lock.
     pub(super) fn holder_of_lock(&self) -> Option<String> {
         let taken = self.detail_after("the lock is held since ")?;
         let has_function = |calls: &str, wanted: &str| {

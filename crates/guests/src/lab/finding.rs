@@ -179,8 +179,8 @@ impl Finding<'_> {
             .or_else(|| self.last_change(subject))
     }
 
-    /// The field that a departure is about, and the lines that may have set it. The harness sees only where the
-    /// lock was taken, which is often some calls above.
+    /// The field that a departure is about, and the lines that may have set it. The harness sees only where
+    /// the lock was taken, which is often some calls above.
     fn assignments_behind(&self, departure: &Event) -> Option<(String, Vec<&str>)> {
         let what = match departure.departure()? {
             "vote/term-back" => "term",
@@ -360,7 +360,8 @@ impl Finding<'_> {
         self.goroutines().for_each(|event| text.event(event));
     }
 
-    /// The term that a leader has just taken without stepping down, if the checkers count that as a second vote.
+    /// The term that a leader has just taken without stepping down, if the checkers count that as a second
+    /// vote.
     fn term_kept_in_office(&self) -> Option<u64> {
         let moment = (self.failure.time(), self.node());
         let mut events = self.run.events.iter().filter(|event| (event.time, event.node) == moment);

@@ -190,8 +190,8 @@ fn last_change(plan: &Plan) -> Time {
 
 /// Whether a server has gone on leading its term after a restart.
 ///
-/// It may then reuse the index of an entry that was lost in the crash before anyone saw it. The checker of log
-/// matching remembers that entry, although no log has it. True harm still shows in the applied commands.
+/// It may then reuse the index of an entry that was lost in the crash before anyone saw it. The checker of
+/// log matching remembers that entry, although no log has it. True harm still shows in the applied commands.
 fn has_resumed_leadership(events: &[Event]) -> bool {
     let mut led = BTreeSet::new();
     events.iter().any(|event| event.kind == Kind::Leader && !led.insert((event.node, event.term)))

@@ -148,7 +148,8 @@ impl Solution {
         Some(format!("{name} ({place})"))
     }
 
-    /// The places that assign to a field in this function, or else in the nearest of the functions that it calls.
+    /// The places that assign to a field in this function, or else in the nearest of the functions that it
+    /// calls.
     pub(super) fn assignments_below(&self, function: &str, field: &str) -> Vec<&str> {
         let mut reached = BTreeSet::from([function]);
         for _ in 0..=DEEPEST_CALL {
@@ -164,7 +165,8 @@ impl Solution {
         Vec::new()
     }
 
-    /// These calls without the first, if that only wraps labrpc's `Call`, as the course's `sendRequestVote` does.
+    /// These calls without the first, if that only wraps labrpc's `Call`, as the course's `sendRequestVote`
+    /// does.
     pub(super) fn without_wrapper<'a>(&self, calls: &'a str) -> &'a str {
         let is_wrapper =
             self.callees.get(function_of(calls)).is_some_and(|names| names.iter().all(|name| name == "Call"));

@@ -141,12 +141,14 @@ impl<'a> Source<'a> {
             .filter_map(|it| it[4].unquoted())
     }
 
-    /// The name of each field that a statement sets, as in `rf.term = 1`, `rf.next[peer]--` or `rf.a, rf.b = f()`.
+    /// The name of each field that a statement sets, as in `rf.term = 1`, `rf.next[peer]--` or `rf.a, rf.b =
+    /// f()`.
     pub(super) fn assigned_fields(&self) -> Vec<Token<'a>> {
         self.assignments().into_iter().map(|(field, _)| field).collect()
     }
 
-    /// Those fields, each with the offset at which another statement can follow the assignment, if that is known.
+    /// Those fields, each with the offset at which another statement can follow the assignment, if that is
+    /// known.
     fn assignments(&self) -> Vec<(Token<'a>, Option<usize>)> {
         let mut fields = Vec::new();
         for line in self.tokens.chunk_by(|one, next| one.line == next.line) {
