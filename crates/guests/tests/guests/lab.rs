@@ -441,7 +441,12 @@ fn a_solution_can_be_played_with() {
     let crash = r#"{"edit": {"at": 5000000000, "do": "crash", "node": 1}}"#;
     let [answer, read] = played(&["lab", "etcd", "--play"], [crash, &crash.replace("crash", "get")]);
     assert!(read.contains("the lab takes only writes"), "{read:.500}");
-    assert!(answer.contains(r#""impossible":["time_out","get","hand_over","add","remove","pre_vote"]"#));
+    let fields: serde_json::Value =
+        serde_json::from_str(&answer[answer.find('{').expect("a body")..]).expect("JSON");
+    assert_eq!(
+        fields["impossible"],
+        serde_json::json!(["time_out", "get", "hand_over", "add", "remove", "pre_vote", "flood"])
+    );
     for words in ["Crash(Node(1))", r#"Guest(\"your solution (snapshots)\")"#, r#""digest":""#] {
         assert!(answer.contains(words), "{words}: {answer:.2000}");
     }
