@@ -23,7 +23,7 @@ func TestOnlyEntriesThatAreGoneAreToldAsDeleted(t *testing.T) {
 			told = append(told, change.text)
 		}
 		if !slices.Equal(told, wanted) {
-			t.Errorf("a log of %d entries is told as %q", length, told)
+			t.Errorf("a log of %d entries is described as %q", length, told)
 		}
 	}
 }
