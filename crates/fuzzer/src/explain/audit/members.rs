@@ -13,6 +13,8 @@ pub(super) struct Named {
     in_force: Members,
     /// The entry that names the members in force; 0 for the initial ones.
     index: Index,
+    /// The entry that named the members before, and the record of their voters.
+    before: (Index, Option<RecordId>),
     /// The records of the outgoing voters and of the voters in force.
     pub(super) reported: [Option<RecordId>; 2],
     /// The members that its entries and snapshots name, with their record.
@@ -29,6 +31,7 @@ impl Named {
             initial,
             in_force: initial,
             index: Index::ZERO,
+            before: (Index::ZERO, None),
             reported: [None; 2],
             written: SortedMap::default(),
             parts: Default::default(),
@@ -124,6 +127,7 @@ impl Audit {
                     let mistake = Mistake::new(record.id, Harm::Anything, what);
                     self.mistakes.push(mistake.shown_by(named.records().chain(node.role_record)));
                 }
+                named.before = (named.index, named.reported[1]);
                 (named.in_force, named.index, named.unheeded) = (members, index, None);
                 named.reported = [outgoing, Some(record.id)].map(|it| it.filter(|_| index > Index::ZERO));
             }
@@ -170,11 +174,25 @@ impl Audit {
             let evidence = own.into_iter().chain(later.map(|(_, it)| it)).map(|(_, record)| *record);
             return Some(Mistake::new(record.id, Harm::Violation, what).shown_by(evidence));
         }
+
+        // A leader reports new members before it writes them, so its log can't tell what is wrong with them.
+        let (earlier, earlier_record) = named.before;
+        let is_change = node.role == Role::Leader && named.reported[1] == Some(record.id);
+        if is_change && node.commit < earlier && earlier < named.index {
+            let what = format!(
+                "{id} changes the members again before it has committed entry {earlier}, its last change"
+            );
+            return Some(Mistake::new(record.id, Harm::Violation, what).shown_by(earlier_record));
+        }
+
         let Some((step, did)) = named.unheeded else {
             let what = format!("{id} takes on members that its log does not name");
             return Some(Mistake::new(named.reported[1]?, Harm::Violation, what));
         };
-        let what = format!("{id} {did}, but goes on with the voters {}", named.in_force.voters);
+        let mut what = format!("{id} {did}, but goes on with the voters {}", named.in_force.voters);
+        if named.in_force.is_joint() {
+            what += &format!(" and the outgoing voters {}", named.in_force.outgoing);
+        }
         Some(Mistake::new(step, Harm::Violation, what).shown_by(named.records()))
     }
 }
