@@ -89,9 +89,9 @@ mod paired_runs;
 #[cfg(feature = "program")]
 mod render;
 #[cfg(feature = "program")]
-mod score;
+mod scene;
 #[cfg(feature = "program")]
-mod stuck;
+mod score;
 #[cfg(feature = "program")]
 mod study_results;
 

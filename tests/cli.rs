@@ -21,6 +21,8 @@ mod diff;
 mod explain;
 #[path = "cli/explain_answer.rs"]
 mod explain_answer;
+#[path = "cli/explain_scene.rs"]
+mod explain_scene;
 #[path = "cli/files.rs"]
 mod files;
 #[path = "cli/from.rs"]

@@ -12,6 +12,7 @@ pub(super) mod likelihood;
 mod outage_text;
 mod periods;
 mod proofs;
+mod scene_text;
 mod spans;
 mod stories;
 mod story_text;
@@ -21,7 +22,7 @@ use super::numbers::{between, positive, seeds};
 use super::options::Jobs;
 use super::shrink::{Given, read};
 use super::{Failure, Output, Status};
-use crate::stuck::Stuck;
+use crate::scene::Inspection;
 use answer::Answer;
 use squall_fuzzer::runner;
 use squall_judges::report::Report;
@@ -85,13 +86,20 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     };
     let mut broken = runner::broken_rules(&plan, &report);
     broken.told.extend(runner::chain_to_panic(&plan, &report));
-    // No operator can help against software that breaks its rules.
+    let inspection = match chosen {
+        Some(_) if !arguments.json => Inspection::default(),
+        _ => Inspection::new(&plan, &report, &broken),
+    };
+    let answer = Answer::new((&plan, &report), &broken, &inspection, chosen, arguments.prove);
+
+    // No operator can help against software that breaks its rules, or that a random run has found wanting.
+    let is_usually_tried = chosen.is_none() && !answer.is_finding();
     let is_sound = broken.told.is_empty()
         && report.panicked.is_none()
-        && (chosen.is_none() || arguments.trials.is_some());
+        && (is_usually_tried || arguments.trials.is_some());
     let help =
         || is_sound.then(|| help::tried(&plan, &report, arguments.trials, arguments.jobs, output)).flatten();
-    let answer = Answer::new((&plan, &report), &broken, chosen, arguments.prove);
+
     // The periods behind a failed expectation say when it was decided.
     let is_asked = chosen.is_none() && (arguments.prove || !broken.told.is_empty());
     let likelihood = || is_asked.then(|| likelihood::measured(&plan, &report, arguments.prove)).flatten();
@@ -106,8 +114,8 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
         page.outage_in_detail(&answer, &spans);
     } else {
         page.failures(&answer);
+        page.nodes(&answer);
         page.stories(&answer);
-        Stuck::of(&plan, &report).iter().for_each(|stuck| page.stuck(stuck));
     }
     // The trials take seconds, in which the causes can be read.
     output.print(std::mem::take(&mut page.text))?;

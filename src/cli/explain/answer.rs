@@ -5,10 +5,11 @@ use super::periods::{self, Kind, Period};
 use super::proofs::{self, Proofs};
 use super::stories::{self, Story};
 use crate::render::page::{Form, NO_KINDS, Page};
+use crate::scene::Inspection;
 use squall_core::collections::{SharedSort, SortedSet};
 use squall_core::plan::Plan;
 use squall_fuzzer::runner::BrokenRules;
-use squall_judges::report::{ExtendedReport, Suspect};
+use squall_judges::report::{ExtendedReport, RunVerdict, Suspect};
 use std::cmp::Reverse;
 
 /// The lines that failures and stories may take, at 80 columns. The rest of two screens is for what would
@@ -23,6 +24,7 @@ pub(super) struct Answer<'a> {
     pub(super) plan: &'a Plan,
     pub(super) report: &'a ExtendedReport,
     pub(super) broken: &'a BrokenRules,
+    pub(super) inspection: &'a Inspection,
     pub(super) failed: Vec<Failed<'a>>,
     /// The stories that are shown, in that order.
     pub(super) stories: Vec<(Story<'a>, Proofs)>,
@@ -36,12 +38,14 @@ impl<'a> Answer<'a> {
     pub(super) fn new(
         (plan, report): (&'a Plan, &'a ExtendedReport),
         broken: &'a BrokenRules,
+        inspection: &'a Inspection,
         chosen: Option<usize>,
         proves_all: bool,
     ) -> Self {
         let periods = periods::all(report);
         let failed = failures::all(plan, report, &periods);
-        let mut answer = Self { plan, report, broken, failed, stories: Vec::new(), left_out: Vec::new() };
+        let mut answer =
+            Self { plan, report, broken, inspection, failed, stories: Vec::new(), left_out: Vec::new() };
         let shown = match chosen {
             Some(place) => periods.get(place).copied().map(Story::single).into_iter().collect(),
             None => answer.choose(stories::all(plan, &periods)),
@@ -52,6 +56,14 @@ impl<'a> Answer<'a> {
             .stories
             .sort_shared_by_key(|(story, _)| (story.first().laggard().is_none(), story.first().from));
         answer
+    }
+
+    /// Whether a random run has found a mistake of the software, which has a scene. The outages and refusals
+    /// that its many faults cause on the way would only hide that mistake.
+    pub(super) fn is_finding(&self) -> bool {
+        self.plan.found.is_some()
+            && self.report.verdict != RunVerdict::Pass
+            && self.inspection.scene.is_some()
     }
 
     /// Whether the proofs refute this fault for all of these periods that blame it.
@@ -66,6 +78,12 @@ impl<'a> Answer<'a> {
 
     /// The stories that find room, the most important first: those behind a failure, then the longest.
     fn choose(&mut self, mut all: Vec<Story<'a>>) -> Vec<Story<'a>> {
+        if self.is_finding() {
+            let periods = all.iter().flat_map(Story::periods);
+            self.left_out.extend(periods.filter(|period| period.laggard().is_none()));
+            return Vec::new();
+        }
+
         let behind: SortedSet<_> = self.failed.iter().flat_map(|it| &it.behind).map(Period::id).collect();
         let worst = self.failed.iter().filter_map(|it| it.behind.iter().max_by_key(|it| it.length()));
         let worst: SortedSet<_> = worst.take(ALWAYS).map(Period::id).collect();

@@ -11,7 +11,6 @@ use super::story_text::corrected_why;
 use crate::cli::broken_rule;
 use crate::render::blame_json;
 use crate::render::json::{client_groups, versioned_sorted};
-use crate::stuck::Stuck;
 use serde_json::{Value, json};
 use squall_core::time::Duration;
 use squall_fuzzer::runner::{self, Likelihood, Proof};
@@ -23,7 +22,7 @@ pub(super) fn document(
     all: &[Explained],
     likelihood: Option<&Likelihood>,
 ) -> String {
-    let Answer { plan, report, broken, .. } = *answer;
+    let Answer { plan, report, broken, inspection, .. } = *answer;
     let spans = all.iter().map(|explained| {
         let span = &explained.span;
         json!({
@@ -47,7 +46,8 @@ pub(super) fn document(
         "panicked": report.panicked,
         "violations": broken.told.iter().map(|it| broken_rule::value(plan, it)).collect::<Vec<_>>(),
         "idle_candidate": runner::idle_candidate(plan, report).as_ref().map(broken_rule::idle_value),
-        "stuck": Stuck::of(plan, report).map(|stuck| stuck.nodes),
+        "stuck": inspection.stuck.as_ref().map(|stuck| &stuck.nodes),
+        "scene": inspection.scene,
         "more_violations": broken.more,
         "spans": spans.collect::<Vec<_>>(),
         "verdict": report.verdict,

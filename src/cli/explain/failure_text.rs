@@ -6,7 +6,7 @@ use super::periods::{self, Period, total};
 use super::words;
 use crate::render::page::{BAD, FAINT, ODD, Page};
 use crate::render::text::blamed_faults;
-use crate::stuck::Stuck;
+use crate::scene::order_behind;
 use anstyle::Style;
 use squall_core::check::Verdict;
 use squall_core::collections::SharedSort;
@@ -22,33 +22,56 @@ use squall_judges::report::{
 const ORDERS: usize = 2;
 const ACTIVE: usize = 2;
 
-/// Maximum number of nodes of a stuck cluster that are described.
-const STUCK_NODES: usize = 9;
-
 impl Page<'_> {
-    /// The title, then all that failed.
+    /// The title, then all that failed, with the scene of the first failure.
     pub(super) fn failures(&mut self, answer: &Answer<'_>) {
         self.run_title(answer);
-        let is_group = |it: &&Failed<'_>| matches!(it.what, What::Group(_));
-        answer.failed.iter().filter(is_group).for_each(|it| self.behind(answer, it));
+        let inspection = answer.inspection;
+        if answer.is_finding() {
+            self.paragraph(&answer.plan.about, FAINT);
+        } else {
+            let is_group = |failed: &&Failed<'_>| matches!(failed.what, What::Group(_));
+            answer.failed.iter().filter(is_group).for_each(|failed| self.behind(answer, failed));
+        }
+        inspection.scene.iter().for_each(|scene| self.likely_mistake(scene, answer.is_finding()));
         self.rules(answer);
+
         let report = answer.report;
         if matches!(report.verdict, RunVerdict::Livelock | RunVerdict::Vacuous | RunVerdict::Undecided) {
             self.heading("Verdict", &report.verdict.to_string());
             self.paragraph(&format!("{}.", reason(report)), ODD);
         }
-        let mut orders = 0;
         for failed in &answer.failed {
-            match failed.what {
-                What::Group(_) => {}
-                What::Expectation(expected) => self.expectation(answer, failed, expected),
-                What::Order(order, more) if orders < ORDERS => {
-                    orders += 1;
-                    self.order(answer, failed, (order, more));
-                }
-                What::Order(..) => {}
+            if let What::Expectation(expected) = failed.what {
+                self.expectation(answer, failed, expected);
             }
         }
+        if !answer.is_finding() {
+            self.orders(answer);
+        }
+    }
+
+    /// The nodes involved in the first failure, and those of a stuck cluster.
+    pub(super) fn nodes(&mut self, answer: &Answer<'_>) {
+        let inspection = answer.inspection;
+        inspection.scene.iter().for_each(|scene| self.scene(scene));
+        if inspection.is_about_end || !answer.is_finding() {
+            inspection.stuck.iter().for_each(|stuck| self.stuck(stuck));
+        }
+    }
+
+    /// The changes and handovers that failed.
+    fn orders(&mut self, answer: &Answer<'_>) {
+        let mut shown = 0;
+        for failed in &answer.failed {
+            if let What::Order(order, more) = failed.what
+                && shown < ORDERS
+            {
+                shown += 1;
+                self.order(answer, failed, (order, more));
+            }
+        }
+
         let more = answer.failed.iter().filter_map(|it| match it.what {
             What::Order(_, more) => Some(more as u64 + 1),
             _ => None,
@@ -95,30 +118,12 @@ impl Page<'_> {
         }
     }
 
-    /// A paragraph for each node of a cluster that is stuck.
-    pub(super) fn stuck(&mut self, stuck: &Stuck) {
-        self.heading(
-            "Stuck",
-            &format!("the nodes at the end, and their messages from {} on", moment(stuck.from)),
-        );
-        for node in stuck.nodes.iter().take(STUCK_NODES) {
-            let mut text = format!("{} {}.", node.node, node.state);
-            text.extend(node.waits_for.iter().map(|awaited| format!(" It waits for {awaited}.")));
-            text.extend(node.last_change.iter().map(|change| format!(" Last change: it {change}.")));
-            self.paragraph(&text, Style::new());
-
-            for repeat in &node.repeats {
-                self.paragraph(&format!("- sent {repeat}"), FAINT);
-            }
-        }
-        if stuck.nodes.len() > STUCK_NODES {
-            self.paragraph("--json has the other nodes.", FAINT);
-        }
-    }
-
     fn expectation(&mut self, answer: &Answer<'_>, failed: &Failed<'_>, expected: &Expected) {
         self.heading("Expectation failed", &expected.text);
         self.paragraph(&format!("Evidence: {}.", expected.why), BAD);
+        if answer.is_finding() {
+            return;
+        }
 
         // The members at the end depend on the last change that failed. Earlier ones may be made up for.
         let awaited = match expected.expectation {
@@ -128,10 +133,7 @@ impl Page<'_> {
                 .iter()
                 .rfind(|order| matches!(order.task, Task::Change(_)) && order.state != OrderState::Done),
             Expectation::NoFailedTransfer { .. } => {
-                answer.failed.iter().find_map(|failed| match failed.what {
-                    What::Order(order @ Order { task: Task::Handover(_), .. }, _) => Some(order),
-                    _ => None,
-                })
+                failed.period.and_then(|period| order_behind(answer.report, expected.expectation, period))
             }
             _ => None,
         };

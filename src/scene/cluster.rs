@@ -1,0 +1,287 @@
+//! Repeats a run up to some point, and keeps the state of all nodes there.
+
+use super::node::{Message, Node, Traffic};
+use squall_core::collections::{IdMap, SortedMap};
+use squall_core::ids::{Address, CallId, Index, NodeId, NodeSet, RecordId, Term};
+use squall_core::plan::Plan;
+use squall_core::replica::{Content, Role, Software};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Body, CLIENT_REQUEST, FIRST_CLIENT_KIND, Observer, Operation, Record, digest};
+use squall_fuzzer::runner::{self, Options};
+
+/// The last record that is looked at.
+#[derive(Clone, Copy)]
+pub(super) enum Until {
+    Record(RecordId),
+    Time(Time),
+}
+
+impl Until {
+    pub(super) fn is_passed_by(self, record: &Record) -> bool {
+        match self {
+            Self::Record(last) => record.id > last,
+            Self::Time(last) => record.time > last,
+        }
+    }
+}
+
+/// All nodes at some point of a run.
+pub(super) struct Cluster<'p> {
+    pub(super) plan: &'p Plan,
+    /// Messages are counted from this time on.
+    pub(super) recent: Time,
+    pub(super) now: Time,
+    pub(super) hides_logs: bool,
+    pub(super) nodes: Vec<Node>,
+    /// The nodes that have no more faults, if others do.
+    core: Option<NodeSet>,
+    /// The first step against each leader, in order.
+    pub(super) challenges: Vec<Challenge>,
+    /// The recent requests of clients that have no answer.
+    pub(super) unanswered: SortedMap<(Address, CallId), Request>,
+    /// The first recent read that a node refused, although it leads or followers serve reads.
+    pub(super) refused_read: Option<Request>,
+    /// The last request that reached a node.
+    last_request: Option<Request>,
+    /// The last entry that was committed before the recent time.
+    pub(super) committed_earlier: Index,
+    /// The recent operations of clients, by the hash of their request.
+    operations: IdMap<u64, Operation>,
+    /// The operation that the last record began.
+    invoked: Option<Operation>,
+    /// What messages say, by their kind and hash.
+    contents: IdMap<(u8, u64), Content>,
+    /// The term of each message, and whether it grants a vote, by its kind and hash.
+    headers: IdMap<(u8, u64), (Term, bool)>,
+    until: Until,
+    is_done: bool,
+}
+
+/// A leader steps down, or another node campaigns in a later one.
+#[derive(Clone, Copy)]
+pub(super) struct Challenge {
+    pub(super) record: RecordId,
+    pub(super) time: Time,
+    pub(super) node: NodeId,
+    pub(super) leader: NodeId,
+    /// The leader's term.
+    term: Term,
+    /// Whether no later term was the reason.
+    pub(super) is_in_own_term: bool,
+}
+
+/// A client's request that has reached a node.
+#[derive(Clone, Copy)]
+pub(super) struct Request {
+    pub(super) record: RecordId,
+    pub(super) time: Time,
+    pub(super) node: NodeId,
+    pub(super) operation: Option<Operation>,
+}
+
+impl<'p> Cluster<'p> {
+    /// The nodes after the last record that is looked at, or after the last before a panic.
+    pub(super) fn at(plan: &'p Plan, until: Until, recent: Time) -> Self {
+        let ids = (1..=plan.cluster.nodes()).map(NodeId);
+        let mut cluster = Self {
+            plan,
+            recent,
+            now: Time::ZERO,
+            hides_logs: false,
+            nodes: ids.map(|id| Node::new(id, plan.initial_members(id))).collect(),
+            core: None,
+            challenges: Vec::new(),
+            unanswered: SortedMap::new(),
+            refused_read: None,
+            last_request: None,
+            committed_earlier: Index::ZERO,
+            operations: IdMap::default(),
+            invoked: None,
+            contents: IdMap::default(),
+            headers: IdMap::default(),
+            until,
+            is_done: false,
+        };
+        let _ = runner::watch(plan, plan.seed, &mut cluster, &Options::default());
+        cluster
+    }
+
+    pub(super) fn node(&self, id: NodeId) -> Option<&Node> {
+        self.nodes.iter().find(|node| node.id == id)
+    }
+
+    /// The nodes that have no lasting fault.
+    pub(super) fn spared(&self) -> impl Iterator<Item = &Node> {
+        self.nodes.iter().filter(|node| self.core.is_none_or(|core| core.contains(node.id)))
+    }
+
+    /// The nodes that run, and have no lasting fault.
+    pub(super) fn healthy(&self) -> impl Iterator<Item = &Node> {
+        self.spared().filter(|node| node.runs())
+    }
+
+    /// The healthy leader with the latest term.
+    pub(super) fn leader(&self) -> Option<&Node> {
+        self.healthy().filter(|node| node.role == Role::Leader).max_by_key(|node| node.term)
+    }
+
+    /// Whether the software reveals what its messages say. If not, no kind can be called missing.
+    pub(super) fn shows_contents(&self) -> bool {
+        !self.contents.is_empty()
+    }
+
+    /// The longest election timeout.
+    pub(super) fn timeout(&self) -> Duration {
+        self.plan.cluster.raft.election_timeout.1
+    }
+
+    /// Whether a time is so long ago that no message or write of then is still under way.
+    pub(super) fn is_long_ago(&self, time: Time) -> bool {
+        self.now.since(time) > self.timeout()
+    }
+
+    fn note_challenge(&mut self, id: NodeId, record: &Record) {
+        let Body::RoleChanged { role, term, .. } = record.body else { return };
+        let leaders = self.nodes.iter().filter(|node| node.is_up && node.role == Role::Leader);
+        let Some(leader) = leaders.max_by_key(|node| node.term) else { return };
+
+        let steps_down = id == leader.id && role != Role::Leader;
+        let campaigns = role == Role::Candidate && term > leader.term;
+        let is_first = self.challenges.last().is_none_or(|last| last.term < leader.term);
+        if is_first && (steps_down || campaigns) {
+            let Record { id: record, time, .. } = *record;
+            self.challenges.push(Challenge {
+                record,
+                time,
+                node: id,
+                leader: leader.id,
+                term: leader.term,
+                is_in_own_term: term == leader.term,
+            });
+        }
+    }
+
+    fn note_message(&mut self, id: NodeId, body: Body) {
+        let (peer, kind, hash) = match body {
+            Body::Sent { to, kind, hash, term, grants_vote, .. } => {
+                self.headers.insert((kind, hash), (term, grants_vote));
+                (to, kind, hash)
+            }
+            Body::Delivered { from, kind, hash, .. } => (from, kind, hash),
+            _ => return,
+        };
+        let Some(peer) = peer.as_node().filter(|_| kind < FIRST_CLIENT_KIND) else { return };
+        let (term, grants_vote) = self.headers.get(&(kind, hash)).copied().unwrap_or_default();
+        let message =
+            Message { time: self.now, kind, term, content: self.contents.get(&(kind, hash)).copied() };
+
+        let is_sent = matches!(body, Body::Sent { .. });
+        let node = &mut self.nodes[id.slot()];
+        let links = if is_sent { &mut node.sent } else { &mut node.heard };
+        let traffic = links.get_or_insert((peer, kind), Traffic { count: 0, last: message });
+        traffic.count += u64::from(self.now >= self.recent);
+        traffic.last = message;
+
+        if is_sent && grants_vote {
+            node.unsent_vote = None;
+        }
+
+        // Pre-candidates repeat their round without a new role, so a round begins with its requests.
+        let is_grant = match node.role {
+            Role::Candidate => grants_vote && term == node.term,
+            Role::PreCandidate => !grants_vote && message.content == Some(Content::Vote(true)),
+            _ => false,
+        };
+        if is_sent && matches!(message.content, Some(Content::Candidacy(..))) {
+            node.grants = NodeSet::from_iter([id]);
+            if node.role == Role::Candidate {
+                node.silent_campaign = None;
+            }
+        } else if !is_sent && is_grant {
+            node.grants.insert(peer);
+            if node.members.is_quorum(node.grants) {
+                node.unused_quorum = Some((self.now, node.role, node.grants));
+            }
+        }
+    }
+
+    fn note_request(&mut self, record: &Record) {
+        match (record.body, record.node.as_node()) {
+            (Body::Invoked { request, .. }, _) => self.invoked = Some(request),
+            (Body::Sent { kind: CLIENT_REQUEST, hash, .. }, None) => {
+                self.operations.extend(self.invoked.take().map(|operation| (hash, operation)));
+            }
+            (Body::Delivered { from, kind: CLIENT_REQUEST, call, hash, .. }, Some(node)) => {
+                let operation = self.operations.get(&hash).copied();
+                let request = Request { record: record.id, time: self.now, node, operation };
+                self.unanswered.insert((from, call), request);
+                self.last_request = Some(request);
+            }
+            (Body::Refused { .. }, Some(id)) if self.refused_read.is_none() => {
+                let serves_reads = |node: &Node| {
+                    node.role == Role::Leader
+                        || self.plan.cluster.raft.reads.at_followers && node.leader.is_some()
+                };
+                let is_this_read = |request: &Request| {
+                    Some(request.record) == record.cause
+                        && matches!(request.operation, Some(Operation::Get { .. }))
+                };
+                if self.node(id).is_some_and(serves_reads) {
+                    self.refused_read = self.last_request.filter(is_this_read);
+                }
+            }
+            (Body::Sent { to, call, .. }, Some(_)) if to.as_node().is_none() => {
+                self.unanswered.remove(&(to, call));
+            }
+            _ => {}
+        }
+    }
+}
+
+impl Observer for Cluster<'_> {
+    fn begins(&mut self, software: &dyn Software) {
+        self.hides_logs = software.hidden().log;
+    }
+
+    fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
+        if let Some(content) = software.content(kind, payload) {
+            self.contents.insert((kind, digest::content(payload)), content);
+        }
+    }
+
+    fn observe(&mut self, record: &Record) {
+        self.is_done |= self.until.is_passed_by(record);
+        if self.is_done {
+            return;
+        }
+        self.now = record.time;
+        if self.now >= self.recent {
+            self.note_request(record);
+        } else if let Body::Committed { index, .. } = record.body {
+            self.committed_earlier = self.committed_earlier.max(index);
+        }
+        if let Body::SettledFor { nodes } = record.body {
+            self.core = Some(nodes);
+        }
+
+        let Some(id) = record.node.as_node().filter(|id| id.slot() < self.nodes.len()) else { return };
+        match record.body {
+            Body::Sent { .. } | Body::Delivered { .. } => return self.note_message(id, record.body),
+            Body::RoleChanged { .. } => self.note_challenge(id, record),
+            Body::Booted { term, last, .. } => {
+                self.nodes[id.slot()].boot(self.now, self.plan.initial_members(id), term, last);
+            }
+            Body::VoteRefused { candidate, why, .. } => {
+                if let Some(candidate) = self.nodes.get_mut(candidate.slot()) {
+                    candidate.refusals.insert(id, (self.now, why));
+                }
+            }
+            _ => {}
+        }
+        self.nodes[id.slot()].follow(self.now, record.body);
+    }
+
+    fn is_done(&self) -> bool {
+        self.is_done
+    }
+}

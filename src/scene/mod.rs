@@ -1,0 +1,301 @@
+//! The scene of a failure: the likely mistake, what the nodes involved hold, and their steps.
+//!
+//! The run is repeated up to the failure, for the state of all nodes (`cluster`). If a rule broke, its
+//! violation names the nodes. Otherwise the software has left something undone, and `stalls`, `elections` or
+//! `duties` follow Raft's course to the first step that is missing. One more run then collects what these
+//! nodes did (`steps`).
+//!
+//! - All of it comes from records, so it works for every implementation.
+//! - A sentence about a mistake states only what the records show. The reader draws the conclusion.
+//! - Faults can excuse a missing step, so one is looked for only where the software is known to have failed.
+
+mod cluster;
+mod duties;
+mod elections;
+mod node;
+mod portrait;
+mod stalls;
+mod steps;
+mod stuck;
+
+pub(crate) use steps::Step;
+pub(crate) use stuck::Stuck;
+
+use cluster::{Cluster, Until};
+use portrait::Portrait;
+use serde::Serialize;
+use squall_core::ids::{NodeId, RecordId};
+use squall_core::plan::{Event, Expectation, NodeState, Plan};
+use squall_core::property::Property;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::Body;
+use squall_fuzzer::runner::{self, BrokenRule, BrokenRules};
+use squall_judges::report::{ExtendedReport, Judgement, Order, OrderState, Task};
+use steps::{Selection, Topic};
+
+/// Maximum number of nodes in a scene.
+const MOST_NODES: usize = 4;
+
+/// What the nodes involved in a failure held and did.
+#[derive(Serialize)]
+pub(crate) struct Scene {
+    /// The step that is missing or wrong. A broken rule has its decisive record instead.
+    pub(crate) mistake: Option<String>,
+    /// The time at which the nodes are shown.
+    #[serde(rename = "at_ns")]
+    pub(crate) time: Time,
+    pub(crate) nodes: Vec<Portrait>,
+    pub(crate) steps: Vec<Step>,
+}
+
+/// The scene of a run's first failure, and its nodes at the end if it is stuck.
+#[derive(Default)]
+pub(crate) struct Inspection {
+    pub(crate) scene: Option<Scene>,
+    pub(crate) stuck: Option<Stuck>,
+    /// Whether the scene is about the standstill at the end. If not, that is a consequence of the failure.
+    pub(crate) is_about_end: bool,
+}
+
+/// A likely mistake, and where to look for it.
+struct Suspicion {
+    text: String,
+    /// The nodes involved, the most important first.
+    nodes: Vec<NodeId>,
+    /// Steps matter from this time on.
+    from: Time,
+    topics: &'static [Topic],
+    /// A record whose step has to be shown.
+    pinned: Option<RecordId>,
+}
+
+impl Suspicion {
+    fn new(
+        text: String,
+        nodes: impl IntoIterator<Item = NodeId>,
+        from: Time,
+        topics: &'static [Topic],
+    ) -> Self {
+        Self { text, nodes: nodes.into_iter().collect(), from, topics, pinned: None }
+    }
+}
+
+impl Inspection {
+    /// Inspects a run. `broken` has the rules that it broke, and then its panic.
+    pub(crate) fn new(plan: &Plan, report: &ExtendedReport, broken: &BrokenRules) -> Self {
+        let end = stuck::cluster_at_end(plan, report);
+        let stuck = end.as_ref().map(Stuck::new);
+
+        // A waived rule was broken by a fault that no software survives.
+        let is_waived =
+            |name| report.checks.iter().any(|check| check.name == name && report.waiver(check).is_some());
+        if let Some(broken) = broken.told.iter().find(|broken| !is_waived(broken.check)) {
+            return Self { scene: Some(Scene::of_rule(plan, report, broken)), stuck, is_about_end: false };
+        }
+
+        let failure = first_failure(report).filter(|_| report.livelock.is_none());
+        if let Some(scene) = failure.and_then(|failure| Scene::of_duty(plan, report, failure)) {
+            return Self { scene: Some(scene), stuck, is_about_end: false };
+        }
+
+        // A standstill that has ended is looked at just before it did.
+        let is_about_end = end.is_some();
+        let earlier = || {
+            let (from, to) = failure.filter(|_| plan.found.is_some())?.period;
+            Some(stuck::cluster_after(plan, from, before(to, Duration::from_nanos(1))))
+        };
+
+        // In other runs than findings, a request may go unanswered because the cluster is overloaded.
+        let scene = end.or_else(earlier).and_then(|cluster| {
+            let suspicion = stalls::suspicion(&cluster)
+                .or_else(|| duties::unserved_request(&cluster).filter(|_| plan.found.is_some()))?;
+            Some(Scene::new(&cluster, suspicion, Until::Time(cluster.now)))
+        });
+        Self { scene, stuck, is_about_end }
+    }
+}
+
+/// An expectation that failed, and the time that shows it.
+#[derive(Clone, Copy)]
+struct Failure {
+    expectation: Expectation,
+    period: (Time, Time),
+}
+
+fn first_failure(report: &ExtendedReport) -> Option<Failure> {
+    let place = report.expectations.iter().position(|expected| expected.verdict == Judgement::Failed)?;
+    Some(Failure {
+        expectation: report.expectations[place].expectation,
+        period: report.shortfall(place)?.period,
+    })
+}
+
+/// The change or transfer that a failed expectation is about. `period` is the time that shows the failure.
+pub(crate) fn order_behind(
+    report: &ExtendedReport,
+    expectation: Expectation,
+    period: (Time, Time),
+) -> Option<&Order> {
+    let is_transfer = |order: &&Order| matches!(order.task, Task::Handover(_));
+    let mut transfers = report.orders.iter().filter(is_transfer);
+    match expectation {
+        Expectation::Members { .. } => {
+            report.orders.iter().rfind(|order| matches!(order.task, Task::Change(_)))
+        }
+        Expectation::NoFailedTransfer { .. } => {
+            transfers.find(|order| order.from == period.0 && !order.is_refused())
+        }
+        Expectation::LeaderChanges { at_least: Some(_), .. }
+        | Expectation::Count { event: Event::LeaderElected, at_least: Some(_), .. } => {
+            transfers.find(|order| (period.0..=period.1).contains(&order.from))
+        }
+        _ => None,
+    }
+}
+
+impl Scene {
+    fn new(cluster: &Cluster<'_>, suspicion: Suspicion, until: Until) -> Self {
+        let Suspicion { text, nodes, from, topics, pinned } = suspicion;
+        let nodes = portraits(cluster, nodes);
+        let selection = Selection {
+            nodes: nodes.iter().map(|portrait| portrait.node).collect(),
+            topics,
+            from,
+            until,
+            looks_back: false,
+            pinned: pinned.into_iter().collect(),
+        };
+        Self { mistake: Some(text), time: cluster.now, nodes, steps: selection.steps(cluster.plan) }
+    }
+
+    /// The nodes at a violation, and their steps up to it.
+    fn of_rule(plan: &Plan, report: &ExtendedReport, broken: &BrokenRule) -> Self {
+        let violation = &broken.violation;
+        let until = Until::Record(violation.record);
+        let cluster = Cluster::at(plan, until, violation.time);
+
+        let decisive = runner::decisive_record(plan, broken).filter(|decisive| decisive.linked);
+        let pinned: Vec<RecordId> =
+            decisive.iter().map(|decisive| decisive.record).chain([violation.record]).collect();
+        let nodes = portraits(&cluster, nodes_of_rule(broken, &pinned));
+
+        // Where no record shows the mistake, any of the last steps may hold it.
+        let has_panicked = broken.check == Property::SoundImplementation.name();
+        let lately = if has_panicked || decisive.is_none() { cluster.timeout() } else { Duration::ZERO };
+        let selection = Selection {
+            nodes: nodes.iter().map(|portrait| portrait.node).collect(),
+            topics: Topic::ALL,
+            from: before(violation.time, lately),
+            until,
+            looks_back: true,
+            pinned,
+        };
+
+        let mut steps = selection.steps(plan);
+        if has_panicked && report.panicked.is_some() {
+            let last = steps.iter_mut().find(|step| step.record == violation.record);
+            last.into_iter().for_each(Step::break_off);
+        }
+        Self { mistake: None, time: violation.time, nodes, steps }
+    }
+
+    /// The scene of an expectation that asks for more than progress; `None` for the others.
+    fn of_duty(plan: &Plan, report: &ExtendedReport, failure: Failure) -> Option<Self> {
+        // Random runs demand only what the software owes. An undisturbed transfer is owed in any scenario.
+        if plan.found.is_none() && !matches!(failure.expectation, Expectation::NoFailedTransfer { .. }) {
+            return None;
+        }
+        if let Some(order) = order_behind(report, failure.expectation, failure.period) {
+            return Self::of_order(plan, report, order, failure.period.1);
+        }
+
+        let (from, to) = failure.period;
+        let (cluster, suspect): (_, fn(&Cluster<'_>) -> Option<Suspicion>) = match failure.expectation {
+            Expectation::LeaderChanges { at_most: Some(_), .. } => return Self::of_deposition(plan, from),
+            Expectation::NoLeaderWithoutQuorum { .. }
+            | Expectation::Count { event: Event::LeaderElected, .. } => {
+                (stuck::cluster_after(plan, from, to), |cluster| {
+                    elections::lonely_leader(cluster).or_else(|| stalls::suspicion(cluster))
+                })
+            }
+            Expectation::Count { event: Event::SnapshotTaken, .. }
+            | Expectation::InState { state: NodeState::LogLength(_), .. } => {
+                (stuck::cluster_after(plan, from, to), duties::long_log)
+            }
+            Expectation::Availability { .. } | Expectation::Returns { .. } | Expectation::Count { .. } => {
+                let end = Time::ZERO + report.simulated;
+                (Cluster::at(plan, Until::Time(end), from), |cluster| {
+                    stalls::suspicion(cluster).or_else(|| duties::unserved_request(cluster))
+                })
+            }
+            _ => return None,
+        };
+        Some(Self::new(&cluster, suspect(&cluster)?, Until::Time(cluster.now)))
+    }
+
+    /// The scene of a change or a transfer that had to succeed by a `deadline`.
+    fn of_order(plan: &Plan, report: &ExtendedReport, order: &Order, deadline: Time) -> Option<Self> {
+        // The next step of a scenario may crash the nodes that the change should have made needless.
+        let starts = report.faults.iter().filter_map(|fault| fault.from_ns).map(Time::from_nanos);
+        let next_fault = starts.filter(|start| *start > order.from).min();
+        let end = match order.state {
+            _ if order.is_open() || order.state == OrderState::Done => {
+                next_fault.map_or(deadline, |start| before(start, Duration::from_nanos(1)))
+            }
+            OrderState::Overtaken(_) => before(order.since, Duration::from_nanos(1)),
+            _ => order.since,
+        };
+
+        let cluster = stuck::cluster_after(plan, order.from, end.min(deadline));
+        let suspicion = match order.task {
+            Task::Change(change) => duties::change(&cluster, order, change)?,
+            Task::Handover(successor) => duties::transfer(&cluster, order, successor)?,
+            _ => return None,
+        };
+        Some(Self::new(&cluster, suspicion, Until::Time(cluster.now)))
+    }
+
+    /// The scene of the step that ended the office of a leader at the time `lost`.
+    fn of_deposition(plan: &Plan, lost: Time) -> Option<Self> {
+        let challenge = *Cluster::at(plan, Until::Time(lost), lost).challenges.last()?;
+        let cluster = Cluster::at(plan, Until::Record(challenge.record), challenge.time);
+
+        let mut suspicion = elections::deposition(&cluster, challenge)?;
+        suspicion.pinned = Some(challenge.record);
+        Some(Self::new(&cluster, suspicion, Until::Time(lost)))
+    }
+}
+
+/// The nodes at which these records of a chain happened, then the other nodes that the violation is about.
+fn nodes_of_rule(broken: &BrokenRule, records: &[RecordId]) -> Vec<NodeId> {
+    let records = || broken.chain.iter().filter(|record| records.contains(&record.id));
+    let mut nodes: Vec<NodeId> = records().filter_map(|record| record.node.as_node()).collect();
+
+    // This rule compares a node with its own disk, and its message lists all members.
+    if broken.check == Property::Members.name() {
+        return nodes;
+    }
+    for record in records() {
+        if let Body::Delivered { from, .. } = record.body {
+            nodes.extend(from.as_node());
+        }
+    }
+    nodes.extend(steps::nodes_named_in(&broken.violation.message));
+    nodes
+}
+
+/// The first few of these nodes, each once.
+fn portraits(cluster: &Cluster<'_>, ids: Vec<NodeId>) -> Vec<Portrait> {
+    let mut portraits: Vec<Portrait> = Vec::new();
+    for node in ids.into_iter().filter_map(|id| cluster.node(id)) {
+        if portraits.len() < MOST_NODES && portraits.iter().all(|known| known.node != node.id) {
+            portraits.push(Portrait::new(cluster, node));
+        }
+    }
+    portraits
+}
+
+/// An earlier time, but none before the run.
+fn before(time: Time, length: Duration) -> Time {
+    Time::from_nanos(time.nanos().saturating_sub(length.nanos()))
+}

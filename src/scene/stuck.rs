@@ -1,0 +1,196 @@
+//! What each node of a stuck cluster waits for, what it keeps sending, and how its state last changed.
+
+use super::cluster::{Cluster, Until};
+use super::node::{Node, Traffic};
+use super::portrait;
+use squall_core::collections::SharedSort;
+use squall_core::ids::{NodeId, NodeSet};
+use squall_core::plan::{Expectation, Plan};
+use squall_core::replica::{Content, Role};
+use squall_core::time::Time;
+use squall_core::trace::Body;
+use squall_fuzzer::runner;
+use squall_judges::report::format::{count, moment};
+use squall_judges::report::{ExtendedReport, Judgement};
+use std::cmp::Reverse;
+
+/// Messages count from this many of the longest election timeouts before the end of the run.
+const LAST_TIMEOUTS: u64 = 20;
+
+/// Maximum number of repeated messages that are named for a node.
+const MOST_REPEATS: usize = 3;
+
+/// The nodes at the end of a run.
+pub(crate) struct Stuck {
+    /// The time from which repeated messages were counted.
+    pub(crate) from: Time,
+    pub(crate) nodes: Vec<StuckNode>,
+}
+
+/// One node of a stuck cluster, in words.
+#[derive(serde::Serialize)]
+pub(crate) struct StuckNode {
+    pub(crate) node: NodeId,
+    #[serde(skip)]
+    pub(crate) is_up: bool,
+    pub(crate) state: String,
+    /// `None` if it is down, or has all that it needs.
+    pub(crate) waits_for: Option<String>,
+    pub(crate) repeats: Vec<String>,
+    pub(crate) last_change: Option<String>,
+}
+
+impl Stuck {
+    /// The nodes of a cluster that [`cluster_at_end`] has returned.
+    pub(super) fn new(cluster: &Cluster<'_>) -> Self {
+        Self {
+            from: cluster.recent,
+            nodes: cluster.nodes.iter().map(|node| cluster.describe(node)).collect(),
+        }
+    }
+}
+
+/// The end of a run that is stuck although no fault explains that; `None` for other runs.
+pub(super) fn cluster_at_end<'p>(plan: &'p Plan, report: &ExtendedReport) -> Option<Cluster<'p>> {
+    let since = stuck_since(plan, report).filter(|_| report.panicked.is_none())?;
+    Some(cluster_after(plan, since, Time::ZERO + report.simulated))
+}
+
+/// The nodes at the `end` of a standstill that began at `since`.
+pub(super) fn cluster_after(plan: &Plan, since: Time, end: Time) -> Cluster<'_> {
+    let lately = plan.cluster.raft.election_timeout.1.saturating_mul(LAST_TIMEOUTS);
+    Cluster::at(plan, Until::Time(end), since.max(super::before(end, lately)))
+}
+
+/// The time from which the software failed to go on until the end of the run, if it did.
+fn stuck_since(plan: &Plan, report: &ExtendedReport) -> Option<Time> {
+    if report.livelock.is_some() {
+        return Some(Time::ZERO);
+    }
+
+    let end = Time::ZERO + report.simulated;
+    if let Some((outage, blame)) = report.outages.last().zip(report.blames.last())
+        && blame.has_waited
+        && outage.from + outage.length >= end
+    {
+        return Some(outage.from);
+    }
+
+    // Once a run has settled, no fault excuses a failure that lasts.
+    let settled = plan.settle?.from;
+    for (place, expected) in report.expectations.iter().enumerate() {
+        let lasts = matches!(expected.expectation, Expectation::Members { .. })
+            || report.shortfall(place).is_some_and(|shortfall| shortfall.is_lasting);
+        if expected.verdict == Judgement::Failed && lasts {
+            return Some(settled);
+        }
+    }
+    None
+}
+
+impl Node {
+    /// The messages that it sent most often. Those that differ only in their receivers are named together.
+    fn repeats(&self) -> Vec<String> {
+        let mut groups: Vec<((u8, Option<Content>), NodeSet, u64)> = Vec::new();
+        let repeated = self.sent.iter().filter(|(_, traffic)| traffic.count > 1);
+        for &((receiver, kind), Traffic { count: times, last }) in repeated {
+            let content = last.content;
+            match groups.iter_mut().find(|(message, ..)| *message == (kind, content)) {
+                Some((_, receivers, total)) => {
+                    receivers.insert(receiver);
+                    *total += times;
+                }
+                None => groups.push(((kind, content), NodeSet::from_iter([receiver]), times)),
+            }
+        }
+        groups.sort_shared_by_key(|(.., total)| Reverse(*total));
+
+        let mut repeats = Vec::new();
+        for ((kind, content), receivers, total) in groups.into_iter().take(MOST_REPEATS) {
+            let last = content.map_or(String::new(), |content| format!(" (the last: {content})"));
+            repeats.push(format!("{} to {receivers}, {} times{last}", runner::kind_name(kind), count(total)));
+        }
+        repeats
+    }
+
+    fn last_change(&self) -> Option<String> {
+        let (time, body) = self.changed_by?;
+        let change = match body {
+            Body::Booted { .. } => "started".into(),
+            Body::Appended { index, term, .. } => format!("appended entry {index} of term {term}"),
+            Body::Truncated { from, .. } => format!("dropped its entries from {from} on"),
+            Body::Committed { index, .. } => format!("committed entry {index}"),
+            Body::Applied { index, .. } => format!("applied entry {index}"),
+            Body::SnapshotTaken { index, .. } => format!("took a snapshot up to entry {index}"),
+            Body::Restored { index, .. } => format!("loaded a snapshot up to entry {index}"),
+            Body::Membership { index, .. } => format!("took the members of entry {index}"),
+            Body::RoleChanged { .. } => "took this role".into(),
+            _ => return None,
+        };
+        Some(format!("{change} at {}", moment(time)))
+    }
+}
+
+impl Cluster<'_> {
+    fn describe(&self, node: &Node) -> StuckNode {
+        StuckNode {
+            node: node.id,
+            is_up: node.is_up,
+            state: self.state(node),
+            waits_for: self.awaited_by(node).filter(|_| node.runs()),
+            repeats: node.repeats(),
+            last_change: node.last_change(),
+        }
+    }
+
+    fn state(&self, node: &Node) -> String {
+        let role = portrait::role(node);
+        if !node.runs() {
+            return role;
+        }
+
+        let mut facts = Vec::new();
+        if !self.hides_logs {
+            facts.push(format!("last entry {}, committed {}", node.disk.last, node.committed));
+        }
+        facts.push(format!("applied {}", node.applied));
+        facts.extend(node.snapshot.map(|(index, _)| format!("snapshot up to {index}")));
+        if self.plan.members_vary() && !node.members.voters.is_empty() {
+            facts.push(portrait::members(node.members));
+        }
+        format!("{role} in term {}: {}", node.term, facts.join(", "))
+    }
+
+    /// What has to happen next by the rules of Raft, for a running node to go on.
+    fn awaited_by(&self, node: &Node) -> Option<String> {
+        let committed = self.nodes.iter().map(|other| other.committed).max()?;
+        let leader = node.leader.and_then(|leader| self.nodes.get(leader.slot()));
+        let leader = leader.filter(|leader| leader.is_up && leader.role == Role::Leader);
+
+        Some(match node.role {
+            Role::Candidate | Role::PreCandidate => {
+                let recent = node.refusals.iter().filter(|(_, (time, _))| *time >= self.recent);
+                let refusals = recent.map(|(voter, (_, why))| format!("; {voter} refused: {why}"));
+                format!("a quorum of votes{}", refusals.collect::<String>())
+            }
+            _ if node.applied < node.committed => {
+                format!("its state machine to apply entry {}", node.applied.next())
+            }
+            Role::Leader if node.committed < node.disk.last => {
+                format!("a quorum to acknowledge entry {}", node.committed.next())
+            }
+            Role::Leader => return None,
+            Role::Follower if leader.is_none() && node.members.votes(node.id) => {
+                "a leader, or its election timeout".into()
+            }
+            Role::Follower if leader.is_none() => "a leader".into(),
+            Role::Follower if node.disk.last < leader?.disk.last && !self.hides_logs => {
+                format!("the leader's entries up to {}", leader?.disk.last)
+            }
+            Role::Follower if node.committed < committed => {
+                format!("the commit of entry {}", node.committed.next())
+            }
+            Role::Follower => return None,
+        })
+    }
+}
