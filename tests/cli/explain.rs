@@ -40,7 +40,10 @@ fn the_examples_of_the_guides_are_what_is_printed() {
             storm: [(every: Exponential(mean: "10s"), for: Constant("1s"), do: Crash(Node(1)))])"#,
     );
     let decided = paragraph(&["explain", &risky, "--seed", "9", "--prove", "--trials", "0"], "Decided  ");
-    shows("docs/broken-rules.md", &[&paragraph(&["explain", FORGETFUL], "Broken rule  one vote"), &decided]);
+    let chain = paragraph(&["explain", FORGETFUL], "Broken rule  one vote");
+    let nodes = paragraph(&["explain", "bugs/snapshot-members-ignored"], "Nodes involved");
+    let missing = paragraph(&["explain", "bugs/next-index-stuck", "--trials", "0"], "Missing step");
+    shows("docs/broken-rules.md", &[&chain, &nodes, &decided, &missing]);
 }
 
 #[test]
