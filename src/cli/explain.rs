@@ -90,10 +90,10 @@ fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
         Some(_) if !arguments.json => Inspection::default(),
         _ => Inspection::new(&plan, &report, &broken),
     };
-    let answer = Answer::new((&plan, &report), &broken, &inspection, chosen, arguments.prove);
+    let answer = Answer::new((&plan, &report), &broken, &inspection, chosen, arguments);
 
     // No operator can help against software that breaks its rules, or that a random run has found wanting.
-    let is_usually_tried = chosen.is_none() && !answer.is_finding();
+    let is_usually_tried = chosen.is_none() && !answer.is_finding;
     let is_sound = broken.told.is_empty()
         && report.panicked.is_none()
         && (is_usually_tried || arguments.trials.is_some());

@@ -62,7 +62,11 @@ impl Scenario {
         implementation: Option<Implementation>,
         output: &Output,
     ) -> Result<Self, Failure> {
-        let read = |text: &str| scenario::read_for(text, implementation);
+        let read = |text: &str| {
+            let (plan, warnings) = scenario::read_for(text, implementation)?;
+            let warnings = worth_showing(&plan, warnings);
+            Ok((plan, warnings))
+        };
         let (plan, _) = understand(path, &[Language::Scenario], output, read)?;
         let implementation = plan.cluster.implementation;
         if let (Some(found), Some(package)) = (&plan.found, implementation.guest_package())
@@ -217,9 +221,20 @@ pub(super) fn profile(name: &str, output: &Output) -> Result<(Profile, Arc<str>)
     understand(Path::new(name), &[Language::Profile], output, scenario::read_profile)
 }
 
+/// The warnings about a scenario, unless it is a finding: the requests of a random run are often impossible,
+/// and meant to be.
+fn worth_showing(plan: &Plan, warnings: Vec<Warning>) -> Vec<Warning> {
+    if plan.found.is_some() { Vec::new() } else { warnings }
+}
+
 /// The scenario or profile in this file, or of this name, for the chosen implementation.
 pub(super) fn either(name: &Path, whose: Whose, output: &Output) -> Result<Meant, Failure> {
-    let read = |text: &str| scenario::read_either_for(text, whose.implementation);
+    let read = |text: &str| {
+        let (meant, warnings) = scenario::read_either_for(text, whose.implementation)?;
+        let warnings =
+            if let Meant::Scenario(plan) = &meant { worth_showing(plan, warnings) } else { warnings };
+        Ok((meant, warnings))
+    };
     let (mut meant, _) = understand(name, &[Language::Scenario, Language::Profile], output, read)?;
     if let Meant::Profile(profile) = &mut meant {
         whose.run_profile(profile)?;

@@ -4,7 +4,7 @@ use super::node::{Message, Node, Traffic};
 use squall_core::collections::{IdMap, SortedMap};
 use squall_core::ids::{Address, CallId, Index, NodeId, NodeSet, RecordId, Term};
 use squall_core::plan::Plan;
-use squall_core::replica::{Content, Role, Software};
+use squall_core::replica::{Content, Function, Role, Software};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, CLIENT_REQUEST, FIRST_CLIENT_KIND, Observer, Operation, Record, digest};
 use squall_fuzzer::runner::{self, Options};
@@ -51,6 +51,8 @@ pub(super) struct Cluster<'p> {
     invoked: Option<Operation>,
     /// What messages say, by their kind and hash.
     contents: IdMap<(u8, u64), Content>,
+    /// What the last message of each kind was for.
+    functions: IdMap<u8, Function>,
     /// The term of each message, and whether it grants a vote, by its kind and hash.
     headers: IdMap<(u8, u64), (Term, bool)>,
     until: Until,
@@ -98,6 +100,7 @@ impl<'p> Cluster<'p> {
             operations: IdMap::default(),
             invoked: None,
             contents: IdMap::default(),
+            functions: IdMap::default(),
             headers: IdMap::default(),
             until,
             is_done: false,
@@ -123,6 +126,13 @@ impl<'p> Cluster<'p> {
     /// The healthy leader with the latest term.
     pub(super) fn leader(&self) -> Option<&Node> {
         self.healthy().filter(|node| node.role == Role::Leader).max_by_key(|node| node.term)
+    }
+
+    /// Number of recent messages with this function that a node has sent to another.
+    pub(super) fn sent_lately(&self, node: &Node, to: NodeId, function: Function) -> u64 {
+        let on_link = node.sent.range((to, 0)..=(to, u8::MAX));
+        let wanted = on_link.filter(|((_, kind), _)| self.functions.get(kind) == Some(&function));
+        wanted.map(|(_, traffic)| traffic.count).sum()
     }
 
     /// Whether the software reveals what its messages say. If not, no kind can be called missing.
@@ -244,6 +254,8 @@ impl Observer for Cluster<'_> {
     }
 
     fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
+        let function = software.classify(kind, payload).and_then(|class| class.function);
+        self.functions.extend(function.map(|function| (kind, function)));
         if let Some(content) = software.content(kind, payload) {
             self.contents.insert((kind, digest::content(payload)), content);
         }

@@ -97,6 +97,9 @@ fn best_candidate(cluster: &Cluster<'_>) -> Option<Suspicion> {
             _ if best.last_heard(voter.id, is_vote).filter(is_recent).is_none() => {
                 "answers, but is not heard".into()
             }
+            (Some(answer), _) if answer.last.content == Some(Content::Vote(true)) => {
+                "grants what it asks for".into()
+            }
             (_, Some((_, why))) => format!("has refused it: {why}"),
             (Some(answer), None) if answer.last.content == Some(Content::Vote(false)) => "refuses".into(),
             (Some(_), None) => "grants what it asks for".into(),

@@ -1,16 +1,16 @@
 //! The step of replication that does not come.
 //!
-//! An entry goes a fixed way: the leader accepts and sends it, followers append and acknowledge it, the leader
-//! commits it and tells them, and all apply it. The last messages on each link show where that way ends.
+//! An entry goes a fixed way: the leader accepts and sends it, followers append and acknowledge it, the
+//! leader commits it and tells them, and all apply it. The last messages on each link show where it ends.
 
 use super::cluster::Cluster;
 use super::node::{Node, Traffic, is_answer, is_request};
 use super::steps::Topic;
 use super::{Suspicion, before, elections};
 use squall_core::ids::{Index, NodeSet};
-use squall_core::replica::{Content, Refusal, TransferStep};
+use squall_core::replica::{Content, Function, Refusal, TransferStep};
 use squall_fuzzer::runner::kind_name;
-use squall_judges::report::format::{count, counted, moment};
+use squall_judges::report::format::{counted, moment};
 
 /// The topics of the steps between a leader and a follower.
 const LINK: &[Topic] = &[Topic::Replication, Topic::Exchanges];
@@ -220,21 +220,20 @@ impl Link<'_> {
             counted(chunks.count, "snapshot message"),
             moment(self.cluster.recent)
         );
-        let answers = self.follower.last_sent(from, |content| content.is_none());
-        let answers = answers.map_or(0, |answers| answers.count);
+        let answers = self.cluster.sent_lately(self.follower, from, Function::InstallSnapshotReply);
         let is_unanswered = answers == 0;
-        let answers = count(answers);
+        let answers = counted(answers, "answer");
 
         Some(if is_unanswered {
-            format!("{sending}. {to} answers none of them.")
+            format!("{sending}. {to} sends no answer to a snapshot.")
         } else if self.follower.committed >= index {
             format!(
-                "{sending}. {to} has that entry already and has answered {answers} of them, but {from} does \
+                "{sending}. {to} has that entry already and has sent {answers}, but {from} does \
                  not go on from there. {}",
                 self.need()
             )
         } else {
-            format!("{sending}. {to} has answered {answers} of them, but does not install the snapshot.")
+            format!("{sending}. {to} has sent {answers}, but does not install the snapshot.")
         })
     }
 

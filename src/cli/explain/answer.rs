@@ -1,5 +1,6 @@
 //! Decides what `explain` says about a run: what failed, and the stories that fit on two screens with it.
 
+use super::Arguments;
 use super::failures::{self, Failed};
 use super::periods::{self, Kind, Period};
 use super::proofs::{self, Proofs};
@@ -25,6 +26,9 @@ pub(super) struct Answer<'a> {
     pub(super) report: &'a ExtendedReport,
     pub(super) broken: &'a BrokenRules,
     pub(super) inspection: &'a Inspection,
+    /// Whether the answer is only about the mistake that a random run has found. The outages and refusals
+    /// that its many faults cause on the way would hide that mistake from a reader.
+    pub(super) is_finding: bool,
     pub(super) failed: Vec<Failed<'a>>,
     /// The stories that are shown, in that order.
     pub(super) stories: Vec<(Story<'a>, Proofs)>,
@@ -33,37 +37,33 @@ pub(super) struct Answer<'a> {
 }
 
 impl<'a> Answer<'a> {
-    /// The answer about the whole run, or about the outage at the place `chosen`. `proves_all` lifts the
-    /// limit on proofs.
+    /// The answer about the whole run, or about the outage at the place `chosen`.
     pub(super) fn new(
         (plan, report): (&'a Plan, &'a ExtendedReport),
         broken: &'a BrokenRules,
         inspection: &'a Inspection,
         chosen: Option<usize>,
-        proves_all: bool,
+        arguments: &Arguments,
     ) -> Self {
         let periods = periods::all(report);
         let failed = failures::all(plan, report, &periods);
-        let mut answer =
-            Self { plan, report, broken, inspection, failed, stories: Vec::new(), left_out: Vec::new() };
+
+        // Programs get all outages, as for any other run.
+        let has_mistake = report.verdict != RunVerdict::Pass && inspection.scene.is_some();
+        let is_finding = plan.found.is_some() && has_mistake && !arguments.json;
+        let (stories, left_out) = (Vec::new(), Vec::new());
+        let mut answer = Self { plan, report, broken, inspection, is_finding, failed, stories, left_out };
+
         let shown = match chosen {
             Some(place) => periods.get(place).copied().map(Story::single).into_iter().collect(),
             None => answer.choose(stories::all(plan, &periods)),
         };
-        let proofs = proofs::all(plan, report, &shown, proves_all);
+        let proofs = proofs::all(plan, report, &shown, arguments.prove);
         answer.stories = shown.into_iter().zip(proofs).collect();
         answer
             .stories
             .sort_shared_by_key(|(story, _)| (story.first().laggard().is_none(), story.first().from));
         answer
-    }
-
-    /// Whether a random run has found a mistake of the software, which has a scene. The outages and refusals
-    /// that its many faults cause on the way would only hide that mistake.
-    pub(super) fn is_finding(&self) -> bool {
-        self.plan.found.is_some()
-            && self.report.verdict != RunVerdict::Pass
-            && self.inspection.scene.is_some()
     }
 
     /// Whether the proofs refute this fault for all of these periods that blame it.
@@ -78,7 +78,7 @@ impl<'a> Answer<'a> {
 
     /// The stories that find room, the most important first: those behind a failure, then the longest.
     fn choose(&mut self, mut all: Vec<Story<'a>>) -> Vec<Story<'a>> {
-        if self.is_finding() {
+        if self.is_finding {
             let periods = all.iter().flat_map(Story::periods);
             self.left_out.extend(periods.filter(|period| period.laggard().is_none()));
             return Vec::new();

@@ -27,13 +27,13 @@ impl Page<'_> {
     pub(super) fn failures(&mut self, answer: &Answer<'_>) {
         self.run_title(answer);
         let inspection = answer.inspection;
-        if answer.is_finding() {
+        if answer.is_finding {
             self.paragraph(&answer.plan.about, FAINT);
         } else {
             let is_group = |failed: &&Failed<'_>| matches!(failed.what, What::Group(_));
             answer.failed.iter().filter(is_group).for_each(|failed| self.behind(answer, failed));
         }
-        inspection.scene.iter().for_each(|scene| self.likely_mistake(scene, answer.is_finding()));
+        inspection.scene.iter().for_each(|scene| self.likely_mistake(scene, answer.is_finding));
         self.rules(answer);
 
         let report = answer.report;
@@ -46,7 +46,7 @@ impl Page<'_> {
                 self.expectation(answer, failed, expected);
             }
         }
-        if !answer.is_finding() {
+        if !answer.is_finding {
             self.orders(answer);
         }
     }
@@ -55,7 +55,7 @@ impl Page<'_> {
     pub(super) fn nodes(&mut self, answer: &Answer<'_>) {
         let inspection = answer.inspection;
         inspection.scene.iter().for_each(|scene| self.scene(scene));
-        if inspection.is_about_end || !answer.is_finding() {
+        if inspection.is_about_end || !answer.is_finding {
             inspection.stuck.iter().for_each(|stuck| self.stuck(stuck));
         }
     }
@@ -121,7 +121,7 @@ impl Page<'_> {
     fn expectation(&mut self, answer: &Answer<'_>, failed: &Failed<'_>, expected: &Expected) {
         self.heading("Expectation failed", &expected.text);
         self.paragraph(&format!("Evidence: {}.", expected.why), BAD);
-        if answer.is_finding() {
+        if answer.is_finding {
             return;
         }
 
