@@ -50,11 +50,11 @@ impl Campaign {
     }
 
     fn what_never_met(&self, page: &mut Page<'_>) {
-        let missing = self.pairs.missing(&self.reached);
+        let missing = self.pairs.missing();
         let met = self.pairs.count();
         let all = met + missing.iter().map(|(_, partners)| partners.len() as u64).sum::<u64>();
 
-        page.heading("Pairs", &format!("{met} of {all} met in a run that had to commit after its faults"));
+        page.heading("Pairs", &format!("{met} of {all} met in a run that had to recover from its faults"));
         for (feature, partners) in missing {
             page.paragraph(&format!("{feature}: never with {}", partners.join(", ")), FAINT);
         }
@@ -284,10 +284,7 @@ impl Campaign {
             findings: self.groups.iter().map(finding).collect(),
             regressions: self.regressions.iter().map(again).collect(),
             coverage: self.covered.as_ref().map(Coverage::new),
-            pairs_never_met: self
-                .covered
-                .as_ref()
-                .map(|_| self.pairs.missing(&self.reached).into_iter().collect()),
+            pairs_never_met: self.covered.as_ref().map(|_| self.pairs.missing().into_iter().collect()),
             host,
         })
     }

@@ -1,13 +1,13 @@
 //! The results of many random runs.
 
 use super::covered::Covered;
-use super::pairs::Pairs;
+use super::pairs::{Pairs, Traits};
 use super::sample::Sample;
 use super::seeds::Shard;
 use crate::render::batch::{Figures, Total};
-use squall_core::plan::{Implementation, Plan};
+use squall_core::plan::{Implementation, Plan, Profile};
 use squall_core::time::{Duration, Time};
-use squall_fuzzer::fuzz::{Drawn, Failure, Signature, Strategy, slug_of};
+use squall_fuzzer::fuzz::{Drawn, Failure, Signature, Strategy, draw, slug_of};
 use squall_judges::report::{Interruption, Point, Report, RunVerdict, with_other};
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroU64;
@@ -125,8 +125,10 @@ pub struct Campaign {
     pub(crate) untested: Vec<&'static str>,
     /// The version of Squall that made the runs, unless it is this one.
     pub(crate) made_by: Option<String>,
-    /// The pairs of features in runs that had to commit after their faults, if coverage is recorded.
+    /// The pairs of settings, situations and faults that have met, if coverage is recorded.
     pub(super) pairs: Pairs,
+    /// The profile, if each seed's plan can be drawn from it again.
+    pub(crate) blind_profile: Option<Box<Profile>>,
     pub(super) verdicts: BTreeMap<RunVerdict, u64>,
     pub(super) simulated: Duration,
     pub(super) faults: u64,
@@ -164,6 +166,7 @@ impl Campaign {
             untested: Vec::new(),
             made_by: None,
             pairs: Pairs::default(),
+            blind_profile: None,
             verdicts: BTreeMap::new(),
             simulated: Duration::ZERO,
             faults: 0,
@@ -184,9 +187,8 @@ impl Campaign {
             self.total.add(verdict, digest);
         }
         *self.verdicts.entry(verdict).or_default() += 1;
-        let is_judged = drawn.contains(&Drawn::OwesProgress) || drawn.contains(&Drawn::OwesSettled);
-        if is_judged && self.covered.is_some() {
-            self.pairs.add(&reached);
+        if self.covered.is_some() {
+            self.count_pairs(seed, &drawn, &reached);
         }
         for drawn in drawn {
             *self.drawn.entry(drawn).or_default() += 1;
@@ -217,6 +219,17 @@ impl Campaign {
                 }
             }
         }
+    }
+
+    fn count_pairs(&mut self, seed: u64, drawn: &[Drawn], reached: &BTreeSet<Point>) {
+        // A cluster without clients owes no more than a leader.
+        let owes_commit = drawn.contains(&Drawn::OwesProgress) || drawn.contains(&Drawn::OwesSettled);
+        let is_judged = owes_commit || drawn.contains(&Drawn::Idle) && drawn.contains(&Drawn::OwesLeader);
+
+        // Another version may have drawn other plans.
+        let profile = self.blind_profile.as_ref().filter(|_| self.made_by.is_none());
+        let plan = profile.map(|profile| draw(profile, seed));
+        self.pairs.add(&Traits::of(reached, drawn, plan.as_ref()), is_judged);
     }
 
     /// Adds a run that is stuck in a step of the software. Nothing is known about it but its seed.

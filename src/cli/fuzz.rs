@@ -299,6 +299,7 @@ pub(super) fn campaign(header: &Header, profile: &Profile, first: u64, shard: Sh
     (campaign.strategy, campaign.series) = (header.strategy(), header.series);
     campaign.events = header.events;
     campaign.covered = header.coverage.then(|| Covered::new(&profile.sometimes));
+    campaign.blind_profile = (campaign.strategy == Strategy::Blind).then(|| Box::new(profile.clone()));
     campaign
 }
 
