@@ -21,7 +21,7 @@ fn hunt<'p>(profile: &'p Profile, software: &'static Negligent) -> Hunt<'p> {
 fn first_failure(profile: &str, software: &'static Negligent, duties: u64) -> Option<RandomRun> {
     let profile = shipped(profile);
     let mut hunter = hunt(&profile, software).hunter();
-    (0..duties).map(|duty| hunter.run(4 * duty + 1)).find(|run| Failure::of(&run.report).is_some())
+    (0..duties).map(|duty| hunter.run(2 * duty + 1)).find(|run| Failure::of(&run.report).is_some())
 }
 
 fn replayed(plan: &Plan, software: &'static Negligent) -> Report {
@@ -35,8 +35,6 @@ fn a_feature_that_does_nothing_is_a_finding_that_replays() {
         (&Negligent::RefusesChanges, "changes", "change of members"),
         (&Negligent::DropsChanges, "changes", "change of members"),
         (&Negligent::RefusesTransfers, "handovers", "transfer"),
-        (&Negligent::IgnoresPreVote, "handovers", "pre-votes"),
-        (&Negligent::IgnoresStickiness, "quick", "sticky"),
         (&Negligent::IgnoresCheckQuorum, "quick", "make way"),
         (&Negligent::NeverCompacts, "compaction", "snapshots"),
         (&Negligent::ReadsOnlyAtLeaders, "handovers", "a read"),
@@ -47,6 +45,24 @@ fn a_feature_that_does_nothing_is_a_finding_that_replays() {
 
         let again = replayed(&plan, software);
         assert_eq!((again.verdict, again.digest), (RunVerdict::Expectation, report.digest), "{software:?}");
+    }
+}
+
+#[test]
+fn an_option_that_is_ignored_breaks_its_rule_at_the_first_step() {
+    for (software, profile, rule) in [
+        (&Negligent::IgnoresPreVote, "handovers", "pre-vote"),
+        (&Negligent::IgnoresStickiness, "quick", "stickiness"),
+        (&Negligent::IgnoresFlowLimits, "default", "flow limits"),
+    ] {
+        let found = first_failure(profile, software, 200);
+        let RandomRun { mut plan, report, .. } = found.unwrap_or_else(|| panic!("{software:?} passes"));
+        let failure = Failure::of(&report).expect("a failure");
+        assert_eq!(failure.signature.rule(), Some(rule), "{software:?}");
+        assert_eq!(Failure::of(&replayed(&plan, software)), Some(failure), "{software:?}");
+
+        plan.extras.strict.options = false;
+        assert_ne!(replayed(&plan, software).verdict, RunVerdict::Safety, "{software:?}");
     }
 }
 

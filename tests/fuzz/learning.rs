@@ -98,7 +98,7 @@ fn a_read_at_a_rival_leader_is_followed_up_with_watchful_clients() {
         let mut profile = shipped("leases");
         profile.cluster.bug = bug;
         let mut hunter = Hunt::new(&profile, Strategy::Learning).hunter();
-        let plans: Vec<Plan> = (0..60).map(|seed| hunter.plan(seed)).collect();
+        let plans: Vec<Plan> = (0..200).map(|seed| hunter.plan(seed)).collect();
         let follows = |pair: &&[Plan]| pair[0].seed == pair[1].seed && pair[0].clients != pair[1].clients;
         let clients = plans.windows(2).filter(follows).filter_map(|pair| pair[1].clients.as_ref());
         clients.map(|clients| (clients.count, clients.keys)).collect::<Vec<_>>()

@@ -15,6 +15,7 @@ pub(crate) enum Negligent {
     IgnoresPreVote,
     IgnoresStickiness,
     IgnoresCheckQuorum,
+    IgnoresFlowLimits,
     NeverCompacts,
     ReadsOnlyAtLeaders,
     /// It ignores pre-vote, and says nothing about its features.
@@ -38,6 +39,7 @@ impl Software for Negligent {
             // Leases would be unsafe, and fail a run by themselves.
             Self::IgnoresStickiness => options.sticky = options.reads.by == ReadBy::Lease,
             Self::IgnoresCheckQuorum => options.check_quorum = false,
+            Self::IgnoresFlowLimits => options.flow = Flow::default(),
             Self::NeverCompacts => options.snapshot_every = None,
             Self::ReadsOnlyAtLeaders => options.reads.at_followers = false,
             _ => {}
@@ -52,6 +54,10 @@ impl Software for Negligent {
 
     fn binds(&self, kind: u8) -> bool {
         RaftSoftware.binds(kind)
+    }
+
+    fn content(&self, kind: u8, payload: &[u8]) -> Option<Content> {
+        RaftSoftware.content(kind, payload)
     }
 
     fn kind_name(&self, kind: u8) -> &'static str {

@@ -2,6 +2,7 @@
 //!
 //! [`fuzz`] and [`runner`] only list what the private modules offer to other crates.
 
+mod claims;
 mod draw;
 mod duties;
 mod explain;

@@ -24,7 +24,8 @@
 //! | sound implementation | a guest implementation panics |
 //! | members | a snapshot is written; a node's members, or its log's, may have changed; a node is elected |
 //!
-//! `promises` finds some of these mistakes before they do harm.
+//! `promises` finds some of these mistakes before they do harm. In a strict run `steps` judges every step
+//! by a model of the paper.
 //!
 //! Software may hide its log, or its term and vote: a rule that needs them is not observable. It may also
 //! judge rules of its own.
@@ -58,6 +59,7 @@ mod runs;
 #[doc(hidden)]
 pub mod script;
 mod snapshots;
+mod steps;
 mod term_and_vote;
 #[cfg(test)]
 mod tests;
@@ -66,7 +68,7 @@ mod written_members;
 pub use finding::{Check, Property, Verdict, Violation};
 
 use crate::ids::{Epoch, Index, NodeId, NodeSet, RecordId, Term};
-use crate::replica::{HardState, Hidden, Members, Role, Software, Topic};
+use crate::replica::{HardState, Hidden, Members, Options, Role, Software, Topic};
 use crate::trace::{ActionKind, Body, Note, Observer, Record};
 use access::Access;
 use append_only::LeaderAppendOnly;
@@ -83,6 +85,7 @@ use members::NamedMembers;
 use one_vote::OneVote;
 use own_rules::OwnRules;
 use promises::Promises;
+use steps::{State, Steps};
 use term_and_vote::TermAndVote;
 use written_members::WrittenMembers;
 
@@ -105,6 +108,8 @@ pub struct Checkers {
     access: Access,
     own_rules: OwnRules,
     promises: Promises,
+    /// `None` unless the run is strict.
+    steps: Option<Box<Steps>>,
     /// For each kind of message, whether it commits its sender to its term.
     binding: [bool; 256],
     findings: Findings,
@@ -135,6 +140,7 @@ impl Checkers {
             access: Access::default(),
             own_rules: OwnRules::default(),
             promises: Promises::new(nodes as usize),
+            steps: None,
             binding: [true; 256],
             findings: Findings::default(),
         }
@@ -152,6 +158,21 @@ impl Checkers {
         self.written_members.ever_voters = self.written_members.ever_voters.union(members.voters);
     }
 
+    /// Judges single steps too, which needs the [payloads](Observer::payload) of messages. Unless
+    /// `by_paper`, only the [promises of options](Self::hold_to) count.
+    #[doc(hidden)]
+    pub fn judge_steps(&mut self, by_paper: bool) {
+        self.steps = Some(Box::new(Steps::new(self.nodes.len(), by_paper)));
+    }
+
+    /// Holds the steps of a node to the promises of these options from now on, or to none.
+    #[doc(hidden)]
+    pub fn hold_to(&mut self, node: NodeId, options: Option<Options>) {
+        if let Some(steps) = &mut self.steps {
+            steps.hold_to(node, options);
+        }
+    }
+
     /// Remembers committed entries even after all nodes have compacted them. Nodes that forget their past may
     /// commit others at the same indexes.
     pub fn keep_compacted_entries(&mut self) {
@@ -160,16 +181,18 @@ impl Checkers {
 
     /// The verdicts on the records up to here, in the order of [`Property::ALL`]. The soundness of the
     /// implementation is included only if it is violated, and members only if they have changed. The
-    /// software's own rules follow.
+    /// rule of an option follows if a step has broken it, and then the software's own rules.
     pub fn verdicts(&self) -> Vec<Check> {
         let mut findings = self.findings.clone();
         self.access.clone().settle(&mut findings);
         durable::at_the_end(&self.nodes, &self.members, &self.chain, &mut findings);
         self.promises.settle(&mut findings);
+        let broken_option = self.steps.as_ref().and_then(|steps| steps.settle(&mut findings));
         let checks = Property::ALL.into_iter().map(|property| findings.check(property));
         let rare = [Property::SoundImplementation, Property::Members].map(Property::name);
         checks
             .filter(|check| !rare.contains(&check.name) || !matches!(check.verdict, Verdict::Vacuous))
+            .chain(broken_option)
             .chain(self.own_rules.checks())
             .collect()
     }
@@ -187,7 +210,8 @@ impl Checkers {
 
     /// The record that showed the first violation.
     pub fn first_violation(&self) -> Option<RecordId> {
-        self.findings.first.or(self.promises.first_broken())
+        let wrong_step = self.steps.as_ref().and_then(|steps| steps.first_wrong());
+        self.findings.first.or(self.promises.first_broken()).or(wrong_step)
     }
 
     /// The number of committed indexes.
@@ -322,11 +346,24 @@ impl Observer for Checkers {
         self.findings.hidden = software.hidden();
         self.own_rules = OwnRules::new(software.rules());
         self.promises.are_void = self.findings.hidden.log;
+        if let Some(steps) = &mut self.steps {
+            steps.begins(software);
+        }
+    }
+
+    #[inline(always)]
+    fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
+        if let Some(steps) = &mut self.steps {
+            steps.payload(software, kind, payload);
+        }
     }
 
     #[inline]
     fn noted(&mut self, note: &Note<'_>) {
         let Some(node) = self.nodes.get(note.node.slot()) else { return };
+        if let Some(steps) = &mut self.steps {
+            steps.noted(node, note);
+        }
         let place = (note.record, note.time);
         match note.topic {
             Topic::Matched { follower, index } => {
@@ -349,6 +386,10 @@ impl Observer for Checkers {
     #[inline(always)]
     #[expect(clippy::too_many_lines, reason = "one flat match over all that tells of safety")]
     fn observe(&mut self, record: &Record) {
+        if let Some(steps) = &mut self.steps {
+            let state = State { nodes: &self.nodes, members: &self.members, committed: self.chain.last() };
+            steps.observe(state, &record.apart());
+        }
         if self.append_only.suspects() {
             self.append_only.settle(&record.apart(), &mut self.findings);
         }

@@ -394,7 +394,6 @@ impl Action {
                 | Self::NewAddress(_)
                 | Self::QuotaAlarm(_)
                 | Self::NewClusterId(_)
-                | Self::OperatorAt(_)
                 | Self::SlowStateMachine { .. }
                 | Self::Restore { .. }
                 | Self::TruncateLog { .. }
@@ -404,9 +403,6 @@ impl Action {
                 | Self::RotIn { .. }
                 | Self::Suspend(_)
                 | Self::StaleAddress { .. }
-                | Self::StepDown(_)
-                | Self::Campaign(_)
-                | Self::TakeSnapshot(_)
         )
     }
 

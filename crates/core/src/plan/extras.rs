@@ -55,6 +55,19 @@ pub struct Extras {
     pub measured_flushes: Option<MeasuredFlushes>,
     /// Patterns for the settings of the real system, in which advice is given. They don't affect a run.
     pub written_as: Vec<String>,
+    /// The rules for single steps that are judged too. They don't affect a run.
+    pub strict: Strict,
+}
+
+/// The rules that judge single steps of nodes, before these do any harm. Random runs have them.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Strict {
+    /// Whether nodes may vote, lead, acknowledge, commit and answer reads only as the Raft paper allows.
+    pub steps: bool,
+    /// Whether nodes have to keep the promises of their options: timeouts, pre-vote, stickiness, transfers,
+    /// changes of members and limits of flow.
+    pub options: bool,
 }
 
 /// An operation that the first client begins at a given time.

@@ -20,7 +20,7 @@ pub use crate::replica::{DiskPart, NodeState, StateCosts, System};
 pub use action::{Action, Hits};
 pub use cpu::{Cpu, Lanes, WhenFull};
 pub use expectations::{Event, Expectation, Goodput, Moment, Span};
-pub use extras::{ClientGroup, Extras, GroupName, Machine, MeasuredFlushes, Overrides, Request};
+pub use extras::{ClientGroup, Extras, GroupName, Machine, MeasuredFlushes, Overrides, Request, Strict};
 pub use faults::{Core, End, Fault, Milestone, Settle, Start, Storm};
 pub use frame_faults::{Corruption, FrameFault, Integrity};
 pub use implementation::{Guest, Implementation};

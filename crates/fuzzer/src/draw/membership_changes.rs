@@ -2,9 +2,9 @@
 //! too, since leaders have to refuse them.
 
 use super::plan::{draw_duration, draw_evenly, fault, rounded};
-use squall_core::ids::NodeId;
+use crate::shrink::remove::target_for;
+use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, Between, ChangeRanges, Cluster, Fault, Milestone, Shape, Start, Target};
-use squall_core::replica::Changes;
 use squall_core::rng::{Stream, below};
 use squall_core::time::{Duration, Time};
 
@@ -25,8 +25,10 @@ const CUTS: Between<Duration> = Between { least: Duration::from_millis(100), mos
 /// Minimum time between a change and the end of all faults.
 const SHORTEST: Duration = Duration::from_millis(1);
 
-/// Draws learners, spare nodes, the kind of changes (single or joint) and the changes themselves, in some
-/// runs. Draws nothing in the others.
+/// Of the runs without changes, one out of this many draws learners all the same.
+const LASTING_LEARNERS_ONE_IN: u64 = 6;
+
+/// Draws learners, spare nodes and changes in some runs, and only learners in a few others.
 pub(crate) fn draw(
     ranges: &ChangeRanges,
     sizes: &[(u32, u32)],
@@ -34,8 +36,11 @@ pub(crate) fn draw(
     until: Time,
     cluster: &mut Cluster,
 ) -> Vec<Fault> {
-    let [likely, learners, spares, single, count, even] = stream.words();
+    let [likely, learners, spares, lasting, count, even] = stream.words();
     if !ranges.likely.hits(likely) {
+        if below(lasting, LASTING_LEARNERS_ONE_IN) == 0 {
+            add_nodes(cluster, draw_evenly(learners, ranges.learners), 0);
+        }
         return Vec::new();
     }
     // An even number of voters can split into halves, which is the hard case for single changes.
@@ -44,17 +49,20 @@ pub(crate) fn draw(
     {
         cluster.voters = *voters;
     }
-    cluster.learners = draw_evenly(learners, ranges.learners);
-    cluster.spares = draw_evenly(spares, ranges.spares);
-    cluster.raft.changes = if single % 2 == 0 { Changes::Single } else { Changes::Joint };
-    if !cluster.priorities.is_empty() {
-        cluster.priorities.resize(cluster.nodes() as usize, 0);
-    }
+    add_nodes(cluster, draw_evenly(learners, ranges.learners), draw_evenly(spares, ranges.spares));
+
     let mut faults = Vec::new();
     for _ in 0..draw_evenly(count, ranges.count) {
         Episode { words: stream.words(), cluster, until, faults: &mut faults }.draw();
     }
     faults
+}
+
+fn add_nodes(cluster: &mut Cluster, learners: u32, spares: u32) {
+    (cluster.learners, cluster.spares) = (learners, spares);
+    if !cluster.priorities.is_empty() {
+        cluster.priorities.resize(cluster.nodes() as usize, 0);
+    }
 }
 
 /// Draws one or two changes that follow each other closely, always with the same number of words.
@@ -69,12 +77,18 @@ impl Episode<'_> {
     fn draw(mut self) {
         let [_, _, kind, _, _, later, does_cut, cut, ..] = self.words;
         let (start, newcomer, leaving) = (self.start(), self.newcomer(), self.leaving());
+
+        // A third of these changes take a form that not all software offers.
+        let is_unusual = below(self.words[9], 3) == 0;
         match below(kind, 12) {
             0..3 => {
                 self.push(start, Action::AddLearner(Target::Node(newcomer)), LATER.most);
                 let later = self.later(start, draw_duration(later, LATER));
                 self.push(later, Action::Promote(Target::Node(newcomer)), LATER.most);
             }
+            3 if is_unusual => self.push(start, Action::AddVoter(Target::Node(newcomer)), LATER.most),
+            4..6 if is_unusual => self.push(start, Action::Demote(leaving), LATER.most),
+            6..8 if is_unusual => self.push(start, Action::SetVoters(self.new_voters(later)), LATER.most),
             3 => self.push(start, Action::Promote(Target::Node(newcomer)), LATER.most),
             4..6 => self.push(start, Action::Remove(leaving), LATER.most),
             6..8 => self.push(start, Action::Replace { old: leaving, new: newcomer }, LATER.most),
@@ -158,6 +172,13 @@ impl Episode<'_> {
         } else {
             NodeId(1 + below(who, u64::from(self.cluster.nodes())) as u32)
         }
+    }
+
+    /// Any set of voters, chosen by the bits of a word. `SetVoters` can name only nodes up to 63.
+    fn new_voters(&self, word: u64) -> Target {
+        let nodes = (1..=self.cluster.nodes().min(63)).filter(|node| word >> node & 1 == 1);
+        let nodes: NodeSet = nodes.map(NodeId).collect();
+        if nodes.is_empty() { Target::Node(NodeId(1)) } else { target_for(nodes) }
     }
 
     /// A node to remove.

@@ -49,6 +49,12 @@ pub(crate) const PERFECT_LINK: Link = Link {
 /// Longer runs are not extended any further.
 const LONGEST_MADE_LONGER: Duration = Duration::from_secs(60);
 
+/// Leaders announce their commits in one run out of this many. Such runs take more events.
+const ANNOUNCING_ONE_IN: u64 = 8;
+
+/// Members count only once they are applied in one run out of this many that change them.
+const ONCE_APPLIED_ONE_IN: u64 = 4;
+
 /// Number of seeds that stand for all runs of a profile.
 pub(crate) const SAMPLE: u64 = 100;
 
@@ -65,9 +71,28 @@ pub fn draw(profile: &Profile, seed: u64) -> Plan {
 /// Fits a drawn plan to software that it does not name: removes what that lacks, and decides again what the
 /// run owes.
 pub(crate) fn fit(mut plan: Plan, software: Option<adapters::SharedSoftware>) -> Plan {
-    let Some(software) = software.filter(|it| !adapters::lacked(&plan, *it).is_empty()) else { return plan };
+    let Some(software) = software else { return plan };
+    let is_unknown =
+        |action: &Action| order_name(action).is_some_and(|name| !software.offers().contains(&name));
+    if adapters::lacked(&plan, software).is_empty() && !plan.actions().any(is_unknown) {
+        return plan;
+    }
+
     adapters::remove_lacked(&mut plan, software);
+    plan.faults.retain(|fault| !is_unknown(&fault.action));
+    plan.retain_storms(|storm| !is_unknown(&storm.action));
     complete(plan)
+}
+
+/// The name under which software offers an operator's order. Other software would take the order for the end
+/// of its timer, since it is woken for it.
+const fn order_name(action: &Action) -> Option<&'static str> {
+    match action {
+        Action::StepDown(_) => Some("StepDown"),
+        Action::Campaign(_) => Some("Campaign"),
+        Action::TakeSnapshot(_) => Some("TakeSnapshot"),
+        _ => None,
+    }
 }
 
 /// Removes from a drawn plan what its implementation does not support, and adds what the run owes.
@@ -163,6 +188,7 @@ pub(crate) fn draw_unmixed(
     };
     draws.add_storms(profile, &mut plan);
     draws.sharpen(&mut plan);
+    draws.vary_changes(&mut plan);
     plan.extras.skip_role_checks =
         implementation == Implementation::Squall && below(draws.word("skip role checks"), 2) == 0;
     if !plan.cluster.cpu.costs() {
@@ -268,7 +294,7 @@ impl Draws<'_> {
                 check_quorum: ranges.check_quorum.hits(self.word("check-quorum")),
                 flow: self.flow(&ranges.flow),
                 eager_votes: false,
-                announce_commits: false,
+                announce_commits: below(self.word("announce commits"), ANNOUNCING_ONE_IN) == 0,
                 sticky: ranges.sticky.hits(self.word("sticky")) || reads.by == ReadBy::Lease,
                 reads,
                 changes: Changes::default(),
@@ -468,6 +494,15 @@ impl Draws<'_> {
         plan.extras.leave_busy = plan.clients.is_some() && is_drawn("clients leave busy");
         if plan.clients.is_some() && is_drawn("clients deletes") {
             plan.extras.deletes = Rate::new(0.25).expect("a share");
+        }
+    }
+
+    /// Draws how members change, whether the changes come from `changes`, from faults or from storms.
+    fn vary_changes(&self, plan: &mut Plan) {
+        if plan.actions().any(Action::changes_members) {
+            let [single, applied] = self.words("kind of changes");
+            let count_once_applied = below(applied, ONCE_APPLIED_ONE_IN) == 0;
+            plan.cluster.raft.changes = Changes::new(below(single, 2) == 0, count_once_applied);
         }
     }
 

@@ -1,6 +1,7 @@
 //! The conditions of a duty: those of a drawn plan, without all that could excuse a correct Raft.
 
 use super::FULL_PATIENCE;
+use crate::claims;
 use crate::draw::plan::{LONGEST, PERFECT_LINK, rounded};
 use crate::draw::retries::USUAL_BACKOFF;
 use crate::draw::timers::Timers;
@@ -12,7 +13,7 @@ use squall_core::plan::{
 use squall_core::replica::{Changes, Software};
 use squall_core::rng::{Distribution, Stream, below};
 use squall_core::time::{Duration, Time};
-use squall_language::adapters::{self, SharedSoftware};
+use squall_language::adapters::SharedSoftware;
 use std::num::NonZeroU32;
 
 /// The drawn faults go on for at most this many of the longest election timeouts.
@@ -29,6 +30,9 @@ pub(super) const OPERATIONS: u64 = 8;
 
 /// The bytes of entries between two snapshots, which are about ten entries.
 const SNAPSHOT_EVERY: NonZeroU32 = NonZeroU32::new(400).expect("above 0");
+
+/// The bytes of a small chunk. A snapshot has about twenty of them.
+const SMALL_CHUNK: NonZeroU32 = NonZeroU32::new(12).expect("above 0");
 
 /// An undemanding plan, and what is known about the software that runs it.
 pub(super) struct Conditions {
@@ -69,13 +73,15 @@ impl Conditions {
         plan.clients = Some(patient_client(drawn.clients.as_ref()?, timeout));
         plan.cluster.raft.snapshot_every = drawn.cluster.raft.snapshot_every.map(|_| SNAPSHOT_EVERY);
 
+        // The snapshots of so few keys would always fit into one chunk.
+        if below(choices.word(), 2) == 0 && !tested.is_foreign {
+            plan.cluster.raft.snapshot_chunk = SMALL_CHUNK;
+        }
+
         let stormy = timeout.saturating_mul(1 + below(choices.word(), STORMY_TIMEOUTS));
         keep_passing_faults(&mut plan, Time::ZERO + stormy);
 
-        let software: &dyn Software = match software {
-            Some(own) => own,
-            None => adapters::of(plan.cluster.implementation),
-        };
+        let software = claims::software_of(&plan, software);
         let mut conditions = Self { plan, timeout, software, is_foreign: tested.is_foreign };
         conditions.prepare_changes(choices);
         Some(conditions)
@@ -84,6 +90,11 @@ impl Conditions {
     /// This many of the software's longest election timeouts.
     pub(super) const fn timeouts(&self, count: u64) -> Duration {
         self.timeout.saturating_mul(count)
+    }
+
+    /// The longest latency, which is also the longest flush.
+    pub(super) fn delay(&self) -> Duration {
+        self.plan.network.default.latency.max()
     }
 
     /// When the drawn faults are over.
@@ -96,21 +107,19 @@ impl Conditions {
     }
 
     /// Whether the software claims to have the options and requests of the plan.
-    ///
-    /// Software that names some features as lacking claims all others. Software that says nothing about its
-    /// features may ignore any of them, and so does OmniPaxos, which is no Raft.
     pub(super) fn claims_features(&self) -> bool {
-        if self.is_foreign {
-            !self.software.lacks().is_empty() || !self.software.offers().is_empty()
-        } else {
-            self.plan.cluster.implementation != Implementation::OmniPaxos
-        }
+        claims::claims_features(&self.plan, self.software, self.is_foreign)
+    }
+
+    /// Whether the software has a feature that only Squall's Raft is taken to have.
+    pub(super) fn offers(&self, feature: &str) -> bool {
+        self.is_squalls_raft() || self.software.offers().contains(&feature)
     }
 
     /// Gives a plan that changes members nodes to add. Squall's Raft also gets any of its ways to change
     /// them, whichever the profile draws.
     fn prepare_changes(&mut self, choices: &mut Stream) {
-        const NEWCOMERS: u32 = 2;
+        const NEWCOMERS: u32 = 3;
         /// `SetVoters` can name only nodes up to this number.
         const MOST_NODES: u32 = 63;
 
@@ -148,6 +157,7 @@ fn make_machines_quick(plan: &mut Plan, timeout: Duration) {
     let drawn = std::mem::take(&mut plan.extras);
     plan.extras.storm_triggers = drawn.storm_triggers;
     plan.extras.skip_role_checks = drawn.skip_role_checks;
+    plan.extras.strict = drawn.strict;
     plan.extras.discover_members = plan.members_vary();
 }
 

@@ -6,22 +6,27 @@
 //! 1. `conditions` keeps the options and the first faults of the drawn plan, but makes links, disks and
 //!    clients undemanding.
 //! 2. `rest` waits until the faults are over and the cluster is at rest, and notes who leads and who votes.
-//! 3. `catalogue` adds one duty, such as a change of members, with what is expected of it.
+//! 3. One duty of `service`, `leaders`, `logs` or `members` adds its faults and expectations to a `script`.
 //!
 //! The result is a plain scenario, so a missed duty is replayed, explained and shrunk like any finding.
 
-mod catalogue;
 mod conditions;
+mod leaders;
+mod logs;
+mod members;
 mod rest;
+mod script;
+mod service;
 
+use crate::draw::plan::choose;
 use crate::liveness_bounds::owed_after_settling::may_be_disturbed;
 use crate::liveness_bounds::owed_recovery::Tested;
 use crate::run::one::{Options, judge, report_with};
 use crate::shrink::signature::Failure;
-use catalogue::{Duty, Script};
 use conditions::Conditions;
+use script::{Demand, Script};
 use squall_core::plan::Plan;
-use squall_core::rng::{Stream, below};
+use squall_core::rng::Stream;
 use squall_judges::report::{Judges, Report};
 use squall_language::adapters::SharedSoftware;
 
@@ -31,6 +36,36 @@ const USUAL_PATIENCE: u64 = 4;
 /// The time that a step gets before the software is accused. A leader of Squall's Raft may wait for 64
 /// heartbeats before it repeats a chunk of a snapshot, and an election may take dozens of rounds.
 const FULL_PATIENCE: u64 = 200;
+
+/// Something that a cluster at rest may owe. It writes its steps into a script.
+type Duty = fn(&mut Script<'_>) -> Demand;
+
+/// The duties of any software, each with how often it is chosen.
+const OWED_BY_ALL: [(Duty, u64); 3] = [(service::serve, 8), (service::outlive_fault, 3), (logs::catch_up, 4)];
+
+/// The duties of software that claims its features. Those with more forms are chosen more often.
+const OWED_FOR_FEATURES: [(Duty, u64); 20] = [
+    (members::change_members, 16),
+    (members::interrupt_change, 12),
+    (members::refuse_change, 8),
+    (members::leave_in_need, 8),
+    (members::hand_over_during_change, 16),
+    (members::force_voters, 2),
+    (leaders::transfer, 3),
+    (leaders::lead_again, 3),
+    (leaders::keep_leader, 3),
+    (leaders::make_way, 2),
+    (leaders::step_down, 1),
+    (leaders::campaign, 1),
+    (leaders::change_timers, 3),
+    (leaders::lead_first, 1),
+    (logs::compact, 4),
+    (logs::catch_up_slowly, 3),
+    (logs::take_snapshot, 1),
+    (service::announce_commits, 12),
+    (service::commit_under_load, 1),
+    (service::read_locally, 1),
+];
 
 /// Asks the software for one of the duties that a drawn plan implies. Returns the run if it fails.
 pub(crate) fn missed(
@@ -46,19 +81,15 @@ pub(crate) fn missed(
     let (beginning, rest) = rest::wait_for(&conditions, &options);
     let plan = match rest {
         Some(rest) => {
-            let script = |duty, patience| {
-                Script::new(&beginning, &conditions, &rest, patience, choices.clone()).demanding(duty)
+            let demanding = |duty: Duty, patience| {
+                let mut script = Script::new(&beginning, &conditions, &rest, patience, choices.clone());
+                duty(&mut script).map(|demand| script.finish(demand))
             };
-            let mut owed: Vec<(Duty, Plan)> = Duty::ALL
-                .into_iter()
-                .filter_map(|duty| Some((duty, script(duty, USUAL_PATIENCE)?)))
-                .collect();
-            let chosen = below(Stream::new(seed, "kind of duty", 0, 0).word(), owed.len() as u64);
-            let (duty, brief) = owed.swap_remove(chosen as usize);
+            let (duty, brief) = choose_duty(&conditions, seed, |duty| demanding(duty, USUAL_PATIENCE))?;
             if !fails(&brief, &options) {
                 return None;
             }
-            script(duty, FULL_PATIENCE)?
+            demanding(duty, FULL_PATIENCE)?
         }
         None if may_be_disturbed(&beginning) => return None,
         None => rest::demanded(beginning, &conditions),
@@ -68,6 +99,28 @@ pub(crate) fn missed(
         let report = report_with(&plan, &mut [], &options);
         (plan, report)
     })
+}
+
+/// A random duty among those that the cluster owes, with its scenario. `demanding` writes that, if it is
+/// owed.
+fn choose_duty(
+    conditions: &Conditions,
+    seed: u64,
+    demanding: impl Fn(Duty) -> Option<Plan>,
+) -> Option<(Duty, Plan)> {
+    let mut left = OWED_BY_ALL.to_vec();
+    if conditions.claims_features() {
+        left.extend(OWED_FOR_FEATURES);
+    }
+
+    let mut words = Stream::new(seed, "kind of duty", 0, 0);
+    loop {
+        let place = choose(words.word(), left.iter().map(|(_, weight)| *weight).enumerate())?;
+        let (duty, _) = left.swap_remove(place);
+        if let Some(plan) = demanding(duty) {
+            return Some((duty, plan));
+        }
+    }
 }
 
 fn fails(plan: &Plan, options: &Options) -> bool {

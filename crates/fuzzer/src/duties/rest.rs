@@ -23,6 +23,8 @@ pub(super) struct Rest {
     pub(super) members: Members,
     /// The nodes that no node has ever taken for members.
     pub(super) spares: NodeSet,
+    /// Whether the leader has been asked to hand over since its election.
+    pub(super) has_tried_transfer: bool,
 }
 
 /// Runs the plan until the cluster is at rest. Returns the run as a script, and the rest unless it never
@@ -66,6 +68,7 @@ struct Waiting {
     named: NodeSet,
     /// The leader of the highest term.
     leader: Option<(Term, NodeId)>,
+    has_tried_transfer: bool,
     /// The time from which nothing has changed, and the highest entry that was applied by then.
     unchanged: (Time, Index),
     quiet: Duration,
@@ -89,6 +92,7 @@ impl Waiting {
             reported: Members::default(),
             named: initial.all(),
             leader: None,
+            has_tried_transfer: false,
             unchanged: (conditions.calm_from(), Index::ZERO),
             quiet: conditions.timeouts(QUIET_TIMEOUTS),
             rest: None,
@@ -118,7 +122,8 @@ impl Waiting {
 
         let all = (1..=self.nodes.len() as u32).map(NodeId);
         let spares = all.filter(|node| !self.named.contains(*node)).collect();
-        self.rest = Some(Rest { since: now, leader, members, spares });
+        self.rest =
+            Some(Rest { since: now, leader, members, spares, has_tried_transfer: self.has_tried_transfer });
     }
 }
 
@@ -147,9 +152,11 @@ impl Observer for Waiting {
                 self.start_again(record.time);
             }
             Body::RoleChanged { role: Role::Leader, term, .. } => {
+                self.has_tried_transfer &= self.leader > Some((term, id));
                 self.leader = self.leader.max(Some((term, id)));
                 self.start_again(record.time);
             }
+            Body::Transfer { .. } => self.has_tried_transfer = true,
             // A removed node may go on asking for votes.
             Body::RoleChanged { .. } if self.members().contains(id) => self.start_again(record.time),
             _ => {}

@@ -13,5 +13,6 @@ pub(crate) mod owed_after_settling;
 pub(crate) mod owed_by_a_core;
 pub(crate) mod owed_by_leaders;
 pub(crate) mod owed_recovery;
+mod possible_members;
 pub(crate) mod probes;
 pub(crate) mod stalled_followers;

@@ -3,27 +3,26 @@
 //! - From the longest [stall](super::stalled_followers) of a follower: all faults end, and clients fall
 //!   silent. Every member has to catch up.
 //! - From the moment at which terms and logs differ most: a bare quorum is healed and the rest crashes, each
-//!   quorum in turn. A new entry has to be committed.
+//!   quorum in turn. A new entry has to be committed. Where members change, it is a quorum of all that
+//!   [may count](super::possible_members).
 //! - From the same moment: all faults end, and each member is asked for a write and a read. Every operation
 //!   has to succeed.
 //!
 //! With all nodes healed, any one of them can save the others. A bare quorum needs every one of its members.
 
 use super::owed_recovery::{Tested, catching_up};
+use super::possible_members::{PossibleMembers, bare_quorums};
 use super::stalled_followers::Stalls;
 use crate::shrink::remove::{begin, target_for};
 use crate::shrink::resolve::Resolver;
 use squall_core::ids::{NodeId, NodeSet, Term};
 use squall_core::plan::{Action, Core, End, Expectation, Fault, Plan, Request, Settle, Span, Start};
-use squall_core::replica::Role;
+use squall_core::replica::{Members, Role};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Body, Observer, Record};
 
 /// A short time between two things that have to happen in order.
 const MOMENT: Duration = Duration::from_millis(1);
-
-/// Maximum number of quorums that are tried from one moment: all those of five voters.
-const QUORUMS: usize = 10;
 
 /// Observes a run for the moments from which it is worth probing.
 pub(crate) struct Probes {
@@ -32,8 +31,18 @@ pub(crate) struct Probes {
     settles: Time,
     /// The term of each node, and that of the entry that it appended last.
     terms: Vec<[Term; 2]>,
-    /// The first moment at which most of these differed, after their number.
-    disarray: Option<(usize, Time)>,
+    members: PossibleMembers,
+    /// The first moment at which most of these terms differed.
+    disarray: Option<Disarray>,
+}
+
+/// A moment at which the nodes differ.
+struct Disarray {
+    /// How much they differ.
+    degree: usize,
+    at: Time,
+    /// The members that may count then.
+    members: Vec<Members>,
 }
 
 impl Probes {
@@ -43,6 +52,7 @@ impl Probes {
             stalls: Stalls::new(plan),
             settles: plan.settle.map_or(Time::ZERO, |settle| settle.from),
             terms: vec![[Term::ZERO; 2]; plan.cluster.nodes() as usize],
+            members: PossibleMembers::new(plan),
             disarray: None,
         }
     }
@@ -70,10 +80,12 @@ impl Probes {
         tested: Tested,
         turn: u64,
     ) -> Option<(Vec<Plan>, Option<Plan>)> {
-        let quorums = quorums(plan.cluster.voters, turn);
-        let (_, at) = self.disarray.filter(|_| turn.is_multiple_of(quorums.len() as u64))?;
+        let Disarray { at, members, .. } = self.disarray.as_ref()?;
+        let quorums =
+            Some(bare_quorums(members, turn)).filter(|all| turn.is_multiple_of(all.len() as u64))?;
+
         let about = "Its faults end when the nodes differ most.";
-        let healed = self.healed(plan, at + Duration::from_micros(1), about)?;
+        let healed = self.healed(plan, *at + Duration::from_micros(1), about)?;
         let alone = quorums.into_iter().filter_map(|quorum| with_quorum_alone(&healed, quorum, tested));
         Some((alone.collect(), asking_all(&healed)))
     }
@@ -81,7 +93,7 @@ impl Probes {
     /// The observed run as a script whose faults end at this time. `None` if not every member can be relied
     /// on.
     fn healed(&self, plan: &Plan, at: Time, about: &str) -> Option<Plan> {
-        if plan.actions().any(|action| action.takes_disks() || action.changes_members()) {
+        if plan.actions().any(Action::takes_disks) {
             return None;
         }
         // Links lose messages until the run settles, so a later time would make another run.
@@ -108,9 +120,13 @@ impl Probes {
             self.terms.iter().enumerate().filter(is_first).count()
         };
         // Terms soon become equal again. Logs that differ need repair.
-        let disarray = different(0) + 2 * different(1);
-        if now < self.settles && self.disarray.is_none_or(|(most, _)| most < disarray) {
-            self.disarray = Some((disarray, now));
+        let degree = different(0) + 2 * different(1);
+        let is_greatest = self.disarray.as_ref().is_none_or(|most| most.degree < degree);
+        if now < self.settles
+            && is_greatest
+            && let Some(members) = self.members.now()
+        {
+            self.disarray = Some(Disarray { degree, at: now, members });
         }
     }
 }
@@ -119,9 +135,9 @@ impl Observer for Probes {
     fn observe(&mut self, record: &Record) {
         self.faults.observe(record);
         self.stalls.observe(record);
-        let Some([own, last]) = record.node.as_node().and_then(|node| self.terms.get_mut(node.slot())) else {
-            return;
-        };
+        let Some(node) = record.node.as_node() else { return };
+        let Some([own, last]) = self.terms.get_mut(node.slot()) else { return };
+        self.members.observe(node, record);
         match record.body {
             Body::Appended { term, .. } => *last = term,
             Body::RoleChanged { role, term, .. } => {
@@ -136,18 +152,6 @@ impl Observer for Probes {
             _ => {}
         }
     }
-}
-
-/// The smallest majorities of these voters. Of more than five voters, some that depend on `turn`.
-fn quorums(voters: u32, turn: u64) -> Vec<NodeSet> {
-    let size = voters / 2 + 1;
-    if voters <= 5 {
-        let members = |set: u32| (1..=voters).filter(|node| set >> (node - 1) & 1 == 1).map(NodeId).collect();
-        return (0..1_u32 << voters).filter(|set| set.count_ones() == size).map(members).collect();
-    }
-    let first = (turn % u64::from(voters)) as u32;
-    let from = |start: u32| (start..start + size).map(|place| NodeId(place % voters + 1)).collect();
-    (first..first + voters).take(QUORUMS).map(from).collect()
 }
 
 /// A healed run in which only this quorum goes on. `None` if it has all nodes, or owes no progress.
@@ -190,21 +194,4 @@ fn asking_all(healed: &Plan) -> Option<Plan> {
     }
     probe.duration = (at + timeout.saturating_mul(2) + MOMENT).since(Time::ZERO);
     Some(probe)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn each_bare_quorum_comes_once() {
-        for (voters, count) in [(1, 1), (2, 1), (3, 3), (4, 4), (5, 10), (7, 7), (31, QUORUMS)] {
-            let all = quorums(voters, 12);
-            assert_eq!(all.len(), count);
-            for (place, quorum) in all.iter().enumerate() {
-                assert_eq!(quorum.len(), voters / 2 + 1);
-                assert!(quorum.iter().all(|node| node.0 <= voters) && !all[..place].contains(quorum));
-            }
-        }
-    }
 }

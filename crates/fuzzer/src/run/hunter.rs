@@ -9,20 +9,20 @@ use super::pool::{in_order, in_turns};
 use super::{quiet_probe, timeout_probe};
 use crate::draw::plan::{SAMPLE, draw, fit, left_out};
 use crate::draw::timers::{Timers, usual_timeout};
-use crate::duties;
 use crate::learn::learner::{Learner, SERIES, Strategy};
 use crate::learn::situations::Situations;
-use crate::liveness_bounds::event_limit::event_limit;
+use crate::liveness_bounds::event_limit::{FIRST_LIMIT, event_limit, is_flood};
 use crate::liveness_bounds::owed_recovery::{Exemption, Recovery, Tested, USUAL_BOUND};
 use crate::liveness_bounds::probes::Probes;
 use crate::shrink::signature::Failure;
+use crate::{claims, duties};
 use squall_core::ids::Index;
 use squall_core::plan::{Expectation, Implementation, Plan, Profile};
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{self, Body, Observer, Record};
 use squall_judges::report::format::short;
-use squall_judges::report::{Coverage, Feature, Judges, Outcome, Point, Report, RunVerdict};
+use squall_judges::report::{Coverage, Feature, Judges, Livelock, Outcome, Point, Report, RunVerdict};
 use squall_language::adapters::{SharedSoftware, Unexpressed};
 use std::collections::BTreeSet;
 use std::num::NonZeroU64;
@@ -36,7 +36,7 @@ const SERVICE_EVERY: u64 = 8;
 const PROBES_EVERY: u64 = 8;
 
 /// One seed out of this many also tests a duty.
-const DUTY_EVERY: u64 = 4;
+const DUTY_EVERY: u64 = 2;
 
 /// A thread that has made twice this many runs ahead of their turn waits, since their results take memory.
 const MOST_AHEAD: u64 = 50_000;
@@ -210,9 +210,21 @@ impl<'a> Hunt<'a> {
         run
     }
 
-    /// The plan with the most events that it may take.
-    fn limited(&self, plan: Plan) -> Plan {
+    /// The plan with the rules for single steps, and the most events that it may take.
+    fn prepared(&self, mut plan: Plan) -> Plan {
+        plan.extras.strict = claims::strictness(&plan, self.software, self.tested());
         Plan { events: self.events.or_else(|| event_limit(&plan)), ..plan }
+    }
+
+    /// The same for the first attempt at a run, which has a lower limit unless the user has named one.
+    fn first_attempt(&self, plan: Plan) -> Plan {
+        Plan { events: self.events.or(Some(FIRST_LIMIT)), ..self.prepared(plan) }
+    }
+
+    /// Whether a first attempt has reached its limit of events, although it may be a busy run and no flood.
+    fn needs_more_events(&self, plan: &Plan, report: &Report) -> bool {
+        let has_reached_limit = self.events.is_none() && matches!(report.livelock, Some(Livelock::Events(_)));
+        has_reached_limit && !is_flood(plan, report.simulated)
     }
 
     fn coverage(&self, plan: &Plan) -> Option<Coverage> {
@@ -231,12 +243,11 @@ impl<'a> Hunt<'a> {
 
     /// Runs a plan to its end.
     fn run_whole(&self, plan: Plan, left_out: Vec<Unexpressed>) -> RandomRun {
-        self.run_watched(plan, left_out, None)
+        self.run_watched(self.prepared(plan), left_out, None)
     }
 
-    /// The same, with an observer for probes if one is given.
+    /// Runs a plan with its own limit of events, and with an observer for probes if one is given.
     fn run_watched(&self, plan: Plan, left_out: Vec<Unexpressed>, probes: Option<&mut Probes>) -> RandomRun {
-        let plan = self.limited(plan);
         let (mut judges, mut coverage) = (self.judges(&plan), self.coverage(&plan));
         let others = [coverage.as_mut().map(|it| it as &mut dyn Observer), probes.map(|it| it as _)];
         let mut others: Vec<&mut dyn Observer> = others.into_iter().flatten().collect();
@@ -251,7 +262,10 @@ impl<'a> Hunt<'a> {
         let is_own = self.software.is_none() && self.profile.implementation == Implementation::Squall;
         let turn = seed.is_multiple_of(PROBES_EVERY).then_some(seed / PROBES_EVERY);
         let mut probes = (!is_own || turn.is_some()).then(|| Probes::new(&plan));
-        let run = self.run_watched(plan, left_out(self.profile, seed), probes.as_mut());
+        let run = self.run_watched(self.first_attempt(plan), left_out(self.profile, seed), probes.as_mut());
+        if self.needs_more_events(&run.plan, &run.report) {
+            return self.until_recovered(self.run_whole(run.plan, run.left_out), &recovery);
+        }
         self.probed(self.until_recovered(run, &recovery), probes.as_ref(), turn)
     }
 
@@ -261,10 +275,10 @@ impl<'a> Hunt<'a> {
         let Some(probes) = probes.filter(|_| Failure::of(&run.report).is_none()) else { return run };
         let (quorums, asking) =
             turn.and_then(|turn| probes.of_disarray(&run.plan, self.tested(), turn)).unwrap_or_default();
-        let quorums: Vec<Plan> = quorums.into_iter().map(|plan| self.limited(plan)).collect();
+        let quorums: Vec<Plan> = quorums.into_iter().map(|plan| self.prepared(plan)).collect();
         let doubtful = quiet_probe::doubtful_quorums(&quorums, self.software).unwrap_or_default();
         let all = probes.of_stall(&run.plan, self.tested()).into_iter().chain(doubtful).chain(asking);
-        let mut all = all.map(|plan| self.limited(plan));
+        let mut all = all.map(|plan| self.prepared(plan));
         match all.find_map(|plan| Some((quiet_probe::failure(&plan, self.software)?, plan))) {
             Some((report, plan)) => RandomRun { plan, report, ..run },
             None => run,
@@ -293,7 +307,7 @@ impl<'a> Hunt<'a> {
     /// Runs the plan that the learner chooses, and lets it learn from the run.
     fn run_learned(&self, learner: &mut Learner, seed: u64) -> RandomRun {
         let (choice, plan, left_out) = learner.choose(seed);
-        let mut plan = self.limited(fit(plan, self.software));
+        let mut plan = self.first_attempt(fit(plan, self.software));
         let turn = (seed % SERVICE_EVERY == SERVICE_EVERY - 1).then_some(seed / SERVICE_EVERY);
         if turn.is_none() {
             plan.expectations.retain(|it| !is_service(it));
@@ -316,9 +330,10 @@ impl<'a> Hunt<'a> {
         if let Some(failure) = Failure::of(&report).filter(|_| is_safety) {
             return self.run_broken(plan, failure.at.since(Time::ZERO), left_out);
         }
-        if scout.has_recovered && Failure::of(&report).is_some() {
-            // Some rules are checked at the end. A finding has to fail as a scenario, which does not end
-            // early.
+
+        // Some rules are checked at the end. A finding has to fail as a scenario, which does not end early.
+        let fails_early = scout.has_recovered && Failure::of(&report).is_some();
+        if fails_early || self.needs_more_events(&plan, &report) {
             return self.until_recovered(self.run_whole(plan, left_out), &recovery);
         }
         let effects = Feature::points_of(&scout.judges, &report);
@@ -440,6 +455,10 @@ impl Observer for Scout {
             self.next_look = Some(record.time + self.wait);
             self.wait = self.wait.saturating_mul(2);
         }
+    }
+
+    fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
+        self.judges.payload(software, kind, payload);
     }
 
     fn hindered(&mut self, hindrance: &trace::Hindrance) {

@@ -242,6 +242,7 @@ impl Observer for Both<'_, '_> {
     }
 
     fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
+        self.0.payload(software, kind, payload);
         for observer in &mut *self.1 {
             observer.payload(software, kind, payload);
         }

@@ -7,7 +7,7 @@ use squall_core::ids::{Index, NodeId, NodeSet};
 use squall_core::plan::{Expectation, Plan};
 use squall_core::replica::{Role, Software};
 use squall_core::time::Time;
-use squall_core::trace::{Body, Hindrance, Note, Observer, Record};
+use squall_core::trace::{Body, Hindrance, MembersPart, Note, Observer, Record};
 use squall_judges::report::{Judges, Report, RunVerdict};
 use squall_language::adapters::SharedSoftware;
 
@@ -53,7 +53,10 @@ pub(crate) fn doubtful_quorums<'p>(
 struct Watched {
     judges: Judges,
     settles: Time,
+    /// The members that a leader has reported last.
     members: NodeSet,
+    /// The parts of a leader's members that are being recorded. Their voters come last.
+    reported: NodeSet,
     applied: Vec<Index>,
     /// The highest entry that was committed when the run settled.
     goal: Index,
@@ -71,6 +74,7 @@ impl Watched {
             judges: Judges::new(probe),
             settles: probe.settle?.from,
             members: probe.cluster.members().all(),
+            reported: NodeSet::EMPTY,
             applied: vec![Index::ZERO; probe.cluster.nodes() as usize],
             goal: Index::ZERO,
             leader: None,
@@ -100,6 +104,12 @@ impl Observer for Watched {
             (Body::Applied { index, .. } | Body::Restored { index, .. }, Some(applied)) => *applied = index,
             (Body::Booted { .. }, Some(applied)) => *applied = Index::ZERO,
             (Body::RoleChanged { role: Role::Leader, .. }, _) => self.leader = node,
+            (Body::Membership { part, nodes, .. }, _) if node == self.leader => {
+                self.reported = self.reported.union(nodes);
+                if part == MembersPart::Voters {
+                    self.members = std::mem::take(&mut self.reported);
+                }
+            }
             (Body::Accepted { index, .. }, _) if record.time > self.settles => {
                 self.accepted = self.accepted.or(Some(index))
             }
@@ -114,6 +124,10 @@ impl Observer for Watched {
             }
             _ => self.is_met,
         };
+    }
+
+    fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
+        self.judges.payload(software, kind, payload);
     }
 
     fn hindered(&mut self, hindrance: &Hindrance) {

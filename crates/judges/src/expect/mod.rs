@@ -2,5 +2,6 @@
 //! that it shows something.
 
 pub(crate) mod expectations;
+pub(crate) mod promised_options;
 pub(crate) mod vacuity;
 pub(crate) mod waivers;

@@ -2,6 +2,7 @@
 
 use super::role_changes::RoleChanges;
 use crate::expect::expectations::{Expectations, Expected, Judgement, Measured, Shortfall};
+use crate::expect::promised_options::PromisedOptions;
 use crate::expect::waivers;
 use crate::measure::counted_service::CountedService;
 use crate::measure::metrics::Metrics;
@@ -16,6 +17,8 @@ use squall_core::trace::{Body, Hindrance, Note, Observer, Record};
 #[derive(Clone, Debug)]
 pub struct Judges {
     checkers: Checkers,
+    /// None unless the plan is strict about options.
+    promised_options: Option<Box<PromisedOptions>>,
     metrics: Metrics,
     /// None if nothing is expected: then they cost nothing.
     expectations: Option<Box<Expectations>>,
@@ -34,6 +37,11 @@ impl Judges {
     pub fn new(plan: &Plan) -> Self {
         let expects_violation = plan.expectations.iter().any(|it| matches!(it, Expectation::Violates(_)));
         let mut checkers = Checkers::of(plan.cluster.nodes(), plan.cluster.members());
+        let strict = plan.extras.strict;
+        if strict.steps || strict.options {
+            checkers.judge_steps(strict.steps);
+        }
+        let promised_options = PromisedOptions::new(plan, &mut checkers).map(Box::new);
         if plan.cluster.raft.eager_votes {
             checkers.trust_terms();
         }
@@ -55,6 +63,7 @@ impl Judges {
         }
         Self {
             checkers,
+            promised_options,
             metrics: Metrics::new(plan),
             expectations: Expectations::new(plan).map(Box::new),
             excuses_violations: expects_violation || waivers::may_waive(plan),
@@ -157,6 +166,14 @@ impl Observer for Judges {
     fn observe(&mut self, record: &Record) {
         self.metrics.observe(record);
         self.checkers.observe(record);
+        if let Body::FaultStarted { .. }
+        | Body::FaultEnded { .. }
+        | Body::SettledFor { .. }
+        | Body::ClockRate { .. } = record.body
+            && let Some(promised) = &mut self.promised_options
+        {
+            promised.observe(&record.apart(), &mut self.checkers);
+        }
         if let Some(expectations) = &mut self.expectations {
             expectations.led(self.metrics.is_led());
             expectations.observe(record);
@@ -169,6 +186,11 @@ impl Observer for Judges {
         {
             service.take(&record.apart());
         }
+    }
+
+    #[inline(always)]
+    fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
+        self.checkers.payload(software, kind, payload);
     }
 
     fn hindered(&mut self, hindrance: &Hindrance) {

@@ -4,7 +4,7 @@
 use super::described::{Names, Shape};
 use super::schema::{
     Arrival, Beginning, Clients, Clock, Cluster, DirectedLink, Disk, Ending, Fault, Integrity, Link, Network,
-    Node, Raft, Rpc, Scenario, Storm, Targets, per_second,
+    Node, Raft, Rpc, Scenario, Storm, Strict, Targets, per_second,
 };
 use super::validate::{overlapping, refused};
 use squall_core::plan::{self, Cpu, Extras, Plan};
@@ -52,6 +52,7 @@ pub fn write(plan: &Plan) -> String {
         storm: (0..).zip(&plan.storms).map(storm).collect(),
         settle: plan.settle,
         expect: plan.expectations.clone(),
+        strict: Strict { steps: plan.extras.strict.steps, options: plan.extras.strict.options },
         found: plan.found.clone(),
     };
     scenario.write(&Names { plan }).file()

@@ -108,9 +108,22 @@ pub(super) struct Scenario {
     /// What the run has to show, besides safety.
     #[value(off = [], example = [LeaderWithin(bound: "2s", after: Start)])]
     pub expect: Vec<Expectation>,
+    /// Rules that judge single steps of nodes, before these do any harm. Findings of random runs have them.
+    #[value(default = (), example = (steps: true))]
+    pub strict: Strict,
     /// Where the scenario comes from, if random runs found it.
     #[value(example = (version: "0.1.0", seed: 7, digest: "00112233445566778899aabbccddeeff"))]
     pub found: Option<plan::Found>,
+}
+
+/// The rules for single steps. A wrong step is reported only if no other rule is broken.
+#[describe("strict")]
+pub(super) struct Strict {
+    /// Whether nodes may vote, lead, acknowledge, commit and answer reads only as the Raft paper allows.
+    pub steps: bool,
+    /// Whether nodes have to keep the promises of their options: timeouts, pre-vote, stickiness, transfers,
+    /// changes of members and limits of flow.
+    pub options: bool,
 }
 
 /// Where a scenario comes from that `squall fuzz` has found. The run doesn't depend on it.

@@ -20,6 +20,7 @@ pub(super) fn extras(scenario: &Scenario, notes: &mut Notes<'_>) -> Extras {
     let mut extras = Extras::default();
     extras.nodes = overrides(&CLUSTER.field("nodes"), cluster, notes);
     (extras.system, extras.raft) = (cluster.like, cluster.raft.variations);
+    (extras.strict.steps, extras.strict.options) = (scenario.strict.steps, scenario.strict.options);
     extras.serial_calls = cluster.rpc.serial;
     extras.torn_when_full = cluster.disk.torn_when_full;
     extras.refuse_torn_tail = cluster.disk.refuse_torn_tail;

@@ -97,9 +97,14 @@ fn begin(path: &Path<'_>, fault: &FaultRanges, profile: &Profile, notes: &mut No
     }
 }
 
-/// The quirks that random runs may switch on. Those that change timers are left out: the bounds of a run
-/// assume the drawn timers.
-const SAFE_QUIRKS: [&str; 18] = [
+/// The settings that random runs may change for a while. Those that change timers are left out: the bounds
+/// of a run assume the drawn timers.
+const SAFE_SETTINGS: [&str; 23] = [
+    "announce_commits",
+    "max_batch_bytes",
+    "max_inflight",
+    "max_inflight_bytes",
+    "snapshot_chunk",
     "wait_for_own_disk",
     "resend_lost_entries",
     "trailing_bytes",
@@ -120,10 +125,10 @@ const SAFE_QUIRKS: [&str; 18] = [
     "refuse_early_promotion",
 ];
 
-/// Whether an action changes nothing but quirks that keep Raft safe, and delay no recovery once the fault is
-/// over.
-fn sets_safe_quirks(action: &Action) -> bool {
-    matches!(action, Action::Configure { raft, .. } if raft.names.iter().all(|name| SAFE_QUIRKS.contains(name)))
+/// Whether an action changes nothing but settings that keep Raft safe, and delay no recovery once the fault
+/// is over.
+fn changes_safe_settings(action: &Action) -> bool {
+    matches!(action, Action::Configure { raft, .. } if raft.names.iter().all(|name| SAFE_SETTINGS.contains(name)))
 }
 
 /// Notes an action that is impossible in some cluster with at least `least_voters` voters.
@@ -141,7 +146,7 @@ fn possible(
     let path = path.field("do");
     let before = notes.count();
     check_action(&path, action, &setting(*largest, profile), notes);
-    if !action.can_be_drawn() && !sets_safe_quirks(action) {
+    if !action.can_be_drawn() && !changes_safe_settings(action) {
         let help = "put it into the `storm` of a scenario, and run that with `--seeds`";
         notes.error(&path, "random runs can't tell how soon a cluster has to recover from this", help);
     }

@@ -1,0 +1,145 @@
+//! How much a leader may send and accept: the promises of the limits of flow control (Raft thesis, section
+//! 10.2.2).
+//!
+//! Implementations measure entries in different ways. So the rules count only the bytes that each of them
+//! counts, and allow for one message or entry more, which a limit lets pass whatever its size.
+
+use super::messages::Message;
+use super::{Judged, Rule, object};
+use crate::check::cluster::Node;
+use crate::collections::SortedMap;
+use crate::ids::{Index, NodeId};
+use crate::replica::{Content, Function, Options};
+use std::collections::VecDeque;
+
+/// The bytes of a message that may not count towards a limit, once and for each entry.
+const MESSAGE_OVERHEAD: u64 = 128;
+const ENTRY_OVERHEAD: u64 = 32;
+
+/// No command of a client is shorter.
+const SHORTEST_COMMAND: u64 = 4;
+
+/// What each leader has sent and accepted in its term.
+#[derive(Clone, Debug)]
+pub(super) struct Flow {
+    leaders: Vec<Leader>,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Leader {
+    /// For each follower the appends that certainly wait for an answer, in the order of their entries.
+    windows: SortedMap<NodeId, VecDeque<Append>>,
+    /// The entries of the commands that may be uncommitted.
+    accepted: VecDeque<Index>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Append {
+    last: Index,
+    bytes: u64,
+}
+
+impl Flow {
+    pub(super) fn new(nodes: usize) -> Self {
+        Self { leaders: vec![Leader::default(); nodes] }
+    }
+
+    /// A node begins to count anew, because it was elected or has other limits.
+    pub(super) fn forget(&mut self, node: NodeId) {
+        self.leaders[node.slot()] = Leader::default();
+    }
+
+    pub(super) fn accepts(&mut self, leader: &Node, options: Option<&Options>, index: Index) -> Judged {
+        let Some(most) = options.and_then(|options| options.flow.max_uncommitted_bytes) else {
+            return Ok(());
+        };
+        let accepted = &mut self.leaders[leader.id.slot()].accepted;
+        while accepted.pop_front_if(|earlier| *earlier <= leader.commit).is_some() {}
+
+        let waiting = accepted.len() as u64;
+        accepted.push_back(index);
+        if waiting * SHORTEST_COMMAND <= u64::from(most.get()) {
+            return Ok(());
+        }
+        object(
+            Rule::FlowLimits,
+            format!(
+                "{} accepted a command while {waiting} were uncommitted, with `max_uncommitted_bytes: {most}`",
+                leader.id
+            ),
+        )
+    }
+
+    pub(super) fn receives(&mut self, leader: &Node, message: &Message) {
+        let Some(window) = self.leaders[leader.id.slot()].windows.get_mut(&message.from) else { return };
+        match (message.function, message.content) {
+            (_, Some(Content::Acknowledgement(index))) => {
+                while window.pop_front_if(|append| append.last <= index).is_some() {}
+            }
+            // A leader may start over after a refusal, and after any answer that its software does not
+            // describe.
+            (Some(Function::AppendEntriesReply | Function::InstallSnapshotReply) | None, _) => window.clear(),
+            _ => {}
+        }
+    }
+
+    pub(super) fn makes(&mut self, leader: &Node, options: Option<&Options>, message: &Message) -> Judged {
+        let Some(options) = options else { return Ok(()) };
+        let windows = &mut self.leaders[leader.id.slot()].windows;
+        let (after, count) = match message.content {
+            Some(Content::Entries { after: (after, _), count, .. }) if count > 0 => (after, count),
+            Some(Content::Snapshot(_)) => {
+                windows.remove(&message.to);
+                return Ok(());
+            }
+            _ => return Ok(()),
+        };
+
+        let overhead = count.saturating_mul(ENTRY_OVERHEAD).saturating_add(MESSAGE_OVERHEAD);
+        let bytes = u64::from(message.bytes).saturating_sub(overhead);
+        if count > 1 && bytes > u64::from(options.max_batch_bytes) {
+            return object(
+                Rule::FlowLimits,
+                format!(
+                    "{} sent {count} entries in a message of {} bytes, with `max_batch_bytes: {}`",
+                    leader.id, message.bytes, options.max_batch_bytes
+                ),
+            );
+        }
+        if options.flow.max_inflight.or(options.flow.max_inflight_bytes).is_none() {
+            return Ok(());
+        }
+
+        // A leader that does not go on where it stopped has started over, or fills a gap.
+        let window = windows.get_or_default(message.to);
+        if window.back().is_some_and(|append| append.last != after) {
+            window.clear();
+        }
+        let exceeded = exceeded_limit(window, options);
+        window.push_back(Append { last: Index(after.0.saturating_add(count)), bytes });
+        match exceeded {
+            Some(limit) => object(
+                Rule::FlowLimits,
+                format!(
+                    "{} sent {} more entries while {} appends waited for its answer, with `{limit}`",
+                    leader.id,
+                    message.to,
+                    window.len() - 1
+                ),
+            ),
+            None => Ok(()),
+        }
+    }
+}
+
+/// The limit that forbids another append after these, as a scenario writes it. The first may be a probe,
+/// which takes no room.
+fn exceeded_limit(window: &VecDeque<Append>, options: &Options) -> Option<String> {
+    let flow = &options.flow;
+    if let Some(most) = flow.max_inflight.filter(|most| window.len() > most.get() as usize) {
+        return Some(format!("max_inflight: {most}"));
+    }
+    let most = flow.max_inflight_bytes?;
+    let bytes: u64 = window.iter().skip(1).map(|append| append.bytes).sum();
+    (bytes > u64::from(most.get())).then(|| format!("max_inflight_bytes: {most}"))
+}

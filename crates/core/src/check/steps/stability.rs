@@ -1,0 +1,243 @@
+//! When a node may stand for election, or help another to: the promises of the election timeout (Raft paper,
+//! section 5.2), of stickiness (thesis, 4.2.3) and of pre-vote (9.6).
+//!
+//! Software may count time in ticks, and clocks drift. So a node is held to half of its minimum timeout.
+
+use super::messages::Message;
+use super::{Judged, Rule, State, last_entry, object};
+use crate::check::cluster::Node;
+use crate::collections::{SortedMap, SortedSet};
+use crate::ids::{NodeId, NodeSet, Term};
+use crate::replica::{Content, Function, Options, Role, Topic};
+use crate::time::{Duration, Time};
+use crate::trace::Note;
+
+/// The reasons of all nodes to keep still.
+#[derive(Clone, Debug)]
+pub(super) struct Stability {
+    nodes: Vec<Follower>,
+    successors: Successors,
+}
+
+/// The nodes that a leader has asked to campaign at once, with its term. That is 0 if the request names
+/// none, as HashiCorp's does.
+#[derive(Clone, Debug, Default)]
+struct Successors(SortedSet<(Term, NodeId)>);
+
+impl Successors {
+    /// Whether a node may take itself for the successor of the leader of this term.
+    fn has(&self, node: NodeId, term: Term) -> bool {
+        self.0.contains(&(term, node)) || self.0.contains(&(Term::ZERO, node))
+    }
+}
+
+#[derive(Clone, Debug, Default)]
+struct Follower {
+    /// The last message of its leader that has arrived.
+    arrived: Option<Contact>,
+    /// The last one that it has answered at once. Others may have been rejected, or still wait in a queue.
+    heard: Option<Contact>,
+    /// The request that got its last vote.
+    voted: Option<Contact>,
+    /// Whether it has granted a lease, which a restart does not end.
+    grants_leases: bool,
+    /// The last request for a vote from each candidate.
+    requests: SortedMap<NodeId, Request>,
+    /// The last request for a pre-vote from each node.
+    pre_vote_requests: SortedMap<NodeId, Request>,
+    /// The pre-votes that it has got; `None` unless it has asked since it last heard from a leader.
+    pre_votes: Option<NodeSet>,
+}
+
+/// A message that restarts an election timer.
+#[derive(Clone, Copy, Debug)]
+struct Contact {
+    from: NodeId,
+    term: Term,
+    at: Time,
+}
+
+/// A request for a vote or a pre-vote.
+#[derive(Clone, Copy, Debug)]
+struct Request {
+    term: Term,
+    at: Time,
+    /// The message of a current leader that spoke against it when it arrived.
+    against: Option<Contact>,
+    /// Whether the candidate's log was behind.
+    is_behind: bool,
+}
+
+/// The time for which a contact certainly holds a node back.
+fn certain_wait(options: &Options) -> Duration {
+    Duration::from_nanos(options.election_timeout.0.nanos() / 2)
+}
+
+impl Contact {
+    /// Whether it still holds back a node in this term.
+    fn holds(&self, term: Term, options: &Options, now: Time) -> bool {
+        self.term == term && now.since(self.at) < certain_wait(options)
+    }
+}
+
+impl Stability {
+    pub(super) fn new(nodes: usize) -> Self {
+        Self { nodes: vec![Follower::default(); nodes], successors: Successors::default() }
+    }
+
+    /// An operator ends the node's timer, or gives it other settings.
+    pub(super) fn may_stand(&mut self, node: NodeId) {
+        let follower = &mut self.nodes[node.slot()];
+        (follower.arrived, follower.heard, follower.voted) = (None, None, None);
+    }
+
+    /// A server may campaign soon after its start, as etcd's does, unless it may have granted a lease.
+    pub(super) fn boots(&mut self, node: &Node) {
+        let follower = &mut self.nodes[node.id.slot()];
+        let heard = follower.heard.filter(|_| follower.grants_leases);
+        *follower = Follower { heard, grants_leases: follower.grants_leases, ..Follower::default() };
+    }
+
+    pub(super) fn noted(&mut self, node: &Node, note: &Note<'_>) {
+        self.nodes[node.id.slot()].grants_leases |= matches!(note.topic, Topic::GrantsLease { .. });
+    }
+
+    pub(super) fn receives(&mut self, node: &Node, options: Option<&Options>, message: &Message, now: Time) {
+        let Message { from, term, .. } = *message;
+        let is_successor = self.successors.has(from, Term(term.0.saturating_sub(1)));
+        let follower = &mut self.nodes[node.id.slot()];
+
+        let is_current =
+            |heard: &Contact| options.is_some_and(|options| heard.holds(node.term, options, now));
+        let request = Request {
+            term,
+            at: now,
+            against: follower.heard.filter(|heard| is_current(heard) && heard.from != from && !is_successor),
+            is_behind: message.claim().is_some_and(|claimed| claimed < last_entry(node)),
+        };
+
+        // A transport may repeat a request, and answer the repetition by itself. So a message counts only if
+        // the software describes it as one of Raft, or if it asks for a lease.
+        let is_contact = message.content.is_some() || message.function == Some(Function::Contact);
+        match message.function {
+            _ if message.is_of_leader() && is_contact && term >= node.term => {
+                follower.arrived = Some(Contact { from, term, at: now });
+            }
+            Some(Function::TimeoutNow) if term >= node.term || term == Term::ZERO => {
+                self.successors.0.insert((term, node.id));
+            }
+            Some(Function::RequestVote) => _ = follower.requests.insert(from, request),
+            Some(Function::PreVote) => _ = follower.pre_vote_requests.insert(from, request),
+            Some(Function::PreVoteReply) if message.content != Some(Content::Vote(false)) => {
+                follower.pre_votes.iter_mut().for_each(|pre_votes| pre_votes.insert(from));
+            }
+            _ => {}
+        }
+    }
+
+    pub(super) fn makes(
+        &mut self,
+        node: &Node,
+        options: Option<&Options>,
+        message: &Message,
+        now: Time,
+    ) -> Judged {
+        let follower = &mut self.nodes[node.id.slot()];
+        let (id, candidate) = (node.id, message.to);
+        let is_sticky = options.is_some_and(|options| options.sticky);
+
+        let is_answered = |arrived: &mut Contact| {
+            message.answers_leader()
+                && (arrived.from, arrived.term, arrived.at) == (message.to, message.term, now)
+        };
+        follower.heard = follower.arrived.take_if(is_answered).or(follower.heard);
+
+        if message.function == Some(Function::PreVote) {
+            follower.pre_votes.get_or_insert_default();
+        }
+
+        if message.grants_vote
+            && let Some(request) =
+                follower.requests.get(&candidate).filter(|asked| asked.term == message.term)
+        {
+            // A repeated request may get the same vote again without restarting the timer.
+            if follower.voted.is_none_or(|voted| voted.term != message.term) {
+                follower.voted = Some(Contact { from: candidate, term: message.term, at: request.at });
+                request.judge_grant(is_sticky, format_args!("{id} voted for {candidate}"))?;
+            }
+        }
+
+        let grants_pre_vote =
+            message.function == Some(Function::PreVoteReply) && message.content == Some(Content::Vote(true));
+        if grants_pre_vote && let Some(request) = follower.pre_vote_requests.get(&candidate) {
+            if request.is_behind && options.is_some() {
+                return object(
+                    Rule::PreVote,
+                    format!("{id} gave {candidate} a pre-vote, whose log was behind"),
+                );
+            }
+            request.judge_grant(is_sticky, format_args!("{id} gave {candidate} a pre-vote"))?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn changes_role(
+        &mut self,
+        state: State<'_>,
+        node: &Node,
+        options: Option<&Options>,
+        (role, term): (Role, Term),
+        now: Time,
+    ) -> Judged {
+        let follower = &mut self.nodes[node.id.slot()];
+        if matches!(role, Role::Follower | Role::Leader) {
+            follower.pre_votes = None;
+            return Ok(());
+        }
+
+        // A successor stands at once (thesis, 3.10), and a lone voter has nobody to wait for.
+        let is_successor = self.successors.has(node.id, node.term);
+        let is_free = is_successor || state.is_quorum_with(node, NodeSet::EMPTY);
+        let Some(options) = options.filter(|_| !is_free) else { return Ok(()) };
+        let id = node.id;
+
+        let contacts = [(follower.heard, "heard from its leader"), (follower.voted, "voted for")];
+        for (contact, what) in contacts.into_iter().filter(|_| node.role == Role::Follower) {
+            if let Some(contact) = contact.filter(|contact| contact.holds(node.term, options, now)) {
+                return object(
+                    Rule::ElectionTimeout,
+                    format!(
+                        "{id} stood for election only {} after it had {what} {}, with a timeout of at least {}",
+                        now.since(contact.at),
+                        contact.from,
+                        options.election_timeout.0
+                    ),
+                );
+            }
+        }
+
+        // A candidate that tries again has disturbed the cluster already, and need not ask first.
+        let raises_term = term > node.term && node.role != Role::Candidate;
+        let pre_votes = follower.pre_votes.unwrap_or_default();
+        if options.pre_vote && raises_term && !state.is_quorum_with(node, pre_votes) {
+            return object(
+                Rule::PreVote,
+                format!("{id} stood for term {term}, although no quorum had just given it pre-votes"),
+            );
+        }
+        Ok(())
+    }
+}
+
+impl Request {
+    /// Objects if a sticky node has granted this request, in a step that these words describe.
+    fn judge_grant(&self, is_sticky: bool, step: std::fmt::Arguments<'_>) -> Judged {
+        match self.against.filter(|_| is_sticky) {
+            Some(Contact { from, at, .. }) => object(
+                Rule::Stickiness,
+                format!("{step} only {} after it had heard from its leader {from}", self.at.since(at)),
+            ),
+            None => Ok(()),
+        }
+    }
+}

@@ -1,0 +1,457 @@
+//! Each rule objects to a wrong step, and lets the nearest lawful one pass.
+
+use crate::check::script::Script;
+use crate::check::{Checkers, Verdict};
+use crate::ids::{Address, CallId, ClientId, Index, NodeId, RequestId, Term};
+use crate::replica::{
+    Boot, Call, Change, ChangeStep, Changes, Class, Content, Effects, Function, Options, ReadRight, Replica,
+    Role, Software, TransferStep, Unrecoverable,
+};
+use crate::trace::{Body, CLIENT_REQUEST, MembersPart, Observer};
+use std::num::NonZeroU32;
+
+/// A message, as software that describes every payload as this one.
+#[derive(Clone, Copy)]
+struct Says {
+    function: Function,
+    term: u64,
+    content: Option<Content>,
+    bytes: usize,
+}
+
+impl Says {
+    fn grants_vote(&self) -> bool {
+        self.function == Function::RequestVoteReply && self.content == Some(Content::Vote(true))
+    }
+}
+
+impl Software for Says {
+    fn boot(&self, _: Boot<'_>, _: &mut Effects) -> Result<Box<dyn Replica>, Unrecoverable> {
+        Err(Unrecoverable("a script has no replicas".into()))
+    }
+
+    fn classify(&self, _: u8, _: &[u8]) -> Option<Class> {
+        let (term, function) = (Term(self.term), Some(self.function));
+        Some(Class { call: Call::Notice, term, grants_vote: self.grants_vote(), function })
+    }
+
+    fn content(&self, _: u8, _: &[u8]) -> Option<Content> {
+        self.content
+    }
+
+    fn kind_name(&self, _: u8) -> &'static str {
+        "message"
+    }
+}
+
+fn says(function: Function, term: u64, content: impl Into<Option<Content>>) -> Says {
+    Says { function, term, content: content.into(), bytes: 40 }
+}
+
+fn candidacy(function: Function, term: u64, (index, last_term): (u64, u64)) -> Says {
+    says(function, term, Content::Candidacy(Index(index), Term(last_term)))
+}
+
+fn vote(term: u64) -> Says {
+    says(Function::RequestVoteReply, term, Content::Vote(true))
+}
+
+fn entries(term: u64, (after, after_term): (u64, u64), count: u64) -> Says {
+    let content = Content::Entries { after: (Index(after), Term(after_term)), count, commit: Index::ZERO };
+    says(Function::AppendEntries, term, content)
+}
+
+fn acknowledgement(term: u64, index: u64) -> Says {
+    says(Function::AppendEntriesReply, term, Content::Acknowledgement(Index(index)))
+}
+
+/// Three voters with timeouts of 150 to 300 ms.
+struct Story {
+    script: Script,
+    options: Options,
+    judges_paper: bool,
+    judges_options: bool,
+    /// Each message, after the place of its record.
+    messages: Vec<(usize, Says)>,
+}
+
+impl Story {
+    fn with(configure: impl FnOnce(&mut Options)) -> Self {
+        let mut options = Options::plain();
+        configure(&mut options);
+        Self {
+            script: Script::of(3),
+            options,
+            judges_paper: true,
+            judges_options: true,
+            messages: Vec::new(),
+        }
+    }
+
+    /// n1 leads term 1 by the vote of n2, and all follow it since time 0.
+    fn led(configure: impl FnOnce(&mut Options)) -> Self {
+        let mut story = Self::with(configure);
+        if story.options.pre_vote {
+            story.gets_pre_vote(1, 2, 0);
+        }
+        story.elects(1, 2, 1, (0, 0));
+        for follower in [2, 3] {
+            story.hears_leader(follower).script.follows(follower, 1, Some(1));
+        }
+        story
+    }
+
+    fn tells(&mut self, from: u32, to: u32, message: Says) -> &mut Self {
+        self.messages.push((self.script.records().len(), message));
+        match message.grants_vote() {
+            true => self.script.grants(from, to, message.term),
+            false => self.script.sends(from, to, message.term),
+        };
+        self.script.receives(to, from);
+        self
+    }
+
+    /// A follower answers a heartbeat of n1 in term 1.
+    fn hears_leader(&mut self, follower: u32) -> &mut Self {
+        self.tells(1, follower, entries(1, (0, 0), 0));
+        self.tells(follower, 1, says(Function::AppendEntriesReply, 1, None))
+    }
+
+    fn gets_pre_vote(&mut self, node: u32, voter: u32, term: u64) -> &mut Self {
+        let role = Body::RoleChanged { role: Role::PreCandidate, term: Term(term), leader: None };
+        self.script.record(NodeId(node), role);
+        self.tells(node, voter, candidacy(Function::PreVote, term, (0, 0)));
+        self.tells(voter, node, says(Function::PreVoteReply, term, Content::Vote(true)))
+    }
+
+    fn gets_vote(&mut self, node: u32, voter: u32, term: u64, last: (u64, u64)) -> &mut Self {
+        self.script.campaigns(node, term).writes(node, term, Some(node)).flushes(node);
+        self.tells(node, voter, candidacy(Function::RequestVote, term, last));
+        self.script.follows(voter, term, None).writes(voter, term, Some(node)).flushes(voter);
+        self.tells(voter, node, vote(term))
+    }
+
+    fn elects(&mut self, node: u32, voter: u32, term: u64, last: (u64, u64)) -> &mut Self {
+        self.gets_vote(node, voter, term, last).script.leads(node, term);
+        self
+    }
+
+    /// The broken rule and its message; empty if none is broken.
+    fn objection(&self) -> String {
+        let mut checkers = Checkers::new(3);
+        checkers.judge_steps(self.judges_paper);
+        for node in (1..=3).map(NodeId).filter(|_| self.judges_options) {
+            checkers.hold_to(node, Some(self.options.clone()));
+        }
+
+        for (place, record) in self.script.records().iter().enumerate() {
+            if let Some((_, message)) = self.messages.iter().find(|(sent, _)| *sent == place) {
+                checkers.payload(message, 1, &vec![0; message.bytes]);
+            }
+            checkers.observe(record);
+        }
+
+        let mut text = String::new();
+        for check in checkers.verdicts() {
+            if let Verdict::Violated(violation) = check.verdict {
+                text += &format!("{}: {}", check.name, violation.message);
+            }
+        }
+        text
+    }
+}
+
+/// Asserts that a story is lawful without its mistake, and draws this objection with it.
+#[track_caller]
+fn objects(wanted: &str, story: impl Fn(bool) -> Story) {
+    assert_eq!(story(false).objection(), "");
+    let objection = story(true).objection();
+    assert!(objection.starts_with(wanted), "{objection:?}");
+}
+
+fn usual(_: &mut Options) {}
+
+#[test]
+fn a_vote_answers_a_request_of_its_term() {
+    objects("one vote: n2 voted for n3 in term 2, without a request", |is_stale| {
+        let mut story = Story::with(usual);
+        story.script.campaigns(3, 2);
+        story.tells(3, 2, candidacy(Function::RequestVote, if is_stale { 1 } else { 2 }, (0, 0)));
+        story.tells(2, 3, vote(2));
+        story
+    });
+}
+
+#[test]
+fn a_vote_goes_to_a_log_that_is_up_to_date() {
+    objects("leader completeness: n2 voted for n3 in term 2, whose log ended with entry 0", |is_behind| {
+        let mut story = Story::led(usual);
+        if is_behind {
+            story.script.stores(2, 1, "a");
+        }
+        story.script.ms(200);
+        story.gets_vote(3, 2, 2, (0, 0));
+        story
+    });
+}
+
+#[test]
+fn a_candidate_claims_only_the_log_that_it_has() {
+    objects("leader completeness: n1 asked for votes with a log up to entry 1", |boasts| {
+        let mut story = Story::with(usual);
+        story.gets_vote(1, 2, 1, if boasts { (1, 1) } else { (0, 0) });
+        story
+    });
+}
+
+#[test]
+fn a_leader_has_the_votes_of_its_own_term() {
+    objects("election safety: n1 became leader of term 2 by the votes of n1,", |counts_old_vote| {
+        let mut story = Story::with(usual);
+        story.gets_vote(1, 2, if counts_old_vote { 1 } else { 2 }, (0, 0));
+        story.script.campaigns(1, 2).leads(1, 2);
+        story
+    });
+}
+
+#[test]
+fn only_the_winner_of_a_term_is_followed_and_sends_entries() {
+    objects("election safety: n3 took n1 for the leader of term 2", |follows_deposed| {
+        let mut story = Story::led(usual);
+
+        // To keep the old leader as a hint is lawful. To follow it for a late message is not.
+        if follows_deposed {
+            story.script.follows(3, 2, None);
+            story.tells(1, 3, entries(1, (0, 0), 0));
+        }
+        story.script.follows(3, 2, Some(1));
+        story
+    });
+    objects("election safety: n1 acted as the leader of term 2", |takes_new_term| {
+        let mut story = Story::led(usual);
+        story.script.follows(1, 2, None);
+        story.tells(1, 3, entries(if takes_new_term { 2 } else { 1 }, (0, 0), 0));
+        story
+    });
+}
+
+#[test]
+fn an_entry_of_an_earlier_term_is_not_committed_by_counting() {
+    objects("leader completeness: n1 committed entry 1 of the earlier term 1", |counts| {
+        let mut story = Story::led(usual);
+        story.script.stores(1, 1, "a").stores(2, 1, "a").ms(200);
+        story.elects(1, 2, 2, (1, 1)).script.stores(1, 2, "b");
+        if !counts {
+            story.script.stores(2, 2, "b");
+        }
+        story.script.commits(1, 1);
+        story
+    });
+}
+
+#[test]
+fn an_entry_that_every_voter_has_may_be_committed_in_a_later_term() {
+    let mut story = Story::led(usual);
+    story.script.stores(1, 1, "a").stores(2, 1, "a").stores(3, 1, "a").ms(200);
+    story.elects(1, 2, 2, (1, 1)).script.commits(1, 1);
+    assert_eq!(story.objection(), "");
+}
+
+#[test]
+fn a_follower_acknowledges_only_its_leaders_entries_once_they_are_durable() {
+    // n3 has an entry of term 1 where the leader of term 2 has its own.
+    let diverged = || {
+        let mut story = Story::led(usual);
+        story.script.stores(3, 1, "a").ms(200);
+        story.elects(2, 1, 2, (0, 0)).script.stores(2, 2, "b").follows(3, 2, Some(2));
+        story
+    };
+    objects("log matching: n3 acknowledged entry 1 to n2, but its own is of term 1", |keeps_own| {
+        let mut story = diverged();
+        story.tells(3, 2, acknowledgement(2, u64::from(keeps_own)));
+        story
+    });
+    objects("durable commit: n3 acknowledged entry 1 of term 2", |is_early| {
+        let mut story = diverged();
+        story.script.truncates(3, 1).appends(3, 2, "b");
+        if !is_early {
+            story.script.flushes(3);
+        }
+        story.tells(3, 2, acknowledgement(2, 1));
+        story
+    });
+}
+
+#[test]
+fn a_read_sees_the_writes_that_were_acknowledged_before_it_was_sent() {
+    objects("linearizability: n2 answered a read as of entry 0, although entry 1", |is_sent_later| {
+        let sent = |to: Address| {
+            let (kind, call, term) = (CLIENT_REQUEST, CallId(9), Term::ZERO);
+            Body::Sent { to, kind, call, bytes: 40, hash: 7, term, grants_vote: false }
+        };
+        let (client, server) = (ClientId(1), NodeId(2));
+        let mut story = Story::led(usual);
+        story.script.stores(1, 1, "a").stores(2, 1, "a").commits(1, 1).applies(1, 1);
+
+        if is_sent_later {
+            story.script.acknowledges(1, 1, 1).record(client, sent(server.into()));
+        } else {
+            story.script.record(client, sent(server.into())).acknowledges(1, 1, 1);
+        }
+        let (request, right) = (RequestId(1), ReadRight::Follower);
+        story.script.record(server, Body::Served { request, at: Index::ZERO, applied: Index::ZERO, right });
+        story.script.record(server, sent(client.into()));
+        story
+    });
+}
+
+#[test]
+fn a_follower_waits_for_its_timeout_unless_its_leader_has_chosen_it() {
+    objects("election timeout: n2 stood for election only 70ms after it had heard from", |is_early| {
+        let mut story = Story::led(usual);
+        story.script.ms(if is_early { 70 } else { 80 }).campaigns(2, 2);
+        story
+    });
+    objects("election timeout: n2 stood", |is_request_stale| {
+        let mut story = Story::led(usual);
+        story.script.ms(200);
+        story.elects(1, 2, 2, (0, 0));
+        story.tells(1, 2, says(Function::TimeoutNow, if is_request_stale { 1 } else { 2 }, None));
+        story.script.campaigns(2, 3);
+        story
+    });
+}
+
+#[test]
+fn an_order_to_campaign_that_names_no_term_may_be_obeyed() {
+    let mut story = Story::led(usual);
+    story.tells(1, 2, says(Function::TimeoutNow, 0, None)).script.campaigns(2, 2);
+    assert_eq!(story.objection(), "");
+}
+
+#[test]
+fn a_sticky_follower_gives_no_vote_while_it_hears_its_leader() {
+    objects("stickiness: n2 voted for n3 only 10ms after it had heard from its leader n1", |is_sticky| {
+        let mut story = Story::led(|options| options.sticky = is_sticky);
+        story.script.ms(200);
+        story.hears_leader(2).script.ms(210);
+        story.gets_vote(3, 2, 2, (0, 0));
+        story
+    });
+}
+
+#[test]
+fn a_node_raises_its_term_only_after_pre_votes() {
+    objects("pre-vote: n3 stood for term 2", |has_followed_since| {
+        let mut story = Story::led(|options| options.pre_vote = true);
+        story.script.ms(200);
+        story.gets_pre_vote(3, 2, 1);
+        if has_followed_since {
+            story.script.follows(3, 1, Some(1));
+        }
+        story.script.campaigns(3, 2);
+        story
+    });
+}
+
+#[test]
+fn a_transfer_goes_to_the_chosen_successor_and_ends_with_its_term() {
+    let transfer = |to, step| Body::Transfer { to: NodeId(to), step };
+    objects("transfer: n1 asked n3 to campaign, but had chosen n2", |confuses| {
+        let mut story = Story::led(usual);
+        story.script.record(NodeId(1), transfer(2, TransferStep::Begun));
+        story.script.record(NodeId(1), transfer(2 + u32::from(confuses), TransferStep::Asked));
+        story
+    });
+    objects("transfer: n1 went on with a transfer of its earlier term 1", |is_from_before| {
+        let mut story = Story::led(usual);
+        story.script.record(NodeId(1), transfer(2, TransferStep::Begun)).ms(200);
+        story.elects(1, 3, 2, (0, 0));
+        if !is_from_before {
+            story.script.record(NodeId(1), transfer(2, TransferStep::Begun));
+        }
+        story.script.record(NodeId(1), transfer(2, TransferStep::Asked));
+        story
+    });
+}
+
+#[test]
+fn a_message_that_still_waits_in_a_queue_restarts_no_timer() {
+    let mut story = Story::led(usual);
+    story.script.ms(200);
+    story.tells(1, 2, entries(1, (0, 0), 0)).script.campaigns(2, 2);
+    assert_eq!(story.objection(), "");
+}
+
+#[test]
+fn a_leader_makes_one_change_at_a_time() {
+    objects("changes: n1 began a change of members before its last had ended", |overlaps| {
+        let mut story = Story::led(usual);
+        let second_ends = if overlaps { ChangeStep::CaughtUp { rounds: 1 } } else { ChangeStep::Done };
+        for step in [ChangeStep::Begun, ChangeStep::Done, ChangeStep::Begun, second_ends, ChangeStep::Begun] {
+            story.script.record(NodeId(1), Body::Change { change: Change::Remove(NodeId(3)), step });
+        }
+        story
+    });
+}
+
+#[test]
+fn members_that_count_once_applied_do_not_count_before() {
+    objects("changes: n1 went by the members of entry 1 before", |has_to_wait| {
+        let mut story = Story::led(|options| options.changes = Changes::new(true, has_to_wait));
+        let nodes = [NodeId(1), NodeId(2)].into_iter().collect();
+        story.script.appends(1, 1, "a");
+        story
+            .script
+            .record(NodeId(1), Body::Membership { part: MembersPart::Voters, index: Index(1), nodes });
+        story
+    });
+}
+
+#[test]
+fn a_leader_keeps_its_limits_of_flow() {
+    objects("flow limits: n1 sent n2 more entries while 2 appends waited", |is_unanswered| {
+        let mut story = Story::led(|options| options.flow.max_inflight = NonZeroU32::new(1));
+        story.script.stores(1, 1, "a b c").stores(2, 1, "a");
+        story.tells(1, 2, entries(1, (0, 0), 1)).tells(1, 2, entries(1, (1, 1), 1));
+        if !is_unanswered {
+            story.tells(2, 1, acknowledgement(1, 1));
+        }
+        story.tells(1, 2, entries(1, (2, 1), 1));
+        story
+    });
+    objects("flow limits: n1 sent 2 entries in a message of 900 bytes", |is_batch| {
+        let mut story = Story::led(|options| options.max_batch_bytes = 100);
+        story.tells(1, 2, Says { bytes: 900, ..entries(1, (0, 0), 1 + u64::from(is_batch)) });
+        story
+    });
+    objects("flow limits: n1 accepted a command while 2 were uncommitted", |accepts_third| {
+        let mut story = Story::led(|options| options.flow.max_uncommitted_bytes = NonZeroU32::new(4));
+        for index in 1..=2 + u64::from(accepts_third) {
+            story.script.appends(1, 1, "a").accepts(1, index, 1);
+        }
+        story
+    });
+}
+
+#[test]
+fn a_run_is_judged_only_as_far_as_it_is_strict() {
+    let mut story = Story::led(usual);
+    story.script.campaigns(2, 2);
+    assert!(story.objection().starts_with("election timeout"));
+    story.judges_options = false;
+    assert_eq!(story.objection(), "");
+
+    story.script.leads(2, 2);
+    assert!(story.objection().starts_with("election safety"));
+    (story.judges_paper, story.judges_options) = (false, true);
+    assert!(story.objection().starts_with("election timeout"));
+}
+
+#[test]
+fn software_whose_messages_are_not_shown_is_not_accused() {
+    let mut story = Story::led(usual);
+    story.script.campaigns(2, 2).leads(2, 2);
+    story.messages.clear();
+    assert_eq!(story.objection(), "");
+}

@@ -1,0 +1,147 @@
+//! Duties about who leads: a leader stays, makes way or hands over, as options and operators say.
+
+use super::rest::Rest;
+use super::script::{Demand, Script, without};
+use squall_core::plan::{
+    Action, Core, Edge, End, Event, Expectation, Logs, Request, Shape, Span, Target, Tuning,
+};
+use squall_core::rng::Distribution;
+use squall_core::time::Duration;
+
+/// The factor by which timers become longer or shorter. Shorter ones still last for many delays.
+const TIMER_FACTOR: u64 = 6;
+
+/// The leader hands over to another voter, which then commits.
+pub(super) fn transfer(script: &mut Script<'_>) -> Demand {
+    // In raft-rs voters refuse a successor of a lower priority, which is a lawful meaning of priorities.
+    if !script.plan.cluster.priorities.is_empty() && !script.conditions.is_squalls_raft() {
+        return None;
+    }
+    let successor = script.follower().filter(|_| script.has_drawn(Action::transfers))?;
+    let during = script.step("transfer", Action::Transfer(Target::Node(successor)), script.patience);
+    script.expect(Expectation::LeaderChanges { at_least: Some(1), at_most: None, during });
+    script.expect_event(Event::LeaderElected, Some(successor), during);
+
+    script.settle(Core::All);
+    script.expect(Expectation::Progress { during: Span::Settle });
+    Some("a leadership transfer has to succeed")
+}
+
+/// Messages from the time of a transfer arrive only when their leader leads again, in a later term.
+pub(super) fn lead_again(script: &mut Script<'_>) -> Demand {
+    /// The election timeouts that each transfer gets.
+    const STEP: u64 = 2;
+
+    let successor = script.follower().filter(|_| script.has_drawn(Action::transfers))?;
+    let (step, delay) = (script.conditions.timeouts(STEP), script.conditions.delay());
+    let by = Distribution::Constant(step.saturating_mul(3));
+    let links = Shape::Isolate(Target::Node(successor));
+    script.begin("late", Action::Delay { links, by }, End::For(delay.saturating_mul(4)));
+
+    // The first transfer begins while messages are late, so it is likely to fail.
+    script.now += delay;
+    for node in [successor, successor, script.rest.leader] {
+        script.step("transfer", Action::Transfer(Target::Node(node)), step);
+    }
+    script.wait(STEP);
+    script.recover();
+    Some("messages of an earlier term must do no harm when their leader leads again")
+}
+
+/// A follower stops hearing the leader for some timeouts, and does not depose it.
+pub(super) fn keep_leader(script: &mut Script<'_>) -> Demand {
+    let Rest { leader, members, .. } = *script.rest;
+    let follower = script.follower().filter(|node| members.is_quorum(without(members.all(), *node)))?;
+    let raft = &script.conditions.plan.cluster.raft;
+
+    // In etcd's Raft only a sticky voter refuses a pre-vote for the sake of its leader. Other voters refuse
+    // it only because the follower has missed a write.
+    let voters_are_loyal = raft.sticky || raft.pre_vote && script.conditions.is_squalls_raft();
+    let link = Edge { from: Target::Node(leader), to: Target::Node(follower), one_way: false };
+    let from_leader = voters_are_loyal.then(|| Shape::Cut(vec![link]));
+    let from_all = raft.pre_vote.then_some(Shape::Isolate(Target::Node(follower)));
+    let shape = script.choose(from_leader.into_iter().chain(from_all))?;
+    script.plan.extras.requests.push(Request::put(script.now + script.conditions.timeouts(1), leader, 0));
+
+    let during = script.step("absence", Action::Partition(shape), script.conditions.timeouts(4));
+    script.expect_same_leader(during);
+
+    // Without pre-vote the follower has raised its term, and its first answer deposes even a sticky leader
+    // (thesis, section 9.6).
+    if !raft.pre_vote {
+        return Some("a follower that has lost its leader must not depose it, since voters are sticky");
+    }
+    script.settle(Core::All);
+    script.expect_same_leader(Span::Settle);
+    Some("a follower that leaves and returns must not depose the leader, since it asks for pre-votes")
+}
+
+/// With check-quorum, a leader that hears nobody lets the others elect a new one. It need not step down for
+/// that: openraft's leader only pauses its heartbeats.
+pub(super) fn make_way(script: &mut Script<'_>) -> Demand {
+    let Rest { leader, members, .. } = *script.rest;
+    if !script.plan.cluster.raft.check_quorum || !members.is_quorum(without(members.all(), leader)) {
+        return None;
+    }
+    let during = script.step("deaf-leader", Action::Deaf(Target::Node(leader)), script.patience);
+    script.expect_event(Event::LeaderElected, None, during);
+    Some("a leader that hears nobody has to make way, since it checks its quorum")
+}
+
+/// An operator makes the leader resign, and the cluster elects one again.
+pub(super) fn step_down(script: &mut Script<'_>) -> Demand {
+    script.conditions.offers("StepDown").then_some(())?;
+    let leader = script.rest.leader;
+    let during = script.step("order", Action::StepDown(Target::Node(leader)), script.patience);
+    script.expect_event(Event::LeaderSteppedDown, Some(leader), during);
+
+    script.settle(Core::All);
+    script.expect(Expectation::Progress { during: Span::Settle });
+    Some("a leader has to step down when it is told to, and the cluster has to go on")
+}
+
+/// An operator ends the election timer of a follower.
+pub(super) fn campaign(script: &mut Script<'_>) -> Demand {
+    let follower = script.follower().filter(|_| script.conditions.offers("Campaign"))?;
+    let during = script.step("order", Action::Campaign(Target::Node(follower)), script.patience);
+    let event = if script.plan.cluster.raft.pre_vote { Event::PreCandidacy } else { Event::Candidacy };
+    script.expect_event(event, Some(follower), during);
+    Some("a follower has to campaign when it is told to")
+}
+
+/// All nodes get longer or shorter timers at once, and keep their leader.
+pub(super) fn change_timers(script: &mut Script<'_>) -> Demand {
+    script.conditions.offers("Configure").then_some(())?;
+    let gets_longer = script.one_in(2);
+    let scaled = |time: Duration| match gets_longer {
+        true => time.saturating_mul(TIMER_FACTOR),
+        false => Duration::from_nanos(time.nanos().div_ceil(TIMER_FACTOR)),
+    };
+
+    let mut options = script.plan.cluster.raft.clone();
+    options.heartbeat = scaled(options.heartbeat);
+    options.election_timeout = (scaled(options.election_timeout.0), scaled(options.election_timeout.1));
+    let names = vec!["heartbeat", "election_timeout"];
+    let raft = Box::new(Tuning { names, options, variations: script.plan.extras.raft });
+
+    let during = script.begin("new-timers", Action::Configure { target: Target::All, raft }, End::Never);
+    script.wait(2 * TIMER_FACTOR);
+    script.expect_same_leader(during);
+    script.expect(Expectation::Progress { during });
+    Some("all nodes have to take over new timers without an election")
+}
+
+/// The node that is named as the first leader is elected before any timeout ends.
+pub(super) fn lead_first(script: &mut Script<'_>) -> Demand {
+    // Voters may refuse it for its priority or its log.
+    let cluster = &script.plan.cluster;
+    let is_plain = cluster.priorities.is_empty() && cluster.logs == Logs::Same;
+    let voters = cluster.members().voters;
+    let first = script.choose(voters.iter()).filter(|_| is_plain && script.conditions.is_squalls_raft())?;
+
+    script.start_afresh();
+    script.plan.cluster.first_leader = Some(first);
+    script.now += script.plan.cluster.raft.election_timeout.0;
+    script.expect_event(Event::LeaderElected, Some(first), Span::Run);
+    Some("its first leader has to be the one that is named")
+}

@@ -1,0 +1,151 @@
+//! Duties about logs: they are compacted, and a member that has missed much still catches up.
+
+use super::conditions::OPERATIONS;
+use super::script::{Demand, Script};
+use squall_core::ids::{NodeId, NodeSet};
+use squall_core::plan::{Action, Core, End, Event, Expectation, NodeState, Shape, Span, Target, Trigger};
+use squall_core::replica::{StateCosts, Traffic};
+use squall_core::rng::Distribution;
+
+/// A log that is compacted about every ten entries never has this many.
+const LONG_LOG: u32 = 60;
+
+/// A member that is away for this many election timeouts misses dozens of entries.
+const ABSENCE: u64 = 16;
+
+/// A leader may give a snapshot up for a member that is silent for this many heartbeats.
+const LONG_SILENCE: u64 = 80;
+
+/// On a slow link each message takes this many of the usual delays, which is a fifth of the longest timeout.
+const SLOW_LINK: u64 = 40;
+
+/// The election timeouts that a snapshot of some dozen chunks takes on that link, with time to spare.
+const SLOW_SNAPSHOT: u64 = 30;
+
+/// Nodes go on taking snapshots, and their logs stay short.
+pub(super) fn compact(script: &mut Script<'_>) -> Demand {
+    script.plan.cluster.raft.snapshot_every?;
+
+    // About half of the operations write, so an uncompacted log gets too long in this time.
+    script.wait(3 * u64::from(LONG_LOG) / OPERATIONS);
+    script.now += script.patience;
+    script.settle(Core::All);
+    script.expect_event(Event::SnapshotTaken, None, Span::Settle);
+
+    // Other software may keep any number of entries behind a snapshot.
+    if !script.conditions.is_foreign {
+        expect_short_logs(script, script.rest.members.all(), Span::Settle);
+    }
+
+    // A member that keeps up needs no snapshot of its leader.
+    if script.conditions.is_squalls_raft() {
+        let (event, during) = (Event::SnapshotInstalled, Span::Settle);
+        script.expect(Expectation::Count { node: None, event, at_least: None, at_most: Some(0), during });
+    }
+    Some("its nodes have to take snapshots, and compact their logs")
+}
+
+fn expect_short_logs(script: &mut Script<'_>, nodes: NodeSet, during: Span) {
+    script.expect(Expectation::InState {
+        state: NodeState::LogLength(LONG_LOG),
+        nodes: Some(nodes).filter(|nodes| *nodes != script.nodes()),
+        at_least: None,
+        at_most: Some(0),
+        lasting: None,
+        during,
+    });
+}
+
+/// A node that takes no snapshots by itself takes exactly one for an operator.
+pub(super) fn take_snapshot(script: &mut Script<'_>) -> Demand {
+    if !script.conditions.offers("TakeSnapshot") || script.plan.cluster.raft.snapshot_every.is_some() {
+        return None;
+    }
+    let node = script.choose(script.rest.members.all().iter())?;
+    script.wait(3 * u64::from(LONG_LOG) / OPERATIONS);
+
+    let timeout = script.conditions.timeouts(1);
+    let during = script.step("order", Action::TakeSnapshot(Target::Node(node)), timeout);
+    let (node, once) = (Some(node), Some(1));
+    script.expect(Expectation::Count {
+        node,
+        event: Event::SnapshotTaken,
+        at_least: once,
+        at_most: once,
+        during,
+    });
+
+    let after = Span::Between(script.now, script.now + timeout);
+    script.wait(1);
+    expect_short_logs(script, node.into_iter().collect(), after);
+    Some("a node has to take a snapshot when it is told to, and compact its log")
+}
+
+/// A member returns after a long absence, and catches up although that is interrupted.
+pub(super) fn catch_up(script: &mut Script<'_>) -> Demand {
+    let member = script.needless_member()?;
+    if script.conditions.is_squalls_raft() && script.one_in(3) {
+        begin_slow_snapshot(script, member);
+    }
+    go_away(script, member)?;
+
+    let traffic = match script.plan.cluster.raft.snapshot_every {
+        Some(_) => Traffic::Snapshots,
+        None => Traffic::Entries,
+    };
+    let long_silence = script.plan.cluster.raft.heartbeat.saturating_mul(LONG_SILENCE);
+    let length = script.choose([script.conditions.timeouts(1), long_silence])?;
+    let interruption = absence(script, member)?;
+    script.strike_at(Trigger::Sent(traffic), interruption, script.now + length);
+    script.now += length;
+
+    // A slow snapshot may have begun late.
+    script.wait(ABSENCE);
+    script.recover();
+    Some("a member that was away has to catch up, also if that is interrupted")
+}
+
+/// A member gets a snapshot over a link that is so slow that the leader takes later ones meanwhile.
+pub(super) fn catch_up_slowly(script: &mut Script<'_>) -> Demand {
+    // Other software may keep the entries that the member has missed, or give a slow transfer up.
+    script.plan.cluster.raft.snapshot_every.filter(|_| script.conditions.is_squalls_raft())?;
+    let member = script.needless_member()?;
+    go_away(script, member)?;
+
+    let by = Distribution::Constant(script.conditions.delay().saturating_mul(SLOW_LINK));
+    let slow_link = Action::Delay { links: Shape::Isolate(Target::Node(member)), by };
+    let during = script.begin("slow-link", slow_link, End::Never);
+    script.wait(SLOW_SNAPSHOT);
+    script.now += script.patience;
+    script.expect_event(Event::SnapshotInstalled, Some(member), during);
+    Some("a member has to get a snapshot, although the leader takes later ones meanwhile")
+}
+
+/// Lets a member begin a snapshot of its own, which it is still taking when it returns from its absence.
+fn begin_slow_snapshot(script: &mut Script<'_>, member: NodeId) {
+    const UNTIL_DUE: u64 = 4;
+
+    let save = script.conditions.timeouts(UNTIL_DUE + ABSENCE);
+    let costs = StateCosts { save, ..StateCosts::default() };
+    script.begin(
+        "slow-state",
+        Action::SlowStateMachine { target: Target::Node(member), costs },
+        End::For(save),
+    );
+    script.wait(UNTIL_DUE);
+}
+
+/// Keeps a member away until it has missed more entries than a compacted log keeps.
+fn go_away(script: &mut Script<'_>, member: NodeId) -> Option<()> {
+    let fault = absence(script, member)?;
+    script.step("absence", fault, script.conditions.timeouts(ABSENCE));
+    Some(())
+}
+
+/// A fault that keeps a member away, of a kind that the plan has drawn.
+fn absence(script: &mut Script<'_>, member: NodeId) -> Option<Action> {
+    let target = Target::Node(member);
+    let mut faults = vec![Action::Crash(target), Action::Partition(Shape::Isolate(target))];
+    faults.retain(|fault| script.has_drawn(|drawn| drawn.kind() == fault.kind()));
+    script.choose(faults)
+}

@@ -1,0 +1,226 @@
+//! Writes the scenario of a duty, step by step. The duties themselves are in the modules of their subjects.
+
+use super::conditions::Conditions;
+use super::rest::Rest;
+use crate::liveness_bounds::event_limit::event_limit;
+use squall_core::ids::{NodeId, NodeSet};
+use squall_core::plan::{
+    Action, Core, End, Event, Expectation, Fault, Milestone, Plan, Settle, Span, Start, Target, Trigger,
+};
+use squall_core::replica::{Members, Traffic};
+use squall_core::rng::{Stream, below};
+use squall_core::time::{Duration, Time};
+use squall_language::adapters;
+
+/// What a duty demands, as the end of the sentence "Once the cluster is at rest, ..". `None` if this cluster
+/// or this software does not owe it.
+pub(super) type Demand = Option<&'static str>;
+
+/// A scenario that has come as far as `now`.
+pub(super) struct Script<'a> {
+    pub(super) plan: Plan,
+    pub(super) conditions: &'a Conditions,
+    /// The cluster when the duty begins.
+    pub(super) rest: &'a Rest,
+    /// When the next step begins.
+    pub(super) now: Time,
+    /// The time that a step may take.
+    pub(super) patience: Duration,
+    choices: Stream,
+}
+
+impl<'a> Script<'a> {
+    /// Goes on from the `beginning` of a run. Each step gets `patience` of the longest election timeouts.
+    pub(super) fn new(
+        beginning: &Plan,
+        conditions: &'a Conditions,
+        rest: &'a Rest,
+        patience: u64,
+        choices: Stream,
+    ) -> Self {
+        let next_millisecond = Duration::from_millis(rest.since.nanos() / 1_000_000 + 1);
+        Self {
+            plan: Plan { settle: None, ..beginning.clone() },
+            conditions,
+            rest,
+            now: Time::ZERO + next_millisecond,
+            patience: conditions.timeouts(patience),
+            choices,
+        }
+    }
+
+    /// The scenario, which ends now and says what it demands.
+    pub(super) fn finish(mut self, demand: &str) -> Plan {
+        self.plan.about = format!("{} Once the cluster is at rest, {demand}.", self.plan.about);
+        self.plan.duration = self.now.since(Time::ZERO);
+        self.plan.events = event_limit(&self.plan);
+        self.plan
+    }
+
+    /// Drops the beginning, for a duty of a cluster that has just started.
+    pub(super) fn start_afresh(&mut self) {
+        self.plan.faults.clear();
+        self.now = Time::ZERO;
+    }
+
+    /// Lets this many of the longest election timeouts pass.
+    pub(super) fn wait(&mut self, timeouts: u64) {
+        self.now += self.conditions.timeouts(timeouts);
+    }
+
+    /// Adds a fault that lasts for this time, waits for its end, and returns its span.
+    pub(super) fn step(&mut self, name: &str, action: Action, length: Duration) -> Span {
+        let span = self.begin(name, action, End::For(length));
+        self.now += length;
+        span
+    }
+
+    /// Adds a fault that begins now, and returns its span.
+    pub(super) fn begin(&mut self, name: &str, action: Action, end: End) -> Span {
+        self.add_fault(name, Start::At(self.now), end, action)
+    }
+
+    /// Adds a fault that strikes soon after one of the next few events of a kind, and ends by `until`.
+    pub(super) fn strike_at(&mut self, event: Trigger, action: Action, until: Time) {
+        let nth = 1 + self.below(3);
+        let milestone = Milestone::On { event, node: None, nth, from: self.now, state: None };
+
+        // Some strike at once, and others when a message has come and gone.
+        let after = Duration::from_nanos(self.conditions.delay().nanos() / 2 * self.below(8));
+        self.add_fault("interruption", Start::When { milestone, after }, End::Until(until), action);
+    }
+
+    pub(super) fn add_fault(&mut self, name: &str, start: Start, end: End, action: Action) -> Span {
+        let is_taken = |id: &String| self.plan.faults.iter().any(|fault| fault.id.as_ref() == Some(id));
+        let numbered = (2..).map(|number| format!("{name}-{number}"));
+        let id = [name.to_owned()].into_iter().chain(numbered).find(|id| !is_taken(id));
+
+        self.plan.faults.push(Fault { id, start, spread: Duration::ZERO, end, action });
+        Span::Fault(self.plan.faults.len() as u32 - 1)
+    }
+
+    /// Keeps the requests of the client from all nodes for this time, so that nothing new is committed.
+    pub(super) fn idle_for(&mut self, length: Duration) {
+        self.begin("idle", Action::Starve { kind: Traffic::Requests, to: Target::All }, End::For(length));
+    }
+
+    /// Adds a fault that hits some nodes for good, and expects the others to commit.
+    pub(super) fn go_on_despite(&mut self, action: Action, hit: NodeSet) {
+        self.begin("lasting", action, End::Never);
+        self.go_on_without(hit);
+    }
+
+    /// Expects the cluster to commit although these nodes have faults for good.
+    pub(super) fn go_on_without(&mut self, hit: NodeSet) {
+        // Commands that were under way when the fault began prove nothing.
+        self.wait(1);
+        self.settle(Core::Nodes(except(self.nodes(), hit)));
+        self.expect(Expectation::Progress { during: Span::Settle });
+
+        // The client may wait for each of these nodes in vain.
+        self.wait(hit.len().into());
+    }
+
+    /// Ends all faults, and expects the cluster to commit and every member to catch up.
+    pub(super) fn recover(&mut self) {
+        self.settle(Core::All);
+        self.now += self.patience;
+        self.expect(Expectation::Progress { during: Span::Settle });
+        self.expect(Expectation::NoLaggards { within: self.patience });
+    }
+
+    /// Adds the last step, in which these nodes have no faults.
+    pub(super) fn settle(&mut self, core: Core) {
+        self.plan.settle = Some(Settle { core, ..Settle::at(self.now) });
+        self.now += self.patience;
+    }
+
+    pub(super) fn expect(&mut self, expectation: Expectation) {
+        self.plan.expectations.push(expectation);
+    }
+
+    /// Expects an event at least once, at this node or at any.
+    pub(super) fn expect_event(&mut self, event: Event, node: Option<NodeId>, during: Span) {
+        self.expect(Expectation::Count { node, event, at_least: Some(1), at_most: None, during });
+    }
+
+    pub(super) fn expect_same_leader(&mut self, during: Span) {
+        self.expect(Expectation::LeaderChanges { at_least: None, at_most: Some(0), during });
+    }
+
+    /// Whether the drawn plan has such a fault. Its beginning may have been too short for it.
+    pub(super) fn has_drawn(&self, is_wanted: impl Fn(&Action) -> bool) -> bool {
+        self.conditions.plan.actions().any(is_wanted)
+    }
+
+    /// Whether the software does not say that it lacks this request.
+    pub(super) fn is_supported(&self, action: &Action) -> bool {
+        let (start, end) = (Start::At(self.now), End::Never);
+        let faults = vec![Fault { id: None, start, spread: Duration::ZERO, end, action: action.clone() }];
+        adapters::lacked(&Plan { faults, ..self.plan.clone() }, self.conditions.software).is_empty()
+    }
+
+    pub(super) fn nodes(&self) -> NodeSet {
+        (1..=self.plan.cluster.nodes()).map(NodeId).collect()
+    }
+
+    /// A random voter that does not lead.
+    pub(super) fn follower(&mut self) -> Option<NodeId> {
+        self.choose(without(self.rest.members.voters, self.rest.leader).iter())
+    }
+
+    /// A random member that the others can do without, and that does not lead.
+    pub(super) fn needless_member(&mut self) -> Option<NodeId> {
+        let Rest { leader, members, .. } = *self.rest;
+        let others = without(members.all(), leader);
+        self.choose(others.iter().filter(|node| members.is_quorum(without(members.all(), *node))))
+    }
+
+    /// As many random `candidates` as these members can do without.
+    pub(super) fn minority(&mut self, members: Members, mut candidates: NodeSet) -> NodeSet {
+        let (mut minority, mut others) = (NodeSet::EMPTY, members.all());
+        while let Some(node) = self.choose(candidates.iter()) {
+            candidates.remove(node);
+            if members.is_quorum(without(others, node)) {
+                others.remove(node);
+                minority.insert(node);
+            }
+        }
+        minority
+    }
+
+    /// Each of these nodes with a probability of one half.
+    pub(super) fn some_of(&mut self, nodes: NodeSet) -> NodeSet {
+        nodes.iter().filter(|_| self.one_in(2)).collect()
+    }
+
+    /// One of these at random; `None` if there is none.
+    pub(super) fn choose<T>(&mut self, all: impl IntoIterator<Item = T>) -> Option<T> {
+        let all: Vec<T> = all.into_iter().collect();
+        let place = self.below(all.len().max(1) as u64);
+        all.into_iter().nth(place as usize)
+    }
+
+    pub(super) fn one_in(&mut self, cases: u64) -> bool {
+        self.below(cases) == 0
+    }
+
+    pub(super) fn below(&mut self, limit: u64) -> u64 {
+        below(self.choices.word(), limit)
+    }
+}
+
+pub(super) const fn with(mut nodes: NodeSet, node: NodeId) -> NodeSet {
+    nodes.insert(node);
+    nodes
+}
+
+pub(super) const fn without(mut nodes: NodeSet, node: NodeId) -> NodeSet {
+    nodes.remove(node);
+    nodes
+}
+
+/// The `nodes` that are not among the `others`.
+pub(super) fn except(nodes: NodeSet, others: NodeSet) -> NodeSet {
+    nodes.iter().filter(|node| !others.contains(*node)).collect()
+}
