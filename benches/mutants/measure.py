@@ -4,12 +4,14 @@
 import argparse
 import json
 import os
-import resource
+import signal
 import subprocess
 import sys
 import tempfile
+import time
 from collections import Counter
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from rewrite import REACHED, rewritten
@@ -17,40 +19,64 @@ from rewrite import REACHED, rewritten
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
 COPY = ROOT / "target/mutants"
+PROGRAM = COPY / "target/release/squall"
 
 # A mutant may allocate without end.
 MOST_BYTES = 4 << 30
 
+# The outcomes of a hunt that passes: the mutant made a difference, or it never did.
+PASSED = ("survived", "unreached")
+
+# The share of all mutants that may be neither caught nor harmless.
+TOLERATED = 0.02
+
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("--seeds", type=int, default=5000, help="seeds for each mutant")
-    parser.add_argument("--every", type=int, default=1, metavar="N", help="take only every N-th mutant")
-    parser.add_argument("--first", type=int, default=1, metavar="K", help="begin with the K-th mutant")
+    parser.add_argument("--seconds", type=int, default=30, help="the time for each mutant")
+    parser.add_argument("--seeds", type=int, help="the seeds for each mutant, in place of a time")
+    parser.add_argument("--jobs", type=int, default=1, help="the number of hunts at once")
+    parser.add_argument("--only", default="", metavar="TEXT", help="take those with this in their names")
+    parser.add_argument("--harmless", action="store_true", help="hunt for the harmless ones too")
     parser.add_argument("--check", action="store_true", help="fail unless all of sample.txt are caught")
     arguments = parser.parse_args()
 
     texts, names = rewritten(ROOT)
     harmless, sample = listed("harmless.txt", names), listed("sample.txt", names)
     build(texts)
+    check_harmful(names, harmless)
+
+    # A hunt with seeds has a limit of time too, so that a step which never returns is a finding.
+    by_seeds = ["--seeds", f"0..{arguments.seeds}", "--for", "1h"]
+    limit = by_seeds if arguments.seeds else ["--for", f"{arguments.seconds}s"]
 
     # A hunt that fails the correct Raft would catch every mutant.
-    outcome, finding = hunt(0, arguments.seeds)
+    outcome, finding = hunt(0, limit)
     if outcome != "unreached":
         sys.exit(f"the hunt does not pass without a mutant: {outcome} {finding}")
 
-    tally = Counter[str]()
-    for name in sample if arguments.check else names[arguments.first - 1 :: arguments.every]:
-        number = names.index(name) + 1
-        outcome, finding = hunt(number, arguments.seeds)
-        if name in harmless and outcome != "broke off":
-            outcome = "misjudged" if outcome == "caught" else "harmless"
-        tally[outcome] += 1
-        print(f"{outcome:9} {number:4} {name}  {finding}".rstrip(), flush=True)
+    def judge(name: str) -> tuple[str, str]:
+        if name in harmless and not arguments.harmless:
+            return "harmless", ""
+        outcome, finding = hunt(names.index(name) + 1, limit)
+        if name in harmless:
+            return "harmless" if outcome in PASSED else "misjudged", finding
+        return outcome, finding
 
+    chosen = [name for name in (sample if arguments.check else names) if arguments.only in name]
+    tally = Counter[str]()
+    with ThreadPoolExecutor(arguments.jobs) as pool:
+        for name, (outcome, finding) in zip(chosen, pool.map(judge, chosen), strict=True):
+            tally[outcome] += 1
+            print(f"{outcome:9} {names.index(name) + 1:4} {name}  {finding}".rstrip(), flush=True)
     print(", ".join(f"{count} {outcome}" for outcome, count in tally.most_common()))
+
     if arguments.check and set(tally) != {"caught"}:
         sys.exit("the hunt has become weaker: it used to catch all of these mutants")
+    if tally["misjudged"] > 0:
+        sys.exit("a mutant that the hunt catches is not harmless; remove it from harmless.txt")
+    if sum(tally[outcome] for outcome in PASSED) > TOLERATED * len(names):
+        sys.exit(f"more than {TOLERATED:.0%} of the mutants are neither caught nor judged harmless")
 
 
 def listed(file: str, names: list[str]) -> list[str]:
@@ -62,6 +88,20 @@ def listed(file: str, names: list[str]) -> list[str]:
                 sys.exit(f"{HERE / file}:{number}: the code has no such mutant; correct or remove the line")
             found.append(line)
     return found
+
+
+def check_harmful(names: list[str], harmless: list[str]) -> None:
+    """Each scenario in harmful/ has to pass, and to fail with the mutant that its first line names."""
+    for scenario in sorted((HERE / "harmful").glob("*.ron")):
+        name = scenario.read_text().splitlines()[0].removeprefix("// Mutant: ")
+        if name not in names or name in harmless:
+            sys.exit(f"{scenario}:1: name a mutant that the code has, and that harmless.txt does not list")
+
+        command = [str(PROGRAM), "run", str(scenario), "--seeds", "0..3"]
+        for number, has_to_pass in ((0, True), (names.index(name) + 1, False)):
+            result = subprocess.run(command, env={**os.environ, "MUTANT": str(number)}, capture_output=True)
+            if (result.returncode == 0) != has_to_pass:
+                sys.exit(f"{scenario} ends with the code {result.returncode} with MUTANT={number}")
 
 
 def build(texts: dict[Path, str]) -> None:
@@ -91,27 +131,30 @@ def project_files(folder: Path) -> Iterator[Path]:
             yield path
 
 
-def hunt(number: int, seeds: int) -> tuple[str, str]:
-    """What becomes of a mutant, and the finding if there is one."""
-    command = [str(COPY / "target/release/squall"), "fuzz", "default", "--learn", "--seeds", f"0..{seeds}"]
-    # The limit of time is there so that a step which never returns is a finding.
-    command += ["--for", "1h", "--jobs", "1", "--max-failures", "1", "--out-limit", "0", "--json"]
+def hunt(number: int, limit: list[str]) -> tuple[str, str]:
+    """What becomes of a mutant in a hunt with these flags, and the finding if there is one."""
+    command = [str(PROGRAM), "fuzz", "default", "--learn", *limit]
+    command += ["--jobs", "1", "--max-failures", "1", "--out-limit", "0", "--json"]
+    began = time.monotonic()
     with tempfile.TemporaryDirectory() as folder:
         result = subprocess.run(
-            command,
+            ["sh", "-c", f'ulimit -v {MOST_BYTES // 1024}; exec "$@"', "sh", *command],
             cwd=folder,
             env={**os.environ, "MUTANT": str(number)},
-            preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_AS, (MOST_BYTES, MOST_BYTES)),
             capture_output=True,
             text=True,
         )
+    took = f"{time.monotonic() - began:.1f} s"
 
     if result.returncode == 0:
         return "survived" if REACHED in result.stderr else "unreached", ""
+    # Rust can't catch a stack overflow, so an endless recursion ends the whole program.
+    if result.returncode == -signal.SIGABRT:
+        return "crashed", f"[{took}: {result.stderr.strip().splitlines()[-1]}]"
     if result.returncode not in (1, 3):
-        return "broke off", f"[exit code {result.returncode}]"
+        sys.exit(f"the hunt for mutant {number} ended with the code {result.returncode}:\n{result.stderr}")
     finding = json.loads(result.stdout)["findings"][0]
-    return "caught", f"[seed {finding['first_seed']}: {finding['signature']}]"
+    return "caught", f"[{took}, seed {finding['first_seed']}: {finding['signature']}]"
 
 
 if __name__ == "__main__":

@@ -95,7 +95,7 @@ def only_code(text: str) -> str:
     """The text with blanks in place of all that is not mutated."""
     for pattern in (
         r'//[^\n]*|"(?:\\.|[^"\\])*"',  # comments and strings
-        r"(?s)#\[cfg\(test\)\]\s*mod \w+ \{.*",  # tests
+        r"(?s)#\[cfg\(test\)\]\s*(pub\(\w+\) )?mod \w+ \{.*",  # tests
         r"(?sm)^( *)[^\n]*const fn .*?^\1\}",  # constant functions
         r"(?s)\b(planted|quirk|assert\w*|debug_assert\w*)!\(.*?\);",
     ):
