@@ -1,7 +1,7 @@
 //! The steps of some nodes: each event, and what the node did about it.
 //!
 //! A mistake is often something left undone, which has no record. It shows as an event with too few effects,
-//! so a step is always told whole. Steps that differ only in their numbers are told once, and counted.
+//! so a step is always shown whole. Steps that differ only in their numbers are shown once, and counted.
 
 use super::cluster::Until;
 use super::portrait;
@@ -15,10 +15,10 @@ use squall_core::trace::{Body, FIRST_CLIENT_KIND, MembersPart, Observer, Record,
 use squall_fuzzer::runner::{self, Options, kind_name};
 use std::cmp::Reverse;
 
-/// Maximum number of different steps that are told.
+/// Maximum number of different steps to show.
 const MOST_TOLD: usize = 12;
 
-/// Of the steps after a moment, this many are told for being the first. The others are those seen last.
+/// How many of the first steps after a moment to show. The latest steps fill the remaining places.
 const FIRST_TOLD: usize = 5;
 
 /// This many of the last milestones are told, however long ago they were.

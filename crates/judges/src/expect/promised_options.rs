@@ -1,6 +1,6 @@
 //! The options whose promises each node has to keep in a strict run. Faults may change them.
 //!
-//! The checkers don't see the plan, so they are told of each change.
+//! The checkers don't see the plan, so each change is passed on to them.
 
 use squall_core::check::Checkers;
 use squall_core::ids::{NodeId, NodeSet};

@@ -1,4 +1,4 @@
-//! Who may get a vote, lead and be followed (Raft paper, sections 5.2 and 5.4.1).
+//! The rules for voting, leading and following (Raft paper, sections 5.2 and 5.4.1).
 
 use super::messages::Message;
 use super::{Judged, Rule, State, last_entry, object};
