@@ -175,9 +175,12 @@ fn a_stuck_follower_is_explained() {
 
     let (_, text) = program_with(&explain, Some((NEGLIGENT, "DropsEntries")));
     let text = text.split_whitespace().collect::<Vec<_>>().join(" ");
-    for wanted in
-        ["n1 leads in term 1", "sent AppendEntries to n2 n3", "n3 asks for pre-votes", "n1 refused: "]
-    {
+    for wanted in [
+        "n1 leads in term 1",
+        "sent AppendEntries of term 1 to n2 n3",
+        "n3 asks for pre-votes",
+        "n1 refused: ",
+    ] {
         assert!(text.contains(wanted), "{wanted}: {text}");
     }
 
