@@ -158,7 +158,7 @@ pub struct Contact {
 pub struct ContactReply {
     /// The sender's term.
     pub term: Term,
-    /// The round that it answers.
+    /// The round that it answers; 0 if that was begun in an earlier term.
     pub round: u64,
 }
 

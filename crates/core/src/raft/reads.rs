@@ -235,10 +235,14 @@ impl Raft {
             // The leader of this term is followed. One of an earlier term learns from the reply that it is
             // deposed.
             Message::Contact(request) => {
-                if request.term == self.term {
+                let is_current = request.term == self.term;
+                if is_current {
                     self.follow(from, out);
                 }
-                let reply = ContactReply { term: self.term, round: request.round };
+
+                // The sender of an old round may have restarted, and lead this term with the same numbers.
+                let round = if is_current { request.round } else { 0 };
+                let reply = ContactReply { term: self.term, round };
                 self.reply(from, Message::ContactReply(reply), WriteId::ZERO, out);
             }
             Message::ContactReply(reply) => self.note_contact_reply(from, reply, out),
