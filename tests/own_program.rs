@@ -19,7 +19,13 @@ const SCENARIO: &str = "examples/primary-with-backups/primary-crash.ron";
 
 fn main() -> ExitCode {
     if let Some(name) = std::env::var_os(NEGLIGENT) {
-        let all = &[Negligent::Hangs, Negligent::Dawdles, Negligent::ClaimsNothing, Negligent::DropsEntries];
+        let all = &[
+            Negligent::Hangs,
+            Negligent::Dawdles,
+            Negligent::DawdlesLater,
+            Negligent::ClaimsNothing,
+            Negligent::DropsEntries,
+        ];
         let software = all.iter().find(|software| *format!("{software:?}") == name).expect("one of these");
         return squall::cli::main_with("negligent", software);
     }
@@ -42,6 +48,7 @@ fn main() -> ExitCode {
     std::thread::scope(|scope| {
         scope.spawn(a_step_that_never_returns_is_a_finding);
         scope.spawn(a_hunt_whose_first_run_outlasts_it_has_no_verdict);
+        scope.spawn(a_hunt_that_spends_its_time_on_one_run_has_no_verdict);
         a_hunt_names_what_it_has_not_tested();
         a_stuck_follower_is_explained();
     });
@@ -157,6 +164,13 @@ fn a_step_that_never_returns_is_a_finding() {
 fn a_hunt_whose_first_run_outlasts_it_has_no_verdict() {
     let (code, text) = negligent_hunt("Dawdles", &["--for", "1s"]);
     assert!(code == Some(4) && text.contains("did not end in time"), "{code:?}: {text}");
+}
+
+fn a_hunt_that_spends_its_time_on_one_run_has_no_verdict() {
+    let (code, text) = negligent_hunt("DawdlesLater", &["--for", "8s", "--jobs", "1"]);
+    let has_finished_runs = text.contains("no failure in");
+    let names_the_run = text.contains("took most of the time") && text.contains("let that run end: ");
+    assert!(code == Some(4) && has_finished_runs && names_the_run, "{code:?}: {text}");
 }
 
 fn a_hunt_names_what_it_has_not_tested() {

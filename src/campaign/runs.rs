@@ -42,6 +42,8 @@ pub(crate) enum NoRun {
     AllMade,
     /// The time is over, and the next run is still busy.
     TooSlow,
+    /// The same, but the run of this seed has also taken most of the campaign's time.
+    Outlasts(u64),
     /// The run of this seed is in a step that does not return.
     Hangs(u64),
 }
@@ -52,11 +54,15 @@ pub(crate) struct Runs {
     /// The runs under way, by seed.
     under_way: Arc<Mutex<BTreeMap<u64, Pulse>>>,
     thread: Option<JoinHandle<()>>,
+    began: Instant,
 }
 
 impl Runs {
     /// Begins to make the runs of these seeds on `jobs` threads, apart from the first `done` ones.
-    #[expect(clippy::disallowed_methods, reason = "each world still has one thread")]
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "each world still has one thread, and no record sees the clock"
+    )]
     pub(crate) fn begin(hunt: Hunt<'static>, seeds: Seeds, done: u64, jobs: usize) -> Self {
         let (sender, results) = mpsc::sync_channel(jobs);
         let under_way = Arc::new(Mutex::new(BTreeMap::new()));
@@ -72,7 +78,7 @@ impl Runs {
         let thread = std::thread::spawn(move || {
             hunt.for_seeds(jobs, (seeds.count() - done, |number| seeds.nth(done + number)), work, pass_on);
         });
-        Self { results, under_way, thread: Some(thread) }
+        Self { results, under_way, thread: Some(thread), began: Instant::now() }
     }
 
     /// Waits for the next run in the order of the seeds, but only for some seconds once the time `is_over`.
@@ -80,7 +86,10 @@ impl Runs {
     pub(crate) fn next(&mut self, is_over: Option<impl Fn() -> bool>) -> Result<NewRun, NoRun> {
         let Some(is_over) = is_over else { return self.results.recv().map_err(|_| self.end()) };
 
-        let (mut overtime, mut silence) = (Duration::ZERO, Duration::ZERO);
+        let spent_on_earlier_runs = self.began.elapsed();
+        let mut waited = Duration::ZERO;
+        let mut overtime = Duration::ZERO;
+        let mut silence = Duration::ZERO;
         let mut before = None;
         loop {
             match self.results.recv_timeout(LOOK_EVERY) {
@@ -89,6 +98,7 @@ impl Runs {
                 Err(RecvTimeoutError::Timeout) => {}
             }
 
+            waited += LOOK_EVERY;
             let now = self.awaited();
             silence = if now == before { silence + LOOK_EVERY } else { Duration::ZERO };
             before = now;
@@ -97,9 +107,14 @@ impl Runs {
             }
 
             let longest_silence = if overtime.is_zero() { SILENCE } else { LAST_SILENCE };
+            let is_given_up = silence.is_zero() && overtime >= GRACE;
+
+            // Only the time before the end counts, or every run that is given up would outlast a short hunt.
+            let has_taken_most = waited - overtime > spent_on_earlier_runs;
             match now {
                 Some((seed, _)) if silence >= longest_silence => return Err(NoRun::Hangs(seed)),
-                _ if silence.is_zero() && overtime >= GRACE => return Err(NoRun::TooSlow),
+                Some((seed, _)) if is_given_up && has_taken_most => return Err(NoRun::Outlasts(seed)),
+                _ if is_given_up => return Err(NoRun::TooSlow),
                 _ => {}
             }
         }

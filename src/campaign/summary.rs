@@ -43,6 +43,10 @@ impl Campaign {
         for line in self.not_tested().iter().chain(&self.unjudged).flat_map(|text| text.lines()) {
             page.text += &(wrap(line, page.room() - 2).replace('\n', "\n  ") + "\n");
         }
+        if let Some(seed) = self.outlasting {
+            page.text += &format!("seed {seed} took most of the time, so its software may be flooding\n");
+            page.text += &format!("help: let that run end: {}\n", self.replay(seed));
+        }
         page.text += &self.statement();
         page.gap();
         page.text += &self.last_lines(form);
@@ -180,7 +184,8 @@ impl Campaign {
             0 => String::new(),
             some => format!("; {some} of {} {what}", counted(self.regressions.len() as u64, "regression")),
         };
-        let unfinished = if self.ran_out_of_time { "; the next run did not end in time" } else { "" };
+        let was_given_up = self.ran_out_of_time || self.outlasting.is_some();
+        let unfinished = if was_given_up { "; the next run did not end in time" } else { "" };
         shown + &silent + unfinished + &of("failed", |it| it.figures.failed()) + &of("stale", |it| it.stale)
     }
 

@@ -117,6 +117,9 @@ pub struct Campaign {
     pub(crate) unjudged: Option<String>,
     /// Whether the run after the last one was given up because the time was over.
     pub(crate) ran_out_of_time: bool,
+    /// The seed of a run that was given up after it had taken most of the time. It may be a flood that had yet
+    /// to reach its limit of events, so the campaign is no pass.
+    pub(crate) outlasting: Option<u64>,
     /// The seed of a run that never ended. It can't be made again for its scenario.
     pub(crate) hanging: Option<u64>,
     /// All points that the runs have reached.
@@ -161,6 +164,7 @@ impl Campaign {
             series: None,
             unjudged: None,
             ran_out_of_time: false,
+            outlasting: None,
             hanging: None,
             reached: BTreeSet::new(),
             untested: Vec::new(),
@@ -255,11 +259,12 @@ impl Campaign {
     }
 
     /// The most serious verdict, including regressions. It is at least vacuous if no run had a verdict, if
-    /// runs are missing, or if coverage is incomplete but required.
+    /// runs are missing, if one run has used up the time, or if coverage is incomplete but required.
     pub fn verdict(&self) -> RunVerdict {
         let regressions = self.regressions.iter().map(|regression| regression.figures.verdict);
         let is_empty = (self.empty.is_some() || self.ran_out_of_time) && self.telling() == 0;
-        let is_partial = is_empty || !self.missing.is_empty() || self.uncovered().is_some();
+        let lacks_runs = !self.missing.is_empty() || self.outlasting.is_some();
+        let is_partial = is_empty || lacks_runs || self.uncovered().is_some();
         let partial = is_partial.then_some(RunVerdict::Vacuous);
         regressions.chain(partial).fold(self.total.verdict, RunVerdict::max)
     }

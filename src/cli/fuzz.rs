@@ -412,6 +412,7 @@ impl Tally<'_> {
                 Ok(run) => run,
                 Err(NoRun::AllMade) => return,
                 Err(NoRun::TooSlow) => return self.campaign.ran_out_of_time = true,
+                Err(NoRun::Outlasts(seed)) => return self.campaign.outlasting = Some(seed),
                 Err(NoRun::Hangs(seed)) => return self.campaign.add_hanging(seed),
             };
             if self.take_new(run).is_break() {

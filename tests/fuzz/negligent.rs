@@ -4,6 +4,7 @@ use squall::ids::NodeId;
 use squall::raft::RaftSoftware;
 use squall::replica::*;
 use squall::time::LocalTime;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Negligent {
@@ -26,6 +27,8 @@ pub(crate) enum Negligent {
     Hangs,
     /// Each message takes a fifth of a second.
     Dawdles,
+    /// The same, but only after the messages of the first few runs.
+    DawdlesLater,
     /// Node 3 drops all entries and heartbeats.
     DropsEntries,
 }
@@ -88,8 +91,12 @@ impl Replica for Node {
             }
             (Negligent::DropsEntries, Input::Receive { kind, .. })
                 if self.id == NodeId(3) && RaftSoftware.kind_name(kind) == "AppendEntries" => {}
-            (Negligent::Dawdles, Input::Receive { .. }) => {
-                std::thread::sleep(std::time::Duration::from_millis(200));
+            (Negligent::Dawdles | Negligent::DawdlesLater, Input::Receive { .. }) => {
+                static MESSAGES: AtomicU64 = AtomicU64::new(0);
+                if self.negligent == Negligent::Dawdles || MESSAGES.fetch_add(1, Ordering::Relaxed) > 100_000
+                {
+                    std::thread::sleep(std::time::Duration::from_millis(200));
+                }
                 self.raft.step(now, input, out);
             }
             (Negligent::Hangs, Input::Propose { .. }) => loop {
