@@ -1,10 +1,13 @@
 //! Duties about who leads: a leader stays, makes way or hands over, as options and operators say.
 
+use super::FULL_PATIENCE;
 use super::rest::Rest;
 use super::script::{Demand, Script, without};
+use crate::shrink::remove::target_for;
 use squall_core::plan::{
     Action, Core, Edge, End, Event, Expectation, Logs, Request, Shape, Span, Target, Tuning,
 };
+use squall_core::replica::ReadBy;
 use squall_core::rng::Distribution;
 use squall_core::time::Duration;
 
@@ -17,7 +20,8 @@ pub(super) fn transfer(script: &mut Script<'_>) -> Demand {
     if !script.plan.cluster.priorities.is_empty() && !script.conditions.is_squalls_raft() {
         return None;
     }
-    let successor = script.follower().filter(|_| script.has_drawn(Action::transfers))?;
+    let is_owed = script.has_drawn(Action::transfers) && !script.has_rivals();
+    let successor = script.follower().filter(|_| is_owed)?;
     let during = script.step("transfer", Action::Transfer(Target::Node(successor)), script.patience);
     script.expect(Expectation::LeaderChanges { at_least: Some(1), at_most: None, during });
     script.expect_event(Event::LeaderElected, Some(successor), during);
@@ -88,6 +92,43 @@ pub(super) fn make_way(script: &mut Script<'_>) -> Demand {
     Some("a leader that hears nobody has to make way, since it checks its quorum")
 }
 
+/// A leader steps down only if it checks its quorum, and its followers are silent.
+pub(super) fn stay_in_office(script: &mut Script<'_>) -> Demand {
+    // Other software may always check its quorum, or answer a heartbeat only after a flush.
+    let followers = without(script.rest.members.all(), script.rest.leader);
+    if !script.conditions.is_squalls_raft() || followers.is_empty() {
+        return None;
+    }
+
+    let (fault, demand) = if script.plan.cluster.raft.check_quorum {
+        let demand = "a leader must not step down while its followers only wait for their disks";
+        (Action::DiskStall(target_for(followers)), demand)
+    } else {
+        let demand = "a leader that hears nobody must not step down, since it does not check its quorum";
+        (Action::Deaf(Target::Node(script.rest.leader)), demand)
+    };
+    let during = script.step("wait", fault, script.conditions.timeouts(3));
+    script.expect_none(Event::LeaderSteppedDown, during);
+    Some(demand)
+}
+
+/// A leader hears nobody, and one follower does not hear it either. Without pre-vote and stickiness, that
+/// follower's campaign frees the others.
+pub(super) fn replace_deaf_leader(script: &mut Script<'_>) -> Demand {
+    // Other software may always be sticky.
+    let Rest { leader, members, .. } = *script.rest;
+    let raft = &script.plan.cluster.raft;
+    let is_owed = script.conditions.is_squalls_raft() && !raft.pre_vote && !raft.sticky;
+    let follower =
+        script.follower().filter(|_| is_owed && members.is_quorum(without(members.all(), leader)))?;
+
+    let link = Edge { from: Target::Node(leader), to: Target::Node(follower), one_way: true };
+    script.begin("lasting", Action::Deaf(Target::Node(leader)), End::Never);
+    let during = script.step("cut", Action::Partition(Shape::Cut(vec![link])), script.patience);
+    script.expect_event(Event::LeaderElected, None, during);
+    Some("a leader that hears nobody has to be replaced, since its followers are not sticky")
+}
+
 /// An operator makes the leader resign, and the cluster elects one again.
 pub(super) fn step_down(script: &mut Script<'_>) -> Demand {
     script.conditions.offers("StepDown").then_some(())?;
@@ -97,7 +138,7 @@ pub(super) fn step_down(script: &mut Script<'_>) -> Demand {
 
     script.settle(Core::All);
     script.expect(Expectation::Progress { during: Span::Settle });
-    Some("a leader has to step down when it is told to, and the cluster has to go on")
+    Some("an operator can make the leader step down, and the cluster has to go on")
 }
 
 /// An operator ends the election timer of a follower.
@@ -106,7 +147,7 @@ pub(super) fn campaign(script: &mut Script<'_>) -> Demand {
     let during = script.step("order", Action::Campaign(Target::Node(follower)), script.patience);
     let event = if script.plan.cluster.raft.pre_vote { Event::PreCandidacy } else { Event::Candidacy };
     script.expect_event(event, Some(follower), during);
-    Some("a follower has to campaign when it is told to")
+    Some("a follower has to campaign at an operator's request")
 }
 
 /// All nodes get longer or shorter timers at once, and keep their leader.
@@ -118,17 +159,40 @@ pub(super) fn change_timers(script: &mut Script<'_>) -> Demand {
         false => Duration::from_nanos(time.nanos().div_ceil(TIMER_FACTOR)),
     };
 
-    let mut options = script.plan.cluster.raft.clone();
-    options.heartbeat = scaled(options.heartbeat);
-    options.election_timeout = (scaled(options.election_timeout.0), scaled(options.election_timeout.1));
-    let names = vec!["heartbeat", "election_timeout"];
-    let raft = Box::new(Tuning { names, options, variations: script.plan.extras.raft });
-
-    let during = script.begin("new-timers", Action::Configure { target: Target::All, raft }, End::Never);
+    let during = script.begin("new-timers", with_timers(script, scaled), End::Never);
     script.wait(2 * TIMER_FACTOR);
     script.expect_same_leader(during);
     script.expect(Expectation::Progress { during });
     Some("all nodes have to take over new timers without an election")
+}
+
+/// The leader dies while the timers are very long, and an operator shortens them again.
+pub(super) fn hasten_election(script: &mut Script<'_>) -> Demand {
+    // Other software may let a timer run out. And shorter timers would cut a lease short.
+    let Rest { leader, members, .. } = *script.rest;
+    let is_owed = script.conditions.is_squalls_raft() && script.plan.cluster.raft.reads.by != ReadBy::Lease;
+    if !is_owed || !members.is_quorum(without(members.all(), leader)) {
+        return None;
+    }
+
+    // The old timers would outlast the run.
+    let long_timers = with_timers(script, |time| time.saturating_mul(4 * FULL_PATIENCE));
+    script.begin("long-timers", long_timers, End::For(script.conditions.timeouts(2)));
+    script.wait(1);
+    let during = script.step("lasting", Action::Crash(Target::Node(leader)), script.patience);
+    script.expect_event(Event::LeaderElected, None, during);
+    Some("shorter timers have to count at once, also for nodes that have lost their leader")
+}
+
+/// The order that gives all nodes `scaled` timers.
+fn with_timers(script: &Script<'_>, scaled: impl Fn(Duration) -> Duration) -> Action {
+    let mut options = script.plan.cluster.raft.clone();
+    options.heartbeat = scaled(options.heartbeat);
+    options.election_timeout = (scaled(options.election_timeout.0), scaled(options.election_timeout.1));
+
+    let names = vec!["heartbeat", "election_timeout"];
+    let raft = Box::new(Tuning { names, options, variations: script.plan.extras.raft });
+    Action::Configure { target: Target::All, raft }
 }
 
 /// The node that is named as the first leader is elected before any timeout ends.

@@ -1,11 +1,14 @@
 //! Duties about logs: they are compacted, and a member that has missed much still catches up.
 
 use super::conditions::OPERATIONS;
-use super::script::{Demand, Script};
+use super::script::{Demand, Script, without};
 use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::{Action, Core, End, Event, Expectation, NodeState, Shape, Span, Target, Trigger};
+use squall_core::plan::{
+    Action, Core, End, Event, Expectation, NodeState, Shape, Span, Target, Trigger, Tuning,
+};
 use squall_core::replica::{StateCosts, Traffic};
 use squall_core::rng::Distribution;
+use squall_core::time::Duration;
 
 /// A log that is compacted about every ten entries never has this many.
 const LONG_LOG: u32 = 60;
@@ -21,6 +24,9 @@ const SLOW_LINK: u64 = 40;
 
 /// The election timeouts that a snapshot of some dozen chunks takes on that link, with time to spare.
 const SLOW_SNAPSHOT: u64 = 30;
+
+/// A chunk that is larger by this many bytes holds a whole snapshot.
+const LARGER_CHUNK: u32 = 1000;
 
 /// Nodes go on taking snapshots, and their logs stay short.
 pub(super) fn compact(script: &mut Script<'_>) -> Demand {
@@ -39,8 +45,7 @@ pub(super) fn compact(script: &mut Script<'_>) -> Demand {
 
     // A member that keeps up needs no snapshot of its leader.
     if script.conditions.is_squalls_raft() {
-        let (event, during) = (Event::SnapshotInstalled, Span::Settle);
-        script.expect(Expectation::Count { node: None, event, at_least: None, at_most: Some(0), during });
+        script.expect_none(Event::SnapshotInstalled, Span::Settle);
     }
     Some("its nodes have to take snapshots, and compact their logs")
 }
@@ -78,7 +83,7 @@ pub(super) fn take_snapshot(script: &mut Script<'_>) -> Demand {
     let after = Span::Between(script.now, script.now + timeout);
     script.wait(1);
     expect_short_logs(script, node.into_iter().collect(), after);
-    Some("a node has to take a snapshot when it is told to, and compact its log")
+    Some("a node has to take a snapshot at an operator's request, and compact its log")
 }
 
 /// A member returns after a long absence, and catches up although that is interrupted.
@@ -95,7 +100,8 @@ pub(super) fn catch_up(script: &mut Script<'_>) -> Demand {
     };
     let long_silence = script.plan.cluster.raft.heartbeat.saturating_mul(LONG_SILENCE);
     let length = script.choose([script.conditions.timeouts(1), long_silence])?;
-    let interruption = absence(script, member)?;
+    let order = order_about_snapshots(script, member).filter(|_| script.one_in(3));
+    let interruption = order.or_else(|| absence(script, member))?;
     script.strike_at(Trigger::Sent(traffic), interruption, script.now + length);
     script.now += length;
 
@@ -105,11 +111,31 @@ pub(super) fn catch_up(script: &mut Script<'_>) -> Demand {
     Some("a member that was away has to catch up, also if that is interrupted")
 }
 
+/// An order of an operator that concerns the snapshots of this member, if the software offers any.
+fn order_about_snapshots(script: &mut Script<'_>, member: NodeId) -> Option<Action> {
+    let mut orders = Vec::new();
+    if script.conditions.offers("TakeSnapshot") {
+        orders.push(Action::TakeSnapshot(Target::Node(member)));
+    }
+
+    // Other software may have one size of chunks for good.
+    if script.conditions.is_squalls_raft() {
+        let mut options = script.plan.cluster.raft.clone();
+        options.snapshot_chunk = options.snapshot_chunk.saturating_add(LARGER_CHUNK);
+        let raft = Tuning { names: vec!["snapshot_chunk"], options, variations: script.plan.extras.raft };
+        orders.push(Action::Configure { target: Target::All, raft: Box::new(raft) });
+    }
+    script.choose(orders)
+}
+
 /// A member gets a snapshot over a link that is so slow that the leader takes later ones meanwhile.
 pub(super) fn catch_up_slowly(script: &mut Script<'_>) -> Demand {
     // Other software may keep the entries that the member has missed, or give a slow transfer up.
     script.plan.cluster.raft.snapshot_every.filter(|_| script.conditions.is_squalls_raft())?;
     let member = script.needless_member()?;
+    if script.one_in(2) {
+        lose_another_member(script, member);
+    }
     go_away(script, member)?;
 
     let by = Distribution::Constant(script.conditions.delay().saturating_mul(SLOW_LINK));
@@ -121,11 +147,29 @@ pub(super) fn catch_up_slowly(script: &mut Script<'_>) -> Demand {
     Some("a member has to get a snapshot, although the leader takes later ones meanwhile")
 }
 
+/// Lets a member that the cluster can spare, besides `absent`, crash for good while it gets a snapshot. The
+/// leader has to give that snapshot up, or it could keep no other one for `absent`.
+fn lose_another_member(script: &mut Script<'_>, absent: NodeId) {
+    let members = script.rest.members;
+    let present = without(members.all(), absent);
+    let followers = without(present, script.rest.leader);
+    let needless = followers.iter().filter(|node| members.is_quorum(without(present, *node)));
+    let Some(lost) = script.choose(needless) else { return };
+
+    let crash = Action::Crash(Target::Node(lost));
+    script.step("absence", crash.clone(), script.conditions.timeouts(ABSENCE));
+
+    let start = script.at_next(Trigger::Sent(Traffic::Snapshots), Duration::ZERO);
+    script.add_fault("lasting", start, End::Never, crash);
+    script.now += script.plan.cluster.raft.heartbeat.saturating_mul(LONG_SILENCE);
+}
+
 /// Lets a member begin a snapshot of its own, which it is still taking when it returns from its absence.
 fn begin_slow_snapshot(script: &mut Script<'_>, member: NodeId) {
     const UNTIL_DUE: u64 = 4;
 
-    let save = script.conditions.timeouts(UNTIL_DUE + ABSENCE);
+    // The leader's snapshot has time to arrive first.
+    let save = script.conditions.timeouts(UNTIL_DUE + ABSENCE + ABSENCE / 2);
     let costs = StateCosts { save, ..StateCosts::default() };
     script.begin(
         "slow-state",

@@ -1,46 +1,38 @@
-//! Duties about members: valid changes end, and others do no harm.
+//! Duties about valid changes of members: they end, and the new members work.
 
 use super::script::{Demand, Script, except, with, without};
 use super::service::ask_every_member;
 use crate::liveness_bounds::owed_after_settling::may_be_disturbed;
 use crate::shrink::remove::target_for;
 use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::{
-    Action, End, Event, Expectation, Milestone, NodeState, Request, Shape, Span, Start, Target, Trigger,
-};
-use squall_core::replica::{Members, Traffic};
+use squall_core::plan::{Action, End, Event, Expectation, NodeState, Request, Span, Start, Target, Trigger};
+use squall_core::replica::{Members, ReadBy, Traffic};
 use squall_core::time::Duration;
 
 /// The name of the changes that other software has only if it offers them.
 const MORE_CHANGES: &str = "AddVoter, Demote, SetVoters";
 
 /// Maximum number of changes in a row.
-const MOST_CHANGES: u64 = 4;
+pub(super) const MOST_CHANGES: u64 = 4;
 
 /// A new voter may take this many election timeouts to answer, and must not be given up for that.
 const SLOW_START: u64 = 2;
 
-/// A leader has given up on a new voter that is silent for this many election timeouts.
-const LONG_SILENCE: u64 = 8;
-
-/// A successor lags by up to this many delays, which leaves most of the time of a transfer.
-const LAG_DELAYS: u64 = 12;
-
 /// The cluster between two changes.
 #[derive(Clone, Copy)]
-struct Cluster {
-    members: Members,
+pub(super) struct Cluster {
+    pub(super) members: Members,
     /// The nodes that have never been members.
-    spares: NodeSet,
+    pub(super) spares: NodeSet,
     /// `None` once it may have been replaced.
-    leader: Option<NodeId>,
+    pub(super) leader: Option<NodeId>,
 }
 
 /// A valid change, and the members after it.
 #[derive(Clone)]
-struct Change {
-    request: Action,
-    after: Members,
+pub(super) struct Change {
+    pub(super) request: Action,
+    pub(super) after: Members,
 }
 
 impl Change {
@@ -50,7 +42,7 @@ impl Change {
 }
 
 /// The cluster at rest; `None` if it owes no changes.
-fn at_rest(script: &Script<'_>) -> Option<Cluster> {
+pub(super) fn at_rest(script: &Script<'_>) -> Option<Cluster> {
     // Some implementations leave a joint configuration only when they are asked to.
     let rest = script.rest;
     let awaits_operator = rest.members.is_joint() && script.conditions.is_foreign;
@@ -98,8 +90,69 @@ pub(super) fn change_members(script: &mut Script<'_>) -> Demand {
     Some("each valid change of members has to end, and the new members have to work without the old ones")
 }
 
+/// A voter has died, and the operator removes or replaces it. Its replacement may die as well, just when it has
+/// caught up.
+pub(super) fn replace_dead_voter(script: &mut Script<'_>) -> Demand {
+    let Cluster { members, spares, .. } = at_rest(script)?;
+    let dead = script.follower().filter(|node| members.is_quorum(without(members.all(), *node)))?;
+    let survivors = without(members.voters, dead);
+
+    let mut changes = vec![Change::new(Action::Remove(Target::Node(dead)), survivors, members.learners)];
+    if let Some(new) = script.choose(spares.iter()) {
+        let replacement = Action::Replace { old: Target::Node(dead), new };
+        changes.push(Change::new(replacement, with(survivors, new), members.learners));
+    }
+    changes.retain(|change| script.is_supported(&change.request));
+    let Change { request, after } = script.choose(changes)?;
+
+    script.begin("lasting", Action::Crash(Target::Node(dead)), End::Never);
+    script.wait(1);
+
+    // A joint configuration can spare both nodes. With single steps they would be voters at the same time.
+    let newcomers = except(after.voters, survivors);
+    let is_joint = script.conditions.is_squalls_raft() && !script.plan.cluster.raft.changes.are_single();
+    let mut lost = with(NodeSet::EMPTY, dead);
+    if is_joint && !newcomers.is_empty() && script.one_in(2) {
+        let start = script.at_next(Trigger::LearnerCaughtUp, Duration::ZERO);
+        script.add_fault("lasting", start, End::Never, Action::Crash(target_for(newcomers)));
+        lost = lost.union(newcomers);
+    }
+
+    script.step("change", request, script.patience);
+    expect_members(script, after);
+    script.go_on_without(lost);
+    Some("a dead voter has to be removed or replaced at an operator's request")
+}
+
+/// One last write arrives in the middle of a change. It is applied, although no later request helps it along.
+pub(super) fn change_and_fall_silent(script: &mut Script<'_>) -> Demand {
+    // The next leader of other software may leave earlier entries open until it gets a command.
+    let is_owed = script.conditions.is_squalls_raft() && !may_be_disturbed(&script.conditions.plan);
+    let mut cluster = at_rest(script).filter(|_| is_owed)?;
+    let leader = script.rest.leader;
+
+    // With two voters, every change concerns the whole quorum.
+    let pair = script.follower().map(|follower| [leader, follower].into_iter().collect::<NodeSet>());
+    if let Some(voters) = pair.filter(|pair| *pair != cluster.members.voters && script.one_in(2)) {
+        script.step("change", Action::SetVoters(target_for(voters)), script.patience);
+        cluster.members.voters = voters;
+    }
+    let Change { request, after } = valid_change(script, cluster)?;
+
+    let delay = script.conditions.delay();
+    let written = script.now + Duration::from_nanos(1 + script.below(3 * delay.nanos()));
+    script.plan.extras.requests.push(Request::put(written, leader, 0));
+    let silence = Action::Starve { kind: Traffic::Requests, to: Target::All };
+    script.add_fault("idle", Start::At(written + Duration::from_nanos(1)), End::Never, silence);
+
+    // A leader that leaves is missed only after a timeout, and the election may take several.
+    script.step("change", request, script.patience.saturating_mul(2));
+    expect_none_in(script, NodeState::Backlog(1), cluster.members.voters.intersection(after.voters));
+    Some("a write in the middle of a change of members has to be applied without any further request")
+}
+
 /// Asks for a valid change, and gives it time to end.
-fn make_change(script: &mut Script<'_>, cluster: Cluster) -> Option<Cluster> {
+pub(super) fn make_change(script: &mut Script<'_>, cluster: Cluster) -> Option<Cluster> {
     let Change { request, after } = valid_change(script, cluster)?;
     let is_own = script.conditions.is_squalls_raft();
 
@@ -131,14 +184,14 @@ fn make_change(script: &mut Script<'_>, cluster: Cluster) -> Option<Cluster> {
 
 /// Lets the leader append an entry that nodes with a fault will lack. A learner that has all entries counts
 /// as caught up, even if it is gone.
-fn leave_behind(script: &mut Script<'_>, leader: NodeId) {
+pub(super) fn leave_behind(script: &mut Script<'_>, leader: NodeId) {
     let delay = script.conditions.delay();
     script.plan.extras.requests.push(Request::put(script.now + delay, leader, 0));
     script.now += delay.saturating_mul(2);
 }
 
 /// Expects that none of these nodes is in a state during the next election timeout.
-fn expect_none_in(script: &mut Script<'_>, state: NodeState, nodes: NodeSet) {
+pub(super) fn expect_none_in(script: &mut Script<'_>, state: NodeState, nodes: NodeSet) {
     let from = script.now;
     script.wait(1);
     script.expect(Expectation::InState {
@@ -151,13 +204,13 @@ fn expect_none_in(script: &mut Script<'_>, state: NodeState, nodes: NodeSet) {
     });
 }
 
-fn expect_members(script: &mut Script<'_>, members: Members) {
+pub(super) fn expect_members(script: &mut Script<'_>, members: Members) {
     let learners = Some(members.learners).filter(|learners| !learners.is_empty());
     script.expect(Expectation::Members { voters: members.voters, learners });
 }
 
 /// A change that a leader has no reason to refuse.
-fn valid_change(script: &mut Script<'_>, cluster: Cluster) -> Option<Change> {
+pub(super) fn valid_change(script: &mut Script<'_>, cluster: Cluster) -> Option<Change> {
     let Members { voters, learners, .. } = cluster.members;
 
     // Changes that concern the leader have most rules.
@@ -193,189 +246,27 @@ fn valid_change(script: &mut Script<'_>, cluster: Cluster) -> Option<Change> {
     script.choose(usual)
 }
 
-/// A fault strikes in the middle of a change. Whatever becomes of the change, the cluster recovers.
-pub(super) fn interrupt_change(script: &mut Script<'_>) -> Demand {
-    let mut cluster = at_rest(script).filter(|_| !may_be_disturbed(&script.conditions.plan))?;
-    for _ in 0..script.below(MOST_CHANGES) {
-        cluster = make_change(script, cluster)?;
-    }
-    let change = valid_change(script, cluster)?;
-
-    let side = script.some_of(script.nodes());
-    let side = if side.is_empty() || side == script.nodes() { Target::EventNode } else { target_for(side) };
-    let mut faults = vec![
-        Action::Partition(Shape::Groups(vec![vec![side], vec![Target::Rest]])),
-        Action::Partition(Shape::Isolate(Target::EventNode)),
-        Action::Crash(Target::EventNode),
-        Action::Crash(side),
-        Action::Transfer(Target::Random),
-    ];
-    faults.retain(|fault| script.has_drawn(|drawn| drawn.kind() == fault.kind()));
-    let fault = script.choose(faults)?;
-    let event =
-        script.choose([Trigger::ChangeAppended, Trigger::MembersChanged, Trigger::Sent(Traffic::Entries)])?;
-
-    let length = script.conditions.timeouts(LONG_SILENCE);
-    script.strike_at(event, fault, script.now + length);
-    script.step("change", change.request, length);
-
-    // The leader may look only once in each timeout.
-    if script.plan.cluster.raft.check_quorum && script.conditions.is_squalls_raft() {
-        script.expect(Expectation::NoLeaderWithoutQuorum { within: script.conditions.timeouts(3) });
-    }
-    recover_from_change(script, cluster.members, change.after);
-    Some("it has to recover from a fault in the middle of a change of members")
-}
-
-/// Expects a cluster to recover, whether or not a change between these members has happened. It must not stay
-/// in between, since it would refuse all further changes there.
-fn recover_from_change(script: &mut Script<'_>, before: Members, after: Members) {
-    script.recover();
-
-    // Only nodes that are members either way are certain to hear of the end. Some implementations leave a
-    // joint configuration only when they are asked to.
-    let staying = before.all().intersection(after.all());
-    if !staying.is_empty() && !script.conditions.is_foreign {
-        expect_none_in(script, NodeState::Joint, staying);
-    }
-}
-
-/// The leader is asked to hand over in the middle of a change, to a voter that is a little behind.
-pub(super) fn hand_over_during_change(script: &mut Script<'_>) -> Demand {
-    // Other libraries may refuse one of the two requests.
+/// A learner is removed without hearing of it, and later its leader goes too. The learner must not keep a
+/// read waiting for that leader.
+pub(super) fn ask_removed_learner(script: &mut Script<'_>) -> Demand {
+    let reads = script.plan.cluster.raft.reads;
+    let asks_leader = reads.at_followers && matches!(reads.by, ReadBy::Index | ReadBy::Lease);
     let is_owed = script.conditions.is_squalls_raft() && !may_be_disturbed(&script.conditions.plan);
-    let cluster = at_rest(script).filter(|_| is_owed)?;
-    let Change { request, after } = valid_change(script, cluster)?;
-    let leaving = without(except(cluster.members.voters, after.voters), script.rest.leader);
-    let successor =
-        script.choose(leaving.iter()).filter(|_| !script.one_in(4)).or_else(|| script.follower())?;
+    let cluster = at_rest(script).filter(|_| is_owed && asks_leader && !script.has_rivals())?;
+    let learner = script.choose(cluster.spares.iter())?;
+    let successor = script.follower()?;
 
-    // Half of the transfers begin before the first entry of the change is committed.
-    let delay = script.conditions.delay();
-    let lag = End::For(delay.saturating_mul(1 + script.below(LAG_DELAYS)));
-    let latest = if script.one_in(2) { delay } else { delay.saturating_mul(LAG_DELAYS / 2) };
-    let asked = script.now + Duration::from_nanos(1 + script.below(latest.nanos()));
-    script.begin("lag", Action::Pause(Target::Node(successor)), lag);
-    let transfer = Action::Transfer(Target::Node(successor));
-    script.add_fault("transfer", Start::At(asked), End::Until(script.now + script.patience), transfer);
-    let during = script.step("change", request, script.patience);
+    script.step("change", Action::AddLearner(Target::Node(learner)), script.patience);
+    script.step("change", Action::Remove(Target::Node(learner)), script.patience);
+    let ending = script.choose([
+        Action::Transfer(Target::Node(successor)),
+        Action::Remove(Target::Node(script.rest.leader)),
+    ])?;
+    script.step("order", ending, script.patience);
 
-    if after.votes(successor) {
-        script.expect_event(Event::LeaderElected, Some(successor), during);
-    }
-    recover_from_change(script, cluster.members, after);
-    Some("a transfer in the middle of a change of members has to succeed if the successor stays a voter")
-}
-
-/// The leader removes itself while the others can spare no further voter. Then it is switched off as soon as
-/// the change is done, or its last messages are lost, or it restarts before anybody has heard of the change
-/// (thesis, section 4.2.2).
-pub(super) fn leave_in_need(script: &mut Script<'_>) -> Demand {
-    let Cluster { members, .. } = at_rest(script).filter(|_| script.conditions.is_squalls_raft())?;
-    let (leader, delay) = (script.rest.leader, script.conditions.delay());
-
-    // Of an even number of voters, half are a quorum of those that stay, but not of the old ones.
-    let mut others = without(members.voters, leader);
-    if members.voters.len() % 2 == 1 {
-        let follower = script.follower().filter(|_| !may_be_disturbed(&script.conditions.plan))?;
-        others.remove(follower);
-        script.step("change", Action::Remove(Target::Node(follower)), script.patience);
-    }
-    let mut dead = script.minority(Members::of_voters(others.iter()), others);
-    if !dead.is_empty() {
-        script.begin("lasting", Action::Crash(target_for(dead)), End::Never);
-    }
-
-    let length = script.conditions.timeouts(2);
+    let asked = script.now;
+    script.plan.extras.requests.push(Request::get(asked, learner, 0));
     script.wait(1);
-    let (begins, ends) = (script.now, script.now + length);
-
-    let one_way = Shape::OneWay { from: vec![Target::Node(leader)], to: vec![Target::Rest] };
-    if script.one_in(3) {
-        // A write could overtake the leader's last heartbeat, which would then be refused.
-        script.idle_for(length);
-        script.wait(1);
-        let done =
-            Milestone::On { event: Trigger::ChangeDone, node: None, nth: 1, from: begins, state: None };
-        let start = Start::When { milestone: done, after: delay.saturating_mul(2) };
-        script.add_fault("switched-off", start, End::Never, Action::Crash(Target::Node(leader)));
-        dead.insert(leader);
-    } else if script.one_in(3) {
-        let restart = Start::At(begins + script.conditions.timeouts(1));
-        script.begin("unheard", Action::Partition(one_way), End::Until(ends));
-        script.add_fault("restart", restart, End::Until(ends), Action::Crash(Target::Node(leader)));
-    } else {
-        // The entry of the change has arrived by then, and its acknowledgement has not.
-        let cut = begins + delay + Duration::from_nanos(1);
-        script.add_fault("unheard", Start::At(cut), End::Until(ends), Action::Partition(one_way));
-        script.plan.extras.requests.push(Request::put(cut, leader, 0));
-    }
-    script.step("change", Action::Remove(Target::Node(leader)), length);
-    script.go_on_without(dead);
-    Some("the other voters have to go on after their leader has removed itself")
-}
-
-/// A change that makes no sense, or would leave no quorum of running voters, does not happen. It does not
-/// stand in the way of the next one either.
-///
-/// Other libraries leave these checks to their users.
-pub(super) fn refuse_change(script: &mut Script<'_>) -> Demand {
-    let cluster = at_rest(script).filter(|_| script.conditions.is_squalls_raft())?;
-    let Members { voters, mut learners, .. } = cluster.members;
-    let leader = script.rest.leader;
-    let mut spares = cluster.spares.iter();
-    let (dead_spare, next_learner) = spares.next().zip(spares.next())?;
-
-    let dead_voters = script.minority(cluster.members, without(voters, leader));
-    let dead = with(dead_voters.union(learners), dead_spare);
-    script.begin("lasting", Action::Crash(target_for(dead)), End::Never);
-    leave_behind(script, leader);
-    script.wait(1);
-
-    let live_voters = except(voters, dead_voters);
-    let (live, other) = (script.choose(live_voters.iter())?, script.choose(voters.iter())?);
-    let mut requests = vec![
-        Action::Replace { old: Target::Node(live), new: dead_spare },
-        Action::Replace { old: Target::Node(other), new: live },
-        Action::AddLearner(Target::Node(live)),
-        Action::Promote(Target::Node(dead_spare)),
-    ];
-    requests.extend(learners.iter().map(|learner| Action::Promote(Target::Node(learner))));
-    if !Members::of_voters(without(voters, live).iter()).is_quorum(live_voters) {
-        requests.extend([Action::Remove(Target::Node(live)), Action::Demote(Target::Node(live))]);
-    }
-    let request = script.choose(requests)?;
-
-    // A replacement gets as far as making the new node a learner.
-    if matches!(request, Action::Replace { new, .. } if new == dead_spare) {
-        learners.insert(dead_spare);
-    }
-    if script.one_in(2) {
-        script.idle_for(script.conditions.timeouts(LONG_SILENCE) + script.patience);
-    }
-    script.step("bad-change", request, script.conditions.timeouts(LONG_SILENCE));
-
-    let during = script.step("change", Action::AddLearner(Target::Node(next_learner)), script.patience);
-    script.expect_event(Event::ChangeDone, None, during);
-    expect_members(script, Members { learners: with(learners, next_learner), ..cluster.members });
-    script.go_on_without(dead);
-    Some("a change of members that is invalid or would stop the cluster must not happen")
-}
-
-/// The quorum is lost for good, and an operator makes the survivors the only voters.
-pub(super) fn force_voters(script: &mut Script<'_>) -> Demand {
-    let cluster = at_rest(script).filter(|_| script.conditions.offers("ForceVoters"))?;
-    let voters = cluster.members.voters;
-    let survivors = script.minority(cluster.members, voters);
-    if survivors.is_empty() {
-        return None;
-    }
-
-    let dead = except(script.nodes(), survivors);
-    script.begin("lasting", Action::Crash(target_for(dead)), End::Never);
-    script.wait(1);
-    script.step("force", Action::ForceVoters(target_for(survivors)), script.conditions.timeouts(1));
-    expect_members(script, Members::of_voters(survivors.iter()));
-    script.go_on_without(dead);
-    Some("the survivors of a lost quorum have to work once they are made the only voters")
+    script.expect_event(Event::RequestRefused, Some(learner), Span::Between(asked, script.now));
+    Some("a removed node has to refuse a read that it can't serve")
 }

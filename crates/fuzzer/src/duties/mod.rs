@@ -6,11 +6,13 @@
 //! 1. `conditions` keeps the options and the first faults of the drawn plan, but makes links, disks and
 //!    clients undemanding.
 //! 2. `rest` waits until the faults are over and the cluster is at rest, and notes who leads and who votes.
-//! 3. One duty of `service`, `leaders`, `logs` or `members` adds its faults and expectations to a `script`.
+//! 3. One duty adds its faults and expectations to a `script`. The duties are in `service`, `leaders`, `logs`,
+//!    `members` and `hindered_changes`.
 //!
 //! The result is a plain scenario, so a missed duty is replayed, explained and shrunk like any finding.
 
 mod conditions;
+mod hindered_changes;
 mod leaders;
 mod logs;
 mod members;
@@ -44,27 +46,36 @@ type Duty = fn(&mut Script<'_>) -> Demand;
 const OWED_BY_ALL: [(Duty, u64); 3] = [(service::serve, 8), (service::outlive_fault, 3), (logs::catch_up, 4)];
 
 /// The duties of software that claims its features. Those with more forms are chosen more often.
-const OWED_FOR_FEATURES: [(Duty, u64); 20] = [
+const OWED_FOR_FEATURES: [(Duty, u64); 29] = [
     (members::change_members, 16),
-    (members::interrupt_change, 12),
-    (members::refuse_change, 8),
-    (members::leave_in_need, 8),
-    (members::hand_over_during_change, 16),
-    (members::force_voters, 2),
+    (members::replace_dead_voter, 5),
+    (members::change_and_fall_silent, 8),
+    (members::ask_removed_learner, 6),
+    (hindered_changes::interrupt_change, 12),
+    (hindered_changes::refuse_change, 8),
+    (hindered_changes::leave_in_need, 8),
+    (hindered_changes::hand_over_during_change, 16),
+    (hindered_changes::abandon_change, 3),
+    (hindered_changes::force_voters, 2),
     (leaders::transfer, 3),
     (leaders::lead_again, 3),
     (leaders::keep_leader, 3),
     (leaders::make_way, 2),
+    (leaders::stay_in_office, 2),
+    (leaders::replace_deaf_leader, 1),
     (leaders::step_down, 1),
     (leaders::campaign, 1),
     (leaders::change_timers, 3),
+    (leaders::hasten_election, 1),
     (leaders::lead_first, 1),
     (logs::compact, 4),
     (logs::catch_up_slowly, 3),
     (logs::take_snapshot, 1),
     (service::announce_commits, 12),
     (service::commit_under_load, 1),
+    (service::answer_promptly, 4),
     (service::read_locally, 1),
+    (service::stay_quiet, 2),
 ];
 
 /// Asks the software for one of the duties that a drawn plan implies. Returns the run if it fails.

@@ -25,6 +25,8 @@ pub(super) struct Rest {
     pub(super) spares: NodeSet,
     /// Whether the leader has been asked to hand over since its election.
     pub(super) has_tried_transfer: bool,
+    /// Number of events that the run has taken up to here.
+    pub(super) events: u64,
 }
 
 /// Runs the plan until the cluster is at rest. Returns the run as a script, and the rest unless it never
@@ -36,8 +38,9 @@ pub(super) fn wait_for(conditions: &Conditions, options: &Options) -> (Plan, Opt
     let mut waiting = Waiting::new(conditions);
 
     // After a panic there is no rest, and the run that demands it shows the panic.
-    let _ = watch(&plan, plan.seed, &mut waiting, options);
-    (waiting.faults.script(&plan, plan.seed), waiting.rest)
+    let end = watch(&plan, plan.seed, &mut waiting, options).ok();
+    let rest = waiting.rest.zip(end).map(|(rest, end)| Rest { events: end.events, ..rest });
+    (waiting.faults.script(&plan, plan.seed), rest)
 }
 
 /// The script of a run that never came to rest, with the expectation that it does.
@@ -122,8 +125,8 @@ impl Waiting {
 
         let all = (1..=self.nodes.len() as u32).map(NodeId);
         let spares = all.filter(|node| !self.named.contains(*node)).collect();
-        self.rest =
-            Some(Rest { since: now, leader, members, spares, has_tried_transfer: self.has_tried_transfer });
+        let has_tried_transfer = self.has_tried_transfer;
+        self.rest = Some(Rest { since: now, leader, members, spares, has_tried_transfer, events: 0 });
     }
 }
 

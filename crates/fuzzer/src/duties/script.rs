@@ -11,6 +11,7 @@ use squall_core::replica::{Members, Traffic};
 use squall_core::rng::{Stream, below};
 use squall_core::time::{Duration, Time};
 use squall_language::adapters;
+use std::num::NonZeroU64;
 
 /// What a duty demands, as the end of the sentence "Once the cluster is at rest, ..". `None` if this cluster
 /// or this software does not owe it.
@@ -26,6 +27,8 @@ pub(super) struct Script<'a> {
     pub(super) now: Time,
     /// The time that a step may take.
     pub(super) patience: Duration,
+    /// A limit of events that is lower than the usual one.
+    pub(super) most_events: Option<NonZeroU64>,
     choices: Stream,
 }
 
@@ -45,6 +48,7 @@ impl<'a> Script<'a> {
             rest,
             now: Time::ZERO + next_millisecond,
             patience: conditions.timeouts(patience),
+            most_events: None,
             choices,
         }
     }
@@ -53,7 +57,7 @@ impl<'a> Script<'a> {
     pub(super) fn finish(mut self, demand: &str) -> Plan {
         self.plan.about = format!("{} Once the cluster is at rest, {demand}.", self.plan.about);
         self.plan.duration = self.now.since(Time::ZERO);
-        self.plan.events = event_limit(&self.plan);
+        self.plan.events = self.most_events.or_else(|| event_limit(&self.plan));
         self.plan
     }
 
@@ -88,6 +92,12 @@ impl<'a> Script<'a> {
         // Some strike at once, and others when a message has come and gone.
         let after = Duration::from_nanos(self.conditions.delay().nanos() / 2 * self.below(8));
         self.add_fault("interruption", Start::When { milestone, after }, End::Until(until), action);
+    }
+
+    /// The start of a fault that follows the next event of a kind after this time.
+    pub(super) fn at_next(&self, event: Trigger, after: Duration) -> Start {
+        let milestone = Milestone::On { event, node: None, nth: 1, from: self.now, state: None };
+        Start::When { milestone, after }
     }
 
     pub(super) fn add_fault(&mut self, name: &str, start: Start, end: End, action: Action) -> Span {
@@ -144,6 +154,11 @@ impl<'a> Script<'a> {
         self.expect(Expectation::Count { node, event, at_least: Some(1), at_most: None, during });
     }
 
+    /// Expects that an event happens at no node.
+    pub(super) fn expect_none(&mut self, event: Event, during: Span) {
+        self.expect(Expectation::Count { node: None, event, at_least: None, at_most: Some(0), during });
+    }
+
     pub(super) fn expect_same_leader(&mut self, during: Span) {
         self.expect(Expectation::LeaderChanges { at_least: None, at_most: Some(0), during });
     }
@@ -162,6 +177,17 @@ impl<'a> Script<'a> {
 
     pub(super) fn nodes(&self) -> NodeSet {
         (1..=self.plan.cluster.nodes()).map(NodeId).collect()
+    }
+
+    /// The nodes that have been members, and were removed before the rest.
+    pub(super) fn former_members(&self) -> NodeSet {
+        except(self.nodes(), self.rest.members.all().union(self.rest.spares))
+    }
+
+    /// Whether removed nodes may be raising their terms. Sticky members ignore them only while there is a
+    /// leader, so such a node can spoil any election.
+    pub(super) fn has_rivals(&self) -> bool {
+        !self.plan.cluster.raft.pre_vote && !self.former_members().is_empty()
     }
 
     /// A random voter that does not lead.

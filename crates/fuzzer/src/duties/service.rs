@@ -1,6 +1,6 @@
 //! Duties towards clients: every member serves them, and a quorum goes on without the others.
 
-use super::conditions::OPERATIONS;
+use super::conditions::{HEARTBEATS, OPERATIONS};
 use super::script::{Demand, Script, without};
 use crate::shrink::remove::target_for;
 use squall_core::ids::NodeSet;
@@ -8,6 +8,7 @@ use squall_core::plan::{Action, End, Event, Expectation, Request, Settle, Shape,
 use squall_core::replica::{Flow, ReadBy, Reads};
 use squall_core::rng::Rate;
 use squall_core::time::Duration;
+use std::num::NonZeroU64;
 
 /// With more drift of the clocks, a lease may be too short for two reads.
 const MOST_DRIFT_PPM: u32 = 200_000;
@@ -146,6 +147,48 @@ pub(super) fn announce_commits(script: &mut Script<'_>) -> Demand {
     Some("every member has to learn of a commit at once, since the leader announces it")
 }
 
+/// An otherwise idle cluster gets a few requests at once, and answers them without waiting for a heartbeat.
+/// Steady load would hide such a wait, since each command wakes every member.
+pub(super) fn answer_promptly(script: &mut Script<'_>) -> Demand {
+    /// Requests in a burst. The later ones arrive while the first is under way.
+    const BURST: u32 = 3;
+    /// A read at a follower waits for two questions to the leader, and each of these for two of its rounds.
+    const ANSWER_DELAYS: u64 = 16;
+
+    // Other software may send only at its ticks. Sessions and full windows take further round trips.
+    let has_sessions = script.plan.clients.as_ref()?.sessions.is_some();
+    let raft = &script.plan.cluster.raft;
+    let is_owed = script.conditions.is_squalls_raft() && !has_sessions && raft.flow == Flow::default();
+    if !is_owed || !raft.reads.at_followers || raft.reads.by == ReadBy::Log {
+        return None;
+    }
+
+    // Heartbeats are as rare as they may be, so that a wait for one shows.
+    script.start_afresh();
+    let raft = &mut script.plan.cluster.raft;
+    raft.heartbeat = Duration::from_nanos(raft.election_timeout.0.nanos() / HEARTBEATS);
+    script.plan.extras.only_requests = true;
+    script.plan.clients.as_mut()?.count = BURST;
+    script.now += script.patience;
+
+    let (from, delay) = (script.now, script.conditions.delay());
+    for member in script.plan.cluster.members().all().iter() {
+        for _ in 0..BURST {
+            script.now += delay;
+            script.plan.extras.requests.push(Request::get(script.now, member, 0));
+        }
+        script.wait(1);
+    }
+    script.expect(Expectation::Latency {
+        clients: None,
+        thousandths: 100_000,
+        at_least: None,
+        at_most: Some(delay.saturating_mul(ANSWER_DELAYS)),
+        during: Span::Between(from, script.now),
+    });
+    Some("every member has to answer reads without waiting for a heartbeat")
+}
+
 /// With `read: Local` a node answers reads although it reaches no other.
 pub(super) fn read_locally(script: &mut Script<'_>) -> Demand {
     // Profiles draw no local reads, since these waive linearizability.
@@ -165,4 +208,28 @@ pub(super) fn read_locally(script: &mut Script<'_>) -> Demand {
     let (at_least, at_most) = (Some(Rate::ONE), None);
     script.expect(Expectation::Availability { at_least, at_most, during: Span::Run });
     Some("a node that is cut off has to answer a local read")
+}
+
+/// Without requests the nodes only exchange heartbeats. Software that keeps itself busy, for example with one
+/// write to its disk after the other, takes many times as many events.
+pub(super) fn stay_quiet(script: &mut Script<'_>) -> Demand {
+    const IDLE_TIMEOUTS: u64 = 30;
+    /// The events that each node may take for a heartbeat. Two are usual: the heartbeat and its answer.
+    const EVENTS_PER_HEARTBEAT: u64 = 6;
+    /// The events that each node may take in a timeout for its timers, and for the client's attempts.
+    const EVENTS_PER_TIMEOUT: u64 = 30;
+
+    // Other software may wake at each tick of its clock, and removed nodes may campaign for ever.
+    if !script.conditions.is_squalls_raft() || !script.former_members().is_empty() {
+        return None;
+    }
+    let length = script.conditions.timeouts(IDLE_TIMEOUTS);
+    script.idle_for(length);
+    script.now += length;
+
+    let heartbeats = length.nanos() / script.plan.cluster.raft.heartbeat.nanos().max(1);
+    let of_each_node = EVENTS_PER_HEARTBEAT * heartbeats + EVENTS_PER_TIMEOUT * IDLE_TIMEOUTS;
+    let of_all_nodes = of_each_node * u64::from(script.plan.cluster.nodes());
+    script.most_events = NonZeroU64::new(script.rest.events + of_all_nodes);
+    Some("its nodes must do little more than exchange heartbeats while no request arrives")
 }
