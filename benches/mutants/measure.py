@@ -27,6 +27,9 @@ MOST_BYTES = 4 << 30
 # The outcomes of a hunt that passes: the mutant made a difference, or it never did.
 PASSED = ("survived", "unreached")
 
+# The beginning of a line that names a mutant in a scenario.
+MARK = "// Mutant: "
+
 # The share of all mutants that may be neither caught nor harmless.
 TOLERATED = 0.02
 
@@ -91,15 +94,17 @@ def listed(file: str, names: list[str]) -> list[str]:
 
 
 def check_harmful(names: list[str], harmless: list[str]) -> None:
-    """Each scenario in harmful/ has to pass, and to fail with the mutant that its first line names."""
+    """Each scenario in harmful/ has to pass, and to fail with each mutant that its first lines name."""
     for scenario in sorted((HERE / "harmful").glob("*.ron")):
-        name = scenario.read_text().splitlines()[0].removeprefix("// Mutant: ")
-        if name not in names or name in harmless:
-            sys.exit(f"{scenario}:1: name a mutant that the code has, and that harmless.txt does not list")
+        lines = scenario.read_text().splitlines()
+        mutants = [line.removeprefix(MARK) for line in lines if line.startswith(MARK)]
+        if not mutants or any(name not in names or name in harmless for name in mutants):
+            sys.exit(f"{scenario}:1: name mutants that the code has, and that harmless.txt does not list")
 
         command = [str(PROGRAM), "run", str(scenario), "--seeds", "0..3"]
-        for number, has_to_pass in ((0, True), (names.index(name) + 1, False)):
+        for number in [0] + [names.index(name) + 1 for name in mutants]:
             result = subprocess.run(command, env={**os.environ, "MUTANT": str(number)}, capture_output=True)
+            has_to_pass = number == 0
             if (result.returncode == 0) != has_to_pass:
                 sys.exit(f"{scenario} ends with the code {result.returncode} with MUTANT={number}")
 
@@ -151,6 +156,9 @@ def hunt(number: int, limit: list[str]) -> tuple[str, str]:
     # Rust can't catch a stack overflow, so an endless recursion ends the whole program.
     if result.returncode == -signal.SIGABRT:
         return "crashed", f"[{took}: {result.stderr.strip().splitlines()[-1]}]"
+    # One run has used up the time, so the hunt has no verdict.
+    if result.returncode == 4:
+        return "stalled", f"[{took}]"
     if result.returncode not in (1, 3):
         sys.exit(f"the hunt for mutant {number} ended with the code {result.returncode}:\n{result.stderr}")
     finding = json.loads(result.stdout)["findings"][0]
