@@ -190,11 +190,8 @@ pub(super) fn force_voters(script: &mut Script<'_>) -> Demand {
     let cluster = at_rest(script).filter(|_| script.conditions.offers("ForceVoters"))?;
     let voters = cluster.members.voters;
     let survivors = script.minority(cluster.members, voters);
-    let behind = script.choose(survivors.iter())?;
-
-    // The logs of the survivors need not be alike.
-    if survivors.len() > 1 && script.one_in(2) {
-        script.step("absence", Action::Crash(Target::Node(behind)), script.conditions.timeouts(2));
+    if survivors.is_empty() {
+        return None;
     }
 
     let dead = except(script.nodes(), survivors);

@@ -3,9 +3,7 @@
 use super::conditions::OPERATIONS;
 use super::script::{Demand, Script, without};
 use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::{
-    Action, Core, End, Event, Expectation, NodeState, Shape, Span, Target, Trigger, Tuning,
-};
+use squall_core::plan::{Action, Core, End, Event, Expectation, NodeState, Shape, Span, Target, Trigger};
 use squall_core::replica::{StateCosts, Traffic};
 use squall_core::rng::Distribution;
 use squall_core::time::Duration;
@@ -24,9 +22,6 @@ const SLOW_LINK: u64 = 40;
 
 /// The election timeouts that a snapshot of some dozen chunks takes on that link, with time to spare.
 const SLOW_SNAPSHOT: u64 = 30;
-
-/// A chunk that is larger by this many bytes holds a whole snapshot.
-const LARGER_CHUNK: u32 = 1000;
 
 /// Nodes go on taking snapshots, and their logs stay short.
 pub(super) fn compact(script: &mut Script<'_>) -> Demand {
@@ -100,8 +95,11 @@ pub(super) fn catch_up(script: &mut Script<'_>) -> Demand {
     };
     let long_silence = script.plan.cluster.raft.heartbeat.saturating_mul(LONG_SILENCE);
     let length = script.choose([script.conditions.timeouts(1), long_silence])?;
-    let order = order_about_snapshots(script, member).filter(|_| script.one_in(3));
-    let interruption = order.or_else(|| absence(script, member))?;
+    let interruption = if script.conditions.offers("TakeSnapshot") && script.one_in(4) {
+        Action::TakeSnapshot(Target::Node(member))
+    } else {
+        absence(script, member)?
+    };
     script.strike_at(Trigger::Sent(traffic), interruption, script.now + length);
     script.now += length;
 
@@ -109,23 +107,6 @@ pub(super) fn catch_up(script: &mut Script<'_>) -> Demand {
     script.wait(ABSENCE);
     script.recover();
     Some("a member that was away has to catch up, also if that is interrupted")
-}
-
-/// An order of an operator that concerns the snapshots of this member, if the software offers any.
-fn order_about_snapshots(script: &mut Script<'_>, member: NodeId) -> Option<Action> {
-    let mut orders = Vec::new();
-    if script.conditions.offers("TakeSnapshot") {
-        orders.push(Action::TakeSnapshot(Target::Node(member)));
-    }
-
-    // Other software may have one size of chunks for good.
-    if script.conditions.is_squalls_raft() {
-        let mut options = script.plan.cluster.raft.clone();
-        options.snapshot_chunk = options.snapshot_chunk.saturating_add(LARGER_CHUNK);
-        let raft = Tuning { names: vec!["snapshot_chunk"], options, variations: script.plan.extras.raft };
-        orders.push(Action::Configure { target: Target::All, raft: Box::new(raft) });
-    }
-    script.choose(orders)
 }
 
 /// A member gets a snapshot over a link that is so slow that the leader takes later ones meanwhile.

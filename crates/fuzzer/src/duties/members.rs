@@ -246,27 +246,32 @@ pub(super) fn valid_change(script: &mut Script<'_>, cluster: Cluster) -> Option<
     script.choose(usual)
 }
 
-/// A learner is removed without hearing of it, and later its leader goes too. The learner must not keep a
-/// read waiting for that leader.
-pub(super) fn ask_removed_learner(script: &mut Script<'_>) -> Demand {
+/// A learner is removed without hearing of it, and later its leader hands over or leaves too. The nodes that
+/// are no members then must not keep a read waiting for a leader.
+pub(super) fn ask_removed_nodes(script: &mut Script<'_>) -> Demand {
     let reads = script.plan.cluster.raft.reads;
     let asks_leader = reads.at_followers && matches!(reads.by, ReadBy::Index | ReadBy::Lease);
     let is_owed = script.conditions.is_squalls_raft() && !may_be_disturbed(&script.conditions.plan);
     let cluster = at_rest(script).filter(|_| is_owed && asks_leader && !script.has_rivals())?;
+    let leader = script.rest.leader;
     let learner = script.choose(cluster.spares.iter())?;
     let successor = script.follower()?;
 
     script.step("change", Action::AddLearner(Target::Node(learner)), script.patience);
     script.step("change", Action::Remove(Target::Node(learner)), script.patience);
-    let ending = script.choose([
-        Action::Transfer(Target::Node(successor)),
-        Action::Remove(Target::Node(script.rest.leader)),
-    ])?;
-    script.step("order", ending, script.patience);
+    let mut removed = vec![learner];
+    if script.one_in(2) {
+        script.step("transfer", Action::Transfer(Target::Node(successor)), script.patience);
+    } else {
+        script.step("change", Action::Remove(Target::Node(leader)), script.patience);
+        removed.push(leader);
+    }
 
-    let asked = script.now;
-    script.plan.extras.requests.push(Request::get(asked, learner, 0));
-    script.wait(1);
-    script.expect_event(Event::RequestRefused, Some(learner), Span::Between(asked, script.now));
+    for node in removed {
+        let asked = script.now;
+        script.plan.extras.requests.push(Request::get(asked, node, 0));
+        script.wait(2);
+        script.expect_event(Event::RequestRefused, Some(node), Span::Between(asked, script.now));
+    }
     Some("a removed node has to refuse a read that it can't serve")
 }

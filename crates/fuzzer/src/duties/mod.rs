@@ -50,7 +50,7 @@ const OWED_FOR_FEATURES: [(Duty, u64); 29] = [
     (members::change_members, 16),
     (members::replace_dead_voter, 5),
     (members::change_and_fall_silent, 8),
-    (members::ask_removed_learner, 6),
+    (members::ask_removed_nodes, 6),
     (hindered_changes::interrupt_change, 12),
     (hindered_changes::refuse_change, 8),
     (hindered_changes::leave_in_need, 8),
