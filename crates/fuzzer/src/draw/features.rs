@@ -1,9 +1,11 @@
-//! Features of random runs, which a campaign counts.
+//! Lists the features of a random run: its kinds of faults, its settings, its clients and what it owes.
+//!
+//! A campaign counts the runs with each feature, so that its report can say what was tested.
 
 use super::retries::USUAL_BACKOFF;
 use serde::{Deserialize, Serialize};
 use squall_core::collections::SharedSort;
-use squall_core::plan::{Action, Arrival, Core, Expectation, Integrity, Logs, Plan};
+use squall_core::plan::{Action, Arrival, Cluster, Core, Expectation, Integrity, Logs, Plan};
 use squall_core::replica::ReadBy;
 use squall_core::rng::Rate;
 
@@ -98,49 +100,110 @@ pub enum Drawn {
 }
 
 impl Drawn {
-    /// The features of a plan, in order.
+    /// The features of a plan, each once and in the order of the variants.
     pub fn of(plan: &Plan) -> Vec<Self> {
-        let mut drawn: Vec<Self> = plan.actions().filter_map(Self::from_action).collect();
-        let link = &plan.network.default;
-        drawn.extend((link.loss != Rate::ZERO).then_some(Self::Loss));
-        drawn.extend((link.duplicate != Rate::ZERO).then_some(Self::Duplicates));
-        drawn.extend((plan.cluster.torn != Rate::ZERO).then_some(Self::TornTails));
-        drawn.extend(drawn.is_empty().then_some(Self::Calm));
-        drawn.extend((plan.cluster.logs != Logs::Same).then_some(Self::ShuffledLogs));
-        drawn.extend(plan.cluster.raft.snapshot_every.map(|_| Self::Snapshots));
-        drawn.extend(match plan.cluster.integrity {
-            Integrity::Crc32c => None,
-            Integrity::Keyed { .. } => Some(Self::Keyed),
-            Integrity::Unchecked => Some(Self::Unchecked),
-        });
-        let reads = plan.clients.is_some().then_some(plan.cluster.raft.reads.by);
-        drawn.extend(reads.filter(|by| *by != ReadBy::Log).map(|_| Self::Reads));
-        drawn.extend(reads.filter(|by| *by == ReadBy::Lease).map(|_| Self::Leases));
-        drawn.extend(plan.cluster.cpu.costs().then_some(Self::Costs));
-        drawn.extend((!plan.cluster.drifts_ppm.is_empty()).then_some(Self::Drift));
-        let clients = plan.clients.as_ref();
-        let breakers = plan.cluster.breaker.or_else(|| clients.and_then(|clients| clients.breaker));
-        drawn.extend(breakers.map(|_| Self::Breakers));
-        let restrained = clients.is_some_and(|clients| clients.backoff != USUAL_BACKOFF);
-        drawn.extend(restrained.then_some(Self::Restraint));
-        drawn.extend(plan.settle.filter(|settle| settle.core != Core::All).map(|_| Self::Core));
-        drawn.push(match plan.clients.as_ref().map(|clients| &clients.arrival) {
-            Some(Arrival::OpenLoop { .. }) => Self::OpenLoop,
-            Some(Arrival::ClosedLoop { .. }) => Self::ClosedLoop,
-            None => Self::Idle,
-        });
-        drawn.extend(plan.expectations.iter().filter_map(|expectation| match expectation {
-            Expectation::LeaderWithin { .. } => Some(Self::OwesLeader),
-            Expectation::Progress { .. } => Some(Self::OwesProgress),
-            Expectation::Returns { .. } => Some(Self::OwesService),
-            Expectation::Settled { .. } => Some(Self::OwesSettled),
-            _ => None,
-        }));
-        drawn.sort_shared();
-        drawn.dedup();
-        drawn
+        let mut features = Vec::new();
+        Self::add_faults(plan, &mut features);
+        if features.is_empty() {
+            features.push(Self::Calm);
+        }
+
+        Self::add_cluster(&plan.cluster, &mut features);
+        Self::add_clients(plan, &mut features);
+        Self::add_owed(plan, &mut features);
+
+        features.sort_shared();
+        features.dedup();
+        features
     }
 
+    /// Adds the kinds of the plan's faults and storms, and the mishaps of its links and disks.
+    fn add_faults(plan: &Plan, features: &mut Vec<Self>) {
+        features.extend(plan.actions().filter_map(Self::from_action));
+
+        let link = &plan.network.default;
+        if link.loss != Rate::ZERO {
+            features.push(Self::Loss);
+        }
+        if link.duplicate != Rate::ZERO {
+            features.push(Self::Duplicates);
+        }
+        if plan.cluster.torn != Rate::ZERO {
+            features.push(Self::TornTails);
+        }
+    }
+
+    /// Adds the settings in which the nodes differ from the plainest cluster.
+    fn add_cluster(cluster: &Cluster, features: &mut Vec<Self>) {
+        if cluster.logs != Logs::Same {
+            features.push(Self::ShuffledLogs);
+        }
+        if cluster.raft.snapshot_every.is_some() {
+            features.push(Self::Snapshots);
+        }
+        if cluster.cpu.costs() {
+            features.push(Self::Costs);
+        }
+        if !cluster.drifts_ppm.is_empty() {
+            features.push(Self::Drift);
+        }
+        if cluster.breaker.is_some() {
+            features.push(Self::Breakers);
+        }
+
+        match cluster.integrity {
+            Integrity::Crc32c => {}
+            Integrity::Keyed { .. } => features.push(Self::Keyed),
+            Integrity::Unchecked => features.push(Self::Unchecked),
+        }
+    }
+
+    /// Adds how the plan's clients behave, and how their reads are served.
+    fn add_clients(plan: &Plan, features: &mut Vec<Self>) {
+        let Some(clients) = &plan.clients else {
+            features.push(Self::Idle);
+            return;
+        };
+
+        features.push(match clients.arrival {
+            Arrival::OpenLoop { .. } => Self::OpenLoop,
+            Arrival::ClosedLoop { .. } => Self::ClosedLoop,
+        });
+        if clients.breaker.is_some() {
+            features.push(Self::Breakers);
+        }
+        if clients.backoff != USUAL_BACKOFF {
+            features.push(Self::Restraint);
+        }
+
+        // The way of reading is an option of the nodes, but it is tested only if there are clients.
+        let read_by = plan.cluster.raft.reads.by;
+        if read_by != ReadBy::Log {
+            features.push(Self::Reads);
+        }
+        if read_by == ReadBy::Lease {
+            features.push(Self::Leases);
+        }
+    }
+
+    /// Adds what the run owes once its faults are over, and whether they end for a core only.
+    fn add_owed(plan: &Plan, features: &mut Vec<Self>) {
+        if plan.settle.is_some_and(|settle| settle.core != Core::All) {
+            features.push(Self::Core);
+        }
+
+        for expectation in &plan.expectations {
+            match expectation {
+                Expectation::LeaderWithin { .. } => features.push(Self::OwesLeader),
+                Expectation::Progress { .. } => features.push(Self::OwesProgress),
+                Expectation::Returns { .. } => features.push(Self::OwesService),
+                Expectation::Settled { .. } => features.push(Self::OwesSettled),
+                _ => {}
+            }
+        }
+    }
+
+    /// The feature that an action counts as; `None` for actions that are not counted.
     const fn from_action(action: &Action) -> Option<Self> {
         Some(match action {
             Action::Crash(_) | Action::Stop { .. } => Self::Crashes,

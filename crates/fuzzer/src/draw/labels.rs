@@ -5,54 +5,65 @@
 
 use squall_core::plan::{Action, Edge, Hits, Shape, Target};
 
-/// The kind and the targets of an action. Other numbers, such as rates, are left out, so that changing them
-/// does not change when faults happen.
-pub(crate) fn label(action: &Action) -> String {
-    let name = variant(action);
-    let whom = match action.hits() {
-        Hits::Links(shape) => links(shape),
-        Hits::Nodes(target) => node(*target),
+/// The kind and the targets of an action, such as `Crash(Leader)`. Other numbers, such as rates, are left
+/// out, so that changing them does not change when faults happen.
+pub(super) fn label(action: &Action) -> String {
+    let name = variant_name(action);
+    let targets = match action.hits() {
+        Hits::Links(shape) => shape_label(shape),
+        Hits::Nodes(target) => target_label(*target),
     };
+
+    // A few actions have another field that makes them a different kind of fault.
     match action {
-        Action::Starve { kind, .. } => format!("{name}({kind:?}, {whom})"),
+        Action::Starve { kind, .. } => format!("{name}({kind:?}, {targets})"),
         Action::Corrupt { kind, clients, .. } => {
             let clients = if *clients { ", clients" } else { "" };
-            format!("{name}({whom}, {}{clients})", variant(kind))
+            format!("{name}({targets}, {}{clients})", variant_name(kind))
         }
-        Action::Replace { new, .. } => format!("{name} {{ old: {whom}, new: {} }}", new.0),
-        Action::Configure { raft, .. } => format!("{name}({whom}, {})", raft.names.join(", ")),
-        _ => format!("{name}({whom})"),
+        Action::Replace { new, .. } => format!("{name} {{ old: {targets}, new: {} }}", new.0),
+        Action::Configure { raft, .. } => format!("{name}({targets}, {})", raft.names.join(", ")),
+        _ => format!("{name}({targets})"),
     }
 }
 
-/// The name of a variant, without its fields.
-fn variant(value: &dyn std::fmt::Debug) -> String {
-    format!("{value:?}").split(['(', ' ']).next().unwrap_or_default().to_owned()
+/// The name of an enum's variant, without its fields.
+fn variant_name(value: &dyn std::fmt::Debug) -> String {
+    // `Debug` writes `Name`, `Name(..)` or `Name { .. }`.
+    let text = format!("{value:?}");
+    text.split(['(', ' ']).next().unwrap_or_default().to_owned()
 }
 
-fn links(shape: &Shape) -> String {
+/// The label of the links that a fault hits, such as `Isolate(Leader)`.
+fn shape_label(shape: &Shape) -> String {
     match shape {
-        Shape::Groups(groups) => format!("Groups({})", list(groups.iter().map(|group| nodes(group)))),
-        Shape::Keep(edges) => format!("Keep({})", list(edges.iter().map(edge))),
-        Shape::Cut(edges) => format!("Cut({})", list(edges.iter().map(edge))),
-        Shape::Isolate(target) => format!("Isolate({})", node(*target)),
-        Shape::OneWay { from, to } => format!("OneWay {{ from: {}, to: {} }}", nodes(from), nodes(to)),
-        Shape::Bridge(target) => format!("Bridge({})", node(*target)),
-        Shape::Chain(targets) => format!("Chain({})", nodes(targets)),
-        Shape::Ring(targets) => format!("Ring({})", nodes(targets)),
+        Shape::Groups(groups) => format!("Groups({})", list(groups.iter().map(|group| target_list(group)))),
+        Shape::Keep(edges) => format!("Keep({})", list(edges.iter().map(edge_label))),
+        Shape::Cut(edges) => format!("Cut({})", list(edges.iter().map(edge_label))),
+        Shape::Isolate(target) => format!("Isolate({})", target_label(*target)),
+        Shape::OneWay { from, to } => {
+            format!("OneWay {{ from: {}, to: {} }}", target_list(from), target_list(to))
+        }
+        Shape::Bridge(target) => format!("Bridge({})", target_label(*target)),
+        Shape::Chain(targets) => format!("Chain({})", target_list(targets)),
+        Shape::Ring(targets) => format!("Ring({})", target_list(targets)),
     }
 }
 
-fn edge(edge: &Edge) -> String {
+/// The label of one link: `Leader>Node(2)` for one direction, and `Leader-Node(2)` for both.
+fn edge_label(edge: &Edge) -> String {
     let arrow = if edge.one_way { '>' } else { '-' };
-    format!("{}{arrow}{}", node(edge.from), node(edge.to))
+    format!("{}{arrow}{}", target_label(edge.from), target_label(edge.to))
 }
 
-fn nodes(targets: &[Target]) -> String {
-    list(targets.iter().map(|target| node(*target)))
+/// The labels of several targets, such as `[Leader, Node(2)]`.
+fn target_list(targets: &[Target]) -> String {
+    list(targets.iter().map(|target| target_label(*target)))
 }
 
-fn node(target: Target) -> String {
+/// The label of a target. Nodes are written as plain numbers, so that the label does not depend on how their
+/// types are printed.
+fn target_label(target: Target) -> String {
     match target {
         Target::Node(node) => format!("Node({})", node.0),
         Target::Nodes(nodes) => format!("Nodes({})", list(nodes.iter().map(|node| node.0.to_string()))),
@@ -60,6 +71,7 @@ fn node(target: Target) -> String {
     }
 }
 
+/// Joins the parts with commas, in square brackets.
 fn list(parts: impl Iterator<Item = String>) -> String {
     format!("[{}]", parts.collect::<Vec<_>>().join(", "))
 }

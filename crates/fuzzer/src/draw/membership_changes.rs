@@ -1,213 +1,391 @@
-//! Random membership changes: nodes are added, promoted, removed and replaced. Impossible changes are drawn
-//! too, since leaders have to refuse them.
+//! Draws membership changes: nodes are added, promoted, removed and replaced, often during a partition.
+//!
+//! Changes come in *episodes*: one or two changes that follow each other closely, and the partitions that
+//! disturb them. In a plan both are faults. Impossible changes are drawn too, since leaders have to refuse
+//! them.
+//!
+//! Nodes are numbered from 1: first the voters, then the learners and the spare nodes. `Follower(k)` is the
+//! `k`th voter that does not lead when the fault begins.
 
-use super::plan::{draw_duration, draw_evenly, fault, rounded};
+use super::faults::fault;
+use super::numbers::{draw_duration, draw_evenly, one_in, rounded};
+use super::streams::Streams;
 use crate::shrink::remove::target_for;
 use squall_core::ids::{NodeId, NodeSet};
-use squall_core::plan::{Action, Between, ChangeRanges, Cluster, Fault, Milestone, Shape, Start, Target};
+use squall_core::plan::{Action, Between, Cluster, Fault, Milestone, Profile, Shape, Start, Target};
 use squall_core::rng::{Stream, below};
 use squall_core::time::{Duration, Time};
 
 /// Time from adding a learner to promoting it.
-const LATER: Between<Duration> = Between { least: Duration::from_millis(1), most: Duration::from_secs(2) };
+const PROMOTION_DELAY: Between<Duration> =
+    Between { least: Duration::from_millis(1), most: Duration::from_secs(2) };
 
 /// Time from an election to a change.
-const SOON: Between<Duration> =
+const ELECTION_DELAY: Between<Duration> =
     Between { least: Duration::from_micros(10), most: Duration::from_millis(200) };
 
-/// Time from a change to a partition: before or while the other nodes receive it.
-const AT_ONCE: Between<Duration> =
+/// Time from a change to a partition, which begins before or while the other nodes receive the change.
+const PARTITION_DELAY: Between<Duration> =
     Between { least: Duration::from_nanos(1), most: Duration::from_millis(20) };
 
-/// Length of partitions.
-const CUTS: Between<Duration> = Between { least: Duration::from_millis(100), most: Duration::from_secs(3) };
+const PARTITION_LENGTH: Between<Duration> =
+    Between { least: Duration::from_millis(100), most: Duration::from_secs(3) };
 
-/// Minimum time between a change and the end of all faults.
-const SHORTEST: Duration = Duration::from_millis(1);
+/// The length of the fault that requests a change.
+const REQUEST_LENGTH: Duration = Duration::from_secs(2);
+
+/// A fault at a fixed time begins at least this long before all faults end.
+const SHORTEST_FAULT: Duration = Duration::from_millis(1);
 
 /// Of the runs without changes, one out of this many draws learners all the same.
 const LASTING_LEARNERS_ONE_IN: u64 = 6;
 
-/// Draws learners, spare nodes and changes in some runs, and only learners in a few others.
-pub(crate) fn draw(
-    ranges: &ChangeRanges,
-    sizes: &[(u32, u32)],
-    mut stream: Stream,
-    until: Time,
-    cluster: &mut Cluster,
-) -> Vec<Fault> {
-    let [likely, learners, spares, lasting, count, even] = stream.words();
-    if !ranges.likely.hits(likely) {
-        if below(lasting, LASTING_LEARNERS_ONE_IN) == 0 {
-            add_nodes(cluster, draw_evenly(learners, ranges.learners), 0);
+/// One change out of this many takes a form that not all software offers, if it has such a form.
+const UNUSUAL_ONE_IN: u64 = 3;
+
+/// A change may wait for any of this many first elections of the run.
+const AWAITED_ELECTIONS: u64 = 20;
+
+/// The same for the first of two rival changes.
+const AWAITED_ELECTIONS_OF_RIVALS: u64 = 6;
+
+/// The second of two rival changes is requested within this time after its leader's election.
+const RIVAL_DELAY: Duration = Duration::from_millis(1);
+
+/// The highest number of a node that `SetVoters` can name.
+const HIGHEST_NAMED_NODE: u32 = 63;
+
+/// Draws the membership changes of a run, if it has any, and adds the nodes for them to the cluster. A few
+/// runs without changes get learners too.
+pub(super) fn draw(streams: &Streams<'_>, profile: &Profile, cluster: &mut Cluster) -> Vec<Fault> {
+    let Some(ranges) = &profile.cluster.changes else { return Vec::new() };
+    let mut stream = streams.stream("changes");
+    let [switch_word, learners_word, spares_word, lasting_word, count_word, even_word] = stream.words();
+
+    if !ranges.likely.hits(switch_word) {
+        if one_in(lasting_word, LASTING_LEARNERS_ONE_IN) {
+            cluster.learners = draw_evenly(learners_word, ranges.learners);
+            extend_priorities(cluster);
         }
         return Vec::new();
     }
-    // An even number of voters can split into halves, which is the hard case for single changes.
-    if let Some((voters, _)) = sizes.iter().find(|(voters, _)| voters % 2 == 0 && *voters > 2)
-        && even % 2 == 0
+
+    // An even number of voters can split into halves, which is the hard case for single changes. So half of
+    // the runs get such a size, if the profile has one.
+    if even_word.is_multiple_of(2)
+        && let Some(voters) = first_even_size(profile)
     {
-        cluster.voters = *voters;
+        cluster.voters = voters;
     }
-    add_nodes(cluster, draw_evenly(learners, ranges.learners), draw_evenly(spares, ranges.spares));
+    cluster.learners = draw_evenly(learners_word, ranges.learners);
+    cluster.spares = draw_evenly(spares_word, ranges.spares);
+    extend_priorities(cluster);
 
     let mut faults = Vec::new();
-    for _ in 0..draw_evenly(count, ranges.count) {
-        Episode { words: stream.words(), cluster, until, faults: &mut faults }.draw();
+    for _ in 0..draw_evenly(count_word, ranges.count) {
+        let words = Words::draw(&mut stream);
+        Episode { words, cluster, settles: profile.settle.from, faults: &mut faults }.draw();
     }
     faults
 }
 
-fn add_nodes(cluster: &mut Cluster, learners: u32, spares: u32) {
-    (cluster.learners, cluster.spares) = (learners, spares);
+/// The first number of voters in the profile that is even and above two.
+fn first_even_size(profile: &Profile) -> Option<u32> {
+    let mut sizes = profile.cluster.voters.iter().map(|&(voters, _weight)| voters);
+    sizes.find(|voters| voters.is_multiple_of(2) && *voters > 2)
+}
+
+/// Gives added nodes the lowest election priority, if the cluster has priorities.
+fn extend_priorities(cluster: &mut Cluster) {
     if !cluster.priorities.is_empty() {
         cluster.priorities.resize(cluster.nodes() as usize, 0);
     }
 }
 
-/// Draws one or two changes that follow each other closely, always with the same number of words.
+/// The random numbers of one episode, each named after what it decides.
+///
+/// Every episode takes all of them, so that its kind does not affect later episodes. Some decide two things:
+/// a remainder uses the low bits of a word, and `below` and the `draw_` functions use its high bits.
+#[derive(Clone, Copy)]
+struct Words {
+    /// The time of the first change, or the election that it waits for.
+    start: u64,
+    /// Whether the first change waits for an election, and for how long after it.
+    awaits_election: u64,
+    kind: u64,
+    /// The node to add. Also the delay of the second of two rival changes.
+    newcomer: u64,
+    /// The node to remove.
+    leaver: u64,
+    /// Depending on the kind: the delay of a promotion or of the first rival change, or the new voters.
+    detail: u64,
+    /// Whether a partition follows, and of which sort.
+    partition: u64,
+    /// The delay of the partition, and its size if that is random.
+    partition_delay: u64,
+    partition_length: u64,
+    /// Whether the change takes an unusual form, or how much longer the second partition of rivals lasts.
+    variant: u64,
+}
+
+impl Words {
+    /// Takes the next words of the stream, in the order of the fields.
+    fn draw(stream: &mut Stream) -> Self {
+        Self {
+            start: stream.word(),
+            awaits_election: stream.word(),
+            kind: stream.word(),
+            newcomer: stream.word(),
+            leaver: stream.word(),
+            detail: stream.word(),
+            partition: stream.word(),
+            partition_delay: stream.word(),
+            partition_length: stream.word(),
+            variant: stream.word(),
+        }
+    }
+}
+
+/// What happens in an episode.
+#[derive(Clone, Copy)]
+enum Kind {
+    /// A node becomes a learner, and then a voter.
+    AddAndPromote,
+    /// A node becomes a voter in one step.
+    Promote,
+    /// A node stops being a voter.
+    Remove,
+    /// Voters are exchanged in one change.
+    Replace,
+    /// Two leaders in a row each make a change.
+    Rivals,
+}
+
+impl Kind {
+    /// Draws a kind. Each has some twelfths of all episodes.
+    fn draw(word: u64) -> Self {
+        match below(word, 12) {
+            0..3 => Self::AddAndPromote,
+            3 => Self::Promote,
+            4..6 => Self::Remove,
+            6..8 => Self::Replace,
+            _ => Self::Rivals,
+        }
+    }
+}
+
+/// Turns the words of one episode into faults.
 struct Episode<'a> {
-    words: [u64; 10],
+    words: Words,
     cluster: &'a Cluster,
-    until: Time,
+    /// When all faults have to be over.
+    settles: Time,
+    /// The faults of the run, to which the episode adds its own.
     faults: &'a mut Vec<Fault>,
 }
 
 impl Episode<'_> {
+    /// Adds the changes and the partitions of the episode to the faults.
     fn draw(mut self) {
-        let [_, _, kind, _, _, later, does_cut, cut, ..] = self.words;
-        let (start, newcomer, leaving) = (self.start(), self.newcomer(), self.leaving());
+        let start = self.start();
+        let newcomer = self.newcomer();
+        let is_unusual = one_in(self.words.variant, UNUSUAL_ONE_IN);
 
-        // A third of these changes take a form that not all software offers.
-        let is_unusual = below(self.words[9], 3) == 0;
-        match below(kind, 12) {
-            0..3 => {
-                self.push(start, Action::AddLearner(Target::Node(newcomer)), LATER.most);
-                let later = self.later(start, draw_duration(later, LATER));
-                self.push(later, Action::Promote(Target::Node(newcomer)), LATER.most);
+        match Kind::draw(self.words.kind) {
+            Kind::AddAndPromote => {
+                let promotion = self.delayed(start, draw_duration(self.words.detail, PROMOTION_DELAY));
+                self.request(start, Action::AddLearner(Target::Node(newcomer)));
+                self.request(promotion, Action::Promote(Target::Node(newcomer)));
             }
-            3 if is_unusual => self.push(start, Action::AddVoter(Target::Node(newcomer)), LATER.most),
-            4..6 if is_unusual => self.push(start, Action::Demote(leaving), LATER.most),
-            6..8 if is_unusual => self.push(start, Action::SetVoters(self.new_voters(later)), LATER.most),
-            3 => self.push(start, Action::Promote(Target::Node(newcomer)), LATER.most),
-            4..6 => self.push(start, Action::Remove(leaving), LATER.most),
-            6..8 => self.push(start, Action::Replace { old: leaving, new: newcomer }, LATER.most),
-            _ => return self.two_leaders(newcomer),
+            Kind::Promote if is_unusual => self.request(start, Action::AddVoter(Target::Node(newcomer))),
+            Kind::Promote => self.request(start, Action::Promote(Target::Node(newcomer))),
+            Kind::Remove if is_unusual => self.request(start, Action::Demote(self.leaver())),
+            Kind::Remove => self.request(start, Action::Remove(self.leaver())),
+            Kind::Replace if is_unusual => self.request(start, Action::SetVoters(self.any_voters())),
+            Kind::Replace => self.request(start, Action::Replace { old: self.leaver(), new: newcomer }),
+
+            // Rivals have their own starts and partitions.
+            Kind::Rivals => return self.add_rival_changes(newcomer),
         }
-        // In half of the cases a partition lets only some nodes hear of the change: a bare majority, or any
-        // few.
-        if does_cut % 2 == 0 {
-            let at = self.later(start, draw_duration(cut, AT_ONCE));
-            let some = if does_cut % 4 == 0 { self.followers_for_majority() } else { below(cut, 3) as u32 };
-            self.cut_off_with(at, Some(newcomer), some, draw_duration(self.words[8], CUTS));
+
+        // In half of the episodes a partition lets only some nodes hear of the change.
+        if self.words.partition.is_multiple_of(2) {
+            let followers = self.followers_that_hear();
+            self.partition_after_change(start, followers, newcomer);
         }
     }
 
-    /// Two leaders in a row each change the membership, and each reaches few other nodes. This found the bug
-    /// in single-server changes of 2015.
-    fn two_leaders(&mut self, newcomer: NodeId) {
-        let [when, _, _, who, whom, later, _, cut, ..] = self.words;
-        let election = 1 + below(when, 6);
-        let first =
-            Start::When { milestone: Milestone::Elected(election), after: draw_duration(later, SOON) };
-        self.push(first, Action::Promote(Target::Node(newcomer)), LATER.most);
-        let long = draw_duration(self.words[8], CUTS);
-        self.cut_off_with(self.later(first, draw_duration(cut, AT_ONCE)), Some(newcomer), 0, long);
-        let milestone = Milestone::Elected(election + 1);
-        let after = Duration::from_nanos(below(who, 1_000_000));
-        let second = Start::When { milestone, after };
-        let followers = self.cluster.voters.saturating_sub(1).max(1);
-        let first = 1 + below(whom, u64::from(followers)) as u32;
-        self.push(second, Action::Remove(self.follower(first % followers + 1)), LATER.most);
-        let some =
-            (0..self.followers_for_majority().max(1)).map(|next| (first + next * 2 - 1) % followers + 1);
-        let group = some.map(|number| self.follower(number)).collect();
-        self.cut_off(second, group, long + draw_duration(self.words[9], CUTS));
+    /// Lets two leaders in a row each change the membership, while each reaches few other nodes. This is how
+    /// the bug of 2015 in single-server changes shows.
+    fn add_rival_changes(&mut self, newcomer: NodeId) {
+        let election = 1 + below(self.words.start, AWAITED_ELECTIONS_OF_RIVALS);
+
+        // The first leader promotes the newcomer, and is then cut off together with it.
+        let delay = draw_duration(self.words.detail, ELECTION_DELAY);
+        let first_start = Start::When { milestone: Milestone::Elected(election), after: delay };
+        self.request(first_start, Action::Promote(Target::Node(newcomer)));
+        self.partition_after_change(first_start, 0, newcomer);
+
+        // Its successor removes a follower right after its election.
+        let delay = Duration::from_nanos(below(self.words.newcomer, RIVAL_DELAY.nanos()));
+        let second_start = Start::When { milestone: Milestone::Elected(election + 1), after: delay };
+        let first_ally = below(self.words.leaver, u64::from(self.follower_count())) as u32;
+        self.request(second_start, Action::Remove(self.follower_in_circle(first_ally + 1)));
+
+        // At the same time the successor is cut off with some allies, for longer than the first leader. The
+        // allies are every second follower, so the one that is removed lies between the first two.
+        let ally_count = self.followers_for_bare_majority().max(1);
+        let allies = (0..ally_count).map(|ally| self.follower_in_circle(first_ally + 2 * ally)).collect();
+        let length = self.partition_length() + draw_duration(self.words.variant, PARTITION_LENGTH);
+        self.cut_off_leader(second_start, length, allies);
     }
 
-    /// Number of followers that are a majority, or one less, together with the leader and a new node.
-    fn followers_for_majority(&self) -> u32 {
+    /// Cuts the leader off just after a change, together with its first `followers` and the newcomer.
+    fn partition_after_change(&mut self, change: Start, followers: u32, newcomer: NodeId) {
+        let has_enough_followers = followers < self.cluster.voters;
+        if !has_enough_followers {
+            return;
+        }
+
+        let mut allies: Vec<Target> = (1..=followers).map(Target::Follower).collect();
+        allies.push(Target::Node(newcomer));
+
+        let start = self.delayed(change, draw_duration(self.words.partition_delay, PARTITION_DELAY));
+        self.cut_off_leader(start, self.partition_length(), allies);
+    }
+
+    /// Partitions the leader and its allies from the other nodes, unless no other node would be left.
+    fn cut_off_leader(&mut self, start: Start, length: Duration, allies: Vec<Target>) {
+        let mut group = vec![Target::Leader];
+        group.extend(allies);
+
+        if (group.len() as u32) < self.cluster.nodes() {
+            let groups = vec![group, vec![Target::Rest]];
+            self.add_fault(start, length, Action::Partition(Shape::Groups(groups)));
+        }
+    }
+
+    /// Adds the request for a change to the faults.
+    fn request(&mut self, start: Start, change: Action) {
+        self.add_fault(start, REQUEST_LENGTH, change);
+    }
+
+    /// Adds a fault. It is moved forward and shortened if it would last until after the run settles.
+    fn add_fault(&mut self, mut start: Start, length: Duration, action: Action) {
+        let latest_start = Time::from_nanos(self.settles.nanos().saturating_sub(SHORTEST_FAULT.nanos()));
+        if let Start::At(at) = &mut start {
+            *at = latest_start.min(*at);
+        }
+
+        // It is not known yet when an election happens, so a fault that waits for one may have all the time.
+        let earliest_start = match start {
+            Start::At(at) => at,
+            Start::When { .. } => Time::ZERO,
+        };
+        let length = length.min(self.settles.since(earliest_start));
+
+        self.faults.push(fault(start, length, action));
+    }
+
+    /// When the first change is requested: in half of the episodes at a random time, and otherwise soon after
+    /// a random election.
+    fn start(&self) -> Start {
+        if self.words.awaits_election.is_multiple_of(2) {
+            let nanos = below(self.words.start, self.settles.nanos());
+            return Start::At(Time::from_nanos(rounded(nanos)));
+        }
+
+        let election = 1 + below(self.words.start, AWAITED_ELECTIONS);
+        let after = draw_duration(self.words.awaits_election, ELECTION_DELAY);
+        Start::When { milestone: Milestone::Elected(election), after }
+    }
+
+    /// A start that is later by `delay`. A fixed time is delayed at most until the run settles.
+    fn delayed(&self, start: Start, delay: Duration) -> Start {
+        match start {
+            Start::At(at) => Start::At((at + delay).min(self.settles)),
+            Start::When { milestone, after } => Start::When { milestone, after: after + delay },
+        }
+    }
+
+    /// The length of the partition after a change.
+    fn partition_length(&self) -> Duration {
+        draw_duration(self.words.partition_length, PARTITION_LENGTH)
+    }
+
+    /// The number of followers on the leader's side of the partition. In half of the partitions they complete
+    /// a bare majority, and in the others there are up to two.
+    fn followers_that_hear(&self) -> u32 {
+        // There is a partition only if this word is even, so its next bit decides.
+        if self.words.partition.is_multiple_of(4) {
+            self.followers_for_bare_majority()
+        } else {
+            below(self.words.partition_delay, 3) as u32
+        }
+    }
+
+    /// The number of followers that are a majority, or one less, together with the leader and a new voter.
+    fn followers_for_bare_majority(&self) -> u32 {
         (self.cluster.voters / 2).saturating_sub(1)
     }
 
-    /// Partitions the leader, some followers and perhaps another node from the rest.
-    fn cut_off_with(&mut self, start: Start, other: Option<NodeId>, followers: u32, long: Duration) {
-        if followers < self.cluster.voters {
-            let followers = (1..=followers).map(Target::Follower);
-            self.cut_off(start, followers.chain(other.map(Target::Node)).collect(), long);
-        }
-    }
-
-    /// Partitions the leader and these targets from the rest.
-    fn cut_off(&mut self, start: Start, with: Vec<Target>, long: Duration) {
-        let group = [vec![Target::Leader], with].concat();
-        if (group.len() as u32) < self.cluster.nodes() {
-            let groups = vec![group, vec![Target::Rest]];
-            self.push(start, Action::Partition(Shape::Groups(groups)), long);
-        }
-    }
-
-    /// A random time, or soon after a random election.
-    fn start(&self) -> Start {
-        let [when, soon, ..] = self.words;
-        if soon % 2 == 0 {
-            return Start::At(Time::from_nanos(rounded(below(when, self.until.nanos()))));
-        }
-        Start::When { milestone: Milestone::Elected(1 + below(when, 20)), after: draw_duration(soon, SOON) }
-    }
-
-    fn later(&self, start: Start, by: Duration) -> Start {
-        match start {
-            Start::At(at) => Start::At((at + by).min(self.until)),
-            Start::When { milestone, after } => Start::When { milestone, after: after + by },
-        }
-    }
-
-    /// A node to add, in most cases one that is no voter at first.
+    /// The node to add. In three of four episodes it is a learner or a spare node, if there is one. Otherwise
+    /// it is any node, which may be a voter already.
     fn newcomer(&self) -> NodeId {
-        let who = self.words[3];
-        let beside = u64::from(self.cluster.nodes() - self.cluster.voters);
-        if beside > 0 && !who.is_multiple_of(4) {
-            NodeId(1 + self.cluster.voters + below(who, beside) as u32)
-        } else {
-            NodeId(1 + below(who, u64::from(self.cluster.nodes())) as u32)
+        let word = self.words.newcomer;
+        let non_voters = self.cluster.nodes() - self.cluster.voters;
+        if non_voters == 0 || word.is_multiple_of(4) {
+            return self.any_node(word);
         }
+
+        let first_non_voter = self.cluster.voters + 1;
+        NodeId(first_non_voter + below(word, u64::from(non_voters)) as u32)
     }
 
-    /// Any set of voters, chosen by the bits of a word. `SetVoters` can name only nodes up to 63.
-    fn new_voters(&self, word: u64) -> Target {
-        let nodes = (1..=self.cluster.nodes().min(63)).filter(|node| word >> node & 1 == 1);
-        let nodes: NodeSet = nodes.map(NodeId).collect();
-        if nodes.is_empty() { Target::Node(NodeId(1)) } else { target_for(nodes) }
-    }
-
-    /// A node to remove.
-    fn leaving(&self) -> Target {
-        let whom = self.words[4];
-        match below(whom, 5) {
+    /// The node to remove: the leader, its first follower, its last follower, or any node.
+    fn leaver(&self) -> Target {
+        match below(self.words.leaver, 5) {
             0 => Target::Leader,
             1 => self.follower(1),
-            // The last follower, which is never partitioned together with the leader.
-            2 | 3 => self.follower(self.cluster.voters.max(2) - 1),
-            _ => {
-                let nodes = u64::from(self.cluster.nodes());
-                Target::Node(NodeId(1 + below(whom.rotate_left(32), nodes) as u32))
-            }
+
+            // Partitions take followers from the front, so the last one is usually on the other side.
+            2 | 3 => self.follower(self.follower_count()),
+
+            // The high bits of the word have chosen this case, so its low bits choose the node.
+            _ => Target::Node(self.any_node(self.words.leaver.rotate_left(32))),
         }
     }
 
-    /// The follower with this number; the leader if the cluster is too small.
-    fn follower(&self, number: u32) -> Target {
-        if self.cluster.nodes() > number { Target::Follower(number) } else { Target::Leader }
+    /// A random set of voters, with each node in half of all sets. Node 1 stands in for the empty set.
+    fn any_voters(&self) -> Target {
+        let mut voters = NodeSet::EMPTY;
+        for number in 1..=self.cluster.nodes().min(HIGHEST_NAMED_NODE) {
+            // Each node has one bit of the word.
+            if (self.words.detail >> number) & 1 == 1 {
+                voters.insert(NodeId(number));
+            }
+        }
+
+        if voters.is_empty() { Target::Node(NodeId(1)) } else { target_for(voters) }
     }
 
-    fn push(&mut self, start: Start, action: Action, long: Duration) {
-        // No fault lasts longer than `until`.
-        let latest = Time::from_nanos(self.until.nanos().saturating_sub(SHORTEST.nanos()));
-        let (start, earliest) = match start {
-            Start::At(at) => (Start::At(at.min(latest)), at.min(latest)),
-            Start::When { .. } => (start, Time::ZERO),
-        };
-        self.faults.push(fault(start, long.min(self.until.since(earliest)), action));
+    /// Any node of the cluster, all equally likely.
+    fn any_node(&self, word: u64) -> NodeId {
+        NodeId(1 + below(word, u64::from(self.cluster.nodes())) as u32)
+    }
+
+    /// The number of voters that follow a leader at first; at least 1, so that one can always be named.
+    fn follower_count(&self) -> u32 {
+        self.cluster.voters.saturating_sub(1).max(1)
+    }
+
+    /// The follower at this place, counted from 0. After the last follower the count goes on with the first.
+    fn follower_in_circle(&self, place: u32) -> Target {
+        self.follower(place % self.follower_count() + 1)
+    }
+
+    /// The follower with this number, counted from 1; the leader if the cluster is too small.
+    fn follower(&self, number: u32) -> Target {
+        if self.cluster.nodes() > number { Target::Follower(number) } else { Target::Leader }
     }
 }

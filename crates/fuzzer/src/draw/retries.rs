@@ -1,8 +1,10 @@
 //! Draws rules for retries of clients, and circuit breakers.
+//!
+//! Each value takes the next word, a random `u64`, from a stream. So the order of the draws must not change.
 
-use super::plan::{draw_duration, magnitude};
+use super::numbers::{draw_duration, draw_evenly, draw_number, one_in, pick};
 use squall_core::plan::{Backoff, Between, Breaker, Budget, Jitter};
-use squall_core::rng::{Rate, Stream, below};
+use squall_core::rng::{Rate, Stream};
 use squall_core::time::Duration;
 use std::num::NonZeroU32;
 
@@ -16,46 +18,83 @@ pub(crate) const USUAL_BACKOFF: Backoff = Backoff {
     budget: None,
 };
 
-/// Draws the backoff of clients. Only this share of runs differs from the usual one.
-pub(crate) fn backoff(mut stream: Stream, likely: Rate, attempts: Option<Between<u32>>) -> Backoff {
-    let mut word = || stream.word();
-    if !likely.hits(word()) {
+const JITTERS: [Jitter; 4] = [Jitter::NoJitter, Jitter::Full, Jitter::Equal, Jitter::Decorrelated];
+
+/// A client's wait after its first refusal.
+const FIRST_WAIT: Between<Duration> =
+    Between { least: Duration::from_millis(5), most: Duration::from_millis(100) };
+
+/// The cap on a client's waits.
+const LONGEST_WAIT: Between<Duration> =
+    Between { least: Duration::from_millis(100), most: Duration::from_secs(2) };
+
+/// One drawn backoff in this many limits attempts. As many have a budget for retries.
+const LIMITED_ONE_IN: u64 = 3;
+
+/// The limit on the attempts for one operation, unless the profile has a range.
+const ATTEMPTS: Between<u32> = Between { least: 1, most: 20 };
+
+/// The retries that each new operation adds to a budget, in tenths.
+const BUDGET_TENTHS: Between<u32> = Between { least: 0, most: 10 };
+
+/// The most retries that a budget can save up.
+const BUDGET_BURST: Between<u32> = Between { least: 1, most: 100 };
+
+/// The number of recent calls by which a breaker decides.
+const BREAKER_WINDOW: Between<u32> = Between { least: 1, most: 32 };
+
+/// The share of failed calls at which a breaker opens, in tenths.
+const BREAKER_TENTHS: Between<u32> = Between { least: 1, most: 10 };
+
+/// The time for which a breaker stays open.
+const BREAKER_COOL_DOWN: Between<Duration> =
+    Between { least: Duration::from_millis(20), most: Duration::from_secs(2) };
+
+/// The number of trial calls after that time.
+const BREAKER_PROBES: Between<u32> = Between { least: 1, most: 3 };
+
+/// Draws the backoff of clients. Only the share `likely` of runs differs from the usual one. If the profile
+/// has a range for `attempts`, all of these runs limit them.
+pub(super) fn draw_backoff(mut stream: Stream, likely: Rate, attempts: Option<Between<u32>>) -> Backoff {
+    if !likely.hits(stream.word()) {
         return USUAL_BACKOFF;
     }
-    let jitters = [Jitter::NoJitter, Jitter::Full, Jitter::Equal, Jitter::Decorrelated];
-    let jitter = jitters[below(word(), 4) as usize];
-    let millis = Duration::from_millis;
-    let base = draw_duration(word(), Between { least: millis(5), most: millis(100) });
-    let cap = draw_duration(word(), Between { least: millis(100), most: millis(2_000) });
-    let after_silence = below(word(), 2) == 0;
-    let (least, most) = attempts.map_or((1, 20), |it| (it.least, it.most));
-    let (bounded, most) = (below(word(), 3) == 0, magnitude(word(), u64::from(least), u64::from(most)));
-    let (spends, ratio, burst) = (below(word(), 3) == 0, share(word(), 0), magnitude(word(), 1, 100));
-    Backoff {
-        base,
-        cap,
-        jitter,
-        after_silence,
-        attempts: NonZeroU32::new(most as u32).filter(|_| bounded || attempts.is_some()),
-        budget: spends.then_some(Budget { ratio, burst: burst as u32 }),
+
+    let jitter = pick(stream.word(), &JITTERS);
+    let base = draw_duration(stream.word(), FIRST_WAIT);
+    let cap = draw_duration(stream.word(), LONGEST_WAIT);
+    let after_silence = one_in(stream.word(), 2);
+
+    // The limit is drawn even if it is not used, so that the budget always gets the same words.
+    let limits_attempts = one_in(stream.word(), LIMITED_ONE_IN) || attempts.is_some();
+    let limit = draw_number(stream.word(), attempts.unwrap_or(ATTEMPTS));
+    let attempts = if limits_attempts { NonZeroU32::new(limit) } else { None };
+
+    let has_budget = one_in(stream.word(), LIMITED_ONE_IN);
+    let budget = has_budget.then(|| Budget {
+        ratio: draw_tenths(stream.word(), BUDGET_TENTHS),
+        burst: draw_number(stream.word(), BUDGET_BURST),
+    });
+
+    Backoff { base, cap, jitter, after_silence, attempts, budget }
+}
+
+/// Draws a circuit breaker in the share `likely` of runs; `None` in the others.
+pub(super) fn draw_breaker(mut stream: Stream, likely: Rate) -> Option<Breaker> {
+    if !likely.hits(stream.word()) {
+        return None;
     }
+
+    Some(Breaker {
+        window: draw_number(stream.word(), BREAKER_WINDOW),
+        open_at: draw_tenths(stream.word(), BREAKER_TENTHS),
+        cool_down: draw_duration(stream.word(), BREAKER_COOL_DOWN),
+        probes: draw_evenly(stream.word(), BREAKER_PROBES),
+    })
 }
 
-/// Draws a circuit breaker, in this share of runs.
-pub(crate) fn breaker(mut stream: Stream, likely: Rate) -> Option<Breaker> {
-    let mut word = || stream.word();
-    let hits = likely.hits(word());
-    let cool_down = Between { least: Duration::from_millis(20), most: Duration::from_secs(2) };
-    let breaker = Breaker {
-        window: magnitude(word(), 1, 32) as u32,
-        open_at: share(word(), 1),
-        cool_down: draw_duration(word(), cool_down),
-        probes: 1 + below(word(), 3) as u32,
-    };
-    hits.then_some(breaker)
-}
-
-/// A random number of tenths, at least `least`.
-fn share(word: u64, least: u64) -> Rate {
-    Rate::new((least + below(word, 11 - least)) as f64 / 10.0).unwrap_or(Rate::ZERO)
+/// A share that is a whole number of tenths from this range, all equally likely.
+fn draw_tenths(word: u64, range: Between<u32>) -> Rate {
+    let tenths = draw_evenly(word, range);
+    Rate::new(f64::from(tenths) / 10.0).expect("at most ten tenths")
 }

@@ -5,7 +5,7 @@
 //! is right for timeouts that are fixed, or a multiple of the drawn ones, or both together.
 
 use super::plan::LONGEST;
-use squall_core::plan::{Action, Between, Profile, StartRanges};
+use squall_core::plan::{Action, Between, ClientRanges, Profile, StartRanges};
 use squall_core::rng::Distribution;
 use squall_core::time::{Duration, Time};
 use std::borrow::Cow;
@@ -13,11 +13,17 @@ use std::borrow::Cow;
 /// The shortest and the longest election timeout.
 pub(crate) type Timeouts = (Duration, Duration);
 
-/// The heartbeats and timeouts with which software is measured.
+/// The heartbeats and timeouts with which software is measured: a short setting, and a long one.
 pub(crate) const SETTINGS: [(Duration, Timeouts); 2] = [
     (Duration::from_millis(10), (Duration::from_millis(50), Duration::from_millis(100))),
     (Duration::from_millis(200), (Duration::from_secs(1), Duration::from_secs(2))),
 ];
+
+/// The longest timeout is assumed to exceed the shortest by at least one part in this many.
+const LEAST_SPREAD_ONE_IN: u64 = 10;
+
+/// A stretched run takes at most a quarter of what a scenario allows, which leaves it time to recover.
+const LONGEST_STRETCHED: Duration = Duration::from_nanos(LONGEST.nanos() / 4);
 
 /// The election timeouts of the software under test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,121 +39,204 @@ pub(crate) enum Timers {
 impl Timers {
     /// The timers of software whose nodes first campaigned within these times under each of the [`SETTINGS`].
     pub(crate) fn measured(seen: [Timeouts; 2]) -> Self {
-        // Software that counts ticks rounds its timeouts, and notices them late.
-        let are_drawn = |((heartbeat, drawn), seen): (&(Duration, Timeouts), &Timeouts)| {
-            seen.0 + *heartbeat >= drawn.0 && seen.1 <= drawn.1 + heartbeat.saturating_mul(2)
-        };
-        if SETTINGS.iter().zip(&seen).all(are_drawn) { Self::Drawn } else { Self::Own(seen) }
+        for (setting, (earliest, latest)) in SETTINGS.into_iter().zip(seen) {
+            let (heartbeat, (shortest, longest)) = setting;
+
+            // Software that counts ticks rounds its timeouts to heartbeats, and notices them a tick late.
+            let is_too_early = earliest + heartbeat < shortest;
+            let is_too_late = latest > longest + heartbeat.saturating_mul(2);
+            if is_too_early || is_too_late {
+                return Self::Own(seen);
+            }
+        }
+        Self::Drawn
     }
 
-    /// The timeouts in a run that draws these. They are the best guess if nothing is known.
+    /// The timeouts that the software really uses in a run with the `drawn` ones. If nothing is known, the
+    /// drawn ones are the best guess.
     pub(crate) fn timeouts(self, drawn: Timeouts) -> Timeouts {
-        let Self::Own([short, long]) = self else { return drawn };
-        let estimate = |end: fn(Timeouts) -> Duration| {
-            let [drawn, low, high, short, long] =
-                [drawn, SETTINGS[0].1, SETTINGS[1].1, short, long].map(|it| end(it).nanos() as f64);
-            let nanos = short + (long - short).max(0.0) * (drawn - low) / (high - low);
-            Duration::from_nanos(nanos.max(short * (drawn / low).min(1.0)) as u64).min(LONGEST)
-        };
-        let least = estimate(|it| it.0);
-        // Timeouts without a spread are the software's mistake, so they don't lengthen any bound.
-        (least, estimate(|it| it.1).max(least + Duration::from_nanos(least.nanos() / 10)))
+        let Self::Own([seen_short, seen_long]) = self else { return drawn };
+        let [(_, set_short), (_, set_long)] = SETTINGS;
+
+        // The two ends of the range are estimated separately.
+        let shortest = estimate_timeout(
+            drawn.0,
+            Measurement { set: set_short.0, seen: seen_short.0 },
+            Measurement { set: set_long.0, seen: seen_long.0 },
+        );
+        let longest = estimate_timeout(
+            drawn.1,
+            Measurement { set: set_short.1, seen: seen_short.1 },
+            Measurement { set: set_long.1, seen: seen_long.1 },
+        );
+
+        // Timeouts without a spread are the software's mistake, so they must not lengthen any bound.
+        let least_spread = Duration::from_nanos(shortest.nanos() / LEAST_SPREAD_ONE_IN);
+        (shortest, longest.max(shortest + least_spread))
     }
 
-    /// The ratio of its timeouts to those of the profile, rounded; at least 1.
+    /// How many times as long the software's timeouts are as the usual ones of the profile; at least 1.
     pub(crate) fn slowness(self, profile: &Profile) -> u64 {
         let usual = usual_timeout(profile);
-        let own = self.timeouts((usual, usual)).0;
-        let slowness = (own.nanos() + usual.nanos() / 2) / usual.nanos().max(1);
-        // Runs have to stay valid scenarios, with time left to recover.
-        slowness.min(LONGEST.nanos() / 4 / profile.duration.nanos().max(1)).max(1)
+        let (own, _) = self.timeouts((usual, usual));
+
+        // Adding half of the divisor rounds to the nearest number.
+        let ratio = (own.nanos() + usual.nanos() / 2) / usual.nanos().max(1);
+
+        // A run that is this many times as long has to stay a valid scenario.
+        let highest_ratio = LONGEST_STRETCHED.nanos() / profile.duration.nanos().max(1);
+        ratio.min(highest_ratio).max(1)
     }
 
     /// The profile in slow motion, so that its faults last as many of the software's timeouts as they would
     /// of the drawn ones. Clients slow down too, which keeps the cost of a run. Links and disks stay as fast
     /// as they are.
     pub(crate) fn stretched(self, profile: &Profile) -> Cow<'_, Profile> {
-        let mut profile = Cow::Borrowed(profile);
-        if let Self::Own(_) = self {
-            self.stretch(profile.to_mut());
-        }
-        profile
+        let Self::Own(_) = self else { return Cow::Borrowed(profile) };
+
+        let mut stretched = profile.clone();
+        self.stretch(&mut stretched);
+        Cow::Owned(stretched)
     }
 
+    /// Stretches a profile in place. Each profile of its mixture has other timers, and gets its own factor.
     fn stretch(self, profile: &mut Profile) {
-        profile.mixture.iter_mut().for_each(|(_, other)| self.stretch(other));
-        let factor = Factor(self.slowness(profile));
-        factor.duration(&mut profile.duration);
-        factor.time(&mut profile.settle.from);
-        for fault in &mut profile.faults {
-            match &mut fault.start {
-                StartRanges::At(at) => {
-                    [&mut at.least, &mut at.most].into_iter().for_each(|it| factor.time(it))
-                }
-                StartRanges::On { every, .. } => factor.range(every),
-                StartRanges::Elected { .. } => {}
-            }
-            factor.fault(&mut fault.action, &mut fault.length);
+        for (_, other) in &mut profile.mixture {
+            self.stretch(other);
         }
-        for storm in &mut profile.storms {
-            factor.range(&mut storm.every);
-            factor.fault(&mut storm.action, &mut storm.length);
-        }
-        if let Some(clients) = &mut profile.clients {
-            for rate in [&mut clients.rate_milli.least, &mut clients.rate_milli.most] {
-                *rate = (u64::from(*rate) / factor.0).max(1) as u32;
-            }
-            factor.range(&mut clients.think);
-            factor.range(&mut clients.timeout);
-            clients.sessions.iter_mut().for_each(|sessions| factor.range(&mut sessions.retry_after));
-        }
+        SlowMotion { factor: self.slowness(profile) }.stretch_profile(profile);
     }
+}
+
+/// A timeout that was set, and the one that the software used then.
+#[derive(Clone, Copy)]
+struct Measurement {
+    set: Duration,
+    seen: Duration,
+}
+
+/// The timeout that the software uses if `drawn` is set, estimated from a short and a long setting.
+fn estimate_timeout(drawn: Duration, short: Measurement, long: Measurement) -> Duration {
+    let nanos = |duration: Duration| duration.nanos() as f64;
+
+    // The estimate lies on the line through the two measurements. A line that falls counts as flat.
+    let rise = (nanos(long.seen) - nanos(short.seen)).max(0.0);
+    let run = nanos(long.set) - nanos(short.set);
+    let on_line = nanos(short.seen) + rise * (nanos(drawn) - nanos(short.set)) / run;
+
+    // Below the short setting a steep line would reach zero. There timeouts shrink at most in proportion.
+    let proportion = (nanos(drawn) / nanos(short.set)).min(1.0);
+    let floor = nanos(short.seen) * proportion;
+
+    Duration::from_nanos(on_line.max(floor) as u64).min(LONGEST)
 }
 
 /// The median of the shortest election timeouts that a profile draws.
 pub(crate) fn usual_timeout(profile: &Profile) -> Duration {
-    let (heartbeat, permille) = (profile.cluster.heartbeat, profile.cluster.election_timeout_permille);
-    let heartbeat = libm::sqrt(heartbeat.least.nanos() as f64 * heartbeat.most.nanos() as f64);
-    let permille = libm::sqrt(f64::from(permille.least) * f64::from(permille.most));
-    Duration::from_nanos((heartbeat * permille / 1e3) as u64).min(LONGEST)
+    let heartbeat = profile.cluster.heartbeat;
+    let permille = profile.cluster.election_timeout_permille;
+
+    // All orders of magnitude are equally likely, so the median of a range is the geometric mean of its ends.
+    let median_heartbeat = libm::sqrt(heartbeat.least.nanos() as f64 * heartbeat.most.nanos() as f64);
+    let median_permille = libm::sqrt(f64::from(permille.least) * f64::from(permille.most));
+
+    Duration::from_nanos((median_heartbeat * median_permille / 1e3) as u64).min(LONGEST)
 }
 
-/// Multiplies the times of a profile.
+/// Multiplies the times of a profile by a factor.
 #[derive(Clone, Copy)]
-struct Factor(u64);
+struct SlowMotion {
+    factor: u64,
+}
 
-impl Factor {
-    fn duration(self, duration: &mut Duration) {
-        *duration = duration.saturating_mul(self.0).min(LONGEST);
+impl SlowMotion {
+    /// Stretches the run, its faults and its clients, but not the profiles of its mixture.
+    fn stretch_profile(self, profile: &mut Profile) {
+        self.stretch_duration(&mut profile.duration);
+        self.stretch_time(&mut profile.settle.from);
+
+        for fault in &mut profile.faults {
+            self.stretch_start(&mut fault.start);
+            self.stretch_fault(&mut fault.action, &mut fault.length);
+        }
+
+        for storm in &mut profile.storms {
+            self.stretch_range(&mut storm.every);
+            self.stretch_fault(&mut storm.action, &mut storm.length);
+        }
+
+        if let Some(clients) = &mut profile.clients {
+            self.stretch_clients(clients);
+        }
     }
 
-    fn time(self, time: &mut Time) {
-        *time = Time::from_nanos(time.nanos().saturating_mul(self.0));
+    /// Makes faults begin later or less often. Delays after elections and other events stay, since they race
+    /// with messages and flushes, which are as fast as before.
+    fn stretch_start(self, start: &mut StartRanges) {
+        match start {
+            StartRanges::At(times) => {
+                self.stretch_time(&mut times.least);
+                self.stretch_time(&mut times.most);
+            }
+            StartRanges::On { every, .. } => self.stretch_range(every),
+            StartRanges::Elected { .. } => {}
+        }
     }
 
-    fn range(self, range: &mut Between<Duration>) {
-        self.duration(&mut range.least);
-        self.duration(&mut range.most);
+    /// Makes a fault last longer, and its links flap more slowly.
+    fn stretch_fault(self, action: &mut Action, length: &mut Between<Duration>) {
+        // A longer flood would only cost more.
+        if matches!(action, Action::Flood { .. }) {
+            return;
+        }
+
+        self.stretch_range(length);
+        if let Action::Flap { down, up, .. } = action {
+            self.stretch_distribution(down);
+            self.stretch_distribution(up);
+        }
     }
 
-    fn distribution(self, distribution: &mut Distribution) {
-        let times = match distribution {
+    /// Makes clients ask less often, and wait longer for answers.
+    fn stretch_clients(self, clients: &mut ClientRanges) {
+        for rate in [&mut clients.rate_milli.least, &mut clients.rate_milli.most] {
+            *rate = (u64::from(*rate) / self.factor).max(1) as u32;
+        }
+        self.stretch_range(&mut clients.think);
+
+        self.stretch_range(&mut clients.timeout);
+        if let Some(sessions) = &mut clients.sessions {
+            self.stretch_range(&mut sessions.retry_after);
+        }
+    }
+
+    /// Multiplies every parameter of a distribution.
+    fn stretch_distribution(self, distribution: &mut Distribution) {
+        let parameters = match distribution {
             Distribution::Constant(always) => vec![always],
             Distribution::Uniform(least, most) => vec![least, most],
             Distribution::Exponential { min, mean, max } => vec![min, mean, max],
             Distribution::Normal { mean, deviation } => vec![mean, deviation],
         };
-        times.into_iter().for_each(|time| self.duration(time));
+        for parameter in parameters {
+            self.stretch_duration(parameter);
+        }
     }
 
-    fn fault(self, action: &mut Action, length: &mut Between<Duration>) {
-        match action {
-            // A longer flood would only cost more.
-            Action::Flood { .. } => return,
-            Action::Flap { down, up, .. } => [down, up].into_iter().for_each(|it| self.distribution(it)),
-            _ => {}
-        }
-        self.range(length);
+    /// Multiplies both ends of a range.
+    fn stretch_range(self, range: &mut Between<Duration>) {
+        self.stretch_duration(&mut range.least);
+        self.stretch_duration(&mut range.most);
+    }
+
+    /// Multiplies a duration, up to the longest that a scenario allows.
+    fn stretch_duration(self, duration: &mut Duration) {
+        *duration = duration.saturating_mul(self.factor).min(LONGEST);
+    }
+
+    /// Multiplies a time since the start of the run.
+    fn stretch_time(self, time: &mut Time) {
+        *time = Time::from_nanos(time.nanos().saturating_mul(self.factor));
     }
 }
 

@@ -5,7 +5,9 @@
 //! one that a blind run could have had by luck.
 
 use super::situations::Situation;
-use crate::draw::plan::{LONGEST, choose, draw_duration, fault, magnitude, storm_trigger};
+use crate::draw::faults::{fault, storm_trigger};
+use crate::draw::numbers::{choose, draw_by_magnitude, draw_duration};
+use crate::draw::plan::LONGEST;
 use squall_core::plan::{
     Action, Fault, Hits, Plan, Profile, Shape, Start, Storm, StormRanges, Target, Trigger,
 };
@@ -124,5 +126,5 @@ fn aimed_action(word: u64, storm: &StormRanges, node: Target) -> Action {
 /// A time from a fraction of one message and one flush to a few round trips.
 fn draw_delay(word: u64, plan: &Plan) -> Duration {
     let step = plan.network.default.latency.max().saturating_add(plan.cluster.flush.max());
-    Duration::from_nanos(magnitude(word, step.nanos() / 8, step.nanos() * 8)).min(plan.duration)
+    Duration::from_nanos(draw_by_magnitude(word, step.nanos() / 8, step.nanos() * 8)).min(plan.duration)
 }

@@ -3,7 +3,8 @@
 //! Many bugs need several extremes at once, such as short timeouts on slow links, which independent draws
 //! seldom give. A leaning only narrows a profile: what is impossible or certain there stays so.
 
-use crate::draw::plan::{draw_duration, draw_number, open_loop};
+use crate::draw::numbers::{draw_duration, draw_number};
+use crate::draw::open_loop;
 use squall_core::plan::{Arrival, Between, ClientRanges, Clients, Profile, StartRanges};
 use squall_core::rng::{Expansion, Rate, below};
 use squall_core::time::Duration;

@@ -8,7 +8,8 @@
 use super::aim::{Aimed, add_pairs, add_storm};
 use super::bias;
 use super::situations::Situation;
-use crate::draw::plan::{complete, draw_unmixed, magnitude};
+use crate::draw::numbers::draw_by_magnitude;
+use crate::draw::plan::{complete, draw_unmixed};
 use crate::shrink::remove::begin;
 use crate::shrink::resolve::Resolver;
 use squall_core::plan::{Action, End, Fault, Plan, Profile, Start, StartRanges};
@@ -56,7 +57,7 @@ impl Recipe {
             fields: [stream.word(); GROUPS],
             leanings: stream.words(),
             storms: stream.words(),
-            length: magnitude(stream.word(), WHOLE / 8, WHOLE),
+            length: draw_by_magnitude(stream.word(), WHOLE / 8, WHOLE),
             aimed: Vec::new(),
             storms_from: Time::ZERO,
             past: Vec::new(),

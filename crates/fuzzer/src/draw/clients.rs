@@ -1,0 +1,60 @@
+//! Draws the clients of a random run: how many there are, how often they ask, and how patient they are.
+//!
+//! Each string here names the random stream of one field.
+
+use super::plan::LONGEST;
+use super::retries;
+use super::streams::Streams;
+use squall_core::plan::{Arrival, ClientRanges, Clients, Sessions};
+use squall_core::time::Duration;
+
+/// Draws the clients; `None` in a run without any.
+pub(super) fn draw(streams: &Streams<'_>, ranges: &ClientRanges) -> Option<Clients> {
+    if !streams.switch("clients", ranges.likely) {
+        return None;
+    }
+
+    let count = streams.number("clients count", ranges.count);
+    let backoff_stream = streams.stream("clients restraint");
+    let mut clients = Clients {
+        count,
+        arrival: draw_arrival(streams, ranges, count),
+        mix: ranges.mix,
+        keys: streams.number("clients keys", ranges.keys),
+        value_bytes: streams.number("clients value bytes", ranges.value_bytes),
+        timeout: streams.duration("clients timeout", ranges.timeout),
+        backoff: retries::draw_backoff(backoff_stream, ranges.restraint, ranges.attempts),
+        retry_after: None,
+        sessions: None,
+        breaker: retries::draw_breaker(streams.stream("clients breakers"), ranges.breakers),
+    };
+
+    // Only clients with sessions may repeat an unanswered request, since it could be applied twice otherwise.
+    if let Some(sessions) = &ranges.sessions
+        && streams.switch("clients sessions", sessions.likely)
+    {
+        clients.sessions = Some(Sessions { most: streams.number("clients sessions kept", sessions.most) });
+        if streams.switch("clients retries", sessions.retries) {
+            clients.retry_after = Some(streams.duration("clients retry after", sessions.retry_after));
+        }
+    }
+
+    Some(clients)
+}
+
+/// Draws when each of `count` clients begins its operations: after each answer, or at random times.
+fn draw_arrival(streams: &Streams<'_>, ranges: &ClientRanges, count: u32) -> Arrival {
+    if streams.switch("clients closed loop", ranges.closed_loop) {
+        Arrival::ClosedLoop { think: streams.duration("clients think", ranges.think) }
+    } else {
+        open_loop(count, streams.number("clients rate", ranges.rate_milli))
+    }
+}
+
+/// The arrivals of each of `count` clients that together begin `rate_milli` operations in a thousand seconds,
+/// without waiting for answers.
+pub(crate) fn open_loop(count: u32, rate_milli: u32) -> Arrival {
+    let total_per_second = f64::from(rate_milli) / 1000.0;
+    let mean_gap_nanos = f64::from(count) * 1e9 / total_per_second;
+    Arrival::OpenLoop { mean: Duration::from_nanos(mean_gap_nanos.round() as u64).min(LONGEST) }
+}
