@@ -1,78 +1,107 @@
-//! What can be expected of a random run that settles for a core of its nodes only.
+//! What a random run owes if its faults end only for a *core*: a quorum of its nodes.
 //!
-//! The core is a quorum without faults. The other nodes may campaign for ever. If one of them can get
-//! pre-votes but not lead, a node of the core has to campaign first, which happens by chance: a round then
-//! succeeds as often as with all nodes, times the core's share of them. Nothing is expected unless servers
-//! use pre-votes, check their quorum and ignore candidates while a leader is current, because otherwise a
-//! node outside can depose one leader after the other. Nor is anything expected if membership changes, or if
-//! retries of clients are limited.
-//!
-//! The bound for each step of `Settled` includes the time for a stable leader and for catching up (see
-//! `owed_after_settling`). A client may also try all nodes outside the core first, each until its timeout. If
-//! there is time, clients are quiet for that long first.
+//! The other nodes keep their faults, and may campaign for ever. The core still has to elect a leader, and
+//! then to work like a cluster without faults. The expectation `Settled` checks that in several steps, each
+//! of which has the same bound. Times are in seconds.
 
+use super::aftermath::late_messages;
+use super::catch_up;
+use super::elections::Timing;
+use super::estimates::{duration, seconds, seconds_after_settling};
+use super::exemptions::{may_accept_forgeries, may_stay_leaderless};
+use super::load::{Load, has_usual_retries};
 use super::overload::Serving;
-use super::owed_after_settling::{
-    IN_TIME, Load, Times, duration, has_usual_retries, late_messages, may_accept_forgeries,
-    may_end_without_quorum, seconds, until_settled,
-};
+use super::owed_after_settling::USABLE_SHARE;
 use squall_core::plan::{Action, Core, Expectation, Plan};
 use squall_core::rng::Rate;
 
-/// Adds what is expected of this plan, and a quiet time before it.
+/// A client's attempts that may time out, besides one at each voter outside the core.
+const SPARE_ATTEMPTS: u32 = 4;
+
+/// Adds to a plan what its core owes, as far as the bounds fit into the run. Does nothing without a core.
 pub(crate) fn add_expectations(plan: &mut Plan) {
     let has_core = plan.settle.is_some_and(|settle| settle.core != Core::All);
-    let raft = &plan.cluster.raft;
-    let is_protected = raft.pre_vote && raft.check_quorum && raft.sticky && !plan.members_vary();
-    // A node outside the core that keeps one of these can win elections, and then serve nobody.
-    let limps = plan
-        .actions()
-        .any(|it| matches!(it, Action::SlowDisk { .. } | Action::ApplyStall(_) | Action::Configure { .. }));
-    if !has_core || !is_protected || limps || may_end_without_quorum(plan) || may_accept_forgeries(plan) {
+    if !has_core || !is_core_protected(plan) || may_stay_leaderless(plan) || may_accept_forgeries(plan) {
         return;
     }
     let Some(serving) = Serving::new(plan) else { return };
-    let mut times = Times::new(plan, &serving);
-    if may_waste_rounds(plan) {
-        times = times.of_majority();
+
+    // If outsiders can waste a round, it succeeds only if a node of the core campaigns first.
+    let mut timing = Timing::new(plan, &serving);
+    if may_outsiders_waste_rounds(plan) {
+        timing = timing.with_only_a_majority_healthy();
     }
-    let left = plan.duration.as_secs_f64() - until_settled(plan);
-    let late = late_messages(plan) + serving.drain;
-    let Some(leader) = times.leader_within(late, left) else { return };
+
+    // The core owes a leader once the last effects of its own faults have passed.
+    let available = seconds_after_settling(plan);
+    let aftermath = late_messages(plan) + serving.drain;
+    let Some(leader) = timing.expect_leader(aftermath, available) else { return };
     plan.expectations.push(leader);
-    let Some(within) = step_bound(plan, &times).map(|bound| bound + late) else { return };
-    let has_time = |much: f64| much <= IN_TIME * left;
-    if has_time(within) {
+
+    // It owes normal work if there is time to show that.
+    let Some(step) = time_for_step(plan, &timing) else { return };
+    let within = step + aftermath;
+    let usable = USABLE_SHARE * available;
+    if within <= usable {
         plan.expectations.push(Expectation::Settled { within: duration(within) });
     }
-    if has_time(2.0 * within)
+
+    // If there is twice that time, clients are quiet for the first half, so the core has to recover unaided.
+    if 2.0 * within <= usable
         && let Some(settle) = &mut plan.settle
     {
         settle.quiet = duration(within);
     }
 }
 
-/// Whether a node outside the core may get pre-votes from a quorum but no votes: if messages are lost or late
-/// at random, a kind of them is withheld, or a node lags behind. Nodes that are down or partitioned get
-/// neither, and a node that reaches a quorum leads.
-fn may_waste_rounds(plan: &Plan) -> bool {
-    let wastes = |action: &Action| {
-        action.on_frames().is_some()
-            || matches!(
-                action,
-                Action::Starve { .. } | Action::Slow { .. } | Action::Flood { .. } | Action::Drift { .. }
-            )
-    };
-    let link = &plan.network.default;
-    let is_lossy = link.loss != Rate::ZERO || link.duplicate != Rate::ZERO;
-    is_lossy || plan.actions().any(wastes)
+/// Whether nodes outside the core can't keep it from working.
+fn is_core_protected(plan: &Plan) -> bool {
+    // Without all three options, an outsider can depose one leader after the other.
+    let raft = &plan.cluster.raft;
+    let protects_leaders = raft.pre_vote && raft.check_quorum && raft.sticky;
+
+    // An outsider that keeps one of these faults can win elections, and then serve nobody.
+    let outsiders_may_limp = plan.actions().any(|action| {
+        matches!(action, Action::SlowDisk { .. } | Action::ApplyStall(_) | Action::Configure { .. })
+    });
+
+    protects_leaders && !outsiders_may_limp && !plan.members_vary()
 }
 
-/// The bound for each step, without initial delays; `None` if there is none.
-fn step_bound(plan: &Plan, times: &Times) -> Option<f64> {
+/// Whether a node outside the core may get pre-votes from a quorum, but then no votes.
+///
+/// That can happen if messages are lost or late at random, if one kind of them is withheld, or if a node lags
+/// behind. Nodes that are down or partitioned get no pre-votes either, and a node that reaches a quorum
+/// leads.
+fn may_outsiders_waste_rounds(plan: &Plan) -> bool {
+    let link = &plan.network.default;
+    let links_are_unreliable = link.loss != Rate::ZERO || link.duplicate != Rate::ZERO;
+
+    let faults_hit_messages = plan.actions().any(|action| action.on_frames().is_some());
+    let faults_hinder_nodes = plan.actions().any(|action| {
+        matches!(
+            action,
+            Action::Starve { .. } | Action::Slow { .. } | Action::Flood { .. } | Action::Drift { .. }
+        )
+    });
+
+    links_are_unreliable || faults_hit_messages || faults_hinder_nodes
+}
+
+/// The bound for each step of `Settled`, without the aftermath of the faults. `None` if there is none, for
+/// example because there are no clients or they may give up.
+fn time_for_step(plan: &Plan, timing: &Timing) -> Option<f64> {
     let clients = plan.clients.as_ref().filter(|clients| has_usual_retries(clients))?;
-    let load = Load::new(clients, times, plan);
-    let closed = times.breakers_closed(plan)?;
-    let in_vain = f64::from(plan.cluster.voters / 2 + 4) * seconds(clients.timeout);
-    Some(times.stable()? + times.caught_up(&load, plan)? + closed + in_vain + 2.0 * load.gap)
+    let load = Load::new(clients, timing, plan);
+
+    // First the core has to be able to commit.
+    let election = timing.stable_leader()?;
+    let catching_up = catch_up::at_full_speed(plan, timing, &load)?;
+    let closing_breakers = timing.until_breakers_close(plan)?;
+
+    // Then a client has to begin an operation. It may try all outsiders first, each until its timeout.
+    let outsiders = plan.cluster.voters / 2;
+    let failed_attempts = f64::from(outsiders + SPARE_ATTEMPTS) * seconds(clients.timeout);
+
+    Some(election + catching_up + closing_breakers + failed_attempts + 2.0 * load.longest_gap)
 }

@@ -1,68 +1,101 @@
 //! What leaders owe in random runs whose storms wait for events, besides what all runs owe
 //! (`owed_after_settling`).
 //!
-//! Only Squall's Raft and raft-rs are known to promise this, and only where nodes take no time to serve a
-//! message.
+//! They have to step down without a quorum, to complete undisturbed transfers, and to bring every member up
+//! to date. Only Squall's Raft and raft-rs are known to promise this, and only where nodes take no time to
+//! serve a message. Times are in seconds.
 
+use super::aftermath::slow_flush;
+use super::elections::Timing;
+use super::estimates::duration;
+use super::exemptions::may_accept_forgeries;
 use super::overload::Serving;
-use super::owed_after_settling::{Times, duration, may_accept_forgeries, seconds};
 use squall_core::plan::{Action, Expectation, Implementation, Plan};
 use squall_core::replica::Flow;
 
 /// The most heartbeats for which a leader waits before it sends a chunk of a snapshot again.
-pub(crate) const PATIENCE: f64 = 64.0;
+pub(super) const HEARTBEATS_UNTIL_RESEND: f64 = 64.0;
 
 /// Round trips that a transfer may take: for the entries that the target lacks, for the request and for the
 /// votes.
-const ROUND_TRIPS: f64 = 6.0;
+const TRANSFER_ROUND_TRIPS: f64 = 6.0;
 
-fn are_owed(plan: &Plan) -> bool {
-    let cluster = &plan.cluster;
-    let promises = matches!(cluster.implementation, Implementation::Squall | Implementation::RaftRs);
-    let is_excused = cluster.cpu.costs()
-        || cluster.blocking
-        || may_accept_forgeries(plan)
-        || plan.actions().any(|action| {
-            matches!(action, Action::Drift { .. } | Action::LoseFlush(_) | Action::Configure { .. })
-        });
-    promises && !is_excused && !plan.extras.storm_triggers.is_empty()
-}
-
-/// What is owed throughout a run: leaders without a quorum step down, and undisturbed transfers succeed.
-pub(crate) fn throughout(plan: &Plan) -> Vec<Expectation> {
-    let Some(serving) = Serving::new(plan).filter(|_| are_owed(plan)) else { return Vec::new() };
-    let (times, raft) = (Times::new(plan, &serving), &plan.cluster.raft);
-    let (least, most) = times.timeout;
-    // A leader may look only once in each timeout, and count time in ticks.
-    let unheard = duration(2.0 * (most + times.heartbeat));
+/// What leaders owe throughout a run, also during its faults.
+pub(super) fn throughout(plan: &Plan) -> Vec<Expectation> {
     let mut owed = Vec::new();
-    if unheard >= plan.duration {
+    if !are_leaders_judged(plan) {
         return owed;
     }
-    owed.extend(raft.check_quorum.then_some(Expectation::NoLeaderWithoutQuorum { within: unheard }));
-    // A leader gives a transfer up after the minimum timeout, and may notice a gap only at a heartbeat.
-    let has_time = 2.0 * times.heartbeat + ROUND_TRIPS * times.round_trip() < least;
-    let is_free = plan.cluster.priorities.is_empty() && raft.flow == Flow::default() && !plan.members_vary();
-    let transfers = plan.actions().any(|action| matches!(action, Action::Transfer(_)));
-    if transfers && has_time && is_free && slow_flush(plan) == 0.0 {
-        owed.push(Expectation::NoFailedTransfer { within: duration(most) });
+    let Some(serving) = Serving::new(plan) else { return owed };
+    let timing = Timing::new(plan, &serving);
+
+    // A leader may check its quorum only once in each timeout, and count time in heartbeats. So it may need
+    // two timeouts to notice a loss. A run that is shorter than that shows nothing.
+    let time_to_step_down = duration(2.0 * (timing.timeout.most + timing.heartbeat));
+    if time_to_step_down >= plan.duration {
+        return owed;
     }
+    if plan.cluster.raft.check_quorum {
+        owed.push(Expectation::NoLeaderWithoutQuorum { within: time_to_step_down });
+    }
+
+    let has_transfers = plan.actions().any(|action| matches!(action, Action::Transfer(_)));
+    if has_transfers && can_transfers_succeed(plan, &timing) {
+        owed.push(Expectation::NoFailedTransfer { within: duration(timing.timeout.most) });
+    }
+
     owed
 }
 
-/// Expects every member to catch up, by a snapshot if it needs one. A quorum takes `served` seconds, and
-/// `left` seconds remain.
-pub(crate) fn catching_up(plan: &Plan, times: &Times, served: f64, left: f64) -> Option<Expectation> {
-    let within = served + plan.cluster.raft.snapshot_every.map_or(0.0, |_| PATIENCE * times.heartbeat);
-    let all_stay = !plan.actions().any(|action| action.takes_disks() || action.changes_members());
-    (are_owed(plan) && all_stay && within <= left)
-        .then(|| Expectation::NoLaggards { within: duration(within) })
+/// The expectation that every member catches up after settling; `None` if that is not owed, or does not fit
+/// into the `available` time. `quorum_recovery` is the time that a quorum may take.
+pub(super) fn no_laggards(
+    plan: &Plan,
+    timing: &Timing,
+    quorum_recovery: f64,
+    available: f64,
+) -> Option<Expectation> {
+    let members_may_drop_out = plan.actions().any(|action| action.takes_disks() || action.changes_members());
+    if !are_leaders_judged(plan) || members_may_drop_out {
+        return None;
+    }
+
+    // A member that has missed a chunk of a snapshot has to wait until the leader sends it again.
+    let has_snapshots = plan.cluster.raft.snapshot_every.is_some();
+    let resend = if has_snapshots { HEARTBEATS_UNTIL_RESEND * timing.heartbeat } else { 0.0 };
+
+    let within = quorum_recovery + resend;
+    (within <= available).then(|| Expectation::NoLaggards { within: duration(within) })
 }
 
-/// The longest flush of a slow disk in seconds. It may begin just before its fault ends.
-pub(crate) fn slow_flush(plan: &Plan) -> f64 {
-    let flush = |action: &Action| {
-        if let Action::SlowDisk { flush, .. } = action { seconds(flush.max()) } else { 0.0 }
-    };
-    plan.actions().map(flush).fold(0.0, f64::max)
+/// Whether the leaders in a run of this plan owe anything of this module.
+fn are_leaders_judged(plan: &Plan) -> bool {
+    let cluster = &plan.cluster;
+    let software_promises = matches!(cluster.implementation, Implementation::Squall | Implementation::RaftRs);
+    let storms_wait_for_events = !plan.extras.storm_triggers.is_empty();
+
+    // A leader is excused if it may be busy or deceived, or if a fault changes its clock, disk or options.
+    let may_be_busy = cluster.cpu.costs() || cluster.blocking;
+    let may_be_altered = plan.actions().any(|action| {
+        matches!(action, Action::Drift { .. } | Action::LoseFlush(_) | Action::Configure { .. })
+    });
+    let is_excused = may_be_busy || may_be_altered || may_accept_forgeries(plan);
+
+    software_promises && storms_wait_for_events && !is_excused
+}
+
+/// Whether every leadership transfer that no fault disturbs has to succeed.
+fn can_transfers_succeed(plan: &Plan, timing: &Timing) -> bool {
+    // A leader gives a transfer up after the shortest election timeout. It may notice only at a heartbeat
+    // that the target lacks entries.
+    let longest_transfer = 2.0 * timing.heartbeat + TRANSFER_ROUND_TRIPS * timing.longest_round_trip();
+    let has_time = longest_transfer < timing.timeout.least;
+
+    // Flow control and slow disks make a transfer take longer than that.
+    let may_be_slowed = plan.cluster.raft.flow != Flow::default() || slow_flush(plan) > 0.0;
+
+    // With priorities or varying members, the target may be a node that can't be elected.
+    let may_be_refused = !plan.cluster.priorities.is_empty() || plan.members_vary();
+
+    has_time && !may_be_slowed && !may_be_refused
 }

@@ -1,133 +1,122 @@
-//! Probes: a run is made again up to an interesting moment, and goes on from there in other ways.
+//! Probes: a run is made again up to a delicate moment, and goes on from there in another way.
 //!
-//! - From the longest [stall](super::stalled_followers) of a follower: all faults end, and clients fall
-//!   silent. Every member has to catch up.
-//! - From the moment at which terms and logs differ most: a bare quorum is healed and the rest crashes, each
-//!   quorum in turn. A new entry has to be committed. Where members change, it is a quorum of all that
-//!   [may count](super::possible_members).
-//! - From the same moment: all faults end, and each member is asked for a write and a read. Every operation
-//!   has to succeed.
+//! A probe is a plan. Up to that moment it has the faults of the observed run, as a script. Then all of them
+//! end, which *heals* the cluster. There are three kinds:
 //!
-//! With all nodes healed, any one of them can save the others. A bare quorum needs every one of its members.
+//! - From the longest [stall](super::stalled_followers) of a follower: clients fall silent. Every member has
+//!   to catch up.
+//! - From the greatest [disarray](super::disarray) of terms and logs: only a bare quorum is healed and the
+//!   rest crashes, each quorum in turn. A new entry has to be committed. With all nodes healed, any one of
+//!   them could save the others, but a bare quorum needs every one of its members.
+//! - From the same moment: each member is asked for a write and a read. Every operation has to succeed.
 
+use super::disarray::DisarrayFinder;
 use super::owed_recovery::{Tested, catching_up};
-use super::possible_members::{PossibleMembers, bare_quorums};
+use super::possible_members::bare_quorums;
 use super::stalled_followers::Stalls;
 use crate::shrink::remove::{begin, target_for};
 use crate::shrink::resolve::Resolver;
-use squall_core::ids::{NodeId, NodeSet, Term};
+use squall_core::ids::{NodeId, NodeSet};
 use squall_core::plan::{Action, Core, End, Expectation, Fault, Plan, Request, Settle, Span, Start};
-use squall_core::replica::{Members, Role};
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{Body, Observer, Record};
+use squall_core::trace::{Observer, Record};
 
 /// A short time between two things that have to happen in order.
 const MOMENT: Duration = Duration::from_millis(1);
 
+/// Faults end this long after the greatest disarray, so that the event that caused it still happens.
+const AFTER_DISARRAY: Duration = Duration::from_micros(1);
+
+/// The key that each member is asked to write and to read.
+const ASKED_KEY: u32 = 0;
+
 /// Observes a run for the moments from which it is worth probing.
 pub(crate) struct Probes {
+    /// The faults of the run, with their exact times and nodes.
     pub(crate) faults: Resolver,
     stalls: Stalls,
-    settles: Time,
-    /// The term of each node, and that of the entry that it appended last.
-    terms: Vec<[Term; 2]>,
-    members: PossibleMembers,
-    /// The first moment at which most of these terms differed.
-    disarray: Option<Disarray>,
-}
-
-/// A moment at which the nodes differ.
-struct Disarray {
-    /// How much they differ.
-    degree: usize,
-    at: Time,
-    /// The members that may count then.
-    members: Vec<Members>,
+    disarray: DisarrayFinder,
 }
 
 impl Probes {
     pub(crate) fn new(plan: &Plan) -> Self {
-        Self {
-            faults: Resolver::default(),
-            stalls: Stalls::new(plan),
-            settles: plan.settle.map_or(Time::ZERO, |settle| settle.from),
-            terms: vec![[Term::ZERO; 2]; plan.cluster.nodes() as usize],
-            members: PossibleMembers::new(plan),
-            disarray: None,
-        }
+        Self { faults: Resolver::default(), stalls: Stalls::new(plan), disarray: DisarrayFinder::new(plan) }
     }
 
-    /// The probe from the longest stall in the observed run of this plan, if there is one.
+    /// The probe from the longest stall in the observed run of this plan. `None` if no follower stalled, or
+    /// if members need not catch up.
     pub(crate) fn of_stall(&self, plan: &Plan, tested: Tested) -> Option<Plan> {
-        let probe =
-            self.healed(plan, self.stalls.longest()?, "Its faults and requests end when a follower stalls.")?;
-        let (from, within) = (probe.settle?.from, catching_up(&probe, tested)?);
-        // A scenario's clients have to go on before it ends.
+        let stall = self.stalls.start_of_longest()?;
+        let healed = self.healed(plan, stall, "Its faults and requests end when a follower stalls.")?;
+        let healed_at = healed.settle?.from;
+        let within = catching_up(&healed, tested)?;
+
+        // New commands could free the follower, so clients are quiet. In a valid scenario they have to go on
+        // before it ends.
         let quiet = Duration::from_nanos(within.nanos().saturating_sub(MOMENT.nanos()));
+
         Some(Plan {
-            duration: (from + within).since(Time::ZERO),
-            settle: Some(Settle { quiet, ..Settle::at(from) }),
+            duration: (healed_at + within).since(Time::ZERO),
+            settle: Some(Settle { quiet, ..Settle::at(healed_at) }),
             expectations: vec![Expectation::NoLaggards { within }],
-            ..probe
+            ..healed
         })
     }
 
-    /// The probes from the greatest disarray, for every `n`th `turn` if there are `n` quorums. So their cost
-    /// does not depend on the size of the cluster. Those of the quorums come first, and differ only in these.
+    /// The probes from the greatest disarray in the observed run of this plan: one for each bare quorum, and
+    /// the one that asks all members. The former differ in nothing but their quorum.
+    ///
+    /// `turn` numbers the runs that may be probed. `None` if it is not this run's turn, or if it has no
+    /// moment to probe from.
     pub(crate) fn of_disarray(
         &self,
         plan: &Plan,
         tested: Tested,
         turn: u64,
     ) -> Option<(Vec<Plan>, Option<Plan>)> {
-        let Disarray { at, members, .. } = self.disarray.as_ref()?;
-        let quorums =
-            Some(bare_quorums(members, turn)).filter(|all| turn.is_multiple_of(all.len() as u64))?;
+        let disarray = self.disarray.greatest()?;
+
+        // With `n` quorums only every `n`th run is probed, so that large clusters cost no more probes.
+        let quorums = bare_quorums(&disarray.members, turn);
+        if !turn.is_multiple_of(quorums.len() as u64) {
+            return None;
+        }
 
         let about = "Its faults end when the nodes differ most.";
-        let healed = self.healed(plan, *at + Duration::from_micros(1), about)?;
-        let alone = quorums.into_iter().filter_map(|quorum| with_quorum_alone(&healed, quorum, tested));
-        Some((alone.collect(), asking_all(&healed)))
+        let healed = self.healed(plan, disarray.at + AFTER_DISARRAY, about)?;
+
+        let mut quorum_probes = Vec::new();
+        for quorum in quorums {
+            quorum_probes.extend(with_quorum_alone(&healed, quorum, tested));
+        }
+        Some((quorum_probes, asking_all_members(&healed)))
     }
 
-    /// The observed run as a script whose faults end at this time. `None` if not every member can be relied
-    /// on.
+    /// The observed run of this plan as a script whose faults all end at the time `at`. `about` is added to
+    /// its description. `None` if disks may be lost, since not every member can be relied on then.
     fn healed(&self, plan: &Plan, at: Time, about: &str) -> Option<Plan> {
         if plan.actions().any(Action::takes_disks) {
             return None;
         }
-        // Links lose messages until the run settles, so a later time would make another run.
-        let from = at.min(plan.settle?.from);
-        let mut probe = Plan {
+
+        // Links lose messages until the run settles, so settling later than the plan would make another run.
+        let healed_at = at.min(plan.settle?.from);
+        let mut healed = Plan {
             about: format!("{} {about}", plan.about),
-            settle: Some(Settle::at(from)),
+            settle: Some(Settle::at(healed_at)),
             ..self.faults.script(plan, plan.seed)
         };
-        probe.faults.retain(|fault| begin(fault) < from);
-        for fault in &mut probe.faults {
-            if !matches!(fault.end, End::Until(end) if end <= from) {
-                fault.end = End::Until(from);
+
+        // Later faults are dropped, and those in progress are cut short.
+        healed.faults.retain(|fault| begin(fault) < healed_at);
+        for fault in &mut healed.faults {
+            let ends_in_time = matches!(fault.end, End::Until(end) if end <= healed_at);
+            if !ends_in_time {
+                fault.end = End::Until(healed_at);
             }
         }
-        Some(probe)
-    }
 
-    fn measure_disarray(&mut self, now: Time) {
-        let different = |place: usize| {
-            let is_first = |(slot, one): &(usize, &[Term; 2])| {
-                self.terms[..*slot].iter().all(|it| it[place] != one[place])
-            };
-            self.terms.iter().enumerate().filter(is_first).count()
-        };
-        // Terms soon become equal again. Logs that differ need repair.
-        let degree = different(0) + 2 * different(1);
-        let is_greatest = self.disarray.as_ref().is_none_or(|most| most.degree < degree);
-        if now < self.settles
-            && is_greatest
-            && let Some(members) = self.members.now()
-        {
-            self.disarray = Some(Disarray { degree, at: now, members });
-        }
+        Some(healed)
     }
 }
 
@@ -135,63 +124,64 @@ impl Observer for Probes {
     fn observe(&mut self, record: &Record) {
         self.faults.observe(record);
         self.stalls.observe(record);
-        let Some(node) = record.node.as_node() else { return };
-        let Some([own, last]) = self.terms.get_mut(node.slot()) else { return };
-        self.members.observe(node, record);
-        match record.body {
-            Body::Appended { term, .. } => *last = term,
-            Body::RoleChanged { role, term, .. } => {
-                *own = term;
-                if role == Role::Leader {
-                    self.measure_disarray(record.time);
-                }
-            }
-            Body::Crashed | Body::Truncated { .. } | Body::SnapshotWritten { .. } => {
-                self.measure_disarray(record.time)
-            }
-            _ => {}
+        if let Some(node) = record.node.as_node() {
+            self.disarray.observe(node, record);
         }
     }
 }
 
-/// A healed run in which only this quorum goes on. `None` if it has all nodes, or owes no progress.
+/// The probe in which only this quorum goes on after the healing, and has to commit. `None` if the quorum has
+/// all nodes, or if the run owes no progress.
 fn with_quorum_alone(healed: &Plan, quorum: NodeSet, tested: Tested) -> Option<Plan> {
-    let (from, within) = (healed.settle?.from, catching_up(healed, tested)?);
-    let rest: NodeSet =
-        (1..=healed.cluster.nodes()).map(NodeId).filter(|node| !quorum.contains(*node)).collect();
-    let crash = Fault {
+    let healed_at = healed.settle?.from;
+    let within = catching_up(healed, tested)?;
+
+    let all_nodes = (1..=healed.cluster.nodes()).map(NodeId);
+    let others: NodeSet = all_nodes.filter(|node| !quorum.contains(*node)).collect();
+    if others.is_empty() {
+        return None;
+    }
+
+    // The other nodes crash for good. No fault may begin once the run has settled, so they do so just before.
+    let mut faults = healed.faults.clone();
+    faults.push(Fault {
         id: None,
-        start: Start::At(Time::from_nanos(from.nanos() - 1)),
+        start: Start::At(Time::from_nanos(healed_at.nanos() - 1)),
         spread: Duration::ZERO,
         end: End::Never,
-        action: Action::Crash(target_for(rest)),
-    };
-    (!rest.is_empty()).then(|| Plan {
+        action: Action::Crash(target_for(others)),
+    });
+
+    Some(Plan {
         about: format!("{} Only {quorum} go on.", healed.about),
-        duration: (from + within).since(Time::ZERO),
-        faults: healed.faults.iter().cloned().chain([crash]).collect(),
-        settle: Some(Settle { core: Core::Nodes(quorum), ..Settle::at(from) }),
+        duration: (healed_at + within).since(Time::ZERO),
+        faults,
+        settle: Some(Settle { core: Core::Nodes(quorum), ..Settle::at(healed_at) }),
         expectations: vec![Expectation::Progress { during: Span::Settle }],
         ..healed.clone()
     })
 }
 
-/// A healed run in which each member is asked first for a write and a read. `None` unless it owes service for
-/// every operation.
-fn asking_all(healed: &Plan) -> Option<Plan> {
-    let (returns, within) = healed.expectations.iter().find_map(|it| match it {
-        Expectation::Returns { within, .. } => Some((*it, *within)),
+/// The probe in which a write and a read are sent to each member after the healing. `None` unless the run
+/// owes service for every operation, which is the expectation `Returns`.
+fn asking_all_members(healed: &Plan) -> Option<Plan> {
+    let (service, within) = healed.expectations.iter().find_map(|expectation| match expectation {
+        Expectation::Returns { within, .. } => Some((*expectation, *within)),
         _ => None,
     })?;
-    let (mut at, timeout) = (healed.settle?.from + within, healed.clients.as_ref()?.timeout);
-    let mut probe = Plan { expectations: vec![returns], ..healed.clone() };
+    let timeout = healed.clients.as_ref()?.timeout;
+
+    // The requests begin once service is due. They are a timeout apart, so that they add no load.
+    let mut at = healed.settle?.from + within;
+    let mut probe = Plan { expectations: vec![service], ..healed.clone() };
     for member in healed.cluster.members().all().iter() {
         for request in [Request::put, Request::get] {
-            // One after the other, so that they add no load.
             at += timeout;
-            probe.extras.requests.push(request(at, member, 0));
+            probe.extras.requests.push(request(at, member, ASKED_KEY));
         }
     }
+
+    // The last request needs time to fail, perhaps after the registration of a session.
     probe.duration = (at + timeout.saturating_mul(2) + MOMENT).since(Time::ZERO);
     Some(probe)
 }
