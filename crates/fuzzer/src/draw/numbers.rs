@@ -14,6 +14,11 @@ pub(crate) fn one_in(word: u64, n: u64) -> bool {
     below(word, n) == 0
 }
 
+/// True for this percentage of all words.
+pub(crate) fn in_percent(word: u64, percent: u64) -> bool {
+    below(word, 100) < percent
+}
+
 /// One of the choices, which are all equally likely.
 pub(super) fn pick<T: Copy>(word: u64, choices: &[T]) -> T {
     choices[below(word, choices.len() as u64) as usize]

@@ -1,188 +1,271 @@
 //! Recipes: how a hunt that learns makes a plan, and the ways to vary one.
 //!
-//! A recipe changes the random numbers from which a plan is drawn, not the plan. So each setting stays within
-//! the profile's ranges, and new fields of profiles are varied without a change here. The only faults that a
-//! recipe adds are those that a storm of the profile could have made. What a run owes is computed from the
-//! finished plan.
+//! A recipe holds the random numbers from which a plan is drawn: seeds, and *words*, which are random `u64`s.
+//! A variation changes these numbers, not the plan. So each setting stays within the profile's ranges, and
+//! new fields of profiles are varied without a change here. The only faults that a recipe adds are those that
+//! a storm of the profile could have made. What a run owes is computed from the finished plan.
+//!
+//! A run *settles* when its faults end. A recipe may let that happen sooner than the profile does, which
+//! makes the run cheaper.
 
-use super::aim::{Aimed, add_pairs, add_storm};
+use super::aim::{self, AimedFault};
 use super::bias;
 use super::situations::Situation;
-use crate::draw::numbers::draw_by_magnitude;
+use crate::draw::numbers::{draw_by_magnitude, one_in};
 use crate::draw::plan::{complete, draw_unmixed};
 use crate::shrink::remove::begin;
 use crate::shrink::resolve::Resolver;
-use squall_core::plan::{Action, End, Fault, Plan, Profile, Start, StartRanges};
+use squall_core::plan::{Action, End, Fault, FaultRanges, Plan, Profile, Start, StartRanges};
 use squall_core::rng::{Rate, Stream, below};
 use squall_core::time::{Duration, Time};
+use std::array;
 
-/// Number of groups of fields. Each group is drawn from a seed of its own.
-const GROUPS: usize = 128;
+/// Number of groups into which the fields of a plan are hashed. Each group is drawn from a seed of its own.
+const FIELD_GROUPS: usize = 128;
+
+/// The most storms that a recipe aims at kinds of events.
+const MOST_AIMED_STORMS: usize = 3;
 
 /// The whole time of a profile's faults, in thousandths.
-const WHOLE: u64 = 1000;
+const FULL_LENGTH: u64 = 1000;
 
-/// Faults are not made to end before this time.
-const EARLIEST: Time = Time::from_nanos(3_000_000_000);
+/// The shortest part of that time that a recipe keeps.
+const SHORTEST_LENGTH: u64 = FULL_LENGTH / 8;
+
+/// No run is made to settle before this time.
+const EARLIEST_SETTLING: Time = Time::from_nanos(3_000_000_000);
 
 /// How a plan is made from a profile.
 #[derive(Clone, Debug)]
-pub(crate) struct Recipe {
+pub(super) struct Recipe {
     /// The seed of the run: it decides timeouts, latencies and the faults of storms.
-    luck: u64,
+    run_seed: u64,
     /// The seed of each group of fields.
-    fields: [u64; GROUPS],
-    /// A word for each of the biases (`bias`).
-    leanings: [u64; bias::COUNT],
-    /// When faults end, in thousandths of the profile's time.
-    length: u64,
+    field_seeds: [u64; FIELD_GROUPS],
+    /// A word for each way in which the profile's ranges may be [narrowed](bias::narrow).
+    bias_words: [u64; bias::COUNT],
+    /// When the run settles, in thousandths of the profile's time for that.
+    length_permille: u64,
     /// A word for each storm that may be aimed at a kind of event.
-    storms: [u64; 3],
+    storm_words: [u64; MOST_AIMED_STORMS],
     /// A word for two storms that may strike together.
-    pairs: u64,
-    aimed: Vec<Aimed>,
+    pair_word: u64,
+    /// What was added to repeat an earlier run with a difference.
+    additions: Additions,
+}
+
+/// The ways in which a recipe departs from an earlier run with the same seed and settings. They make no sense
+/// for any other run, so fresh and crossed recipes have none.
+#[derive(Clone, Debug)]
+struct Additions {
+    /// Faults that are aimed at situations of the earlier run, in the order of their situations.
+    aimed: Vec<AimedFault>,
     /// When storms begin. Their random streams depend on it.
     storms_from: Time,
-    /// The faults that the storms made before that time, in the run that this one branches off.
-    past: Vec<Fault>,
-    /// A word for its clients, if they are [watchful](bias::make_watchful).
-    watchers: Option<u64>,
+    /// The faults that the storms made before that time in the earlier run.
+    earlier_faults: Vec<Fault>,
+    /// A word for the clients, if they are [watchful](bias::make_watchful).
+    watchful_word: Option<u64>,
+}
+
+impl Additions {
+    const NONE: Self =
+        Self { aimed: Vec::new(), storms_from: Time::ZERO, earlier_faults: Vec::new(), watchful_word: None };
 }
 
 impl Recipe {
-    /// A recipe that builds on no other.
-    pub(crate) fn new(seed: u64, stream: &mut Stream) -> Self {
+    /// A recipe that builds on no other, for a run with this seed.
+    pub(super) fn fresh(seed: u64, stream: &mut Stream) -> Self {
         Self {
-            luck: seed,
-            fields: [stream.word(); GROUPS],
-            leanings: stream.words(),
-            storms: stream.words(),
-            length: draw_by_magnitude(stream.word(), WHOLE / 8, WHOLE),
-            aimed: Vec::new(),
-            storms_from: Time::ZERO,
-            past: Vec::new(),
-            watchers: None,
-            pairs: stream.word(),
+            run_seed: seed,
+            // One seed is enough for all groups at first. Crosses then mix the seeds of different recipes.
+            field_seeds: [stream.word(); FIELD_GROUPS],
+            bias_words: stream.words(),
+            storm_words: stream.words(),
+            length_permille: draw_by_magnitude(stream.word(), SHORTEST_LENGTH, FULL_LENGTH),
+            pair_word: stream.word(),
+            additions: Additions::NONE,
         }
     }
 
-    /// A recipe with another seed, which takes one in `one_in` of its settings from another recipe.
-    pub(crate) fn joined(&self, other: &Self, one_in: u64, seed: u64, stream: &mut Stream) -> Self {
-        let mut either = |own, other| if below(stream.word(), one_in) == 0 { other } else { own };
-        let fields = std::array::from_fn(|group| either(self.fields[group], other.fields[group]));
-        let leanings = std::array::from_fn(|place| either(self.leanings[place], other.leanings[place]));
-        let storms = std::array::from_fn(|place| either(self.storms[place], other.storms[place]));
+    /// A recipe for a run with this seed. It takes one out of `taken_one_in` of its numbers from `other`, at
+    /// random, and the rest from this recipe.
+    pub(super) fn crossed_with(
+        &self,
+        other: &Self,
+        taken_one_in: u64,
+        seed: u64,
+        stream: &mut Stream,
+    ) -> Self {
+        let mut either = |ours, theirs| if one_in(stream.word(), taken_one_in) { theirs } else { ours };
         Self {
-            luck: seed,
-            fields,
-            storms,
-            leanings,
-            length: either(self.length, other.length),
-            aimed: Vec::new(),
-            storms_from: Time::ZERO,
-            past: Vec::new(),
-            watchers: None,
-            pairs: either(self.pairs, other.pairs),
+            run_seed: seed,
+            field_seeds: array::from_fn(|group| either(self.field_seeds[group], other.field_seeds[group])),
+            bias_words: array::from_fn(|place| either(self.bias_words[place], other.bias_words[place])),
+            storm_words: array::from_fn(|place| either(self.storm_words[place], other.storm_words[place])),
+            length_permille: either(self.length_permille, other.length_permille),
+            pair_word: either(self.pair_word, other.pair_word),
+            additions: Additions::NONE,
         }
     }
 
-    /// The same recipe, but with clients that are likelier to notice harm.
-    pub(crate) fn watched(&self, word: u64) -> Self {
-        Self { watchers: Some(word), ..self.clone() }
-    }
-
-    /// The same run up to a situation, with one more fault there.
-    pub(crate) fn aimed_at(&self, situation: Situation, stream: &mut Stream) -> Self {
+    /// The same recipe, but with clients that are likelier to notice harm. `word` decides their details.
+    pub(super) fn with_watchful_clients(&self, word: u64) -> Self {
         let mut recipe = self.clone();
+        recipe.additions.watchful_word = Some(word);
+        recipe
+    }
+
+    /// The same run up to one of its situations, with one more fault there.
+    pub(super) fn aimed_at(&self, situation: Situation, stream: &mut Stream) -> Self {
+        let mut recipe = self.clone();
+        let aimed = &mut recipe.additions.aimed;
+
         // The run goes another way from here on, so later faults would miss their situations.
-        recipe.aimed.retain(|earlier| earlier.situation.time <= situation.time);
-        recipe.aimed.push(Aimed { situation, words: stream.words() });
+        aimed.retain(|fault| fault.situation.time <= situation.time);
+        aimed.push(AimedFault { situation, words: stream.words() });
+
         recipe
     }
 
-    /// The same run up to a time, with other luck in its storms from then on. `run` has observed this
-    /// recipe's run.
-    pub(crate) fn branched(&self, at: Time, run: &Resolver, profile: &Profile) -> Self {
-        let mut recipe = Self { storms_from: at, ..self.clone() };
-        recipe.aimed.retain(|earlier| earlier.situation.time <= at);
-        recipe.past.retain(|fault| begin(fault) <= at);
-        recipe.past.extend(run.storm_faults(&complete(self.plan(profile)), at));
-        recipe
-    }
-
-    /// The same run with another kind, delay, length or target of the fault that was aimed last, if there is
-    /// one.
-    pub(crate) fn adjusted(&self, stream: &mut Stream) -> Option<Self> {
+    /// The same run with another kind, delay, length or target of the fault that was aimed last; `None` if no
+    /// fault was aimed.
+    pub(super) fn with_adjusted_aim(&self, stream: &mut Stream) -> Option<Self> {
         let mut recipe = self.clone();
-        let words = &mut recipe.aimed.last_mut()?.words;
-        words[below(stream.word(), words.len() as u64) as usize] = stream.word();
+        let last_fault = recipe.additions.aimed.last_mut()?;
+
+        // Each word of the fault decides one of these four things.
+        let [new_word, place_word] = stream.words();
+        let place = below(place_word, last_fault.words.len() as u64) as usize;
+        last_fault.words[place] = new_word;
+
         Some(recipe)
     }
 
-    /// When the faults end.
-    pub(crate) fn settles(&self, profile: &Profile) -> Time {
-        let whole = profile.settle.from;
-        let mut actions =
-            profile.faults.iter().map(|it| &it.action).chain(profile.storms.iter().map(|it| &it.action));
-        // A copy of a disk is made at a fixed time, which has to stay within the run.
-        if actions.any(|action| matches!(action, Action::Restore { .. })) {
-            return whole;
+    /// The same run up to the time `at`, with other luck in its storms from then on. `observed` has the
+    /// faults of this recipe's run.
+    pub(super) fn with_other_storms_from(&self, at: Time, observed: &Resolver, profile: &Profile) -> Self {
+        let mut recipe = self.clone();
+        let additions = &mut recipe.additions;
+
+        // Whatever was added for a later time belongs to the way that the run no longer goes.
+        additions.aimed.retain(|fault| fault.situation.time <= at);
+        additions.earlier_faults.retain(|fault| begin(fault) <= at);
+
+        // The storms begin anew at that time, and what they did before is repeated as single faults.
+        let observed_plan = complete(self.plan(profile));
+        additions.earlier_faults.extend(observed.storm_faults(&observed_plan, at));
+        additions.storms_from = at;
+
+        recipe
+    }
+
+    /// When the faults of this recipe's run end.
+    pub(super) fn settles(&self, profile: &Profile) -> Time {
+        let full = profile.settle.from;
+
+        // A disk is restored from a copy that is made at a fixed time, which has to stay within the run.
+        let is_restore = |action: &Action| matches!(action, Action::Restore { .. });
+        if profile.faults.iter().any(|fault| is_restore(&fault.action))
+            || profile.storms.iter().any(|storm| is_restore(&storm.action))
+        {
+            return full;
         }
-        Time::from_nanos(whole.nanos() / WHOLE * self.length).max(EARLIEST).min(whole)
+
+        let shortened = Time::from_nanos(full.nanos() / FULL_LENGTH * self.length_permille);
+        shortened.max(EARLIEST_SETTLING).min(full)
     }
 
     /// The plan without expectations, including what the implementation does not support.
-    pub(crate) fn plan(&self, profile: &Profile) -> Plan {
+    pub(super) fn plan(&self, profile: &Profile) -> Plan {
+        // The plan is drawn from a profile that is shorter, and whose ranges lean to their ends.
         let settles = self.settles(profile);
-        let mut narrow = shortened(profile, settles);
-        bias::narrow(&mut narrow, self.leanings);
-        let mut plan = draw_unmixed(profile.implementation, &narrow, self.luck, &self.fields);
-        self.storms.iter().for_each(|word| add_storm(*word, &narrow, &mut plan));
-        add_pairs(self.pairs, &narrow, &mut plan);
-        if let (Some(word), Some(clients), Some(ranges)) =
-            (self.watchers, &mut plan.clients, &profile.clients)
-        {
-            bias::make_watchful(clients, ranges, word);
+        let mut narrowed = shortened(profile, settles);
+        bias::narrow(&mut narrowed, self.bias_words);
+        let mut plan = draw_unmixed(profile.implementation, &narrowed, self.run_seed, &self.field_seeds);
+
+        // Some of its storms also strike at delicate moments: after events, and together with each other.
+        for word in self.storm_words {
+            aim::maybe_add_storm(word, &narrowed, &mut plan);
         }
-        let aimed: Vec<Fault> = self.aimed.iter().filter_map(|aimed| aimed.fault(profile, &plan)).collect();
-        plan.faults.extend(aimed.into_iter().chain(self.past.iter().cloned()));
-        plan.storms.iter_mut().for_each(|storm| storm.during.0 = self.storms_from);
-        plan.faults.retain_mut(|fault| end_by(settles, fault));
+        aim::maybe_add_pairs(self.pair_word, &narrowed, &mut plan);
+
+        self.additions.apply(profile, &mut plan);
+
+        // All faults, the added ones too, have to be over when the run settles.
+        plan.faults.retain(|fault| earliest_start(fault) < settles);
+        for fault in &mut plan.faults {
+            let time_left = settles.since(earliest_start(fault));
+            if let End::For(length) = &mut fault.end {
+                *length = time_left.min(*length);
+            }
+        }
+
         plan
     }
 }
 
-/// Makes a fault end by this time. Returns whether it can begin before.
-fn end_by(settles: Time, fault: &mut Fault) -> bool {
-    let earliest = match fault.start {
-        Start::At(at) => at,
-        Start::When { after, .. } => Time::ZERO + after,
-    };
-    if let End::For(length) = &mut fault.end
-        && earliest < settles
-    {
-        *length = settles.since(earliest).min(*length);
-    }
-    earliest < settles
-}
+impl Additions {
+    /// Makes these changes to a plan. They draw from the full ranges of the profile, without any bias.
+    fn apply(&self, profile: &Profile, plan: &mut Plan) {
+        if let Some(word) = self.watchful_word
+            && let Some(clients) = &mut plan.clients
+            && let Some(ranges) = &profile.clients
+        {
+            bias::make_watchful(clients, ranges, word);
+        }
 
-/// The profile with faults that end at this time. The time left for recovery stays the same.
-fn shortened(profile: &Profile, settles: Time) -> Profile {
-    let mut short = profile.clone();
-    short.settle.from = settles;
-    short.duration =
-        Duration::from_nanos(profile.duration.nanos() - profile.settle.from.since(settles).nanos());
-    for fault in &mut short.faults {
-        match &mut fault.start {
-            StartRanges::At(times) if times.least >= settles => fault.likely = Rate::ZERO,
-            StartRanges::At(times) => times.most = times.most.min(settles),
-            StartRanges::On { after, .. } if Time::ZERO + after.most >= settles => fault.likely = Rate::ZERO,
-            StartRanges::On { .. } => {}
-            StartRanges::Elected { election, .. } => {
-                let times_shorter = profile.settle.from.nanos().checked_div(settles.nanos()).unwrap_or(1);
-                election.most = election.least + (election.most - election.least) / times_shorter;
+        for aimed in &self.aimed {
+            if let Some(fault) = aimed.draw(profile, plan) {
+                plan.faults.push(fault);
             }
         }
+
+        // Up to the time at which the storms begin, single faults stand in for them.
+        plan.faults.extend_from_slice(&self.earlier_faults);
+        for storm in &mut plan.storms {
+            let (from, _) = &mut storm.during;
+            *from = self.storms_from;
+        }
+    }
+}
+
+/// The earliest time at which a fault can begin. A milestone that it waits for may be reached at once.
+fn earliest_start(fault: &Fault) -> Time {
+    match fault.start {
+        Start::At(at) => at,
+        Start::When { after, .. } => Time::ZERO + after,
+    }
+}
+
+/// A copy of the profile whose runs settle at this earlier time. The time left for recovery stays the same.
+fn shortened(profile: &Profile, settles: Time) -> Profile {
+    let saved = profile.settle.from.since(settles);
+    let mut short = profile.clone();
+    short.settle.from = settles;
+    short.duration = Duration::from_nanos(profile.duration.nanos() - saved.nanos());
+
+    let times_shorter = profile.settle.from.nanos().checked_div(settles.nanos()).unwrap_or(1);
+    for faults in &mut short.faults {
+        start_before(settles, times_shorter, faults);
     }
     short
+}
+
+/// Narrows the ranges of one kind of faults to a run that settles this many times sooner. If the faults can't
+/// be made to begin in time, no run gets them.
+fn start_before(settles: Time, times_shorter: u64, faults: &mut FaultRanges) {
+    match &mut faults.start {
+        StartRanges::At(times) if times.least >= settles => faults.likely = Rate::ZERO,
+        StartRanges::At(times) => times.most = times.most.min(settles),
+
+        // A fault that waits for an event has to fit even with its longest delay.
+        StartRanges::On { after, .. } if Time::ZERO + after.most >= settles => faults.likely = Rate::ZERO,
+        StartRanges::On { .. } => {}
+
+        // A shorter run has fewer elections to wait for.
+        StartRanges::Elected { election, .. } => {
+            election.most = election.least + (election.most - election.least) / times_shorter;
+        }
+    }
 }

@@ -1,0 +1,138 @@
+//! The events that situations are about, and the records that stand for them.
+//!
+//! An event has a kind, and perhaps a small *detail*, such as the reason for a refusal. *Routine*
+//! events, such as messages and commits, happen all the time. *Turning points*, such as a crash or a new
+//! role, change the course of a node.
+
+use super::cluster_view::{ClusterView, NodeView};
+use super::code::{Code, ordinal};
+use squall_core::replica::{ChangeStep, Refusal, TransferStep};
+use squall_core::trace::{Body, MembersPart, Record};
+
+/// The kinds of events. Their numbers are hashed, so reordering them changes which runs a hunt makes.
+#[derive(Clone, Copy)]
+pub(super) enum Kind {
+    // Turning points.
+    Role = 1,
+    Vote,
+    Crash,
+    Boot,
+    Resumption,
+    ClockStep,
+    Truncation,
+    Snapshot,
+    Installation,
+    Transfer,
+    Change,
+    Members,
+
+    // Routine events.
+    Message,
+    Commit,
+    Read,
+    ReadRound,
+    Refusal,
+    VoteRefusal,
+    LateReply,
+    Repetition,
+    Rejection,
+    Denial,
+    Deception,
+    Breaker,
+    Wait,
+
+    // Events that `situations` derives from the state of several nodes.
+    /// A new leader's log and voters differ from another node's in some way.
+    Election,
+    /// A node is elected while another still takes itself for the leader.
+    Succession,
+    /// A leader serves a read by lease although a later term has had a leader.
+    RivalRead,
+    /// The first leader is elected after the faults have ended.
+    Recovery,
+    /// All nodes stand to each other in some way at an important moment.
+    Constellation,
+}
+
+impl Kind {
+    /// The code of an event of this kind that has no detail.
+    pub(super) const fn plain(self) -> Code {
+        self.with(0)
+    }
+
+    /// The code of an event of this kind with a detail. The kind takes the lowest byte.
+    pub(super) const fn with(self, detail: u64) -> Code {
+        Code(detail).and(self as u64, 8)
+    }
+}
+
+/// The code of the routine event in a record of `node`; `None` if it is no such event.
+pub(super) fn routine_event(cluster: &ClusterView, node: &NodeView, record: &Record) -> Option<Code> {
+    let event = match record.body {
+        // A message from a node counts with its type, and with whether its sender is in an earlier, the same
+        // or a later term.
+        Body::Delivered { from, kind, .. } => {
+            let sender = cluster.nodes.get(from.as_node()?.slot())?;
+            let detail = Code(u64::from(kind)).and(ordinal(sender.term.cmp(&node.term)), 2);
+            Kind::Message.with(detail.0)
+        }
+
+        // A read counts with the time since the node last heard another, and with its right to answer.
+        Body::Served { right, .. } => {
+            let silence = cluster.magnitude(record.time.since(node.heard_at));
+            let detail = Code(silence.0).and(right as u64, 4);
+            Kind::Read.with(detail.0)
+        }
+
+        // The others have at most one fact as their detail.
+        Body::Committed { term, .. } => {
+            let is_of_earlier_term = term < node.term;
+            Kind::Commit.with(u64::from(is_of_earlier_term))
+        }
+        Body::ReadRound { reads, .. } => Kind::ReadRound.with(u64::from(reads > 1)),
+        Body::Refused { reason: Refusal::Busy, .. } => Kind::Refusal.plain(),
+        Body::VoteRefused { why, .. } => Kind::VoteRefusal.with(why as u64),
+        Body::Stale { kind, .. } => Kind::LateReply.with(u64::from(kind)),
+        Body::Repeated { .. } => Kind::Repetition.plain(),
+        Body::Disowned { why, .. } => Kind::Repetition.with(1 + why as u64),
+        Body::Rejected { .. } => Kind::Rejection.plain(),
+        Body::Denied { .. } => Kind::Denial.plain(),
+        Body::Believed { .. } => Kind::Deception.plain(),
+        Body::Breaker { is: state, .. } => Kind::Breaker.with(state as u64),
+        Body::Waited { waited, .. } => Kind::Wait.with(cluster.magnitude(waited).0),
+        _ => return None,
+    };
+    Some(event)
+}
+
+/// The code of the turning point in a record; `None` if it is no such event.
+pub(super) fn turning_point(body: &Body) -> Option<Code> {
+    let event = match *body {
+        // Elections. A new role counts with whether the node knows a leader.
+        Body::RoleChanged { role, leader, .. } => {
+            let detail = Code(role as u64).and_flag(leader.is_some());
+            Kind::Role.with(detail.0)
+        }
+        Body::Sent { grants_vote: true, .. } => Kind::Vote.plain(),
+
+        // The process and its clock.
+        Body::Crashed | Body::Stopped { .. } => Kind::Crash.plain(),
+        Body::Booted { blank, .. } => Kind::Boot.with(u64::from(blank)),
+        Body::Resumed => Kind::Resumption.plain(),
+        Body::ClockStepped { .. } => Kind::ClockStep.plain(),
+
+        // The log is rewritten.
+        Body::Truncated { .. } => Kind::Truncation.plain(),
+        Body::SnapshotTaken { .. } => Kind::Snapshot.plain(),
+        Body::Restored { at_start, .. } => Kind::Installation.with(u64::from(at_start)),
+
+        // Transfers and membership changes. The detail is 1 if they are aborted.
+        Body::Transfer { step: TransferStep::Asked, .. } => Kind::Transfer.with(0),
+        Body::Transfer { step: TransferStep::Aborted, .. } => Kind::Transfer.with(1),
+        Body::Change { step: ChangeStep::Done, .. } => Kind::Change.with(0),
+        Body::Change { step: ChangeStep::Aborted(_), .. } => Kind::Change.with(1),
+        Body::Membership { part: MembersPart::Voters, .. } => Kind::Members.plain(),
+        _ => return None,
+    };
+    Some(event)
+}
