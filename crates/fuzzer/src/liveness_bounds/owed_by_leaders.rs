@@ -94,7 +94,7 @@ fn can_transfers_succeed(plan: &Plan, timing: &Timing) -> bool {
     // Flow control and slow disks make a transfer take longer than that.
     let may_be_slowed = plan.cluster.raft.flow != Flow::default() || slow_flush(plan) > 0.0;
 
-    // With priorities or varying members, the target may be a node that can't be elected.
+    // Priorities may count against the target, and where members vary it may be no voter.
     let may_be_refused = !plan.cluster.priorities.is_empty() || plan.members_vary();
 
     has_time && !may_be_slowed && !may_be_refused
