@@ -1,67 +1,187 @@
 //! Follows a backlog to the fault that built it up.
+//!
+//! A *backlog* is a stretch of time in which a setting held messages up because something else had gone
+//! wrong: a full inbox or send queue, a busy link, an open circuit breaker. An inbox that is full after its
+//! node was paused, for example, is the fault of the pause and not of the size of the inbox.
 
-use super::history::{History, before};
-use crate::measure::ledger::{ALL, Grip, Stretch};
-use squall_core::ids::NodeId;
-use squall_core::time::Time;
-use squall_core::trace::{Channel, Origin, Setting};
+use super::history::History;
+use super::period::{Period, before};
+use crate::measure::ledger::{Grip, Stretch};
+use squall_core::ids::{Address, NodeId};
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{ActionKind, Channel, Origin, Setting};
+
+/// How directly a fault explains a backlog, from the weakest on.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Closeness {
+    /// It hindered something else, which may have let work pile up.
+    Remote,
+    /// It adds to the load: a flood, or a follower that still keeps the leader waiting.
+    AddsLoad,
+    /// It hit the very inbox or link, or the node at the end of that link.
+    SamePlace,
+    /// It had stopped the node whose inbox is full, and is over.
+    HadStoppedNode,
+    /// It still slows down or floods the node whose inbox is full.
+    StillSlowsNode,
+    /// It still stops the node whose inbox is full.
+    StillStopsNode,
+}
 
 impl<'a> History<'a> {
-    /// The fault's stretch that explains why a setting holds things up at this time; none if the setting does
-    /// so by itself.
-    pub(super) fn behind(&self, backlog: &Stretch, at: Time) -> Option<&'a Stretch> {
-        use Setting::{Bandwidth, Breaker, Inbox, ReconnectBackoff, SendQueue, SerialCalls};
-        let Origin::Setting(
-            setting @ (Inbox | Bandwidth | Breaker | SendQueue | SerialCalls | ReconnectBackoff),
-        ) = backlog.by
-        else {
-            return None;
-        };
-        let backoff = self.plan.extras.reconnect_backoff.filter(|_| setting == ReconnectBackoff);
-        let memory =
-            self.timeouts().1.saturating_add(backoff.map(|(_, longest)| longest).unwrap_or_default());
-        let faults =
-            self.during((before(backlog.from, memory), at)).filter(|it| matches!(it.by, Origin::Fault(_)));
-        let began_it = |it: &Stretch| it.from <= backlog.from;
-        // How close a stretch is to the backlog, if it can explain it at all.
-        let closeness = |it: &Stretch| match (setting, backlog.channel) {
-            (Inbox, Channel::Inbox(node)) => match it.channel {
-                _ if self.stops(it, node) && it.to >= at => Some(5),
-                Channel::Inbox(own) if own == node && it.grip == Grip::Changes => {
-                    Some(if it.to >= at { 4 } else { 2 })
-                }
-                _ if self.stops(it, node) => Some(3),
-                _ if self.is_flood(it) => Some(1),
-                _ => (began_it(it) && it.grip == Grip::Blocks && it.channel.nodes().any(|it| it == node))
-                    .then_some(0),
-            },
-            (SerialCalls, Channel::Link(from, _)) => {
-                let is_elsewhere = it.channel.nodes().any(|node| from != node.into());
-                (it.grip > Grip::Changes && is_elsewhere).then_some(u8::from(it.to >= at))
-            }
-            (Bandwidth | Breaker | SendQueue | ReconnectBackoff, Channel::Link(from, to)) => match it.channel
-            {
-                _ if self.is_flood(it) => (setting != ReconnectBackoff).then_some(1),
-                _ if it.grip == Grip::Changes || !began_it(it) => None,
-                Channel::Link(one, other) => {
-                    ((one, other) == (from, to) || (other, one) == (from, to)).then_some(2)
-                }
-                channel => (channel.node() == to.as_node()).then_some(2),
-            },
-            _ => None,
-        };
-        let ranked = faults.filter_map(|it| Some(((closeness(it)?, it.grip, it.to.min(at)), it)));
-        ranked.max_by_key(|(rank, _)| *rank).map(|(_, it)| it)
+    /// The stretch of the fault that best explains a backlog at this time. None if the stretch is no backlog,
+    /// or if the setting holds things up without any fault.
+    pub(super) fn fault_behind_backlog(&self, backlog: &Stretch, at: Time) -> Option<&'a Stretch> {
+        let Origin::Setting(setting) = backlog.by else { return None };
+        let memory = self.backlog_memory(setting)?;
+
+        let recent = self.stretches(Period::new(before(backlog.from, memory), at));
+        let faults = recent.filter(|stretch| matches!(stretch.by, Origin::Fault(_)));
+
+        // Of equally close faults take the one that hinders most, and then the one that lasted until latest.
+        let ranked = faults.filter_map(|fault| {
+            let closeness = self.closeness(fault, backlog, setting, at)?;
+            Some(((closeness, fault.grip, fault.to.min(at)), fault))
+        });
+        ranked.max_by_key(|(rank, _)| *rank).map(|(_, fault)| fault)
     }
 
-    /// Whether a stretch keeps the process of this node from working.
-    pub(super) fn stops(&self, stretch: &Stretch, node: NodeId) -> bool {
-        stretch.channel == Channel::Process(node)
-            || stretch.channel == Channel::Disk(node) && stretch.functions == ALL && self.is_blocking(node)
+    /// How long before a backlog a fault may have ended and still explain it. None if this setting makes no
+    /// backlogs.
+    fn backlog_memory(&self, setting: Setting) -> Option<Duration> {
+        let timeout = self.max_election_timeout();
+        match setting {
+            Setting::Inbox
+            | Setting::Bandwidth
+            | Setting::Breaker
+            | Setting::SendQueue
+            | Setting::SerialCalls => Some(timeout),
+            Setting::ReconnectBackoff => Some(timeout.saturating_add(self.longest_reconnect_backoff())),
+            _ => None,
+        }
+    }
+
+    /// How directly the stretch of a fault explains a backlog of this setting; none if it can't.
+    fn closeness(&self, fault: &Stretch, backlog: &Stretch, setting: Setting, at: Time) -> Option<Closeness> {
+        let came_first = fault.from <= backlog.from;
+        let still_lasts = fault.to >= at;
+
+        match (setting, backlog.channel) {
+            (Setting::Inbox, Channel::Inbox(node)) => {
+                self.closeness_to_inbox(fault, node, came_first, still_lasts)
+            }
+            (Setting::SerialCalls, Channel::Link(leader, _)) => {
+                closeness_to_serial_calls(fault, leader, still_lasts)
+            }
+            (Setting::Inbox | Setting::SerialCalls, _) => None,
+
+            // A flood fills links, queues and breakers, but it breaks no connection.
+            (Setting::ReconnectBackoff, Channel::Link(..)) if self.is_flood(fault) => None,
+            (_, Channel::Link(..)) if self.is_flood(fault) => Some(Closeness::AddsLoad),
+            (_, Channel::Link(from, to)) if came_first && hinders_calls(fault, from, to) => {
+                Some(Closeness::SamePlace)
+            }
+            _ => None,
+        }
+    }
+
+    /// How directly a fault explains the full inbox of a node. `came_first` is whether the fault began no
+    /// later than the backlog.
+    fn closeness_to_inbox(
+        &self,
+        fault: &Stretch,
+        node: NodeId,
+        came_first: bool,
+        still_lasts: bool,
+    ) -> Option<Closeness> {
+        if self.stops(fault, node) {
+            return Some(if still_lasts { Closeness::StillStopsNode } else { Closeness::HadStoppedNode });
+        }
+
+        let slows_node = fault.channel == Channel::Inbox(node) && fault.grip == Grip::Changes;
+        if slows_node {
+            return Some(if still_lasts { Closeness::StillSlowsNode } else { Closeness::SamePlace });
+        }
+
+        if self.is_flood(fault) {
+            return Some(Closeness::AddsLoad);
+        }
+
+        // When a closed channel of the node opens, all that waited for it arrives at once.
+        let closed_a_channel = fault.grip == Grip::Blocks && fault.channel.nodes().any(|end| end == node);
+        (came_first && closed_a_channel).then_some(Closeness::Remote)
     }
 
     /// Whether a stretch adds to the load of the whole cluster.
     fn is_flood(&self, stretch: &Stretch) -> bool {
-        self.ledger.action(stretch.by) == Some(squall_core::trace::ActionKind::Flood)
+        self.ledger.action(stretch.by) == Some(ActionKind::Flood)
+    }
+}
+
+/// How directly a fault explains that a leader, which calls one follower at a time, keeps the others waiting.
+/// It has to hinder another node than the leader, or a link to one.
+fn closeness_to_serial_calls(fault: &Stretch, leader: Address, still_lasts: bool) -> Option<Closeness> {
+    let hits_follower = fault.channel.nodes().any(|node| leader != node.into());
+    if fault.grip == Grip::Changes || !hits_follower {
+        return None;
+    }
+    Some(if still_lasts { Closeness::AddsLoad } else { Closeness::Remote })
+}
+
+/// Whether a fault hinders the calls over a link: on that link, on the link back, or at the receiver.
+fn hinders_calls(fault: &Stretch, from: Address, to: Address) -> bool {
+    if fault.grip == Grip::Changes {
+        return false;
+    }
+    match fault.channel {
+        Channel::Link(..) => {
+            fault.channel == Channel::Link(from, to) || fault.channel == Channel::Link(to, from)
+        }
+        channel => channel.node() == to.as_node(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::blame::fixtures::{FinishedRun, link, ms, period, stretch};
+
+    const NODE: NodeId = NodeId(2);
+
+    /// Which of these faults explains at 1,050 ms a backlog that began at 1,000 ms.
+    fn culprit(setting: Setting, channel: Channel, faults: &[Stretch]) -> Option<Origin> {
+        let backlog = stretch(Origin::Setting(setting), Grip::Delays, channel, period(1_000, 1_100));
+        let run = FinishedRun::new(3, faults);
+        run.history().fault_behind_backlog(&backlog, ms(1_050)).map(|fault| fault.by)
+    }
+
+    #[test]
+    fn a_full_inbox_is_put_down_to_the_closest_fault() {
+        let inbox = Channel::Inbox(NODE);
+        let cut = stretch(Origin::Fault(0), Grip::Blocks, link(1, 2), period(900, 2_000));
+        let pause = stretch(Origin::Fault(1), Grip::Blocks, Channel::Process(NODE), period(900, 1_000));
+        let slow = stretch(Origin::Fault(2), Grip::Changes, inbox, period(900, 2_000));
+
+        assert_eq!(culprit(Setting::Inbox, inbox, &[cut]), Some(cut.by));
+        assert_eq!(culprit(Setting::Inbox, inbox, &[pause, cut]), Some(pause.by));
+        assert_eq!(culprit(Setting::Inbox, inbox, &[slow, pause, cut]), Some(slow.by));
+    }
+
+    #[test]
+    fn an_open_breaker_needs_an_earlier_fault_on_its_own_link() {
+        let explains = |channel, from| {
+            let cut = stretch(Origin::Fault(0), Grip::Blocks, channel, period(from, 2_000));
+            culprit(Setting::Breaker, link(1, 2), &[cut]).is_some()
+        };
+
+        assert!(explains(link(2, 1), 900));
+        assert!(!explains(link(2, 1), 1_001));
+        assert!(!explains(link(1, 3), 900));
+    }
+
+    #[test]
+    fn random_loss_is_no_backlog() {
+        let cut = stretch(Origin::Fault(0), Grip::Blocks, link(1, 2), period(900, 2_000));
+        assert_eq!(culprit(Setting::Loss, link(1, 2), &[cut]), None);
     }
 }

@@ -1,95 +1,62 @@
-//! The inquiry into one outage, lag or slow period: which sources stood in the way at some moments, and which
-//! of them are blamed.
+//! The inquiry into one outage, lag or slow period: it keeps the evidence against each source, and chooses
+//! the sources that are blamed.
+//!
+//! A *source* is a fault, a storm or a setting. A *way* is the set of sources that kept something awaited
+//! from coming by one route, such as one quorum. The inquiry gets two lists of ways:
+//!
+//! - The *samples* are the ways at evenly spread moments of the period.
+//! - The *triggers* are the ways in which the period could have been avoided at its beginning.
 
-use super::clues::{Clue, Clues};
-use super::history::{History, Period};
-use super::ways::{Sources, Ways};
+use super::evidence::Evidence;
+use super::history::History;
+use super::period::Period;
+use super::sources::Sources;
+use super::suspect::Suspect;
+use super::ways::Ways;
 use super::{Share, Source};
-use crate::blame::suspect::Suspect;
 use crate::measure::faults::FaultSpan;
-use crate::measure::ledger::{Functions, Grip, Stretch, functions};
+use crate::measure::ledger::{Grip, Stretch};
 use squall_core::collections::SharedSort;
-use squall_core::ids::{Address, NodeId};
-use squall_core::replica::Function;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{Channel, FaultSource, Origin, Setting};
-use std::cell::{Cell, OnceCell, RefCell};
+use std::cell::RefCell;
 use std::cmp::Reverse;
 
-/// A source is blamed if it stood in the way for at least the time divided by this number.
-const LEAST_PART: usize = 4;
+/// A source is blamed only if it stands in the way in at least one of this many samples.
+const SAMPLES_PER_HIT: usize = 4;
 
-/// The calls of a leader to its followers, and their answers.
-const REPLICATION: [Functions; 2] = [
-    functions(&[
-        Function::AppendEntries,
-        Function::Heartbeat,
-        Function::InstallSnapshot,
-        Function::Contact,
-        Function::ReadIndexReply,
-    ]),
-    functions(&[
-        Function::AppendEntriesReply,
-        Function::InstallSnapshotReply,
-        Function::ContactReply,
-        Function::ReadIndex,
-    ]),
-];
+/// Maximum number of stretches that are kept as evidence against one source. A lossy link leaves thousands,
+/// and each new one is compared with all that are kept.
+const MAX_EVIDENCE: usize = 256;
 
-/// Maximum number of hurdles that are gone through, instead of looked up by their nodes.
-const FEW: usize = 8;
+/// The weights of sources that stand in the same ways. A fault that closes a channel is the best explanation,
+/// and a setting, which is there all the time, is the worst.
+const BLOCKING_FAULT_WEIGHT: usize = 4;
+const OTHER_FAULT_WEIGHT: usize = 3;
+const SETTING_WEIGHT: usize = 2;
 
-/// Maximum number of stretches that are kept as evidence against one source.
-const EVIDENCE: usize = 256;
+/// Numbers the sources that are found in a way, and keeps the evidence against each.
+pub(super) struct Inquiry<'a> {
+    pub(super) history: &'a History<'a>,
+    /// The sources by their numbers; at most [`Sources::CAPACITY`].
+    ///
+    /// The list only grows. It is in a cell because every look at a moment may add to it, often from several
+    /// closures at once.
+    sources: RefCell<Vec<KnownSource>>,
+}
 
-/// A fault or storm, or a setting.
+/// What tells one source from another. All faults of one storm have the same key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Key {
+enum SourceKey {
     Fault(FaultSource),
     Setting(Setting),
 }
 
-/// A stretch, and the source that answers for it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Evidence {
-    pub(super) stretch: Stretch,
-    /// The stretch itself, or that of the fault which built this backlog up.
-    pub(super) root: Stretch,
-}
-
-/// Numbers the sources of one inquiry, and keeps the evidence against each.
-pub(super) struct Inquiry<'a> {
-    pub(super) history: &'a History<'a>,
-    sources: RefCell<Vec<(Key, Vec<Evidence>)>>,
-}
-
-/// A stretch that is in force at some moment.
-struct Hurdle<'a> {
-    clue: Clue<'a>,
-    /// Its source, once it has stood in a way.
-    source: Cell<Sources>,
-}
-
-/// What stands in the way at one moment.
-pub(super) struct Moment<'a> {
-    pub(super) inquiry: &'a Inquiry<'a>,
-    pub(super) at: Time,
-    hurdles: Vec<Hurdle<'a>>,
-    /// Where the hurdles of each node begin, and where the last ones end. Empty unless they are sorted by
-    /// their nodes.
-    starts: Vec<usize>,
-    /// The clues of the whole period. Those that it lists and that are in force are the `hurdles`.
-    near: &'a Clues<'a>,
-    /// For how long a drop stays in force after its stretch.
-    lingering: Duration,
-    /// The sources found so far that block a channel completely.
-    certain: Cell<Sources>,
-    /// One hurdle for each active fault that delays or drops much, whether or not it does so now.
-    latent: OnceCell<Vec<Hurdle<'a>>>,
-    /// Delays shorter than this don't count.
-    pub(super) patience: Cell<Duration>,
-    /// Whether everything counts that may hinder: any kind of message, any delay, wrong clocks, damaged logs.
-    pub(super) is_lenient: bool,
+/// A source that has been found in a way.
+struct KnownSource {
+    key: SourceKey,
+    /// In the order in which it was found. Never empty.
+    evidence: Vec<Evidence>,
 }
 
 impl<'a> Inquiry<'a> {
@@ -97,306 +64,261 @@ impl<'a> Inquiry<'a> {
         Self { history, sources: RefCell::default() }
     }
 
-    /// The source that answers for this evidence, which is kept. Sources beyond the 64th are left out.
+    /// Keeps a piece of evidence, and returns the set with the one source that answers for it.
+    ///
+    /// The set is empty if the run has no such fault, or if the source is new and the inquiry has
+    /// [`Sources::CAPACITY`] others already. The evidence then counts as no hindrance.
     pub(super) fn admit(&self, evidence: Evidence) -> Sources {
-        let key = match evidence.root.by {
-            Origin::Setting(setting) => Key::Setting(setting),
-            by => match self.history.fault(by) {
-                Some(fault) => Key::Fault(fault.source),
-                None => return 0,
-            },
-        };
+        let Some(key) = self.key_of(evidence.root.by) else { return Sources::NONE };
+
         let mut sources = self.sources.borrow_mut();
-        let place = sources.iter().position(|it| it.0 == key).unwrap_or(sources.len());
-        if place == Sources::BITS as usize {
-            return 0;
-        } else if place == sources.len() {
-            sources.push((key, Vec::new()));
-        }
-        let known = &mut sources[place].1;
-        let is_it = |it: &Evidence| it.stretch.from == evidence.stretch.from && *it == evidence;
-        if known.len() < EVIDENCE && !known.iter().any(is_it) {
-            known.push(evidence);
-        }
-        1 << place
-    }
-
-    /// The source of a stretch that answers for itself.
-    pub(super) fn admit_own(&self, stretch: &Stretch) -> Sources {
-        self.admit(Evidence { stretch: *stretch, root: *stretch })
-    }
-
-    /// The state at this time. `near` has at least all clues in force then.
-    pub(super) fn moment(&'a self, at: Time, near: &'a Clues<'a>, is_lenient: bool) -> Moment<'a> {
-        // After a message is dropped, software may wait for long before it tries again.
-        let lingering = if is_lenient { self.history.timeouts().1 } else { Duration::ZERO };
-        let listed = near.listed.iter().filter(|it| it.is_in_force(at, lingering));
-        let mut hurdles: Vec<Hurdle> = listed.map(|clue| self.hurdle(*clue, at)).collect();
-        let mut starts = Vec::new();
-        if near.are_many && hurdles.len() > FEW {
-            let slot = |it: &Hurdle| it.clue.stretch.channel.node().map(NodeId::slot);
-            hurdles.sort_by_key(slot);
-            let slots = 0..=self.history.plan.cluster.nodes() as usize;
-            starts.extend(slots.map(|first| hurdles.partition_point(|it| slot(it) < Some(first))));
-        }
-        Moment {
-            inquiry: self,
-            at,
-            hurdles,
-            starts,
-            near,
-            lingering,
-            certain: Cell::new(0),
-            latent: OnceCell::new(),
-            patience: Cell::default(),
-            is_lenient,
-        }
-    }
-
-    /// The hurdle of a clue at this time. A backlog is followed to its root.
-    fn hurdle(&self, clue: Clue<'a>, at: Time) -> Hurdle<'a> {
-        let root = self.history.behind(clue.root, at).unwrap_or(clue.root);
-        Hurdle { clue: Clue { root, ..clue }, source: Cell::new(0) }
-    }
-
-    /// The clues of all stretches that touch this period, except the waits of clients.
-    pub(super) fn near(&self, period: Period) -> Clues<'a> {
-        Clues::new(self.history, period, |it| !it.is_wait())
-    }
-
-    /// The fewest sources that stand in each of the ways, those that do so longest first. A way has to be
-    /// there in a quarter of the `samples`, or in one of the `triggers`.
-    pub(super) fn choose(&self, triggers: &[Ways], samples: &[&Ways]) -> Sources {
-        let sources = self.sources.borrow();
-        let mut chosen = 0;
-        loop {
-            let mut gains = [0; Sources::BITS as usize];
-            let weighted =
-                triggers.iter().map(|it| (it, samples.len().max(1))).chain(samples.iter().map(|it| (*it, 1)));
-            for (ways, weight) in weighted {
-                bits(ways.without(chosen)).for_each(|place| gains[place] += weight);
+        let number = match sources.iter().position(|source| source.key == key) {
+            Some(number) => number,
+            None if sources.len() == Sources::CAPACITY => return Sources::NONE,
+            None => {
+                sources.push(KnownSource { key, evidence: Vec::new() });
+                sources.len() - 1
             }
-            let rank = |place: &usize| {
-                let (key, evidence) = &sources[*place];
-                let grip = evidence.iter().map(|it| it.stretch.grip.min(it.root.grip.max(Grip::Drops))).max();
-                // Among sources in the same way, prefer a fault to a setting, then the stronger one, then the
-                // earlier one.
-                let weight = match (key, grip) {
-                    (Key::Setting(_), _) => 2,
-                    (_, Some(Grip::Blocks)) => 4,
-                    _ => 3,
-                };
-                let longest = evidence.iter().map(|it| it.stretch.longest).max();
-                (gains[*place] * weight, longest, Reverse(evidence.iter().map(|it| it.root.from).min()))
-            };
-            let weighty =
-                (0..sources.len()).filter(|place| gains[*place] * LEAST_PART >= samples.len().max(1));
-            let Some(place) = weighty.max_by_key(rank) else { return chosen };
-            chosen |= 1 << place;
+        };
+
+        sources[number].keep(evidence);
+        Sources::single(number)
+    }
+
+    /// Like [`Self::admit`], for a stretch that answers for itself.
+    pub(super) fn admit_stretch(&self, stretch: &Stretch) -> Sources {
+        self.admit(Evidence::direct(*stretch))
+    }
+
+    /// Like [`Self::admit`], for all evidence of a share that an earlier inquiry has found.
+    pub(super) fn admit_share(&self, share: &Share) -> Sources {
+        share.evidence.iter().map(|piece| self.admit(*piece)).collect()
+    }
+
+    /// The key of a fault or setting; none if the run has no such fault.
+    fn key_of(&self, origin: Origin) -> Option<SourceKey> {
+        match origin {
+            Origin::Setting(setting) => Some(SourceKey::Setting(setting)),
+            _ => self.history.fault(origin).map(|fault| SourceKey::Fault(fault.source)),
         }
     }
 
-    /// The restarts that made the damage of these sources count.
-    pub(super) fn restarts(&self, chosen: Sources) -> Sources {
-        let is_chosen = |by: Origin| {
-            let sources = self.sources.borrow();
-            bits(chosen).any(|place| {
-                sources[place]
-                    .1
-                    .iter()
-                    .any(|it| it.root.by == by && matches!(it.root.channel, Channel::Process(_)))
-            })
-        };
-        let restarts = self.history.ledger.restarts.iter().filter(|(by, _)| is_chosen(*by));
-        restarts.fold(0, |all, (_, restart)| all | self.admit_own(restart))
+    /// Chooses few sources that together stand in all ways.
+    ///
+    /// The choice is greedy: each round takes the source that best explains the ways in which no chosen
+    /// source stands yet. It ends when no further source explains a trigger, or enough of the samples.
+    pub(super) fn choose(&self, triggers: &[Ways], samples: &[Ways]) -> Sources {
+        let sources = self.sources.borrow();
+        let whole_period = samples.len().max(1);
+
+        let mut chosen = Sources::NONE;
+        loop {
+            // Count the samples that each source would explain. A trigger counts like all samples together.
+            let mut hits = [0; Sources::CAPACITY];
+            let mut count = |ways: &Ways, weight: usize| {
+                for number in ways.sources_unexplained_by(chosen).numbers() {
+                    hits[number] += weight;
+                }
+            };
+            for ways in triggers {
+                count(ways, whole_period);
+            }
+            for ways in samples {
+                count(ways, 1);
+            }
+
+            let eligible =
+                (0..sources.len()).filter(|number| hits[*number] * SAMPLES_PER_HIT >= whole_period);
+            let Some(best) = eligible.max_by_key(|number| sources[*number].rank(hits[*number])) else {
+                return chosen;
+            };
+            assert!(!chosen.contains(best), "a chosen source has no ways left to explain");
+            chosen |= Sources::single(best);
+        }
     }
 
-    /// The faults behind these sources.
+    /// The faults that restarted a node which a chosen source had damaged. A rotten disk, for example, stops
+    /// a node only when the node starts again, so the restart shares the blame.
+    pub(super) fn restarts_that_exposed(&self, chosen: Sources) -> Sources {
+        let mut restarts = Sources::NONE;
+        for (damage, restart) in &self.history.ledger.restarts {
+            if self.has_stopped_a_process(*damage, chosen) {
+                restarts |= self.admit_stretch(restart);
+            }
+        }
+        restarts
+    }
+
+    /// Whether the evidence against the `chosen` sources shows that this fault stopped a process.
+    fn has_stopped_a_process(&self, fault: Origin, chosen: Sources) -> bool {
+        let sources = self.sources.borrow();
+        let mut evidence = chosen.numbers().flat_map(|number| &sources[number].evidence);
+        evidence.any(|piece| piece.root.by == fault && matches!(piece.root.channel, Channel::Process(_)))
+    }
+
+    /// The faults behind these sources, once for each piece of evidence against them.
     pub(super) fn faults(&self, chosen: Sources) -> Vec<&'a FaultSpan> {
         let sources = self.sources.borrow();
-        bits(chosen)
-            .flat_map(|place| &sources[place].1)
-            .filter_map(|it| self.history.fault(it.root.by))
-            .collect()
+        let evidence = chosen.numbers().flat_map(|number| &sources[number].evidence);
+        evidence.filter_map(|piece| self.history.fault(piece.root.by)).collect()
     }
 
-    /// The shares of these sources in a period, the greatest first. Of equal ones the latest is first: it
-    /// tipped the balance.
+    /// The shares of the chosen sources in a period: those of faults, then those of settings, each with the
+    /// longest first.
     pub(super) fn shares(
         &self,
         chosen: Sources,
         triggers: &[Ways],
-        samples: &[&Ways],
-        (from, to): Period,
+        samples: &[Ways],
+        period: Period,
     ) -> Vec<Share> {
+        let mut shares: Vec<Share> =
+            chosen.numbers().filter_map(|number| self.share(number, triggers, samples, period)).collect();
+
+        // Of two faults with the same time the later one comes first: it tipped the balance.
+        shares.sort_shared_by_key(|share| {
+            let began = share.fault().map(|fault| fault.from);
+            Reverse((share.fault().is_some(), share.time, began))
+        });
+        shares
+    }
+
+    /// The share of the source with this number in a period; none for a fault that never began.
+    fn share(&self, number: usize, triggers: &[Ways], samples: &[Ways], period: Period) -> Option<Share> {
         let sources = self.sources.borrow();
-        let share = |place: usize| {
-            let (key, evidence) = &sources[place];
-            let stands = |ways: &Ways| ways.without(0) >> place & 1 == 1;
-            let count = samples.iter().filter(|ways| stands(ways)).count() as u128;
-            let time = u128::from(to.since(from).nanos()) * count / samples.len().max(1) as u128;
-            let first = evidence.iter().min_by_key(|it| it.root.by)?;
-            let source = match key {
-                Key::Setting(setting) => Source::Setting(*setting),
-                Key::Fault(_) => Source::Fault(Suspect::since(self.history.fault(first.root.by)?)?),
-            };
-            Some(Share {
-                source,
-                time: Duration::from_nanos(time as u64),
-                is_trigger: triggers.iter().any(stands),
-                record: first.root.record,
-                evidence: evidence.clone(),
-                period: (from, to),
-            })
+        let KnownSource { key, evidence } = &sources[number];
+
+        // Faults are numbered in the order in which they began. So of a storm, this is its earliest fault
+        // that stood in a way.
+        let first = evidence.iter().min_by_key(|piece| piece.root.by)?;
+        let source = match key {
+            SourceKey::Setting(setting) => Source::Setting(*setting),
+            SourceKey::Fault(_) => Source::Fault(Suspect::since(self.history.fault(first.root.by)?)?),
         };
-        let mut shares: Vec<Share> = bits(chosen).filter_map(share).collect();
-        shares
-            .sort_shared_by_key(|it| Reverse((it.fault().is_some(), it.time, it.fault().map(|it| it.from))));
-        shares
-    }
-}
 
-/// The places of these sources.
-fn bits(mut sources: Sources) -> impl Iterator<Item = usize> {
-    std::iter::from_fn(move || {
-        let place = (sources != 0).then(|| sources.trailing_zeros() as usize);
-        sources &= sources.wrapping_sub(1);
-        place
-    })
-}
+        // Each sample stands for an equal part of the period.
+        let stands_in = |ways: &Ways| ways.sources().contains(number);
+        let hits = samples.iter().filter(|ways| stands_in(ways)).count();
+        let nanos = u128::from(period.length().nanos()) * hits as u128 / samples.len().max(1) as u128;
 
-impl<'a> Moment<'a> {
-    /// The sources of the stretches at a node that meet a condition, and that hinder enough.
-    pub(super) fn sources(&self, node: NodeId, concerns: impl Fn(&Stretch) -> bool) -> Sources {
-        self.sources_among(self.hurdles_of(node.into()), concerns)
-    }
-
-    /// Like [`Self::sources`], but for two ends and the links between them.
-    pub(super) fn sources_between(
-        &self,
-        one: Address,
-        other: Address,
-        concerns: impl Fn(&Stretch) -> bool,
-    ) -> Sources {
-        let mut sources = self.sources_among(self.hurdles_of(one), &concerns);
-        if !self.starts.is_empty() {
-            sources |= self.sources_among(self.hurdles_of(other), &concerns);
-        }
-        let standing = self.between(one, other).filter(|it| concerns(it.stretch) && self.counts(it.stretch));
-        standing.fold(sources, |all, it| all | self.source(&self.inquiry.hurdle(it, self.at)))
-    }
-
-    fn sources_among(&self, hurdles: &[Hurdle], concerns: impl Fn(&Stretch) -> bool) -> Sources {
-        let standing = hurdles.iter().filter(|it| concerns(it.clue.stretch) && self.counts(it.clue.stretch));
-        standing.fold(0, |all, it| all | self.source(it))
-    }
-
-    /// The hurdles at this address; all hurdles unless they are sorted by their nodes.
-    fn hurdles_of(&self, address: Address) -> &[Hurdle<'a>] {
-        match address.as_node().and_then(|node| self.starts.get(node.slot()..node.slot() + 2)) {
-            _ if self.starts.is_empty() => &self.hurdles,
-            Some(&[first, end]) => &self.hurdles[first..end],
-            _ => &[],
-        }
-    }
-
-    /// The clues in force on the links between these two, unless they are among the hurdles.
-    fn between(&self, one: Address, other: Address) -> impl Iterator<Item = Clue<'a>> {
-        let both =
-            self.near.on_link(Channel::Link(one, other)).chain(self.near.on_link(Channel::Link(other, one)));
-        both.filter(|it| it.is_in_force(self.at, self.lingering))
-    }
-
-    /// Whether a stretch hinders enough.
-    fn counts(&self, stretch: &Stretch) -> bool {
-        match stretch.grip {
-            Grip::Changes => self.is_lenient && !matches!(stretch.channel, Channel::Inbox(_)),
-            Grip::Delays => self.is_lenient || stretch.longest >= self.patience.get(),
-            Grip::Drops | Grip::Blocks => true,
-        }
-    }
-
-    /// Whether a stretch at a node or between these two meets a condition. This makes it no evidence.
-    pub(super) fn any_between(&self, one: Address, other: Address, meets: impl Fn(&Stretch) -> bool) -> bool {
-        self.hurdles.iter().map(|it| it.clue).chain(self.between(one, other)).any(|it| meets(it.stretch))
-    }
-
-    /// The waits of clients for answers that don't come.
-    pub(super) fn waits(&self) -> impl Iterator<Item = &Stretch> {
-        let unlisted = self.near.unlisted().filter(|it| it.is_in_force(self.at, self.lingering));
-        self.hurdles.iter().map(|it| it.clue).chain(unlisted).map(|it| it.stretch).filter(|it| it.is_wait())
-    }
-
-    /// Whether a stretch keeps a message with one of these functions from being handled by its receiver.
-    pub(super) fn is_on_way(
-        &self,
-        stretch: &Stretch,
-        from: Address,
-        to: Address,
-        functions: Functions,
-    ) -> bool {
-        let related =
-            REPLICATION.into_iter().find(|all| self.is_lenient && all & functions != 0).unwrap_or(functions);
-        let concerns = stretch.functions & related != 0;
-        match stretch.channel {
-            Channel::Link(..) if stretch.is_wait() => false,
-            Channel::Link(one, other) => (one, other) == (from, to) && concerns,
-            Channel::Inbox(node) => to == node.into() && concerns,
-            _ => to.as_node().is_some_and(|node| self.inquiry.history.stops(stretch, node)),
-        }
-    }
-
-    /// What keeps a call from reaching its receiver, or the answer from coming back.
-    pub(super) fn round_trip(
-        &self,
-        from: Address,
-        to: Address,
-        (call, answer): (Functions, Functions),
-    ) -> Sources {
-        self.sources_between(from, to, |it| {
-            self.is_on_way(it, from, to, call) || self.is_on_way(it, to, from, answer)
+        Some(Share {
+            source,
+            time: Duration::from_nanos(nanos as u64),
+            is_trigger: triggers.iter().any(stands_in),
+            record: first.root.record,
+            evidence: evidence.clone(),
+            period,
         })
     }
+}
 
-    /// Adds to `sources` the faults between two nodes that would hinder a message which got past them. An
-    /// empty set stays empty.
-    pub(super) fn and_latent(&self, sources: Sources, ends: (NodeId, NodeId)) -> Sources {
-        if sources == 0 {
-            return 0;
+/// How well a source explains some ways. The fields are compared in their order, and the greater rank wins.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Rank {
+    weighted_hits: usize,
+    longest_delay: Option<Duration>,
+    /// The earlier source wins, because a later one only adds to it.
+    began: Reverse<Option<Time>>,
+}
+
+impl KnownSource {
+    /// Adds a piece of evidence, unless it is known already or there is no more room.
+    fn keep(&mut self, new: Evidence) {
+        // Comparing the times first is only quicker: they nearly always differ.
+        let is_same = |known: &Evidence| known.stretch.from == new.stretch.from && *known == new;
+        if self.evidence.len() < MAX_EVIDENCE && !self.evidence.iter().any(is_same) {
+            self.evidence.push(new);
         }
-        let history = self.inquiry.history;
-        let latent = self.latent.get_or_init(|| {
-            let active = self.near.severe(history).iter().filter(|it| history.is_active(it.by, self.at));
-            active.map(|it| Hurdle { clue: Clue::own(it), source: Cell::new(0) }).collect()
-        });
-        let between = latent.iter().filter(|it| history.lies_between(it.clue.stretch, ends));
-        between.fold(sources, |all, it| all | self.source(it))
     }
 
-    fn source(&self, hurdle: &Hurdle) -> Sources {
-        if hurdle.source.get() == 0 {
-            hurdle
-                .source
-                .set(self.inquiry.admit(Evidence { stretch: *hurdle.clue.stretch, root: *hurdle.clue.root }));
+    /// Its rank if it explains this many samples.
+    fn rank(&self, hits: usize) -> Rank {
+        let blocks = |piece: &Evidence| piece.stretch.grip == Grip::Blocks && piece.root.grip == Grip::Blocks;
+        let weight = match self.key {
+            SourceKey::Fault(_) if self.evidence.iter().any(blocks) => BLOCKING_FAULT_WEIGHT,
+            SourceKey::Fault(_) => OTHER_FAULT_WEIGHT,
+            SourceKey::Setting(_) => SETTING_WEIGHT,
+        };
+
+        Rank {
+            weighted_hits: hits * weight,
+            longest_delay: self.evidence.iter().map(|piece| piece.stretch.longest).max(),
+            began: Reverse(self.evidence.iter().map(|piece| piece.root.from).min()),
         }
-        if hurdle.clue.stretch.grip == Grip::Blocks {
-            self.certain.set(self.certain.get() | hurdle.source.get());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::blame::fixtures::{FinishedRun, link, period, set, stretch, ways};
+
+    /// A stretch of this fault on a link, from this millisecond on.
+    fn of_fault(number: u32, grip: Grip, from: u64) -> Stretch {
+        stretch(Origin::Fault(number), grip, link(1, 2), period(from, 1_000))
+    }
+
+    /// The choice among the sources of these stretches, which get the numbers from 0 on.
+    fn choice(stretches: &[Stretch], triggers: &[Ways], samples: &[Ways]) -> Sources {
+        let run = FinishedRun::new(3, stretches);
+        let history = run.history();
+        let inquiry = Inquiry::new(&history);
+        for (number, stretch) in stretches.iter().enumerate() {
+            assert_eq!(inquiry.admit_stretch(stretch), Sources::single(number));
         }
-        hurdle.source.get()
+        inquiry.choose(triggers, samples)
     }
 
-    /// What keeps the process of a node from working.
-    pub(super) fn process(&self, node: NodeId) -> Sources {
-        self.sources(node, |it| self.inquiry.history.stops(it, node))
+    #[test]
+    fn sources_beyond_the_capacity_count_as_harmless() {
+        let cuts: Vec<Stretch> = (0..=64).map(|number| of_fault(number, Grip::Blocks, 0)).collect();
+        let run = FinishedRun::new(3, &cuts);
+        let history = run.history();
+        let inquiry = Inquiry::new(&history);
+
+        let admitted: Vec<Sources> = cuts.iter().map(|cut| inquiry.admit_stretch(cut)).collect();
+        assert_eq!(admitted[63..], [set(&[63]), Sources::NONE]);
+        assert_eq!(inquiry.admit_stretch(&cuts[7]), set(&[7]), "a known source keeps its number");
     }
 
-    /// The sources found so far that block a channel completely.
-    pub(super) fn certain(&self) -> Sources {
-        self.certain.get()
+    #[test]
+    fn each_way_needs_one_blamed_source() {
+        let cuts = [0, 1, 2].map(|number| of_fault(number, Grip::Blocks, number.into()));
+        assert_eq!(choice(&cuts, &[], &[ways(&[&[0], &[1]])]), set(&[0, 1]));
+        assert_eq!(choice(&cuts, &[], &[ways(&[&[1, 2]])]), set(&[1]), "a later fault only adds to it");
+        assert_eq!(choice(&cuts, &[], &[Ways::clear()]), Sources::NONE);
     }
 
-    /// What hinders one channel of a node.
-    pub(super) fn on(&self, channel: Channel) -> Sources {
-        channel.node().map_or(0, |node| self.sources(node, |it| it.channel == channel))
+    #[test]
+    fn a_source_needs_a_quarter_of_the_samples_or_a_trigger() {
+        let cut = [of_fault(0, Grip::Blocks, 0)];
+        let mut samples = vec![ways(&[&[0]]), Ways::clear(), Ways::clear(), Ways::clear()];
+        assert_eq!(choice(&cut, &[], &samples), set(&[0]));
+
+        samples.push(Ways::clear());
+        assert_eq!(choice(&cut, &[], &samples), Sources::NONE);
+        assert_eq!(choice(&cut, &[ways(&[&[0]])], &samples), set(&[0]));
+    }
+
+    #[test]
+    fn a_blocking_fault_beats_a_lossy_fault_which_beats_a_setting() {
+        let setting = stretch(Origin::Setting(Setting::Loss), Grip::Drops, link(1, 2), period(0, 1_000));
+        let stretches = [setting, of_fault(0, Grip::Drops, 10), of_fault(1, Grip::Blocks, 20)];
+        assert_eq!(choice(&stretches, &[], &[ways(&[&[0, 1, 2]])]), set(&[2]));
+        assert_eq!(choice(&stretches, &[], &[ways(&[&[0, 1]])]), set(&[1]));
+    }
+
+    #[test]
+    fn a_share_is_the_part_of_the_samples_in_which_its_source_stands() {
+        let cuts = [0, 1].map(|number| of_fault(number, Grip::Blocks, 0));
+        let run = FinishedRun::new(3, &cuts);
+        let history = run.history();
+        let inquiry = Inquiry::new(&history);
+        let both = cuts.iter().map(|cut| inquiry.admit_stretch(cut)).collect();
+
+        let samples = [ways(&[&[0], &[1]]), ways(&[&[1]]), ways(&[&[1]]), Ways::clear()];
+        let shares = inquiry.shares(both, &[ways(&[&[0]])], &samples, period(0, 400));
+        let found: Vec<_> = shares.iter().map(|share| (share.time, share.is_trigger)).collect();
+        assert_eq!(found, [(Duration::from_millis(300), false), (Duration::from_millis(100), true)]);
     }
 }

@@ -1,27 +1,59 @@
 //! Blame: for each outage, lag and slow period, what was awaited and which faults or settings hindered it.
 //!
-//! The simulator reports each hindrance, and `measure/ledger` keeps them. A period is then looked at in some
-//! moments. In each, something is awaited that could come in several `ways`: a commit needs the answers of
-//! any quorum, an election the votes of one. The `inquiry` blames the fewest faults that stand in all of the
-//! ways. So a fault is named only if it touched what was awaited, and not if a quorum could do without what
-//! it hit. The result is data; only `wording` makes sentences of it.
+//! # The idea
 //!
-//! Some `settings` cost time without hindering anything, such as distance or a witness. They are blamed in
-//! the same way.
+//! Whatever a cluster waits for can come in several *ways*. Say that n1 leads three voters, that n2 has
+//! crashed, and that the link to n3 is cut. A commit has two ways: through n2, where the crash stands, and
+//! through n3, where the cut stands. Squall blames the fewest faults that stand in all ways, so here it
+//! blames both. If the link were sound, the way through n3 would be clear and nothing would be blamed. So a
+//! fault is named only if it touched what was awaited, and not if a quorum could do without what it hit.
 //!
-//! Nothing here knows an implementation or a planted bug. The software is accused of a wait only on the
-//! evidence that `waits` asks for. Only a second run without a fault proves that the fault was needed
-//! (`explain/proof` in `crates/fuzzer`).
+//! # The words
+//!
+//! - A *source* is something that can be blamed: a fault, a storm or a setting.
+//! - A *stretch* is a time in which one source hindered one channel, such as a link, a process or a disk. The
+//!   simulator reports each hindrance, and `measure/ledger` joins them into stretches. A *mark* is a stretch
+//!   for something that a fault leaves behind, such as an order or a damaged log.
+//! - A *way* is the set of the sources that stand in it. An empty set is a clear way.
+//! - An *inquiry* looks at one period in some *moments*. It keeps the stretches that it finds in a way as
+//!   *evidence*, and in the end gives each blamed source a [`Share`].
+//!
+//! # The steps
+//!
+//! 1. `run` goes through the lags, outages and slow periods of a run. It looks facts up in the `history`.
+//! 2. `questions` says for each kind of period what was awaited, and `sampling` picks moments of it.
+//! 3. `paths` finds the `ways` to a commit, an election or an answer at one `moment`. `backlogs` follows a
+//!    full queue to the fault that filled it, and `settings` adds what only costs time, such as distance.
+//! 4. `triggers` finds what cost a leader its office, also in `handovers`.
+//! 5. The `inquiry` chooses whom to blame. `succession` adds the faults that decided which node led.
+//! 6. `waits` decides whether the software itself waited.
+//! 7. The result is data. Only `wording` makes sentences of it.
+//!
+//! # What it does not do
+//!
+//! Nothing here knows an implementation or a planted bug, so waits inside the software, such as a full
+//! window, are no hindrances. Blame is no proof either: only a second run without a fault shows that the
+//! fault was needed (`explain/proof` in `crates/fuzzer`). `squall score` measures how often blame is right,
+//! and so tests the thresholds of these modules.
 
 mod backlogs;
-mod clues;
+mod evidence;
+#[cfg(test)]
+mod fixtures;
+mod handovers;
 mod history;
 mod inquiry;
+mod moment;
 pub(crate) mod outage;
 mod paths;
+mod period;
 mod questions;
+mod run;
+mod sampling;
 mod settings;
 pub(crate) mod slow_period;
+mod sources;
+mod stretches;
 mod succession;
 pub(crate) mod suspect;
 mod triggers;
@@ -29,22 +61,14 @@ mod waits;
 mod ways;
 mod wording;
 
-use crate::measure::adapter_omissions::Omission;
-use crate::measure::elections::Election;
-use crate::measure::failed_operations::Failing;
-use crate::measure::faults::FaultSpan;
-use crate::measure::lags::Lag;
-use crate::measure::leadership::Leadership;
-use crate::measure::metrics::Metrics;
-use history::{History, Period};
-use inquiry::Evidence;
-use outage::Outage;
-use questions::{Past, Service};
-use slow_period::SlowPeriod;
-use squall_core::ids::{ClientId, NodeId, RecordId};
-use squall_core::plan::Plan;
-use squall_core::time::{Duration, Time};
+pub(crate) use run::{Blamed, Run};
+
+use evidence::Evidence;
+use period::Period;
+use squall_core::ids::{NodeId, RecordId};
+use squall_core::time::Duration;
 use squall_core::trace::{Channel, Setting};
+use std::collections::BTreeSet;
 use suspect::Suspect;
 use waits::Wait;
 
@@ -62,7 +86,7 @@ pub struct Blame {
     /// Whether the software left its part undone for longer than any fault or setting explains. That is the
     /// sign of a liveness bug.
     pub has_waited: bool,
-    /// The evidence for that.
+    /// What the software left undone, and for how long.
     wait: Option<Wait>,
     /// Whether the unhindered time is longer than a usual election, or a usual search for the leader.
     is_overdue: bool,
@@ -93,8 +117,9 @@ pub struct Share {
     pub is_trigger: bool,
     /// The record of its first hindrance.
     pub record: Option<RecordId>,
+    /// The stretches in which it was found in the way, in the order in which they were found.
     evidence: Vec<Evidence>,
-    /// The period. The evidence may reach beyond it, or be from before it.
+    /// The outage, lag or slow period. The evidence may reach beyond it, or be from before it.
     period: Period,
 }
 
@@ -114,10 +139,12 @@ impl Blame {
         self.shares.iter().filter_map(Share::fault)
     }
 
+    /// Whether this setting has a share.
     fn blames(&self, setting: Setting) -> bool {
         self.shares.iter().any(|share| share.source == Source::Setting(setting))
     }
 
+    /// The name of the fault with the greatest share.
     fn first_fault(&self) -> Option<String> {
         self.faults().next().map(|fault| fault.name.clone())
     }
@@ -131,135 +158,7 @@ impl Share {
 
     /// The channels on which it hindered what was awaited, in order.
     pub fn channels(&self) -> Vec<Channel> {
-        let all: std::collections::BTreeSet<Channel> =
-            self.evidence.iter().map(|it| it.root.channel).collect();
-        all.into_iter().collect()
-    }
-}
-
-/// The outages, lags and slow periods of a run, each with its blame.
-#[derive(Debug, Default)]
-pub(crate) struct Blamed {
-    pub(crate) outages: Vec<(Outage, Blame)>,
-    pub(crate) lags: Vec<(Lag, Blame)>,
-    pub(crate) slow_periods: Vec<SlowPeriod>,
-}
-
-/// The figures of a run from which blame is found.
-pub(crate) struct Run<'a> {
-    pub(crate) plan: &'a Plan,
-    pub(crate) metrics: &'a Metrics,
-    pub(crate) faults: &'a [FaultSpan],
-    pub(crate) elections: &'a [Election],
-    pub(crate) leaderships: &'a [Leadership],
-    pub(crate) omissions: Vec<Omission>,
-    pub(crate) end: Time,
-}
-
-impl Run<'_> {
-    /// All outages and lags in the order in which they began, and with `slow_periods` these too.
-    pub(crate) fn blamed(&self, slow_periods: bool) -> Blamed {
-        let Self { plan, metrics, end, .. } = *self;
-        let history = History::new(plan, metrics, self.faults, self.leaderships);
-        let explain = |lag: Lag| {
-            let blame = history.behind_since(&lag, end);
-            (Lag { why: history.why_behind(&lag, &blame), fault: blame.first_fault(), ..lag }, blame)
-        };
-        let lags = metrics.lags(end).into_iter().filter(|lag| !self.leads_own_cluster(lag));
-        let lags: Vec<(Lag, Blame)> = lags.map(explain).collect();
-        let behind: Vec<Evidence> =
-            lags.iter().flat_map(|(lag, blame)| questions::as_evidence(lag, blame)).collect();
-        let outages = self.outages(&history, &behind);
-        let slow_periods =
-            if slow_periods { self.slow_periods(&history, &outages, &behind) } else { Vec::new() };
-        Blamed { outages, lags, slow_periods }
-    }
-
-    fn outages(&self, history: &History<'_>, behind: &[Evidence]) -> Vec<(Outage, Blame)> {
-        let clients: Vec<ClientId> =
-            (1..=self.plan.clients.as_ref().map_or(0, |it| it.count)).map(ClientId).collect();
-        let mut standstills = self.metrics.unserved(self.plan, self.end).into_iter().peekable();
-        let mut all: Vec<(Outage, Blame)> = Vec::new();
-        for (place, span) in self.elections.iter().enumerate() {
-            let blame = history.without_leader(span, Past { outages: &all, lags: behind });
-            let why = history.why_no_leader(span, &blame);
-            all.push(self.outage((span.from, span.vacant), None, why, blame));
-            let Some((elected, _)) = span.leader else { continue };
-            let next = self.elections.get(place + 1).map(|next| next.from);
-            while let Some((stall, commits)) =
-                standstills.next_if(|it| next.is_none_or(|next| it.0.from < next))
-            {
-                let leader = history.leaderships(stall.from).last().map_or(elected, |it| it.leader);
-                let service = match (commits, stall.is_stuck) {
-                    (true, _) => Service::Late,
-                    (_, true) => Service::Stuck,
-                    _ => Service::Idle,
-                };
-                // More requests would not help a leader that can't commit those it has.
-                let askers = if stall.is_stuck { &[][..] } else { &clients };
-                let past = Past { outages: &all, lags: behind };
-                let blame = history.without_service((leader, service), askers, stall.period(), past);
-                let why = history.why_no_service(leader, (&stall, commits), &blame);
-                all.push(self.outage((stall.from, stall.length()), Some(leader), why, blame));
-            }
-        }
-        all
-    }
-
-    /// An outage with its blame, unless something that the software never does explains it better.
-    fn outage(
-        &self,
-        (from, length): (Time, Duration),
-        leader: Option<NodeId>,
-        why: String,
-        mut blame: Blame,
-    ) -> (Outage, Blame) {
-        let omission =
-            self.omissions.iter().rfind(|it| it.explains(leader.is_some(), blame.faults().next().is_some()));
-        if omission.is_some() {
-            blame = Blame { shares: Vec::new(), unhindered: length, has_waited: true, ..blame };
-        }
-        let why = omission.map_or(why, |it| it.what().into());
-        (Outage { from, length, leader, why, fault: blame.first_fault() }, blame)
-    }
-
-    fn slow_periods(
-        &self,
-        history: &History<'_>,
-        outages: &[(Outage, Blame)],
-        behind: &[Evidence],
-    ) -> Vec<SlowPeriod> {
-        let periods: Vec<_> = outages.iter().map(|(it, _)| (it.from, it.from + it.length)).collect();
-        let explain = |failing: Failing| {
-            let leader = history.leaderships(failing.to).last()?.leader;
-            let leader = history.leaderships(failing.from).last().map_or(leader, |it| it.leader);
-            let past = Past {
-                outages: &outages[..periods.partition_point(|it| it.1 <= failing.from)],
-                lags: behind,
-            };
-            let blame = history.without_service(
-                (leader, Service::Late),
-                &failing.clients,
-                (failing.from, failing.to),
-                past,
-            );
-            let why = history.why_slow(&failing.clients, &blame);
-            Some(SlowPeriod::new(failing, why, blame))
-        };
-        self.metrics.failures.outside(&periods).into_iter().filter_map(explain).collect()
-    }
-
-    /// Whether a node only seems to lag: it leads members that were forced on it, and others have a longer
-    /// log.
-    fn leads_own_cluster(&self, lag: &Lag) -> bool {
-        use squall_core::trace::ActionKind::{ApplyStall, ForceVoters, SlowStateMachine};
-        let hits = |action| self.faults.iter().any(|it| it.action == action && it.nodes.contains(lag.node));
-        let leads = |it: &Leadership| {
-            it.leader == lag.node && it.to >= lag.from && lag.to.is_none_or(|to| it.from <= to)
-        };
-        hits(ForceVoters)
-            && !hits(ApplyStall)
-            && !hits(SlowStateMachine)
-            && self.leaderships.iter().any(leads)
+        let channels: BTreeSet<Channel> = self.evidence.iter().map(|piece| piece.root.channel).collect();
+        channels.into_iter().collect()
     }
 }

@@ -23,6 +23,14 @@ pub struct Outage {
     pub fault: Option<String>,
 }
 
+impl Outage {
+    /// When it ended.
+    pub(super) fn end(&self) -> Time {
+        self.from + self.length
+    }
+}
+
+/// Writes a duration as its number of nanoseconds.
 fn nanos<S: Serializer>(duration: &Duration, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_u64(duration.nanos())
 }

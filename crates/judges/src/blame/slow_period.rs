@@ -36,11 +36,9 @@ impl SlowPeriod {
         self.blame.faults().map(|fault| fault.name.as_str()).collect()
     }
 
-    pub(crate) fn new(
-        Failing { from, to, failed, done, clients }: Failing,
-        why: String,
-        blame: Blame,
-    ) -> Self {
+    /// The slow period of these failed operations.
+    pub(crate) fn new(failing: Failing, why: String, blame: Blame) -> Self {
+        let Failing { from, to, failed, done, clients } = failing;
         Self { from, to, failed, done, clients, why, blame }
     }
 }

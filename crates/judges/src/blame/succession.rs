@@ -1,112 +1,181 @@
+//! Blames the faults that set the stage for an outage, by deciding which node led.
+//!
 //! A fault that hits one node causes an outage only if that node leads, and clients ask a dead follower only
 //! if they have lost their leader. So what took the office from an earlier leader may be blamed too.
+//!
+//! Say that n1 leads and is made to step down, that n2 takes over, and that the disk of n2 then stalls. The
+//! stall is blamed for the outage. But n1 would have gone on serving, so the order to step down is blamed as
+//! well.
 
-use super::clues::Clues;
-use super::history::{Period, before};
-use super::inquiry::{Evidence, Inquiry};
-use super::triggers::moments;
-use super::ways::Sources;
+use super::evidence::Evidence;
+use super::inquiry::Inquiry;
+use super::moment::Strictness;
+use super::outage::Outage;
+use super::period::{Period, before};
+use super::sources::Sources;
+use super::stretches::Stretches;
+use super::triggers::deceived_node;
+use super::ways::Ways;
 use super::{Awaited, Blame};
-use crate::blame::outage::Outage;
 use crate::measure::faults::FaultSpan;
 use crate::measure::leadership::Leadership;
-use crate::measure::ledger::Grip;
 use squall_core::ids::NodeId;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Channel};
 
-/// Number of changes of the leader that are looked at.
-const CHANGES: usize = 3;
+/// Number of changes of the leader that are looked at, from the latest back.
+const LEADER_CHANGES: usize = 3;
 
-impl<'a> Inquiry<'a> {
-    /// The faults that took the office from an earlier leader, if the `chosen` sources would have left that
-    /// leader alone. `outages` are those before the period.
-    pub(super) fn succession(
-        &'a self,
-        chosen: Sources,
-        (awaited, period @ (from, _)): (Awaited, Period),
-        outages: &[(Outage, Blame)],
-        near: &Clues<'_>,
-    ) -> Sources {
-        let history = self.history;
-        let led = history.leaderships(from);
-        let Some(leader) = led.last().map(|it| it.leader) else { return 0 };
-        let faults = self.faults(chosen);
-        let changes = led.windows(2).rev().filter(|pair| pair[0].leader != pair[1].leader).take(CHANGES);
-        let mut blamed = 0;
-        let is_short = period.1.since(from) <= history.client_delay();
-        if awaited != Awaited::Votes
-            && is_short
-            && faults.iter().all(|it| !hits(it, leader))
-            && !self.moment(from, near, false).prospects(leader).are_blocked()
-        {
-            blamed = self.search(from, outages);
+/// Number of moments at which an earlier leader is tried. It has to be able to serve at most of them.
+const MOMENTS: u64 = 3;
+
+/// An outage or a slow period whose own faults are known, and what came before it.
+pub(super) struct Succession<'a> {
+    pub(super) inquiry: &'a Inquiry<'a>,
+    pub(super) period: Period,
+    /// The stretches of time in which faults and settings hindered something in the period.
+    pub(super) stretches: &'a Stretches<'a>,
+    /// The outages before the period, in order.
+    pub(super) earlier_outages: &'a [(Outage, Blame)],
+}
+
+impl Succession<'_> {
+    /// The faults that set the stage for the period, for which the `chosen` sources are blamed already.
+    pub(super) fn faults_that_set_the_stage(&self, chosen: Sources, awaited: Awaited) -> Sources {
+        let leaderships = self.inquiry.history.leaderships(self.period.from);
+        let Some(leader) = leaderships.last().map(|current| current.leader) else { return Sources::NONE };
+        let faults = self.inquiry.faults(chosen);
+
+        let mut blamed = Sources::NONE;
+        if awaited != Awaited::Votes && self.may_be_search_for(leader, &faults) {
+            blamed = self.behind_search();
         }
 
-        for previous in changes.map(|pair| &pair[0]).filter(|it| it.leader != leader) {
-            let is_cut = |it: &FaultSpan| matches!(it.action, ActionKind::Partition | ActionKind::Clog);
-            let hits_leader =
-                faults.iter().any(|it| hits(it, leader) && !hits(it, previous.leader) || is_cut(it));
-            let follows_leader =
-                |it: &&FaultSpan| history.follows_roles(it.source) && it.from_ns > Some(previous.to.nanos());
-            if !hits_leader || faults.iter().filter(|it| hits(it, leader)).any(follows_leader) {
+        // Try each leader that recently lost its office to another node.
+        let changes = leaderships.windows(2).rev().filter(|pair| pair[0].leader != pair[1].leader);
+        for previous in changes.take(LEADER_CHANGES).map(|pair| &pair[0]) {
+            if previous.leader == leader || !self.might_have_spared(previous, leader, &faults) {
                 continue;
             }
-            let is_in_force = |it: &Evidence| {
-                let lasts = it.root.to >= before(from, history.timeouts().1)
-                    || matches!(it.root.channel, Channel::Role(_));
-                let is_forgery = it.root.grip == Grip::Changes && matches!(it.root.channel, Channel::Log(_));
-                // Without a fault that came while this leader was in office, it would have stayed there.
-                let came_later =
-                    history.leaderships(it.root.from).last().is_none_or(|it| it.leader != leader);
-                lasts && came_later && !is_forgery
-            };
-            let sources = self.displacement(previous, outages, is_in_force);
-            let would_serve =
-                |at: &Time| self.moment(*at, near, false).prospects(previous.leader).opens_without(sources);
-            if sources & !chosen != 0 && moments(period, 3).filter(would_serve).count() >= 2 {
-                blamed |= sources;
+
+            let displacing = self.behind_loss_of_office(previous, leader);
+            if !chosen.contains_all(displacing) && self.would_have_served(previous.leader, displacing) {
+                blamed |= displacing;
             }
         }
         blamed
     }
 
-    /// The faults that sent clients in search of a leader, if they may still be at it.
-    fn search(&self, at: Time, outages: &[(Outage, Blame)]) -> Sources {
-        let is_recent = |to: Time| at.since(to) < self.history.client_delay();
-        let mut recent = outages.iter().rev().take_while(|(it, _)| is_recent(it.from + it.length));
-        let handover = || match self.history.leaderships(at) {
-            [.., last, _] if is_recent(last.to) => self.handover(last.leader, last.to),
-            _ => None,
-        };
-        let Some((_, blame)) = recent.find(|(it, _)| it.leader.is_none()) else {
-            return handover().unwrap_or(0);
-        };
-        let faults = blame
-            .shares
-            .iter()
-            .filter(|it| it.fault().is_some() && (it.is_trigger || it.time > Duration::ZERO));
-        faults.flat_map(|it| &it.evidence).fold(0, |all, it| all | self.admit(*it))
+    /// Whether the period may only be the time in which clients searched for this leader: it is short, the
+    /// blamed `faults` hit other nodes, and the leader could have served.
+    fn may_be_search_for(&self, leader: NodeId, faults: &[&FaultSpan]) -> bool {
+        self.period.length() <= self.inquiry.history.client_return_time()
+            && !faults.iter().any(|fault| hits(fault, leader))
+            && !self.ways_to_serve(leader, self.period.from).are_blocked()
     }
 
-    /// The faults that ended a leadership, as far as they `count`.
-    fn displacement(
-        &self,
-        led: &Leadership,
-        outages: &[(Outage, Blame)],
-        counts: impl Fn(&Evidence) -> bool,
-    ) -> Sources {
-        let next = outages[outages.partition_point(|(it, _)| it.from < led.to)..].first();
-        let Some((_, blame)) = next.filter(|(it, _)| it.from == led.to && it.leader.is_none()) else {
-            return self.handover(led.leader, led.to).unwrap_or(0);
+    /// The faults that sent clients in search of a leader, if that was so shortly before the period that they
+    /// may still be searching.
+    fn behind_search(&self) -> Sources {
+        let history = self.inquiry.history;
+        let is_recent = |end: Time| self.period.from.since(end) < history.client_return_time();
+
+        // Mostly the clients lost their leader in an election.
+        let mut recent = self.earlier_outages.iter().rev().take_while(|(outage, _)| is_recent(outage.end()));
+        if let Some((_, blame)) = recent.find(|(outage, _)| outage.leader.is_none()) {
+            let mut sources = Sources::NONE;
+            for share in &blame.shares {
+                let only_set_the_stage = !share.is_trigger && share.time == Duration::ZERO;
+                if share.fault().is_some() && !only_set_the_stage {
+                    sources |= self.inquiry.admit_share(share);
+                }
+            }
+            return sources;
+        }
+
+        // A handover can change the leader without an outage.
+        match history.leaderships(self.period.from) {
+            [.., previous, _current] if is_recent(previous.to) => self.behind_handover(previous),
+            _ => Sources::NONE,
+        }
+    }
+
+    /// Whether the blamed `faults` hurt this `leader` in a way that might have spared the previous one.
+    fn might_have_spared(&self, previous: &Leadership, leader: NodeId, faults: &[&FaultSpan]) -> bool {
+        // A cut hurts a leader or not, depending on its side.
+        let depends_on_leader = |fault: &FaultSpan| {
+            let is_cut = matches!(fault.action, ActionKind::Partition | ActionKind::Clog);
+            is_cut || (hits(fault, leader) && !hits(fault, previous.leader))
         };
-        let triggers = blame.shares.iter().filter(|it| it.is_trigger && it.fault().is_some());
-        triggers.flat_map(|it| &it.evidence).filter(|it| counts(it)).fold(0, |all, it| all | self.admit(*it))
+
+        // A fault that aimed at a role after the change would have hit whoever led.
+        let follows_leader = |fault: &FaultSpan| {
+            let came_after_change = fault.from_ns > Some(previous.to.nanos());
+            hits(fault, leader) && came_after_change && self.inquiry.history.targets_roles(fault.source)
+        };
+
+        faults.iter().any(|fault| depends_on_leader(fault))
+            && !faults.iter().any(|fault| follows_leader(fault))
+    }
+
+    /// The faults that ended a `previous` leadership, and that explain why `leader` is in office instead.
+    fn behind_loss_of_office(&self, previous: &Leadership, leader: NodeId) -> Sources {
+        // Unless an election began when the leadership ended, the leader handed over.
+        let next = self.earlier_outages.partition_point(|(outage, _)| outage.from < previous.to);
+        let blame = match self.earlier_outages.get(next) {
+            Some((outage, blame)) if outage.from == previous.to && outage.leader.is_none() => blame,
+            _ => return self.behind_handover(previous),
+        };
+
+        let mut sources = Sources::NONE;
+        for trigger in blame.shares.iter().filter(|share| share.is_trigger && share.fault().is_some()) {
+            for piece in trigger.evidence.iter().filter(|piece| self.still_explains(piece, leader)) {
+                sources |= self.inquiry.admit(*piece);
+            }
+        }
+        sources
+    }
+
+    /// Whether a piece of evidence from an earlier election still explains why this leader is in office.
+    fn still_explains(&self, piece: &Evidence, leader: NodeId) -> bool {
+        let history = self.inquiry.history;
+        let root = &piece.root;
+
+        // The fault has to last until about the period, or be an order such as a handover.
+        let is_recent = root.to >= before(self.period.from, history.max_election_timeout());
+        let is_order = matches!(root.channel, Channel::Role(_));
+
+        // Without a fault that came while this leader was in office, it would have stayed there.
+        let came_under_leader = history.last_leader(root.from) == Some(leader);
+
+        // The mark of a forged message never ends, although the message has its effect only once.
+        let is_forgery = deceived_node(root).is_some();
+
+        (is_recent || is_order) && !came_under_leader && !is_forgery
+    }
+
+    /// The source that made a leader hand over at the end of its leadership, if it did.
+    fn behind_handover(&self, leadership: &Leadership) -> Sources {
+        self.inquiry.behind_handover(leadership.leader, leadership.to).unwrap_or(Sources::NONE)
+    }
+
+    /// Whether a node could have served clients for most of the period, had these sources been `gone`.
+    fn would_have_served(&self, node: NodeId, gone: Sources) -> bool {
+        let serving =
+            self.period.moments(MOMENTS).filter(|at| self.ways_to_serve(node, *at).open_without(gone));
+        serving.count() as u64 > MOMENTS / 2
+    }
+
+    /// The ways in which a node could have served clients at this time, had it led.
+    fn ways_to_serve(&self, node: NodeId, at: Time) -> Ways {
+        self.inquiry
+            .look_at(at, self.stretches, Strictness::Strict, |moment| moment.ways_to_serve_as_leader(node))
     }
 }
 
 /// Whether a fault hits this node, or only links of it.
 fn hits(fault: &FaultSpan, node: NodeId) -> bool {
-    fault.nodes.contains(node)
-        || fault.links > 0 && fault.directed.iter().all(|link| link.0 == node || link.1 == node)
+    let hits_only_its_links =
+        || fault.links > 0 && fault.directed.iter().all(|&(from, to)| from == node || to == node);
+    fault.nodes.contains(node) || hits_only_its_links()
 }

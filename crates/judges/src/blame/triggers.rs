@@ -1,280 +1,326 @@
-//! Finds the faults that cost a leader its office. The leader awaited the answers of a quorum, and each
-//! follower awaited its heartbeats.
+//! Finds the *triggers* of an outage: the faults that cost a leader its office.
+//!
+//! A leader loses its office in one of five ways. It hands over, it is cut off from its quorum, it goes down,
+//! a node with a later term deposes it, or it steps down by itself. For each there is a list of possible
+//! reasons, which are tried from the most direct one on.
+//!
+//! The results are `Sources`, sets of faults and settings, and the inquiry keeps the evidence against them.
+//! A *mark* is what a fault leaves behind, such as an order to a node or a forged term in its log.
 
-use super::clues::Clues;
-use super::history::{Period, before, part};
-use super::inquiry::{Inquiry, Moment};
-use super::ways::{Sources, Ways};
+use super::evidence::Evidence;
+use super::inquiry::Inquiry;
+use super::moment::{Moment, Strictness};
+use super::period::{FOREVER, Period, before, half, quarter};
+use super::sources::Sources;
+use super::stretches::Stretches;
+use super::ways::Ways;
 use crate::measure::elections::Election;
-use crate::measure::ledger::{ALL, Grip, OPEN, Stretch};
+use crate::measure::ledger::{Grip, Stretch};
 use crate::measure::obstacles::Cause;
 use squall_core::ids::NodeId;
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Channel, Origin};
 
-/// Number of moments at which a silence is looked at.
-const SAMPLES: u64 = 8;
-
-/// Splits a period into `count` equal parts, and returns their middles.
-pub(super) fn moments((from, to): Period, count: u64) -> impl DoubleEndedIterator<Item = Time> {
-    let length = u128::from(to.since(from).nanos());
-    let middle = move |place: u64| (length * u128::from(2 * place + 1) / u128::from(2 * count)) as u64;
-    (0..count).map(move |place| from + Duration::from_nanos(middle(place)))
+/// How a node, the rival, came to depose a leader. The three times are in order.
+struct Deposal {
+    leader: NodeId,
+    rival: NodeId,
+    /// When the rival last gave a leader up. It may have gone through many terms since.
+    leaderless_since: Time,
+    /// When the rival got into the term that deposed the leader.
+    term_began: Time,
+    /// When that term reached the leader.
+    at: Time,
 }
 
-impl<'a> Inquiry<'a> {
-    /// The ways in which this leader could have stayed in office when the span began.
-    pub(super) fn triggers(&'a self, leader: NodeId, span: &Election) -> Vec<Ways> {
-        let (history, at) = (self.history, span.from);
-        let near = self.near((at, at));
-        let now = self.moment(at, &near, false);
-        now.patience.set(Duration::from_nanos(u64::MAX));
-        // The term may have been made up long before it reached the leader.
-        let is_deceived = |it: &Stretch| it.grip == Grip::Changes && matches!(it.channel, Channel::Log(_));
-        let deception = || {
-            if span.why.lost == Cause::FrameBelieved { self.mark((Time::ZERO, at), is_deceived) } else { 0 }
-        };
-        let sources = match span.why.deposed_by {
-            _ if span.why.lost == Cause::HandedOver => {
-                Some(self.handover(leader, at).unwrap_or(0) | self.successor(span))
-            }
-            _ if history.leads(leader, at) => return self.standing(now.contact(leader), at),
-            _ if now.process(leader) != 0 => return vec![Ways::one(now.process(leader))],
-            Some((by, since)) => {
-                self.handover(leader, at).or_else(|| Some(self.deposal(leader, by, (since, at), deception())))
-            }
-            None => self
-                .handover(leader, at)
-                .or_else(|| Some(deception()).filter(|it| *it != 0))
-                .or_else(|| Some(self.resignation(leader, at))),
-        };
-        self.each(sources.unwrap_or(0), at)
+impl Inquiry<'_> {
+    /// The triggers of the outage that began when this leader lost its office. Each trigger is a set of ways
+    /// in which the leader could have stayed.
+    pub(super) fn triggers(&self, leader: NodeId, election: &Election) -> Vec<Ways> {
+        let at = election.from;
+        if election.why.lost == Cause::HandedOver {
+            let order = self.behind_handover(leader, at).unwrap_or(Sources::NONE);
+            return self.one_trigger_each(order | self.hindering_successor(election), at);
+        }
+
+        // A node that still takes itself for the leader has lost its quorum.
+        if self.history.leads(leader, at) {
+            let ways = self.look_ignoring_delays(at, |moment| moment.ways_to_hear_quorum(leader));
+            return if ways.are_blocked() { vec![ways] } else { self.one_trigger_each(Sources::NONE, at) };
+        }
+
+        let stopping = self.look_ignoring_delays(at, |moment| moment.stopping(leader));
+        if !stopping.is_empty() {
+            return vec![Ways::one(stopping)];
+        }
+
+        self.one_trigger_each(self.behind_leaving_role(leader, election), at)
     }
 
-    /// These ways if they are blocked, or else the fault that began at that very time.
-    fn standing(&self, ways: Ways, at: Time) -> Vec<Ways> {
-        if ways.are_blocked() { vec![ways] } else { self.each(0, at) }
+    /// The sources that made a leader leave its role while it was up: it handed over, was deposed, or stepped
+    /// down.
+    fn behind_leaving_role(&self, leader: NodeId, election: &Election) -> Sources {
+        let at = election.from;
+        if let Some(order) = self.behind_handover(leader, at) {
+            return order;
+        }
+
+        let false_term = self.behind_false_term(election);
+        match election.why.deposed_by {
+            Some((rival, term_began)) => {
+                let deposal = self.deposal(leader, rival, term_began, at);
+                self.behind_deposal(&deposal, false_term)
+            }
+            None => false_term.or_else(|| self.behind_resignation(leader, at)),
+        }
     }
 
-    /// A way for each of these sources; if there is none, for the fault that began at that very time.
-    fn each(&self, mut sources: Sources, at: Time) -> Vec<Ways> {
+    /// Asks a question about one moment, in which only closed channels and dropped messages count.
+    fn look_ignoring_delays<Answer>(&self, at: Time, question: impl FnOnce(&Moment<'_>) -> Answer) -> Answer {
+        let stretches = Stretches::without_client_waits(self.history, Period::instant(at));
+        self.look_at(at, &stretches, Strictness::Strict, |moment| {
+            question(&moment.ignoring_delays_below(FOREVER))
+        })
+    }
+
+    /// Makes each of these sources a trigger of its own, so that all of them are blamed. If there is none,
+    /// the trigger is the fault that began at the very time of the outage.
+    fn one_trigger_each(&self, sources: Sources, at: Time) -> Vec<Ways> {
+        let sources = sources.or_else(|| self.fault_that_began_at(at));
+        sources.numbers().map(|number| Ways::one(Sources::single(number))).collect()
+    }
+
+    /// The last fault that began at exactly this time, if it hit a node or a link. It has hindered no message
+    /// yet, so its evidence is inferred.
+    fn fault_that_began_at(&self, at: Time) -> Sources {
         let faults = &self.history.faults;
-        let begun = faults.partition_point(|it| it.from_ns <= Some(at.nanos()));
-        if sources == 0
-            && let Some(fault) = faults[..begun].last().filter(|it| it.from_ns == Some(at.nanos()))
-            && let Some(channel) = fault.nodes.iter().next().map(Channel::Inbox).or_else(|| {
-                fault.directed.first().map(|(from, to)| Channel::Link((*from).into(), (*to).into()))
+        let begun = faults.partition_point(|fault| fault.from_ns <= Some(at.nanos()));
+        let Some(number) = begun.checked_sub(1) else { return Sources::NONE };
+        let fault = faults[number];
+        if fault.from_ns != Some(at.nanos()) {
+            return Sources::NONE;
+        }
+
+        // Evidence needs a channel, so take one of those that the fault hit.
+        let channel = match (fault.nodes.iter().next(), fault.directed.first()) {
+            (Some(node), _) => Channel::Inbox(node),
+            (None, Some(&(from, to))) => Channel::Link(from.into(), to.into()),
+            (None, None) => return Sources::NONE,
+        };
+        self.admit(Evidence::inferred(Origin::Fault(number as u32), channel, at))
+    }
+
+    /// The fault that forged or corrupted the term which deposed the leader; none if the term was genuine.
+    fn behind_false_term(&self, election: &Election) -> Sources {
+        if election.why.lost != Cause::FrameBelieved {
+            return Sources::NONE;
+        }
+
+        // Any node may have accepted the term, long before it reached the leader.
+        self.last_mark(Period::until(election.from), |mark| deceived_node(mark).is_some())
+    }
+
+    /// Looks up since when the rival had been without a leader.
+    fn deposal(&self, leader: NodeId, rival: NodeId, term_began: Time, at: Time) -> Deposal {
+        let roles = self.history.roles(rival, term_began);
+        let first_leaderless =
+            roles.iter().rposition(|turn| turn.is_led).and_then(|last_led| roles.get(last_led + 1));
+        let leaderless_since = first_leaderless.map_or(term_began, |turn| turn.from);
+        Deposal { leader, rival, leaderless_since, term_began, at }
+    }
+
+    /// The sources that drove the rival into a later term, and so deposed the leader. `false_term` is the
+    /// fault that is known to have made that term up, if any.
+    fn behind_deposal(&self, deposal: &Deposal, false_term: Sources) -> Sources {
+        let &Deposal { leader, rival, term_began, .. } = deposal;
+
+        // The term was imposed on the rival, or the rival heard no leader, or the cluster was split by force.
+        let behind_term = (false_term | self.imposing_term(deposal))
+            .or_else(|| self.behind_timeout(deposal))
+            .or_else(|| self.last_mark(Period::until(term_began), |mark| self.forced_node(mark).is_some()));
+
+        // The last resort is anything at all between the two, in either direction and however brief.
+        if behind_term.is_empty() {
+            let last_timeout = Period::ending_at(term_began, self.history.max_election_timeout());
+            return self.blamed_during(last_timeout, Duration::ZERO, |moment| {
+                Ways::one(moment.separating(leader, rival))
+            });
+        }
+
+        behind_term | self.holding_term_back(deposal, behind_term) | self.making_voter(rival, term_began)
+    }
+
+    /// The faults that left the rival no choice but a later term: a forged message, a forced membership, an
+    /// order to campaign, or its removal.
+    fn imposing_term(&self, deposal: &Deposal) -> Sources {
+        let &Deposal { leader, rival, leaderless_since, term_began, at } = deposal;
+        self.deceiving(&[rival, leader], term_began)
+            | self.deceiving(&[leader], at)
+            | self.forcing_members_on(rival, Period::new(term_began, at))
+            | self.ordering(ActionKind::Campaign, rival, Period::new(leaderless_since, term_began))
+            | self.removing(rival, term_began)
+    }
+
+    /// The sources that let the rival's election timer run out, although there was a leader.
+    fn behind_timeout(&self, deposal: &Deposal) -> Sources {
+        let &Deposal { leader, rival, leaderless_since, term_began, .. } = deposal;
+        let raft = &self.history.plan.cluster.raft;
+        let timeout = self.history.min_election_timeout();
+
+        // A delay counts if it takes half of the time by which a heartbeat may be late.
+        let slack = Duration::from_nanos(timeout.nanos().saturating_sub(raft.heartbeat.nanos()));
+        let min_delay = half(slack);
+        let silence_before = |end: Time| {
+            let leader_then = self.history.last_leader(end).unwrap_or(leader);
+            self.blamed_during(Period::ending_at(end, timeout), min_delay, |moment| {
+                moment.ways_to_hear_leader(leader_then, rival)
             })
-        {
-            let (by, longest) = (Origin::Fault(begun as u32 - 1), Duration::ZERO);
-            let stretch = Stretch {
-                channel,
-                by,
-                grip: Grip::Blocks,
-                functions: ALL,
-                from: at,
-                to: OPEN,
-                longest,
-                record: None,
-            };
-            sources = self.admit_own(&stretch);
-        }
-        (0..Sources::BITS).map(|place| sources & 1 << place).filter(|it| *it != 0).map(Ways::one).collect()
-    }
-
-    /// What made a leader hand over, if it was doing so.
-    pub(super) fn handover(&self, leader: NodeId, at: Time) -> Option<Sources> {
-        let mut stretches = self.history.during((at, at));
-        stretches.find(|it| it.channel == Channel::Role(leader)).map(|it| self.admit_own(it))
-    }
-
-    /// What kept the successor in a handover from being elected at once.
-    fn successor(&'a self, span: &Election) -> Sources {
-        let (least, _) = self.history.timeouts();
-        let Some(successor) = self.history.successor(span.from).filter(|_| span.vacant >= part(least, 4))
-        else {
-            return 0;
         };
-        let period = (span.from, span.from + span.vacant.min(least));
-        self.over(period, Duration::ZERO, |it| it.election(successor, span.period(), |_| false))
-    }
 
-    /// The first handover of this leader in a period that something kept from its successor: when it began,
-    /// the successor, and the sources in its way.
-    pub(super) fn failed_handover(
-        &'a self,
-        leader: NodeId,
-        period: Period,
-    ) -> Option<(Time, NodeId, Sources)> {
-        let (least, _) = self.history.timeouts();
-        self.history.handovers(period).iter().find_map(|&(at, successor)| {
-            let attempt = (at, at + least);
-            let stays = self.history.leads(leader, at) && self.history.leads(leader, attempt.1);
-            let hindered =
-                || self.over(attempt, part(least, 2), |it| Ways::one(it.takeover(leader, successor)));
-            stays.then(hindered).filter(|sources| *sources != 0).map(|sources| (at, successor, sources))
-        })
-    }
-
-    /// The sources that blocked these ways for a good part of a period, in which delays count from `patience`
-    /// on.
-    fn over(&'a self, period: Period, patience: Duration, ways: impl Fn(&Moment<'_>) -> Ways) -> Sources {
-        let near = self.near(period);
-        let sample = |at| {
-            let moment = self.moment(at, &near, false);
-            moment.patience.set(patience);
-            ways(&moment)
-        };
-        let samples: Vec<Ways> = moments(period, SAMPLES).map(sample).collect();
-        self.choose(&[], &samples.iter().collect::<Vec<_>>())
-    }
-
-    /// The ways at the last moment of a period at which they were blocked.
-    pub(super) fn last_blocked(
-        &'a self,
-        period: Period,
-        near: &Clues<'_>,
-        ways: impl Fn(&Moment<'_>) -> Ways,
-    ) -> Ways {
-        let mut all = moments(period, 2 * SAMPLES)
-            .rev()
-            .filter(|at| near.all().any(|it| it.is_in_force(*at, Duration::ZERO)));
-        all.find_map(|at| Some(ways(&self.moment(at, near, false))).filter(Ways::are_blocked))
-            .unwrap_or_default()
-    }
-
-    /// The last mark of this period that meets a condition.
-    fn mark(&self, period: Period, fits: impl Fn(&Stretch) -> bool) -> Sources {
-        self.history.marks(period).find(|it| fits(it)).map_or(0, |it| self.admit_own(it))
-    }
-
-    /// The order of this kind that a node got in this period.
-    fn order(&self, period: Period, node: NodeId, action: ActionKind) -> Sources {
-        self.mark(period, |it| {
-            it.channel == Channel::Role(node) && self.history.ledger.action(it.by) == Some(action)
-        })
-    }
-
-    /// The faults that changed the timers of this node in this period.
-    fn clocks(&self, period: Period, node: NodeId) -> Sources {
-        let changes = |it: &&Stretch| it.grip == Grip::Changes && it.channel == Channel::Timer(node);
-        self.history.during(period).filter(changes).fold(0, |all, it| all | self.admit_own(it))
-    }
-
-    /// The message that one of these nodes believed at this time, although it was forged or corrupted.
-    fn deception(&self, at: Time, nodes: [NodeId; 2]) -> Sources {
-        self.mark((at, at), |it| {
-            it.grip == Grip::Changes && nodes.iter().any(|node| it.channel == Channel::Log(*node))
-        })
-    }
-
-    /// Why a node got into a later term at `since`, and so deposed the leader at `at`.
-    fn deposal(&'a self, leader: NodeId, by: NodeId, (since, at): Period, deception: Sources) -> Sources {
-        let history = self.history;
-        let (least, most) = history.timeouts();
-        let imposed = deception
-            | self.deception(since, [by, leader])
-            | self.deception(at, [leader; 2])
-            | self.mark((since, at), |it| it.channel == Channel::Membership(by) && is_forced(self, it));
-        // It may have been without a leader for many terms.
-        let turns = history.turns(by, since);
-        let lost = turns
-            .iter()
-            .rposition(|it| it.is_led)
-            .and_then(|led| turns.get(led + 1))
-            .map_or(since, |it| it.from);
-        let imposed = imposed | self.order((lost, since), by, ActionKind::Campaign);
-        let patience = part(
-            Duration::from_nanos(least.nanos().saturating_sub(history.plan.cluster.raft.heartbeat.nanos())),
-            2,
-        );
-        // A leader sends nothing to a node that was removed.
-        let changes = history.changes(since);
-        let is_outsider = !history.members(since).contains(by);
-        let removal = changes.iter().find(|(_, old)| is_outsider && old.contains(by));
-        let mut sources = imposed | removal.map_or(0, |(change, _)| self.admit_own(change));
-        if sources == 0 {
-            sources = self.unheard(leader, by, (lost, since), patience);
+        // The rival heard nothing before its last term, or its clock ran fast, or it heard nothing before it
+        // first gave the leader up, or the leader's clock ran slow.
+        let lately = Period::ending_at(term_began, self.history.max_election_timeout());
+        let mut sources = silence_before(term_began).or_else(|| self.changing_timers(rival, lately));
+        if sources.is_empty() && leaderless_since < term_began {
+            sources = silence_before(leaderless_since);
         }
-        if sources == 0 {
-            sources = self.mark((Time::ZERO, since), |it| {
-                matches!(it.channel, Channel::Membership(_)) && is_forced(self, it)
-            });
-        }
-        if sources == 0 {
-            return self.over((before(since, most), since), Duration::ZERO, |it| {
-                Ways::one(it.separation(leader, by))
-            });
-        }
-        let addition = changes.iter().find(|(_, old)| !old.votes(by) && history.members(since).votes(by));
-        // Whatever kept the two apart until shortly before has decided when its term reached the leader.
-        let lately = (before(at, most.saturating_mul(2)), at);
-        let apart = self.last_blocked(lately, &self.near(lately), |it| {
-            Ways::one(it.barrier(leader, by) | it.barrier(by, leader))
-        });
-        let apart = if apart.without(sources) == 0 { 0 } else { self.choose(&[apart], &[]) };
-        sources | apart | addition.map_or(0, |(change, _)| self.admit_own(change))
-    }
+        sources = sources.or_else(|| self.changing_timers(leader, lately));
 
-    /// Why a node heard no leader before it first gave it up, and before it reached the term that deposed it.
-    fn unheard(&'a self, leader: NodeId, node: NodeId, (lost, since): Period, patience: Duration) -> Sources {
-        let history = self.history;
-        let ((least, most), has_pre_votes) = (history.timeouts(), history.plan.cluster.raft.pre_vote);
-        let silence = |until: Time| {
-            let heard = history.leaderships(until).last().map_or(leader, |it| it.leader);
-            self.over((before(until, least), until), patience, |it| it.hearing(heard, node))
-        };
-        let mut sources = silence(since);
-        if sources == 0 {
-            sources = self.clocks((before(since, most), since), node);
-        }
-        if sources == 0 && lost < since {
-            sources = silence(lost);
-        }
-        if sources == 0 {
-            sources = self.clocks((before(since, most), since), leader);
-        }
         // A pre-vote succeeds only if a quorum has lost the leader.
-        if has_pre_votes {
-            sources |= self.over((before(since, least), since), patience, |it| it.contact(leader));
+        if raft.pre_vote {
+            let last_timeout = Period::ending_at(term_began, timeout);
+            sources |=
+                self.blamed_during(last_timeout, min_delay, |moment| moment.ways_to_hear_quorum(leader));
         }
         sources
     }
 
-    /// Why a leader stepped down by itself: it had an order to, had lost its vote, or had heard from no
-    /// quorum.
-    fn resignation(&'a self, leader: NodeId, at: Time) -> Sources {
-        let history = self.history;
-        let (least, most) = history.timeouts();
-        let imposed = self.order((at, at), leader, ActionKind::StepDown)
-            | self.deception(at, [leader; 2])
-            | self.mark((at, at), |it| it.channel == Channel::Membership(leader) && is_forced(self, it));
-        if imposed != 0 {
+    /// The source that kept the rival and the leader apart until shortly before the deposal, and so decided
+    /// when the later term arrived. None if one of the `known` sources did that.
+    fn holding_term_back(&self, deposal: &Deposal, known: Sources) -> Sources {
+        let &Deposal { leader, rival, at, .. } = deposal;
+
+        // Once the two can talk, the term arrives with the rival's next candidacy at the latest.
+        let lately = Period::ending_at(at, self.history.max_election_timeout().saturating_mul(2));
+        let stretches = Stretches::without_client_waits(self.history, lately);
+        let ways_to_meet = self.last_blocked(lately, &stretches, |moment| {
+            Ways::one(moment.blocking_heartbeats(leader, rival) | moment.blocking_heartbeats(rival, leader))
+        });
+
+        if ways_to_meet.sources_unexplained_by(known).is_empty() {
+            return Sources::NONE;
+        }
+        self.choose(&[ways_to_meet], &[])
+    }
+
+    /// The sources that made a leader step down by itself: it had an order to, had lost its vote, or had
+    /// heard from no quorum.
+    fn behind_resignation(&self, leader: NodeId, at: Time) -> Sources {
+        let now = Period::instant(at);
+        let imposed = self.ordering(ActionKind::StepDown, leader, now)
+            | self.deceiving(&[leader], at)
+            | self.forcing_members_on(leader, now);
+        if !imposed.is_empty() {
             return imposed;
         }
-        if !history.members(at).voters.contains(leader) {
-            return history.changes(at).first().map_or(0, |(change, _)| self.admit_own(change));
+
+        if !self.history.members(at).voters.contains(leader) {
+            let changes = self.history.recent_voter_changes(at);
+            return changes.first().map_or(Sources::NONE, |change| self.admit_stretch(change.request));
         }
-        let timeout = history.plan.extras.raft.quorum_timeout.unwrap_or(least);
-        let lately = (before(at, most), at);
-        let mut sources = self.over((before(at, timeout), at), part(least, 4), |it| it.contact(leader));
-        if sources == 0 {
-            sources = self.clocks(lately, leader);
-        }
-        if sources == 0 {
+
+        self.behind_lost_quorum(leader, at)
+    }
+
+    /// The sources that made a leader find at this time that it had heard from no quorum.
+    fn behind_lost_quorum(&self, leader: NodeId, at: Time) -> Sources {
+        let min_timeout = self.history.min_election_timeout();
+        let max_timeout = self.history.max_election_timeout();
+        let quorum_timeout = self.history.plan.extras.raft.quorum_timeout.unwrap_or(min_timeout);
+        let hiding_quorum = |from: Time, min_delay: Duration| {
+            self.blamed_during(Period::new(from, at), min_delay, |moment| moment.ways_to_hear_quorum(leader))
+        };
+
+        // The answers were hindered while the leader waited for them, or its clock cut that wait short.
+        let lately = Period::ending_at(at, max_timeout);
+        hiding_quorum(before(at, quorum_timeout), quarter(min_timeout))
+            .or_else(|| self.changing_timers(leader, lately))
             // The leader may have checked its quorum only a while after it had lost it.
-            sources = self.over((before(lately.0, timeout), at), Duration::ZERO, |it| it.contact(leader));
-        }
-        if sources == 0 {
+            .or_else(|| hiding_quorum(before(lately.from, quorum_timeout), Duration::ZERO))
             // A new voter has had no time to answer.
-            sources =
-                self.mark((before(lately.0, most), at), |it| matches!(it.channel, Channel::Membership(_)));
+            .or_else(|| {
+                let two_timeouts = Period::new(before(lately.from, max_timeout), at);
+                self.last_mark(two_timeouts, |mark| matches!(mark.channel, Channel::Membership(_)))
+            })
+    }
+
+    /// The recent request that removed this node, if it is no member at this time. A leader sends nothing to
+    /// such a node, so the node times out.
+    fn removing(&self, node: NodeId, at: Time) -> Sources {
+        if self.history.members(at).contains(node) {
+            return Sources::NONE;
+        }
+        let changes = self.history.recent_voter_changes(at);
+        let removal = changes.iter().find(|change| change.before.contains(node));
+        removal.map_or(Sources::NONE, |change| self.admit_stretch(change.request))
+    }
+
+    /// The recent request that made this node a voter, if it is one at this time. Without that request the
+    /// node could not have campaigned.
+    fn making_voter(&self, node: NodeId, at: Time) -> Sources {
+        if !self.history.members(at).votes(node) {
+            return Sources::NONE;
+        }
+        let changes = self.history.recent_voter_changes(at);
+        let addition = changes.iter().find(|change| !change.before.votes(node));
+        addition.map_or(Sources::NONE, |change| self.admit_stretch(change.request))
+    }
+
+    /// The last fault that gave a node an order of this kind in a period.
+    fn ordering(&self, action: ActionKind, node: NodeId, period: Period) -> Sources {
+        self.last_mark(period, |mark| {
+            mark.channel == Channel::Role(node) && self.history.ledger.action(mark.by) == Some(action)
+        })
+    }
+
+    /// The fault whose forged or corrupted message one of these nodes accepted at exactly this time.
+    fn deceiving(&self, nodes: &[NodeId], at: Time) -> Sources {
+        self.last_mark(Period::instant(at), |mark| {
+            deceived_node(mark).is_some_and(|node| nodes.contains(&node))
+        })
+    }
+
+    /// The last fault that forced a membership on this node in a period.
+    fn forcing_members_on(&self, node: NodeId, period: Period) -> Sources {
+        self.last_mark(period, |mark| self.forced_node(mark) == Some(node))
+    }
+
+    /// The faults that changed the timers of this node in a period, such as a drift of its clock.
+    fn changing_timers(&self, node: NodeId, period: Period) -> Sources {
+        let mut sources = Sources::NONE;
+        for stretch in self.history.stretches(period) {
+            if stretch.grip == Grip::Changes && stretch.channel == Channel::Timer(node) {
+                sources |= self.admit_stretch(stretch);
+            }
         }
         sources
     }
+
+    /// The source of the last mark of this period that meets a condition.
+    fn last_mark(&self, period: Period, fits: impl Fn(&Stretch) -> bool) -> Sources {
+        let last = self.history.marks(period).find(|mark| fits(mark));
+        last.map_or(Sources::NONE, |mark| self.admit_stretch(mark))
+    }
+
+    /// The node on which a membership was forced, if this is the mark of that.
+    fn forced_node(&self, mark: &Stretch) -> Option<NodeId> {
+        let Channel::Membership(node) = mark.channel else { return None };
+        (self.history.ledger.action(mark.by) == Some(ActionKind::ForceVoters)).then_some(node)
+    }
 }
 
-/// Whether a mark is that of a membership which was forced on a node.
-fn is_forced(inquiry: &Inquiry<'_>, mark: &Stretch) -> bool {
-    inquiry.history.ledger.action(mark.by) == Some(ActionKind::ForceVoters)
+/// The node that accepted a forged or corrupted message, if this is the mark of that.
+pub(super) fn deceived_node(mark: &Stretch) -> Option<NodeId> {
+    let Channel::Log(node) = mark.channel else { return None };
+    (mark.grip == Grip::Changes).then_some(node)
 }

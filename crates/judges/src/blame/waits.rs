@@ -10,29 +10,36 @@
 //! - A member was behind, and got no further.
 //!
 //! Split votes and a slow catch-up are no evidence, since correct software has them too.
+//!
+//! Each decision has an inquiry of its own, so that the faults at which it looks don't become evidence in
+//! the blame of the period.
 
 use super::Awaited;
-use super::history::{History, Period, part};
-use super::inquiry::{Inquiry, Moment};
-use super::triggers::moments;
+use super::history::History;
+use super::inquiry::Inquiry;
+use super::moment::{Moment, Strictness};
+use super::period::{Period, half, quarter};
+use super::questions::Service;
+use super::stretches::Stretches;
 use super::ways::Ways;
 use crate::measure::ledger::Grip;
 use squall_core::collections::SharedSort;
-use squall_core::ids::{NodeId, NodeSet};
+use squall_core::ids::{ClientId, NodeId, NodeSet};
 use squall_core::time::{Duration, Time};
 use squall_core::trace::{ActionKind, Channel};
+use std::cmp::Reverse;
 
 /// Number of moments at which a steady time is looked at.
 const SAMPLES: u64 = 16;
 
 /// Number of these at which something may be in the way, such as a single lost message.
-const HINDERED: usize = 2;
+const MAX_HINDERED_SAMPLES: usize = 2;
 
 /// Number of election timeouts, and of round trips, that working software may need for one step.
 const ATTEMPTS: u64 = 3;
 
 /// Maximum number of steady times of a period that are looked at: the longest.
-const TIMES: usize = 3;
+const MAX_STEADY_TIMES: usize = 3;
 
 /// A time in which the software did not do its part, although nothing was in the way.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,126 +59,142 @@ pub(super) enum Lapse {
     NoHeadway,
 }
 
-impl<'a> Inquiry<'a> {
+impl History<'_> {
     /// The longest wait of the software in an outage without a leader.
-    pub(super) fn wait_for_votes(&'a self, outage: Period) -> Option<Wait> {
-        let history = self.history;
-        let patience = history.patience(Awaited::Votes, outage.1);
-        let could_win = |node, time| self.is_clear(time, |moment| moment.election(node, time, |_| false));
+    pub(super) fn wait_for_votes(&self, outage: Period) -> Option<Wait> {
+        let inquiry = Inquiry::new(self);
+        let allowance = self.allowance(Awaited::Votes, outage.to);
 
-        history.steady_times(vec![outage], patience).into_iter().find_map(|time @ (from, to)| {
-            // Requests from before the steady time may still be refused at its beginning.
-            let later_half = (from + part(to.since(from), 2), to);
-            let rivals = history.standoff(later_half);
-            let rivals =
-                rivals.filter(|(one, other)| history.stood(*one, time) && history.stood(*other, time));
-            let lapse = match rivals {
-                Some((one, other)) if could_win(one, time) || could_win(other, time) => {
-                    Lapse::Standoff(one, other)
-                }
-                _ => Lapse::NoCampaign(history.idle_voters(time).iter().find(|node| could_win(*node, time))?),
-            };
-            Some(Wait { length: to.since(from), lapse })
-        })
+        for time in self.steady_times(vec![outage], allowance) {
+            let could_win = |node| inquiry.has_clear_way(time, |moment| moment.ways_to_elect(node, time));
+
+            if let Some((one, other)) = self.standoff(time)
+                && (could_win(one) || could_win(other))
+            {
+                return Some(Wait { length: time.length(), lapse: Lapse::Standoff(one, other) });
+            }
+            if let Some(idle) = self.idle_voters(time).iter().find(|voter| could_win(*voter)) {
+                return Some(Wait { length: time.length(), lapse: Lapse::NoCampaign(idle) });
+            }
+        }
+        None
     }
 
-    /// The longest wait of the software in an outage under this leader. `is_stuck` is whether it held
-    /// commands. If not, it has waited only for as long as clients kept asking it.
+    /// The longest wait of the software in an outage in which this leader served none of the `clients`.
     pub(super) fn wait_for_service(
-        &'a self,
-        (leader, is_stuck): (NodeId, bool),
+        &self,
+        leader: NodeId,
+        service: Service,
+        clients: &[ClientId],
         outage: Period,
-        ways: impl Fn(&Moment<'_>) -> Ways,
     ) -> Option<Wait> {
-        let history = self.history;
+        // A leader that commits does its part.
+        if service == Service::Late {
+            return None;
+        }
+
+        // A leader without commands has waited only while clients kept asking it, and they take time to come.
         let mut times = vec![outage];
-        let mut patience = history.patience(Awaited::Operation(leader), outage.1);
-        if !is_stuck {
-            times = outside(outage, history.headway.unasked(leader).during(outage));
-            patience = patience.saturating_add(history.client_delay());
+        let mut allowance = self.allowance(Awaited::Operation(leader), outage.to);
+        if service == Service::Idle {
+            times = parts_outside(outage, self.times_without_requests(leader, outage));
+            allowance = allowance.saturating_add(self.client_return_time());
         }
 
-        // A follower that is catching up may be the one that the quorum needs.
-        for follower in history.nodes().filter(|node| *node != leader) {
-            times = times.iter().flat_map(|time| history.headway.standing(follower).during(*time)).collect();
+        // Keep the times in which no follower got further: one that catches up may be needed for the quorum.
+        for follower in self.nodes().filter(|node| *node != leader) {
+            times = times.iter().flat_map(|time| self.times_without_headway(follower, *time)).collect();
         }
 
-        let is_its_fault = |time: &Period| history.leads(leader, time.0) && self.is_clear(*time, &ways);
-        history.steady_times(times, patience).into_iter().find(is_its_fault).map(no_headway)
+        // The leader must have been able to work, and its clients must have been able to reach it.
+        let inquiry = Inquiry::new(self);
+        let ways = |moment: &Moment<'_>| {
+            let work = moment.ways_to_serve_as_leader(leader);
+            if moment.ways_to_serve(leader, clients).are_blocked() { Ways::NONE } else { work }
+        };
+        let has_no_excuse =
+            |time: &Period| self.leads(leader, time.from) && inquiry.has_clear_way(*time, ways);
+        self.steady_times(times, allowance).into_iter().find(has_no_excuse).map(Wait::without_headway)
     }
 
     /// The longest wait of the software while this member lagged.
-    pub(super) fn wait_for_entries(&'a self, member: NodeId, lag: Period) -> Option<Wait> {
-        let history = self.history;
-        let times = history.headway.standing(member).during(lag).collect();
-        let patience = history.patience(Awaited::Entries(member), lag.1);
+    pub(super) fn wait_for_entries(&self, member: NodeId, lag: Period) -> Option<Wait> {
+        let inquiry = Inquiry::new(self);
+        let times = self.times_without_headway(member, lag).collect();
+        let allowance = self.allowance(Awaited::Entries(member), lag.to);
 
-        let is_its_fault = |time: &Period| {
-            let Some(led) = history.leaderships(time.0).last().filter(|led| led.to >= time.1) else {
-                return false;
-            };
+        for time in self.steady_times(times, allowance) {
+            // One leader has to be in office for all of that time.
+            let leadership = self.leaderships(time.from).last().filter(|leadership| leadership.to >= time.to);
+            let Some(leader) = leadership.map(|leadership| leadership.leader) else { continue };
+
             // A member learns what is committed only from a leader that can commit.
             let ways = |moment: &Moment<'_>| {
-                moment.commit(led.leader).and(&Ways::one(moment.catching_up(member, Some(led.leader), true)))
+                moment.ways_to_commit(leader).and(&Ways::one(moment.hindering_catch_up(member, Some(leader))))
             };
-            self.is_clear(*time, ways)
-        };
-        history.steady_times(times, patience).into_iter().find(is_its_fault).map(no_headway)
+            if inquiry.has_clear_way(time, ways) {
+                return Some(Wait::without_headway(time));
+            }
+        }
+        None
     }
 
-    /// Whether one of these ways was clear nearly all the time, even of whatever only may hinder.
-    fn is_clear(&'a self, time: Period, ways: impl Fn(&Moment<'_>) -> Ways) -> bool {
-        let near = self.near(time);
-        let is_hindered = |at: &Time| !ways(&self.moment(*at, &near, true)).has_clear();
-        moments(time, SAMPLES).filter(is_hindered).nth(HINDERED).is_none()
-    }
-}
-
-impl History<'_> {
     /// For how long working software may get no further with what is awaited, under any of the settings that
     /// nodes have had by this time.
-    fn patience(&self, awaited: Awaited, by: Time) -> Duration {
-        let (cluster, extras) = (&self.plan.cluster, &self.plan.extras);
-        let attempt = self.longest_timer(by).saturating_add(self.longest_round_trip());
-        let waits = [
-            Some(attempt.saturating_mul(ATTEMPTS)),
-            cluster.breaker.map(|breaker| breaker.cool_down.saturating_add(cluster.call_timeout)),
-            extras.reconnect_backoff.map(|(_, longest)| longest),
-            // Entries are sent again once their call has failed. Votes are asked for again by the timer.
-            (awaited != Awaited::Votes).then_some(cluster.call_timeout),
-            (awaited != Awaited::Votes).then(|| self.time_to_restore(by)),
-        ];
-        waits.into_iter().flatten().fold(Duration::ZERO, Duration::saturating_add)
-    }
+    fn allowance(&self, awaited: Awaited, by: Time) -> Duration {
+        let cluster = &self.plan.cluster;
+        let attempt = self.longest_timer(by).saturating_add(self.longest_call());
+        let mut allowance = attempt.saturating_mul(ATTEMPTS);
 
-    /// The longest steady parts of these periods that are longer than `patience`, the longest first.
-    fn steady_times(&self, mut periods: Vec<Period>, patience: Duration) -> Vec<Period> {
-        periods.retain(|(from, to)| to.since(*from) > patience);
-
-        let mut steady: Vec<Period> = Vec::new();
-        for period in periods {
-            let mut edges = self.upheavals(period);
-            edges.extend([period.0, period.1]);
-            edges.sort_shared();
-            steady.extend(edges.windows(2).map(|pair| (pair[0], pair[1])));
+        // A node may not even try while it waits to reconnect, or while its circuit breaker is open.
+        allowance = allowance.saturating_add(self.longest_reconnect_backoff());
+        if let Some(breaker) = cluster.breaker {
+            allowance = allowance.saturating_add(breaker.cool_down).saturating_add(cluster.call_timeout);
         }
 
-        steady.retain(|(from, to)| to.since(*from) > patience && !self.is_damaged(*to));
-        steady.sort_shared_by_key(|(from, to)| std::cmp::Reverse(to.since(*from)));
-        steady.truncate(TIMES);
+        // Entries are sent again only once their call has failed, and they may have to wait for a snapshot.
+        // Votes are asked for again by the timer.
+        if awaited != Awaited::Votes {
+            allowance = allowance.saturating_add(cluster.call_timeout);
+            allowance = allowance.saturating_add(self.longest_wait_for_snapshot(by));
+        }
+        allowance
+    }
+
+    /// The longest steady parts of these periods that are longer than the `allowance`, the longest first.
+    fn steady_times(&self, periods: Vec<Period>, allowance: Duration) -> Vec<Period> {
+        // Cut each period wherever something changed. A short period has no long parts, and is skipped.
+        let mut steady: Vec<Period> = Vec::new();
+        for period in periods.into_iter().filter(|period| period.length() > allowance) {
+            let mut cuts = self.upheavals(period);
+            cuts.extend([period.from, period.to]);
+            cuts.sort_shared();
+            steady.extend(cuts.windows(2).map(|pair| Period::new(pair[0], pair[1])));
+        }
+
+        steady.retain(|time| time.length() > allowance && !self.is_damaged(time.to));
+        steady.sort_shared_by_key(|time| Reverse(time.length()));
+        steady.truncate(MAX_STEADY_TIMES);
         steady
     }
 
-    /// The times in this period at which a fault began or ended, a channel closed or opened, or the leader or
-    /// the members changed.
-    fn upheavals(&self, period @ (from, to): Period) -> Vec<Time> {
-        let faults = self.faults.iter().flat_map(|fault| [fault.from_ns, fault.to_ns]).flatten();
-        let mut times: Vec<Time> = faults.map(Time::from_nanos).collect();
-        times
-            .extend(self.during(period).filter(|it| it.grip == Grip::Blocks).flat_map(|it| [it.from, it.to]));
-        times.extend(self.leaderships(to).iter().flat_map(|led| [led.from, led.to]));
+    /// The times inside this period at which a fault began or ended, a channel closed or opened, or the
+    /// leader or the members changed. They are not sorted.
+    fn upheavals(&self, period: Period) -> Vec<Time> {
+        let mut times = Vec::new();
+        for fault in &self.faults {
+            times.extend(fault.from_ns.map(Time::from_nanos));
+            times.extend(fault.to_ns.map(Time::from_nanos));
+        }
+        for closed in self.stretches(period).filter(|stretch| stretch.grip == Grip::Blocks) {
+            times.extend([closed.from, closed.to]);
+        }
+        for leadership in self.leaderships(period.to) {
+            times.extend([leadership.from, leadership.to]);
+        }
         times.extend(self.memberships.iter().map(|(since, _)| *since));
-        times.retain(|time| from < *time && *time < to);
+
+        times.retain(|time| period.from < *time && *time < period.to);
         times
     }
 
@@ -179,63 +202,136 @@ impl History<'_> {
     /// keep, has believed a forgery, or had members forced on it. Correct software may then be stuck for
     /// good.
     fn is_damaged(&self, by: Time) -> bool {
-        self.marks((Time::ZERO, by)).any(|mark| {
-            matches!(mark.channel, Channel::Log(_))
-                || self.ledger.action(mark.by) == Some(ActionKind::ForceVoters)
+        self.marks(Period::until(by)).any(|mark| {
+            let has_damaged_log = matches!(mark.channel, Channel::Log(_));
+            has_damaged_log || self.ledger.action(mark.by) == Some(ActionKind::ForceVoters)
         })
     }
 
-    /// Whether this node's log stayed as it was during this time.
-    fn stood(&self, node: NodeId, time: Period) -> bool {
-        self.headway.standing(node).during(time).eq([time])
-    }
+    /// Two nodes that refused each other in a steady time, although their logs stayed as they were.
+    fn standoff(&self, time: Period) -> Option<(NodeId, NodeId)> {
+        // Requests from before the steady time may still be refused at its beginning.
+        let later_half = Period::new(time.from + half(time.length()), time.to);
+        let (one, other) = self.nodes().find_map(|node| {
+            let refusals = self.refusals(node, later_half);
+            let rival = refusals.refused_by.intersection(refusals.has_refused).iter().next()?;
+            Some((node, rival))
+        })?;
 
-    /// Two nodes that refused each other in this period.
-    fn standoff(&self, period: Period) -> Option<(NodeId, NodeId)> {
-        self.nodes().find_map(|one| {
-            let (refusing, refused) = self.refusals(one, period);
-            refusing.intersection(refused).iter().next().map(|other| (one, other))
-        })
+        // If a log grew in between, both refusals may have been right.
+        let log_stood_still = |node| self.times_without_headway(node, time).eq([time]);
+        (log_stood_still(one) && log_stood_still(other)).then_some((one, other))
     }
 
     /// The voters that did not campaign during this time, although they had no reason to restart their
     /// timers: nobody led, and they refused every candidate.
-    fn idle_voters(&self, time @ (from, to): Period) -> NodeSet {
-        let has_led = |node| {
-            let later = &self.turns(node, to)[self.turns(node, from).len()..];
-            self.leads(node, from) || later.iter().any(|turn| turn.from < to && self.leads(node, turn.from))
-        };
-        if self.nodes().any(has_led) {
+    fn idle_voters(&self, time: Period) -> NodeSet {
+        if self.nodes().any(|node| self.has_led(node, time)) {
             return NodeSet::EMPTY;
         }
 
-        // The candidacy that ends an outage begins within it, but after the idle time.
-        let early = (from, from + part(to.since(from).saturating_mul(3), 4));
+        // The candidacy that ends an outage begins within it, so the last quarter does not count.
+        let early = Period::new(time.from, time.from + quarter(time.length().saturating_mul(3)));
         let candidates: NodeSet =
             self.nodes().filter(|node| self.first_candidacy(*node, early).is_some()).collect();
-        let is_idle = |node: &NodeId| {
-            let (_, refused) = self.refusals(*node, time);
-            // A node that was no voter at some time may not have heard that it is one.
-            let knows_it_votes = self.plan.initial_members(*node).votes(*node)
-                && self.memberships.iter().all(|(since, members)| *since > to || members.votes(*node));
-            let may_campaign = knows_it_votes && !self.plan.extras.joiners.contains(*node);
-            may_campaign && !candidates.contains(*node) && candidates.intersection(refused) == candidates
-        };
-        self.nodes().filter(is_idle).collect()
+
+        let mut idle = NodeSet::EMPTY;
+        for node in self.nodes() {
+            let has_refused_all =
+                candidates.intersection(self.refusals(node, time).has_refused) == candidates;
+            if self.knows_it_votes(node, time.to) && !candidates.contains(node) && has_refused_all {
+                idle.insert(node);
+            }
+        }
+        idle
+    }
+
+    /// Whether a node was in the role of leader at the beginning of this time, or got into it before the end.
+    fn has_led(&self, node: NodeId, time: Period) -> bool {
+        let roles_before = self.roles(node, time.from).len();
+        let new_roles = &self.roles(node, time.to)[roles_before..];
+        self.leads(node, time.from)
+            || new_roles.iter().any(|turn| turn.from < time.to && self.leads(node, turn.from))
+    }
+
+    /// Whether a node is certain to know at this time that it is a voter. One that joined later, or was no
+    /// voter at some time, may not have heard of its vote.
+    fn knows_it_votes(&self, node: NodeId, at: Time) -> bool {
+        let began_as_voter =
+            self.plan.initial_members(node).votes(node) && !self.plan.extras.joiners.contains(node);
+        let mut memberships = self.memberships.iter().filter(|(since, _)| *since <= at);
+        began_as_voter && memberships.all(|(_, members)| members.votes(node))
     }
 }
 
-fn no_headway((from, to): Period) -> Wait {
-    Wait { length: to.since(from), lapse: Lapse::NoHeadway }
+impl Inquiry<'_> {
+    /// Whether one of these ways was clear nearly all the time, even of whatever only may hinder.
+    fn has_clear_way(&self, time: Period, ways_at: impl Fn(&Moment<'_>) -> Ways) -> bool {
+        let stretches = Stretches::without_client_waits(self.history, time);
+
+        let mut hindered = 0;
+        for at in time.moments(SAMPLES) {
+            if !self.look_at(at, &stretches, Strictness::Lenient, &ways_at).has_clear() {
+                hindered += 1;
+            }
+            if hindered > MAX_HINDERED_SAMPLES {
+                return false;
+            }
+        }
+        true
+    }
 }
 
-/// The parts of a period between these pauses, which are in order.
-fn outside((mut from, to): Period, pauses: impl Iterator<Item = Period>) -> Vec<Period> {
+impl Wait {
+    /// A wait in which entries got no further for all of this time.
+    const fn without_headway(time: Period) -> Self {
+        Self { length: time.length(), lapse: Lapse::NoHeadway }
+    }
+}
+
+/// The parts of a period before, between and after these pauses, which lie in it and are in order.
+fn parts_outside(period: Period, pauses: impl Iterator<Item = Period>) -> Vec<Period> {
     let mut parts = Vec::new();
+    let mut from = period.from;
     for pause in pauses {
-        parts.push((from, pause.0));
-        from = pause.1;
+        parts.push(Period::new(from, pause.from));
+        from = pause.to;
     }
-    parts.push((from, to));
+    parts.push(Period::new(from, period.to));
     parts
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::blame::fixtures::{FinishedRun, link, period, stretch};
+    use squall_core::trace::Origin;
+
+    #[test]
+    fn pauses_are_cut_out_of_a_period() {
+        let parts = parts_outside(period(0, 100), [period(10, 20), period(50, 90)].into_iter());
+        assert_eq!(parts, [period(0, 10), period(20, 50), period(90, 100)]);
+    }
+
+    #[test]
+    fn a_steady_time_ends_where_a_channel_closes_or_opens() {
+        let cut = stretch(Origin::Fault(0), Grip::Blocks, link(1, 2), period(300, 400));
+        let loss = stretch(Origin::Fault(1), Grip::Drops, link(1, 3), period(600, 700));
+        let run = FinishedRun::new(3, &[cut, loss]);
+
+        let steady = run.history().steady_times(vec![period(0, 1_000)], Duration::from_millis(100));
+        assert_eq!(steady, [period(400, 1_000), period(0, 300)]);
+    }
+
+    #[test]
+    fn only_a_voter_that_could_have_won_is_accused() {
+        let outage = period(0, 60_000);
+        let down =
+            |fault, node| stretch(Origin::Fault(fault), Grip::Blocks, Channel::Process(NodeId(node)), outage);
+        let lapse =
+            |down: &[_]| FinishedRun::new(3, down).history().wait_for_votes(outage).map(|wait| wait.lapse);
+
+        assert_eq!(lapse(&[down(0, 1)]), Some(Lapse::NoCampaign(NodeId(2))));
+        assert_eq!(lapse(&[down(0, 1), down(1, 3)]), None);
+    }
 }

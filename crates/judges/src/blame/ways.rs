@@ -1,22 +1,27 @@
 //! The ways in which something awaited could have come, each as the set of sources that stood in it.
+//!
+//! A source is a fault or a setting. Say that a leader needs the answer of one of two followers, that a crash
+//! hinders the first, and that a cut and a slow disk hinder the second. Then there are two ways: `{crash}`
+//! and `{cut, slow disk}`. A way without sources is *clear*.
 
+use super::sources::Sources;
 use squall_core::ids::{NodeId, NodeSet};
 use squall_core::replica::Members;
 
-/// A set of faults and settings, one bit for each.
-pub(super) type Sources = u64;
-
-/// Maximum number of ways that are kept: those with the fewest sources.
-const KEPT: usize = 24;
+/// Maximum number of ways that are kept: those with the fewest sources. A large cluster has too many quorums
+/// to keep a way for each.
+const MAX_WAYS: usize = 24;
 
 /// The alternative ways to a goal. The goal is reached if any one of them is clear.
 ///
-/// A way with all the sources of another one is dropped: it can only be clear if the other is.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+/// - The ways are sorted by their numbers of sources, the smallest first.
+/// - No way has all the sources of another one: it could only be clear if the other were.
+/// - So a clear way is always the only one.
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Ways(Vec<Sources>);
 
 impl Ways {
-    /// No way at all.
+    /// No way at all. Nothing can be blamed for that, so it does not count as blocked.
     pub(super) const NONE: Self = Self(Vec::new());
 
     /// A single way that all these sources hinder.
@@ -24,102 +29,192 @@ impl Ways {
         Self(vec![sources])
     }
 
+    /// A single way that nothing hinders.
+    pub(super) fn clear() -> Self {
+        Self::one(Sources::NONE)
+    }
+
     /// Whether there is a way, and each way is hindered.
     pub(super) fn are_blocked(&self) -> bool {
-        self.0.first().is_some_and(|way| *way != 0)
+        self.0.first().is_some_and(|smallest| !smallest.is_empty())
     }
 
     /// Whether some way is clear.
     pub(super) fn has_clear(&self) -> bool {
-        self.0.first() == Some(&0)
+        self.0.first().is_some_and(|smallest| smallest.is_empty())
+    }
+
+    /// These ways if they are blocked, and otherwise no way at all.
+    pub(super) fn only_if_blocked(mut self) -> Self {
+        if self.has_clear() {
+            self.0.clear();
+        }
+        self
     }
 
     /// Whether a way is clear once these sources are gone.
-    pub(super) fn opens_without(&self, gone: Sources) -> bool {
-        self.0.iter().any(|way| way & !gone == 0)
+    pub(super) fn open_without(&self, gone: Sources) -> bool {
+        self.0.iter().any(|way| gone.contains_all(*way))
     }
 
-    /// The sources in the ways that no `known` source hinders.
-    pub(super) fn without(&self, known: Sources) -> Sources {
-        self.0.iter().filter(|way| *way & known == 0).fold(0, |all, way| all | way)
+    /// The sources that stand in any of the ways.
+    pub(super) fn sources(&self) -> Sources {
+        self.0.iter().copied().collect()
     }
 
+    /// The sources that stand in those ways in which no `known` source stands.
+    pub(super) fn sources_unexplained_by(&self, known: Sources) -> Sources {
+        self.0.iter().copied().filter(|way| !way.intersects(known)).collect()
+    }
+
+    /// Keeps only the ways that meet a condition.
     pub(super) fn retain(&mut self, keep: impl Fn(Sources) -> bool) {
         self.0.retain(|way| keep(*way));
     }
 
     /// Adds an alternative.
     pub(super) fn add(&mut self, way: Sources) {
-        if self.0.iter().any(|other| other & !way == 0) {
+        // If one way has all the sources of another, only the smaller way matters.
+        if self.0.iter().any(|known| way.contains_all(*known)) {
             return;
         }
-        self.0.retain(|other| way & !other != 0);
-        let place = self.0.partition_point(|other| other.count_ones() <= way.count_ones());
+        self.0.retain(|known| !known.contains_all(way));
+
+        let place = self.0.partition_point(|known| known.len() <= way.len());
         self.0.insert(place, way);
-        self.0.truncate(KEPT);
+        self.0.truncate(MAX_WAYS);
+        debug_assert!(!way.is_empty() || self.0.len() == 1, "a clear way replaces all others");
     }
 
-    /// Adds these alternatives, each with `also` in its way.
-    pub(super) fn or(&mut self, other: &Self, also: Sources) {
-        other.0.iter().for_each(|way| self.add(way | also));
+    /// Adds these alternatives.
+    pub(super) fn add_all(&mut self, others: &Self) {
+        self.add_all_with(others, Sources::NONE);
     }
 
-    /// The ways to get both.
-    pub(super) fn and(&self, other: &Self) -> Self {
+    /// Adds these alternatives, with the `extra` sources standing in each of them.
+    pub(super) fn add_all_with(&mut self, others: &Self, extra: Sources) {
+        for way in &others.0 {
+            self.add(*way | extra);
+        }
+    }
+
+    /// The ways to reach both goals: each of these ways combined with each of the others.
+    pub(super) fn and(&self, others: &Self) -> Self {
         let mut both = Self::NONE;
-        self.0.iter().for_each(|way| both.or(other, *way));
+        for way in &self.0 {
+            both.add_all_with(others, *way);
+        }
         both
     }
 
-    /// The ways to hear from a quorum. `path` returns the sources that hinder a voter, or `None` if that
+    /// The ways to hear from a quorum. `hindering` returns the sources that hinder a voter, or `None` if that
     /// voter can't count at all.
-    pub(super) fn to_quorum(members: &Members, path: impl Fn(NodeId) -> Option<Sources>) -> Self {
-        let ways = Self::to_majority(members.voters, &path);
-        if members.is_joint() { ways.and(&Self::to_majority(members.outgoing, &path)) } else { ways }
+    pub(super) fn to_quorum(members: &Members, hindering: impl Fn(NodeId) -> Option<Sources>) -> Self {
+        let ways = Self::to_majority(members.voters, &hindering);
+        if !members.is_joint() {
+            return ways;
+        }
+
+        // A joint membership needs a majority of the old voters too.
+        ways.and(&Self::to_majority(members.outgoing, &hindering))
     }
 
-    fn to_majority(voters: NodeSet, path: &impl Fn(NodeId) -> Option<Sources>) -> Self {
-        let mut lacking = voters.len() as usize / 2 + 1;
-        // Each set of sources, and the number of voters that it hinders.
-        let mut hindered: Vec<(Sources, usize)> = Vec::new();
-        for sources in voters.iter().filter_map(path) {
-            match hindered.iter_mut().find(|it| it.0 == sources) {
-                _ if sources == 0 && lacking == 1 => return Self::one(0),
-                _ if sources == 0 => lacking -= 1,
-                Some((_, count)) => *count += 1,
-                None => hindered.push((sources, 1)),
+    /// The ways to hear from a majority of these voters. `hindering` is as in [`Self::to_quorum`].
+    fn to_majority(voters: NodeSet, hindering: &impl Fn(NodeId) -> Option<Sources>) -> Self {
+        let mut missing = voters.len() as usize / 2 + 1;
+
+        // Count the voters that nothing hinders, and group the others by what hinders them.
+        let mut groups: Vec<HinderedVoters> = Vec::new();
+        for sources in voters.iter().filter_map(hindering) {
+            if sources.is_empty() {
+                missing -= 1;
+                if missing == 0 {
+                    return Self::clear();
+                }
+            } else if let Some(group) = groups.iter_mut().find(|group| group.sources == sources) {
+                group.count += 1;
+            } else {
+                groups.push(HinderedVoters { sources, count: 1 });
             }
         }
-        // At index N, the ways to get at least N more voters.
-        let mut more = vec![Self::NONE; lacking + 1];
-        more[0] = Self::one(0);
-        for (sources, count) in hindered {
-            for wanted in (1..=lacking).rev() {
-                let (fewer, rest) = more.split_at_mut(wanted);
-                rest[0].or(&fewer[wanted.saturating_sub(count)], sources);
-            }
-        }
-        more.swap_remove(lacking)
+
+        Self::to_gain_voters(missing, &groups)
     }
+
+    /// The ways to gain at least `missing` voters from these groups.
+    ///
+    /// This is a knapsack problem: a group is gained as a whole, at the price of its sources.
+    fn to_gain_voters(missing: usize, groups: &[HinderedVoters]) -> Self {
+        // At index N, the ways to gain at least N voters from the groups that have been seen.
+        let mut table = vec![Self::NONE; missing + 1];
+        table[0] = Self::clear();
+
+        for group in groups {
+            // Going downwards, the entries below `wanted` don't use this group yet, so it counts only once.
+            for wanted in (1..=missing).rev() {
+                let (below, from_wanted) = table.split_at_mut(wanted);
+                let ways_to_the_rest = &below[wanted.saturating_sub(group.count)];
+                from_wanted[0].add_all_with(ways_to_the_rest, group.sources);
+            }
+        }
+
+        table.swap_remove(missing)
+    }
+}
+
+/// A number of voters that exactly the same sources hinder.
+struct HinderedVoters {
+    sources: Sources,
+    count: usize,
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::blame::fixtures::{set, ways};
     use squall_core::rng::{Stream, below};
 
     #[test]
     fn two_of_three_voters_are_awaited() {
         let members = Members::of_voters((1..=3).map(NodeId));
-        let ways = |paths: [Sources; 3]| Ways::to_quorum(&members, |node| Some(paths[node.slot()])).0;
-        assert_eq!(ways([0, 0, 1]), [0], "one voter is not missed");
-        assert_eq!(ways([0, 1, 2]), [1, 2], "either would do");
-        assert_eq!(ways([0, 1, 3]), [1], "the second source changes nothing");
-        assert_eq!(ways([1, 2, 4]), [3, 5, 6], "any two have to go");
+        let to_quorum =
+            |hindering: [&[usize]; 3]| Ways::to_quorum(&members, |node| Some(set(hindering[node.slot()])));
+
+        assert_eq!(to_quorum([&[], &[], &[0]]), Ways::clear(), "one voter is not missed");
+        assert_eq!(to_quorum([&[], &[0], &[1]]).0, [set(&[0]), set(&[1])], "either would do");
+        assert_eq!(to_quorum([&[], &[0], &[0, 1]]).0, [set(&[0])], "the second source changes nothing");
+        let pairs = [set(&[0, 1]), set(&[0, 2]), set(&[1, 2])];
+        assert_eq!(to_quorum([&[0], &[1], &[2]]).0, pairs, "any two have to go");
+    }
+
+    #[test]
+    fn a_smaller_way_replaces_those_that_contain_it() {
+        assert_eq!(ways(&[&[0, 1], &[2, 3], &[1], &[1, 4]]).0, [set(&[1]), set(&[2, 3])]);
+        assert_eq!(ways(&[&[0], &[1], &[]]), Ways::clear());
+    }
+
+    #[test]
+    fn only_the_smallest_ways_are_kept() {
+        let mut ways = ways(&[&[62, 63]]);
+        for number in 0..MAX_WAYS {
+            ways.add(Sources::single(number));
+        }
+        assert_eq!(ways.0.len(), MAX_WAYS);
+        assert!(!ways.sources().contains(63));
+    }
+
+    #[test]
+    fn no_way_is_neither_blocked_nor_clear() {
+        assert!(!Ways::NONE.are_blocked() && !Ways::NONE.has_clear());
+        assert_eq!(Ways::clear().only_if_blocked(), Ways::NONE);
+        assert_eq!(ways(&[&[1]]).only_if_blocked(), ways(&[&[1]]));
     }
 
     #[test]
     fn a_way_opens_exactly_if_a_quorum_is_clear() {
+        // The set of those of five sources whose bits are 1.
+        let of_bits = |bits: u64| (0..5).filter(|bit| bits >> bit & 1 == 1).map(Sources::single).collect();
+
         for seed in 0..2_000 {
             let mut stream = Stream::new(seed, "ways", 0, 0);
             let mut some = || (1..=6).filter(|_| stream.word() & 1 == 1).map(NodeId).collect::<NodeSet>();
@@ -127,18 +222,19 @@ mod tests {
             if members.voters.is_empty() {
                 continue;
             }
-            let paths = [(); 6]
-                .map(|()| Some(stream.word() & stream.word() & 31).filter(|_| below(stream.word(), 8) > 0));
-            let ways = Ways::to_quorum(&members, |node| paths[node.slot()]);
-            for gone in 0..32 {
-                let clear = (1..=6)
-                    .map(NodeId)
-                    .filter(|node| paths[node.slot()].is_some_and(|path| path & !gone == 0));
-                assert_eq!(
-                    ways.opens_without(gone),
-                    members.is_quorum(clear.collect()),
-                    "seed {seed}, without {gone:b}"
-                );
+
+            // A source hinders one voter in four, and one voter in eight can't count at all.
+            let hindering: [Option<Sources>; 6] = [(); 6].map(|()| {
+                let sources = of_bits(stream.word() & stream.word());
+                (below(stream.word(), 8) > 0).then_some(sources)
+            });
+            let ways = Ways::to_quorum(&members, |node| hindering[node.slot()]);
+
+            for gone in (0..32).map(of_bits) {
+                let is_clear =
+                    |node: &NodeId| hindering[node.slot()].is_some_and(|way| gone.contains_all(way));
+                let has_quorum = members.is_quorum((1..=6).map(NodeId).filter(is_clear).collect());
+                assert_eq!(ways.open_without(gone), has_quorum, "seed {seed}, without {gone:?}");
             }
         }
     }

@@ -1,0 +1,184 @@
+//! Looks up the settings of a run, and how much time they allow for timers, calls and snapshots.
+
+use super::History;
+use crate::blame::period::{FOREVER, divide};
+use crate::measure::fault_sources;
+use crate::measure::options_in_force::options_at;
+use squall_core::ids::{ClientId, NodeId, NodeSet};
+use squall_core::plan::{Action, Link};
+use squall_core::replica::{Options, Quirks};
+use squall_core::time::{Duration, Time};
+
+/// About the number of bytes that a key or a session takes in a snapshot, besides its value.
+const BYTES_PER_ITEM: u64 = 64;
+
+/// The time that a message and its answer take between two nodes.
+pub(crate) struct RoundTrip {
+    pub(crate) shortest: Duration,
+    pub(crate) longest: Duration,
+}
+
+impl History<'_> {
+    /// The shortest election timeout of the cluster. Single nodes may have their own.
+    pub(crate) const fn min_election_timeout(&self) -> Duration {
+        self.plan.cluster.raft.election_timeout.0
+    }
+
+    /// The longest election timeout of the cluster. Single nodes may have their own.
+    pub(crate) const fn max_election_timeout(&self) -> Duration {
+        self.plan.cluster.raft.election_timeout.1
+    }
+
+    /// The options of Raft that a node has at this time.
+    pub(crate) fn options(&self, node: NodeId, at: Time) -> Options {
+        let (options, _) = options_at(self.plan, self.faults.iter().copied(), node, at);
+        options
+    }
+
+    /// The settings of each node at the start, and those that faults have made by this time.
+    fn all_settings(&self, by: Time) -> Vec<(Options, Quirks)> {
+        let mut settings: Vec<_> =
+            self.plan.machines().map(|machine| (machine.raft, self.plan.extras.raft)).collect();
+
+        for fault in self.faults.iter().filter(|fault| fault.from_ns <= Some(by.nanos())) {
+            if let Some(Action::Configure { raft, .. }) = fault_sources::action(self.plan, fault.source) {
+                settings.push(self.plan.tuned(raft));
+            }
+        }
+        settings
+    }
+
+    /// The longest time that any timer of a node could have taken by this time.
+    pub(crate) fn longest_timer(&self, by: Time) -> Duration {
+        let mut longest = Duration::ZERO;
+        for (options, quirks) in self.all_settings(by) {
+            let (_, election) = options.election_timeout;
+            let (_, candidacy) = quirks.candidate_timeout.unwrap_or_default();
+            longest = longest.max(election).max(candidacy).max(options.heartbeat);
+        }
+        longest
+    }
+
+    /// The longest time that a node waits before it calls a peer again; zero if it does not wait.
+    pub(crate) fn longest_reconnect_backoff(&self) -> Duration {
+        self.plan.extras.reconnect_backoff.map_or(Duration::ZERO, |(_, longest)| longest)
+    }
+
+    pub(crate) fn client_count(&self) -> u32 {
+        self.plan.clients.as_ref().map_or(0, |clients| clients.count)
+    }
+
+    /// The time after which a client gives an operation up; zero without clients.
+    pub(crate) fn client_timeout(&self) -> Duration {
+        self.plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.timeout)
+    }
+
+    /// The longest time that a client waits before it tries again; zero without clients.
+    pub(crate) fn longest_client_backoff(&self) -> Duration {
+        self.plan.clients.as_ref().map_or(Duration::ZERO, |clients| clients.backoff.cap)
+    }
+
+    /// For how long clients may stay away after the cluster has recovered: they wait for an answer, and then
+    /// back off.
+    pub(crate) fn client_return_time(&self) -> Duration {
+        let wait_for_answer = self.client_timeout().max(self.min_election_timeout());
+        wait_for_answer.saturating_add(self.longest_client_backoff())
+    }
+
+    /// The only nodes that a client asks; none if it may ask any.
+    pub(crate) fn endpoints(&self, client: ClientId) -> Option<NodeSet> {
+        // The groups take the clients in order, from number 1 on.
+        let mut last_of_group = 0;
+        for group in &self.plan.extras.groups {
+            last_of_group += group.count;
+            if client.0 <= last_of_group {
+                return group.nodes;
+            }
+        }
+        None
+    }
+
+    /// The settings of the link from one node to another. If the scenario has several, the last counts.
+    pub(crate) fn link(&self, from: NodeId, to: NodeId) -> &Link {
+        let network = &self.plan.network;
+        let own = network.links.iter().rfind(|(sender, receiver, _)| *sender == from && *receiver == to);
+        own.map_or(&network.default, |(_, _, link)| link)
+    }
+
+    /// The settings of all links between nodes.
+    fn links(&self) -> impl Iterator<Item = &Link> {
+        let network = &self.plan.network;
+        network.links.iter().map(|(_, _, link)| link).chain([&network.default])
+    }
+
+    /// The time that a message and its answer spend on the links between two nodes.
+    pub(crate) fn round_trip(&self, one: NodeId, other: NodeId) -> RoundTrip {
+        let there = self.link(one, other).latency;
+        let back = self.link(other, one).latency;
+        RoundTrip {
+            shortest: there.min().saturating_add(back.min()),
+            longest: there.max().saturating_add(back.max()),
+        }
+    }
+
+    /// The longest time that a call between any two nodes takes, with a flush at each end.
+    pub(crate) fn longest_call(&self) -> Duration {
+        let latency = self.links().map(|link| link.latency.max()).max().unwrap_or_default();
+        let flush = self.plan.machines().map(|machine| machine.flush.max()).max().unwrap_or_default();
+        latency.saturating_add(flush).saturating_mul(2)
+    }
+
+    /// For how long a member may have to wait for a snapshot, under the settings up to this time.
+    pub(crate) fn longest_wait_for_snapshot(&self, by: Time) -> Duration {
+        let transfer = self.snapshot_transfer_time(by);
+
+        // Some settings let a leader stop sending snapshots, or abort each before it has arrived.
+        let may_give_up = |(_, quirks): &(Options, Quirks)| {
+            let aborts_transfers = quirks.snapshot_timeout.is_some_and(|limit| limit <= transfer);
+            quirks.max_snapshots_sent.is_some() || aborts_transfers
+        };
+        if self.plan.takes_snapshots() && self.all_settings(by).iter().any(may_give_up) {
+            return FOREVER;
+        }
+
+        // One transfer may fail, and is then repeated.
+        transfer.saturating_mul(2)
+    }
+
+    /// About the longest time that a snapshot takes to send, under the settings up to this time; zero if the
+    /// nodes take no snapshots.
+    pub(crate) fn snapshot_transfer_time(&self, by: Time) -> Duration {
+        if !self.plan.takes_snapshots() {
+            return Duration::ZERO;
+        }
+        let bytes = self.snapshot_bytes();
+
+        // All bytes have to pass the narrowest link.
+        let on_link = match self.links().filter_map(|link| link.bandwidth).min() {
+            Some(bytes_per_second) => {
+                divide(Duration::from_secs(1).saturating_mul(bytes), bytes_per_second.get())
+            }
+            None => Duration::ZERO,
+        };
+
+        // Each chunk waits for the answer to the one before it, and a setting may add a fixed time.
+        let call = self.longest_call();
+        let mut longest_wait = Duration::ZERO;
+        for (options, quirks) in self.all_settings(by) {
+            let chunks = bytes.div_ceil(options.snapshot_chunk.get().into());
+            let fixed = quirks.snapshot_transfer.unwrap_or_default();
+            longest_wait = longest_wait.max(call.saturating_mul(chunks).saturating_add(fixed));
+        }
+
+        longest_wait.saturating_add(on_link)
+    }
+
+    /// The size of a snapshot as the scenario sets it, or else about that of all keys and sessions.
+    fn snapshot_bytes(&self) -> u64 {
+        let estimate = self.plan.clients.as_ref().map_or(0, |clients| {
+            let items = u64::from(clients.keys) + u64::from(clients.count);
+            items * (u64::from(clients.value_bytes) + BYTES_PER_ITEM)
+        });
+        self.plan.extras.raft.snapshot_bytes.unwrap_or(estimate)
+    }
+}

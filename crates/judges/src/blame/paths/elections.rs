@@ -1,0 +1,128 @@
+//! What keeps one node from being elected at one moment.
+//!
+//! `Sources` is a set of faults and settings. `Ways` are the alternative routes to a goal, here the possible
+//! quorums, each as the set of sources that stand in it.
+
+use super::Call;
+use crate::blame::moment::Moment;
+use crate::blame::period::Period;
+use crate::blame::sources::Sources;
+use crate::blame::ways::Ways;
+use crate::measure::ledger::functions;
+use squall_core::ids::{NodeId, NodeSet};
+use squall_core::replica::Function;
+use squall_core::trace::{Channel, Setting};
+
+/// A candidate asks for votes or pre-votes.
+const VOTES: Call = Call {
+    request: functions(&[Function::RequestVote, Function::PreVote]),
+    answer: functions(&[Function::RequestVoteReply, Function::PreVoteReply]),
+};
+
+/// A candidate in an outage, and the voters that refuse it.
+struct Candidate {
+    node: NodeId,
+    outage: Period,
+    /// The voters that have refused it in the outage for its log or its priority, and have a right to.
+    refused_by: NodeSet,
+    /// The voters that have refused it because their priorities are higher.
+    outranked_by: NodeSet,
+}
+
+impl Moment<'_> {
+    /// The ways for the election timer of any voter to run: one way for each voter, in which stands whatever
+    /// keeps that voter down.
+    pub(crate) fn ways_to_time_out(&self) -> Ways {
+        let mut ways = Ways::NONE;
+        for voter in self.history.members(self.at).voters.iter() {
+            ways.add(self.hindering(Channel::Process(voter)));
+        }
+        ways
+    }
+
+    /// The ways for this node to be elected in an outage, if no voter stays loyal to a leader.
+    pub(crate) fn ways_to_elect(&self, node: NodeId, outage: Period) -> Ways {
+        self.ways_to_elect_despite(node, outage, |_| false)
+    }
+
+    /// The ways for this node to be elected in an outage, without the voters that are loyal to their leader.
+    pub(crate) fn ways_to_elect_despite(
+        &self,
+        node: NodeId,
+        outage: Period,
+        is_loyal: impl Fn(NodeId) -> bool,
+    ) -> Ways {
+        // Whatever keeps the node from campaigning stands in the way of every vote.
+        let at_candidate = self.hindering_candidacy(node, outage);
+        let candidate = self.candidate(node, outage);
+
+        let hindering_vote = |voter: NodeId| {
+            if voter == node {
+                return Some(at_candidate);
+            }
+
+            let behind_refusal = self.behind_refusal(&candidate, voter)?;
+            let on_the_way = self.hindering_call(node.into(), voter.into(), VOTES);
+            let long_timeout = self.prolonging_loyalty(voter, outage);
+            if is_loyal(voter) {
+                return None;
+            }
+
+            // A voter stores its vote before it answers.
+            let at_disk = self.hindering(Channel::Disk(voter));
+            let sources = at_candidate | behind_refusal | on_the_way | long_timeout | at_disk;
+            Some(self.with_hidden_faults(sources, node, voter))
+        };
+
+        self.ways_with_any_members(|members| {
+            if members.votes(node) { Ways::to_quorum(members, hindering_vote) } else { Ways::NONE }
+        })
+    }
+
+    /// The sources that keep a node from campaigning: it has to run, time out and store its new term, and it
+    /// must be no witness.
+    fn hindering_candidacy(&self, node: NodeId, outage: Period) -> Sources {
+        let mut sources = self.stopping(node)
+            | self.hindering(Channel::Timer(node))
+            | self.hindering(Channel::Disk(node))
+            | self.delaying_candidacy(node, outage);
+
+        if self.history.plan.extras.is_witness(node) {
+            sources |= self.inquiry.admit_setting(Setting::Witness, Channel::Role(node), outage.from);
+        }
+        sources
+    }
+
+    /// Looks up which voters refuse a node in an outage.
+    fn candidate(&self, node: NodeId, outage: Period) -> Candidate {
+        let refusals = self.history.refusals(node, outage);
+        if refusals.refused_by.is_empty() {
+            return Candidate { node, outage, refused_by: NodeSet::EMPTY, outranked_by: NodeSet::EMPTY };
+        }
+
+        // One of two logs is at least as good as the other. So if two voters refuse each other, that is the
+        // software's own doing, and no fault stands behind it.
+        let one_sided = refusals.refused_by.iter().filter(|voter| !refusals.has_refused.contains(*voter));
+        let outranked_by = self.history.outranking_voters(node, outage);
+        Candidate { node, outage, refused_by: one_sided.collect(), outranked_by }
+    }
+
+    /// The sources that make a voter refuse a candidate; an empty set if it does not refuse.
+    ///
+    /// None if it refuses for a log that no source has held back. The candidate can't get that vote at all.
+    fn behind_refusal(&self, candidate: &Candidate, voter: NodeId) -> Option<Sources> {
+        if !candidate.refused_by.contains(voter) {
+            return Some(Sources::NONE);
+        }
+        if candidate.outranked_by.contains(voter) {
+            return Some(self.inquiry.admit_setting(
+                Setting::Priority,
+                Channel::Role(voter),
+                candidate.outage.from,
+            ));
+        }
+
+        let holding_log_back = self.hindering(Channel::Log(candidate.node));
+        if holding_log_back.is_empty() { None } else { Some(holding_log_back) }
+    }
+}

@@ -1,0 +1,201 @@
+//! Goes through the lags, outages and slow periods of a run, and gives each its blame and its reason.
+//!
+//! The order matters. Lags come first, because a member that is behind can hold up a commit or an election.
+//! Outages follow in order of time, because an outage may be the aftermath of the one before it.
+
+use super::Blame;
+use super::evidence::Evidence;
+use super::history::History;
+use super::outage::Outage;
+use super::period::Period;
+use super::questions::{self, Past, Service};
+use super::slow_period::SlowPeriod;
+use crate::measure::adapter_omissions::Omission;
+use crate::measure::elections::Election;
+use crate::measure::faults::FaultSpan;
+use crate::measure::lags::Lag;
+use crate::measure::leadership::Leadership;
+use crate::measure::metrics::Metrics;
+use crate::measure::standstills::Standstill;
+use squall_core::ids::{ClientId, NodeId};
+use squall_core::plan::Plan;
+use squall_core::time::Time;
+use squall_core::trace::ActionKind;
+
+/// The outages, lags and slow periods of a run, each with its blame.
+#[derive(Debug, Default)]
+pub(crate) struct Blamed {
+    pub(crate) outages: Vec<(Outage, Blame)>,
+    pub(crate) lags: Vec<(Lag, Blame)>,
+    pub(crate) slow_periods: Vec<SlowPeriod>,
+}
+
+/// The figures of a run from which blame is found.
+pub(crate) struct Run<'a> {
+    pub(crate) plan: &'a Plan,
+    pub(crate) metrics: &'a Metrics,
+    pub(crate) faults: &'a [FaultSpan],
+    /// The periods without an effective leader, in order of time.
+    pub(crate) elections: &'a [Election],
+    /// The periods with an effective leader, in order of time.
+    pub(crate) leaderships: &'a [Leadership],
+    /// What the adapter of the software never does, such as reporting which entries it has applied.
+    pub(crate) omissions: Vec<Omission>,
+    pub(crate) end: Time,
+}
+
+impl Run<'_> {
+    /// All outages and lags in the order in which they began, and on request the slow periods.
+    pub(crate) fn blamed(&self, with_slow_periods: bool) -> Blamed {
+        let history = History::new(self.plan, self.metrics, self.faults, self.leaderships);
+
+        let lags = self.lags(&history);
+        let mut lag_evidence = Vec::new();
+        for (lag, blame) in &lags {
+            lag_evidence.extend(questions::lag_as_evidence(lag, blame));
+        }
+
+        let outages = self.outages(&history, &lag_evidence);
+        let slow_periods = if with_slow_periods {
+            self.slow_periods(&history, Past { outages: &outages, lags: &lag_evidence })
+        } else {
+            Vec::new()
+        };
+
+        Blamed { outages, lags, slow_periods }
+    }
+
+    /// The lags of all members, each with its blame.
+    fn lags(&self, history: &History<'_>) -> Vec<(Lag, Blame)> {
+        let mut lags = Vec::new();
+        for mut lag in self.metrics.lags(self.end) {
+            if self.only_seems_to_lag(&lag) {
+                continue;
+            }
+
+            let blame = history.blame_lag(&lag, self.end);
+            lag.why = history.why_behind(&lag, &blame);
+            lag.fault = blame.first_fault();
+            lags.push((lag, blame));
+        }
+        lags
+    }
+
+    /// Whether a node only seems to lag, because it leads a cluster of its own.
+    ///
+    /// The fault `ForceVoters` can split a node off as a new cluster. The old cluster may have committed more
+    /// entries, but the node is not waiting for these.
+    fn only_seems_to_lag(&self, lag: &Lag) -> bool {
+        let was_hit_by =
+            |action| self.faults.iter().any(|fault| fault.action == action && fault.nodes.contains(lag.node));
+        if !was_hit_by(ActionKind::ForceVoters) {
+            return false;
+        }
+
+        // With a stalled or slow state machine even a leader lags: it falls behind its own commits.
+        if was_hit_by(ActionKind::ApplyStall) || was_hit_by(ActionKind::SlowStateMachine) {
+            return false;
+        }
+
+        self.leaderships.iter().any(|leadership| {
+            let overlaps_lag = leadership.to >= lag.from && lag.to.is_none_or(|to| leadership.from <= to);
+            leadership.leader == lag.node && overlaps_lag
+        })
+    }
+
+    /// The outages with and without a leader in order of time, each with its blame. `lags` is the evidence
+    /// that members were behind.
+    fn outages(&self, history: &History<'_>, lags: &[Evidence]) -> Vec<(Outage, Blame)> {
+        let clients: Vec<ClientId> = (1..=history.client_count()).map(ClientId).collect();
+        let mut standstills = self.metrics.unserved(self.plan, self.end).into_iter().peekable();
+
+        let mut outages = Vec::new();
+        for (place, election) in self.elections.iter().enumerate() {
+            let past = Past { outages: &outages, lags };
+            outages.push(self.outage_without_leader(history, election, past));
+
+            // The standstills up to the next election happened under a leader.
+            let Some((elected, _)) = election.leader else { continue };
+            let next_election = self.elections.get(place + 1);
+            let comes_first = |stall: &Standstill| next_election.is_none_or(|next| stall.from < next.from);
+            while let Some((stall, has_committed)) = standstills.next_if(|(stall, _)| comes_first(stall)) {
+                // A leader can follow another one without a gap, and so without an election in the list.
+                let leader = history.last_leader(stall.from).unwrap_or(elected);
+                let service = Service::during(&stall, has_committed);
+                let past = Past { outages: &outages, lags };
+                outages.push(self.outage_under_leader(history, &stall, leader, service, &clients, past));
+            }
+        }
+        outages
+    }
+
+    /// The outage that lasted until this election was over.
+    fn outage_without_leader(
+        &self,
+        history: &History<'_>,
+        election: &Election,
+        past: Past<'_>,
+    ) -> (Outage, Blame) {
+        let blame = history.blame_no_leader(election, past);
+        let why = history.why_no_leader(election, &blame);
+        let fault = blame.first_fault();
+        let outage = Outage { from: election.from, length: election.vacant, leader: None, why, fault };
+        self.unless_adapter_is_at_fault(outage, blame)
+    }
+
+    /// The outage in which `leader` served none of the `clients`.
+    fn outage_under_leader(
+        &self,
+        history: &History<'_>,
+        stall: &Standstill,
+        leader: NodeId,
+        service: Service,
+        clients: &[ClientId],
+        past: Past<'_>,
+    ) -> (Outage, Blame) {
+        // More requests would not help a leader that can't commit those it has, so its clients don't matter.
+        let clients = if stall.is_stuck { &[] } else { clients };
+
+        let blame = history.blame_no_service(leader, service, clients, stall.period().into(), past);
+        let why = history.why_no_service(leader, service, stall, &blame);
+        let fault = blame.first_fault();
+        let outage = Outage { from: stall.from, length: stall.length(), leader: Some(leader), why, fault };
+        self.unless_adapter_is_at_fault(outage, blame)
+    }
+
+    /// Returns an outage and its blame as they are, unless an omission of the adapter explains the outage
+    /// better. Then the omission becomes the reason, and only the software is blamed.
+    fn unless_adapter_is_at_fault(&self, outage: Outage, blame: Blame) -> (Outage, Blame) {
+        let has_leader = outage.leader.is_some();
+        let has_fault = outage.fault.is_some();
+        let omission = self.omissions.iter().rfind(|omission| omission.explains(has_leader, has_fault));
+        let Some(omission) = omission else { return (outage, blame) };
+
+        let blame = Blame { shares: Vec::new(), unhindered: outage.length, has_waited: true, ..blame };
+        let outage = Outage { why: omission.what().into(), fault: None, ..outage };
+        (outage, blame)
+    }
+
+    /// The periods outside all outages in which operations kept failing. `whole_run` has all outages and
+    /// lags.
+    fn slow_periods(&self, history: &History<'_>, whole_run: Past<'_>) -> Vec<SlowPeriod> {
+        let outages = whole_run.outages;
+        let outage_times: Vec<_> = outages.iter().map(|(outage, _)| (outage.from, outage.end())).collect();
+
+        let mut slow_periods = Vec::new();
+        for failing in self.metrics.failures.outside(&outage_times) {
+            // Take the leader at its beginning, or the one at its end if nobody had led by then.
+            let Some(leader_at_end) = history.last_leader(failing.to) else { continue };
+            let leader = history.last_leader(failing.from).unwrap_or(leader_at_end);
+
+            let ended_before = outages.partition_point(|(outage, _)| outage.end() <= failing.from);
+            let past = Past { outages: &outages[..ended_before], ..whole_run };
+            let period = Period::new(failing.from, failing.to);
+
+            let blame = history.blame_no_service(leader, Service::Late, &failing.clients, period, past);
+            let why = history.why_slow(&failing.clients, &blame);
+            slow_periods.push(SlowPeriod::new(failing, why, blame));
+        }
+        slow_periods
+    }
+}

@@ -1,0 +1,247 @@
+//! The reason for an outage under a leader: what hindered the operations, and what the leader and the clients
+//! did meanwhile.
+//!
+//! An example is "n4 crashed; clients still waited for n4". The `Standstill` is the outage as it was
+//! measured: it `is_stuck` if the leader held commands that it could not commit. The `Blame` has a share for
+//! each fault or setting behind it.
+
+use super::clauses::list_with;
+use super::{BEFORE_THAT, Parts, append, nodes_of, software_waited};
+use crate::blame::evidence::Evidence;
+use crate::blame::history::History;
+use crate::blame::period::{Period, before, half};
+use crate::blame::questions::Service;
+use crate::blame::{Blame, Share};
+use crate::measure::ledger::ALL;
+use crate::measure::standstills::Standstill;
+use crate::words::format::short;
+use squall_core::ids::{NodeId, NodeSet};
+use squall_core::plan::System;
+use squall_core::time::{Duration, Time};
+use squall_core::trace::{Channel, Origin, Setting};
+
+/// An outage under a leader, with all that its reason draws on.
+struct Reason<'a> {
+    history: &'a History<'a>,
+    leader: NodeId,
+    service: Service,
+    stall: &'a Standstill,
+    blame: &'a Blame,
+    /// The shares that were in the way during the outage.
+    during: Vec<&'a Share>,
+}
+
+impl History<'_> {
+    /// Why nobody was served under this leader.
+    pub(crate) fn why_no_service(
+        &self,
+        leader: NodeId,
+        service: Service,
+        stall: &Standstill,
+        blame: &Blame,
+    ) -> String {
+        let Parts { during, earlier, .. } = self.parts(blame);
+        let reason = Reason { history: self, leader, service, stall, blame, during };
+
+        let mut why = match (reason.hindrances(), software_waited(blame)) {
+            (hindrances, Some(waited)) => reason.with_software_wait(hindrances, &waited),
+            (Some(hindrances), None) => reason.with_hindrances(hindrances),
+            (None, None) => reason.without_hindrances(),
+        };
+
+        // A fault at a follower stops the service only because the clients may ask no other node.
+        let has_fault = blame.faults().next().is_some();
+        if let Some(nodes) = reason.nodes_that_clients_are_tied_to()
+            && has_fault
+            && !stall.is_stuck
+        {
+            why = format!("clients were tied to {nodes}: {why}");
+        }
+
+        append(&mut why, ", and ", reason.full_window());
+        append(&mut why, BEFORE_THAT, self.list(&earlier, Time::ZERO));
+        why
+    }
+}
+
+impl Reason<'_> {
+    /// What the faults and settings did during the outage; none if none was in the way.
+    fn hindrances(&self) -> Option<String> {
+        // Clients may still feel a fault that began a little earlier, so such a fault is told as news.
+        let old_before = before(self.stall.from, self.history.client_return_time());
+
+        list_with(&self.during, |share| match leader_that_handed_over(share) {
+            Some(predecessor) if predecessor != self.leader => format!("{predecessor} handed over"),
+            _ => self.history.clause(share, old_before),
+        })
+    }
+
+    /// The reason if the software `waited`, possibly after some `hindrances`.
+    fn with_software_wait(&self, hindrances: Option<String>, waited: &str) -> String {
+        let leader = self.leader;
+        match hindrances {
+            None if self.stall.is_stuck => format!("nothing was committed: {waited}"),
+            None => format!("{leader} had nothing to commit: {waited}"),
+            Some(hindrances) if self.stall.was_busy => {
+                format!("{hindrances}; then {waited}: {leader} kept refusing requests as busy")
+            }
+            Some(hindrances) => format!("{hindrances}; then {waited}"),
+        }
+    }
+
+    /// The reason if nothing was in the way, and the software is not at fault either.
+    fn without_hindrances(&self) -> String {
+        if self.service == Service::Late {
+            return format!("{}: {}", self.committed_in_vain(), self.clients_give_up());
+        }
+        self.what_took_time()
+    }
+
+    /// The reason that begins with these `hindrances`, and adds what they don't explain.
+    fn with_hindrances(&self, hindrances: String) -> String {
+        let Self { leader, stall, blame, .. } = *self;
+
+        // If only settings are in the way, the timeout of the clients is as much a reason as they are.
+        if self.service == Service::Late {
+            let mut why = format!("{hindrances}; {}", self.committed_in_vain());
+            let has_no_fault = blame.faults().next().is_none();
+            append(&mut why, ": ", has_no_fault.then(|| self.clients_give_up()));
+            return why;
+        }
+
+        let halfway = before(stall.to, half(stall.length()));
+        let leads_without_vote = !self.history.members(halfway).voters.contains(leader);
+        if leads_without_vote && !stall.is_stuck {
+            return format!("{hindrances}, but {leader} went on leading and took no commands");
+        }
+
+        // Distance holds nothing up, and so also explains the unhindered time.
+        if blame.blames(Setting::Distance) {
+            return hindrances;
+        }
+
+        if blame.is_overdue && stall.was_busy {
+            return format!("{hindrances}; then {leader} kept refusing requests as busy");
+        }
+        if self.is_most_of_outage(blame.unhindered) {
+            let joint = if self.is_hindered_to_the_end() { ", and" } else { "; afterwards" };
+            return format!("{hindrances}{joint} {}", self.what_took_time());
+        }
+
+        let awaited = self.other_nodes_awaited();
+        if !stall.is_stuck && !awaited.is_empty() {
+            return format!("{hindrances}; clients still waited for {awaited}");
+        }
+        hindrances
+    }
+
+    /// What took the time in which nothing was in the way.
+    fn what_took_time(&self) -> String {
+        let leader = self.leader;
+        if self.stall.is_stuck {
+            return format!("{leader} was slow to replicate to a quorum");
+        }
+
+        let unasked = self.history.times_without_requests(leader, self.period()).map(Period::length).max();
+        match unasked {
+            Some(time) if self.blame.is_overdue && self.is_most_of_outage(time) => {
+                format!("no client asked {leader} for {}", short(time))
+            }
+            _ if self.is_roll_call() => format!("{leader} waited for all members to answer before it served"),
+            _ => format!("clients took time to find {leader}"),
+        }
+    }
+
+    fn committed_in_vain(&self) -> String {
+        format!("{} committed, but no client got an answer in time", self.leader)
+    }
+
+    fn clients_give_up(&self) -> String {
+        format!("clients give up after {}", self.history.client_timeout())
+    }
+
+    /// Whether most of the outage was a roll call: in some imitated systems a new leader refuses requests for
+    /// a limited time, until all members have answered it.
+    fn is_roll_call(&self) -> bool {
+        let Some(limit) = self.history.plan.extras.system.and_then(System::roll_call) else { return false };
+        let Some(leadership) = self.history.leaderships(self.stall.from).last() else { return false };
+
+        let halfway = self.stall.from + half(self.stall.length());
+        self.stall.was_busy && halfway < leadership.from + limit
+    }
+
+    /// The nodes that the clients ask, if none of the clients may ask the leader.
+    fn nodes_that_clients_are_tied_to(&self) -> Option<NodeSet> {
+        // A client outside all groups may ask any node.
+        let extras = &self.history.plan.extras;
+        let clients = self.history.plan.clients.as_ref()?;
+        if extras.grouped_clients().count() < clients.count as usize {
+            return None;
+        }
+
+        // So may the clients of a group that lists no nodes.
+        let mut nodes = NodeSet::EMPTY;
+        for group in &extras.groups {
+            nodes = nodes.union(group.nodes?);
+        }
+        (!nodes.contains(self.leader)).then_some(nodes)
+    }
+
+    /// The nodes for which clients waited in vain, although they could have asked the leader. Empty if some
+    /// clients waited for the leader itself.
+    fn other_nodes_awaited(&self) -> NodeSet {
+        let stretches = self.history.stretches(self.period());
+        let waits = stretches.filter(|stretch| stretch.by == Origin::Setting(Setting::ClientWait));
+        let awaited = nodes_of(waits.map(|wait| wait.channel));
+
+        let had_no_choice = self.nodes_that_clients_are_tied_to().is_some();
+        if awaited.contains(self.leader) || had_no_choice { NodeSet::EMPTY } else { awaited }
+    }
+
+    /// Names the limit of flow control that the uncommitted commands of a stuck leader had reached, if any.
+    fn full_window(&self) -> Option<String> {
+        if !self.stall.is_stuck {
+            return None;
+        }
+        let flow = &self.history.plan.cluster.raft.flow;
+        let entries = self.stall.uncommitted;
+        let bytes = entries * u64::from(self.history.plan.clients.as_ref()?.value_bytes);
+
+        let setting = if let Some(limit) = flow.max_inflight.filter(|limit| entries > limit.get().into()) {
+            format!("max_inflight: {limit}")
+        } else if let Some(limit) = flow.max_inflight_bytes.filter(|limit| bytes > limit.get().into()) {
+            format!("max_inflight_bytes: {limit}")
+        } else if self.stall.was_busy {
+            // This limit shows only in that the leader refuses further commands as busy.
+            format!("max_uncommitted_bytes: {}", flow.max_uncommitted_bytes?)
+        } else {
+            return None;
+        };
+        Some(format!("the leader's window was full at {setting}"))
+    }
+
+    /// Whether some hindrance lasted until the end of the outage.
+    fn is_hindered_to_the_end(&self) -> bool {
+        let mut evidence = self.during.iter().flat_map(|share| &share.evidence);
+        evidence.any(|piece| piece.stretch.to >= self.stall.to)
+    }
+
+    /// Whether this time is more than half of the outage.
+    fn is_most_of_outage(&self, time: Duration) -> bool {
+        time.saturating_mul(2) > self.stall.length()
+    }
+
+    fn period(&self) -> Period {
+        self.stall.period().into()
+    }
+}
+
+/// The leader whose handover is all the evidence in a share, if there is one.
+fn leader_that_handed_over(share: &Share) -> Option<NodeId> {
+    let Channel::Role(leader) = share.evidence.first()?.stretch.channel else { return None };
+
+    // A handover hinders only commands. Other orders to a node are noted as hindering all kinds of messages.
+    let is_handover =
+        |piece: &Evidence| piece.stretch.channel == Channel::Role(leader) && piece.stretch.functions != ALL;
+    share.evidence.iter().all(is_handover).then_some(leader)
+}

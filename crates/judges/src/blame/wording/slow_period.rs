@@ -1,0 +1,38 @@
+//! The reason for a slow period, in which operations kept failing although a leader committed.
+
+use super::{BEFORE_THAT, Parts, append};
+use crate::blame::Blame;
+use crate::blame::history::History;
+use squall_core::ids::ClientId;
+use squall_core::time::Time;
+
+impl History<'_> {
+    /// Why operations of these clients failed although there was no outage.
+    pub(crate) fn why_slow(&self, clients: &[ClientId], blame: &Blame) -> String {
+        let Parts { during, earlier, .. } = self.parts(blame);
+
+        let mut why = match (self.list(&during, Time::ZERO), self.list(&earlier, Time::ZERO)) {
+            (Some(during), Some(earlier)) => format!("{during}{BEFORE_THAT}{earlier}"),
+            (Some(during), None) => during,
+            (None, Some(earlier)) => format!("before this period, {earlier}"),
+            (None, None) => {
+                format!("nothing was in the way, and clients give up after {}", self.client_timeout())
+            }
+        };
+
+        append(&mut why, "; ", self.group_that_was_hit(clients));
+        why
+    }
+
+    /// Names the group of these clients, if all of them are in the same one.
+    fn group_that_was_hit(&self, clients: &[ClientId]) -> Option<String> {
+        let group_name = |client: &ClientId| {
+            let (_, group) = self.plan.extras.grouped_clients().find(|(member, _)| member == client)?;
+            Some(group.name)
+        };
+
+        let name = group_name(clients.first()?)?;
+        let is_one_group = clients.iter().all(|client| group_name(client) == Some(name));
+        is_one_group.then(|| format!("this hit the clients {:?}", name.as_str()))
+    }
+}
