@@ -71,7 +71,7 @@ pub(crate) fn tried_remedies(
     threads: usize,
 ) -> Option<(Trials, Vec<Trials>)> {
     let progress = Progress::of_runs((remedies.len() as u64 + 1).saturating_mul(seeds));
-    let raced = race((goal, remedies.len()), (seeds, hurries), |places, numbers| {
+    let raced = race(goal, remedies.len(), seeds, hurries, |places, numbers| {
         let one = |number: u64| {
             let seed = original.seed.wrapping_add(numbers.start + number);
             with_seed(original, seed, places.iter().map(|place| &remedies[*place]), usual)

@@ -12,16 +12,25 @@ const MILLISECOND: u64 = 1_000_000;
 const TIKV_LEASE: Duration = Duration::from_secs(9);
 
 /// The usual choices of timers for a system, the shortest first.
-pub(super) fn choices(system: System) -> impl Iterator<Item = Setting> {
+pub(super) fn choices(system: System) -> Vec<Setting> {
     let (timeouts, heartbeats): (&[u64], u64) = match system {
         System::Consul | System::Nomad | System::Vault => (&[1_000, 2_000, 3_000, 5_000, 7_000, 10_000], 10),
         System::Tikv => (&[1_000, 2_000, 3_000, 5_000, 10_000, 20_000, 50_000], 5),
         _ => (&[250, 500, 750, 1_000, 1_500, 2_000, 3_000, 5_000, 10_000, 20_000, 50_000], 10),
     };
-    timeouts.iter().map(move |millis| {
-        let [least, most, heartbeat] = [*millis, 2 * millis, millis / heartbeats].map(Duration::from_millis);
-        Setting { least, most, heartbeat }
-    })
+    timeouts
+        .iter()
+        .map(move |millis| {
+            let [least, most, heartbeat] =
+                [*millis, 2 * millis, millis / heartbeats].map(Duration::from_millis);
+            Setting { least, most, heartbeat }
+        })
+        .collect()
+}
+
+/// Whether a system is built on hashicorp/raft.
+pub(super) const fn uses_hashicorp_raft(system: System) -> bool {
+    matches!(system, System::Consul | System::Nomad | System::Vault)
 }
 
 /// The settings that advice may change, as all members have them before or after a rolling restart.

@@ -7,9 +7,9 @@
 
 use super::deployable::{self, Stage, with_timers};
 use super::grid::{Setting, crash, horizon};
-use super::measures::new_warning;
 use super::rollout::Rollout;
 use super::stalls::{Fragility, Stalls, TOLERATED};
+use super::validity::new_warning;
 use super::{Runs, SEARCH_SEEDS};
 use crate::render::paired::{ERROR, Pairs};
 use serde::Serialize;
@@ -206,11 +206,12 @@ fn with_pre_vote(
 /// stalls.
 fn candidates(plan: &Plan, system: System, stalls: Stalls<'_>) -> Vec<Plan> {
     let least = Setting::of(plan).least;
-    let sturdy = deployable::choices(system).find(|it| stalls.estimate(system, *it) <= TOLERATED / 2.0);
+    let sturdy =
+        deployable::choices(system).into_iter().find(|it| stalls.estimate(system, *it) <= TOLERATED / 2.0);
     let longest =
         sturdy.map_or(Duration::from_nanos(u64::MAX), |it| it.least.max(least.saturating_mul(REACH)));
     let is_near = |it: &Setting| it.least.saturating_mul(REACH) >= least && it.least <= longest;
-    let others = deployable::choices(system).filter(is_near).map(|it| with_timers(plan, it));
+    let others = deployable::choices(system).into_iter().filter(is_near).map(|it| with_timers(plan, it));
     let mut all: Vec<Plan> = others.filter(|other| other != plan).chain([plan.clone()]).collect();
     all.sort_shared_by_key(Setting::of);
     all
@@ -275,7 +276,7 @@ fn rehearse(choices: &mut [Choice], runs: &[Runs]) {
     let Some(place) = choices.iter().position(|it| it.is_present) else { return };
     let (present, least, count) = (&runs[place], choices[place].setting.least, choices.len());
     for (choice, runs) in choices.iter_mut().zip(runs) {
-        let fails_more = runs.failures.len() > present.failures.len();
+        let fails_more = runs.fail_more_than(present);
         let elects_more = Pairs::new(&present.elections, &runs.elections).rose(0.0, ERROR / 2.0);
         if choice.setting.least < least && (fails_more || elects_more) {
             let why =

@@ -1,4 +1,4 @@
-//! What a measure costs.
+//! What a remedy costs, in words for the user and as an order from cheap to expensive.
 
 use super::stalls::{USUAL_STALLS, estimate_for};
 use super::text::rate;
@@ -6,6 +6,7 @@ use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
 use squall_judges::report::format::{counted, short};
+use std::cmp::Reverse;
 
 /// How hard a cost is to bear, the easiest first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -24,74 +25,90 @@ pub(crate) enum Burden {
     Data,
 }
 
-/// The costs of a measure. Pairs hold the value without it, then with it.
+/// One cost of a remedy.
+#[derive(Clone, Debug)]
+struct Cost {
+    burden: Burden,
+    words: String,
+}
+
+/// All costs of a remedy. Pairs hold the value without the remedy, then with it.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Price {
-    costs: Vec<(Burden, String)>,
+    costs: Vec<Cost>,
     /// The mean time after a leader's crash until the first election timer runs out, if that changes.
     pub(crate) failover: Option<(Duration, Duration)>,
     /// Number of voters that may fail, if that changes for a while or for good.
     pub(crate) tolerated: Option<(u32, u32)>,
-    /// Number of elections that the measure itself asks for.
+    /// Number of elections that the remedy itself asks for.
     pub(super) own_elections: u64,
 }
 
 impl Price {
+    /// A price with one cost.
     pub(super) fn new(burden: Burden, cost: impl Into<String>) -> Self {
         Self::default().and(burden, cost)
     }
 
+    /// Adds a cost.
     pub(super) fn and(mut self, burden: Burden, cost: impl Into<String>) -> Self {
-        self.costs.push((burden, cost.into()));
+        self.costs.push(Cost { burden, words: cost.into() });
         self
     }
 
-    /// With the election that replaces a leader.
-    pub(super) fn and_election(self) -> Self {
-        Self { own_elections: self.own_elections + 1, ..self.and(Burden::Slight, "one election") }
+    /// Adds the cost of the election that replaces a leader.
+    pub(super) fn and_election(mut self) -> Self {
+        self.own_elections += 1;
+        self.and(Burden::Slight, "one election")
     }
 
-    /// With another number of voters.
-    pub(super) fn and_voters(self, before: u32, after: u32) -> Self {
-        let [was, is] = [before, after].map(tolerated);
-        let cost = format!("{} left, which tolerate", counted(after.into(), "voter"));
-        let cost = if after == 1 { cost + "s" } else { cost };
-        let failures = counted(is.into(), "failure");
-        if is < was {
-            let price = self.and(Burden::Tolerance, format!("{cost} {failures} instead of {was}"));
-            Self { tolerated: Some((was, is)), ..price }
+    /// Adds the cost of going from `before` voters to `after`.
+    pub(super) fn and_voters(mut self, before: u32, after: u32) -> Self {
+        let tolerated_before = tolerated_failures(before);
+        let tolerated_after = tolerated_failures(after);
+
+        let voters = counted(after.into(), "voter");
+        let tolerate = if after == 1 { "tolerates" } else { "tolerate" };
+        let failures = counted(tolerated_after.into(), "failure");
+        let outcome = format!("{voters} left, which {tolerate} {failures}");
+
+        // Fewer voters need not tolerate less: both four and three tolerate one failure.
+        if tolerated_after < tolerated_before {
+            self.tolerated = Some((tolerated_before, tolerated_after));
+            self.and(Burden::Tolerance, format!("{outcome} instead of {tolerated_before}"))
         } else {
-            self.and(Burden::Work, format!("{cost} {failures}, as before"))
+            self.and(Burden::Work, format!("{outcome}, as before"))
         }
     }
 
-    /// With the faults that can be tolerated while one of these voters is down.
-    pub(super) fn and_one_down(self, voters: u32) -> Self {
-        let (was, is) = (tolerated(voters), tolerated(voters).saturating_sub(1));
-        let cost = match was {
+    /// Adds the cost of having one of this many voters down for a while.
+    pub(super) fn and_one_down(mut self, voters: u32) -> Self {
+        let usually = tolerated_failures(voters);
+        let meanwhile = usually.saturating_sub(1);
+        self.tolerated = Some((usually, meanwhile));
+
+        let cost = match usually {
             0 => "no quorum meanwhile".into(),
-            _ => format!("meanwhile {} tolerated instead of {was}", counted(is.into(), "failure")),
+            _ => format!("meanwhile {} tolerated instead of {usually}", counted(meanwhile.into(), "failure")),
         };
-        Self { tolerated: Some((was, is)), ..self.and(Burden::Risk, cost) }
+        self.and(Burden::Risk, cost)
     }
 
-    /// The price of other election timeouts than the plan's.
-    pub(super) fn of_timeouts(plan: &Plan, new: (Duration, Duration)) -> Self {
-        let old = plan.cluster.raft.election_timeout;
-        // The first of n - 1 uniform timers runs out after 1 / n of their range.
-        let first = |(least, most): (Duration, Duration)| {
-            let range = most.nanos().saturating_sub(least.nanos());
-            least.saturating_add(Duration::from_nanos(range / u64::from(plan.cluster.voters.max(2))))
-        };
-        let (before, after) = (first(old), first(new));
+    /// The price of election timeouts from `least` to `most` instead of the plan's.
+    pub(super) fn of_timeouts(plan: &Plan, least: Duration, most: Duration) -> Self {
+        let (old_least, old_most) = plan.cluster.raft.election_timeout;
+        let before = first_timer_runs_out(plan.cluster.voters, old_least, old_most);
+        let after = first_timer_runs_out(plan.cluster.voters, least, most);
+
+        // Longer timeouts notice a crash later. Shorter ones take more pauses for a crash.
         let cost = if after > before {
             format!("slower failover, about {} instead of {}", short(after), short(before))
         } else {
-            let [is, was] = [new.0, old.0].map(|least| rate(estimate_for(plan, least, USUAL_STALLS)));
+            let elections = rate(estimate_for(plan, least, USUAL_STALLS));
+            let old_elections = rate(estimate_for(plan, old_least, USUAL_STALLS));
             format!(
-                "a pause of {} can depose a leader, instead of {}: up to {is} needless elections a day instead of {was}, if leaders \
-                 stall for a second once a day",
-                new.0, old.0
+                "a pause of {least} can depose a leader, instead of {old_least}: up to {elections} needless \
+                 elections a day instead of {old_elections}, if leaders stall for a second once a day"
             )
         };
         Self { failover: Some((before, after)), ..Self::new(Burden::Risk, cost) }
@@ -99,28 +116,67 @@ impl Price {
 
     /// All costs in words, the heaviest first.
     pub(crate) fn words(&self) -> String {
-        let mut costs: Vec<_> = self.costs.iter().collect();
-        costs.sort_shared_by_key(|(burden, _)| std::cmp::Reverse(*burden));
-        costs.into_iter().map(|(_, cost)| cost.as_str()).collect::<Vec<_>>().join("; ")
+        let mut costs: Vec<&Cost> = self.costs.iter().collect();
+        costs.sort_shared_by_key(|cost| Reverse(cost.burden));
+
+        let words: Vec<&str> = costs.iter().map(|cost| cost.words.as_str()).collect();
+        words.join("; ")
     }
 
-    /// Whether the cluster is left with less protection.
+    /// Whether the cluster is left with less protection: it tolerates fewer failures, or may have lost data.
     pub(super) fn weakens(&self) -> bool {
-        self.costs.iter().any(|(burden, _)| *burden >= Burden::Tolerance)
+        self.costs.iter().any(|cost| cost.burden >= Burden::Tolerance)
     }
 
-    /// A key that sorts cheaper measures first.
+    /// A key that sorts cheaper remedies first: by the heaviest cost, then by the number of costs, then by
+    /// how much the time to fail over changes.
     pub(super) fn order(&self) -> impl Ord + use<> {
-        let heaviest = self.costs.iter().map(|(burden, _)| *burden).max();
-        (
-            heaviest,
-            self.costs.len(),
-            self.failover.map(|(before, after)| after.nanos().abs_diff(before.nanos())),
-        )
+        let heaviest = self.costs.iter().map(|cost| cost.burden).max();
+        let change_of_failover = self.failover.map(|(before, after)| after.nanos().abs_diff(before.nanos()));
+        (heaviest, self.costs.len(), change_of_failover)
     }
 }
 
-/// Number of these voters that may fail.
-const fn tolerated(voters: u32) -> u32 {
+/// Number of voters that may fail in a cluster of this many, so that the rest is still a majority.
+const fn tolerated_failures(voters: u32) -> u32 {
     voters.saturating_sub(1) / 2
+}
+
+/// The mean time after a leader's crash until the first follower's election timer runs out.
+fn first_timer_runs_out(voters: u32, least: Duration, most: Duration) -> Duration {
+    // Of n voters, n - 1 follow. The first of n - 1 uniform timers runs out after 1 / n of their range.
+    let range = most.nanos().saturating_sub(least.nanos());
+    least.saturating_add(Duration::from_nanos(range / u64::from(voters.max(2))))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn fewer_voters_weaken_a_cluster_only_if_it_tolerates_fewer_failures() {
+        let harmless = Price::default().and_voters(4, 3);
+        assert_eq!(harmless.words(), "3 voters left, which tolerate 1 failure, as before");
+        assert!(!harmless.weakens());
+
+        let harmful = Price::default().and_voters(3, 1);
+        assert_eq!(harmful.words(), "1 voter left, which tolerates 0 failures instead of 1");
+        assert!(harmful.weakens());
+    }
+
+    #[test]
+    fn the_heaviest_cost_is_named_first_and_decides_the_order() {
+        let heavy = Price::default().and_election().and(Burden::Hardware, "a disk");
+        assert_eq!(heavy.words(), "a disk; one election");
+
+        let many_light = Price::new(Burden::Work, "memory").and_election().and_election();
+        assert!(many_light.order() < heavy.order());
+    }
+
+    #[test]
+    fn more_followers_notice_a_crash_sooner() {
+        let millis = Duration::from_millis;
+        assert_eq!(first_timer_runs_out(3, millis(150), millis(300)), millis(200));
+        assert_eq!(first_timer_runs_out(5, millis(150), millis(300)), millis(180));
+    }
 }

@@ -1,13 +1,15 @@
-//! Puts off the operator's own work, such as a rolling upgrade, while the cluster has other trouble.
+//! Proposes to put off the operator's own work, such as a rolling upgrade, while the cluster has other
+//! trouble. A plan lists the steps of such work among its `faults`.
 //!
 //! **An operator can't foresee a fault**, so only steps that begin after the trouble are put off.
 //!
 //! If the cluster never recovers, the steps are never made. Leaving work undone always spares its harm, so
 //! that is a remedy only while the operator can see a failure that has to be repaired first.
 
-use super::by_hand::{REACTION, is_planned, rounded};
-use super::measures::{Add, Kind};
+use super::case::{REACTION, is_down_for_good, is_planned, rounded};
+use super::measures::Kind;
 use super::price::{Burden, Price};
+use super::proposals::Proposals;
 use super::suspects::Suspects;
 use squall_core::collections::SharedSort;
 use squall_core::plan::{End, Milestone, Plan, Start};
@@ -16,57 +18,81 @@ use squall_core::trace::FaultSource;
 use squall_judges::report::format::counted;
 use squall_judges::report::{ExtendedReport, FaultSpan};
 
-/// A scripted step of the operator, as it happened.
+/// A scripted step of the operator, as it happened in the run.
 struct Step<'a> {
-    /// Its place in the plan.
+    /// Its index in the plan's faults.
     place: usize,
     from: Time,
     fault: &'a FaultSpan,
 }
 
-pub(super) fn propose(plan: &Plan, report: &ExtendedReport, suspects: &Suspects<'_>, add: Add<'_>) {
-    let blamed: Vec<&FaultSpan> = suspects.nodes.iter().filter_map(|suspect| suspect.fault).collect();
-    let steps = steps(report);
-    let end = Time::ZERO + report.simulated;
-
-    // The first blamed step that began during other blamed trouble, and the trouble that lasted longest.
-    let trouble_at = |step: &Step<'_>| {
-        let is_known =
-            |fault: &&FaultSpan| fault.from_ns.is_some_and(|at| Time::from_nanos(at) + REACTION <= step.from);
-        let ends = blamed.iter().copied().filter(is_known).map(|fault| (fault, over(report, fault)));
-        ends.filter(|(fault, over)| *over > step.from && (*over < end || awaits_repair(report, fault, step)))
-            .max_by_key(|(_, over)| *over)
-    };
-    let mut blamed_steps = steps.iter().enumerate().filter(|(_, step)| blamed.contains(&step.fault));
-    let Some((first, (trouble, over))) =
-        blamed_steps.find_map(|(place, step)| Some((place, trouble_at(step)?)))
-    else {
-        return;
-    };
-
-    let steps = &steps[first..];
-    let Some(changed) = put_off(plan, steps, over + REACTION) else { return };
-    let what = match steps.len() as u64 - 1 {
-        0 => steps[0].fault.name.clone(),
-        later => format!("{} and {}", steps[0].fault.name, counted(later, "later step")),
-    };
-    let (name, cost) = if over < end {
-        let is_finished = changed.faults.len() == plan.faults.len();
-        let cost =
-            if is_finished { "the work ends later" } else { "the work is unfinished when the run ends" };
-        (format!("{what} put off until the cluster has recovered from {}", trouble.name), cost)
-    } else {
-        let name = format!("{what} left undone, as the cluster does not recover from {}", trouble.name);
-        (name, "the work is paused until somebody has repaired the cluster")
-    };
-    add(Kind::PutOff, name, Price::new(Burden::Slight, cost), &|plan| plan.clone_from(&changed));
+/// A blamed fault that an operator should have waited for.
+struct Trouble<'a> {
+    fault: &'a FaultSpan,
+    /// When the cluster had recovered from it; the end of the run if it never did.
+    over: Time,
 }
 
-/// The operator's steps, in order of time.
-fn steps(report: &ExtendedReport) -> Vec<Step<'_>> {
+/// Finds the first blamed step that began during other blamed trouble, and proposes to put off that step and
+/// all later ones.
+pub(super) fn propose(
+    plan: &Plan,
+    report: &ExtendedReport,
+    suspects: &Suspects<'_>,
+    proposals: &mut Proposals<'_>,
+) {
+    let blamed: Vec<&FaultSpan> = suspects.nodes.iter().filter_map(|suspect| suspect.fault).collect();
+    let steps = operator_steps(report);
+
+    for (first, step) in steps.iter().enumerate() {
+        if blamed.contains(&step.fault)
+            && let Some(trouble) = longest_trouble_at(step, &blamed, report)
+        {
+            propose_to_wait(plan, report, &steps[first..], &trouble, proposals);
+            return;
+        }
+    }
+}
+
+/// Proposes to make these steps only after the trouble is over, or not at all if it never is.
+fn propose_to_wait(
+    plan: &Plan,
+    report: &ExtendedReport,
+    steps: &[Step<'_>],
+    trouble: &Trouble<'_>,
+    proposals: &mut Proposals<'_>,
+) {
+    let Some(changed) = with_steps_put_off(plan, steps, trouble.over + REACTION) else { return };
+
+    let (first, later) = steps.split_first().expect("at least one step is put off");
+    let work = match later.len() {
+        0 => first.fault.name.clone(),
+        count => format!("{} and {}", first.fault.name, counted(count as u64, "later step")),
+    };
+
+    let recovers = trouble.over < Time::ZERO + report.simulated;
+    let name = if recovers {
+        format!("{work} put off until the cluster has recovered from {}", trouble.fault.name)
+    } else {
+        format!("{work} left undone, as the cluster does not recover from {}", trouble.fault.name)
+    };
+    let cost = if !recovers {
+        "the work is paused until somebody has repaired the cluster"
+    } else if changed.faults.len() == plan.faults.len() {
+        "the work ends later"
+    } else {
+        "the work is unfinished when the run ends"
+    };
+    proposals.add(Kind::PutOff, name, Price::new(Burden::Slight, cost), |plan| *plan = changed);
+}
+
+/// The scripted steps that the operator made in a run, in order of time.
+fn operator_steps(report: &ExtendedReport) -> Vec<Step<'_>> {
     let mut steps = Vec::new();
     for fault in report.faults.iter().filter(|fault| is_planned(fault)) {
-        if let (FaultSource::Fault(place), Some(from)) = (fault.source, fault.from_ns) {
+        if let FaultSource::Fault(place) = fault.source
+            && let Some(from) = fault.from_ns
+        {
             steps.push(Step { place: place as usize, from: Time::from_nanos(from), fault });
         }
     }
@@ -74,64 +100,112 @@ fn steps(report: &ExtendedReport) -> Vec<Step<'_>> {
     steps
 }
 
-/// When a fault was over and its nodes had caught up; the end of the run if that never came.
-fn over(report: &ExtendedReport, fault: &FaultSpan) -> Time {
-    let end = Time::ZERO + report.simulated;
-    // An order, such as a handover, has no end of its own.
-    let lasts = !is_planned(fault) || fault.action.takes_down();
-    let ended = if lasts { fault.to_ns } else { fault.from_ns }.map_or(end, Time::from_nanos);
-    let lags = report.lags.iter().filter(|lag| fault.nodes.contains(lag.node) && lag.from <= ended);
-    lags.map(|lag| lag.to.unwrap_or(end)).fold(ended, Time::max)
+/// Of the blamed faults that an operator would have waited for before this step, the one that ends last.
+fn longest_trouble_at<'a>(
+    step: &Step<'_>,
+    blamed: &[&'a FaultSpan],
+    report: &ExtendedReport,
+) -> Option<Trouble<'a>> {
+    let end_of_run = Time::ZERO + report.simulated;
+    let mut troubles = Vec::new();
+    for &fault in blamed {
+        // The operator has to have noticed the fault, and it must not be over yet.
+        let is_noticed = fault.from_ns.is_some_and(|from| Time::from_nanos(from) + REACTION <= step.from);
+        let over = recovery_time(report, fault);
+        if !is_noticed || over <= step.from {
+            continue;
+        }
+
+        // Trouble that never ends stops the work only if there is something to repair.
+        if over < end_of_run || awaits_repair(report, fault, step.from) {
+            troubles.push(Trouble { fault, over });
+        }
+    }
+    troubles.into_iter().max_by_key(|trouble| trouble.over)
 }
 
-/// Whether a fault visibly keeps a member out of service when a step begins. A node that the operator has
-/// stopped for good is not missing.
-fn awaits_repair(report: &ExtendedReport, fault: &FaultSpan, step: &Step<'_>) -> bool {
-    if fault.action.takes_down() && fault.to_ns.is_none() {
+/// When a fault was over and its nodes had caught up; the end of the run if that never came.
+fn recovery_time(report: &ExtendedReport, fault: &FaultSpan) -> Time {
+    let end_of_run = Time::ZERO + report.simulated;
+
+    // An order, such as a handover, has no end of its own: it is over once it is given.
+    let is_order = is_planned(fault) && !fault.action.takes_down();
+    let ended_ns = if is_order { fault.from_ns } else { fault.to_ns };
+    let ended = ended_ns.map_or(end_of_run, Time::from_nanos);
+
+    // A node that has fallen behind by then needs longer.
+    let mut recovered = ended;
+    for lag in &report.lags {
+        if fault.nodes.contains(lag.node) && lag.from <= ended {
+            recovered = recovered.max(lag.to.unwrap_or(end_of_run));
+        }
+    }
+    recovered
+}
+
+/// Whether an operator can see at this time that a fault keeps a member out of service.
+fn awaits_repair(report: &ExtendedReport, fault: &FaultSpan, at: Time) -> bool {
+    // A node that the operator has stopped for good is not missing.
+    if is_down_for_good(fault) {
         return !is_planned(fault);
     }
+
+    // A node that runs is out of service if it has lagged for long enough to be noticed.
     report.lags.iter().zip(&report.lag_blames).any(|(lag, blame)| {
-        let is_seen = lag.from + REACTION <= step.from && lag.to.is_none_or(|to| to > step.from);
-        is_seen && blame.faults().any(|it| it.source == fault.source)
+        let is_noticed = lag.from + REACTION <= at && lag.to.is_none_or(|to| to > at);
+        is_noticed && blame.faults().any(|blamed| blamed.source == fault.source)
     })
 }
 
-/// The plan in which these steps begin at `resume` or later. They keep at least their distances, and none
-/// begins while an earlier one has a node down. Steps for which the run is too short are left out; the result
-/// is none if another fault depends on that.
-fn put_off(plan: &Plan, steps: &[Step<'_>], mut resume: Time) -> Option<Plan> {
+/// The plan in which these steps begin at `resume` or later. Steps for which the run is too short are left
+/// out; the result is `None` if that breaks another fault.
+fn with_steps_put_off(plan: &Plan, steps: &[Step<'_>], mut resume: Time) -> Option<Plan> {
     let mut changed = plan.clone();
-    let mut left_out: Vec<usize> = Vec::new();
+    let mut left_out = Vec::new();
     let mut delay = Duration::ZERO;
     for step in steps {
+        // The delay only grows, so the steps keep at least their distances.
         delay = delay.max(rounded(resume).since(step.from));
-        if step.from + delay >= Time::ZERO + plan.duration {
+        let start = step.from + delay;
+        if start >= Time::ZERO + plan.duration {
             left_out.push(step.place);
             continue;
         }
 
         let fault = &mut changed.faults[step.place];
-        fault.start = Start::At(step.from + delay);
+        fault.start = Start::At(start);
         fault.spread = Duration::ZERO;
         if let End::Until(until) = &mut fault.end {
             *until += delay;
         }
-        if let Some(back) = step.fault.to_ns.filter(|_| step.fault.action.takes_down()) {
+
+        // No later step may begin while this one has a node down.
+        if step.fault.action.takes_down()
+            && let Some(back) = step.fault.to_ns
+        {
             resume = Time::from_nanos(back) + delay + REACTION;
         }
     }
+    without_faults(changed, left_out)
+}
 
-    left_out.sort_shared();
-    let Some(first) = left_out.first().copied() else { return Some(changed) };
-    for place in left_out.into_iter().rev() {
-        changed.faults.remove(place);
+/// The plan without the faults at these indexes; `None` if a remaining fault refers to one that is removed
+/// or whose index changes.
+fn without_faults(mut plan: Plan, mut places: Vec<usize>) -> Option<Plan> {
+    places.sort_shared();
+    let Some(&first_removed) = places.first() else { return Some(plan) };
+    for place in places.into_iter().rev() {
+        plan.faults.remove(place);
     }
 
-    // Faults and expectations name other faults by their places, and those have moved. Measures are judged by
-    // what clients lose, so they need no expectations.
-    changed.expectations.clear();
-    let has_moved =
-        |it| matches!(it, Milestone::Fault(place) | Milestone::End(place) if place as usize >= first);
-    let is_broken = changed.faults.iter().any(|fault| fault.milestones().any(has_moved));
-    (!is_broken).then_some(changed)
+    // Expectations name faults by their indexes, too. Remedies are judged by what clients lose, so they need
+    // no expectations.
+    plan.expectations.clear();
+
+    let has_moved = |milestone| match milestone {
+        Milestone::Fault(place) | Milestone::End(place) => place as usize >= first_removed,
+        _ => false,
+    };
+    let is_broken = plan.faults.iter().any(|fault| fault.milestones().any(has_moved));
+    (!is_broken).then_some(plan)
 }

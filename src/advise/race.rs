@@ -1,4 +1,4 @@
-//! Gives more seeds only to the remedies whose result is still open.
+//! Runs remedies with more and more seeds, and gives further seeds only to those whose result is still open.
 //!
 //! Dropping a remedy never makes another seem to help. Stopping early could, so it needs evidence that luck
 //! gives only once in a thousand times (the boundary of Haybittle and Peto). The tests here show by
@@ -15,35 +15,58 @@ const FIRST_SEEDS: u64 = 2;
 /// Number of seeds that show which remedies may help, and which faults are usually blamed.
 pub(crate) const FEW_SEEDS: u64 = 5;
 
-/// The trials of a plan as it stands and with each of `count` remedies, over at most `seeds` seeds. Without
-/// `hurries` all get all seeds.
+/// The fewest seeds that give a confidence interval. The race never stops before it has had these.
+const SEEDS_FOR_INTERVAL: u64 = FEWEST_PAIRS as u64;
+
+/// Returns the trials of a plan as it stands, and those with each of `count` remedies, over at most `seeds`
+/// seeds. Without `hurries` every remedy gets all seeds.
 ///
-/// `run` gets the places of some remedies and the numbers of some seeds. For each seed it returns the trial
-/// without a remedy, and those with these.
+/// `run` makes the runs. It gets the indexes of some remedies and a range of seeds, counted from 0. For each
+/// seed it returns the trial without a remedy, and the trials with each of those remedies.
 pub(crate) fn race(
-    (goal, count): (Goal, usize),
-    (seeds, hurries): (u64, bool),
+    goal: Goal,
+    count: usize,
+    seeds: u64,
+    hurries: bool,
     mut run: impl FnMut(&[usize], Range<u64>) -> Vec<(Trial, Vec<Trial>)>,
 ) -> (Trials, Vec<Trials>) {
-    let (mut present, mut all) = (Trials::default(), vec![Trials::default(); count]);
-    let (mut left, mut done): (Vec<usize>, u64) = ((0..count).collect(), 0);
-    let looks = [FIRST_SEEDS, FEW_SEEDS, FEWEST_PAIRS as u64].into_iter().filter(|it| hurries && *it < seeds);
-    for look in looks.chain([seeds]) {
-        for (as_it_stands, tried) in run(&left, done..look) {
-            present.0.push(as_it_stands);
-            left.iter().zip(tried).for_each(|(place, trial)| all[*place].0.push(trial));
+    let mut present = Trials::default();
+    let mut with_remedy = vec![Trials::default(); count];
+    let mut in_race: Vec<usize> = (0..count).collect();
+
+    let mut seeds_done = 0;
+    for checkpoint in checkpoints(seeds, hurries) {
+        // Make the runs up to the checkpoint.
+        for (as_it_stands, trials) in run(&in_race, seeds_done..checkpoint) {
+            present.push(as_it_stands);
+            for (&remedy, trial) in in_race.iter().zip(trials) {
+                with_remedy[remedy].push(trial);
+            }
         }
-        done = look;
-        left.retain(|place| match look {
-            FIRST_SEEDS => !all[*place].is_plainly_worse(&present, goal),
-            _ => all[*place].may_help(&present, goal),
-        });
-        if look >= FEWEST_PAIRS as u64 && present.is_decided(left.iter().map(|it| &all[*it]).collect(), goal)
-        {
+        seeds_done = checkpoint;
+
+        // Drop the remedies that have lost. The first seeds are too few to show more than great harm.
+        if seeds_done == FIRST_SEEDS {
+            in_race.retain(|&remedy| !with_remedy[remedy].is_plainly_worse(&present, goal));
+        } else {
+            in_race.retain(|&remedy| with_remedy[remedy].may_help(&present, goal));
+        }
+
+        // Stop if more seeds would change neither a verdict nor the order.
+        let remaining = in_race.iter().map(|&remedy| &with_remedy[remedy]).collect();
+        if seeds_done >= SEEDS_FOR_INTERVAL && present.is_decided(remaining, goal) {
             break;
         }
     }
-    (present, all)
+    (present, with_remedy)
+}
+
+/// The numbers of seeds after which the race looks at its results, in rising order. The last is `seeds`.
+fn checkpoints(seeds: u64, hurries: bool) -> Vec<u64> {
+    let mut checkpoints = if hurries { vec![FIRST_SEEDS, FEW_SEEDS, SEEDS_FOR_INTERVAL] } else { Vec::new() };
+    checkpoints.retain(|early| *early < seeds);
+    checkpoints.push(seeds);
+    checkpoints
 }
 
 #[cfg(test)]
@@ -54,32 +77,46 @@ mod tests {
 
     const RACES: u64 = 1_000;
 
-    /// The share of races in which something happened, in percent.
+    /// What came of many races of one remedy.
     #[derive(Debug, Default)]
     struct Shares {
+        /// The percentage of races in which the remedy seemed to help.
         helps: f64,
-        /// Of the races in which the remedy got an interval.
+        /// The percentage of its confidence intervals that held the true gain.
         covered: f64,
+        /// Its mean number of runs.
         runs: f64,
     }
 
-    /// Races of a remedy that saves this much of an outage of about 500. One election in ten splits its
-    /// votes, with or without the remedy, by separate luck.
+    /// A run with an outage of about 500, less what a remedy has `saved`. One election in ten splits its
+    /// votes.
+    fn random_trial(stream: &mut Stream, saved: i64) -> Trial {
+        let [wait, splits] = stream.words();
+        let split_vote = if below(splits, 10) == 0 { 250 } else { 0 };
+        let outage = 400 + below(wait, 150) + split_vote;
+        Trial { length: 20_000, unserved: outage.saturating_add_signed(-saved), ..Trial::default() }
+    }
+
+    /// Races a remedy that saves this much of each outage. Runs with and without it have separate luck.
     fn shares(saved: i64, hurries: bool) -> Shares {
-        let (mut shares, mut intervals) = (Shares::default(), 0.0);
+        let mut shares = Shares::default();
+        let mut intervals = 0.0;
         for number in 0..RACES {
             let mut stream = Stream::new(number, "race", 0, 0);
-            let mut trial = |saved: i64| {
-                let [wait, splits] = stream.words();
-                let outage = 400 + below(wait, 150) + if below(splits, 10) == 0 { 250 } else { 0 };
-                Trial { length: 20_000, unserved: outage.saturating_add_signed(-saved), ..Trial::default() }
-            };
-            let (present, all) = race((Goal::Service, 1), (20, hurries), |places, seeds| {
-                seeds.map(|_| (trial(0), places.iter().map(|_| trial(saved)).collect())).collect()
+            let (present, tried) = race(Goal::Service, 1, 20, hurries, |remedies, seeds| {
+                let mut results = Vec::new();
+                for _ in seeds {
+                    let as_it_stands = random_trial(&mut stream, 0);
+                    let with_remedy = remedies.iter().map(|_| random_trial(&mut stream, saved)).collect();
+                    results.push((as_it_stands, with_remedy));
+                }
+                results
             });
-            shares.helps += f64::from(all[0].help(&present, Goal::Service, ERROR)) * 100.0 / RACES as f64;
-            shares.runs += all[0].0.len() as f64 / RACES as f64;
-            if let Some(interval) = all[0].runs().spared(&present.runs()) {
+
+            let remedy = &tried[0];
+            shares.helps += f64::from(remedy.help(&present, Goal::Service, ERROR)) * 100.0 / RACES as f64;
+            shares.runs += remedy.runs().unserved.len() as f64 / RACES as f64;
+            if let Some(interval) = remedy.runs().spared(&present.runs()) {
                 shares.covered += f64::from(interval.holds(saved as f64)) * 100.0;
                 intervals += 1.0;
             }
@@ -99,7 +136,8 @@ mod tests {
     #[test]
     fn gains_are_found_as_often_and_their_intervals_hold() {
         for saved in [50, 100, 150, 300] {
-            let (quick, whole) = (shares(saved, true), shares(saved, false));
+            let quick = shares(saved, true);
+            let whole = shares(saved, false);
             println!("{saved}: {quick:?} instead of {whole:?}");
             assert!(quick.helps >= whole.helps - 5.0, "{saved}: {quick:?} instead of {whole:?}");
             assert!(quick.covered >= 92.0, "{saved}: {quick:?}");

@@ -141,7 +141,7 @@ fn stages_between(system: System, start: Stage, goal: Stage) -> Vec<Stage> {
     let (old, new) = (start.timers, goal.timers);
     let between = old.least.min(new.least)..=old.least.max(new.least);
     let halves = [Setting { heartbeat: old.heartbeat, ..new }, Setting { heartbeat: new.heartbeat, ..old }];
-    let others = deployable::choices(system).filter(|it| between.contains(&it.least));
+    let others = deployable::choices(system).into_iter().filter(|it| between.contains(&it.least));
 
     let mut stages = Vec::new();
     for timers in [new, old].into_iter().chain(halves).chain(others) {

@@ -1,8 +1,10 @@
 //! The results of a plan over some seeds, and whether they are better than those of another plan.
 //!
-//! **A change helps only if it clearly does**: over the same seeds outages are shorter by more than luck
-//! explains, and there are neither more elections nor more failed operations. Nor may more scripted faults be
-//! skipped: then the runs had less to cope with.
+//! **A change helps only if it clearly does.** Over the same seeds its outages have to be shorter by more
+//! than luck explains, and nothing else may get worse.
+//!
+//! [`Pairs`] compares an old and a new figure seed by seed. Its `rose` and `fell` are significance tests,
+//! which take the least change that counts and the accepted chance of error.
 
 use super::Trial;
 use crate::render::paired::{ERROR, Pairs};
@@ -53,7 +55,7 @@ impl Runs {
     /// Takes the figures of the run with the next seed.
     pub(crate) fn push(&mut self, trial: &Trial) {
         self.unserved.push(trial.unserved);
-        self.operations.push(trial.operations);
+        self.operations.push((trial.done, trial.begun));
         self.elections.push(trial.elections);
         self.skipped.push(trial.skipped);
         self.is_unsafe |= trial.is_unsafe;
@@ -70,10 +72,11 @@ impl Runs {
         self.failures.extend(more.failures);
     }
 
-    /// Whether these first runs gain enough to make more of them.
+    /// Whether these first runs save enough downtime, against those of the `present` plan, to make more.
     pub(super) fn may_help(&self, present: &Self) -> bool {
         let unserved = Pairs::new(&present.unserved, &self.unserved);
-        unserved.may_fall(unserved.means()[0] * WORTH)
+        let [present_downtime, _] = unserved.means();
+        unserved.may_fall(present_downtime * WORTH)
     }
 
     /// The means of all runs.
@@ -98,9 +101,19 @@ impl Runs {
 
     /// Which share of the operations was done; none if there were none.
     pub fn served(&self) -> Option<f64> {
-        let (done, begun) =
-            self.operations.iter().fold((0, 0), |(done, begun), it| (done + it.0, begun + it.1));
+        let done: u64 = self.operations.iter().map(|(done, _)| done).sum();
+        let begun: u64 = self.operations.iter().map(|(_, begun)| begun).sum();
         (begun > 0).then(|| done as f64 / begun as f64)
+    }
+
+    /// For each run, the number of operations that were begun but not done.
+    pub(super) fn failed_operations(&self) -> Vec<u64> {
+        self.operations.iter().map(|(done, begun)| begun.saturating_sub(*done)).collect()
+    }
+
+    /// Whether more of these runs failed than of the `present` ones.
+    pub(super) fn fail_more_than(&self, present: &Self) -> bool {
+        self.failures.len() > present.failures.len()
     }
 
     /// 95 % confidence interval for the downtime saved against `present`, over the same seeds, in
@@ -112,15 +125,54 @@ impl Runs {
     /// Whether these runs are clearly better than `present` over the same seeds, and worse in nothing.
     /// `measures` is the number of measures tried, which share the chance of error.
     pub fn helps(&self, present: &Self, measures: usize) -> bool {
+        // The best of many measures would seem to help by luck alone, so each gets only a part of the error.
         let error = ERROR / measures.max(1) as f64;
-        let failed = |runs: &Self| -> Vec<u64> {
-            runs.operations.iter().map(|(done, begun)| begun.saturating_sub(*done)).collect()
-        };
-        let worth = mean(&present.unserved).unwrap_or(0.0) * WORTH;
-        Pairs::new(&present.unserved, &self.unserved).fell(worth, error)
-            && (present.is_unsafe || !self.is_unsafe)
-            && !Pairs::new(&failed(present), &failed(self)).rose(0.0, ERROR / 2.0)
-            && !Pairs::new(&present.elections, &self.elections).rose(0.0, ERROR / 2.0)
-            && !Pairs::new(&present.skipped, &self.skipped).rose(0.0, ERROR / 2.0)
+        let least_saving = mean(&present.unserved).unwrap_or(0.0) * WORTH;
+        let saves_downtime = Pairs::new(&present.unserved, &self.unserved).fell(least_saving, error);
+
+        let breaks_safety = self.is_unsafe && !present.is_unsafe;
+        let fails_more_operations = clearly_rose(&present.failed_operations(), &self.failed_operations());
+        let has_more_elections = clearly_rose(&present.elections, &self.elections);
+        // Runs in which scripted faults never began had less to cope with, so they prove nothing.
+        let skips_more_faults = clearly_rose(&present.skipped, &self.skipped);
+
+        saves_downtime && !(breaks_safety || fails_more_operations || has_more_elections || skips_more_faults)
+    }
+}
+
+/// Whether a figure is significantly higher in the new runs than in the old ones with the same seeds.
+pub(super) fn clearly_rose(old: &[u64], new: &[u64]) -> bool {
+    // This is one side of a two-sided test, so it gets half of the error.
+    Pairs::new(old, new).rose(0.0, ERROR / 2.0)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Twenty runs with about this downtime, each with the same other figures.
+    fn runs(unserved: u64, figures: &Trial) -> Runs {
+        let mut runs = Runs::default();
+        for seed in 0..20 {
+            runs.push(&Trial { unserved: unserved + seed % 3, ..figures.clone() });
+        }
+        runs
+    }
+
+    #[test]
+    fn a_change_helps_only_if_it_saves_enough_and_worsens_nothing() {
+        let usual = Trial { done: 100, begun: 100, elections: 1, ..Trial::default() };
+        let present = runs(1_000, &usual);
+        assert!(runs(500, &usual).helps(&present, 1));
+        assert!(!runs(990, &usual).helps(&present, 1), "one percent is not worth a change");
+
+        for worse in [
+            Trial { done: 90, ..usual.clone() },
+            Trial { elections: 2, ..usual.clone() },
+            Trial { skipped: 1, ..usual.clone() },
+            Trial { is_unsafe: true, ..usual.clone() },
+        ] {
+            assert!(!runs(500, &worse).helps(&present, 1), "{worse:?}");
+        }
     }
 }

@@ -1,8 +1,13 @@
-//! Changes of the settings that are blamed: of inboxes, disks, links, calls and clients.
+//! Proposes changes to the settings that are blamed for the trouble of a run: those of inboxes, disks, links,
+//! calls, replication and clients.
+//!
+//! [`Suspects`] holds what the run's blame names. [`Proposals::add`] takes the kind of a remedy, its name,
+//! its price, and a closure that changes a copy of the plan. It drops changes that do nothing or are invalid,
+//! so the functions here don't check whether the plan has a change already.
 
-use super::measures::{Add, Kind};
-use super::price::Burden::{Hardware, Risk, Slight, Work};
-use super::price::Price;
+use super::measures::Kind;
+use super::price::{Burden, Price};
+use super::proposals::Proposals;
 use super::suspects::{Culprit, Suspects};
 use squall_core::ids::NodeSet;
 use squall_core::plan::{Breaker, Budget, Lanes, Plan, Sessions, WhenFull};
@@ -13,175 +18,302 @@ use squall_core::trace::{Channel, Setting};
 use squall_judges::report::ExtendedReport;
 use std::num::{NonZeroU32, NonZeroU64};
 
-/// The factor by which a limit is raised.
-const TEN: NonZeroU32 = NonZeroU32::new(10).expect("not 0");
+/// A limit is raised by this factor, which is large enough to show whether the limit matters.
+const TENFOLD: NonZeroU32 = NonZeroU32::new(10).expect("not 0");
 
 /// The latency of a flush on a fast disk.
 const FAST_FLUSH: Duration = Duration::from_millis(1);
 
-/// Takes a change of a setting: its name, its price and its change to the plan.
-type Change<'a> = &'a mut dyn FnMut(String, Price, &dyn Fn(&mut Plan));
+/// More patient clients wait this many times as long.
+const MORE_PATIENCE: u64 = 4;
 
-pub(super) fn propose(plan: &Plan, report: &ExtendedReport, suspects: &Suspects<'_>, add: Add<'_>) {
-    let add: Change<'_> = &mut |name, price, change| add(Kind::Setting, name, price, change);
-    let is_overloaded =
-        suspects.settings.contains(&Setting::Inbox) || !suspects.hindered(Channel::Inbox).is_empty();
-    if is_overloaded && plan.machines().any(|it| it.has_inbox()) {
-        inboxes(plan, add);
+/// Proposes changes to all settings that may have had a part in the run's trouble.
+pub(super) fn propose(
+    plan: &Plan,
+    report: &ExtendedReport,
+    suspects: &Suspects<'_>,
+    proposals: &mut Proposals<'_>,
+) {
+    let is_overloaded = suspects.blames(Setting::Inbox) || !suspects.hindered_at(Channel::Inbox).is_empty();
+    if is_overloaded && plan.machines().any(|machine| machine.has_inbox()) {
+        relieve_inboxes(plan, proposals);
     }
-    disks(plan, suspects, add);
-    calls(plan, suspects, add);
-    replication(plan, report, suspects, add);
-    clients(plan, suspects, add);
-    let voters = plan.cluster.voters;
-    if voters.is_multiple_of(2) && !plan.members_vary() && !suspects.nodes.is_empty() {
-        let price = Price::new(Hardware, "one more machine");
-        add(format!("{} voters instead of {voters}", voters + 1), price, &|plan| plan.cluster.voters += 1);
+
+    unblock_disks(plan, suspects, proposals);
+    speed_up_disks(suspects, proposals);
+
+    widen_links(suspects, proposals);
+    unblock_calls(plan, suspects, proposals);
+    add_breakers(plan, suspects, proposals);
+
+    speed_up_replication(plan, report, suspects, proposals);
+
+    if plan.clients.is_some() {
+        add_endpoints(plan, suspects, proposals);
+        change_client_timeouts(plan, suspects, proposals);
     }
+
+    add_voter(plan, suspects, proposals);
 }
 
-fn inboxes(plan: &Plan, add: Change<'_>) {
+/// Proposes four cures for inboxes that overflow.
+fn relieve_inboxes(plan: &Plan, proposals: &mut Proposals<'_>) {
+    // Let heartbeats and votes overtake the requests of clients.
+    let name = "messages of nodes served before those of clients";
+    let price = Price::new(Burden::Slight, "clients wait longer under load");
+    proposals.add(Kind::Setting, name, price, |plan| plan.cluster.cpu.lanes = Lanes::Two);
+
+    // Make room for a burst.
+    let larger = plan.cluster.cpu.inbox.saturating_mul(TENFOLD);
+    let name = format!("room for {larger} messages in each inbox");
+    let price = Price::new(Burden::Work, "more memory, and longer queues");
+    proposals.add(Kind::Setting, name, price, |plan| plan.cluster.cpu.inbox = larger);
+
+    // Keep the queue short, so that no heartbeat waits for long.
+    let smaller = inbox_that_drains_in_time(plan);
+    let name = format!("inboxes that refuse requests beyond {smaller} messages");
+    let price = Price::new(Burden::Work, "bursts of requests are refused");
+    proposals.add(Kind::Setting, name, price, |plan| {
+        plan.cluster.cpu.inbox = smaller;
+        plan.cluster.cpu.when_full = WhenFull::Refuse;
+    });
+
+    // Keep retries from adding to the load.
+    let name = "clients that retry one operation in ten at most";
+    let price = Price::new(Burden::Work, "some operations fail without a retry");
+    proposals.add(Kind::Setting, name, price, |plan| {
+        if let Some(clients) = &mut plan.clients {
+            clients
+                .backoff
+                .budget
+                .get_or_insert(Budget { ratio: Rate::new(0.1).expect("a share"), burst: 10 });
+        }
+    });
+}
+
+/// The size of an inbox that a node empties in a quarter of its election timeout, but at most the present
+/// size. If no such size exists, the present one stays.
+fn inbox_that_drains_in_time(plan: &Plan) -> NonZeroU32 {
     let cpu = plan.cluster.cpu;
-    let price = Price::new(Slight, "clients wait longer under load");
-    add("messages of nodes served before those of clients".into(), price, &|plan| {
-        plan.cluster.cpu.lanes = Lanes::Two;
-    });
-    let larger = cpu.inbox.saturating_mul(TEN);
-    let price = Price::new(Work, "more memory, and longer queues");
-    add(format!("room for {larger} messages in each inbox"), price, &|plan| plan.cluster.cpu.inbox = larger);
-    // A full inbox has to drain well within an election timeout.
-    let drains = (plan.cluster.raft.election_timeout.0.nanos() / 4).checked_div(cpu.cost_per_frame.nanos());
-    let short =
-        drains.and_then(|it| NonZeroU32::new(it.try_into().ok()?)).unwrap_or(cpu.inbox).min(cpu.inbox);
-    let price = Price::new(Work, "bursts of requests are refused");
-    add(format!("inboxes that refuse requests beyond {short} messages"), price, &|plan| {
-        (plan.cluster.cpu.inbox, plan.cluster.cpu.when_full) = (short, WhenFull::Refuse);
-    });
-    let budget = Budget { ratio: Rate::new(0.1).expect("a share"), burst: 10 };
-    let price = Price::new(Work, "some operations fail without a retry");
-    add("clients that retry one operation in ten at most".into(), price, &|plan| {
-        plan.clients.iter_mut().for_each(|clients| _ = clients.backoff.budget.get_or_insert(budget));
-    });
+    let shortest_timeout = plan.cluster.raft.election_timeout.0;
+
+    let Some(messages) = (shortest_timeout.nanos() / 4).checked_div(cpu.cost_per_frame.nanos()) else {
+        return cpu.inbox;
+    };
+    match u32::try_from(messages).ok().and_then(NonZeroU32::new) {
+        Some(size) => size.min(cpu.inbox),
+        None => cpu.inbox,
+    }
 }
 
-fn disks(plan: &Plan, suspects: &Suspects<'_>, add: Change<'_>) {
-    let slow = suspects.hindered(Channel::Disk);
-    // A node that waits for its disk lets its inbox fill.
-    if slow.union(suspects.hindered(Channel::Inbox)).iter().any(|node| plan.machine(node).blocking) {
-        let price = Price::new(Work, "a leader with a bad disk stays in office");
-        add("non-blocking disk writes".into(), price, &|plan| {
-            plan.cluster.blocking = false;
-            plan.extras.nodes.values_mut().for_each(|own| own.blocking = own.blocking.map(|_| false));
-        });
+/// Proposes that nodes go on working while they write, if a blamed node waits for its disk.
+fn unblock_disks(plan: &Plan, suspects: &Suspects<'_>, proposals: &mut Proposals<'_>) {
+    // A node that waits for its disk lets its inbox fill, so the blame may name either.
+    let held_up = suspects.hindered_at(Channel::Disk).union(suspects.hindered_at(Channel::Inbox));
+    if !held_up.iter().any(|node| plan.machine(node).blocking) {
+        return;
     }
-    let by_design = suspects.nodes.iter().filter(|it| it.culprit == Culprit::Setting(Setting::Flush));
-    let nodes: NodeSet = by_design.map(|it| it.node).collect();
-    if !nodes.is_empty() {
-        let price = Price::new(Hardware, "faster disks");
-        add(format!("disks that flush in {FAST_FLUSH} for {nodes}"), price, &|plan| {
-            for node in nodes.iter() {
-                plan.extras.nodes.entry(node).or_default().flush = Some(Distribution::Constant(FAST_FLUSH));
+
+    let price = Price::new(Burden::Work, "a leader with a bad disk stays in office");
+    proposals.add(Kind::Setting, "non-blocking disk writes", price, |plan| {
+        plan.cluster.blocking = false;
+        for overrides in plan.extras.nodes.values_mut() {
+            if let Some(blocking) = &mut overrides.blocking {
+                *blocking = false;
             }
-        });
-    }
+        }
+    });
 }
 
-/// Calls between nodes, and their links.
-fn calls(plan: &Plan, suspects: &Suspects<'_>, add: Change<'_>) {
+/// Proposes fast disks for the nodes whose usual flushes, without any fault, are blamed.
+fn speed_up_disks(suspects: &Suspects<'_>, proposals: &mut Proposals<'_>) {
+    let slow = suspects.nodes.iter().filter(|suspect| suspect.culprit == Culprit::Setting(Setting::Flush));
+    let nodes: NodeSet = slow.map(|suspect| suspect.node).collect();
+    if nodes.is_empty() {
+        return;
+    }
+
+    let name = format!("disks that flush in {FAST_FLUSH} for {nodes}");
+    proposals.add(Kind::Setting, name, Price::new(Burden::Hardware, "faster disks"), |plan| {
+        for node in nodes.iter() {
+            plan.extras.nodes.entry(node).or_default().flush = Some(Distribution::Constant(FAST_FLUSH));
+        }
+    });
+}
+
+/// Proposes more bandwidth for all links that have a limit, if bandwidth is blamed.
+fn widen_links(suspects: &Suspects<'_>, proposals: &mut Proposals<'_>) {
+    if !suspects.blames(Setting::Bandwidth) {
+        return;
+    }
+
+    let price = Price::new(Burden::Hardware, "faster links");
+    proposals.add(Kind::Setting, "ten times the bandwidth", price, |plan| {
+        let network = &mut plan.network;
+        let single_links = network.links.iter_mut().map(|(_from, _to, link)| link);
+        for link in single_links.chain([&mut network.default, &mut network.clients]) {
+            if let Some(bandwidth) = &mut link.bandwidth {
+                *bandwidth = bandwidth.saturating_mul(NonZeroU64::from(TENFOLD));
+            }
+        }
+    });
+}
+
+/// Proposes changes to the settings that can hold calls back: serial calls, send queues, the wait before a
+/// reconnect, and open circuit breakers.
+fn unblock_calls(plan: &Plan, suspects: &Suspects<'_>, proposals: &mut Proposals<'_>) {
     // Where a fault fills a queue or opens a breaker, the blame names only the fault.
-    let blames = |setting| suspects.settings.contains(&setting) || suspects.has_silent_peer();
-    let raft = &plan.cluster.raft;
-    if suspects.settings.contains(&Setting::Bandwidth) {
-        add("ten times the bandwidth".into(), Price::new(Hardware, "faster links"), &|plan| {
-            let network = &mut plan.network;
-            let links = network.links.iter_mut().map(|(.., link)| link);
-            for link in links.chain([&mut network.default, &mut network.clients]) {
-                link.bandwidth = link.bandwidth.map(|it| it.saturating_mul(NonZeroU64::from(TEN)));
+    let may_matter = |setting| suspects.blames(setting) || suspects.has_silent_peer();
+    let heartbeat = plan.cluster.raft.heartbeat;
+
+    if may_matter(Setting::SerialCalls) {
+        let name = "calls to all followers at once";
+        let price = Price::new(Burden::Work, "more open calls");
+        proposals.add(Kind::Setting, name, price, |plan| plan.extras.serial_calls = false);
+    }
+
+    if may_matter(Setting::SendQueue)
+        && let Some(length) = plan.extras.send_queue
+    {
+        let longer = length.saturating_mul(TENFOLD.get());
+        let name = format!("send queues of {longer} calls");
+        let price = Price::new(Burden::Work, "more memory");
+        proposals.add(Kind::Setting, name, price, |plan| plan.extras.send_queue = Some(longer));
+    }
+
+    // The last two changes let a peer that is back be called again within one heartbeat.
+    if may_matter(Setting::ReconnectBackoff) {
+        let name = format!("reconnects after {heartbeat} at most");
+        let price = Price::new(Burden::Slight, "more calls to peers that are down");
+        proposals.add(Kind::Setting, name, price, |plan| {
+            if let Some((first, longest)) = plan.extras.reconnect_backoff {
+                plan.extras.reconnect_backoff = Some((first.min(heartbeat), longest.min(heartbeat)));
             }
         });
     }
-    if blames(Setting::SerialCalls) {
-        let price = Price::new(Work, "more open calls");
-        add("calls to all followers at once".into(), price, &|plan| plan.extras.serial_calls = false);
-    }
-    if let Some(queue) = plan.extras.send_queue.filter(|_| blames(Setting::SendQueue)) {
-        let queue = queue.saturating_mul(TEN.get());
-        let price = Price::new(Work, "more memory");
-        add(format!("send queues of {queue} calls"), price, &|plan| plan.extras.send_queue = Some(queue));
-    }
-    if blames(Setting::ReconnectBackoff) {
-        let (most, price) = (raft.heartbeat, Price::new(Slight, "more calls to peers that are down"));
-        add(format!("reconnects after {most} at most"), price, &|plan| {
-            plan.extras.reconnect_backoff.iter_mut().for_each(|it| *it = (it.0.min(most), it.1.min(most)));
-        });
-    }
-    if blames(Setting::Breaker) {
-        let (most, price) = (raft.heartbeat, Price::new(Slight, "more calls to peers that don't answer"));
-        add(format!("circuit breakers that stay open for {most}"), price, &|plan| {
-            let of_clients = plan.clients.iter_mut().flat_map(|clients| &mut clients.breaker);
-            of_clients.chain(&mut plan.cluster.breaker).for_each(|it| it.cool_down = it.cool_down.min(most));
-        });
-    }
-    let queues = plan.extras.serial_calls || plan.extras.send_queue.is_some();
-    if suspects.settings.contains(&Setting::Bandwidth) || queues && suspects.has_silent_peer() {
-        let (open_at, cool_down) = (Rate::new(0.5).expect("a share"), raft.election_timeout.1);
-        let price = Price::new(Work, format!("a peer that is back waits up to {cool_down} for entries"));
-        add("circuit breakers between nodes".into(), price, &|plan| {
-            plan.cluster.breaker.get_or_insert(Breaker { window: 10, open_at, cool_down, probes: 1 });
+
+    if may_matter(Setting::Breaker) {
+        let name = format!("circuit breakers that stay open for {heartbeat}");
+        let price = Price::new(Burden::Slight, "more calls to peers that don't answer");
+        proposals.add(Kind::Setting, name, price, |plan| {
+            let of_clients = plan.clients.as_mut().and_then(|clients| clients.breaker.as_mut());
+            for breaker in [of_clients, plan.cluster.breaker.as_mut()].into_iter().flatten() {
+                breaker.cool_down = breaker.cool_down.min(heartbeat);
+            }
         });
     }
 }
 
-/// The window of entries in flight, and log compaction.
-fn replication(plan: &Plan, report: &ExtendedReport, suspects: &Suspects<'_>, add: Change<'_>) {
+/// Proposes circuit breakers where calls to one peer can use up what the other peers need: the bandwidth, or
+/// the places in a queue.
+fn add_breakers(plan: &Plan, suspects: &Suspects<'_>, proposals: &mut Proposals<'_>) {
+    let calls_queue_up = plan.extras.serial_calls || plan.extras.send_queue.is_some();
+    let silent_peer_fills_queue = calls_queue_up && suspects.has_silent_peer();
+    if !suspects.blames(Setting::Bandwidth) && !silent_peer_fills_queue {
+        return;
+    }
+
+    let cool_down = plan.cluster.raft.election_timeout.1;
+    let breaker = Breaker { window: 10, open_at: Rate::new(0.5).expect("a share"), cool_down, probes: 1 };
+    let price = Price::new(Burden::Work, format!("a peer that is back waits up to {cool_down} for entries"));
+    proposals.add(Kind::Setting, "circuit breakers between nodes", price, |plan| {
+        plan.cluster.breaker.get_or_insert(breaker);
+    });
+}
+
+/// Proposes changes that let followers get their entries sooner.
+fn speed_up_replication(
+    plan: &Plan,
+    report: &ExtendedReport,
+    suspects: &Suspects<'_>,
+    proposals: &mut Proposals<'_>,
+) {
     let raft = &plan.cluster.raft;
+
+    // The leader's window may have held the awaited entries back.
     if suspects.awaits_entries {
         let unlimited = Flow { max_early_bytes: raft.flow.max_early_bytes, ..Flow::default() };
-        let price = Price::new(Risk, "a leader can flood a slow follower");
-        add("no limit to the entries in flight".into(), price, &|plan| plan.cluster.raft.flow = unlimited);
+        let name = "no limit to the entries in flight";
+        let price = Price::new(Burden::Risk, "a leader can flood a slow follower");
+        proposals.add(Kind::Setting, name, price, |plan| plan.cluster.raft.flow = unlimited);
     }
-    let needs_snapshots = report.lags.iter().any(|lag| lag.snapshots + lag.snapshots_sent > 0);
-    if let Some(bytes) = raft.snapshot_every.filter(|_| needs_snapshots) {
-        let (bytes, price) = (bytes.saturating_mul(TEN), Price::new(Work, "logs ten times as long"));
-        add(format!("a snapshot every {bytes} bytes"), price, &|plan| {
-            plan.cluster.raft.snapshot_every = Some(bytes);
-        });
+
+    // With a longer log, a follower that lags may catch up without a snapshot.
+    let lag_needed_snapshot = report.lags.iter().any(|lag| lag.snapshots + lag.snapshots_sent > 0);
+    if lag_needed_snapshot && let Some(bytes) = raft.snapshot_every {
+        let more_bytes = bytes.saturating_mul(TENFOLD);
+        let name = format!("a snapshot every {more_bytes} bytes");
+        let price = Price::new(Burden::Work, "logs ten times as long");
+        proposals.add(Kind::Setting, name, price, |plan| plan.cluster.raft.snapshot_every = Some(more_bytes));
     }
 }
 
-fn clients(plan: &Plan, suspects: &Suspects<'_>, add: Change<'_>) {
-    let Some(clients) = &plan.clients else { return };
-    let lacks_endpoint = suspects.settings.contains(&Setting::Endpoints);
-    if lacks_endpoint {
-        let price = Price::new(Slight, "one more hop for requests");
-        add("followers that forward requests".into(), price, &|plan| plan.extras.forwards = true);
+/// Proposes other ways to the leader for clients that may ask only some nodes, their *endpoints*.
+fn add_endpoints(plan: &Plan, suspects: &Suspects<'_>, proposals: &mut Proposals<'_>) {
+    let endpoints_are_blamed = suspects.blames(Setting::Endpoints);
+    if endpoints_are_blamed {
+        let name = "followers that forward requests";
+        let price = Price::new(Burden::Slight, "one more hop for requests");
+        proposals.add(Kind::Setting, name, price, |plan| plan.extras.forwards = true);
     }
+
     for (place, group) in plan.extras.groups.iter().enumerate() {
-        let mut own = plan.extras.grouped_clients().filter(|(_, it)| it.name == group.name);
-        let has_failed = own.any(|(client, _)| suspects.clients.contains(&client));
-        let asks_suspect = |nodes: NodeSet| suspects.nodes.iter().any(|it| nodes.contains(it.node));
-        if group.nodes.is_some_and(|nodes| lacks_endpoint || has_failed || asks_suspect(nodes)) {
+        // A group without a list of nodes asks all of them already.
+        let Some(endpoints) = group.nodes else { continue };
+
+        let has_failed_client = plan
+            .extras
+            .grouped_clients()
+            .any(|(client, its_group)| its_group.name == group.name && suspects.clients.contains(&client));
+        let asks_blamed_node = suspects.nodes.iter().any(|suspect| endpoints.contains(suspect.node));
+        if endpoints_are_blamed || has_failed_client || asks_blamed_node {
             let name = format!("all nodes as endpoints of the group {}", group.name.as_str());
-            let price = Price::new(Slight, "its clients have to reach every node");
-            add(name, price, &|plan| plan.extras.groups[place].nodes = None);
+            let price = Price::new(Burden::Slight, "its clients have to reach every node");
+            proposals.add(Kind::Setting, name, price, |plan| plan.extras.groups[place].nodes = None);
         }
     }
-    let soon = plan.cluster.raft.election_timeout.0;
-    let waits = clients.retry_after.unwrap_or(clients.timeout);
-    if waits > soon && (suspects.awaits_operations || suspects.has_silent_peer()) {
-        let price = Price::new(Work, "repeated requests, which need sessions");
-        add(format!("clients that ask another node after {soon}"), price, &|plan| {
+}
+
+/// Proposes that clients try another node sooner, and that they give an operation up later.
+fn change_client_timeouts(plan: &Plan, suspects: &Suspects<'_>, proposals: &mut Proposals<'_>) {
+    let Some(clients) = &plan.clients else { return };
+
+    // After an election timeout another node may lead, so a longer wait for a silent node is wasted.
+    let election_timeout = plan.cluster.raft.election_timeout.0;
+    let wait_for_one_node = clients.retry_after.unwrap_or(clients.timeout);
+    let requests_went_unanswered = suspects.awaits_operations || suspects.has_silent_peer();
+    if wait_for_one_node > election_timeout && requests_went_unanswered {
+        let name = format!("clients that ask another node after {election_timeout}");
+        let price = Price::new(Burden::Work, "repeated requests, which need sessions");
+        proposals.add(Kind::Setting, name, price, |plan| {
             if let Some(clients) = &mut plan.clients {
-                clients.retry_after = Some(soon);
+                clients.retry_after = Some(election_timeout);
                 clients.sessions.get_or_insert(Sessions { most: 1_000 });
             }
         });
     }
+
+    // Clients that failed while others were served may only have given up too soon.
     if !suspects.clients.is_empty() {
-        let timeout = clients.timeout.saturating_mul(4);
-        let price = Price::new(Risk, format!("clients wait up to {timeout} instead of {}", clients.timeout));
-        add(format!("a client timeout of {timeout}"), price, &|plan| {
-            plan.clients.iter_mut().for_each(|clients| clients.timeout = timeout);
+        let longer = clients.timeout.saturating_mul(MORE_PATIENCE);
+        let name = format!("a client timeout of {longer}");
+        let price =
+            Price::new(Burden::Risk, format!("clients wait up to {longer} instead of {}", clients.timeout));
+        proposals.add(Kind::Setting, name, price, |plan| {
+            if let Some(clients) = &mut plan.clients {
+                clients.timeout = longer;
+            }
         });
+    }
+}
+
+/// Proposes one more voter for a cluster with an even number of them, which then tolerates one more failure.
+fn add_voter(plan: &Plan, suspects: &Suspects<'_>, proposals: &mut Proposals<'_>) {
+    let voters = plan.cluster.voters;
+    let some_node_is_blamed = !suspects.nodes.is_empty();
+    if voters.is_multiple_of(2) && !plan.members_vary() && some_node_is_blamed {
+        let name = format!("{} voters instead of {voters}", voters + 1);
+        let price = Price::new(Burden::Hardware, "one more machine");
+        proposals.add(Kind::Setting, name, price, |plan| plan.cluster.voters += 1);
     }
 }

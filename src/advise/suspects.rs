@@ -1,6 +1,11 @@
-//! What the blame of a run points at: the nodes, faults, settings and clients at which measures are aimed.
+//! What the blame of a run points at: the nodes, faults, settings and clients at which remedies are aimed.
+//!
+//! A report has a [`Blame`] for each period of trouble: for each outage, slow period and lag. A blame has a
+//! [`Share`] for each fault or setting that had a part in the period. A share names the [`Channel`]s at which
+//! the cluster was hindered, such as a link, or the disk or inbox of a node. This file sums all that up by
+//! node.
 
-use super::trial::usual_start;
+use super::trial::first_election_deadline;
 use squall_core::collections::{SharedSort, SortedSet};
 use squall_core::ids::{ClientId, NodeId, NodeSet};
 use squall_core::plan::Plan;
@@ -9,6 +14,7 @@ use squall_core::trace::{Channel, FaultSource, Setting};
 use squall_judges::report::{Awaited, Blame, ExtendedReport, FaultSpan, Lag, Share, Source};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 
 /// The fault or setting that a node is blamed for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -22,21 +28,28 @@ pub(super) enum Culprit {
 pub(super) struct Suspect<'a> {
     pub(super) node: NodeId,
     pub(super) culprit: Culprit,
-    /// The first of the culprit's faults that was blamed; none for a setting.
+    /// The first of the culprit's faults that was blamed, as a storm has many; `None` for a setting.
     pub(super) fault: Option<&'a FaultSpan>,
     /// When that fault began, or else the trouble.
     pub(super) from: Time,
-    pub(super) channels: BTreeSet<Channel>,
-    /// For how long it hindered clients, and for how long a member.
-    weight: (Duration, Duration),
+    /// Where the culprit hindered the cluster.
+    channels: BTreeSet<Channel>,
+    harm: Harm,
+}
+
+/// For how long a suspect caused trouble. Harms are ordered by their fields, so that to clients counts first.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+struct Harm {
+    to_clients: Duration,
+    to_lagging_members: Duration,
 }
 
 /// All that is blamed in a run.
 #[derive(Debug, Default)]
 pub(super) struct Suspects<'a> {
-    /// The one that cost clients most comes first.
+    /// One entry for each pair of node and culprit. The entry that cost clients most comes first.
     pub(super) nodes: Vec<Suspect<'a>>,
-    pub(super) settings: BTreeSet<Setting>,
+    settings: BTreeSet<Setting>,
     /// The clients whose operations failed while others were served.
     pub(super) clients: BTreeSet<ClientId>,
     /// Whether an operation was awaited under a leader.
@@ -45,152 +58,263 @@ pub(super) struct Suspects<'a> {
     pub(super) awaits_entries: bool,
 }
 
+impl<'a> Suspect<'a> {
+    /// A suspect that has done no harm yet.
+    fn new(node: NodeId, culprit: Culprit, fault: Option<&'a FaultSpan>, from: Time) -> Self {
+        Self { node, culprit, fault, from, channels: BTreeSet::new(), harm: Harm::default() }
+    }
+}
+
+impl Harm {
+    /// Adds a time for which the suspect held up what was `awaited`.
+    fn add(&mut self, awaited: &Awaited, time: Duration) {
+        match awaited {
+            Awaited::Entries(_) => self.to_lagging_members = self.to_lagging_members.saturating_add(time),
+            _ => self.to_clients = self.to_clients.saturating_add(time),
+        }
+    }
+}
+
 impl<'a> Suspects<'a> {
-    /// The suspects of this run, and last the nodes that the `usual` faults hit in it: those are blamed with
-    /// most seeds.
+    /// The suspects of a run. The `usual` faults are those that are blamed with most other seeds.
     pub(super) fn new(plan: &Plan, report: &'a ExtendedReport, usual: &[FaultSource]) -> Self {
-        let mut all = Self::default();
-        let end = Time::ZERO + report.simulated;
+        let mut suspects = Self::default();
         for (outage, blame) in report.outages.iter().zip(&report.blames) {
-            if outage.from > Time::ZERO || outage.from + outage.length > usual_start(plan) {
-                all.add(report, (outage.from, outage.from + outage.length), blame);
+            let period = outage.from..outage.from + outage.length;
+            if !is_usual_first_election(plan, &period) {
+                suspects.add_blame(report, &period, blame);
             }
         }
-        for period in &report.slow_periods {
-            all.add(report, (period.from, period.to), &period.blame);
-            all.clients.extend(&period.clients);
+        for slow in &report.slow_periods {
+            suspects.add_blame(report, &(slow.from..slow.to), &slow.blame);
+            suspects.clients.extend(&slow.clients);
         }
+        let end_of_run = Time::ZERO + report.simulated;
         for (lag, blame) in report.lags.iter().zip(&report.lag_blames) {
-            all.add(report, (lag.from, lag.to.unwrap_or(end)), blame);
+            suspects.add_blame(report, &(lag.from..lag.to.unwrap_or(end_of_run)), blame);
         }
-        all.nodes.sort_shared_by_key(|it| Reverse(it.weight));
-        usual.iter().for_each(|source| all.add_fault(report, *source));
-        all
+        suspects.nodes.sort_shared_by_key(|suspect| Reverse(suspect.harm));
+
+        // A usual fault may have been harmless in this run by luck. Its nodes come last.
+        for source in usual {
+            suspects.add_nodes_hit_by(report, *source);
+        }
+        suspects
     }
 
-    /// The nodes that the main fault of each outage and lag hit, for a report that has no blame.
+    /// The suspects of a report that has no blame: the nodes that the main fault of each outage and lag hit.
     pub(super) fn without_blame(report: &'a ExtendedReport) -> Self {
-        let names = report.outages.iter().map(|it| &it.fault).chain(report.lags.iter().map(|it| &it.fault));
-        let names: SortedSet<&String> = names.flatten().collect();
-        let mut all = Self { awaits_entries: true, awaits_operations: true, ..Self::default() };
-        all.settings.insert(Setting::Inbox);
-        for fault in names.into_iter().filter_map(|name| report.faults.iter().find(|it| it.name == *name)) {
-            all.add_fault(report, fault.source);
+        // Such a report does not say what was awaited or whether inboxes were full, so assume all of that.
+        let mut suspects = Self { awaits_entries: true, awaits_operations: true, ..Self::default() };
+        suspects.settings.insert(Setting::Inbox);
+
+        let of_outages = report.outages.iter().filter_map(|outage| outage.fault.as_ref());
+        let of_lags = report.lags.iter().filter_map(|lag| lag.fault.as_ref());
+        let names: SortedSet<&String> = of_outages.chain(of_lags).collect();
+        for name in names {
+            if let Some(fault) = report.faults.iter().find(|fault| fault.name == *name) {
+                suspects.add_nodes_hit_by(report, fault.source);
+            }
         }
-        all
+        suspects
     }
 
-    /// The nodes at which this channel is blamed.
-    pub(super) fn hindered(&self, channel: fn(NodeId) -> Channel) -> NodeSet {
-        self.nodes.iter().filter(|it| it.channels.contains(&channel(it.node))).map(|it| it.node).collect()
+    /// Whether this setting is blamed for any trouble.
+    pub(super) fn blames(&self, setting: Setting) -> bool {
+        self.settings.contains(&setting)
+    }
+
+    /// The nodes whose own channel of this kind is blamed. For example, `Channel::Disk` gives the nodes that
+    /// were hindered at their disks.
+    pub(super) fn hindered_at(&self, channel_of: fn(NodeId) -> Channel) -> NodeSet {
+        let hindered =
+            self.nodes.iter().filter(|suspect| suspect.channels.contains(&channel_of(suspect.node)));
+        hindered.map(|suspect| suspect.node).collect()
     }
 
     /// Whether a link or a process is blamed, so that calls to a node went unanswered.
     pub(super) fn has_silent_peer(&self) -> bool {
-        let mut channels = self.nodes.iter().flat_map(|it| &it.channels);
-        channels.any(|it| matches!(it, Channel::Link(..) | Channel::Process(_)))
+        let mut channels = self.nodes.iter().flat_map(|suspect| &suspect.channels);
+        channels.any(|channel| matches!(channel, Channel::Link(..) | Channel::Process(_)))
     }
 
-    /// Adds the nodes that the first fault of this source hit, unless the source has its suspects.
-    fn add_fault(&mut self, report: &'a ExtendedReport, source: FaultSource) {
+    /// Adds the nodes that the first fault of this source hit, unless the source has suspects already.
+    fn add_nodes_hit_by(&mut self, report: &'a ExtendedReport, source: FaultSource) {
         let culprit = Culprit::Fault(source);
-        let is_new = self.nodes.iter().all(|it| it.culprit != culprit);
-        let fault = span(report, source, (Time::ZERO, Time::ZERO + report.simulated)).filter(|_| is_new);
-        let Some(from) = fault.and_then(|it| it.from_ns).map(Time::from_nanos) else { return };
-        for node in fault.map(hit).unwrap_or_default().iter() {
-            let (channels, weight) = Default::default();
-            self.nodes.push(Suspect { node, culprit, fault, from, channels, weight });
+        if self.nodes.iter().any(|suspect| suspect.culprit == culprit) {
+            return;
+        }
+
+        let Some(fault) = first_fault(report, source, Time::ZERO, Time::ZERO + report.simulated) else {
+            return;
+        };
+        let from = Time::from_nanos(fault.from_ns.expect("only a fault that began is found"));
+        for node in nodes_hit_by(fault).iter() {
+            self.nodes.push(Suspect::new(node, culprit, Some(fault), from));
         }
     }
 
-    fn add(&mut self, report: &'a ExtendedReport, (from, to): (Time, Time), blame: &Blame) {
+    /// Adds all that is blamed for one period of trouble.
+    fn add_blame(&mut self, report: &'a ExtendedReport, period: &Range<Time>, blame: &Blame) {
         self.awaits_operations |= matches!(blame.awaited, Awaited::Operation(_));
         self.awaits_entries |= blame.awaited != Awaited::Votes;
+
         for share in &blame.shares {
             let (culprit, fault) = match &share.source {
-                Source::Fault(it) => (Culprit::Fault(it.source), span(report, it.source, (it.from, to))),
+                Source::Fault(blamed) => (
+                    Culprit::Fault(blamed.source),
+                    first_fault(report, blamed.source, blamed.from, period.end),
+                ),
                 Source::Setting(setting) => {
                     self.settings.insert(*setting);
                     (Culprit::Setting(*setting), None)
                 }
                 _ => continue,
             };
-            let from = fault.and_then(|it| it.from_ns).map_or(from, Time::from_nanos);
-            // A fault that began a period is to blame for it, however briefly it was in the way.
-            let time = if share.is_trigger { share.time.max(to.since(from)) } else { share.time };
+            let from = fault.and_then(|fault| fault.from_ns).map_or(period.start, Time::from_nanos);
+
+            // What began a period is to blame for all of it, however briefly it was in the way.
+            let time = if share.is_trigger { share.time.max(period.end.since(from)) } else { share.time };
+
             let channels = share.channels();
-            for node in nodes(share, fault).iter() {
-                let known = self.nodes.iter().position(|it| (it.node, it.culprit) == (node, culprit));
-                let place = known.unwrap_or_else(|| {
-                    let (channels, weight) = Default::default();
-                    self.nodes.push(Suspect { node, culprit, fault, from, channels, weight });
-                    self.nodes.len() - 1
-                });
-                let it = &mut self.nodes[place];
-                if from < it.from {
-                    (it.from, it.fault) = (from, fault);
-                }
-                it.channels.extend(&channels);
-                let is_lag = matches!(blame.awaited, Awaited::Entries(_));
-                let weight = if is_lag { &mut it.weight.1 } else { &mut it.weight.0 };
-                *weight = weight.saturating_add(time);
+            for node in nodes_blamed_by(share, fault).iter() {
+                let suspect = self.find_or_add(Suspect::new(node, culprit, fault, from));
+                suspect.channels.extend(&channels);
+                suspect.harm.add(&blame.awaited, time);
             }
         }
+    }
+
+    /// The entry with the same node and culprit as `new`, which is added if there is none. An existing entry
+    /// takes the fault and the beginning of `new` if these are earlier.
+    fn find_or_add(&mut self, new: Suspect<'a>) -> &mut Suspect<'a> {
+        let is_same = |known: &Suspect<'_>| known.node == new.node && known.culprit == new.culprit;
+        let Some(place) = self.nodes.iter().position(is_same) else {
+            self.nodes.push(new);
+            return self.nodes.last_mut().expect("one was just added");
+        };
+
+        let known = &mut self.nodes[place];
+        if new.from < known.from {
+            known.from = new.from;
+            known.fault = new.fault;
+        }
+        known
     }
 }
 
 /// The faults that are blamed for outages or slow periods in at least half of these runs.
 pub(crate) fn usual_faults(reports: &[ExtendedReport]) -> Vec<FaultSource> {
-    let mut counts: BTreeMap<FaultSource, usize> = BTreeMap::new();
+    let mut runs_that_blame: BTreeMap<FaultSource, usize> = BTreeMap::new();
     for report in reports {
-        let blames = report.blames.iter().chain(report.slow_periods.iter().map(|it| &it.blame));
-        let sources: SortedSet<FaultSource> = blames.flat_map(Blame::faults).map(|it| it.source).collect();
-        sources.into_iter().for_each(|source| *counts.entry(source).or_default() += 1);
+        // A fault counts once in a run, however many periods it is blamed for.
+        let blames = report.blames.iter().chain(report.slow_periods.iter().map(|slow| &slow.blame));
+        let sources: SortedSet<FaultSource> =
+            blames.flat_map(Blame::faults).map(|fault| fault.source).collect();
+        for source in sources {
+            *runs_that_blame.entry(source).or_default() += 1;
+        }
     }
-    counts.into_iter().filter(|(_, count)| count * 2 >= reports.len()).map(|(source, _)| source).collect()
+
+    runs_that_blame.retain(|_, runs| *runs * 2 >= reports.len());
+    runs_that_blame.into_keys().collect()
 }
 
 /// Whether clients had trouble in this run, apart from a usual first election.
 pub(super) fn clients_suffer(plan: &Plan, report: &ExtendedReport) -> bool {
-    let is_usual = |from: Time, length| from == Time::ZERO && from + length <= usual_start(plan);
-    report.outages.iter().any(|it| !is_usual(it.from, it.length)) || !report.slow_periods.is_empty()
+    let mut outages = report.outages.iter().map(|outage| outage.from..outage.from + outage.length);
+    outages.any(|period| !is_usual_first_election(plan, &period)) || !report.slow_periods.is_empty()
 }
 
-/// Whether a member lagged for good, or for another reason than that it was down for a while.
+/// Whether a member lagged until the end of the run, or for another reason than that it was down for a while.
 pub(super) fn members_suffer(report: &ExtendedReport) -> bool {
-    let was_down = |lag: &Lag| {
-        let down = |it: &&FaultSpan| it.action.takes_down() && it.nodes.contains(lag.node);
-        report.faults.iter().filter(down).any(|it| Some(&it.name) == lag.fault.as_ref())
-    };
-    report.lags.iter().any(|lag| lag.to.is_none() || !was_down(lag))
+    report.lags.iter().any(|lag| lag.to.is_none() || !is_due_to_downtime(report, lag))
 }
 
-/// The first fault of this source that began in this period.
-fn span(report: &ExtendedReport, source: FaultSource, (from, to): (Time, Time)) -> Option<&FaultSpan> {
-    let is_within = |it: &FaultSpan| it.from_ns.is_some_and(|at| (from.nanos()..=to.nanos()).contains(&at));
-    report.faults.iter().find(|it| it.source == source && is_within(it))
+/// Whether the fault that explains a lag is one that took the lagging member down.
+fn is_due_to_downtime(report: &ExtendedReport, lag: &Lag) -> bool {
+    let Some(name) = &lag.fault else { return false };
+    let mut faults = report.faults.iter();
+    faults.any(|fault| fault.name == *name && fault.action.takes_down() && fault.nodes.contains(lag.node))
 }
 
-/// The nodes that a share points at.
-fn nodes(share: &Share, fault: Option<&FaultSpan>) -> NodeSet {
+/// Whether an outage is only the wait for the first leader of a run, and no longer than usual.
+fn is_usual_first_election(plan: &Plan, outage: &Range<Time>) -> bool {
+    outage.start == Time::ZERO && outage.end <= first_election_deadline(plan)
+}
+
+/// The first fault of this source that began between these times, both included.
+fn first_fault(report: &ExtendedReport, source: FaultSource, from: Time, to: Time) -> Option<&FaultSpan> {
+    let period = from.nanos()..=to.nanos();
+    let mut faults = report.faults.iter();
+    faults.find(|fault| fault.source == source && fault.from_ns.is_some_and(|began| period.contains(&began)))
+}
+
+/// The nodes that a share of the blame points at. `fault` is the share's fault; a setting has none.
+fn nodes_blamed_by(share: &Share, fault: Option<&FaultSpan>) -> NodeSet {
     let channels = share.channels();
-    let touched: NodeSet = channels.iter().flat_map(|it| it.nodes()).collect();
-    let between_nodes = |it: &&Channel| !matches!(it, Channel::Link(..)) || it.nodes().count() == 2;
-    let of_setting = || most_often(channels.iter().filter(between_nodes).flat_map(|it| it.nodes()));
-    let all = fault.map_or_else(of_setting, hit);
-    // A request to the leader hinders at the leader, but is about another node.
-    Some(all.intersection(touched)).filter(|it| !it.is_empty()).unwrap_or(all)
+    let candidates = match fault {
+        Some(fault) => nodes_hit_by(fault),
+        // A setting hits no nodes of its own, so take the nodes at which it hindered most channels.
+        None => {
+            let within_cluster = channels.iter().filter(|channel| !is_link_of_client(channel));
+            most_frequent(within_cluster.flat_map(|channel| channel.nodes()))
+        }
+    };
+
+    // Prefer the candidates at which something was hindered. There may be none: a request to the leader
+    // hinders at the leader, but is about another node.
+    let hindered: NodeSet = channels.iter().flat_map(|channel| channel.nodes()).collect();
+    let hindered_candidates = candidates.intersection(hindered);
+    if hindered_candidates.is_empty() { candidates } else { hindered_candidates }
 }
 
-/// The nodes that a fault hit. Of the ends of links these are the nodes with the most bad links.
-fn hit(fault: &FaultSpan) -> NodeSet {
-    let ends = || most_often(fault.directed.iter().flat_map(|(from, to)| [*from, *to]));
-    if fault.nodes.is_empty() { ends() } else { fault.nodes }
+/// Whether a channel is a link that does not have a node at both ends.
+fn is_link_of_client(channel: &Channel) -> bool {
+    matches!(channel, Channel::Link(..)) && channel.nodes().count() != 2
 }
 
-fn most_often(nodes: impl Iterator<Item = NodeId>) -> NodeSet {
+/// The nodes that a fault hit. For a fault of links these are the nodes with the most bad links.
+fn nodes_hit_by(fault: &FaultSpan) -> NodeSet {
+    if fault.nodes.is_empty() {
+        most_frequent(fault.directed.iter().flat_map(|(from, to)| [*from, *to]))
+    } else {
+        fault.nodes
+    }
+}
+
+/// The node that occurs most often, or all that tie for that.
+fn most_frequent(nodes: impl Iterator<Item = NodeId>) -> NodeSet {
     let mut counts: BTreeMap<NodeId, usize> = BTreeMap::new();
-    nodes.for_each(|node| *counts.entry(node).or_default() += 1);
-    let most = counts.values().copied().max();
-    counts.into_iter().filter(|(_, count)| Some(*count) == most).map(|(node, _)| node).collect()
+    for node in nodes {
+        *counts.entry(node).or_default() += 1;
+    }
+
+    let highest = counts.values().copied().max().unwrap_or(0);
+    counts.retain(|_, count| *count == highest);
+    counts.into_keys().collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn nodes_that_tie_are_all_the_most_frequent() {
+        let most = |nodes: &[u32]| -> Vec<u32> {
+            most_frequent(nodes.iter().copied().map(NodeId)).iter().map(|node| node.0).collect()
+        };
+        assert_eq!(most(&[1, 2, 2, 3]), [2]);
+        assert_eq!(most(&[3, 1, 2, 1, 3]), [1, 3]);
+        assert!(most(&[]).is_empty());
+    }
+
+    #[test]
+    fn any_harm_to_clients_outweighs_a_lag() {
+        let mut outage = Harm::default();
+        outage.add(&Awaited::Votes, Duration::from_millis(1));
+        let mut lag = Harm::default();
+        lag.add(&Awaited::Entries(NodeId(1)), Duration::from_secs(60));
+        assert!(outage > lag && lag > Harm::default());
+    }
 }

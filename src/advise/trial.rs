@@ -1,8 +1,8 @@
-//! What clients got in one run, once the cluster had started.
+//! What clients got in one run of a whole scenario, once the cluster had started.
 //!
-//! **The first election of a run does not count**: nobody tunes a cluster for it. It does count from the
-//! first scheduled fault on, and where it takes unusually long. Otherwise a cluster that starts late would
-//! seem to be spared its faults.
+//! **The first election of a run does not count**: nobody tunes a cluster for it. The wait for the first
+//! leader does count from the first scheduled fault on, and where it takes unusually long. Otherwise a
+//! cluster that starts late would seem to be spared its faults.
 
 use squall_core::plan::{Plan, Start};
 use squall_core::time::{Duration, Time};
@@ -12,12 +12,15 @@ use squall_judges::report::{CountedService, Report, RunVerdict};
 /// The figures of one run. Times are in nanoseconds.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Trial {
+    /// The length of the run.
     pub(super) length: u64,
     /// Total length of the outages, with the waits that follow elections.
     pub(super) unserved: u64,
-    /// How many operations were done, and how many begun.
-    pub(super) operations: (u64, u64),
-    /// The total time without service of the group that had most; 0 without groups.
+    /// Number of operations that clients began.
+    pub(super) begun: u64,
+    /// Number of operations that were done.
+    pub(super) done: u64,
+    /// The total time without service of the group of clients that had most; 0 without groups.
     pub(super) worst_group: u64,
     /// Total time for which members lagged.
     pub(super) lagging: u64,
@@ -26,6 +29,7 @@ pub(crate) struct Trial {
     pub(super) messages: u64,
     /// Number of scripted faults that never began.
     pub(super) skipped: u64,
+    /// Whether a rule of safety was broken, or the software panicked.
     pub(super) is_unsafe: bool,
     /// Why the run did not pass.
     pub(super) failure: Option<String>,
@@ -34,42 +38,56 @@ pub(crate) struct Trial {
 impl Trial {
     /// The figures of a whole run, with its first election.
     pub(crate) fn whole(report: &Report) -> Self {
+        let end_of_run = Time::ZERO + report.simulated;
+        let outages = total(report.outages.iter().map(|outage| outage.length));
+        let lagging = total(report.lags.iter().map(|lag| lag.to.unwrap_or(end_of_run).since(lag.from)));
+
         let scripted = report.faults.iter().filter(|fault| matches!(fault.source, FaultSource::Fault(_)));
-        let end = Time::ZERO + report.simulated;
+        let skipped = scripted.filter(|fault| fault.from_ns.is_none()).count();
+
         Self {
             length: report.simulated.nanos(),
-            unserved: total(
-                report.outages.iter().map(|outage| outage.length).chain(waits_after_elections(report)),
-            ),
-            operations: (report.service.done, report.service.invoked),
+            unserved: outages.saturating_add(waits_after_elections(report)).nanos(),
+            begun: report.service.invoked,
+            done: report.service.done,
             worst_group: 0,
-            lagging: total(report.lags.iter().map(|lag| lag.to.unwrap_or(end).since(lag.from))),
+            lagging: lagging.nanos(),
             elections: report.counters.elections,
             messages: report.counters.frames_sent,
-            skipped: scripted.filter(|fault| fault.from_ns.is_none()).count() as u64,
+            skipped: skipped as u64,
             is_unsafe: report.verdict >= RunVerdict::Panicked,
             failure: report.failed().then(|| report.reason().unwrap_or_default()),
         }
     }
 
-    /// The figures of a run without its first election.
+    /// The figures of a run without its first election. `service` has watched the run, as set up by
+    /// [`counted_service`].
     pub(crate) fn counted(report: &Report, service: &CountedService) -> Self {
+        // Counting starts when the first leader is there, but no later than `service` allows.
+        let end_of_first_election = match report.outages.first() {
+            Some(outage) if outage.from == Time::ZERO && outage.leader.is_none() => {
+                outage.from + outage.length
+            }
+            _ => Time::ZERO,
+        };
+        let start = end_of_first_election.min(service.latest_start);
+
+        // All the time before that start was an outage.
         let whole = Self::whole(report);
-        let first = report.outages.first().filter(|it| it.from == Time::ZERO && it.leader.is_none());
-        let start = first.map_or(Time::ZERO, |it| it.from + it.length).min(service.latest_start);
-        let (done, begun) = service.before(start);
+        let (done_before, begun_before) = service.before(start);
         Self {
             unserved: whole.unserved.saturating_sub(start.nanos()),
-            operations: (whole.operations.0.saturating_sub(done), whole.operations.1.saturating_sub(begun)),
+            begun: whole.begun.saturating_sub(begun_before),
+            done: whole.done.saturating_sub(done_before),
             worst_group: service.worst_group(start, Time::ZERO + report.simulated).nanos(),
             ..whole
         }
     }
 
-    /// The failed operations as a time: their share of the run's length.
+    /// The failed operations as a time. If a tenth of the operations failed, it is a tenth of the run.
     pub(super) fn failing(&self) -> u64 {
-        let (done, begun) = self.operations;
-        (u128::from(self.length) * u128::from(begun.saturating_sub(done)) / u128::from(begun.max(1))) as u64
+        let failed = self.begun.saturating_sub(self.done);
+        (u128::from(self.length) * u128::from(failed) / u128::from(self.begun.max(1))) as u64
     }
 
     /// What clients lost: outages, failed operations and the worst group's waits, each as a time.
@@ -78,35 +96,67 @@ impl Trial {
     }
 }
 
-/// The time by which the first election of a run is usually over.
-pub(super) fn usual_start(plan: &Plan) -> Time {
-    Time::ZERO + plan.cluster.raft.election_timeout.1.saturating_mul(2)
+/// The time by which the first election of a run is usually over: two longest election timeouts.
+pub(super) fn first_election_deadline(plan: &Plan) -> Time {
+    let longest_timeout = plan.cluster.raft.election_timeout.1;
+    Time::ZERO + longest_timeout.saturating_mul(2)
 }
 
-/// For how long clients went on waiting after each election but the first, outside of all outages. Longer
-/// timeouts shorten these waits until they are no outages, and would seem to save them whole.
-fn waits_after_elections(report: &Report) -> impl Iterator<Item = Duration> {
-    let (outages, waits) = (&report.outages, &report.service.windows);
-    let elections = outages.iter().enumerate().filter(|(_, it)| it.leader.is_none() && it.from > Time::ZERO);
-    elections.filter_map(|(place, election)| {
-        let end = election.from + election.length;
-        let wait = waits.get(waits.partition_point(|wait| wait.to <= end)).filter(|wait| wait.from < end)?;
-        Some(outages.get(place + 1).map_or(wait.to, |next| next.from.clamp(end, wait.to)).since(end))
-    })
+/// The total time for which clients went on waiting after each election but the first, outside of all
+/// outages.
+///
+/// A wait under a leader is an outage only if it is long. Longer timeouts shorten these waits until they are
+/// no outages, and would seem to save them whole if the short waits were not counted here.
+fn waits_after_elections(report: &Report) -> Duration {
+    let waits = &report.service.windows;
+    let mut sum = Duration::ZERO;
+    for (place, outage) in report.outages.iter().enumerate() {
+        let is_later_election = outage.leader.is_none() && outage.from > Time::ZERO;
+        if !is_later_election {
+            continue;
+        }
+
+        // Find the wait of clients that was going on when the new leader came. Waits are in order of time.
+        let elected = outage.from + outage.length;
+        let first_unfinished = waits.partition_point(|wait| wait.to <= elected);
+        let Some(wait) = waits.get(first_unfinished).filter(|wait| wait.from < elected) else { continue };
+
+        // The next outage is counted anyway, so the wait counts only until that begins.
+        let until = match report.outages.get(place + 1) {
+            Some(next) => next.from.clamp(elected, wait.to),
+            None => wait.to,
+        };
+        sum = sum.saturating_add(until.since(elected));
+    }
+    sum
 }
 
-fn total(times: impl Iterator<Item = Duration>) -> u64 {
-    times.map(Duration::nanos).fold(0, u64::saturating_add)
+fn total(times: impl Iterator<Item = Duration>) -> Duration {
+    times.fold(Duration::ZERO, Duration::saturating_add)
 }
 
-/// What has to be watched in a run of `variant`, which is compared with `original`.
+/// The observer that [`Trial::counted`] needs for a run of `variant`, which is compared with `original`.
 pub(crate) fn counted_service(original: &Plan, variant: &Plan) -> CountedService {
-    let scripted = original.faults.iter().filter_map(|fault| match fault.start {
+    let original_deadline = first_election_deadline(original);
+    let later_deadline = original_deadline.max(first_election_deadline(variant));
+
+    // A variant with longer timeouts gets more time for its first election, but only until the first fault.
+    let latest_start = match first_scheduled_fault(original) {
+        Some(fault) => fault.clamp(original_deadline, later_deadline),
+        None => later_deadline,
+    };
+
+    // Waits count by the original's timeout in all variants, so that longer timeouts can't hide any.
+    let threshold = original.cluster.raft.election_timeout.0;
+    CountedService::new(variant, latest_start, threshold)
+}
+
+/// The earliest time at which a storm begins, or a fault that has a fixed time.
+fn first_scheduled_fault(plan: &Plan) -> Option<Time> {
+    let faults = plan.faults.iter().filter_map(|fault| match fault.start {
         Start::At(time) => Some(time),
         Start::When { .. } => None,
     });
-    let first_fault = scripted.chain(original.storms.iter().map(|storm| storm.during.0)).min();
-    let usual = usual_start(original).max(usual_start(variant));
-    let latest_start = first_fault.map_or(usual, |first| first.clamp(usual_start(original), usual));
-    CountedService::new(variant, latest_start, original.cluster.raft.election_timeout.0)
+    let storms = plan.storms.iter().map(|storm| storm.during.0);
+    faults.chain(storms).min()
 }
