@@ -1,8 +1,9 @@
 //! The results of all settings, and the recommended one.
 
 use super::Recommendation;
+use super::calm_trials::quiet_time;
 use super::choice::{by_needless, choice};
-use super::grid::{Setting, in_nanos, one_way, quiet_time, thesis_rule};
+use super::grid::{Setting, in_nanos, one_way, thesis_rule};
 use super::rehearsal::{Rehearsal, RuledOut};
 use super::tried::Tried;
 use serde::{Serialize, Serializer};

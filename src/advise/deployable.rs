@@ -1,43 +1,63 @@
 //! The timers that each real system accepts, and the values of its settings for them.
+//!
+//! A plan has three timers, its [`Setting`]: the heartbeat, and the least and the most election timeout. A
+//! real system has settings of its own, which allow only some combinations. etcd has a heartbeat and one
+//! timeout, HashiCorp's systems have one multiplier for all timers, and TiKV counts its timers in ticks.
+//!
+//! `import::spelling` has the names of these settings. It writes them in the form of the user's own files,
+//! which a plan keeps in `written_as`.
 
 use super::Setting;
 use crate::import::spelling::{self, Key, Values};
 use squall_core::plan::{Plan, System};
-
 use squall_core::time::Duration;
 
+/// A millisecond in nanoseconds.
 const MILLISECOND: u64 = 1_000_000;
 
-/// The default of TiKV.
+/// etcd does not start with a longer election timeout, in milliseconds.
+const ETCD_LONGEST_TIMEOUT: u64 = 50_000;
+
+/// etcd does not start unless this many heartbeats fit into its election timeout.
+const ETCD_FEWEST_HEARTBEATS: u64 = 5;
+
+/// Consul and Nomad do not start with a greater multiplier.
+const GREATEST_MULTIPLIER: u64 = 10;
+
+/// The default lease of TiKV.
 const TIKV_LEASE: Duration = Duration::from_secs(9);
 
-/// The usual choices of timers for a system, the shortest first.
-pub(super) fn choices(system: System) -> Vec<Setting> {
-    let (timeouts, heartbeats): (&[u64], u64) = match system {
-        System::Consul | System::Nomad | System::Vault => (&[1_000, 2_000, 3_000, 5_000, 7_000, 10_000], 10),
-        System::Tikv => (&[1_000, 2_000, 3_000, 5_000, 10_000, 20_000, 50_000], 5),
-        _ => (&[250, 500, 750, 1_000, 1_500, 2_000, 3_000, 5_000, 10_000, 20_000, 50_000], 10),
-    };
-    timeouts
-        .iter()
-        .map(move |millis| {
-            let [least, most, heartbeat] =
-                [*millis, 2 * millis, millis / heartbeats].map(Duration::from_millis);
-            Setting { least, most, heartbeat }
-        })
-        .collect()
-}
+/// The longest tick that is proposed for TiKV, in milliseconds.
+const TIKV_LONGEST_TICK: u64 = 60_000;
 
 /// Whether a system is built on hashicorp/raft.
 pub(super) const fn uses_hashicorp_raft(system: System) -> bool {
     matches!(system, System::Consul | System::Nomad | System::Vault)
 }
 
+/// The usual choices of timers for a system, the shortest first.
+pub(super) fn choices(system: System) -> Vec<Setting> {
+    let timeouts_in_millis: &[u64] = match system {
+        System::Consul | System::Nomad | System::Vault => &[1_000, 2_000, 3_000, 5_000, 7_000, 10_000],
+        System::Tikv => &[1_000, 2_000, 3_000, 5_000, 10_000, 20_000, 50_000],
+        _ => &[250, 500, 750, 1_000, 1_500, 2_000, 3_000, 5_000, 10_000, 20_000, 50_000],
+    };
+
+    // The other timers keep the proportions of the system's defaults.
+    let heartbeats_per_timeout = if system == System::Tikv { 5 } else { 10 };
+    let setting = |&timeout: &u64| Setting {
+        least: Duration::from_millis(timeout),
+        most: Duration::from_millis(2 * timeout),
+        heartbeat: Duration::from_millis(timeout / heartbeats_per_timeout),
+    };
+    timeouts_in_millis.iter().map(setting).collect()
+}
+
 /// The settings that advice may change, as all members have them before or after a rolling restart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Stage {
     pub(super) timers: Setting,
-    /// The longest lease, if the system has a setting for it.
+    /// The longest lease, if the system has a setting for it. Only TiKV has.
     pub(super) lease: Option<Duration>,
     /// Whether all members ask for pre-votes.
     pub(super) pre_vote: bool,
@@ -48,133 +68,177 @@ impl Stage {
     pub(super) fn of(plan: &Plan, system: System) -> Self {
         let timers = Setting::of(plan);
         let lease = usual_lease(system, timers).map(|usual| plan.extras.raft.max_lease.unwrap_or(usual));
-        Self { timers, lease, pre_vote: plan.machines().all(|machine| machine.raft.pre_vote) }
+        Self { timers, lease, pre_vote: has_pre_vote(plan) }
     }
 
-    /// The settings of a plan once it has these timers.
-    pub(super) fn with_timers(plan: &Plan, system: System, timers: Setting) -> Self {
-        Self::of(&with_timers(plan, timers), system)
-    }
-
-    /// The plan with these settings on all nodes.
+    /// The plan with these settings on all nodes. Pre-vote is never turned off.
     pub(super) fn put(self, plan: &Plan) -> Plan {
         let mut plan = with_timers(plan, self.timers);
-        plan.extras.raft.max_lease = self.lease.or(plan.extras.raft.max_lease);
-        if self.pre_vote {
-            plan.cluster.raft.pre_vote = true;
-            plan.extras.nodes.values_mut().for_each(|own| own.pre_vote = None);
+        if self.lease.is_some() {
+            plan.extras.raft.max_lease = self.lease;
         }
-        plan
+        if self.pre_vote { with_pre_vote(plan) } else { plan }
     }
 
     /// Whether the system has such settings, and starts with them.
     pub(super) fn is_accepted(self, system: System) -> bool {
-        let fits = |lease| lease <= longest_tikv_lease(self.timers);
-        timer_values(system, self.timers).is_some() && self.lease.is_none_or(fits)
+        timer_values(system, self.timers).is_some()
+            && self.lease.is_none_or(|lease| lease <= longest_tikv_lease(self.timers))
     }
 
-    /// The lines that lead to these settings from those of a plan, in its user's form.
-    pub(super) fn lines(self, before: &Plan, system: System) -> Vec<String> {
+    /// The lines of configuration that lead from the settings of the plan `before` to these. Of timers, lease
+    /// and pre-vote they name only those that change.
+    pub(super) fn changed_lines(self, before: &Plan, system: System) -> Vec<String> {
         let old = Self::of(before, system);
-        let has_new_timers = with_timers(before, self.timers).machines().ne(before.machines());
-        let mut values = self.values(before, system);
-        values.retain(|(key, _)| match *key {
-            spelling::TIKV_LEASE => self.lease != old.lease,
-            _ => has_new_timers,
-        });
-        values.extend(pre_vote(system).filter(|_| self.pre_vote && !old.pre_vote));
+        let mut values = Values::new();
+
+        // Compare node by node, since single nodes may have timers of their own.
+        if with_timers(before, self.timers).machines().ne(before.machines()) {
+            values.extend(needed_timer_values(before, system, self.timers));
+        }
+        if self.lease != old.lease {
+            values.extend(self.lease.map(lease_value));
+        }
+        if self.pre_vote && !old.pre_vote {
+            values.extend(pre_vote_value(system));
+        }
         spelling::lines(system, &before.extras.written_as, &values)
-    }
-
-    /// The values of its timers and its lease.
-    fn values(self, plan: &Plan, system: System) -> Values {
-        let mut values = timer_values(system, self.timers).unwrap_or_default();
-
-        // TiKV derives the range of its timeouts, unless that is set or has to be.
-        let is_derived = self.timers.most == self.timers.least.saturating_mul(2);
-        values.retain(|(key, _)| {
-            let is_needed = *key == spelling::TIKV_MOST && !is_derived;
-            !key.overrules || is_needed || spelling::has(&plan.extras.written_as, *key)
-        });
-        values.extend(self.lease.map(|lease| (spelling::TIKV_LEASE, in_milliseconds(lease))));
-        values
     }
 }
 
-/// The timers of a plan that is like this system, and with `adds_pre_vote` that too, as its user writes them.
-pub(super) fn spelt(plan: &Plan, system: System, adds_pre_vote: bool) -> Vec<String> {
-    let mut values = Stage::of(plan, system).values(plan, system);
-    values.extend(pre_vote(system).filter(|_| adds_pre_vote));
+/// The lines of configuration for the timers and the lease of a plan. With `adds_pre_vote` they also turn
+/// pre-vote on.
+pub(super) fn lines(plan: &Plan, system: System, adds_pre_vote: bool) -> Vec<String> {
+    let stage = Stage::of(plan, system);
+    let mut values = needed_timer_values(plan, system, stage.timers);
+    values.extend(stage.lease.map(lease_value));
+    if adds_pre_vote {
+        values.extend(pre_vote_value(system));
+    }
     spelling::lines(system, &plan.extras.written_as, &values)
 }
 
-/// A name for these timers: the system's settings if they fit in one line, in the user's form if that needs
-/// no more. `None` if the system does not accept them.
+/// A name for these timers, to be used within a sentence; `None` if the system does not accept them.
 pub(super) fn name(plan: &Plan, system: System, timers: Setting) -> Option<String> {
     timer_values(system, timers)?;
+
+    // The best name is the system's own setting, but only if that is a single line. Where the user's form
+    // needs several lines, the system's usual form may not.
     let mut plan = with_timers(plan, timers);
     plan.extras.written_as.retain(|pattern| !pattern.contains('\n'));
-
-    Some(match &spelt(&plan, system, false)[..] {
-        [line] => line.clone(),
-        _ => format!("election timeouts from {} to {}", timers.least, timers.most),
-    })
+    match lines(&plan, system, false).as_slice() {
+        [line] => Some(line.clone()),
+        _ => Some(format!("election timeouts from {} to {}", timers.least, timers.most)),
+    }
 }
 
-/// Whether the members of a plan have different timers.
-pub(super) fn timers_differ(plan: &Plan) -> bool {
-    let usual = &plan.cluster.raft;
-    plan.machines().any(|machine| {
-        (machine.raft.heartbeat, machine.raft.election_timeout) != (usual.heartbeat, usual.election_timeout)
-    })
+/// The values that the user of a plan has to write to get these timers; empty if the system refuses them.
+fn needed_timer_values(plan: &Plan, system: System, timers: Setting) -> Values {
+    let mut values = timer_values(system, timers).unwrap_or_default();
+
+    // TiKV derives both ends of the range of its timeouts, unless settings overrule that. Such a setting is
+    // written only if the user has it already, or if the derived value would be wrong.
+    let most_is_derived = timers.most == timers.least.saturating_mul(2);
+    values.retain(|(key, _)| {
+        let is_needed = *key == spelling::TIKV_MOST && !most_is_derived;
+        !key.overrules || is_needed || spelling::has(&plan.extras.written_as, *key)
+    });
+    values
 }
 
 /// The system's values for these timers; `None` if it has no such settings, or would refuse them.
 fn timer_values(system: System, timers: Setting) -> Option<Values> {
-    let millis =
-        |time: Duration| time.nanos().is_multiple_of(MILLISECOND).then(|| time.nanos() / MILLISECOND);
-    let (least, most, heartbeat) = (millis(timers.least)?, millis(timers.most)?, millis(timers.heartbeat)?);
-    let number = |key, value: u64| (key, value.to_string());
-
-    let suits_etcd = most == 2 * least && (5 * heartbeat..=50_000).contains(&least);
-    let multiplier =
-        Some(least / 1_000).filter(|it| [heartbeat, least, most] == [100 * it, 1_000 * it, 2_000 * it]);
-    let up_to_ten = multiplier.filter(|it| *it <= 10);
-    Some(match system {
-        System::Etcd if suits_etcd => {
-            vec![number(spelling::HEARTBEAT_INTERVAL, heartbeat), number(spelling::ELECTION_TIMEOUT, least)]
+    let millis = Millis::exactly(timers)?;
+    match system {
+        System::Etcd if millis.suit_etcd() => Some(vec![
+            (spelling::HEARTBEAT_INTERVAL, millis.heartbeat.to_string()),
+            (spelling::ELECTION_TIMEOUT, millis.least.to_string()),
+        ]),
+        // PD embeds etcd, and so has its limits.
+        System::Pd if millis.suit_etcd() => Some(vec![
+            (spelling::PD_TICK, quoted_millis(timers.heartbeat)),
+            (spelling::PD_ELECTION, quoted_millis(timers.least)),
+        ]),
+        System::Consul => multiplier_value(spelling::CONSUL_MULTIPLIER, millis, GREATEST_MULTIPLIER),
+        System::Nomad => multiplier_value(spelling::NOMAD_MULTIPLIER, millis, GREATEST_MULTIPLIER),
+        System::Vault => multiplier_value(spelling::VAULT_MULTIPLIER, millis, u64::MAX),
+        System::Tikv if millis.heartbeat < millis.least && millis.least < millis.most => {
+            Some(tikv_values(timers))
         }
-        System::Pd if suits_etcd => vec![
-            (spelling::PD_TICK, in_milliseconds(timers.heartbeat)),
-            (spelling::PD_ELECTION, in_milliseconds(timers.least)),
-        ],
-        System::Consul => vec![number(spelling::CONSUL_MULTIPLIER, up_to_ten?)],
-        System::Nomad => vec![number(spelling::NOMAD_MULTIPLIER, up_to_ten?)],
-        System::Vault => vec![number(spelling::VAULT_MULTIPLIER, multiplier?)],
-        System::Tikv if heartbeat < least && least < most => {
-            let tick = tikv_tick(timers);
-            let ticks = |key, millis: u64| number(key, millis * MILLISECOND / tick.nanos());
-            vec![
-                (spelling::TIKV_TICK, in_milliseconds(tick)),
-                ticks(spelling::TIKV_HEARTBEAT, heartbeat),
-                ticks(spelling::TIKV_ELECTION, least),
-                ticks(spelling::TIKV_LEAST, least),
-                ticks(spelling::TIKV_MOST, most),
-            ]
-        }
-        _ => return None,
-    })
+        _ => None,
+    }
 }
 
-fn in_milliseconds(time: Duration) -> String {
+/// Timers in whole milliseconds.
+#[derive(Clone, Copy, PartialEq, Eq)]
+struct Millis {
+    heartbeat: u64,
+    least: u64,
+    most: u64,
+}
+
+impl Millis {
+    /// These timers, rounded down.
+    const fn of(timers: Setting) -> Self {
+        Self {
+            heartbeat: timers.heartbeat.nanos() / MILLISECOND,
+            least: timers.least.nanos() / MILLISECOND,
+            most: timers.most.nanos() / MILLISECOND,
+        }
+    }
+
+    /// These timers; `None` if one is not a whole number of milliseconds.
+    fn exactly(timers: Setting) -> Option<Self> {
+        let times = [timers.heartbeat, timers.least, timers.most];
+        times.iter().all(|time| time.nanos().is_multiple_of(MILLISECOND)).then(|| Self::of(timers))
+    }
+
+    /// Whether etcd can have these timers. Its timeouts always range up to twice the one that is set.
+    fn suit_etcd(self) -> bool {
+        let allowed = ETCD_FEWEST_HEARTBEATS * self.heartbeat..=ETCD_LONGEST_TIMEOUT;
+        self.most == 2 * self.least && allowed.contains(&self.least)
+    }
+}
+
+/// The multiplier of hashicorp/raft that gives these timers, as the value of `key`; `None` if no multiplier
+/// up to `greatest` does.
+fn multiplier_value(key: Key, timers: Millis, greatest: u64) -> Option<Values> {
+    // A multiplier of 1 gives a heartbeat of 100 ms, and timeouts of 1 to 2 s.
+    let multiplier = timers.least / 1_000;
+    let its_timers =
+        Millis { heartbeat: 100 * multiplier, least: 1_000 * multiplier, most: 2_000 * multiplier };
+    (timers == its_timers && multiplier <= greatest).then(|| vec![(key, multiplier.to_string())])
+}
+
+/// TiKV's values for these timers: the length of a tick, and each timer as a number of ticks.
+fn tikv_values(timers: Setting) -> Values {
+    let tick = tikv_tick(timers);
+    let in_ticks = |time: Duration| (time.nanos() / tick.nanos()).to_string();
+    vec![
+        (spelling::TIKV_TICK, quoted_millis(tick)),
+        (spelling::TIKV_HEARTBEAT, in_ticks(timers.heartbeat)),
+        (spelling::TIKV_ELECTION, in_ticks(timers.least)),
+        (spelling::TIKV_LEAST, in_ticks(timers.least)),
+        (spelling::TIKV_MOST, in_ticks(timers.most)),
+    ]
+}
+
+/// The longest tick of TiKV in which these timers can be counted, with at least two ticks to a heartbeat.
+fn tikv_tick(timers: Setting) -> Duration {
+    let Millis { heartbeat, least, most } = Millis::of(timers);
+    let longest = (heartbeat / 2).min(TIKV_LONGEST_TICK);
+
+    let divides_all = |tick: &u64| [heartbeat, least, most].iter().all(|time| time.is_multiple_of(*tick));
+    Duration::from_millis((1..=longest).rfind(divides_all).unwrap_or(1))
+}
+
+/// A time as a string of TOML, such as `"500ms"` with its quotes.
+fn quoted_millis(time: Duration) -> String {
     format!("\"{}ms\"", time.nanos() / MILLISECOND)
 }
 
-/// The longest tick of TiKV in which these timers can be counted, with at least two to a heartbeat.
-fn tikv_tick(Setting { least, most, heartbeat }: Setting) -> Duration {
-    let [least, most, heartbeat] = [least, most, heartbeat].map(|time| time.nanos() / MILLISECOND);
-    let divides_all = |tick: &u64| [heartbeat, least, most].iter().all(|time| time.is_multiple_of(*tick));
-    Duration::from_millis((1..=(heartbeat / 2).min(60_000)).rev().find(divides_all).unwrap_or(1))
+fn lease_value(lease: Duration) -> (Key, String) {
+    (spelling::TIKV_LEASE, quoted_millis(lease))
 }
 
 /// The lease that goes with these timers, if the system has a setting for it.
@@ -182,26 +246,35 @@ fn usual_lease(system: System, timers: Setting) -> Option<Duration> {
     (system == System::Tikv).then(|| longest_tikv_lease(timers).min(TIKV_LEASE))
 }
 
-/// TiKV starts only if its lease ends a tick before the election timeout.
+/// The longest lease with which TiKV starts: the lease has to end a tick before the election timeout.
 fn longest_tikv_lease(timers: Setting) -> Duration {
     Duration::from_nanos(timers.least.nanos().saturating_sub(tikv_tick(timers).nanos()))
 }
 
 /// For how long any leader of a plan may answer reads without having heard from a majority.
+///
+/// The real system has its leases whatever the scenario says, which reads by index if timers differ.
 pub(super) fn longest_lease(plan: &Plan, system: System) -> Duration {
-    let timeouts = plan.machines().map(|machine| machine.raft.election_timeout.0);
-    // The real system has its leases whatever the scenario says, which reads by index if timers differ.
-    let has_leases = !matches!(system, System::Etcd | System::Pd);
-    let timeout = timeouts.max().filter(|_| has_leases).unwrap_or(Duration::ZERO);
+    // These two confirm each read with a majority.
+    if matches!(system, System::Etcd | System::Pd) {
+        return Duration::ZERO;
+    }
 
-    // HashiCorp's leader steps down after half its timeout.
-    let steps_down = matches!(system, System::Consul | System::Nomad | System::Vault)
-        .then(|| plan.extras.raft.quorum_timeout.unwrap_or(Duration::from_nanos(timeout.nanos() / 2)));
-    [plan.extras.raft.max_lease, steps_down].into_iter().flatten().fold(timeout, Duration::min)
+    // A lease lasts for the leader's minimum election timeout, unless a setting shortens it.
+    let timeouts = plan.machines().map(|machine| machine.raft.election_timeout.0);
+    let timeout = timeouts.max().unwrap_or(Duration::ZERO);
+    let lease = plan.extras.raft.max_lease.map_or(timeout, |max_lease| max_lease.min(timeout));
+    if !uses_hashicorp_raft(system) {
+        return lease;
+    }
+
+    // HashiCorp's leader answers only until it steps down, by default after half its timeout.
+    let half_timeout = Duration::from_nanos(timeout.nanos() / 2);
+    lease.min(plan.extras.raft.quorum_timeout.unwrap_or(half_timeout))
 }
 
-/// The setting that turns pre-vote on, if the system has one.
-pub(super) fn pre_vote(system: System) -> Option<(Key, String)> {
+/// The setting that turns pre-vote on, with its value; `None` if the system has no such setting.
+pub(super) fn pre_vote_value(system: System) -> Option<(Key, String)> {
     let (key, value) = match system {
         System::Etcd => (spelling::PRE_VOTE, true),
         System::Pd => (spelling::PD_PRE_VOTE, true),
@@ -212,33 +285,112 @@ pub(super) fn pre_vote(system: System) -> Option<(Key, String)> {
     Some((key, value.to_string()))
 }
 
-/// The plan with these timers on all nodes, and a lease that fits them.
-pub(super) fn with_timers(plan: &Plan, setting: Setting) -> Plan {
-    let has_other_timers = Setting::of(plan) != setting || timers_differ(plan);
-    let mut plan = setting.put(plan.clone());
-    if let Some(lease) = plan.extras.raft.max_lease.as_mut().filter(|_| has_other_timers) {
-        *lease = plan.extras.system.and_then(|system| usual_lease(system, setting)).unwrap_or(*lease);
+/// Whether all nodes of a plan ask for pre-votes.
+pub(super) fn has_pre_vote(plan: &Plan) -> bool {
+    plan.machines().all(|machine| machine.raft.pre_vote)
+}
+
+/// The plan with pre-vote on all nodes.
+pub(super) fn with_pre_vote(mut plan: Plan) -> Plan {
+    plan.cluster.raft.pre_vote = true;
+    for overrides in plan.extras.nodes.values_mut() {
+        overrides.pre_vote = None;
     }
-    plan.extras.nodes.values_mut().for_each(|own| (own.heartbeat, own.election_timeout) = (None, None));
-    plan.extras.nodes.retain(|_, own| *own != Default::default());
     plan
 }
 
-/// Whether a change leaves alone what is built into a real system: its threads, its transport and its
-/// protocol with clients.
+/// Whether some node of a plan has other timers than those of the cluster.
+pub(super) fn timers_differ(plan: &Plan) -> bool {
+    let cluster = &plan.cluster.raft;
+    plan.machines().any(|machine| {
+        machine.raft.heartbeat != cluster.heartbeat
+            || machine.raft.election_timeout != cluster.election_timeout
+    })
+}
+
+/// The plan with these timers on all nodes, and a lease that fits them.
+pub(super) fn with_timers(plan: &Plan, timers: Setting) -> Plan {
+    let timers_change = Setting::of(plan) != timers || timers_differ(plan);
+    let mut plan = timers.put(plan.clone());
+
+    // A lease that the user has set for the old timers may not fit the new ones.
+    if timers_change
+        && plan.extras.raft.max_lease.is_some()
+        && let Some(system) = plan.extras.system
+        && let Some(lease) = usual_lease(system, timers)
+    {
+        plan.extras.raft.max_lease = Some(lease);
+    }
+
+    // Single nodes lose their own timers. Entries that are empty then go, so that equal plans compare equal.
+    for overrides in plan.extras.nodes.values_mut() {
+        overrides.heartbeat = None;
+        overrides.election_timeout = None;
+    }
+    plan.extras.nodes.retain(|_, overrides| *overrides != Default::default());
+    plan
+}
+
+/// Whether a change of a plan leaves alone what is built into the real system that it imitates: its threads,
+/// its transport and its protocol with clients. A plan that imitates no system may change in any way.
 pub(super) fn keeps_design(before: &Plan, after: &Plan) -> bool {
-    let design = |plan: &Plan| {
-        let (cluster, extras) = (&plan.cluster, &plan.extras);
-        let has_blocking: Vec<bool> =
-            plan.machines().take(before.cluster.nodes() as usize).map(|it| it.blocking).collect();
-        let calls = (
-            cluster.breaker,
-            extras.forwards,
-            extras.serial_calls,
-            extras.send_queue,
-            extras.reconnect_backoff,
-        );
-        (has_blocking, cluster.cpu, cluster.raft.flow, calls, plan.clients.as_ref().map(|it| it.sessions))
-    };
-    before.extras.system.is_none() || design(before) == design(after)
+    if before.extras.system.is_none() {
+        return true;
+    }
+
+    // The change may add a node, so compare only the nodes that both plans have.
+    let same_threads = before.cluster.cpu == after.cluster.cpu
+        && before.machines().zip(after.machines()).all(|(old, new)| old.blocking == new.blocking);
+
+    let same_transport = before.cluster.raft.flow == after.cluster.raft.flow
+        && before.cluster.breaker == after.cluster.breaker
+        && before.extras.serial_calls == after.extras.serial_calls
+        && before.extras.send_queue == after.extras.send_queue
+        && before.extras.reconnect_backoff == after.extras.reconnect_backoff;
+
+    let sessions = |plan: &Plan| plan.clients.as_ref().map(|clients| clients.sessions);
+    let same_protocol =
+        before.extras.forwards == after.extras.forwards && sessions(before) == sessions(after);
+
+    same_threads && same_transport && same_protocol
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Timers with this heartbeat and timeouts of up to twice `least`, in milliseconds.
+    fn timers(heartbeat: u64, least: u64) -> Setting {
+        let millis = Duration::from_millis;
+        Setting { least: millis(least), most: millis(2 * least), heartbeat: millis(heartbeat) }
+    }
+
+    #[test]
+    fn each_system_accepts_its_usual_choices() {
+        for (name, system) in crate::import::SYSTEMS {
+            for choice in choices(system) {
+                assert!(timer_values(system, choice).is_some(), "{name}: {choice:?}");
+            }
+        }
+    }
+
+    #[test]
+    fn timers_beyond_the_limits_of_a_system_are_refused() {
+        let accepts = |system, heartbeat, least| timer_values(system, timers(heartbeat, least)).is_some();
+        assert!(accepts(System::Etcd, 200, 1_000));
+        assert!(!accepts(System::Etcd, 201, 1_000), "fewer than five heartbeats");
+        assert!(!accepts(System::Etcd, 100, 50_001));
+
+        assert!(!accepts(System::Consul, 150, 1_500), "no whole multiplier");
+        assert!(!accepts(System::Consul, 1_100, 11_000));
+        assert!(accepts(System::Vault, 1_100, 11_000));
+    }
+
+    #[test]
+    fn the_lease_of_tikv_ends_a_tick_before_the_timeout() {
+        assert_eq!(tikv_tick(timers(2_000, 10_000)), Duration::from_secs(1));
+        assert_eq!(usual_lease(System::Tikv, timers(400, 2_000)), Some(Duration::from_millis(1_800)));
+        assert_eq!(usual_lease(System::Tikv, timers(4_000, 20_000)), Some(TIKV_LEASE));
+        assert_eq!(usual_lease(System::Etcd, timers(100, 1_000)), None);
+    }
 }

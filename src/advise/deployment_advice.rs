@@ -1,16 +1,19 @@
-//! A deployment in the form that the advice for any scenario has. Scripts read that form in JSON.
+//! A [`Deployment`], the advice for a real system, in the form of an [`Advice`], which any other scenario
+//! gets. Scripts read that form in JSON, so they need not know whether a scenario imitates a system.
+//!
+//! A [`Laboratory`] makes the further runs that this form needs. Functions that take one return `None` if its
+//! runs were interrupted.
 
-use super::deployable::with_timers;
-use super::deployment::{Deployment, Laboratory};
-use super::grid::{Setting, crash, horizon, quiet};
+use super::calm_trials::{crash, horizon, quiet};
+use super::deployable::{with_pre_vote, with_timers};
 use super::recommendation::changed_fields;
 use super::text::timeout;
-use super::{Advice, AsItStands, Change, Recommendation, RuledOut, Tried};
+use super::{Advice, AsItStands, Change, Deployment, Laboratory, Recommendation, RuledOut, Setting, Tried};
 use squall_core::plan::Plan;
 use std::ops::Range;
 
 impl Deployment {
-    /// The same choices and the same result as an [`Advice`]; `None` if its runs were interrupted.
+    /// The same choices and the same result as an [`Advice`]. With `is_calm` the whole scenario is not run.
     pub(crate) fn advice(
         &self,
         plan: &Plan,
@@ -18,63 +21,86 @@ impl Deployment {
         seeds: &Range<u64>,
         laboratory: &impl Laboratory,
     ) -> Option<Advice> {
-        let settings: Vec<Setting> = self.choices.iter().map(|it| it.setting).collect();
-        let (horizon, count) = (horizon(plan, &settings), seeds.end - seeds.start);
-        let mut all = Vec::new();
-        for setting in settings {
-            let crashes =
-                laboratory.trials(count, &|at| (crash(plan, setting, horizon), seeds.start + at))?;
-            let quiets = laboratory.trials(count, &|at| (quiet(plan, setting), seeds.start + at))?;
-            let mut tried = Tried::new(setting, horizon.nanos());
-            crashes.iter().zip(&quiets).for_each(|(crash, quiet)| tried.add(crash, quiet));
-            all.push(tried);
-        }
-        let mut advice = Advice::new(plan, seeds.start, &all, Vec::new());
+        let tried = self.calm_trials(plan, seeds, laboratory)?;
+        let mut advice = Advice::new(plan, seeds.start, &tried, Vec::new());
         advice.stalls_per_day = self.stalls_per_day;
-        for (it, choice) in advice.settings.iter_mut().zip(&self.choices) {
-            it.is_advised = choice.is_advised && !choice.is_present;
-            advice
-                .ruled_out
-                .extend(choice.ruled_out.clone().map(|why| RuledOut { setting: it.setting, why }));
+
+        // These trials only fill the table. The verdicts are those of the deployment.
+        for (results, choice) in advice.settings.iter_mut().zip(&self.choices) {
+            // An `Advice` that keeps the present timers marks none as advised.
+            results.is_advised = choice.is_advised && !choice.is_present;
+            if let Some(why) = &choice.ruled_out {
+                advice.ruled_out.push(RuledOut { setting: choice.setting, why: why.clone() });
+            }
         }
+
         if !is_calm {
-            let recommendation =
-                self.recommendation(plan, advice.advised().map(|it| it.setting), seeds, laboratory)?;
-            advice.as_it_stands =
-                Some(AsItStands { runs: count, failed: recommendation.before.failed as u64 });
+            let new_timers = advice.advised().map(|advised| advised.setting);
+            let recommendation = self.recommendation(plan, new_timers, seeds, laboratory)?;
+            let failed = recommendation.before.failed as u64;
+            advice.as_it_stands = Some(AsItStands { runs: recommendation.runs, failed });
             advice.recommendation = Some(recommendation);
         }
         Some(advice)
     }
 
+    /// Tries each choice with all seeds, once with a crash of the leader and once without faults.
+    fn calm_trials(
+        &self,
+        plan: &Plan,
+        seeds: &Range<u64>,
+        laboratory: &impl Laboratory,
+    ) -> Option<Vec<Tried>> {
+        let settings: Vec<Setting> = self.choices.iter().map(|choice| choice.setting).collect();
+        let horizon = horizon(plan, &settings);
+
+        let mut results = Vec::new();
+        for setting in settings {
+            let crashes = laboratory.repeat(&crash(plan, setting, horizon), seeds)?;
+            let quiet_runs = laboratory.repeat(&quiet(plan, setting), seeds)?;
+
+            let mut tried = Tried::new(setting, horizon.nanos());
+            for (crash, quiet) in crashes.iter().zip(&quiet_runs) {
+                tried.add(crash, quiet);
+            }
+            results.push(tried);
+        }
+        Some(results)
+    }
+
+    /// Runs the whole scenario as it stands, and with the advised change if there is one.
     fn recommendation(
         &self,
         plan: &Plan,
-        timers: Option<Setting>,
+        new_timers: Option<Setting>,
         seeds: &Range<u64>,
         laboratory: &impl Laboratory,
     ) -> Option<Recommendation> {
-        let mut changed = timers.map_or_else(|| plan.clone(), |it| with_timers(plan, it));
+        let mut changed = match new_timers {
+            Some(timers) => with_timers(plan, timers),
+            None => plan.clone(),
+        };
         if self.adds_pre_vote {
-            changed.cluster.raft.pre_vote = true;
-            changed.extras.nodes.values_mut().for_each(|own| own.pre_vote = None);
+            changed = with_pre_vote(changed);
         }
-        let plans: Vec<&Plan> = [plan].into_iter().chain((changed != *plan).then_some(&changed)).collect();
-        let runs = laboratory.runs(&plans, seeds.clone())?;
+
+        let variants = if changed == *plan { vec![plan] } else { vec![plan, &changed] };
+        let runs = laboratory.runs(&variants, seeds.clone())?;
+        let before = &runs[0];
+        let change = runs.get(1).map(|after| Change {
+            with: self.settings.join(" "),
+            fields: changed_fields(&plan.cluster.raft, &changed.cluster.raft),
+            after: after.means(),
+            spared_ns: after.spared(before),
+        });
+
+        let tried =
+            self.choices.iter().map(|choice| format!("election timeouts of {}", timeout(choice.setting)));
         Some(Recommendation {
             runs: seeds.end - seeds.start,
-            before: runs[0].means(),
-            change: runs.get(1).map(|after| Change {
-                with: self.settings.join(" "),
-                fields: changed_fields(&plan.cluster.raft, &changed.cluster.raft),
-                after: after.means(),
-                spared_ns: after.spared(&runs[0]),
-            }),
-            tried: self
-                .choices
-                .iter()
-                .map(|it| format!("election timeouts of {}", timeout(it.setting)))
-                .collect(),
+            before: before.means(),
+            change,
+            tried: tried.collect(),
             against_expectations: Vec::new(),
         })
     }

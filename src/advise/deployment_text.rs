@@ -1,6 +1,11 @@
 //! The advice for a real system as text, Markdown and HTML.
+//!
+//! All three are made from one [`Page`] with two sections: what to deploy, and a table of all timers that
+//! were tried. Each row of the table is a [`Choice`].
 
-use super::deployment::{Choice, Deployment};
+use super::deployment::Deployment;
+use super::deployment_choice::Choice;
+use super::fragility::STALL_TRIALS_PER_SEED;
 use super::rollout_text::add_settings;
 use super::text::{rate, timeout};
 use super::{deployable, stalls};
@@ -11,8 +16,22 @@ use anstyle::Style;
 use squall_core::plan::System;
 use squall_judges::report::format::counted;
 
-/// Outages are mentioned if they take more than this many slow failovers.
+/// Outages are mentioned if they take longer than this many slow failovers.
 const LONG_OUTAGES: u64 = 3;
+
+/// Each seed has one trial with a crash, and several with a stall.
+const TRIALS_PER_SEED: u64 = 1 + STALL_TRIALS_PER_SEED;
+
+/// The head of the table of choices.
+const COLUMNS: [&str; 6] = ["heartbeat", "timeout", "failover", "90 % within", "needless a day", "marks"];
+
+/// The columns that are aligned as numbers.
+const NUMBER_COLUMNS: [usize; 4] = [0, 2, 3, 4];
+
+const MARKS_COLUMN: usize = 5;
+
+const LEGEND: &str = "failover: the median time from a leader's crash to the next leader. needless a day: \
+                      elections that these stalls cause. The advice allows one a day.";
 
 impl Deployment {
     /// The advice as text, for the scenario in this file.
@@ -23,10 +42,12 @@ impl Deployment {
         page.text
     }
 
+    /// The advice as Markdown.
     pub(crate) fn markdown(&self, file: &str) -> String {
         markdown::page_of(&self.title(file), &self.blocks())
     }
 
+    /// The advice as a self-contained HTML page.
     pub(crate) fn html(&self, file: &str) -> String {
         let title = self.title(file);
         html::page(&title, &maud::html! { h1 { (title) } (html::blocks(&self.blocks())) })
@@ -36,174 +57,198 @@ impl Deployment {
         format!("Settings for {}, {file}", self.scenario)
     }
 
+    /// The page as headings, paragraphs and tables, from which Markdown and HTML are made.
     fn blocks(&self) -> Vec<Block> {
         blocks(NO_KINDS, |page| self.fill(page))
     }
 
     fn fill(&self, page: &mut Page<'_>) {
+        self.add_advice(page);
+        self.add_choices(page);
+    }
+
+    /// Adds the section that says what to deploy, and how.
+    fn add_advice(&self, page: &mut Page<'_>) {
         page.heading("Advice", &format!("for all servers of {}", self.system));
-        let (verdict, style) = self.verdict();
-        page.paragraph(&verdict, style);
+        match self.advised() {
+            Some(advised) if advised.is_present => page.paragraph(&self.advice_to_keep(advised), GOOD),
+            Some(advised) => page.paragraph(&self.advice_to_change(advised), GOOD),
+            None => {
+                let text = format!(
+                    "No timers of {} suit these machines. Mend the stalls or the links first.",
+                    self.system
+                );
+                page.paragraph(&text, ODD);
+            }
+        }
+
+        // A rollout prints the settings itself, in its steps.
         match &self.rollout {
             Some(rollout) => rollout.fill(page),
             None => add_settings(page, &self.settings),
         }
+
         if self.adds_pre_vote {
-            page.paragraph(
-                "Pre-vote shortens the outages of the scenario. All figures are with it, also those of your present timers.",
-                Style::new(),
-            );
+            let text = "Pre-vote shortens the outages of the scenario. All figures are with it, also those \
+                        of your present timers.";
+            page.paragraph(text, Style::new());
         }
-        self.caveats().iter().for_each(|text| page.paragraph(text, ODD));
+        for caveat in self.caveats() {
+            page.paragraph(&caveat, ODD);
+        }
+    }
+
+    /// The advice in words, if the present timers stay.
+    fn advice_to_keep(&self, present: &Choice) -> String {
+        let advice =
+            if self.adds_pre_vote { "Keep your timers, and turn pre-vote on" } else { "Keep your settings" };
+        format!(
+            "{advice}. Failover takes {}, with about {} needless elections a day.",
+            short_ns(present.failover_ns),
+            daily(present.needless_per_day)
+        )
+    }
+
+    /// The advice in words, if other timers are advised: why to change, and the figures after and before.
+    fn advice_to_change(&self, advised: &Choice) -> String {
+        let present = self.present();
+        let reason = if present.ruled_out.is_some() {
+            // The reason stands below the table.
+            ""
+        } else if !present.suits() {
+            " to have fewer needless elections"
+        } else if advised.failover_ns < present.failover_ns {
+            " to fail over faster"
+        } else {
+            " to shorten the outages of the scenario"
+        };
+
+        let opening = if self.adds_pre_vote {
+            format!("Turn pre-vote on, and change the timers{reason}. Compared with pre-vote alone, failover")
+        } else {
+            format!("Change the timers{reason}. Failover")
+        };
+        format!(
+            "{opening} then takes {} instead of {}, with about {} needless elections a day instead of {}.",
+            short_ns(advised.failover_ns),
+            short_ns(present.failover_ns),
+            daily(advised.needless_per_day),
+            daily(present.needless_per_day)
+        )
+    }
+
+    /// Warnings about what the advice does not cure or does not cover, a paragraph for each.
+    fn caveats(&self) -> Vec<String> {
+        let mut caveats = Vec::new();
+
+        // Outages far beyond a failover have a cause that no timers remove.
+        if let Some(advised) = self.advised()
+            && let Some(outages_ns) = advised.outages_ns
+            && outages_ns > LONG_OUTAGES * advised.failover_p90_ns
+        {
+            caveats.push(format!(
+                "The scenario still has {} of outages a run, far more than one failover. `squall explain` \
+                 names their causes.",
+                short_ns(outages_ns)
+            ));
+        }
+
+        let can_turn_pre_vote_on = deployable::pre_vote_value(self.like).is_some();
+        if self.lacks_pre_vote && can_turn_pre_vote_on {
+            let text = "Pre-vote is off. This scenario does not need it, but without it a member that was \
+                        cut off deposes the leader when it is back.";
+            caveats.push(text.into());
+        }
+        if self.like == System::Consul && !self.lacks_pre_vote {
+            let text = "The figures are with pre-vote. Consul before 1.20.2 has none, and fails over more \
+                        slowly. For such a release write `pre_vote: false` in the scenario, and add --calm.";
+            caveats.push(text.into());
+        }
+
+        if self.timers_differ {
+            let text = "Members have different timers now. The row marked mixed shows those of the cluster.";
+            caveats.push(text.into());
+        }
         if self.like == System::Tikv {
-            page.paragraph("This is for one region. Shorter ticks cost processor time for each of your regions, which is not simulated.", ODD);
+            let text = "This is for one region. Shorter ticks cost processor time for each of your regions, \
+                        which is not simulated.";
+            caveats.push(text.into());
         }
-        page.heading(
-            "The trade",
-            &format!("from {} for each row, five for each seed", counted(5 * self.seeds, "trial")),
-        );
-        let head = ["heartbeat", "timeout", "failover", "90 % within", "needless a day", "marks"];
-        let mut grid = Grid::with_head(head).numbers([0, 2, 3, 4]);
-        for it in &self.choices {
-            let marks = [
-                (it.is_present, if self.timers_differ { "present, mixed" } else { "present" }),
-                (it.is_advised, "advised"),
-                (it.ruled_out.is_some(), "ruled out"),
+        caveats
+    }
+
+    /// Adds the section with the table of all choices, and the notes that explain it.
+    fn add_choices(&self, page: &mut Page<'_>) {
+        let trials = counted(TRIALS_PER_SEED * self.seeds, "trial");
+        page.heading("The trade", &format!("from {trials} for each row, five for each seed"));
+
+        let mut grid = Grid::with_head(COLUMNS).numbers(NUMBER_COLUMNS);
+        for choice in &self.choices {
+            let row = vec![
+                choice.setting.heartbeat.to_string(),
+                timeout(choice.setting),
+                short_ns(choice.failover_ns),
+                short_ns(choice.failover_p90_ns),
+                daily(choice.needless_per_day),
+                self.marks(choice).join(", "),
             ];
-            let marks: Vec<&str> = marks.into_iter().filter_map(|(is, mark)| is.then_some(mark)).collect();
-            let (failover, slow) = (short_ns(it.failover_ns), short_ns(it.failover_p90_ns));
-            let row = [
-                it.setting.heartbeat.to_string(),
-                timeout(it.setting),
-                failover,
-                slow,
-                needless(it),
-                marks.join(", "),
-            ];
-            grid.push_styled(row.into(), [(5, if it.is_advised { GOOD } else { ODD })]);
+            let style = if choice.is_advised { GOOD } else { ODD };
+            grid.push_styled(row, [(MARKS_COLUMN, style)]);
         }
         page.grid(grid);
         page.gap();
-        for (it, why) in self.choices.iter().filter_map(|it| Some((it, it.ruled_out.as_ref()?))) {
-            page.paragraph(&format!("{} is ruled out: {why}.", timeout(it.setting)), Style::new());
+
+        for choice in &self.choices {
+            if let Some(why) = &choice.ruled_out {
+                page.paragraph(&format!("{} is ruled out: {why}.", timeout(choice.setting)), Style::new());
+            }
         }
-        page.paragraph(&self.stalls(), Style::new());
-        page.paragraph(
-            "failover: the median time from a leader's crash to the next leader. needless a day: elections that these stalls cause. \
-             The advice allows one a day.",
-            FAINT,
-        );
+        page.paragraph(&self.origin_of_stalls(), Style::new());
+        page.paragraph(LEGEND, FAINT);
     }
 
-    /// What the advice does not cure.
-    fn caveats(&self) -> Vec<String> {
-        let mut all = Vec::new();
-        let advised = self.choices.iter().find(|it| it.is_advised);
-        let is_long = |it: &&Choice| it.outages_ns.is_some_and(|ns| ns > LONG_OUTAGES * it.failover_p90_ns);
-        all.extend(advised.filter(is_long).and_then(|it| it.outages_ns).map(|outages| {
-            format!(
-                "The scenario still has {} of outages a run, far more than one failover. `squall explain` names \
-                 their causes.",
-                short_ns(outages)
-            )
-        }));
-        if self.lacks_pre_vote && deployable::pre_vote(self.like).is_some() {
-            all.push(
-                "Pre-vote is off. This scenario does not need it, but without it a member that was cut off \
-                 deposes the leader when it is back."
-                    .into(),
-            );
+    /// The words in the last column of a choice's row.
+    fn marks(&self, choice: &Choice) -> Vec<&'static str> {
+        let mut marks = Vec::new();
+        if choice.is_present {
+            marks.push(if self.timers_differ { "present, mixed" } else { "present" });
         }
-        if self.like == System::Consul && !self.lacks_pre_vote {
-            all.push(
-                "The figures are with pre-vote. Consul before 1.20.2 has none, and fails over more slowly. \
-                 For such a release write `pre_vote: false` in the scenario, and add --calm."
-                    .into(),
-            );
+        if choice.is_advised {
+            marks.push("advised");
         }
-        if self.timers_differ {
-            all.push(
-                "Members have different timers now. The row marked mixed shows those of the cluster.".into(),
-            );
+        if choice.ruled_out.is_some() {
+            marks.push("ruled out");
         }
-        all
+        marks
     }
 
-    /// Where the stalls come from.
-    fn stalls(&self) -> String {
-        if let Some(interval) = self.present().needless_interval {
-            return format!(
-                "Measured: {} flushes a day take over a second. With the present timers, slow flushes cause {} to {} elections a day \
-                 (95 % interval). Pauses between flushes are not measured.",
+    /// Says whether the stalls behind the needless elections are measured or assumed.
+    fn origin_of_stalls(&self) -> String {
+        // Only measured stalls give an interval.
+        match self.present().needless_interval {
+            Some(interval) => format!(
+                "Measured: {} flushes a day take over a second. With the present timers, slow flushes cause \
+                 {} to {} elections a day (95 % interval). Pauses between flushes are not measured.",
                 daily(self.stalls_per_day),
                 daily(interval.low),
                 daily(interval.high)
-            );
-        }
-        stalls::assumed(self.stalls_per_day)
-            + " Half of these stalls pause the process, and half hold up a sync. Give your own number with --stalls."
-    }
-
-    pub(super) fn present(&self) -> &Choice {
-        self.choices.iter().find(|it| it.is_present).expect("the present timers are tried")
-    }
-
-    /// The advice in a few sentences.
-    fn verdict(&self) -> (String, Style) {
-        let present = self.present();
-        let Some(advised) = self.choices.iter().find(|it| it.is_advised) else {
-            return (
-                format!(
-                    "No timers of {} suit these machines. Mend the stalls or the links first.",
-                    self.system
-                ),
-                ODD,
-            );
-        };
-        let (failover, elections) = (short_ns(advised.failover_ns), needless(advised));
-        if advised.is_present {
-            let kept = if self.adds_pre_vote {
-                "Keep your timers, and turn pre-vote on"
-            } else {
-                "Keep your settings"
-            };
-            return (
-                format!(
-                    "{kept}. Failover takes {failover}, with about {elections} needless elections a day."
-                ),
-                GOOD,
-            );
-        }
-        let reason = match present.ruled_out {
-            Some(_) => "",
-            None if !present.suits() => " to have fewer needless elections",
-            None if advised.failover_ns < present.failover_ns => " to fail over faster",
-            None => " to shorten the outages of the scenario",
-        };
-        let (before, elections_before) = (short_ns(present.failover_ns), needless(present));
-        let advice = match self.adds_pre_vote {
-            true => format!(
-                "Turn pre-vote on, and change the timers{reason}. Compared with pre-vote alone, failover"
             ),
-            false => format!("Change the timers{reason}. Failover"),
-        };
-        let text = format!(
-            "{advice} then takes {failover} instead of {before}, with about {elections} needless elections a day \
-             instead of {elections_before}."
-        );
-        (text, GOOD)
+            None => format!(
+                "{} Half of these stalls pause the process, and half hold up a sync. Give your own number \
+                 with --stalls.",
+                stalls::assumption_in_words(self.stalls_per_day)
+            ),
+        }
     }
 }
 
-pub(super) fn needless(choice: &Choice) -> String {
-    daily(choice.needless_per_day)
-}
-
-/// A number a day, no more exactly than it is known.
-fn daily(number: f64) -> String {
-    match number {
-        few if few > 0.0 && few < 0.01 => "<0.01".into(),
-        some if (0.1..10.0).contains(&some) => format!("{some:.1}"),
-        other => rate(other),
+/// A number of events a day as text, no more exactly than it is known.
+pub(super) fn daily(number: f64) -> String {
+    if number > 0.0 && number < 0.01 {
+        "<0.01".into()
+    } else if (0.1..10.0).contains(&number) {
+        format!("{number:.1}")
+    } else {
+        rate(number)
     }
 }

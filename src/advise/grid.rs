@@ -1,28 +1,24 @@
-//! The settings to try, and the two trials of each.
+//! The timers to try for a scenario that imitates no real system.
+//!
+//! No timers suit every network, so the grid is derived from the scenario's own latencies.
 
 use serde::{Serialize, Serializer};
 use squall_core::collections::SharedSort;
-use squall_core::plan::{Action, Cell, End, Fault, Link, Measure, Milestone, Network, Plan, Start, Target};
+use squall_core::plan::{Link, Network, Plan};
 use squall_core::rng::Distribution;
 use squall_core::time::Duration;
 
-/// Minimum election timeouts, in halves of the one-way latency plus a flush.
-const LEAST: [u64; 7] = [3, 4, 6, 10, 20, 30, 60];
+/// The minimum election timeouts to try, in halves of the time for one message and one flush.
+const LEAST_IN_HALVES: [u64; 7] = [3, 4, 6, 10, 20, 30, 60];
 
-/// Widths of the range of timeouts, in halves of the minimum.
-const SPREADS: [u64; 3] = [1, 2, 4];
+/// The widths of the range of timeouts to try, in halves of the minimum timeout.
+const SPREADS_IN_HALVES: [u64; 3] = [1, 2, 4];
 
-/// Heartbeats, as divisors of the minimum election timeout.
-const HEARTBEATS: [u64; 2] = [2, 5];
+/// The numbers of heartbeats in one minimum election timeout to try.
+const HEARTBEATS_PER_TIMEOUT: [u64; 2] = [2, 5];
 
-/// The finest timers, in nanoseconds.
+/// No election timeout is derived from a time below this, in nanoseconds.
 const FINEST: u64 = 100_000;
-
-/// How long a trial waits after a crash, in multiples of the greatest election timeout of all settings.
-const PATIENCE: u64 = 40;
-
-/// The longest wait after a crash, unless the greatest timeout is longer.
-const MOST_PATIENCE: Duration = Duration::from_secs(600);
 
 /// A choice of the timers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -38,7 +34,7 @@ pub struct Setting {
     pub heartbeat: Duration,
 }
 
-/// A time as a number of nanoseconds.
+/// Serializes a time as a number of nanoseconds.
 pub(super) fn in_nanos<S: Serializer>(time: &Duration, to: S) -> Result<S::Ok, S::Error> {
     to.serialize_u64(time.nanos())
 }
@@ -50,8 +46,9 @@ impl Setting {
         Self { least, most, heartbeat: plan.cluster.raft.heartbeat }
     }
 
-    /// Whether its minimum election timeout is in the range of a [`thesis_rule`].
-    pub(crate) fn follows(self, (low, high): (Duration, Duration)) -> bool {
+    /// Whether its minimum election timeout is in the range that [`thesis_rule`] has returned.
+    pub(crate) fn follows(self, rule: (Duration, Duration)) -> bool {
+        let (low, high) = rule;
         (low..=high).contains(&self.least)
     }
 
@@ -63,25 +60,77 @@ impl Setting {
     }
 }
 
+/// The settings to try for a plan, its own among them, in order.
+pub fn grid(plan: &Plan) -> Vec<Setting> {
+    let mut settings = vec![Setting::of(plan)];
+    for least in minimum_timeouts(plan) {
+        for halves in SPREADS_IN_HALVES {
+            let spread = (least / 2).saturating_mul(halves);
+            let most = round(least.saturating_add(spread));
+            for heartbeats in HEARTBEATS_PER_TIMEOUT {
+                settings.push(Setting {
+                    least: Duration::from_nanos(least),
+                    most: Duration::from_nanos(most),
+                    heartbeat: Duration::from_nanos(round(least / heartbeats).max(1)),
+                });
+            }
+        }
+    }
+
+    settings.sort_shared();
+    settings.dedup();
+    settings
+}
+
+/// The minimum election timeouts to try for a plan, in nanoseconds.
+fn minimum_timeouts(plan: &Plan) -> Vec<u64> {
+    // Each step of an election takes a message and a flush, so their time is the natural unit.
+    let unit = one_way(plan).saturating_add(typical(&plan.cluster.flush)).nanos().max(FINEST);
+    let mut timeouts = Vec::new();
+    for halves in LEAST_IN_HALVES {
+        timeouts.push(round(unit.saturating_mul(halves) / 2));
+    }
+
+    // The advice says how the thesis's rule does, so both ends of its range are tried too.
+    let (low, high) = thesis_rule(plan);
+    for end in [low, high] {
+        if end.nanos() >= FINEST {
+            timeouts.push(end.nanos());
+        }
+    }
+    timeouts
+}
+
+/// The minimum election timeout by the Raft thesis (section 9): 10 to 20 times the one-way latency.
+pub fn thesis_rule(plan: &Plan) -> (Duration, Duration) {
+    let one_way = one_way(plan);
+    (one_way.saturating_mul(10), one_way.saturating_mul(20))
+}
+
 /// The mean one-way latency, over all pairs of voters.
 pub fn one_way(plan: &Plan) -> Duration {
-    let voters = plan.cluster.voters;
-    let pairs = (1..=voters).flat_map(|from| (1..=voters).map(move |to| (from, to)));
-    let latencies = pairs.filter(|(from, to)| from != to).map(|(from, to)| {
-        let link = link(&plan.network, from, to);
-        mean(&link.latency)
-    });
-    let (sum, count) =
-        latencies.fold((0_u128, 0_u128), |(sum, count), it| (sum + u128::from(it.nanos()), count + 1));
-    Duration::from_nanos(u64::try_from(sum / count.max(1)).unwrap_or(u64::MAX))
+    let voters = 1..=plan.cluster.voters;
+    let mut sum: u128 = 0;
+    let mut links: u128 = 0;
+    for from in voters.clone() {
+        for to in voters.clone().filter(|to| *to != from) {
+            sum += u128::from(typical(&link(&plan.network, from, to).latency).nanos());
+            links += 1;
+        }
+    }
+    Duration::from_nanos(u64::try_from(sum / links.max(1)).unwrap_or(u64::MAX))
 }
 
+/// The link from one node to another, by their numbers: the last entry for the pair, or else the default.
 fn link(network: &Network, from: u32, to: u32) -> &Link {
-    let own = network.links.iter().rev().find(|(a, b, _)| (a.0, b.0) == (from, to));
-    own.map_or(&network.default, |(_, _, link)| link)
+    match network.links.iter().rfind(|(sender, receiver, _)| sender.0 == from && receiver.0 == to) {
+        Some((_, _, link)) => link,
+        None => &network.default,
+    }
 }
 
-fn mean(times: &Distribution) -> Duration {
+/// The mean of a distribution, or near enough to scale timers by it.
+fn typical(times: &Distribution) -> Duration {
     match *times {
         Distribution::Constant(time) => time,
         Distribution::Uniform(least, most) => {
@@ -92,99 +141,13 @@ fn mean(times: &Distribution) -> Duration {
     }
 }
 
-/// Maximum length of a trial without faults. More seeds show as much as longer trials, and the user chooses
-/// their number.
-const LONGEST: Duration = Duration::from_secs(10);
-
-/// The minimum election timeout by the Raft thesis (section 9): 10 to 20 times the one-way latency.
-pub fn thesis_rule(plan: &Plan) -> (Duration, Duration) {
-    let one_way = one_way(plan);
-    (one_way.saturating_mul(10), one_way.saturating_mul(20))
-}
-
-/// The settings to try for a plan, its own among them, in order.
-pub fn grid(plan: &Plan) -> Vec<Setting> {
-    let unit = one_way(plan).nanos().saturating_add(mean(&plan.cluster.flush).nanos()).max(FINEST);
-    let mut all = vec![Setting::of(plan)];
-    let rule = thesis_rule(plan);
-    let by_rule = [rule.0, rule.1].map(Duration::nanos).into_iter().filter(|least| *least >= FINEST);
-    for least in LEAST.iter().map(|times| round(unit.saturating_mul(*times) / 2)).chain(by_rule) {
-        for spread in SPREADS {
-            let most = round(least.saturating_add((least / 2).saturating_mul(spread)));
-            for part in HEARTBEATS {
-                let [least, most, heartbeat] =
-                    [least, most, round(least / part).max(1)].map(Duration::from_nanos);
-                all.push(Setting { least, most, heartbeat });
-            }
-        }
-    }
-    all.sort_shared();
-    all.dedup();
-    all
-}
-
-/// A time rounded to two significant digits.
+/// A number rounded to two significant digits, as people would write a timer.
 fn round(nanos: u64) -> u64 {
     let mut unit = 1;
     while nanos / unit >= 100 {
         unit *= 10;
     }
     nanos.saturating_add(unit / 2) / unit * unit
-}
-
-/// The plan without faults and expectations.
-pub(super) fn calm(plan: &Plan, setting: Setting) -> Plan {
-    setting.put(Plan {
-        events: None,
-        names: Vec::new(),
-        faults: Vec::new(),
-        storms: Vec::new(),
-        settle: None,
-        expectations: Vec::new(),
-        found: None,
-        ..plan.clone()
-    })
-}
-
-/// How long trials wait for a new leader after the crash. It is the same for all settings, so that none seems
-/// better only because its trials are shorter.
-pub fn horizon(plan: &Plan, settings: &[Setting]) -> Duration {
-    let most = settings.iter().map(|it| it.most).max().unwrap_or(Duration::ZERO);
-    let longest = most.saturating_add(slowest(plan));
-    longest.saturating_mul(PATIENCE).min(MOST_PATIENCE.max(longest))
-}
-
-/// The greatest usual latency of a message plus a flush.
-fn slowest(plan: &Plan) -> Duration {
-    plan.network.default.latency.max().saturating_add(plan.cluster.flush.max())
-}
-
-/// A trial of the time without a leader: the first leader crashes at a random point of its heartbeat, after
-/// all nodes know it. The trial then lasts for at most the horizon.
-pub fn crash(plan: &Plan, setting: Setting, horizon: Duration) -> Cell {
-    let slowest = slowest(plan);
-    let mut plan = calm(plan, setting);
-    let after = setting.most.saturating_add(setting.heartbeat).saturating_add(slowest.saturating_mul(4));
-    plan.faults = vec![Fault {
-        id: Some("crash".into()),
-        start: Start::When { milestone: Milestone::Elected(1), after },
-        spread: setting.heartbeat,
-        end: End::Never,
-        action: Action::Crash(Target::Leader),
-    }];
-    plan.duration = after.saturating_add(horizon);
-    Cell { values: Vec::new(), plan, measure: Measure::Election { after: 0 } }
-}
-
-/// The length of a trial without faults: that of the plan, but at most ten seconds.
-pub(super) fn quiet_time(plan: &Plan) -> Duration {
-    plan.duration.min(LONGEST)
-}
-
-/// A trial of needless leader changes: a run without faults.
-pub fn quiet(plan: &Plan, setting: Setting) -> Cell {
-    let plan = Plan { duration: quiet_time(plan), ..calm(plan, setting) };
-    Cell { values: Vec::new(), plan, measure: Measure::Availability }
 }
 
 #[cfg(test)]

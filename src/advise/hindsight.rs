@@ -1,10 +1,14 @@
-//! The settings that would have helped in an incident, each with its rollout.
+//! The settings that would have helped in an incident on a real cluster, each with its rollout.
+//!
+//! The incident has been turned into a scenario, and a [`Deployment`] has tried several timers on it. Each is
+//! a [`Choice`]. The deployment advises timers for the long run; this file picks those that would have helped
+//! in this one incident.
 
-use super::deployable::Stage;
-use super::deployment::{Choice, Deployment, Laboratory};
-use super::deployment_text::needless;
-use super::rollout::Rollout;
+use super::deployable::{Stage, with_timers};
+use super::deployment_choice::Choice;
+use super::deployment_text::daily;
 use super::rollout_text::add_settings;
+use super::{Deployment, Laboratory, Rollout};
 use crate::render::page::{GOOD, Page};
 use crate::render::times::short_ns;
 use anstyle::Style;
@@ -16,73 +20,87 @@ const MOSTLY: f64 = 0.9;
 /// What would have helped with the faults of a scenario.
 #[derive(Debug)]
 pub(crate) struct Hindsight {
-    /// What pre-vote does and its setting, if it helps.
-    pre_vote: Option<(String, Vec<String>)>,
-    /// Other timers: what they do, and the way to them.
-    timers: Vec<(String, Rollout)>,
+    system: System,
+    /// The lines of configuration that turn pre-vote on, if pre-vote helps.
+    pre_vote: Option<Vec<String>>,
+    timers: Vec<OtherTimers>,
     /// Whether longer timers are proposed although the present ones suit in the long run.
     is_only_for_such_stalls: bool,
 }
 
+/// Timers that would have helped.
+#[derive(Debug)]
+struct OtherTimers {
+    /// What they do, in words.
+    effect: String,
+    rollout: Rollout,
+}
+
 impl Hindsight {
-    /// Picks from the choices of a plan's deployment. If the faults only stalled the leader, that includes
-    /// timers which keep it in office. `None` if a rehearsal was interrupted.
+    /// Picks from the choices of a plan's deployment. `are_stalls` says that all faults only stalled the
+    /// leader. Returns `None` if the rehearsal of a rollout was interrupted.
     pub(crate) fn new(
         plan: &Plan,
         deployment: &Deployment,
         are_stalls: bool,
         laboratory: &impl Laboratory,
     ) -> Option<Self> {
+        let system = deployment.like;
         let present = deployment.present();
-        let sturdy = shortest_that_keeps_leader(deployment).filter(|_| are_stalls);
-        let quick = with_shortest_outages(deployment)
-            .filter(|quick| sturdy.is_none_or(|sturdy| sturdy.setting != quick.setting));
+        let rollout_to = |choice: &Choice| {
+            let goal = Stage::of(&with_timers(plan, choice.setting), system);
+            Rollout::find(plan, system, goal, plan.seed, laboratory)
+        };
+        let mut timers = Vec::new();
 
-        let mut proposals = Vec::new();
+        // A leader that only stalls comes back, so longer timers can ride the stall out.
+        let sturdy = if are_stalls { shortest_that_keeps_leader(deployment) } else { None };
         if let Some(choice) = sturdy {
-            let gain = "These timers keep the leader in office, although clients wait while it stalls.";
-            proposals.push((choice, format!("{gain} {}", failover(choice, present))));
+            let effect = format!(
+                "These timers keep the leader in office, although clients wait while it stalls. {}",
+                effect_on_failover(choice, present)
+            );
+            timers.push(OtherTimers { effect, rollout: rollout_to(choice)? });
         }
-        if let Some(choice) = quick {
-            let text = format!(
+
+        // The timers with the shortest outages are proposed too, unless they are the same.
+        if let Some(choice) = with_shortest_outages(deployment)
+            && sturdy.is_none_or(|sturdy| sturdy.setting != choice.setting)
+        {
+            let effect = format!(
                 "These timers shorten the outages. {} With them there are about {} needless elections a day \
                  instead of {}.",
-                failover(choice, present),
-                needless(choice),
-                needless(present)
+                effect_on_failover(choice, present),
+                daily(choice.needless_per_day),
+                daily(present.needless_per_day)
             );
-            proposals.push((choice, text));
+            timers.push(OtherTimers { effect, rollout: rollout_to(choice)? });
         }
 
-        let mut timers = Vec::new();
-        for (choice, text) in proposals {
-            let goal = Stage::with_timers(plan, deployment.like, choice.setting);
-            timers.push((text, Rollout::find((plan, deployment.like), goal, plan.seed, laboratory)?));
-        }
-
-        let version = match deployment.like {
-            System::Consul => " It needs Consul 1.20.2 or later.",
-            _ => "",
-        };
-        let pre_vote = (format!("Pre-vote shortens the outages.{version}"), deployment.pre_vote.clone());
         Some(Self {
-            pre_vote: deployment.adds_pre_vote.then_some(pre_vote),
+            system,
+            pre_vote: deployment.adds_pre_vote.then(|| deployment.pre_vote.clone()),
             timers,
             is_only_for_such_stalls: sturdy.is_some() && present.is_advised,
         })
     }
 
+    /// Adds the proposals to a page, each with its settings.
     pub(crate) fn fill(&self, page: &mut Page<'_>) {
         if self.pre_vote.is_none() && self.timers.is_empty() {
             page.paragraph("No other settings would have clearly helped. Mend the cause.", Style::new());
         }
-        if let Some((text, settings)) = &self.pre_vote {
-            page.paragraph(text, GOOD);
+
+        if let Some(settings) = &self.pre_vote {
+            let version =
+                if self.system == System::Consul { " It needs Consul 1.20.2 or later." } else { "" };
+            page.paragraph(&format!("Pre-vote shortens the outages.{version}"), GOOD);
             add_settings(page, settings);
         }
-        for (text, rollout) in &self.timers {
-            page.paragraph(text, GOOD);
-            rollout.fill(page);
+
+        for timers in &self.timers {
+            page.paragraph(&timers.effect, GOOD);
+            timers.rollout.fill(page);
         }
         if self.is_only_for_such_stalls {
             let text = "If such stalls are rare, keep your timers: an election ends the wait sooner.";
@@ -91,19 +109,26 @@ impl Hindsight {
     }
 }
 
-/// The first of the longer timers with which the leader mostly stays.
+/// Of the timers that are longer than the present ones, the shortest with which the leader mostly stays.
 fn shortest_that_keeps_leader(deployment: &Deployment) -> Option<&Choice> {
-    let present = deployment.present().setting.least;
-    let mut longer = deployment.choices.iter().filter(|choice| choice.setting.least > present);
-    longer.find(|choice| choice.ruled_out.is_none() && choice.keeps_leader >= Some(MOSTLY))
+    let present_timeout = deployment.present().setting.least;
+
+    // The choices are in order, the shortest first.
+    deployment.choices.iter().find(|choice| {
+        let keeps_leader = choice.keeps_leader.is_some_and(|share| share >= MOSTLY);
+        choice.setting.least > present_timeout && choice.ruled_out.is_none() && keeps_leader
+    })
 }
 
+/// Of the timers that may be advised and clearly shorten the scenario's outages, those that shorten them
+/// most.
 fn with_shortest_outages(deployment: &Deployment) -> Option<&Choice> {
     let helps = |choice: &&Choice| choice.suits() && choice.shorter_outages_ns.is_some();
     deployment.choices.iter().filter(helps).min_by_key(|choice| choice.shorter_outages_ns)
 }
 
-fn failover(choice: &Choice, present: &Choice) -> String {
-    let [new, old] = [choice.failover_ns, present.failover_ns].map(short_ns);
+fn effect_on_failover(choice: &Choice, present: &Choice) -> String {
+    let new = short_ns(choice.failover_ns);
+    let old = short_ns(present.failover_ns);
     format!("After a crash, failover then takes {new} instead of {old}.")
 }

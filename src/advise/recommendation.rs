@@ -3,7 +3,7 @@
 //! The search picks options first and timers second. **Its choice has to prove itself with other seeds**,
 //! because the best of many candidates looks better than it is on the seeds that chose it.
 
-use super::stalls::{TOLERATED, estimate_for};
+use super::stalls::stands_stalls;
 use super::{FEW_SEEDS, Means, Measure, Runs, Setting, other_options, other_timers};
 use crate::render::page::{FAINT, GOOD, Grid, ODD, Page};
 use crate::render::times::short_mean;
@@ -110,11 +110,6 @@ impl Recommendation {
         }
         Some(Self { runs, before: before.means(), change, tried, against_expectations })
     }
-}
-
-/// Whether these timers stand so many stalls a day, or are no shorter than the plan's.
-pub(crate) fn stands_stalls(plan: &Plan, Setting { least, .. }: Setting, stalls: f64) -> bool {
-    least >= Setting::of(plan).least || estimate_for(plan, least, stalls) <= TOLERATED
 }
 
 pub(super) fn changed_fields(before: &Options, after: &Options) -> Vec<String> {

@@ -187,7 +187,7 @@ fn stalls_text(advice: &Advice) -> String {
     if advice.stalls_per_day == 0.0 {
         return NO_STALLS.into();
     }
-    stalls::assumed(advice.stalls_per_day)
+    stalls::assumption_in_words(advice.stalls_per_day)
         + " Shorter timeouts fail over faster, but are tried only if these stalls then cause at most one needless election a day. Give \
            your own number with --stalls. For a real etcd, Consul or TiKV write `like` in `cluster`."
 }

@@ -1,5 +1,6 @@
 //! The results of a setting's trials, and comparisons between settings, seed by seed.
 
+use super::calm_trials::{failover_time, leader_changes};
 use super::grid::Setting;
 use crate::render::paired::{ERROR, Pairs};
 use squall_core::statistics::mean;
@@ -31,12 +32,11 @@ impl Tried {
     }
 
     pub(crate) fn add_crash(&mut self, crash: &Trial) {
-        let of = |place: usize| crash.values.get(place).copied().flatten();
-        self.without.push(of(1).zip(of(2)).map(|(detect, elect)| detect + elect));
+        self.without.push(failover_time(crash));
     }
 
     pub(crate) fn add_quiet(&mut self, quiet: &Trial) {
-        self.needless.push(quiet.values.get(3).copied().flatten().unwrap_or(0));
+        self.needless.push(leader_changes(quiet));
     }
 
     /// Number of trials with a crash. A setting that is beaten may have fewer without faults.

@@ -4,15 +4,14 @@ mod system;
 
 use super::files::{create_folder, refuse_unwritable};
 use super::inputs::Scenario;
-use super::laboratory::trial;
 use super::numbers::seeds;
 use super::options::{Form, Jobs, Printed};
 use super::stopwatch::{Stopwatch, timed};
 use super::{Failure, Output, Status};
 use crate::advise::{
     Advice, FIRST, Recommendation, Rehearsal, RuledOut, Runs, SEARCH_SEEDS, Setting, Tried, USUAL_STALLS,
-    better, crash, grid, horizon, new_warning, other_options, other_timers, promising, quiet, stands_stalls,
-    thesis_rule,
+    better, crash, grid, horizon, new_warning, other_options, other_timers, promising, quiet, run_trial,
+    stands_stalls, thesis_rule,
 };
 use crate::files;
 use crate::paired_runs::{paired_run, paired_runs};
@@ -187,9 +186,9 @@ fn estimate(plan: &Plan, candidates: &[Candidate], arguments: &Arguments) -> Res
     let whole = seeds.saturating_mul(AS_IT_STANDS).saturating_add(if arguments.calm { 0 } else { searched });
     let mut seconds = 0.0;
     if let Some(it) = candidates.iter().find(|it| it.setting == Setting::of(plan)).or(candidates.first()) {
-        let (crash, crash_ns) = timed(|| trial(&it.crash, start));
+        let (crash, crash_ns) = timed(|| run_trial(&it.crash, start));
         crash?;
-        let (quiet, quiet_ns) = timed(|| trial(&it.quiet, start));
+        let (quiet, quiet_ns) = timed(|| run_trial(&it.quiet, start));
         quiet?;
         seconds += crash_ns as f64 / 1e9 * crashes as f64;
         let longer = plan.duration.nanos() as f64 / it.quiet.plan.duration.nanos().max(1) as f64;
@@ -372,7 +371,7 @@ impl Work<'_> {
             let at = ends.partition_point(|end| *end <= number);
             let (place, is_crash, seeds) = &lacking[at];
             let cell = if *is_crash { &candidates[*place].crash } else { &candidates[*place].quiet };
-            (*place, *is_crash, trial(cell, seeds.end - (ends[at] - number)))
+            (*place, *is_crash, run_trial(cell, seeds.end - (ends[at] - number)))
         };
         let mut failure = None;
         runner::in_order(self.arguments.jobs.threads(), left, work, |_, (place, is_crash, trial)| {

@@ -2,11 +2,10 @@
 //! cluster.
 
 use super::files::{is_same_file, write_file};
-use super::laboratory::Threads;
 use super::numbers::seeds;
 use super::options::Jobs;
 use super::{Failure, Output, Status};
-use crate::advise::FIRST;
+use crate::advise::{FIRST, Threads};
 use crate::incident::{Forecast, Incident, Recurrence};
 use crate::render::page::Page;
 use crate::render::{diagnosis, html};

@@ -31,7 +31,6 @@ mod junit;
 #[doc(hidden)]
 pub mod lab;
 #[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
-mod laboratory;
 mod learn;
 mod list;
 mod manual;

@@ -2,7 +2,7 @@
 
 use super::Incident;
 use super::faults::{Fault, Symptom};
-use crate::advise::{Deployment, Hindsight, Laboratory, Stalls};
+use crate::advise::{Conditions, Deployment, Hindsight, Laboratory, Stalls};
 use crate::render::page::{FAINT, GOOD, ODD, Page};
 use crate::render::times::short_ns;
 use anstyle::Style;
@@ -104,8 +104,8 @@ impl Recurrence {
         let comes_back = with_symptom * ONE_IN >= runs.len() as u64;
         let (mut deployment, mut hindsight) = (None, None);
         if comes_back {
-            let stalls = (Stalls::of(plan, None), false);
-            let found = Deployment::search((plan, incident.system), stalls, seeds, laboratory)?;
+            let conditions = Conditions { stalls: Stalls::of(plan, None), is_calm: false };
+            let found = Deployment::search(plan, incident.system, conditions, seeds, laboratory)?;
             let is_known_stall = |fault: &Fault<'_>| fault.kind.is_stall() && fault.has_length;
             let are_stalls = real.outages > 0 && incident.faults.list.iter().all(is_known_stall);
             hindsight = Some(Hindsight::new(plan, &found, are_stalls, laboratory)?);

@@ -2,12 +2,11 @@
 
 use super::super::files::create_folder;
 use super::super::inputs::Scenario;
-use super::super::laboratory::Threads;
 use super::super::options::Form;
 use super::super::stopwatch::Stopwatch;
 use super::super::{Failure, Output, Status};
 use super::{Arguments, INTERRUPTED};
-use crate::advise::{Advice, Deployment, Stalls};
+use crate::advise::{Advice, Conditions, Deployment, Stalls, Threads};
 use crate::files;
 use crate::render::json::versioned;
 use crate::render::text;
@@ -33,9 +32,9 @@ pub(super) fn advise(
     files::report_when_interrupted();
     let watch = Stopwatch::start();
     let threads = Threads::new(plan, arguments.jobs.threads(), !arguments.quiet);
-    let stalls = (Stalls::of(plan, arguments.stalls), arguments.calm);
+    let conditions = Conditions { stalls: Stalls::of(plan, arguments.stalls), is_calm: arguments.calm };
     let has_json = matches!(arguments.printed.form(), Form::Json) || arguments.out.is_some();
-    let found = Deployment::search((plan, system), stalls, &arguments.seeds, &threads).and_then(|it| {
+    let found = Deployment::search(plan, system, conditions, &arguments.seeds, &threads).and_then(|it| {
         let advice =
             if has_json { Some(it.advice(plan, arguments.calm, &arguments.seeds, &threads)?) } else { None };
         Some((it, advice))

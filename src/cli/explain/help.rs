@@ -1,8 +1,7 @@
 //! Measures that an operator can take, tried over the same seeds and ranked by what clients get.
 
-use crate::advise::{Goal, Ranking, Remedy, Rollout, Trials, remedies};
+use crate::advise::{Goal, Ranking, Remedy, Rollout, Threads, Trials, remedies};
 use crate::cli::Output;
-use crate::cli::laboratory::Threads;
 use crate::cli::options::Jobs;
 use crate::paired_runs::{tried_remedies, usually_blamed};
 use crate::render::page::{FAINT, GOOD, ODD, Page};

@@ -1,0 +1,251 @@
+//! One choice of timers for a real system: how it is measured, what rules it out, and which choice is best.
+//!
+//! A choice *suits* if nothing rules it out, and the [`Stalls`] of real machines cause at most one needless
+//! election a day with it. The best is the one that suits and fails over fastest, with two exceptions. Timers
+//! that clearly shorten the scenario's outages go first, and present timers that suit are not changed for a
+//! small gain.
+
+use super::calm_trials::{crash, failover_time, horizon};
+use super::deployable::{Stage, timers_differ};
+use super::fragility::Fragility;
+use super::runs::clearly_rose;
+use super::stalls::{Stalls, TOLERATED};
+use super::validity::new_warning;
+use super::{Laboratory, Runs, Setting};
+use serde::Serialize;
+use squall_core::plan::{Arrival, Plan, System};
+use squall_core::statistics::Interval;
+use squall_core::time::Duration;
+use squall_judges::report::Summary;
+use std::ops::Range;
+
+/// Timers are changed for speed alone only if failover then takes at most this share of the time.
+const WORTH_A_CHANGE: f64 = 0.75;
+
+/// The most operations in one minimum election timeout of a trial. More would only take time.
+const MOST_OPERATIONS: u64 = 50;
+
+/// A choice of timers with its results.
+#[derive(Debug, Serialize)]
+pub(super) struct Choice {
+    #[serde(flatten)]
+    pub(super) setting: Setting,
+    /// Whether the cluster has these timers at present.
+    pub(super) is_present: bool,
+    pub(super) is_advised: bool,
+    /// The median time from a leader's crash to the next leader.
+    pub(super) failover_ns: u64,
+    /// The 90th percentile of that time.
+    pub(super) failover_p90_ns: u64,
+    /// The elections a day that stalls of the leader cause.
+    pub(super) needless_per_day: f64,
+    /// The 95 % interval of that number, if the stalls are measured.
+    pub(super) needless_interval: Option<Interval>,
+    /// The share of the scenario's runs in which the first leader stays, if the scenario has faults.
+    pub(super) keeps_leader: Option<f64>,
+    /// The mean outages in a run of the scenario, if it has faults.
+    pub(super) outages_ns: Option<u64>,
+    /// Why it can't be advised, apart from its needless elections.
+    pub(super) ruled_out: Option<String>,
+    /// The mean outages in a run of the scenario, if they are clearly shorter than with the present timers.
+    pub(super) shorter_outages_ns: Option<u64>,
+}
+
+impl Choice {
+    /// Tries the timers of `variant` with crashes and with stalls of the leader. `present` is the plan with
+    /// the present timers. Returns `None` if the trials were interrupted.
+    pub(super) fn measure(
+        variant: &Plan,
+        present: &Plan,
+        system: System,
+        stalls: Stalls<'_>,
+        seeds: &Range<u64>,
+        laboratory: &impl Laboratory,
+    ) -> Option<Self> {
+        let setting = Setting::of(variant);
+        let plan = lightly_loaded(variant);
+
+        // Crash the leader. A trial that ends without a new one counts with the whole time that it waited.
+        let horizon = horizon(&plan, &[setting]);
+        let crashes = laboratory.repeat(&crash(&plan, setting, horizon), seeds)?;
+        let times = crashes.iter().map(|trial| failover_time(trial).unwrap_or(horizon.nanos()));
+        let failover = Summary::of(times.collect())?;
+        let always_elects = crashes.iter().all(|trial| failover_time(trial).is_some());
+
+        // Stall the leader.
+        let fragility = Fragility::measure(&plan, stalls, seeds, laboratory)?;
+        let needless_interval = match stalls {
+            Stalls::Measured(flushes) => Some(fragility.interval(flushes)),
+            Stalls::Assumed(_) => None,
+        };
+
+        let ruled_out = if always_elects {
+            objection_to_settings(variant, present, system)
+        } else {
+            Some("after some crashes no leader was elected".into())
+        };
+        let mut choice = Self {
+            setting,
+            is_present: variant == present,
+            is_advised: false,
+            failover_ns: failover.p50,
+            failover_p90_ns: failover.p90,
+            needless_per_day: fragility.needless_per_day(stalls),
+            needless_interval,
+            keeps_leader: None,
+            outages_ns: None,
+            ruled_out,
+            shorter_outages_ns: None,
+        };
+
+        // Near the limit luck would decide, so a change that only brings speed needs a margin.
+        if choice.suits() && setting.least < Setting::of(present).least {
+            choice.ruled_out = lack_of_margin(setting, system, stalls);
+        }
+        Some(choice)
+    }
+
+    /// Whether these timers may be advised.
+    pub(super) fn suits(&self) -> bool {
+        self.ruled_out.is_none() && self.needless_per_day <= TOLERATED
+    }
+}
+
+/// Why the settings of `variant` should not be deployed in place of the `present` ones, whatever trials show:
+/// the system refuses them, or `squall check` warns of them.
+fn objection_to_settings(variant: &Plan, present: &Plan, system: System) -> Option<String> {
+    // Members that differ have no common settings which the system could be asked about.
+    if !timers_differ(variant) && !Stage::of(variant, system).is_accepted(system) {
+        return Some(format!("{} has no such settings", system.name()));
+    }
+    new_warning(present, variant)
+}
+
+/// An objection to timers that cause too many needless elections by a cautious estimate; `None` for others.
+fn lack_of_margin(setting: Setting, system: System, stalls: Stalls<'_>) -> Option<String> {
+    let why = match stalls {
+        Stalls::Assumed(_) => "it is too close to one needless election a day",
+        Stalls::Measured(_) => {
+            "pauses, or stalls that the measurement missed, may cause over one election a day"
+        }
+    };
+    (stalls.cautious_estimate(system, setting) > TOLERATED).then(|| why.into())
+}
+
+/// The plan with no more load than a trial needs.
+///
+/// Its clients make one operation at a time. Otherwise the operations that pile up while there is no leader
+/// would take most of a trial's time, and they change nothing about an election.
+fn lightly_loaded(plan: &Plan) -> Plan {
+    let mut plan = plan.clone();
+    let shortest_timeout = plan.cluster.raft.election_timeout.0;
+    if let Some(clients) = &mut plan.clients {
+        let own_pause = match clients.arrival {
+            Arrival::OpenLoop { mean } => mean,
+            Arrival::ClosedLoop { think } => think,
+        };
+
+        // The limit is for all clients together, so each pauses for longer the more there are.
+        let between_operations = Duration::from_nanos(shortest_timeout.nanos() / MOST_OPERATIONS);
+        let shortest_pause = between_operations.saturating_mul(clients.count.into());
+        clients.arrival = Arrival::ClosedLoop { think: own_pause.max(shortest_pause) };
+    }
+    plan
+}
+
+/// Notes in each choice how it does in the whole scenario. `runs` has the results of each choice, in order.
+pub(super) fn add_scenario_results(choices: &mut [Choice], runs: &[Runs]) {
+    assert_eq!(choices.len(), runs.len(), "each choice was run");
+    let Some(present) = choices.iter().position(|choice| choice.is_present) else { return };
+    let present_timeout = choices[present].setting.least;
+    let present_runs = &runs[present];
+    let tried = choices.len();
+
+    for (choice, runs) in choices.iter_mut().zip(runs) {
+        let fails_more = runs.fail_more_than(present_runs);
+
+        // Only shorter timers can be ruled out here: a scenario may be too brief for longer ones.
+        if choice.setting.least < present_timeout && choice.ruled_out.is_none() {
+            if fails_more {
+                choice.ruled_out = Some("more runs of the scenario fail".into());
+            } else if clearly_rose(&present_runs.elections, &runs.elections) {
+                choice.ruled_out = Some("the scenario has more elections".into());
+            }
+        }
+
+        // The first leader has stayed if its election was the only one.
+        let runs_with_one_leader = runs.elections.iter().filter(|elections| **elections == 1).count();
+        choice.keeps_leader = Some(runs_with_one_leader as f64 / runs.elections.len() as f64);
+
+        let outages_ns = runs.mean_unserved().nanos();
+        choice.outages_ns = Some(outages_ns);
+        choice.shorter_outages_ns = (!fails_more && runs.helps(present_runs, tried)).then_some(outages_ns);
+    }
+}
+
+/// The index of the choice to advise; `None` if no choice suits. `choices` has the shortest timers first.
+pub(super) fn best(choices: &[Choice]) -> Option<usize> {
+    let suitable = || (0..choices.len()).filter(|&index| choices[index].suits());
+    let fastest = suitable().min_by_key(|&index| choices[index].failover_ns)?;
+    let most_helpful = suitable()
+        .filter(|&index| choices[index].shorter_outages_ns.is_some())
+        .min_by_key(|&index| choices[index].shorter_outages_ns);
+
+    // Timers that shorten the scenario's outages matter more than the speed of a failover.
+    let preferred = most_helpful.unwrap_or(fastest);
+    let Some(present) = suitable().find(|&index| choices[index].is_present) else { return Some(preferred) };
+
+    // The present timers suit too, so a change needs a good reason.
+    let longer_timers_help = most_helpful.is_some_and(|index| index > present);
+    let failover_can_be_much_faster =
+        choices[fastest].failover_ns as f64 <= WORTH_A_CHANGE * choices[present].failover_ns as f64;
+    Some(if longer_timers_help || failover_can_be_much_faster { preferred } else { present })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A choice that suits, with this time to fail over.
+    fn choice(failover_ns: u64) -> Choice {
+        let time = Duration::from_nanos(failover_ns);
+        Choice {
+            setting: Setting { least: time, most: time, heartbeat: time },
+            is_present: false,
+            is_advised: false,
+            failover_ns,
+            failover_p90_ns: failover_ns,
+            needless_per_day: 0.0,
+            needless_interval: None,
+            keeps_leader: None,
+            outages_ns: None,
+            ruled_out: None,
+            shorter_outages_ns: None,
+        }
+    }
+
+    fn present(failover_ns: u64) -> Choice {
+        Choice { is_present: true, ..choice(failover_ns) }
+    }
+
+    #[test]
+    fn timers_that_suit_are_changed_only_for_a_quarter_of_the_failover() {
+        assert_eq!(best(&[choice(76), present(100)]), Some(1));
+        assert_eq!(best(&[choice(75), present(100)]), Some(0));
+    }
+
+    #[test]
+    fn timers_with_too_many_elections_or_an_objection_are_never_advised() {
+        let fragile = || Choice { needless_per_day: 1.1, ..present(100) };
+        let refused = Choice { ruled_out: Some("no".into()), ..choice(200) };
+        assert_eq!(best(&[fragile(), refused, choice(300), choice(400)]), Some(2));
+        assert_eq!(best(&[fragile()]), None);
+    }
+
+    #[test]
+    fn shorter_outages_justify_longer_timers_but_not_slightly_shorter_ones() {
+        let helpful = |failover_ns| Choice { shorter_outages_ns: Some(1), ..choice(failover_ns) };
+        assert_eq!(best(&[choice(50), present(100), helpful(200)]), Some(2));
+        assert_eq!(best(&[helpful(90), present(100)]), Some(1));
+    }
+}
