@@ -1,11 +1,15 @@
-//! The results of all settings, and the recommended one.
+//! The results of all settings of the timers that were tried for a scenario, and the recommended one.
+//!
+//! A setting has two costs: the time without a leader after a crash, and needless leader changes without
+//! faults. A [`Tried`] holds these for each trial, and an [`OfSetting`] sums them up. The *front* is the
+//! settings for which no other is as good in both costs and better in one.
+//!
+//! These types are also the JSON of `squall advise`.
 
-use super::Recommendation;
 use super::calm_trials::quiet_time;
-use super::choice::{by_needless, choice};
+use super::choice::{better, steadiest};
 use super::grid::{Setting, in_nanos, one_way, thesis_rule};
-use super::rehearsal::{Rehearsal, RuledOut};
-use super::tried::Tried;
+use super::{Recommendation, Rehearsal, RuledOut, Tried};
 use serde::{Serialize, Serializer};
 use squall_core::collections::SharedSort;
 use squall_core::plan::Plan;
@@ -26,8 +30,8 @@ pub struct OfSetting {
     pub is_present: bool,
     /// Whether its minimum election timeout follows the thesis's rule.
     pub follows_rule: bool,
-    /// Whether it had all trials and no other such setting is better in one respect and as good in the other,
-    /// or found a leader more often.
+    /// Whether it is on the front. Only settings compete that have had all trials, and of these only those
+    /// that found a new leader most often.
     pub on_front: bool,
     /// Whether it is recommended instead of the present setting.
     pub is_advised: bool,
@@ -106,43 +110,33 @@ pub struct AsItStands {
     pub failed: u64,
 }
 
+/// Serializes a pair of times as numbers of nanoseconds.
 fn both_in_nanos<S: Serializer>(times: &(Duration, Duration), to: S) -> Result<S::Ok, S::Error> {
     (times.0.nanos(), times.1.nanos()).serialize(to)
-}
-
-/// The best setting by these trials, without those that are ruled out; none if none is significantly better
-/// than the present one.
-pub fn better(plan: &Plan, tried: &[Tried], ruled_out: &[RuledOut]) -> Option<Setting> {
-    let present = tried.iter().find(|it| it.setting == Setting::of(plan))?;
-    choice(tried, present, ruled_out).map(|it| it.setting)
 }
 
 impl Advice {
     /// Evaluates the trials of a plan's settings, its own among them.
     pub fn new(plan: &Plan, first_seed: u64, tried: &[Tried], left_out: Vec<String>) -> Self {
-        let present = tried.iter().find(|it| it.setting == Setting::of(plan));
-        let advised = better(plan, tried, &[]);
-        let rule = thesis_rule(plan);
+        let present = tried.iter().find(|results| results.setting == Setting::of(plan));
+        let mut settings: Vec<OfSetting> =
+            tried.iter().map(|results| OfSetting::new(results, plan, present)).collect();
+
+        // Only promising settings have had all trials, and only those are compared.
         let trials = tried.iter().map(Tried::trials).max().unwrap_or(0);
-        let mut settings: Vec<_> =
-            tried.iter().map(|it| OfSetting::new(it, plan, present, advised)).collect();
-        let whole = |it: &&OfSetting| it.trials == trials;
-        let never = settings.iter().filter(whole).map(|it| it.unfinished).min();
-        let may_be = |it: &&OfSetting| whole(it) && Some(it.unfinished) == never;
-        let front: Vec<bool> = settings
-            .iter()
-            .map(|it| may_be(&it) && !settings.iter().filter(may_be).any(|other| other.dominates(it)))
-            .collect();
-        settings.iter_mut().zip(front).for_each(|(it, on_front)| it.on_front = on_front);
-        let best = tried.iter().filter(|it| it.trials() == trials && it.setting.follows(rule));
-        Self {
+        mark_front(&mut settings, trials);
+        let rule = thesis_rule(plan);
+        let following_rule =
+            tried.iter().filter(|results| results.trials() == trials && results.setting.follows(rule));
+
+        let mut advice = Self {
             scenario: plan.name.clone(),
             one_way: one_way(plan),
             rule,
-            by_rule: best.min_by(|a, b| by_needless(a, b)).map(|it| it.setting),
+            by_rule: steadiest(following_rule),
             first_seed: first_seed.to_string(),
             trials,
-            horizon: tried.first().map_or(0, |it| it.horizon),
+            horizon: tried.first().map_or(0, |results| results.horizon),
             quiet: quiet_time(plan),
             settings,
             left_out,
@@ -150,7 +144,9 @@ impl Advice {
             as_it_stands: None,
             recommendation: None,
             stalls_per_day: 0.0,
-        }
+        };
+        advice.mark_advised(better(plan, tried, &[]));
+        advice
     }
 
     /// Adds the results of the whole scenario: `advised` is the setting that held there, `ruled_out` those
@@ -161,14 +157,22 @@ impl Advice {
         advised: Option<Setting>,
         ruled_out: Vec<RuledOut>,
     ) -> Self {
-        self.settings.iter_mut().for_each(|it| it.is_advised = advised == Some(it.setting));
+        self.mark_advised(advised);
         self.as_it_stands = Some(AsItStands { runs: present.runs(), failed: present.failed() });
-        Self { ruled_out, ..self }
+        self.ruled_out = ruled_out;
+        self
+    }
+
+    /// Marks this setting as the advised one, and no other.
+    pub(super) fn mark_advised(&mut self, advised: Option<Setting>) {
+        for results in &mut self.settings {
+            results.is_advised = advised == Some(results.setting);
+        }
     }
 
     /// The settings on the front, ordered by their time without a leader.
     pub fn front(&self) -> Vec<&OfSetting> {
-        let mut front: Vec<_> = self.settings.iter().filter(|it| it.on_front).collect();
+        let mut front: Vec<_> = self.settings.iter().filter(|results| results.on_front).collect();
         front.sort_shared_by(|a, b| {
             a.without_ns.total_cmp(&b.without_ns).then_with(|| a.setting.cmp(&b.setting))
         });
@@ -177,68 +181,93 @@ impl Advice {
 
     /// The scenario's own setting.
     pub fn present(&self) -> Option<&OfSetting> {
-        self.settings.iter().find(|it| it.is_present)
+        self.settings.iter().find(|results| results.is_present)
     }
 
     /// The recommended setting; none if none is significantly better than the present one.
     pub fn advised(&self) -> Option<&OfSetting> {
-        self.settings.iter().find(|it| it.is_advised)
+        self.settings.iter().find(|results| results.is_advised)
     }
 
     /// The best setting that follows the thesis's rule: with the fewest needless leader changes, then the
     /// shortest time without a leader.
     pub fn by_rule(&self) -> Option<&OfSetting> {
-        self.settings.iter().find(|it| Some(it.setting) == self.by_rule)
+        self.settings.iter().find(|results| Some(results.setting) == self.by_rule)
     }
 
     /// Number of settings with all trials.
     pub fn whole(&self) -> u64 {
-        self.settings.iter().filter(|it| it.trials == self.trials).count() as u64
+        self.settings.iter().filter(|results| results.trials == self.trials).count() as u64
     }
 
-    /// The best setting on the front that beats this one; none if it is on the front itself.
-    pub fn better_than(&self, it: &OfSetting) -> Option<&OfSetting> {
-        self.front().into_iter().find(|other| other.dominates(it))
+    /// The fastest setting on the front that beats this one; none if it is on the front itself.
+    pub fn better_than(&self, results: &OfSetting) -> Option<&OfSetting> {
+        self.front().into_iter().find(|other| other.dominates(results))
+    }
+}
+
+/// Sets `on_front` for the settings that no other dominates. `all_trials` is the number of trials that a
+/// promising setting has had.
+fn mark_front(settings: &mut [OfSetting], all_trials: u64) {
+    // A setting competes only if it has had all trials, and no other such setting found a leader more often.
+    let mut competing: Vec<usize> = (0..settings.len()).collect();
+    competing.retain(|&index| settings[index].trials == all_trials);
+    let fewest_unfinished = competing.iter().map(|&index| settings[index].unfinished).min();
+    competing.retain(|&index| Some(settings[index].unfinished) == fewest_unfinished);
+
+    for &index in &competing {
+        let is_dominated = competing.iter().any(|&other| settings[other].dominates(&settings[index]));
+        settings[index].on_front = !is_dominated;
     }
 }
 
 impl OfSetting {
-    fn new(tried: &Tried, plan: &Plan, present: Option<&Tried>, advised: Option<Setting>) -> Self {
+    /// Sums up the trials of one setting. It is not yet marked as on the front or as advised.
+    fn new(tried: &Tried, plan: &Plan, present: Option<&Tried>) -> Self {
         let times = tried.times();
-        let hours = quiet_time(plan).nanos().max(1) as f64 / HOUR;
-        let trials = tried.needless.len().max(1) as f64;
-        let needless_interval = if tried.needless.iter().all(|times| *times == 0) {
-            // The rule of three: with this rate the probability of seeing nothing is 5 %.
-            Some(Interval { low: 0.0, high: 3.0 / (trials * hours) })
-        } else {
-            Interval::of_mean(&tried.needless)
-                .map(|it| Interval { low: it.low / hours, high: it.high / hours })
-        };
-        let versus = present.filter(|it| it.setting != tried.setting).map(|present| {
+        let hours_per_trial = quiet_time(plan).nanos().max(1) as f64 / HOUR;
+
+        let versus_present = present.filter(|present| present.setting != tried.setting).map(|present| {
             let pairs = tried.times_against(present);
             Versus { mean_ns: pairs.difference(), interval: pairs.interval() }
         });
+
         Self {
             setting: tried.setting,
             is_present: tried.setting == Setting::of(plan),
             follows_rule: tried.setting.follows(thesis_rule(plan)),
             on_front: false,
-            is_advised: advised == Some(tried.setting),
+            is_advised: false,
             trials: tried.trials(),
             without_ns: tried.mean_time(),
             without_interval: Interval::of_mean(&times),
-            without_p99_ns: Summary::of(times).map_or(0, |it| it.p99),
+            without_p99_ns: Summary::of(times).map_or(0, |summary| summary.p99),
             unfinished: tried.never(),
-            needless_per_hour: tried.mean_needless() / hours,
-            needless_interval,
-            versus_present: versus,
+            needless_per_hour: tried.mean_needless() / hours_per_trial,
+            needless_interval: hourly_interval(&tried.needless, hours_per_trial),
+            versus_present,
         }
     }
 
     /// Whether it is as good as another in both respects, and better in one.
     pub fn dominates(&self, other: &Self) -> bool {
-        let ours = [self.without_ns, self.needless_per_hour];
-        let theirs = [other.without_ns, other.needless_per_hour];
-        ours.iter().zip(theirs).all(|(ours, theirs)| *ours <= theirs) && ours != theirs
+        let is_as_good =
+            self.without_ns <= other.without_ns && self.needless_per_hour <= other.needless_per_hour;
+        let is_better =
+            self.without_ns < other.without_ns || self.needless_per_hour < other.needless_per_hour;
+        is_as_good && is_better
     }
+}
+
+/// The 95 % interval of the leader changes in an hour, from their number in each trial; `None` with too few
+/// trials.
+fn hourly_interval(changes: &[u64], hours_per_trial: f64) -> Option<Interval> {
+    // The rule of three: at a rate of three in all the watched time, the chance of seeing none is 5 %.
+    if changes.iter().all(|count| *count == 0) {
+        let hours = changes.len().max(1) as f64 * hours_per_trial;
+        return Some(Interval { low: 0.0, high: 3.0 / hours });
+    }
+
+    let per_trial = Interval::of_mean(changes)?;
+    Some(Interval { low: per_trial.low / hours_per_trial, high: per_trial.high / hours_per_trial })
 }

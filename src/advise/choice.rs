@@ -1,81 +1,115 @@
-//! Chooses the settings that deserve more trials, and the recommended one.
+//! Chooses the settings that deserve more trials, and the one to recommend.
+//!
+//! A [`Tried`] holds the results of one setting: its times without a leader in trials with a crash, and its
+//! needless leader changes in quiet trials, which have no faults. A setting *clearly beats* another if it is
+//! significantly better in one of these costs, and no worse in the other.
 
-use super::grid::Setting;
-use super::rehearsal::RuledOut;
-use super::tried::Tried;
+use super::{RuledOut, Setting, Tried};
 use crate::render::paired::ERROR;
+use squall_core::plan::Plan;
+use squall_core::time::Duration;
+use std::cmp::Ordering;
 
 /// Every setting is tried with this many seeds, the fewest that give an interval. They show which settings
 /// are promising.
 pub const FIRST: u64 = 10;
 
-/// The places of promising settings with fewer than `trials`: the present one, the best that `follows_rule`,
-/// and those that no other beats.
+/// The indexes of the promising settings that have had fewer than `trials` quiet trials. Promising are the
+/// present setting, the best that `follows_rule`, and those that no other beats.
 pub fn promising(
     tried: &[Tried],
     trials: u64,
     present: Setting,
     follows_rule: impl Fn(Setting) -> bool,
 ) -> Vec<usize> {
-    let is_short = |it: &Tried| (it.needless.len() as u64) < trials;
-    let by_rule = tried.iter().filter(|it| follows_rule(it.setting)).min_by(|a, b| by_needless(a, b));
-    let is_promising = |it: &Tried| {
-        it.setting == present
-            || by_rule.is_some_and(|best| best.setting == it.setting)
-            || !tried.iter().any(|other| other.clearly_beats(it, ERROR) || other.stays_ahead_of(it))
-    };
-    (0..tried.len()).filter(|place| is_short(&tried[*place]) && is_promising(&tried[*place])).collect()
+    let best_by_rule = steadiest(tried.iter().filter(|candidate| follows_rule(candidate.setting)));
+
+    let mut indexes = Vec::new();
+    for (index, candidate) in tried.iter().enumerate() {
+        if candidate.quiet_trials() >= trials {
+            continue;
+        }
+
+        // The advice always shows these two, so they need all trials even if they are beaten.
+        let is_always_shown = candidate.setting == present || Some(candidate.setting) == best_by_rule;
+        let beats_it =
+            |other: &Tried| other.clearly_beats(candidate, ERROR) || other.stays_ahead_of(candidate);
+        if is_always_shown || !tried.iter().any(beats_it) {
+            indexes.push(index);
+        }
+    }
+    indexes
 }
 
-/// Compares needless leader changes, then the time without a leader.
-pub(super) fn by_needless(a: &Tried, b: &Tried) -> std::cmp::Ordering {
-    let needless = a.mean_needless().total_cmp(&b.mean_needless());
-    a.never().cmp(&b.never()).then(needless).then_with(|| a.mean_time().total_cmp(&b.mean_time()))
+/// The setting that most often finds a new leader, then has the fewest needless leader changes, and then the
+/// shortest time without a leader.
+pub(super) fn steadiest<'a>(tried: impl Iterator<Item = &'a Tried>) -> Option<Setting> {
+    let best = tried.min_by(|a, b| {
+        let by_needless = a.mean_needless().total_cmp(&b.mean_needless());
+        a.never().cmp(&b.never()).then(by_needless).then_with(|| by_time(a, b))
+    })?;
+    Some(best.setting)
 }
 
-/// The recommended setting: the one with the shortest time without a leader among those that clearly beat the
-/// present one. If several tie, the closest to the present one. None if only settings that are `ruled_out`
-/// beat it.
-pub(super) fn choice<'a>(tried: &'a [Tried], present: &Tried, ruled_out: &[RuledOut]) -> Option<&'a Tried> {
-    let whole = || tried.iter().filter(|it| it.trials() == present.trials());
-    // Among many settings one would seem better by chance.
-    let error = ERROR / whole().count().max(1) as f64;
-    let may_be = |it: &&Tried| {
-        it.needless.len() == present.needless.len() && !ruled_out.iter().any(|out| out.setting == it.setting)
-    };
-    let better: Vec<&Tried> = whole().filter(may_be).filter(|it| it.clearly_beats(present, error)).collect();
-    let never = better.iter().map(|it| it.never()).min()?;
-    let best = better
-        .iter()
-        .filter(|it| it.never() == never)
-        .min_by(|a, b| a.mean_time().total_cmp(&b.mean_time()).then_with(|| a.setting.cmp(&b.setting)))?;
-    let alike = better.iter().filter(|it| it.setting == best.setting || it.is_like(best));
-    alike.copied().min_by(|a, b| {
-        let far = |it: &Tried| distance(it.setting, present.setting);
-        far(a).total_cmp(&far(b)).then_with(|| a.setting.cmp(&b.setting))
-    })
+/// The best setting by these trials, without those that are ruled out; none if none is significantly better
+/// than the present one.
+pub fn better(plan: &Plan, tried: &[Tried], ruled_out: &[RuledOut]) -> Option<Setting> {
+    let present = tried.iter().find(|candidate| candidate.setting == Setting::of(plan))?;
+    choice(tried, present, ruled_out).map(|chosen| chosen.setting)
 }
 
-/// The distance of two settings: the sum of the logarithms of the factors by which their times differ.
-fn distance(a: Setting, b: Setting) -> f64 {
-    let log = |time: squall_core::time::Duration| libm::log(time.nanos().max(1) as f64);
-    [(a.least, b.least), (a.most, b.most), (a.heartbeat, b.heartbeat)]
-        .iter()
-        .map(|(a, b)| (log(*a) - log(*b)).abs())
-        .sum()
+/// The setting to recommend; `None` if no setting clearly beats the present one, apart from those that are
+/// ruled out.
+fn choice<'a>(tried: &'a [Tried], present: &Tried, ruled_out: &[RuledOut]) -> Option<&'a Tried> {
+    let better = settings_that_beat(present, tried, ruled_out);
+
+    // The best of them finds a new leader most often, and then soonest. The setting itself breaks ties.
+    let best = better.iter().copied().min_by(|a, b| {
+        a.never().cmp(&b.never()).then_with(|| by_time(a, b)).then_with(|| a.setting.cmp(&b.setting))
+    })?;
+
+    // Other seeds would make another of those that tie with it the best. So take the smallest change instead.
+    let ties = better.into_iter().filter(|other| other.setting == best.setting || other.is_like(best));
+    let change = |candidate: &Tried| distance(candidate.setting, present.setting);
+    ties.min_by(|a, b| change(a).total_cmp(&change(b)).then_with(|| a.setting.cmp(&b.setting)))
+}
+
+/// The settings that have had as many trials as the present one, clearly beat it, and are not ruled out.
+fn settings_that_beat<'a>(present: &Tried, tried: &'a [Tried], ruled_out: &[RuledOut]) -> Vec<&'a Tried> {
+    let mut rivals: Vec<&Tried> = tried.iter().filter(|rival| rival.trials() == present.trials()).collect();
+
+    // Among many settings one would seem better by chance, so each gets only a part of the error.
+    let error = ERROR / rivals.len().max(1) as f64;
+
+    rivals.retain(|rival| {
+        let is_ruled_out = ruled_out.iter().any(|out| out.setting == rival.setting);
+        rival.quiet_trials() == present.quiet_trials() && !is_ruled_out && rival.clearly_beats(present, error)
+    });
+    rivals
+}
+
+/// Compares the mean times without a leader.
+fn by_time(a: &Tried, b: &Tried) -> Ordering {
+    a.mean_time().total_cmp(&b.mean_time())
+}
+
+/// How much two settings differ. Their times count by ratio, so that each doubling or halving adds the same.
+fn distance(one: Setting, other: Setting) -> f64 {
+    let logarithm = |time: Duration| libm::log(time.nanos().max(1) as f64);
+    let apart = |a: Duration, b: Duration| (logarithm(a) - logarithm(b)).abs();
+    apart(one.least, other.least) + apart(one.most, other.most) + apart(one.heartbeat, other.heartbeat)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use squall_core::time::Duration;
 
     const HORIZON: u64 = 1_000;
 
     /// A setting with this minimum timeout in milliseconds, and the results of its trials.
     fn tried(least: u64, without: &[Option<u64>], needless: &[u64]) -> Tried {
-        let (least, heartbeat) = (Duration::from_millis(least), Duration::from_millis(1));
-        let setting = Setting { least, most: least.saturating_mul(2), heartbeat };
+        let millis = Duration::from_millis;
+        let setting = Setting { least: millis(least), most: millis(2 * least), heartbeat: millis(1) };
         Tried { without: without.to_vec(), needless: needless.to_vec(), ..Tried::new(setting, HORIZON) }
     }
 
@@ -84,8 +118,9 @@ mod tests {
         (0..FIRST).map(|seed| Some(mean + seed % 5)).collect()
     }
 
+    /// The minimum timeout of the recommended setting, in milliseconds.
     fn chosen(tried: &[Tried], present: &Tried) -> Option<u64> {
-        choice(tried, present, &[]).map(|it| it.setting.least.nanos() / 1_000_000)
+        choice(tried, present, &[]).map(|chosen| chosen.setting.least.nanos() / 1_000_000)
     }
 
     #[test]
@@ -117,7 +152,7 @@ mod tests {
         ];
         assert_eq!(chosen(&all, &present), Some(8));
         let ruled_out = [1, 2].map(|at: usize| RuledOut { setting: all[at].setting, why: String::new() });
-        let next = choice(&all, &present, &ruled_out).map(|it| it.setting);
+        let next = choice(&all, &present, &ruled_out).map(|chosen| chosen.setting);
         assert_eq!(next, Some(all[3].setting), "the best of those that are left");
     }
 

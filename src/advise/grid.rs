@@ -47,7 +47,7 @@ impl Setting {
     }
 
     /// Whether its minimum election timeout is in the range that [`thesis_rule`] has returned.
-    pub(crate) fn follows(self, rule: (Duration, Duration)) -> bool {
+    pub(super) fn follows(self, rule: (Duration, Duration)) -> bool {
         let (low, high) = rule;
         (low..=high).contains(&self.least)
     }

@@ -1,24 +1,46 @@
-//! Finds options and timers that suit a scenario: a [`Recommendation`].
+//! Finds out what to change in a cluster, by running its scenario with and without each change.
 //!
-//! One of its candidates comes from the *calm* measurement, without the scenario's faults.
-//! That is a trade-off between the time without a leader after a crash and needless leader changes.
+//! **All comparisons are made seed by seed.** Chance affects two runs with the same seed alike, so a few
+//! seeds can show a small gain. A change is advised only if its gain is more than luck explains, and nothing
+//! else gets worse. Each changed plan is checked as a scenario first (`validity`), so advice is always valid.
 //!
-//! A `grid` of [`Setting`]s is derived from the latencies. Each has two kinds of trial with the same seeds,
-//! `crash` and `quiet`: first with a few seeds, then with more for as long as it is [`promising`]. The best
-//! one is then tried in a [`Rehearsal`], the whole scenario. [`Advice`] is the result. This module uses no
-//! files, threads or clocks.
+//! The module answers three questions.
 //!
-//! **The result is a front of settings, since people have to weigh the two costs.** A change is recommended
-//! only if it is significantly better, seed by seed; if several settings tie, the closest to the present one
-//! wins, so that other seeds hardly change the recommendation. Each setting is checked as a scenario before
-//! it is tried, so the recommendation is always valid. It also has to hold in the whole scenario: short
-//! timers may suit a crash, but not a process that often pauses.
+//! # Which timers and options suit this scenario?
 //!
-//! A cluster that is like a real system gets a `deployment` instead: timers that are `deployable` there, and
-//! that stand the `stalls` of real machines. They come with a `rollout`, in the user's own spelling.
+//! That is `squall advise`, and its result is an [`Advice`]. Timers trade two costs: with long ones the
+//! cluster has no leader for long after a crash, and with short ones it replaces healthy leaders needlessly.
 //!
-//! `explain` shares the `measures`. It aims more of them at the `suspects` of a run, gives each a `price`,
-//! lets them `race`, and makes a `ranking`.
+//! 1. A `grid` of [`Setting`]s is derived from the scenario's latencies.
+//! 2. The `search` gives each setting two `calm_trials`, without the scenario's faults: one with a [`crash`]
+//!    of the leader, and a [`quiet`] one. It begins with a few seeds, and adds more for as long as a setting
+//!    is [`promising`]. The results are a [`Tried`] for each setting.
+//! 3. People have to weigh the two costs, so the advice shows the *front*: all settings that no other beats
+//!    in both. The `choice` of one setting prefers the closest to the present one among those that tie, so
+//!    that other seeds hardly change it.
+//! 4. That setting has to hold in a [`Rehearsal`] of the whole scenario. Short timers may suit a crash, but
+//!    not a process that often pauses.
+//! 5. The [`Recommendation`] compares that setting with other timers and with options such as pre-vote, in
+//!    the scenario with all its faults.
+//!
+//! # Which settings should a real etcd, Consul or TiKV get?
+//!
+//! That is `squall advise` for a cluster that is `like` a system, and its result is a `deployment`. It has
+//! only timers that are `deployable` on that system, and that stand the `stalls` of real machines;
+//! `fragility` measures how well they do. A `rollout` leads to them in steps, each a `rolling_restart` that
+//! has held in a rehearsal. For `squall diagnose`, `hindsight` picks the timers that would have helped in an
+//! incident.
+//!
+//! # What would have helped in this run?
+//!
+//! That is a part of `squall explain`. The run's blame names `suspects`, and `measures` gathers `proposals`
+//! against them. Each proposal is a *remedy*: a changed plan with a `price`. The remedies `race` for seeds,
+//! each run is summed up as a `trial`, and the result is a `ranking`.
+//!
+//! # Boundaries
+//!
+//! Only `search` and `laboratory` start runs. The other files ask for runs through a closure or a trait.
+//! Nothing here reads or writes a file, and no result depends on the number of threads or on the real time.
 
 mod advice;
 mod by_hand;
@@ -44,11 +66,13 @@ mod put_off;
 mod race;
 mod ranking;
 mod recommendation;
+mod recommendation_text;
 mod rehearsal;
 mod rolling_restart;
 mod rollout;
 mod rollout_text;
 mod runs;
+mod search;
 mod settings;
 mod stalls;
 mod suspects;
@@ -57,9 +81,9 @@ mod trial;
 mod tried;
 mod validity;
 
-pub use advice::{Advice, AsItStands, OfSetting, Versus, better};
+pub use advice::{Advice, AsItStands, OfSetting, Versus};
 pub use calm_trials::{crash, horizon, quiet};
-pub use choice::{FIRST, promising};
+pub use choice::{FIRST, better, promising};
 pub(crate) use deployment::{Conditions, Deployment};
 pub(crate) use fragility::Fragility;
 pub use grid::{Setting, grid, one_way, thesis_rule};
@@ -73,8 +97,8 @@ pub use recommendation::{Change, Recommendation, SEARCH_SEEDS};
 pub use rehearsal::{Rehearsal, RuledOut};
 pub(crate) use rollout::Rollout;
 pub use runs::{Means, Runs};
-pub(crate) use stalls::{Stalls, USUAL_STALLS, stands_stalls};
+pub(crate) use search::{NoAdvice, Request, Search};
+pub(crate) use stalls::{Stalls, USUAL_STALLS};
 pub(crate) use suspects::usual_faults;
 pub(crate) use trial::{Trial, counted_service};
 pub use tried::Tried;
-pub(crate) use validity::new_warning;

@@ -1,4 +1,7 @@
-//! A chart of the settings.
+//! A chart of the settings that were tried. Each is a dot, placed by its two costs: the time without a leader
+//! after a crash, and the needless leader changes without faults.
+//!
+//! A line connects the *front*: the settings that no other beats in both costs.
 
 use super::advice::{Advice, OfSetting};
 use super::text::{rate, timeout};
@@ -7,52 +10,69 @@ use crate::render::times::short_mean;
 use maud::{Markup, html};
 use squall_core::collections::SharedSort;
 
-/// All settings by their two costs.
+/// The chart as HTML, with a caption.
 pub(super) fn picture(advice: &Advice) -> Markup {
-    let best = advice.by_rule();
+    // The important settings are drawn last, on top.
     let mut settings: Vec<&OfSetting> = advice.settings.iter().collect();
-    // The important ones are drawn last, on top.
-    settings.sort_shared_by_key(|it| (it.is_present, it.on_front));
-    let dots: Vec<Dot> =
-        settings.into_iter().map(|it| dot(it, best.is_some_and(|best| best.setting == it.setting))).collect();
+    settings.sort_shared_by_key(|results| (results.is_present, results.on_front));
+    let dots: Vec<Dot> = settings.into_iter().map(|results| dot(results, advice)).collect();
+
+    // A front of one setting has no line to explain.
     let front = match advice.front().len() {
         0 | 1 => "One setting is better than all above it and to its right.",
         _ => "The line connects the best trade-offs; settings above it and to its right are worse.",
     };
-    let about = format!(
-        "{} settings by their time without a leader after a crash, and by needless leader changes in an hour without faults. {front} The \
-         table below has the numbers.",
+    let caption = format!(
+        "{} settings by their time without a leader after a crash, and by needless leader changes in an hour \
+         without faults. {front} The table below has the numbers.",
         advice.settings.len()
     );
+
+    let id = "settings";
+    let title = "The settings and their costs";
     let axes = ("mean time without a leader after a crash", "needless leader changes in an hour");
     html! {
-        (scatter(("settings", "The settings and their costs", &about), axes, &dots))
-        p.faint { (about) }
+        (scatter((id, title, &caption), axes, &dots))
+        p.faint { (caption) }
     }
 }
 
-fn dot(it: &OfSetting, is_best_by_rule: bool) -> Dot {
-    let look = match (it.is_present, it.on_front) {
-        (true, _) => Look::Marked,
-        (false, true) => Look::Front,
-        (false, false) => Look::Other,
+/// The dot for the results of one setting.
+fn dot(results: &OfSetting, advice: &Advice) -> Dot {
+    let look = if results.is_present {
+        Look::Marked
+    } else if results.on_front {
+        Look::Front
+    } else {
+        Look::Other
     };
-    let names =
-        [(it.is_present, "present"), (it.is_advised, "advised"), (is_best_by_rule, "best by the rule")];
-    let name: Vec<&str> = names.iter().filter(|(is, _)| *is).map(|(_, name)| *name).collect();
+
+    // Only the settings that the text speaks of get a label.
+    let mut labels = Vec::new();
+    if results.is_present {
+        labels.push("present");
+    }
+    if results.is_advised {
+        labels.push("advised");
+    }
+    if advice.by_rule().is_some_and(|best| best.setting == results.setting) {
+        labels.push("best by the rule");
+    }
+
     let about = format!(
         "heartbeat {}, timeouts {}: {} without a leader, {} needless changes in an hour",
-        it.setting.heartbeat,
-        timeout(it.setting),
-        short_mean(it.without_ns),
-        rate(it.needless_per_hour)
+        results.setting.heartbeat,
+        timeout(results.setting),
+        short_mean(results.without_ns),
+        rate(results.needless_per_hour)
     );
+    let time_interval = results.without_interval.map(|interval| (interval.low, interval.high));
     Dot {
-        time: (it.without_ns, it.without_interval.map(|it| (it.low, it.high))),
-        rate: it.needless_per_hour,
-        on_line: it.on_front,
+        time: (results.without_ns, time_interval),
+        rate: results.needless_per_hour,
+        on_line: results.on_front,
         look,
         about,
-        name: name.join(", "),
+        name: labels.join(", "),
     }
 }

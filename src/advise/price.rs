@@ -100,7 +100,7 @@ impl Price {
         let before = first_timer_runs_out(plan.cluster.voters, old_least, old_most);
         let after = first_timer_runs_out(plan.cluster.voters, least, most);
 
-        // Longer timeouts notice a crash later. Shorter ones take more pauses for a crash.
+        // Longer timeouts notice a crash later. Shorter ones mistake more pauses for crashes.
         let cost = if after > before {
             format!("slower failover, about {} instead of {}", short(after), short(before))
         } else {

@@ -1,18 +1,15 @@
 //! The options and timers that suit a scenario with all its faults.
 //!
-//! The search picks options first and timers second. **Its choice has to prove itself with other seeds**,
-//! because the best of many candidates looks better than it is on the seeds that chose it.
+//! Each [`Measure`] is the scenario's plan with one change. A [`Contest`] picks the best options first, and
+//! the best timers second. **Its choice then has to prove itself with other seeds**, because the best of many
+//! candidates looks better than it is on the seeds that chose it.
 
 use super::stalls::stands_stalls;
 use super::{FEW_SEEDS, Means, Measure, Runs, Setting, other_options, other_timers};
-use crate::render::page::{FAINT, GOOD, Grid, ODD, Page};
-use crate::render::times::short_mean;
-use anstyle::Style;
 use serde::Serialize;
 use squall_core::plan::Plan;
 use squall_core::replica::Options;
 use squall_core::statistics::Interval;
-use squall_judges::report::format::{counted, percent};
 use std::ops::Range;
 
 /// Number of seeds for each candidate of the search that may still help after 5 and after 10.
@@ -56,120 +53,141 @@ impl Recommendation {
         seeds: &Range<u64>,
         run: impl Fn(&[&Plan], u64, u64) -> Option<Vec<Runs>>,
     ) -> Option<Self> {
-        Self::with_stalls(plan, (calm, 0.0), seeds, run)
+        Self::with_stalls(plan, calm, 0.0, seeds, run)
     }
 
-    /// The same on machines with this number of `stalls` a day. Shorter timeouts are tried only if they stand
-    /// those.
-    pub(crate) fn with_stalls(
+    /// Like [`search`](Self::search), but for machines on which the leader stalls for over a second this
+    /// often a day. Shorter timeouts are tried only if they stand these stalls.
+    pub(super) fn with_stalls(
         plan: &Plan,
-        (calm, stalls): (Option<Setting>, f64),
+        calm: Option<Setting>,
+        stalls_per_day: f64,
         seeds: &Range<u64>,
         run: impl Fn(&[&Plan], u64, u64) -> Option<Vec<Runs>>,
     ) -> Option<Self> {
-        let (mut best, mut best_runs) = (plan.clone(), run(&[plan], seeds.end, SEARCH_SEEDS)?.pop()?);
-        let (mut steps, mut tried, mut against_expectations) =
-            (Vec::<Measure>::new(), Vec::new(), Vec::new());
-        for is_first in [true, false] {
-            let mut candidates = if is_first { other_options(&best) } else { other_timers(&best, calm) };
-            candidates.retain(|measure| stands_stalls(plan, Setting::of(&measure.plan), stalls));
-            let plans: Vec<&Plan> = candidates.iter().map(|measure| &measure.plan).collect();
-            let mut chosen = None;
-            for (measure, mut runs) in candidates.iter().zip(run(&plans, seeds.end, FEW_SEEDS)?) {
-                tried.push(measure.name.clone());
-                let mut done = FEW_SEEDS;
-                while done < SEARCH_SEEDS && runs.may_help(&best_runs) {
-                    runs.extend(run(&[&measure.plan], seeds.end.wrapping_add(done), done)?.pop()?);
-                    done *= 2;
-                }
-                if done < SEARCH_SEEDS || !runs.helps(&best_runs, candidates.len()) {
-                    continue;
-                }
-                if runs.failures.len() > best_runs.failures.len() {
-                    against_expectations.push((measure.name.clone(), runs.failures[0].clone()));
-                } else {
-                    (best, best_runs, chosen) = (measure.plan.clone(), runs, Some(measure.clone()));
-                }
-            }
-            steps.extend(chosen);
-        }
+        let that_stand_stalls = |mut measures: Vec<Measure>| {
+            measures.retain(|measure| stands_stalls(plan, Setting::of(&measure.plan), stalls_per_day));
+            measures
+        };
+
+        // Choose options first, and then timers to go with them. The search uses the seeds after `seeds`.
+        let mut contest = Contest::new(plan, seeds.end, &run)?;
+        contest.hold_round(that_stand_stalls(other_options(plan)))?;
+        contest.hold_round(that_stand_stalls(other_timers(contest.best_plan(), calm)))?;
+
+        // The choice has to prove itself with `seeds`. If the timers don't, the options alone may.
         let runs = seeds.end - seeds.start;
         let before = run(&[plan], seeds.start, runs)?.pop()?;
         let mut change = None;
-        // If the timers don't prove themselves, the options alone may.
-        while let (Some(last), None) = (steps.last(), &change) {
+        let mut winners = contest.winners;
+        while let Some(last) = winners.last() {
             let after = run(&[&last.plan], seeds.start, runs)?.pop()?;
-            change =
-                (after.helps(&before, 1) && after.failures.len() <= before.failures.len()).then(|| Change {
-                    with: steps.iter().map(|step| step.name.as_str()).collect::<Vec<_>>().join("; "),
+            if after.helps(&before, 1) && !after.fail_more_than(&before) {
+                let names: Vec<&str> = winners.iter().map(|winner| winner.name.as_str()).collect();
+                change = Some(Change {
+                    with: names.join("; "),
                     fields: changed_fields(&plan.cluster.raft, &last.plan.cluster.raft),
                     after: after.means(),
                     spared_ns: after.spared(&before),
                 });
-            steps.pop();
+                break;
+            }
+            winners.pop();
         }
+
+        let Contest { tried, against_expectations, .. } = contest;
         Some(Self { runs, before: before.means(), change, tried, against_expectations })
     }
 }
 
-pub(super) fn changed_fields(before: &Options, after: &Options) -> Vec<String> {
-    let fields = |raft: &Options| {
-        let (least, most) = raft.election_timeout;
-        [
-            format!("pre_vote: {}", raft.pre_vote),
-            format!("check_quorum: {}", raft.check_quorum),
-            format!("sticky: {}", raft.sticky),
-            format!("heartbeat: \"{}\"", raft.heartbeat),
-            format!("election_timeout: (\"{least}\", \"{most}\")"),
-        ]
-    };
-    fields(after).into_iter().filter(|field| !fields(before).contains(field)).collect()
+/// Runs each of some plans, from a first seed on and with a number of seeds. Returns the results in the order
+/// of the plans, or `None` if it was interrupted.
+type Run<'a> = &'a dyn Fn(&[&Plan], u64, u64) -> Option<Vec<Runs>>;
+
+/// The search for the best change, in rounds. The measures of each round build on the winner of the last.
+struct Contest<'a> {
+    original: &'a Plan,
+    run: Run<'a>,
+    first_seed: u64,
+    /// The winner of each round that had one. The plan of each includes the changes of those before it.
+    winners: Vec<Measure>,
+    /// The runs of the best plan so far, which a measure has to beat.
+    best_runs: Runs,
+    /// The names of all measures that took part.
+    tried: Vec<String>,
+    /// The names of the measures that shorten outages but make more runs fail, each with one such failure.
+    against_expectations: Vec<(String, String)>,
 }
 
-impl Page<'_> {
-    pub(super) fn recommendation(&mut self, it: &Recommendation) {
-        self.heading(
-            "Advice",
-            &format!("from {} of the scenario with all its faults", counted(it.runs, "run")),
-        );
-        match &it.change {
-            Some(change) => {
-                self.paragraph(&format!("Recommended: {}.", change.with), GOOD);
-                self.paragraph(&format!("raft: ({})", change.fields.join(", ")), Style::new());
-            }
-            None if !it.against_expectations.is_empty() => {
-                self.paragraph(
-                    "Keep the present settings, or change `expect`: what helps makes more runs fail.",
-                    ODD,
-                );
-            }
-            None => self.paragraph("Keep the present settings: nothing that was tried clearly helps.", GOOD),
-        }
-        self.gap();
-        let head = ["settings", "outages a run", "elections a run", "operations done", "failed runs"];
-        let mut grid = Grid::with_head(head).numbers(1..5);
-        let after = it.change.as_ref().map(|change| ("after", change.after));
-        for (name, means) in [("before", it.before)].into_iter().chain(after) {
-            grid.rows.push(vec![
-                if after.is_some() { name } else { "present" }.into(),
-                short_mean(means.outages_ns as f64),
-                format!("{:.1}", means.elections),
-                means.served.map_or("-".into(), percent),
-                means.failed.to_string(),
-            ]);
-        }
-        self.grid(grid);
-        self.gap();
-        if let Some(spared) = it.change.as_ref().and_then(|change| change.spared_ns) {
-            let (low, high) = (short_mean(spared.low), short_mean(spared.high));
-            self.paragraph(
-                &format!("Outages are {low} to {high} a run shorter (95 % confidence)."),
-                Style::new(),
-            );
-        }
-        if let Some((name, why)) = it.against_expectations.first() {
-            self.paragraph(&format!("Outages are shorter with {name}, but then more runs fail: {why}."), ODD);
-        }
-        self.paragraph(&format!("Tried: {}.", it.tried.join("; ")), FAINT);
+impl<'a> Contest<'a> {
+    /// Runs the original plan, which is the best until a measure beats it.
+    fn new(original: &'a Plan, first_seed: u64, run: Run<'a>) -> Option<Self> {
+        Some(Self {
+            original,
+            run,
+            first_seed,
+            winners: Vec::new(),
+            best_runs: run(&[original], first_seed, SEARCH_SEEDS)?.pop()?,
+            tried: Vec::new(),
+            against_expectations: Vec::new(),
+        })
     }
+
+    fn best_plan(&self) -> &Plan {
+        self.winners.last().map_or(self.original, |winner| &winner.plan)
+    }
+
+    /// Tries these measures in order. One takes the lead only if it clearly beats the best so far, so of
+    /// measures that tie the earliest wins. Returns `None` if the runs were interrupted.
+    fn hold_round(&mut self, measures: Vec<Measure>) -> Option<()> {
+        let count = measures.len();
+        let plans: Vec<&Plan> = measures.iter().map(|measure| &measure.plan).collect();
+        let first_runs = (self.run)(&plans, self.first_seed, FEW_SEEDS)?;
+
+        let mut leader = None;
+        for (measure, mut runs) in measures.into_iter().zip(first_runs) {
+            self.tried.push(measure.name.clone());
+
+            // Double its seeds for as long as it may help.
+            let mut seeds_done = FEW_SEEDS;
+            while seeds_done < SEARCH_SEEDS && runs.may_help(&self.best_runs) {
+                let next_seed = self.first_seed.wrapping_add(seeds_done);
+                runs.extend((self.run)(&[&measure.plan], next_seed, seeds_done)?.pop()?);
+                seeds_done *= 2;
+            }
+            let has_dropped_out = seeds_done < SEARCH_SEEDS;
+            if has_dropped_out || !runs.helps(&self.best_runs, count) {
+                continue;
+            }
+
+            // Shorter outages don't justify failed runs, but the user should hear of the conflict.
+            if runs.fail_more_than(&self.best_runs) {
+                self.against_expectations.push((measure.name, runs.failures[0].clone()));
+            } else {
+                self.best_runs = runs;
+                leader = Some(measure);
+            }
+        }
+
+        self.winners.extend(leader);
+        Some(())
+    }
+}
+
+/// The fields of a scenario's `raft` that turn the options `before` into those `after`.
+pub(super) fn changed_fields(before: &Options, after: &Options) -> Vec<String> {
+    let old = fields(before);
+    fields(after).into_iter().filter(|field| !old.contains(field)).collect()
+}
+
+/// The options that advice may change, each as a field of a scenario's `raft`.
+fn fields(raft: &Options) -> [String; 5] {
+    let (least, most) = raft.election_timeout;
+    [
+        format!("pre_vote: {}", raft.pre_vote),
+        format!("check_quorum: {}", raft.check_quorum),
+        format!("sticky: {}", raft.sticky),
+        format!("heartbeat: \"{}\"", raft.heartbeat),
+        format!("election_timeout: (\"{least}\", \"{most}\")"),
+    ]
 }

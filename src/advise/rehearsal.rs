@@ -1,4 +1,7 @@
 //! Runs of the whole scenario with a setting: one that does well after a crash may do badly there.
+//!
+//! Each rehearsal is compared with that of the `present` setting. [`Pairs`] does that seed by seed; its
+//! `rose` is a significance test, which takes the least rise that counts and the accepted chance of error.
 
 use super::SEARCH_SEEDS;
 use super::grid::Setting;
@@ -55,33 +58,53 @@ impl Rehearsal {
     /// Whether the last run failed. A run that shows nothing doesn't count if it shows nothing with the
     /// present setting either.
     pub fn has_failed(&self, present: &Self) -> bool {
-        let same = present.verdicts.get(self.verdicts.len().wrapping_sub(1));
-        match self.verdicts.last() {
-            None | Some(RunVerdict::Pass) => false,
-            Some(last @ (RunVerdict::Vacuous | RunVerdict::Undecided)) => same != Some(last),
-            Some(_) => true,
+        let Some(last) = self.verdicts.last() else { return false };
+        let same_seed_at_present = present.verdicts.get(self.verdicts.len() - 1);
+        match last {
+            RunVerdict::Pass => false,
+            RunVerdict::Vacuous | RunVerdict::Undecided => same_seed_at_present != Some(last),
+            _ => true,
         }
     }
 
-    /// Whether the runs so far show a drawback beyond doubt, so that no more are needed. It looks only once.
-    pub(crate) fn is_plainly_worse(&self, present: &Self) -> bool {
-        let figures = [(&present.changes, &self.changes), (&present.without, &self.without)];
-        self.runs() == SEARCH_SEEDS
-            && figures.iter().any(|(old, new)| Pairs::new(old, new).rose(0.0, EARLY_ERROR))
+    /// Why the setting is ruled out already, so that it needs no more runs; `None` if the rehearsal should go
+    /// on. `last` is the report that was added last.
+    pub(super) fn reason_to_stop(&self, last: &Report, present: &Self) -> Option<String> {
+        if self.has_failed(present) {
+            let reason = last.reason().map_or(String::new(), |reason| format!(", {reason}"));
+            return Some(format!("seed {}: {}{reason}", last.seed, last.verdict));
+        }
+
+        // Each look at the figures is another chance of error, so there is only one before the end.
+        if self.runs() == SEARCH_SEEDS && self.is_plainly_worse(present) {
+            return self.drawback(present);
+        }
+        None
+    }
+
+    /// Whether the runs so far have more leader changes or more time without a leader, beyond doubt.
+    fn is_plainly_worse(&self, present: &Self) -> bool {
+        Pairs::new(&present.changes, &self.changes).rose(0.0, EARLY_ERROR)
+            || Pairs::new(&present.without, &self.without).rose(0.0, EARLY_ERROR)
     }
 
     /// What is significantly worse than with the present setting, if anything.
     pub fn drawback(&self, present: &Self) -> Option<String> {
+        // The two tests share the error.
+        let error = ERROR / 2.0;
+
         let changes = Pairs::new(&present.changes, &self.changes);
-        if changes.rose(0.0, ERROR / 2.0) {
-            let [theirs, ours] = changes.means();
-            return Some(format!("{ours:.1} leader changes in a run instead of {theirs:.1}"));
+        if changes.rose(0.0, error) {
+            let [before, after] = changes.means();
+            return Some(format!("{after:.1} leader changes in a run instead of {before:.1}"));
         }
-        let without = Pairs::new(&present.without, &self.without);
-        without.rose(0.0, ERROR / 2.0).then(|| {
-            let [theirs, ours] = without.means().map(short_mean);
-            format!("{ours} without a leader in a run instead of {theirs}")
-        })
+
+        let leaderless = Pairs::new(&present.without, &self.without);
+        if leaderless.rose(0.0, error) {
+            let [before, after] = leaderless.means().map(short_mean);
+            return Some(format!("{after} without a leader in a run instead of {before}"));
+        }
+        None
     }
 }
 
@@ -90,6 +113,7 @@ mod tests {
     use super::*;
     use squall_core::time::Duration;
 
+    /// A rehearsal of runs with this verdict, number of leader changes and time without a leader.
     fn rehearsal(runs: &[(RunVerdict, u64, u64)]) -> Rehearsal {
         let time = Duration::from_millis(1);
         Rehearsal {

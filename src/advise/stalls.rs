@@ -96,7 +96,7 @@ pub(super) fn estimate_for(plan: &Plan, least: Duration, stalls_per_day: f64) ->
 
 /// Whether a plan may get these timers on machines that stall this often a day. Timers that are no shorter
 /// than the plan's own always may, since they make nothing worse.
-pub(crate) fn stands_stalls(plan: &Plan, setting: Setting, stalls_per_day: f64) -> bool {
+pub(super) fn stands_stalls(plan: &Plan, setting: Setting, stalls_per_day: f64) -> bool {
     setting.least >= Setting::of(plan).least || estimate_for(plan, setting.least, stalls_per_day) <= TOLERATED
 }
 

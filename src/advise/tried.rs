@@ -1,7 +1,13 @@
-//! The results of a setting's trials, and comparisons between settings, seed by seed.
+//! The results of one setting's trials, and comparisons between settings, seed by seed.
+//!
+//! A setting has two costs. Trials with a crash of the leader show its *time* without a leader. Quiet trials,
+//! which have no faults, show its *needless* leader changes.
+//!
+//! [`Pairs`] compares an old and a new figure seed by seed. Its `rose` and `fell` are significance tests,
+//! which take the least change that counts and the accepted chance of error.
 
+use super::Setting;
 use super::calm_trials::{failover_time, leader_changes};
-use super::grid::Setting;
 use crate::render::paired::{ERROR, Pairs};
 use squall_core::statistics::mean;
 use squall_fuzzer::study::Trial;
@@ -31,12 +37,12 @@ impl Tried {
         self.add_quiet(quiet);
     }
 
-    pub(crate) fn add_crash(&mut self, crash: &Trial) {
-        self.without.push(failover_time(crash));
+    pub(super) fn add_crash(&mut self, trial: &Trial) {
+        self.without.push(failover_time(trial));
     }
 
-    pub(crate) fn add_quiet(&mut self, quiet: &Trial) {
-        self.needless.push(leader_changes(quiet));
+    pub(super) fn add_quiet(&mut self, trial: &Trial) {
+        self.needless.push(leader_changes(trial));
     }
 
     /// Number of trials with a crash. A setting that is beaten may have fewer without faults.
@@ -44,12 +50,17 @@ impl Tried {
         self.without.len() as u64
     }
 
+    /// Number of trials without faults.
+    pub(super) fn quiet_trials(&self) -> u64 {
+        self.needless.len() as u64
+    }
+
     /// Number of trials without a new leader.
     pub fn never(&self) -> u64 {
         self.without.iter().filter(|time| time.is_none()).count() as u64
     }
 
-    /// Times without a leader; the whole horizon for trials without a new one.
+    /// The time without a leader in each trial; the whole horizon for trials without a new one.
     pub(super) fn times(&self) -> Vec<u64> {
         self.without.iter().map(|time| time.unwrap_or(self.horizon)).collect()
     }
@@ -67,41 +78,51 @@ impl Tried {
         self.never() as f64 / self.trials().max(1) as f64
     }
 
-    /// The times without a leader, from those of another setting to its own.
-    pub(super) fn times_against(&self, other: &Self) -> Pairs {
-        Pairs::new(&other.times(), &self.times())
+    /// Pairs the times without a leader of an `old` setting with those of this one.
+    pub(super) fn times_against(&self, old: &Self) -> Pairs {
+        Pairs::new(&old.times(), &self.times())
     }
 
-    fn needless_against(&self, other: &Self) -> Pairs {
-        Pairs::new(&other.needless, &self.needless)
+    /// Pairs the needless leader changes of an `old` setting with those of this one.
+    fn needless_against(&self, old: &Self) -> Pairs {
+        Pairs::new(&old.needless, &self.needless)
     }
 
-    /// Whether it is significantly better than another setting in one respect, and not worse in the others.
-    /// `error` is the probability that this is chance.
+    /// Whether this setting is significantly better than another in one cost, and on average no worse in the
+    /// other cost. `error` is the accepted chance that this is luck.
     pub(super) fn clearly_beats(&self, other: &Self, error: f64) -> bool {
+        // No gain makes up for staying without a leader more often.
         if self.share_never() > other.share_never() {
             return false;
         }
-        let (time, needless) =
-            (self.mean_time() - other.mean_time(), self.mean_needless() - other.mean_needless());
+
         // The two tests share the error.
-        (needless <= 0.0 && self.times_against(other).fell(0.0, error / 2.0))
-            || (time <= 0.0 && self.needless_against(other).fell(0.0, error / 2.0))
+        let is_clearly_faster = || self.times_against(other).fell(0.0, error / 2.0);
+        let is_clearly_steadier = || self.needless_against(other).fell(0.0, error / 2.0);
+
+        let is_as_fast = self.mean_time() <= other.mean_time();
+        let is_as_steady = self.mean_needless() <= other.mean_needless();
+        (is_as_steady && is_clearly_faster()) || (is_as_fast && is_clearly_steadier())
     }
 
-    /// Whether another setting has lost by now: with the same crashes it is no faster, and it has more
-    /// needless changes already, in no more trials.
+    /// Whether another setting has lost to this one already, without any test of significance.
     pub(super) fn stays_ahead_of(&self, other: &Self) -> bool {
-        let changes = |it: &Self| it.needless.iter().sum::<u64>();
-        self.trials() == other.trials()
-            && self.needless.len() >= other.needless.len()
+        // With the same crashes the other setting is no faster.
+        let is_as_fast = self.trials() == other.trials()
             && self.never() <= other.never()
-            && self.mean_time() <= other.mean_time()
-            && changes(self) < changes(other)
+            && self.mean_time() <= other.mean_time();
+
+        // It has had more needless changes in no more trials, and further trials can't take any back.
+        let changes: u64 = self.needless.iter().sum();
+        let other_changes: u64 = other.needless.iter().sum();
+        let is_steadier = self.quiet_trials() >= other.quiet_trials() && changes < other_changes;
+
+        is_as_fast && is_steadier
     }
 
-    /// Whether there is no significant difference from another setting.
+    /// Whether this setting ties with another: neither cost differs significantly.
     pub(super) fn is_like(&self, other: &Self) -> bool {
+        // The tests for both directions share the error.
         let differs = |pairs: Pairs| pairs.rose(0.0, ERROR / 2.0) || pairs.fell(0.0, ERROR / 2.0);
         self.never() == other.never()
             && !differs(self.times_against(other))

@@ -13,7 +13,7 @@ pub(super) fn mistake(plan: &Plan) -> Option<String> {
 }
 
 /// The first warning that only the changed plan has; `None` unless it has more warnings than the original.
-pub(crate) fn new_warning(original: &Plan, changed: &Plan) -> Option<String> {
+pub(super) fn new_warning(original: &Plan, changed: &Plan) -> Option<String> {
     let after = warnings(changed);
     if after.is_empty() {
         return None;

@@ -1,0 +1,73 @@
+//! A [`Recommendation`] in words: what to change in a scenario, and a table of what that does.
+
+use super::{Means, Recommendation};
+use crate::render::page::{FAINT, GOOD, Grid, ODD, Page};
+use crate::render::times::short_mean;
+use anstyle::Style;
+use squall_judges::report::format::{counted, percent};
+
+impl Recommendation {
+    /// Adds the recommendation to a page, as a section of its own.
+    pub(super) fn fill(&self, page: &mut Page<'_>) {
+        page.heading(
+            "Advice",
+            &format!("from {} of the scenario with all its faults", counted(self.runs, "run")),
+        );
+        self.add_verdict(page);
+
+        page.gap();
+        page.grid(self.table());
+        page.gap();
+
+        if let Some(change) = &self.change
+            && let Some(spared) = change.spared_ns
+        {
+            let low = short_mean(spared.low);
+            let high = short_mean(spared.high);
+            page.paragraph(
+                &format!("Outages are {low} to {high} a run shorter (95 % confidence)."),
+                Style::new(),
+            );
+        }
+        if let Some((name, why)) = self.against_expectations.first() {
+            page.paragraph(&format!("Outages are shorter with {name}, but then more runs fail: {why}."), ODD);
+        }
+        page.paragraph(&format!("Tried: {}.", self.tried.join("; ")), FAINT);
+    }
+
+    /// Adds what to change, or why to keep the present settings.
+    fn add_verdict(&self, page: &mut Page<'_>) {
+        if let Some(change) = &self.change {
+            page.paragraph(&format!("Recommended: {}.", change.with), GOOD);
+            page.paragraph(&format!("raft: ({})", change.fields.join(", ")), Style::new());
+        } else if self.against_expectations.is_empty() {
+            page.paragraph("Keep the present settings: nothing that was tried clearly helps.", GOOD);
+        } else {
+            page.paragraph(
+                "Keep the present settings, or change `expect`: what helps makes more runs fail.",
+                ODD,
+            );
+        }
+    }
+
+    /// The figures of the scenario as it stands, and with the change if there is one.
+    fn table(&self) -> Grid {
+        let head = ["settings", "outages a run", "elections a run", "operations done", "failed runs"];
+        let mut grid = Grid::with_head(head).numbers(1..head.len());
+        match &self.change {
+            Some(change) => grid.rows.extend([row("before", self.before), row("after", change.after)]),
+            None => grid.rows.push(row("present", self.before)),
+        }
+        grid
+    }
+}
+
+fn row(name: &str, means: Means) -> Vec<String> {
+    vec![
+        name.into(),
+        short_mean(means.outages_ns as f64),
+        format!("{:.1}", means.elections),
+        means.served.map_or("-".into(), percent),
+        means.failed.to_string(),
+    ]
+}

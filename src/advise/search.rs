@@ -1,0 +1,420 @@
+//! The search for the timers and options of a scenario that imitates no real system.
+//!
+//! Each setting of the grid is a *candidate*, and has two kinds of trial without the scenario's faults: one
+//! with a crash of the leader, and a quiet one. All candidates get a few seeds, and the promising ones get
+//! all. The best is then *rehearsed*: the whole scenario runs with it. If it does worse there than the
+//! present setting, it is ruled out, and the next best takes its place.
+//!
+//! Candidates are named by their index in the search's lists.
+
+use super::calm_trials::{crash, horizon, quiet};
+use super::laboratory::run_trial;
+use super::stalls::stands_stalls;
+use super::validity::{mistake, new_warning};
+use super::{
+    Advice, FIRST, Recommendation, Rehearsal, RuledOut, Runs, SEARCH_SEEDS, Setting, Tried, better, grid,
+    other_options, other_timers, promising, thesis_rule,
+};
+use crate::files::go_on_unless;
+use crate::paired_runs::{paired_run, paired_runs};
+use squall_core::plan::{Cell, Plan};
+use squall_core::time::Duration;
+use squall_fuzzer::runner::{Progress, in_order};
+use std::ops::Range;
+
+/// Number of quiet trials that every candidate gets. They take far longer than trials with a crash.
+const FIRST_QUIET: u64 = 2;
+
+/// For the estimate: one in this many candidates needs all seeds.
+const CANDIDATES_PER_PROMISING_ONE: u64 = 16;
+
+/// For the estimate: the whole scenario runs this often with each seed, as it stands and as recommended.
+const SCENARIO_RUNS_PER_SEED: u64 = 2;
+
+/// What the user asks of a search.
+#[derive(Clone, Debug)]
+pub(crate) struct Request {
+    /// The seeds of the trials; at least [`FIRST`].
+    pub(crate) seeds: Range<u64>,
+    /// Whether to compare only timers, and make no [`Recommendation`] for the scenario with its faults.
+    pub(crate) is_calm: bool,
+    /// How often a day the leader is assumed to stall for over a second.
+    pub(crate) stalls_per_day: f64,
+    pub(crate) threads: usize,
+    pub(crate) shows_progress: bool,
+}
+
+/// Why a search has no result.
+#[derive(Debug)]
+pub(crate) enum NoAdvice {
+    /// The user has interrupted it.
+    Interrupted,
+    /// No leader was elected after a crash with any of this many settings.
+    NeverALeader { settings: usize },
+    /// A trial has panicked.
+    Panicked(anyhow::Error),
+}
+
+/// What a search will probably cost.
+#[derive(Debug)]
+pub(crate) struct Estimate {
+    pub(crate) runs: u64,
+    /// The processor time for these runs.
+    pub(crate) seconds: f64,
+}
+
+/// A search, and the results that it has so far.
+pub(crate) struct Search<'a> {
+    plan: &'a Plan,
+    request: Request,
+    candidates: Vec<Candidate>,
+    /// The results of each candidate, at the same index.
+    tried: Vec<Tried>,
+    /// The settings of the grid that make no valid scenario, each in words and with the reason.
+    left_out: Vec<String>,
+    /// The settings that have failed in their rehearsal.
+    ruled_out: Vec<RuledOut>,
+    /// The rehearsal of the present setting. It is made only when another setting has to be compared with it.
+    as_it_stands: Option<Rehearsed>,
+}
+
+/// A setting with the plans of its two trials.
+struct Candidate {
+    setting: Setting,
+    crash: Cell,
+    quiet: Cell,
+}
+
+#[derive(Clone, Copy)]
+enum TrialKind {
+    Crash,
+    Quiet,
+}
+
+/// How many trials of each kind a candidate should have in all.
+#[derive(Clone, Copy)]
+struct Wanted {
+    crashes: u64,
+    quiet: u64,
+}
+
+/// Trials of one kind that one candidate still lacks, with consecutive seeds.
+struct Batch {
+    candidate: usize,
+    kind: TrialKind,
+    first_seed: u64,
+    /// The numbers of its trials, counted through all batches that run together.
+    numbers: Range<u64>,
+}
+
+/// The runs of the whole scenario with one setting.
+struct Rehearsed {
+    rehearsal: Rehearsal,
+    /// The same runs in the form that a [`Recommendation`] needs.
+    runs: Runs,
+    /// Why the setting should not replace the present one, if there is a reason.
+    objection: Option<String>,
+}
+
+impl<'a> Search<'a> {
+    /// Prepares the candidates for a plan. It makes no runs yet.
+    pub(crate) fn new(plan: &'a Plan, request: Request) -> Self {
+        assert!(request.seeds.end - request.seeds.start >= FIRST, "every candidate needs its first seeds");
+        let settings = grid(plan);
+        let horizon = horizon(plan, &settings);
+
+        let mut candidates = Vec::new();
+        let mut tried = Vec::new();
+        let mut left_out = Vec::new();
+        for setting in settings {
+            match Candidate::new(plan, setting, horizon) {
+                Ok(candidate) => {
+                    candidates.push(candidate);
+                    tried.push(Tried::new(setting, horizon.nanos()));
+                }
+                Err(why) => {
+                    let Setting { least, most, heartbeat } = setting;
+                    left_out.push(format!(
+                        "a heartbeat of {heartbeat} with timeouts from {least} to {most}: {why}"
+                    ));
+                }
+            }
+        }
+        Self { plan, request, candidates, tried, left_out, ruled_out: Vec::new(), as_it_stands: None }
+    }
+
+    /// Estimates the cost of the search. `time_trial` runs a trial with a seed, and returns the nanoseconds
+    /// of real time that this took.
+    pub(crate) fn estimate(
+        &self,
+        time_trial: impl Fn(&Cell, u64) -> anyhow::Result<u64>,
+    ) -> anyhow::Result<Estimate> {
+        // All candidates get their first trials, and the promising ones all the others.
+        let candidates = self.candidates.len() as u64;
+        let later_trials =
+            candidates.div_ceil(CANDIDATES_PER_PROMISING_ONE).saturating_mul(self.seed_count());
+        let crashes = later_trials.saturating_add(candidates * FIRST);
+        let quiet_trials = later_trials.saturating_add(candidates * FIRST_QUIET);
+        let scenario_runs = self.estimate_scenario_runs();
+        let runs = crashes.saturating_add(quiet_trials).saturating_add(scenario_runs);
+
+        // Time one trial of each kind, if possible with the present setting.
+        let present = self.candidates.iter().find(|candidate| candidate.setting == Setting::of(self.plan));
+        let Some(sample) = present.or(self.candidates.first()) else {
+            return Ok(Estimate { runs, seconds: 0.0 });
+        };
+        let crash_seconds = time_trial(&sample.crash, self.request.seeds.start)? as f64 / 1e9;
+        let quiet_seconds = time_trial(&sample.quiet, self.request.seeds.start)? as f64 / 1e9;
+
+        // A run of the whole scenario costs about as much as a quiet trial of the same length.
+        let quiet_trials_per_scenario_run =
+            self.plan.duration.nanos() as f64 / sample.quiet.plan.duration.nanos().max(1) as f64;
+        let like_quiet_trials = quiet_trials as f64 + quiet_trials_per_scenario_run * scenario_runs as f64;
+
+        Ok(Estimate { runs, seconds: crash_seconds * crashes as f64 + quiet_seconds * like_quiet_trials })
+    }
+
+    /// The probable number of runs of the whole scenario.
+    fn estimate_scenario_runs(&self) -> u64 {
+        let with_all_seeds = self.seed_count().saturating_mul(SCENARIO_RUNS_PER_SEED);
+        if self.request.is_calm {
+            return with_all_seeds;
+        }
+
+        // The recommendation tries these measures, the best calm timers, and the plan as it stands. On
+        // average each drops out after half of its seeds.
+        let variants = other_options(self.plan).len() + other_timers(self.plan, None).len() + 2;
+        with_all_seeds.saturating_add(variants as u64 * SEARCH_SEEDS / 2)
+    }
+
+    /// Makes all runs of the search, and returns its advice.
+    pub(crate) fn run(mut self) -> Result<Advice, NoAdvice> {
+        // Find the best timers without the scenario's faults, which also hold in the whole scenario.
+        self.try_all()?;
+        self.try_promising()?;
+        let advised = self.rehearse_until_one_holds()?;
+
+        let mut advice = Advice::new(self.plan, self.request.seeds.start, &self.tried, self.left_out.clone());
+        advice.mark_advised(advised);
+        if let Some(present) = &self.as_it_stands {
+            advice = advice.rehearsed(&present.rehearsal, advised, self.ruled_out.clone());
+        }
+
+        // Those timers then compete with other changes, in the scenario with all its faults.
+        if !self.request.is_calm {
+            advice.stalls_per_day = self.request.stalls_per_day;
+            advice.recommendation = Some(self.recommend(advised).ok_or(NoAdvice::Interrupted)?);
+        }
+        Ok(advice)
+    }
+
+    fn seed_count(&self) -> u64 {
+        self.request.seeds.end - self.request.seeds.start
+    }
+
+    /// Gives every candidate its first trials.
+    fn try_all(&mut self) -> Result<(), NoAdvice> {
+        // If the user gives no seeds beyond the first, no later round will add the other quiet trials.
+        let quiet = if self.seed_count() > FIRST { FIRST_QUIET } else { FIRST };
+        let everyone: Vec<usize> = (0..self.candidates.len()).collect();
+        self.make_trials(&everyone, Wanted { crashes: FIRST, quiet })?;
+
+        // If no timers ever lead to an election, something else is wrong with the cluster.
+        if self.tried.iter().all(|tried| tried.never() == tried.trials()) {
+            return Err(NoAdvice::NeverALeader { settings: self.candidates.len() });
+        }
+        Ok(())
+    }
+
+    /// Gives more trials to the promising candidates, until each that is still promising has had all seeds.
+    ///
+    /// Trials with a crash are cheap, so a candidate gets all of them at once. Quiet trials are not, so their
+    /// number doubles from round to round, and a candidate that is beaten on the way is spared the rest.
+    fn try_promising(&mut self) -> Result<(), NoAdvice> {
+        let all_seeds = self.seed_count();
+        let mut quiet = FIRST;
+        loop {
+            // Each batch of trials can change which candidates are promising.
+            let behind = self.promising_with_fewer_quiet_trials_than(quiet);
+            let lacks_crashes = behind.iter().any(|&index| self.tried[index].trials() < all_seeds);
+
+            if lacks_crashes {
+                self.make_trials(&behind, Wanted { crashes: all_seeds, quiet: 0 })?;
+            } else if !behind.is_empty() {
+                self.make_trials(&behind, Wanted { crashes: all_seeds, quiet })?;
+            } else if quiet < all_seeds {
+                quiet = quiet.saturating_mul(2).min(all_seeds);
+            } else {
+                return Ok(());
+            }
+        }
+    }
+
+    /// The candidates that are promising, and have had fewer than this many quiet trials.
+    fn promising_with_fewer_quiet_trials_than(&self, trials: u64) -> Vec<usize> {
+        // A candidate that is ruled out must not beat any other, so it is hidden from the comparison.
+        let mut indexes = Vec::new();
+        let mut remaining = Vec::new();
+        for (index, tried) in self.tried.iter().enumerate() {
+            if self.ruled_out.iter().all(|out| out.setting != tried.setting) {
+                indexes.push(index);
+                remaining.push(tried.clone());
+            }
+        }
+
+        let rule = thesis_rule(self.plan);
+        let places = promising(&remaining, trials, Setting::of(self.plan), |setting| setting.follows(rule));
+        places.into_iter().map(|place| indexes[place]).collect()
+    }
+
+    /// Makes the trials that these candidates lack, in parallel.
+    fn make_trials(&mut self, candidates: &[usize], wanted: Wanted) -> Result<(), NoAdvice> {
+        let batches = self.lacking_trials(candidates, wanted);
+        let count = batches.last().map_or(0, |last| last.numbers.end);
+
+        // A thread gets only the number of a trial, and looks up its batch.
+        let batch_of = |number: u64| &batches[batches.partition_point(|batch| batch.numbers.end <= number)];
+        let run = |number: u64| {
+            let batch = batch_of(number);
+            let seed = batch.first_seed + (number - batch.numbers.start);
+            run_trial(self.candidates[batch.candidate].cell(batch.kind), seed)
+        };
+
+        // Results arrive in the order of the numbers, and so each candidate gets them in the order of seeds.
+        let progress = self.request.shows_progress.then(|| Progress::of_trials(count));
+        let mut finished = 0;
+        let mut panic = None;
+        in_order(self.request.threads, count, run, |number, result| {
+            let batch = batch_of(number);
+            match (result, batch.kind) {
+                (Ok(trial), TrialKind::Crash) => self.tried[batch.candidate].add_crash(&trial),
+                (Ok(trial), TrialKind::Quiet) => self.tried[batch.candidate].add_quiet(&trial),
+                (Err(error), _) => panic = Some(error),
+            }
+            finished += 1;
+            progress.iter().for_each(Progress::step);
+            go_on_unless(panic.is_some())
+        });
+
+        match panic {
+            Some(error) => Err(NoAdvice::Panicked(error)),
+            None if finished < count => Err(NoAdvice::Interrupted),
+            None => Ok(()),
+        }
+    }
+
+    /// The trials that these candidates lack to have the wanted numbers. A batch is empty if none is lacking.
+    fn lacking_trials(&self, candidates: &[usize], wanted: Wanted) -> Vec<Batch> {
+        let mut batches = Vec::new();
+        let mut next_number: u64 = 0;
+        for &candidate in candidates {
+            let tried = &self.tried[candidate];
+            for (kind, made, wanted) in [
+                (TrialKind::Crash, tried.trials(), wanted.crashes),
+                (TrialKind::Quiet, tried.quiet_trials(), wanted.quiet),
+            ] {
+                let numbers = next_number..next_number.saturating_add(wanted.saturating_sub(made));
+                next_number = numbers.end;
+                batches.push(Batch { candidate, kind, first_seed: self.request.seeds.start + made, numbers });
+            }
+        }
+        batches
+    }
+
+    /// Rehearses the best candidate, then the next best, until one holds in the whole scenario, and returns
+    /// its setting. Returns `None` once the best that is left does not beat the present setting, or would not
+    /// stand the stalls of real machines.
+    fn rehearse_until_one_holds(&mut self) -> Result<Option<Setting>, NoAdvice> {
+        let stalls_per_day = if self.request.is_calm { 0.0 } else { self.request.stalls_per_day };
+
+        while let Some(setting) = better(self.plan, &self.tried, &self.ruled_out)
+            && stands_stalls(self.plan, setting, stalls_per_day)
+        {
+            if self.as_it_stands.is_none() {
+                self.as_it_stands = Some(self.rehearse(Setting::of(self.plan), None)?);
+            }
+            let present = self.as_it_stands.as_ref().map(|present| &present.rehearsal);
+            let Some(why) = self.rehearse(setting, present)?.objection else { return Ok(Some(setting)) };
+
+            // Candidates that only this one has beaten are promising again.
+            self.ruled_out.push(RuledOut { setting, why });
+            self.try_promising()?;
+        }
+        Ok(None)
+    }
+
+    /// Runs the whole scenario with a setting, with all seeds. If the rehearsal of the `present` setting is
+    /// given, the runs are compared with it, and stop as soon as they are worse.
+    fn rehearse(&self, setting: Setting, present: Option<&Rehearsal>) -> Result<Rehearsed, NoAdvice> {
+        let plan = setting.put(self.plan.clone());
+        let mut rehearsal = Rehearsal::new(setting);
+        let mut runs = Runs::default();
+
+        // Timers that were valid in the trials may not be with the scenario's faults.
+        let mut objection = mistake(&plan).or_else(|| new_warning(self.plan, &plan));
+        if objection.is_some() {
+            return Ok(Rehearsed { rehearsal, runs, objection });
+        }
+
+        let count = self.seed_count();
+        let progress = self.request.shows_progress.then(|| Progress::of_runs(count));
+        let run = |number: u64| {
+            paired_run(self.plan, &Plan { seed: self.request.seeds.start + number, ..plan.clone() })
+        };
+        in_order(self.request.threads, count, run, |_, (trial, report)| {
+            runs.push(&trial);
+            rehearsal.add(&report);
+            progress.iter().for_each(Progress::step);
+            objection = present.and_then(|present| rehearsal.reason_to_stop(&report, present));
+            go_on_unless(objection.is_some())
+        });
+
+        if objection.is_none() {
+            // Without a reason to stop early, only an interrupt leaves runs out.
+            if rehearsal.runs() < count {
+                return Err(NoAdvice::Interrupted);
+            }
+
+            // All runs together may show a drawback that the first ones did not.
+            objection = present.and_then(|present| rehearsal.drawback(present));
+        }
+        Ok(Rehearsed { rehearsal, runs, objection })
+    }
+
+    /// Searches the best change for the scenario with all its faults; `None` if that was interrupted. `calm`
+    /// holds the timers that are best without those faults.
+    fn recommend(&self, calm: Option<Setting>) -> Option<Recommendation> {
+        let Request { seeds, stalls_per_day, threads, shows_progress, .. } = &self.request;
+
+        let run = |variants: &[&Plan], first_seed: u64, count: u64| {
+            // The rehearsal of the present setting may have made exactly these runs.
+            if let Some(present) = &self.as_it_stands
+                && present.objection.is_none()
+                && variants == [self.plan]
+                && (first_seed..first_seed.wrapping_add(count)) == *seeds
+            {
+                return Some(vec![present.runs.clone()]);
+            }
+            paired_runs(self.plan, variants, (first_seed, count), *threads, *shows_progress)
+        };
+        Recommendation::with_stalls(self.plan, calm, *stalls_per_day, seeds, run)
+    }
+}
+
+impl Candidate {
+    /// Makes the two trials of a setting, or says why one of them is not a valid scenario.
+    fn new(plan: &Plan, setting: Setting, horizon: Duration) -> Result<Self, String> {
+        let candidate = Self { setting, crash: crash(plan, setting, horizon), quiet: quiet(plan, setting) };
+        match mistake(&candidate.crash.plan).or_else(|| mistake(&candidate.quiet.plan)) {
+            Some(why) => Err(why),
+            None => Ok(candidate),
+        }
+    }
+
+    const fn cell(&self, kind: TrialKind) -> &Cell {
+        match kind {
+            TrialKind::Crash => &self.crash,
+            TrialKind::Quiet => &self.quiet,
+        }
+    }
+}
