@@ -13,7 +13,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// These tests show that the findings in docs/guests.md are the library's: they use nothing of this package, nor of Squall.
+// These tests show that the findings in reports/rafts/hashicorp.md are the library's: they use nothing of this package, nor of Squall.
 // If one fails, the library has changed, and that page has to change too.
 
 var servers = []raft.Server{
