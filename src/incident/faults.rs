@@ -3,6 +3,9 @@
 //! One fault may leave several of these: a leader that is cut off is replaced, campaigns in vain, and deposes
 //! its successor when it is back. Faults name their target by its role, since the members of a run lead in
 //! another order than the real ones.
+//!
+//! Only crashes, stops, stalls and cuts become faults, together with the followers that were down at the
+//! time.
 
 use super::{duration, rounded};
 use serde::Serialize;

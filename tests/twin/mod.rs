@@ -1,6 +1,6 @@
 //! A naive twin of the report: it has all records at hand, and judges and measures as simply as the sentences
-//! of `docs/expectations.md` read. It shares no code with the report, so where both differ one of them is
-//! wrong, or the sentence is.
+//! of `docs/expectations.md` and `docs/reference/verdicts.md` read. It shares no code with the report, so
+//! where both differ one of them is wrong, or the sentence is.
 #![allow(unreachable_pub, reason = "the modules of a test are its own")]
 
 mod clients;

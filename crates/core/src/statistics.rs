@@ -10,6 +10,9 @@
 //!   than 100 runs no method holds as often as it claims, since a few runs with split votes decide the mean.
 //! - **Paired differences** have the plain t interval. Where nothing changed there is no skewness to correct.
 //! - **Medians** have an interval by ranks, which holds for any distribution. So that is what ten runs get.
+//! - **Rates** have Wilson's interval, for any number of runs.
+//! - **Percentiles of periods**, such as those without a leader, have Woodruff's interval. It needs 20 runs
+//!   that have a period, and ten periods beyond the percentile.
 
 use serde::Serialize;
 

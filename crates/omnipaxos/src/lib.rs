@@ -20,6 +20,10 @@
 //! - **Proposals** are not forwarded: a server that does not lead refers clients to its leader.
 //! - **Panics.** The crate panics when it finds an assumption violated. Only that replica's process ends
 //!   (`guarded`).
+//!
+//! All safety rules of Raft apply to the protocol. A ballot has only one possible leader. A leader changes
+//! earlier entries only before it reports itself as leader. Entries carry their leader's ballot. Promises
+//! bring the log of the latest ballot, and are durable before they are sent.
 
 mod ballots;
 mod entry;

@@ -14,6 +14,33 @@
 //!   [`Input::Wake`]. After a wake it lies beyond `now`.
 //! - **Requests are tied to entries**: [`Effect::Accepted`] names the index and term of the entry for a
 //!   request. The host answers the client when that index is applied.
+//!
+//! # What stands between the network and a replica
+//!
+//! A replica gets every message in every role, so that its own checks are tested. Only Squall's own Raft has
+//! its messages filtered by role ([`Software::has_access_by_role`]), and half of its random runs turn that
+//! filter off. The host still acts in these places:
+//!
+//! - It drops a message with a wrong checksum, key, cluster id or address, as a transport does. With
+//!   `integrity: Unchecked` corrupted messages get through.
+//! - It drops a message that [`Software::classify`] does not know, because no checker could judge it. The
+//!   report has a note if a node sent such a message.
+//! - It lets [`Software::examine`] reject a corrupted or forged message. That method is the software's own
+//!   check, and never sees an intact message. For a WebAssembly module it rejects only terms that are 2^40
+//!   ahead.
+//! - It holds a message back until the write that the message names is durable, so a crash before then loses
+//!   the message. A message that names no write leaves at once.
+//! - It keeps the sessions and the state machine, and answers clients, so that the same checkers can judge
+//!   all implementations. A command that a client repeats does reach the log.
+//! - If a follower refuses a command as busy, the host sends the client on to the leader. Otherwise the
+//!   client would keep asking that follower.
+//! - A WebAssembly module is not started from a blank disk, and its node refuses all requests, because a Raft
+//!   that has forgotten its votes is unsafe by design. The fault `Amnesia` starts the module anyway.
+//! - Software that lacks membership changes is not started on spare machines. It could never join there, and
+//!   would only campaign.
+//! - `rpc.breaker`, `rpc.send_queue`, `rpc.forward`, `local_reads` and a full inbox take messages away. They
+//!   model the process around Raft, and act only if the scenario or profile has them. A breaker lets entries
+//!   through if they are the software's only heartbeats.
 
 mod content;
 mod declarations;

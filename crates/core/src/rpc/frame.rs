@@ -6,6 +6,10 @@
 //!
 //! Little-endian. The tag covers everything before it. Its length depends on the cluster's [`Integrity`], on
 //! which all nodes agree; the frame itself does not say, because it could lie.
+//!
+//! A receiver checks a message's integrity first, and then its format. Next it checks the cluster id, the
+//! sender and the receiver, which reveals a misdirected message. Last it checks that the content makes sense:
+//! indexes and terms don't contradict each other, entries are in order, and the term is possible.
 
 use super::integrity::Integrity;
 use crate::ids::{Address, CallId};

@@ -1,4 +1,11 @@
 //! What each member complains of, known or not, in groups of lines with the same pattern and peer.
+//!
+//! Every warning, error and panic is a complaint, and so is what systemd, the kernel or a container runtime
+//! says about the process. A line at level info counts if it tells of a failure or an error.
+//!
+//! A report leaves out the complaints that healthy clusters log too, and the last lines of a member that is
+//! retired. It quotes a line that breaks off only after the whole lines, and it quotes a panic with the
+//! function in which the panic happened.
 
 use super::history::History;
 use crate::cause::Cause;

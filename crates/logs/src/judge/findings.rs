@@ -1,4 +1,6 @@
 //! One finding for each cause, however often it struck. The one that best explains the trouble comes first.
+//!
+//! Trouble that still goes on comes before trouble that is over.
 
 use super::advice::{self, Advice};
 use super::causes::Verdict;

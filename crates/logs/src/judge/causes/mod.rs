@@ -2,6 +2,31 @@
 //!
 //! A cause is *shown* only if no other cause leaves the same lines. So `slow fdatasync` alone does not show a
 //! slow disk: a process that is paused during a sync logs it too.
+//!
+//! These lines show each cause, or make it likely:
+//!
+//! - **Shutdown, transfer.** The leader's own lines show them. They are likely if only the successor's line
+//!   is there, or if a member of HashiCorp's Raft campaigns without a timeout.
+//! - **Crash.** A fatal error shows it. So do closed connections together with a log that goes on with a
+//!   start but has no shutdown. One of those two signs makes a crash likely, provided that a shutdown would
+//!   be in the logs.
+//! - **Disk.** A slow sync shows it if the leader logged other lines during the sync. It is likely if the
+//!   followers have slow syncs, or if writes time out in the queue of a leader of HashiCorp's Raft.
+//! - **Pause.** No lines show it, because a log on a hung disk is silent too. It is likely if a leader logs
+//!   nothing and steps down too late.
+//! - **Overload.** No lines show it. It is likely if a running leader sends a heartbeat that is late by most
+//!   of an election timeout.
+//! - **Isolation.** It is shown if both sides campaign and don't hear each other. It is likely if the leader
+//!   hears no quorum while the others elect a leader, or if a member reaches nobody.
+//! - **Link.** It is shown if a follower keeps refusing a member's requests for votes because that follower
+//!   hears the leader. It is only likely if the leader's log is missing, or if the leader itself refuses the
+//!   requests.
+//! - **Members that are down.** The end or the restart in their own logs shows it. It is likely if
+//!   connections to them are refused.
+//! - **Silence.** No lines show it. It is likely if connections to a member time out while the member logs
+//!   nothing.
+//! - **Disruption.** It is shown if a member campaigns in vain, and its term then deposes the leader. It is
+//!   likely if the logs have only the deposing term.
 
 mod ended;
 mod quorum;
