@@ -69,9 +69,12 @@ impl Raft {
     /// Why a candidate with this log and priority gets no vote here, if it doesn't.
     pub(super) fn log_refusal(&self, request: &RequestVote) -> Option<VoteRefusal> {
         let equal_logs = (request.last_term, request.last_index) == (self.log.last_term(), self.log.last());
+
+        // A learner or a removed server can't be elected in the candidate's place.
+        let is_better_choice = self.priority > request.priority && self.memberships.campaigns;
         if !self.is_up_to_date(request) {
             Some(VoteRefusal::LogBehind)
-        } else if self.priority > request.priority && equal_logs && !request.is_transfer {
+        } else if is_better_choice && equal_logs && !request.is_transfer {
             Some(VoteRefusal::Outranked)
         } else {
             None
