@@ -20,6 +20,8 @@ pub(super) struct Elections {
     /// The votes that have arrived, by candidate and term.
     votes: IdMap<(NodeId, Term), NodeSet>,
     winners: IdMap<Term, NodeId>,
+    /// The best log that each candidate has truly claimed in a term, as its last term and index.
+    claims: IdMap<(NodeId, Term), (Term, Index)>,
     /// Receiver and sender of the message of this step, if it is from the leader of an earlier term.
     deposed_sender: Option<(NodeId, NodeId)>,
 }
@@ -53,7 +55,7 @@ impl Elections {
         }
     }
 
-    pub(super) fn makes(&self, node: &Node, message: &Message) -> Judged {
+    pub(super) fn makes(&mut self, node: &Node, message: &Message) -> Judged {
         let (id, term) = (node.id, message.term);
         if message.grants_vote {
             return self.votes_for(id, message.to, term);
@@ -66,18 +68,32 @@ impl Elections {
             );
         }
 
-        let own = last_entry(node);
-        if let Some((claimed_term, claimed_index)) = message.claim().filter(|claimed| *claimed > own) {
-            return object(
-                COMPLETE_LEADER,
-                format!(
-                    "{id} asked for votes with a log up to entry {claimed_index} of term {claimed_term}, but \
-                     its log ends with entry {} of term {}",
-                    own.1, own.0
-                ),
-            );
+        match message.claim() {
+            Some(claimed) => self.claims_log(node, term, claimed),
+            None => Ok(()),
         }
-        Ok(())
+    }
+
+    /// A node asks for votes or pre-votes in a term, and names the term and index of its last entry.
+    fn claims_log(&mut self, node: &Node, term: Term, claimed: (Term, Index)) -> Judged {
+        let own = last_entry(node);
+        let claimed_before = self.claims.entry((node.id, term)).or_default();
+        if claimed <= own {
+            *claimed_before = claimed.max(*claimed_before);
+        }
+
+        // A transport may repeat a request after the candidate has lost, and has truncated its log.
+        if claimed <= *claimed_before {
+            return Ok(());
+        }
+        object(
+            COMPLETE_LEADER,
+            format!(
+                "{} asked for votes with a log up to entry {} of term {}, but its log ends with entry {} of \
+                 term {}",
+                node.id, claimed.1, claimed.0, own.1, own.0
+            ),
+        )
     }
 
     fn votes_for(&self, voter: NodeId, candidate: NodeId, term: Term) -> Judged {

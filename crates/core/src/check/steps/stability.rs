@@ -104,7 +104,11 @@ impl Stability {
 
     pub(super) fn receives(&mut self, node: &Node, options: Option<&Options>, message: &Message, now: Time) {
         let Message { from, term, .. } = *message;
+
+        // A transfer frees the voters. The leader of openraft tells all followers of it, not only its
+        // successor.
         let is_successor = self.successors.has(from, Term(term.0.saturating_sub(1)));
+        let is_free = is_successor || self.successors.has(node.id, node.term);
         let follower = &mut self.nodes[node.id.slot()];
 
         let is_current =
@@ -112,7 +116,7 @@ impl Stability {
         let request = Request {
             term,
             at: now,
-            against: follower.heard.filter(|heard| is_current(heard) && heard.from != from && !is_successor),
+            against: follower.heard.filter(|heard| is_current(heard) && heard.from != from && !is_free),
             is_behind: message.claim().is_some_and(|claimed| claimed < last_entry(node)),
         };
 

@@ -205,6 +205,17 @@ fn a_candidate_claims_only_the_log_that_it_has() {
 }
 
 #[test]
+fn a_request_may_be_repeated_after_its_log_is_truncated() {
+    objects("leader completeness: n1 asked for votes with a log up to entry 1", |is_new_request| {
+        let mut story = Story::with(usual);
+        story.elects(1, 2, 1, (0, 0)).script.appends(1, 1, "a").flushes(1);
+        story.gets_vote(1, 2, 2, (1, 1)).script.follows(1, 2, None).truncates(1, 1);
+        story.tells(1, 3, candidacy(Function::RequestVote, if is_new_request { 3 } else { 2 }, (1, 1)));
+        story
+    });
+}
+
+#[test]
 fn a_leader_has_the_votes_of_its_own_term() {
     objects("election safety: n1 became leader of term 2 by the votes of n1,", |counts_old_vote| {
         let mut story = Story::with(usual);
@@ -334,6 +345,20 @@ fn a_sticky_follower_gives_no_vote_while_it_hears_its_leader() {
     objects("stickiness: n2 voted for n3 only 10ms after it had heard from its leader n1", |is_sticky| {
         let mut story = Story::led(|options| options.sticky = is_sticky);
         story.script.ms(200);
+        story.hears_leader(2).script.ms(210);
+        story.gets_vote(3, 2, 2, (0, 0));
+        story
+    });
+}
+
+#[test]
+fn a_sticky_follower_may_vote_once_it_knows_of_a_transfer() {
+    objects("stickiness: n2 voted for n3", |is_untold| {
+        let mut story = Story::led(|options| options.sticky = true);
+        story.script.ms(200);
+        if !is_untold {
+            story.tells(1, 2, says(Function::TimeoutNow, 1, None));
+        }
         story.hears_leader(2).script.ms(210);
         story.gets_vote(3, 2, 2, (0, 0));
         story
