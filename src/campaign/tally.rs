@@ -117,8 +117,8 @@ pub struct Campaign {
     pub(crate) unjudged: Option<String>,
     /// Whether the run after the last one was given up because the time was over.
     pub(crate) ran_out_of_time: bool,
-    /// The seed of a run that was given up after it had taken most of the time. It may be a flood that had yet
-    /// to reach its limit of events, so the campaign is no pass.
+    /// The seed of a run that was given up after it had taken most of the time. It may be a flood that had
+    /// yet to reach its limit of events, so the campaign is no pass.
     pub(crate) outlasting: Option<u64>,
     /// The seed of a run that never ended. It can't be made again for its scenario.
     pub(crate) hanging: Option<u64>,

@@ -90,8 +90,8 @@ pub(super) fn change_members(script: &mut Script<'_>) -> Demand {
     Some("each valid change of members has to end, and the new members have to work without the old ones")
 }
 
-/// A voter has died, and the operator removes or replaces it. Its replacement may die as well, just when it has
-/// caught up.
+/// A voter has died, and the operator removes or replaces it. Its replacement may die as well, just when it
+/// has caught up.
 pub(super) fn replace_dead_voter(script: &mut Script<'_>) -> Demand {
     let Cluster { members, spares, .. } = at_rest(script)?;
     let dead = script.follower().filter(|node| members.is_quorum(without(members.all(), *node)))?;

@@ -6,8 +6,8 @@
 //! 1. `conditions` keeps the options and the first faults of the drawn plan, but makes links, disks and
 //!    clients undemanding.
 //! 2. `rest` waits until the faults are over and the cluster is at rest, and notes who leads and who votes.
-//! 3. One duty adds its faults and expectations to a `script`. The duties are in `service`, `leaders`, `logs`,
-//!    `members` and `hindered_changes`.
+//! 3. One duty adds its faults and expectations to a `script`. The duties are in `service`, `leaders`,
+//!    `logs`, `members` and `hindered_changes`.
 //!
 //! The result is a plain scenario, so a missed duty is replayed, explained and shrunk like any finding.
 
