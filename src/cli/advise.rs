@@ -2,7 +2,6 @@
 //!
 //! The search itself is in [`crate::advise`]. This file checks the arguments, and prints the result.
 
-use super::files::{create_folder, refuse_unwritable};
 use super::inputs::Scenario;
 use super::numbers::seeds;
 use super::options::{Form, Jobs, Printed};
@@ -13,6 +12,8 @@ use crate::advise::{
     run_trial,
 };
 use crate::files;
+use crate::files::create_folder;
+use crate::files::uses::refuse_unwritable;
 use crate::render::json::versioned;
 use crate::render::text;
 use serde::Serialize;

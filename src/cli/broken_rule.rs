@@ -1,8 +1,7 @@
 //! What went wrong in the software, with the records that show it: broken safety rules, and a campaign that
 //! never came.
 
-use super::output::kind_name;
-use crate::render::page::{BAD, FAINT, ODD, Page};
+use crate::render::page::{BAD, FAINT, ODD, Page, kind_name};
 use anstyle::Style;
 use serde_json::{Value, json};
 use squall_core::ids::RecordId;

@@ -1,11 +1,11 @@
 //! Test cases for CI: as JUnit XML, and as a job's summary on GitHub.
 
 use super::annotations::Annotations;
-use super::files::{create_folder, write_file};
 use super::inputs::Invalid;
 use super::{Failure, Output, junit};
 use crate::campaign::{Campaign, Empty, Sample};
 use crate::files;
+use crate::files::{create_folder, write_file};
 use crate::render::batch::{Figures, NotRun};
 use crate::render::markdown::{cell, code, prose};
 use squall_core::plan::Implementation;
@@ -144,7 +144,7 @@ impl Cases {
     ) -> Failure {
         let Some(file) = junit else { return failure };
         if let Err(unwritable) =
-            Self::refuse_unwritable(junit).and_then(|()| output.files.writes("--junit", file))
+            Self::refuse_unwritable(junit).and_then(|()| Ok(output.files.writes("--junit", file)?))
         {
             output.diagnose(&failure);
             return unwritable;

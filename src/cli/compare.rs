@@ -1,6 +1,5 @@
 //! `squall compare`: runs the same scenarios with several implementations, side by side.
 
-use super::files::create_folder;
 use super::implementation::one_of_some;
 use super::inputs::{Scenario, lacking};
 use super::numbers::seeds;
@@ -8,6 +7,7 @@ use super::options::{Form, Jobs, Printed};
 use super::{Failure, Output, Status};
 use crate::compare::{Cell, Comparison, OfRuns, OfScenario, Ran};
 use crate::files;
+use crate::files::create_folder;
 use crate::render::batch::Lacking;
 use crate::render::json::versioned;
 use crate::render::text;
@@ -255,7 +255,7 @@ impl<'a> Work<'a> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::cli::output::FILED;
+    use crate::render::page::FILED;
     use squall_judges::report::RunVerdict;
 
     /// An interrupted comparison covers only seeds that all implementations have run.

@@ -1,11 +1,11 @@
 //! `squall diagnose`: how a cluster stands, its outages and their causes, from the logs and metrics of a real
 //! cluster.
 
-use super::files::{is_same_file, write_file};
 use super::numbers::seeds;
 use super::options::Jobs;
 use super::{Failure, Output, Status};
 use crate::advise::{FIRST, Threads};
+use crate::files::{is_same_file, write_file};
 use crate::incident::{Forecast, Incident, Recurrence};
 use crate::render::page::Page;
 use crate::render::{diagnosis, html};

@@ -2,11 +2,12 @@
 //! run with a report.
 
 use super::Output;
-use super::files::{Files, create_folder, write_file};
 use super::fuzz::hunt_of;
-use super::output::FILED;
 use super::run::page;
 use crate::campaign::{Campaign, Group};
+use crate::files::uses::Files;
+use crate::files::{create_folder, write_file};
+use crate::render::page::FILED;
 use crate::render::{json, text};
 use squall_core::check::Verdict;
 use squall_core::collections::SortedSet;

@@ -1,7 +1,6 @@
 //! `squall fuzz`: hunts for failures with random runs of a profile.
 
 use super::cases::{Cases, Times};
-use super::files::{create_folder, refuse_unwritable};
 use super::findings::{Findings, Plans};
 use super::implementation::Whose;
 use super::inputs::{Inputs, Invalid, Scenario, profile};
@@ -12,7 +11,9 @@ use super::stopwatch::{Stopwatch, timed};
 use super::{Failure, Output, Status};
 use crate::campaign::{Campaign, Covered, Header, NewRun, NoRun, Regression, Runs, Sample, Seeds, Shard};
 use crate::files;
+use crate::files::create_folder;
 use crate::files::results::ResultsFile;
+use crate::files::uses::refuse_unwritable;
 use squall_core::plan::{Implementation, Profile};
 use squall_core::time::Duration;
 use squall_fuzzer::fuzz::{Drawn, SERIES, Strategy};

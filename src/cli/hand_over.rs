@@ -1,11 +1,11 @@
 //! Hands a command over to the program `squall-guests`, which runs WebAssembly modules, openraft and the lab.
 
 use super::Status;
+use crate::files::uses::has_read_pipe;
 use squall_language::adapters::{self, Guests, SharedSoftware};
 use std::io::{self, ErrorKind};
 use std::path::PathBuf;
 use std::process::Command;
-use std::sync::atomic::{AtomicBool, Ordering};
 
 /// An environment variable that is set in a process to which a command was handed over.
 const HANDED_OVER: &str = "SQUALL_HANDED_OVER";
@@ -13,16 +13,13 @@ const HANDED_OVER: &str = "SQUALL_HANDED_OVER";
 /// The line of the README that installs both programs.
 const INSTALL_BOTH: &str = "cargo install --locked --path . && cargo install --locked --path crates/guests";
 
-/// Whether this process has read input that another process can't read again.
-static HAS_READ_PIPE: AtomicBool = AtomicBool::new(false);
-
 /// Hands the command over as soon as an argument or a scenario names an implementation that this program
 /// lacks.
 struct HandOver;
 
 impl Guests for HandOver {
     fn find(&self, name: &str) -> Result<SharedSoftware, (String, String)> {
-        if HAS_READ_PIPE.load(Ordering::SeqCst) {
+        if has_read_pipe() {
             let message =
                 format!("`{name}` needs the program squall-guests, which can't read this pipe again");
             return Err((message, "name it with `--implementation` too, or save the input as a file".into()));
@@ -37,11 +34,6 @@ pub(super) fn prepare() {
     if was_handed_over() {
         adapters::name_program("squall");
     }
-}
-
-/// Notes that input was read from a pipe.
-pub(super) fn note_pipe() {
-    HAS_READ_PIPE.store(true, Ordering::SeqCst);
 }
 
 fn was_handed_over() -> bool {

@@ -1,10 +1,10 @@
 //! `squall lab`: the arguments and the terminal of a command that `squall-guests` carries out.
 
-use super::files::{create_folder, write_file};
 use super::hand_over::hand_over;
 use super::numbers::{seed, seeds};
 use super::options::Jobs;
 use super::{Failure, Output, Status, play, run};
+use crate::files::{create_folder, write_file};
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::Duration;
 use squall_judges::report::RunVerdict;

@@ -1,13 +1,12 @@
 //! `squall merge`: combines the results of shards into one report.
 
-use super::files::{create_folder, is_same_file, write_file};
 use super::findings::{Findings, Plans};
 use super::fuzz::{campaign, conclude};
 use super::implementation::implementation;
 use super::{Failure, Output, Status};
 use crate::campaign::{Campaign, Header, Missing, Sample, Shard, Smallest};
 use crate::files::results::ResultsReader;
-use crate::files::{self, NewFile};
+use crate::files::{self, NewFile, create_folder, is_same_file, write_file};
 use anyhow::Context;
 use squall_core::plan::Profile;
 use squall_judges::report::Host;

@@ -18,7 +18,6 @@ mod diagnose;
 #[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod diff;
 mod explain;
-mod files;
 mod findings;
 mod from;
 mod fuzz;
@@ -48,6 +47,7 @@ mod shrink;
 mod stopwatch;
 mod study;
 
+use crate::files::uses::Refusal;
 use clap::error::{ContextKind, ContextValue};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
 use output::Output;
@@ -211,6 +211,12 @@ pub(crate) enum Failure {
     /// Anything else.
     #[error("error: {0:#}")]
     Other(#[from] anyhow::Error),
+}
+
+impl From<Refusal> for Failure {
+    fn from(refusal: Refusal) -> Self {
+        Self::bad_input(refusal)
+    }
 }
 
 impl Failure {

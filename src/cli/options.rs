@@ -1,7 +1,7 @@
 //! Options that several commands share.
 
-use super::output::FILED;
 use crate::files::together;
+use crate::render::page::FILED;
 use crate::render::text;
 use clap::{Args, ValueEnum};
 use squall_fuzzer::runner::FileError;

@@ -1,14 +1,14 @@
 //! Standard output and standard error.
 
 use super::annotations::Annotations;
-use super::files::{Files, write_file};
 use super::{Color, Failure, Status};
+use crate::files::uses::Files;
+use crate::files::write_file;
 use crate::render::json::versioned;
-use crate::render::page::{Form, Page};
+use crate::render::page::{Form, PIPED_WIDTH, Page, kind_name};
 use anstream::{AutoStream, ColorChoice};
 use anyhow::Context;
 use serde::Serialize;
-use squall_fuzzer::runner;
 use squall_language::scenario::{Errors, USUAL_WIDTH, Warning};
 use std::fmt::Display;
 use std::io::{self, ErrorKind, IsTerminal, Write};
@@ -22,18 +22,8 @@ pub(super) struct Output {
     pub(super) files: Files,
 }
 
-/// Width of text for files and pipes.
-const PIPED_WIDTH: usize = 100;
-
 /// Minimum and maximum width of a report on a terminal: tables need the one, longer lines are hard to read.
 const WIDTHS: (usize, usize) = (80, 120);
-
-/// The layout of text in files.
-pub(super) const FILED: Form<'static> = Form { width: PIPED_WIDTH, colour: false, kind: &kind_name };
-
-pub(super) fn kind_name(kind: u8) -> String {
-    runner::kind_name(kind).to_owned()
-}
 
 impl Output {
     pub(super) fn new(color: Color) -> Self {

@@ -1,13 +1,13 @@
 //! `squall resolve` writes a random run as a script; `squall shrink` finds the smallest scenario with the
 //! same failure.
 
-use super::files::is_same_file;
 use super::implementation::Whose;
 use super::inputs::{ANY, either, hunt, language_of, text_of};
 use super::numbers::{seed, whole};
-use super::output::kind_name;
 use super::stopwatch::Stopwatch;
 use super::{Failure, Output, Status};
+use crate::files::is_same_file;
+use crate::render::page::kind_name;
 use crate::scenario;
 use squall_core::plan::Plan;
 use squall_core::time::Duration;

@@ -3,17 +3,17 @@
 mod folder;
 mod work;
 
-use super::files::refuse_unwritable;
 use super::implementation::Whose;
 use super::inputs::{beside, understand};
 use super::numbers::seeds;
 use super::options::Jobs;
-use super::output::FILED;
 use super::run::FORMS;
 use super::stopwatch::Stopwatch;
 use super::{Failure, Output, Status};
 use crate::campaign::Group;
+use crate::files::uses::refuse_unwritable;
 use crate::files::{self, together};
+use crate::render::page::FILED;
 use crate::study_results::{Results, csv, html, json, markdown, markdown_linked, picture, render};
 use folder::Held;
 use squall_core::plan::{Implementation, Study};

@@ -2,7 +2,9 @@
 
 pub(crate) mod results;
 pub(crate) mod together;
+pub(crate) mod uses;
 
+use anyhow::Context;
 use squall_core::collections::SharedSort;
 use squall_fuzzer::runner::{FileError, error, open, read_limited};
 use std::collections::BTreeSet;
@@ -57,6 +59,23 @@ pub(crate) fn files_in(folder: &Path, extension: &str) -> io::Result<Vec<PathBuf
 /// The folder in a file's path; none for a bare name.
 pub(crate) fn folder_of(file: &Path) -> Option<&Path> {
     file.parent().filter(|folder| !folder.as_os_str().is_empty())
+}
+
+/// Whether two paths lead to one file that exists.
+pub(crate) fn is_same_file(one: &Path, other: &Path) -> bool {
+    one.canonicalize().is_ok_and(|one| other.canonicalize().is_ok_and(|other| one == other))
+}
+
+/// Creates a folder and those above it.
+pub(crate) fn create_folder(folder: &Path) -> anyhow::Result<()> {
+    fs::create_dir_all(folder).with_context(|| format!("{} can't be a folder", folder.display()))
+}
+
+/// Writes a file whole, or not at all.
+pub(crate) fn write_file(path: &Path, text: &str) -> anyhow::Result<()> {
+    let mut file = NewFile::create(path)?;
+    file.write_all(text.as_bytes()).with_context(|| format!("{} can't be written", path.display()))?;
+    Ok(file.commit()?)
 }
 
 /// Checks that files can be written to this folder, which may not exist yet. Leaves nothing behind.

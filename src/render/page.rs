@@ -27,6 +27,17 @@ pub struct Form<'a> {
     pub kind: &'a dyn Fn(u8) -> String,
 }
 
+/// Width of text for files and pipes.
+pub(crate) const PIPED_WIDTH: usize = 100;
+
+/// The layout of text in files.
+pub(crate) const FILED: Form<'static> = Form { width: PIPED_WIDTH, colour: false, kind: &kind_name };
+
+/// The name of a kind of message, such as `RequestVote`.
+pub(crate) fn kind_name(kind: u8) -> String {
+    squall_fuzzer::runner::kind_name(kind).to_owned()
+}
+
 /// A report being written: as text for a terminal, or as blocks for the other forms.
 pub(crate) struct Page<'a> {
     /// The text for a terminal. What is written here directly appears in no other form.

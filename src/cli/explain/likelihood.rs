@@ -1,8 +1,7 @@
 //! When a failure was decided, as text and as JSON.
 
 use super::proofs::cost_of_run;
-use crate::cli::output::kind_name;
-use crate::render::page::{FAINT, ODD, Page};
+use crate::render::page::{FAINT, ODD, Page, kind_name};
 use anstyle::Style;
 use serde_json::{Value, json};
 use squall_core::plan::Plan;

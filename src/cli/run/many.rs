@@ -3,13 +3,12 @@
 use super::{Arguments, Work, begin_report, page, second, write_not_run, write_run_report};
 use crate::cli::cases::Cases;
 use crate::cli::inputs::Scenario;
-use crate::cli::output::{FILED, kind_name};
 use crate::cli::stopwatch::Stopwatch;
 use crate::cli::{Failure, Output, Status};
 use crate::files::{self, together};
 use crate::render::batch::{Batch, Figures, SideBySide, Total};
 use crate::render::links::sibling;
-use crate::render::page::ODD;
+use crate::render::page::{FILED, ODD, kind_name};
 use crate::render::{batch, html, json, markdown, text};
 use squall_core::plan::Implementation;
 use squall_core::trace::Observer;

@@ -3,10 +3,10 @@
 use super::{Arguments, begin_report, focus, page, second, trace, write_run_report};
 use crate::cli::cases::Cases;
 use crate::cli::inputs::Scenario;
-use crate::cli::output::kind_name;
 use crate::cli::stopwatch::timed;
 use crate::cli::{Failure, Output, Status};
 use crate::render::batch::Figures;
+use crate::render::page::kind_name;
 use crate::render::{json, text};
 use squall_core::plan::Plan;
 use squall_core::trace::{Focus, Focused, Observer, Record};

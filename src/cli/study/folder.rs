@@ -9,8 +9,8 @@
 //! **A report is written in all its forms or in none**: they are written to temporary files first, then moved
 //! into place together.
 
-use crate::cli::files::{create_folder, write_file};
 use crate::cli::{Failure, Output};
+use crate::files::{create_folder, write_file};
 use crate::render::json::indented;
 use anyhow::Context;
 use serde::{Deserialize, Serialize};

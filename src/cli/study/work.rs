@@ -1,7 +1,7 @@
 //! Makes the trials of a study, and reuses those of earlier calls.
 
-use crate::cli::files::{create_folder, write_file};
 use crate::files;
+use crate::files::{create_folder, write_file};
 use crate::study_results::{Samples, key, key_with};
 use anyhow::anyhow;
 use squall_core::plan::{Cell, Study};

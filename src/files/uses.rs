@@ -1,16 +1,27 @@
 //! The files that a command reads and writes. No output may replace an input or another output.
 
-use super::Failure;
-use crate::files::{self, NewFile, is_stream};
-use anyhow::Context;
+use super::{is_stream, writable_folder};
 use squall_fuzzer::runner::{self, TextError, is_standard_input};
 use squall_language::scenario;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::fs::{self, Metadata};
-use std::io::{self, Write};
+use std::io;
 use std::path::{Component, Path, PathBuf};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+/// Why a command must not write to a place, with a line of help.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub(crate) struct Refusal(String);
+
+static HAS_READ_PIPE: AtomicBool = AtomicBool::new(false);
+
+/// Whether this process has read input that another process can't read again.
+pub(crate) fn has_read_pipe() -> bool {
+    HAS_READ_PIPE.load(Ordering::SeqCst)
+}
 
 /// What the command does with a file.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,7 +34,7 @@ enum Use {
 
 /// The files of a command. Each text is read once.
 #[derive(Debug)]
-pub(super) struct Files {
+pub(crate) struct Files {
     /// Uses of files, by their path with links resolved.
     by_path: RefCell<BTreeMap<PathBuf, Use>>,
     /// Uses of files, by device and inode: a file may have several names.
@@ -37,13 +48,13 @@ type Number = (u64, u64);
 
 impl Files {
     /// No file yet but the standard streams.
-    pub(super) fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let streams = [of_stream(io::stdout()), of_stream(io::stderr())]
             .into_iter()
             .flatten()
             .filter(Metadata::is_file);
         let output = || Use::Writes("standard output".into());
-        let by_number = streams.filter_map(|it| Some((number(&it)?, output()))).collect();
+        let by_number = streams.filter_map(|stream| Some((number(&stream)?, output()))).collect();
         Self { by_path: RefCell::default(), by_number: RefCell::new(by_number), texts: RefCell::default() }
     }
 
@@ -51,15 +62,17 @@ impl Files {
     ///
     /// # Errors
     /// If it can't be read, is no text, or is an output.
-    pub(super) fn text(&self, path: &Path, limit: u64, what: &str) -> Result<Arc<str>, TextError> {
+    pub(crate) fn text(&self, path: &Path, limit: u64, what: &str) -> Result<Arc<str>, TextError> {
         if let Some(text) = self.texts.borrow().get(path) {
             return Ok(text.clone());
         }
+
         self.reads(path)?;
         let text: Arc<str> = runner::read_text(path, limit, what)?.into();
         if !path.is_file() {
-            super::hand_over::note_pipe();
+            HAS_READ_PIPE.store(true, Ordering::SeqCst);
         }
+
         // Long texts are histories or reports, which are needed once. A pipe can be read only once.
         if text.len() <= scenario::MAX_BYTES || !path.is_file() {
             self.texts.borrow_mut().insert(path.to_owned(), text.clone());
@@ -71,7 +84,7 @@ impl Files {
     ///
     /// # Errors
     /// If it is an output.
-    pub(super) fn reads(&self, path: &Path) -> Result<(), TextError> {
+    pub(crate) fn reads(&self, path: &Path) -> Result<(), TextError> {
         let name = path.display().to_string();
         match self.note(path, Use::Reads(name)) {
             Some(Use::Writes(output)) => {
@@ -87,7 +100,7 @@ impl Files {
     ///
     /// # Errors
     /// If the command reads the file, or writes it for another option.
-    pub(super) fn writes(&self, option: &str, path: &Path) -> Result<(), Failure> {
+    pub(crate) fn writes(&self, option: &str, path: &Path) -> Result<(), Refusal> {
         let name = path.display();
         let (message, help) = match self.note(path, Use::Writes(option.to_owned())) {
             None => return self.is_no_folder(option, path),
@@ -102,24 +115,24 @@ impl Files {
                 (format!("{option} and {other} would both write {name}"), "give each a place of its own")
             }
         };
-        Err(Failure::bad_input(format!("{message}\nhelp: {help}")))
+        Err(Refusal(format!("{message}\nhelp: {help}")))
     }
 
     /// Registers files of these names that are written into a folder for an option.
     ///
     /// # Errors
     /// As of [`Files::writes`].
-    pub(super) fn writes_into(
+    pub(crate) fn writes_into(
         &self,
         option: &str,
         folder: &Path,
         names: impl IntoIterator<Item = impl AsRef<Path>>,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), Refusal> {
         names.into_iter().try_for_each(|name| self.writes(option, &folder.join(name)))
     }
 
     /// Whether the command reads or writes this file.
-    pub(super) fn has(&self, path: &Path) -> bool {
+    pub(crate) fn has(&self, path: &Path) -> bool {
         self.known(&Place::new(path)).is_some()
     }
 
@@ -131,6 +144,7 @@ impl Files {
             let excludes = !matches!((&known, &new), (Use::Reads(_), Use::Reads(_)));
             return excludes.then_some(known);
         }
+
         let Place { path, number } = place;
         path.map(|path| self.by_path.borrow_mut().insert(path, new.clone()));
         number.map(|number| self.by_number.borrow_mut().insert(number, new));
@@ -143,7 +157,7 @@ impl Files {
     }
 
     /// Rejects a file where another option needs a folder, and the reverse.
-    fn is_no_folder(&self, option: &str, path: &Path) -> Result<(), Failure> {
+    fn is_no_folder(&self, option: &str, path: &Path) -> Result<(), Refusal> {
         let Some(whole) = Place::new(path).path else { return Ok(()) };
         let known = self.by_path.borrow();
         let above = whole.ancestors().skip(1).find_map(|above| Some((above, known.get(above)?)));
@@ -153,7 +167,7 @@ impl Files {
             (None, Some((_, Use::Writes(other)))) => (whole.as_path(), option, other.as_str()),
             _ => return Ok(()),
         };
-        Err(Failure::bad_input(format!(
+        Err(Refusal(format!(
             "{file} needs a file {}, and {folder} a folder\nhelp: give each a place of its own",
             place.display()
         )))
@@ -162,26 +176,9 @@ impl Files {
 
 /// Fails if nothing can be written to the folder of this option. To be called before the runs, which may take
 /// hours.
-pub(super) fn refuse_unwritable(option: &str, folder: &Path) -> Result<(), Failure> {
+pub(crate) fn refuse_unwritable(option: &str, folder: &Path) -> Result<(), Refusal> {
     let help = format!("name a folder that can be written with `{option} DIR`");
-    files::writable_folder(folder).map_err(|error| Failure::bad_input(format!("{error}\nhelp: {help}")))
-}
-
-/// Whether two paths lead to one file that exists.
-pub(super) fn is_same_file(one: &Path, other: &Path) -> bool {
-    one.canonicalize().is_ok_and(|one| other.canonicalize().is_ok_and(|other| one == other))
-}
-
-/// Creates a folder and those above it.
-pub(super) fn create_folder(folder: &Path) -> anyhow::Result<()> {
-    fs::create_dir_all(folder).with_context(|| format!("{} can't be a folder", folder.display()))
-}
-
-/// Writes a file whole, or not at all.
-pub(super) fn write_file(path: &Path, text: &str) -> anyhow::Result<()> {
-    let mut file = NewFile::create(path)?;
-    file.write_all(text.as_bytes()).with_context(|| format!("{} can't be written", path.display()))?;
-    Ok(file.commit()?)
+    writable_folder(folder).map_err(|error| Refusal(format!("{error}\nhelp: {help}")))
 }
 
 /// The identity of a file. Pipes and devices have none.
@@ -208,7 +205,7 @@ impl Place {
 /// The absolute path of a file that may not exist yet, with links resolved.
 fn resolved(path: &Path) -> Option<PathBuf> {
     let whole = std::path::absolute(path).ok()?;
-    let (there, real) = whole.ancestors().find_map(|it| Some((it, fs::canonicalize(it).ok()?)))?;
+    let (there, real) = whole.ancestors().find_map(|above| Some((above, fs::canonicalize(above).ok()?)))?;
     let mut resolved = real;
     for part in whole.strip_prefix(there).ok()?.components() {
         match part {
