@@ -75,6 +75,8 @@ pub mod compare;
 #[cfg_attr(not(test), deprecated(note = "an internal of the program: use the JSON of `squall diff`"))]
 pub mod diff;
 #[cfg(feature = "program")]
+mod explain;
+#[cfg(feature = "program")]
 mod files;
 #[cfg(feature = "program")]
 mod gallery;

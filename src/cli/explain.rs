@@ -1,32 +1,16 @@
 //! `squall explain`: what failed in a run, which faults were behind it, and what an operator could have done.
 //! Blame is proved by runs without each fault.
 
-mod answer;
-mod causes;
-mod document;
-mod failure_text;
-mod failures;
-#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
-mod help;
-pub(super) mod likelihood;
-mod outage_text;
-mod periods;
-mod proofs;
-mod scene_text;
-mod spans;
-mod stories;
-mod story_text;
-mod words;
-
 use super::numbers::{between, positive, seeds};
 use super::options::Jobs;
 use super::shrink::{Given, read};
-use super::{Failure, Output, Status};
-use crate::scene::Inspection;
-use answer::Answer;
+use super::{Failure, Output, Status, inputs};
+use crate::explain::{Causes, Explanation, Question};
+use squall_core::plan::Plan;
 use squall_fuzzer::runner;
 use squall_judges::report::Report;
 use squall_judges::report::format::counted;
+use squall_language::scenario::Meant;
 use std::num::NonZeroUsize;
 use std::ops::Range;
 
@@ -70,58 +54,46 @@ pub(super) struct Arguments {
 
 pub(super) fn explain(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     match &arguments.seeds {
-        Some(seeds) => causes::many(arguments, seeds.clone(), output),
+        Some(seeds) => many(arguments, seeds, output),
         None => one(arguments, output),
     }
 }
 
+/// Explains one run.
 fn one(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let plan = read(&arguments.given, output)?;
     let report = runner::extended_report(&plan);
-    let chosen = chosen(arguments, &report)?;
-    let spans = match chosen.map(|place| &report.outages[place]) {
-        None if arguments.json => spans::explained(&plan, &report, None),
-        Some(outage) if outage.leader.is_none() => spans::explained(&plan, &report, Some(outage.from)),
-        _ => Vec::new(),
+    let question = Question {
+        outage: chosen(arguments, &report)?,
+        is_for_programs: arguments.json,
+        proves_all: arguments.prove,
+        trials: arguments.trials,
+        threads: arguments.jobs.threads(),
     };
-    let mut broken = runner::broken_rules(&plan, &report);
-    broken.told.extend(runner::chain_to_panic(&plan, &report));
-    let inspection = match chosen {
-        Some(_) if !arguments.json => Inspection::default(),
-        _ => Inspection::new(&plan, &report, &broken),
-    };
-    let answer = Answer::new((&plan, &report), &broken, &inspection, chosen, arguments);
+    let explanation = Explanation::new(&plan, &report, question);
 
-    // No operator can help against software that breaks its rules, or that a random run has found wanting.
-    let is_usually_tried = chosen.is_none() && !answer.is_finding;
-    let is_sound = broken.told.is_empty()
-        && report.panicked.is_none()
-        && (is_usually_tried || arguments.trials.is_some());
-    let help =
-        || is_sound.then(|| help::tried(&plan, &report, arguments.trials, arguments.jobs, output)).flatten();
-
-    // The periods behind a failed expectation say when it was decided.
-    let is_asked = chosen.is_none() && (arguments.prove || !broken.told.is_empty());
-    let likelihood = || is_asked.then(|| likelihood::measured(&plan, &report, arguments.prove)).flatten();
+    let hint = |line: &str| output.diagnose(&line);
     if arguments.json {
-        output.print(document::document(&answer, help().as_ref(), &spans, likelihood().as_ref()))?;
-        return Ok(Status::Held);
-    }
-    let mut page = output.page();
-    if chosen.is_some() {
-        page.run_title(&answer);
-        page.rules(&answer);
-        page.outage_in_detail(&answer, &spans);
+        output.print(explanation.document(&hint))?;
     } else {
-        page.failures(&answer);
-        page.nodes(&answer);
-        page.stories(&answer);
+        explanation.tell(&output.form(), &|part| output.print(part), &hint)?;
     }
-    // The trials take seconds, in which the causes can be read.
-    output.print(std::mem::take(&mut page.text))?;
-    likelihood().iter().for_each(|it| page.likelihood(it));
-    help().iter().for_each(|help| page.help(help));
-    output.print(page.text)?;
+    Ok(Status::Held)
+}
+
+/// Prints how often each cause kept the runs of these seeds without a leader.
+fn many(arguments: &Arguments, seeds: &Range<u64>, output: &Output) -> Result<Status, Failure> {
+    let Given { file, whose, .. } = &arguments.given;
+    let threads = arguments.jobs.threads();
+    let causes = match inputs::either(file, *whose, output)? {
+        Meant::Scenario(plan) => Causes::count(seeds, &|seed| Plan { seed, ..(*plan).clone() }, threads),
+        Meant::Profile(profile) => {
+            let hunt = inputs::hunt(&profile, file, output);
+            Causes::count(seeds, &|seed| hunt.hunter().plan(seed), threads)
+        }
+    };
+
+    output.print(if arguments.json { causes.document() } else { causes.text(&output.form()) })?;
     Ok(Status::Held)
 }
 

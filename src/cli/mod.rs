@@ -6,7 +6,6 @@ mod access;
 #[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod advise;
 mod annotations;
-mod broken_rule;
 mod built_in;
 mod cases;
 mod check;

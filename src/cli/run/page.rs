@@ -1,7 +1,7 @@
 //! The HTML page to move through a run.
 
 use crate::cli::Failure;
-use crate::cli::explain::likelihood;
+use crate::explain::likelihood;
 use crate::files::NewFile;
 use crate::render::text;
 use anyhow::Context;

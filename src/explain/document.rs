@@ -1,6 +1,7 @@
 //! The answer about one run as JSON.
 
 use super::answer::Answer;
+use super::broken_rule;
 use super::failures::{Failed, What};
 use super::help::{self, Help};
 use super::periods::{self, Kind, Period};
@@ -8,7 +9,6 @@ use super::proofs::{Proofs, Tested};
 use super::spans::Explained;
 use super::stories::Story;
 use super::story_text::corrected_why;
-use crate::cli::broken_rule;
 use crate::render::blame_json;
 use crate::render::json::{client_groups, versioned_sorted};
 use serde_json::{Value, json};

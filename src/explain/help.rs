@@ -1,8 +1,6 @@
 //! Measures that an operator can take, tried over the same seeds and ranked by what clients get.
 
 use crate::advise::{Goal, Ranking, Remedy, Rollout, Threads, Trials, remedies};
-use crate::cli::Output;
-use crate::cli::options::Jobs;
 use crate::paired_runs::{tried_remedies, usually_blamed};
 use crate::render::page::{FAINT, GOOD, ODD, Page};
 use crate::render::times::short_mean;
@@ -12,11 +10,14 @@ use squall_judges::report::ExtendedReport;
 use squall_judges::report::format::{counted, percent, short};
 
 /// Minimum and default number of seeds for each measure.
-const SEEDS: (u64, u64) = (10, 20);
+const FEWEST_SEEDS: u64 = 10;
+const USUAL_SEEDS: u64 = 20;
 
-/// The usual and the maximum number of events of all trials together: about two seconds on two cores, and
-/// ten.
-const EVENTS: (u64, u64) = (12_000_000, 60_000_000);
+/// The events that all trials together usually take: about two seconds on two cores.
+const USUAL_EVENTS: u64 = 12_000_000;
+
+/// Trials that take more events than this, about ten seconds, are made only on request.
+const MOST_EVENTS: u64 = 60_000_000;
 
 /// How many of the measures that help are shown.
 const SHOWN: usize = 3;
@@ -33,41 +34,45 @@ pub(super) struct Help {
     rollouts: Vec<Option<Rollout>>,
 }
 
-/// Tries each measure, starting at the plan's seed. None if the run had no trouble, or the runs would take
-/// too long.
+/// Tries each measure with `asked_seeds` seeds, starting at the plan's own. Returns none if the run had no
+/// trouble, or if no number was asked for and the runs would take too long; `hint` then gets a line of help.
 pub(super) fn tried(
     plan: &Plan,
     report: &ExtendedReport,
-    seeds: Option<u64>,
-    jobs: Jobs,
-    output: &Output,
+    asked_seeds: Option<u64>,
+    threads: usize,
+    hint: &dyn Fn(&str),
 ) -> Option<Help> {
-    let goal = Goal::of_run(plan, report).filter(|_| seeds != Some(0))?;
+    let goal = Goal::of_run(plan, report).filter(|_| asked_seeds != Some(0))?;
 
-    let runs = remedies(plan, report, &[]).len() as u64 + 1;
-    let each = super::proofs::cost_of_run(plan, report).saturating_mul(runs);
-    let affordable = (EVENTS.0 / each).clamp(SEEDS.0, SEEDS.1);
-    if seeds.is_none() && each.saturating_mul(affordable) > EVENTS.1 {
-        let runs = runs * affordable;
-        output.diagnose(&format_args!(
-            "help: --trials {affordable} finds out what would have helped, in {runs} more runs"
-        ));
+    // Each seed takes a run for each measure, and one without any.
+    let runs_per_seed = remedies(plan, report, &[]).len() as u64 + 1;
+    let events_per_seed = super::proofs::cost_of_run(plan, report).saturating_mul(runs_per_seed);
+    let affordable = (USUAL_EVENTS / events_per_seed).clamp(FEWEST_SEEDS, USUAL_SEEDS);
+    if asked_seeds.is_none() && events_per_seed.saturating_mul(affordable) > MOST_EVENTS {
+        let runs = runs_per_seed * affordable;
+        hint(&format!("help: --trials {affordable} finds out what would have helped, in {runs} more runs"));
         return None;
     }
-    let (seeds, hurries) = (seeds.unwrap_or(affordable), seeds.is_none());
+    let seeds = asked_seeds.unwrap_or(affordable);
+
     // Other seeds may blame other faults. That is worth some runs only if it can change what is tried.
     let sources: Vec<_> = report.faults.iter().map(|fault| fault.source).collect();
     let at_most = remedies(plan, report, &sources);
-    let matters = at_most.len() as u64 + 1 != runs || at_most.iter().any(Remedy::is_aimed);
-    let usual = if matters { usually_blamed(plan, seeds, jobs.threads()) } else { Vec::new() };
-    let all = remedies(plan, report, &usual);
-    let (present, trials) = tried_remedies(plan, (goal, &all, &usual), (seeds, hurries), jobs.threads())?;
+    let blame_matters = at_most.len() as u64 + 1 != runs_per_seed || at_most.iter().any(Remedy::is_aimed);
+    let blamed = if blame_matters { usually_blamed(plan, seeds, threads) } else { Vec::new() };
+
+    let measures = remedies(plan, report, &blamed);
+    let hurries = asked_seeds.is_none();
+    let (present, trials) = tried_remedies(plan, (goal, &measures, &blamed), (seeds, hurries), threads)?;
     let seeds = present.0.len() as u64;
-    let ranking = Ranking::new(goal, present, all.into_iter().zip(trials).collect());
-    let laboratory = Threads::new(plan, jobs.threads(), false);
-    let rollout =
-        |(remedy, _): &(Remedy, Trials)| Rollout::of_timers(plan, &remedy.measure.plan, &laboratory);
-    let rollouts = ranking.helps.iter().map(rollout).collect::<Option<_>>()?;
+    let ranking = Ranking::new(goal, present, measures.into_iter().zip(trials).collect());
+
+    let laboratory = Threads::new(plan, threads, false);
+    let mut rollouts = Vec::new();
+    for (remedy, _) in &ranking.helps {
+        rollouts.push(Rollout::of_timers(plan, &remedy.measure.plan, &laboratory)?);
+    }
     Some(Help { seeds, first: plan.seed, ranking, rollouts })
 }
 
@@ -94,7 +99,7 @@ impl Page<'_> {
         if helps.is_empty() {
             self.paragraph("Nothing that was tried clearly helps.", ODD);
         }
-        if *seeds < SEEDS.0 {
+        if *seeds < FEWEST_SEEDS {
             self.paragraph("So few runs can miss even a large gain: use --trials 20.", ODD);
         }
         let rest = rest(&ranking.others, helps.len() - shown.len());

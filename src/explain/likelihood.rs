@@ -23,7 +23,7 @@ const COLUMNS: u64 = 60;
 const HEIGHTS: [char; 9] = ['·', '▁', '▂', '▃', '▄', '▅', '▆', '▇', '█'];
 
 /// The curve of a run that has failed. Without `is_unlimited`, only if that takes no more than a few seconds.
-pub(in crate::cli) fn measured(plan: &Plan, report: &Report, is_unlimited: bool) -> Option<Likelihood> {
+pub(crate) fn measured(plan: &Plan, report: &Report, is_unlimited: bool) -> Option<Likelihood> {
     Likelihood::of(
         plan,
         report,

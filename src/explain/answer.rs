@@ -1,6 +1,5 @@
 //! Decides what `explain` says about a run: what failed, and the stories that fit on two screens with it.
 
-use super::Arguments;
 use super::failures::{self, Failed};
 use super::periods::{self, Kind, Period};
 use super::proofs::{self, Proofs};
@@ -20,6 +19,21 @@ const LINES: usize = 32;
 /// Number of failures whose longest period is shown even if there is no room.
 const ALWAYS: usize = 2;
 
+/// What the user wants to know about a run.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Question {
+    /// The place of the only outage to explain, in the report's list. None for the whole run.
+    pub(crate) outage: Option<usize>,
+    /// Whether the answer is a JSON document, which leaves nothing out for a reader's sake.
+    pub(crate) is_for_programs: bool,
+    /// Whether all proofs are made, however many runs they take.
+    pub(crate) proves_all: bool,
+    /// Number of seeds with which each measure is tried. None leaves that to the cost of a run.
+    pub(crate) trials: Option<u64>,
+    /// Number of runs at a time.
+    pub(crate) threads: usize,
+}
+
 /// What is said about a run.
 pub(super) struct Answer<'a> {
     pub(super) plan: &'a Plan,
@@ -37,28 +51,28 @@ pub(super) struct Answer<'a> {
 }
 
 impl<'a> Answer<'a> {
-    /// The answer about the whole run, or about the outage at the place `chosen`.
+    /// The answer about the whole run, or about the outage that the question names.
     pub(super) fn new(
-        (plan, report): (&'a Plan, &'a ExtendedReport),
+        plan: &'a Plan,
+        report: &'a ExtendedReport,
         broken: &'a BrokenRules,
         inspection: &'a Inspection,
-        chosen: Option<usize>,
-        arguments: &Arguments,
+        question: Question,
     ) -> Self {
         let periods = periods::all(report);
         let failed = failures::all(plan, report, &periods);
 
         // Programs get all outages, as for any other run.
         let has_mistake = report.verdict != RunVerdict::Pass && inspection.scene.is_some();
-        let is_finding = plan.found.is_some() && has_mistake && !arguments.json;
+        let is_finding = plan.found.is_some() && has_mistake && !question.is_for_programs;
         let (stories, left_out) = (Vec::new(), Vec::new());
         let mut answer = Self { plan, report, broken, inspection, is_finding, failed, stories, left_out };
 
-        let shown = match chosen {
+        let shown = match question.outage {
             Some(place) => periods.get(place).copied().map(Story::single).into_iter().collect(),
             None => answer.choose(stories::all(plan, &periods)),
         };
-        let proofs = proofs::all(plan, report, &shown, arguments.prove);
+        let proofs = proofs::all(plan, report, &shown, question.proves_all);
         answer.stories = shown.into_iter().zip(proofs).collect();
         answer
             .stories

@@ -1,0 +1,39 @@
+//! Explains a run: what failed, which faults were behind it, and what an operator could have done.
+//!
+//! An [`Explanation`] is made in these steps:
+//!
+//! 1. `periods` lists the outages, slow periods and lags of the run in one form.
+//! 2. `failures` lists what failed, each with the periods that can have caused it.
+//! 3. `stories` joins the periods that have one cause.
+//! 4. `answer` chooses the stories that fit on two screens.
+//! 5. `proofs` tests their blame, by repeating the run without each blamed fault.
+//! 6. `help` tries measures such as other timers, and `likelihood` finds when the failure was decided.
+//!
+//! The files that end in `_text` put the result into words, and `document` into JSON. [`Causes`] sums up why
+//! many runs had no leader.
+//!
+//! **The effort of each step is limited in events, not in seconds**, so that every machine gives the same
+//! explanation.
+
+mod answer;
+mod broken_rule;
+mod causes;
+mod document;
+mod explanation;
+mod failure_text;
+mod failures;
+#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
+mod help;
+pub(crate) mod likelihood;
+mod outage_text;
+mod periods;
+mod proofs;
+mod scene_text;
+mod spans;
+mod stories;
+mod story_text;
+mod words;
+
+pub(crate) use answer::Question;
+pub(crate) use causes::Causes;
+pub(crate) use explanation::Explanation;
