@@ -95,6 +95,8 @@ mod scene;
 #[cfg(feature = "program")]
 mod score;
 #[cfg(feature = "program")]
+mod second_process;
+#[cfg(feature = "program")]
 mod study_results;
 
 pub use squall_core::{check, ids, plan, property, raft, replica, rng, rpc, statistics, time, world};

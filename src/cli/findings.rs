@@ -3,12 +3,11 @@
 
 use super::Output;
 use super::fuzz::hunt_of;
-use super::run::page;
 use crate::campaign::{Campaign, Group};
 use crate::files::uses::Files;
 use crate::files::{create_folder, write_file};
 use crate::render::page::FILED;
-use crate::render::{json, text};
+use crate::render::{json, run_page, text};
 use squall_core::check::Verdict;
 use squall_core::collections::SortedSet;
 use squall_core::plan::{Found, Plan, Profile};
@@ -85,7 +84,7 @@ impl<'a> Findings<'a> {
         if let Some(first) = files.values().next() {
             let (program, file) = (campaign.implementation.program(), shell_word(first));
             // `--out-limit` may have left it out.
-            let page = Path::new(first).with_extension(page::FORM);
+            let page = Path::new(first).with_extension(run_page::FORM);
             if page.exists() {
                 text += &format!("watch it in a browser: {}\n", page.display());
             }
@@ -103,8 +102,9 @@ impl<'a> Findings<'a> {
         let of =
             if campaign.shard.is_whole() { String::new() } else { format!("-{}", campaign.shard.slug()) };
         let path = |name: &str, form: &str| folder.join(name).with_added_extension(form);
-        let is_known =
-            |name: &str| ["ron", "txt", "json", page::FORM].iter().any(|form| known.has(&path(name, form)));
+        let is_known = |name: &str| {
+            ["ron", "txt", "json", run_page::FORM].iter().any(|form| known.has(&path(name, form)))
+        };
         let (mut files, mut taken) = (BTreeMap::new(), BTreeSet::new());
         let (mut bytes, mut left_out) = (0, 0);
         for (signature, group) in &campaign.groups {
@@ -115,7 +115,7 @@ impl<'a> Findings<'a> {
             let mut names = (1..).map(|n| if n == 1 { base.clone() } else { format!("{base}-{n}") });
             let name = names.find(|name| !is_known(name) && taken.insert(name.clone())).unwrap_or(base);
             let file = path(&name, "ron").display().to_string();
-            let (mut report, recorder) = page::recorded(&plan);
+            let (mut report, recorder) = run_page::recorded(&plan);
             self.first_report.get_or_insert_with(|| report.clone());
             report.report.file = Some(file.clone());
             let version = campaign.implementation.version();
@@ -124,7 +124,7 @@ impl<'a> Findings<'a> {
                 ("ron", head(campaign, signature, group, &report) + &scenario::write(&plan)),
                 ("txt", text::full(&report, None, &FILED)),
                 ("json", json::document_of_run(&report, &Host::default()) + "\n"),
-                (page::FORM, page::of_run(&plan, &report, recorder)),
+                (run_page::FORM, run_page::of_run(&plan, &report, recorder)),
             ];
             for (extension, content) in contents {
                 if extension != "ron" && bytes > limit {

@@ -3,8 +3,9 @@
 use super::hand_over::hand_over;
 use super::numbers::{seed, seeds};
 use super::options::Jobs;
-use super::{Failure, Output, Status, play, run};
+use super::{Failure, Output, Status, play};
 use crate::files::{create_folder, write_file};
+use crate::render::run_page;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::Duration;
 use squall_judges::report::RunVerdict;
@@ -173,7 +174,7 @@ impl Terminal<'_> {
 
     /// The HTML page of a plan's run, in the terms of the lab. The plan's `about` stands below its title.
     pub fn page(&self, plan: &Plan) -> String {
-        run::page::of_lab(plan)
+        run_page::of_lab(plan)
     }
 }
 

@@ -1,7 +1,8 @@
 //! `squall learn`: one page that teaches Raft by recorded runs.
 
-use super::run::page::{Target, sheet};
 use super::{Failure, Output, Status};
+use crate::files::page::PageFile;
+use crate::render::run_page::sheet;
 use anyhow::anyhow;
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::runner::{self, Options};
@@ -113,7 +114,7 @@ const LESSONS: [(&str, Duration, Lesson); 10] = [
 
 pub(super) fn learn(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     output.files.writes("--out", &arguments.out)?;
-    let target = Target::begin(&arguments.out)?;
+    let target = PageFile::begin(&arguments.out)?;
     let mut sheets = Vec::new();
     for (name, length, lesson) in LESSONS {
         let text =

@@ -39,6 +39,7 @@ mod output;
 mod overview;
 mod play;
 mod problems;
+mod replay;
 mod run;
 mod score;
 mod shard;
@@ -142,7 +143,7 @@ enum Command {
     Man(manual::ManArguments),
     /// Repeat a run for `run --check-determinism` and print its checkpoints or records.
     #[command(hide = true)]
-    Replay(run::ReplayArguments),
+    Replay(replay::Arguments),
 }
 
 /// The outcome of a command. Of several the most serious becomes the exit code: see [`Status::worst`].
@@ -322,7 +323,7 @@ pub fn main() -> ExitCode {
         Command::Access(arguments) => access::access(arguments, &output),
         Command::Completions(arguments) => manual::completions(arguments, &output),
         Command::Man(arguments) => manual::man(arguments, &output),
-        Command::Replay(arguments) => run::replay(arguments, &output),
+        Command::Replay(arguments) => replay::replay(arguments, &output),
     };
     let status = result.unwrap_or_else(|failure| {
         output.diagnose(&failure);

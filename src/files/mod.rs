@@ -1,7 +1,10 @@
 //! Reads files named by users, and writes files completely or not at all.
 
+pub(crate) mod page;
+pub(crate) mod reports;
 pub(crate) mod results;
 pub(crate) mod together;
+pub(crate) mod trace;
 pub(crate) mod uses;
 
 use anyhow::Context;

@@ -2,6 +2,7 @@
 
 pub mod batch;
 pub(crate) mod blame_json;
+pub(crate) mod cluster_state;
 pub(crate) mod diagnosis;
 pub(crate) mod figures;
 pub mod html;
@@ -12,6 +13,7 @@ mod over_time;
 mod over_time_json;
 pub(crate) mod page;
 pub(crate) mod paired;
+pub(crate) mod run_page;
 mod terminal;
 #[cfg(test)]
 pub(crate) mod tests;

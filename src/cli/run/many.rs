@@ -1,15 +1,15 @@
 //! Many runs, in parallel, reported in order.
 
-use super::{Arguments, Work, begin_report, page, second, write_not_run, write_run_report};
+use super::{Arguments, Work, begin_report};
 use crate::cli::cases::Cases;
 use crate::cli::inputs::Scenario;
 use crate::cli::stopwatch::Stopwatch;
 use crate::cli::{Failure, Output, Status};
-use crate::files::{self, together};
+use crate::files;
+use crate::files::reports::{write_batch, write_not_run, write_run_report};
 use crate::render::batch::{Batch, Figures, SideBySide, Total};
-use crate::render::links::sibling;
-use crate::render::page::{FILED, ODD, kind_name};
-use crate::render::{batch, html, json, markdown, text};
+use crate::render::page::ODD;
+use crate::render::{batch, json, run_page, text};
 use squall_core::plan::Implementation;
 use squall_core::trace::Observer;
 use squall_fuzzer::runner::{self, Checkpoints, Progress};
@@ -50,7 +50,7 @@ impl Ran {
         let (scenario, plan) = work.piece(number);
         let mut judges = Judges::new(&plan).stopping_at_violation(arguments.fail_fast);
         let mut checkpoints = Checkpoints::default();
-        let again = second::Again::new(arguments, &plan);
+        let again = arguments.again(&plan);
         let options = again.options();
         let shows = arguments.report.is_some() && work.seeds.is_none();
         let mut timeline = shows.then(|| Timeline::new(&plan));
@@ -79,7 +79,7 @@ impl Ran {
         let wanted = report.failed() && !arguments.json || shows;
         Self {
             figures: Figures::of_extended(&report),
-            page: recorder.map(|recorder| page::of_run(&plan, &report, recorder)),
+            page: recorder.map(|recorder| run_page::of_run(&plan, &report, recorder)),
             element: arguments.json.then(|| json::extended_element(&report)),
             report: wanted.then_some(report),
             trouble,
@@ -215,17 +215,7 @@ impl<'a> Results<'a> {
             batch.interrupt();
         }
         if let Some(folder) = &self.arguments.report {
-            let picture = html::picture_batch(&batch);
-            let url = picture.as_ref().map(|_| sibling(&scenario.report_name(), "svg"));
-            let mut forms = vec![
-                ("txt", batch.render(&FILED, false)),
-                ("json", batch.document() + "\n"),
-                ("md", markdown::render_batch_linked(&batch, &kind_name, url.as_deref())),
-                ("html", html::render_batch(&batch, &kind_name)),
-            ];
-            forms.extend(picture.map(|picture| ("svg", picture)));
-            let written = together::write_together(folder, &scenario.report_name(), &forms);
-            self.troubles.extend(written.err().map(Into::into));
+            self.troubles.extend(write_batch(folder, &scenario.report_name(), &batch).err());
         }
         if !self.arguments.json {
             let first =

@@ -1,14 +1,8 @@
 //! `squall run`: runs scenarios and reports what happened.
 
 mod focus;
-mod look;
 mod many;
 mod one;
-pub(super) mod page;
-mod second;
-mod trace;
-
-pub(super) use second::{ReplayArguments, replay};
 
 use super::cases::Cases;
 use super::implementation::Whose;
@@ -16,15 +10,16 @@ use super::inputs::{Inputs, Invalid, Scenario};
 use super::numbers::{positive, seed, seeds};
 use super::options::Jobs;
 use super::{Failure, Output, Status};
+use crate::files::reports::{FORMS, name_of_not_run};
 use crate::files::uses::refuse_unwritable;
-use crate::files::{create_folder, together};
-use crate::render::batch::{NotRun, not_run};
-use crate::render::links::{Links, sibling};
-use crate::render::page::{FILED, kind_name};
-use crate::render::{html, json, markdown, text};
-use squall_core::plan::{Implementation, Plan};
+use crate::files::{create_folder, trace};
+use crate::render::batch::NotRun;
+use crate::render::{cluster_state, run_page};
+use crate::second_process::Again;
+use squall_core::plan::Plan;
 use squall_core::time::{Duration, Time};
-use squall_judges::report::{ExtendedReport, Host};
+use squall_fuzzer::runner;
+use squall_judges::report::Judges;
 use std::collections::BTreeMap;
 use std::num::NonZeroU64;
 use std::ops::Range;
@@ -147,8 +142,35 @@ pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Status, Fail
     let plan = Plan { events: arguments.closer.events.or(plan.events), ..plan };
     arguments.closer.check(&plan)?;
     match arguments.closer.at {
-        Some(time) => look::run(&scenario.name(), &plan, Time::ZERO + time, output),
+        Some(time) => look(&scenario.name(), &plan, Time::ZERO + time, output),
         None => one::run(scenario, &plan, arguments, output),
+    }
+}
+
+impl Arguments {
+    /// How to repeat the run of this plan.
+    const fn again<'a>(&self, plan: &'a Plan) -> Again<'a> {
+        Again {
+            plan,
+            until: self.closer.until,
+            fail_fast: self.fail_fast,
+            disturb: self.inject_nondeterminism,
+        }
+    }
+}
+
+/// Prints the state of every node at this time.
+fn look(file: &str, plan: &Plan, time: Time, output: &Output) -> Result<Status, Failure> {
+    let mut judges = Judges::new(plan);
+    match runner::look(plan, time, &mut judges) {
+        Ok(look) => {
+            output.print(cluster_state::text(file, plan, time, &look, &output.form()))?;
+            Ok(if look.violated { Status::Unsafe } else { Status::Held })
+        }
+        Err(panicked) => {
+            output.diagnose(&format_args!("error: the run broke off before {time}: {panicked}"));
+            Ok(Status::Unsafe)
+        }
     }
 }
 
@@ -209,13 +231,13 @@ impl Work {
         let Some(folder) = &arguments.report else { return Ok(()) };
         let mut names: BTreeMap<PathBuf, String> = BTreeMap::new();
         let all = self.scenarios.iter().map(|it| (it.report_name(), it.name()));
-        for (name, file) in all.chain(self.not_run.iter().map(|it| (report_name(it), it.file.clone()))) {
+        for (name, file) in all.chain(self.not_run.iter().map(|it| (name_of_not_run(it), it.file.clone()))) {
             if let Some(other) = names.insert(name.clone(), file.clone()) {
                 return Err(Failure::bad_input(format!(
                     "the reports of {other} and {file} would have the same name\nhelp: write them into different folders"
                 )));
             }
-            let forms = FORMS.into_iter().chain([page::FORM]);
+            let forms = FORMS.into_iter().chain([run_page::FORM]);
             files.writes_into("--report", folder, forms.map(|form| name.with_added_extension(form)))?;
         }
         Ok(())
@@ -234,11 +256,6 @@ fn labels(scenarios: &[Scenario]) -> Vec<String> {
         _ => scenario.name(),
     };
     scenarios.iter().map(label).collect()
-}
-
-/// The name of the report on a scenario that was not run.
-fn report_name(it: &NotRun) -> PathBuf {
-    Path::new(&it.file).file_stem().unwrap_or_default().into()
 }
 
 impl Closer {
@@ -281,38 +298,4 @@ fn begin_report(folder: Option<&Path>) -> Result<(), Failure> {
     let Some(folder) = folder else { return Ok(()) };
     refuse_unwritable("--report", folder)?;
     Ok(create_folder(folder)?)
-}
-
-/// The forms of a report in a folder.
-pub(super) const FORMS: [&str; 5] = ["txt", "json", "md", "html", "svg"];
-
-/// Writes the report of a run, and the page to move through it. They do not depend on the machine.
-fn write_run_report(folder: &Path, name: &Path, report: &ExtendedReport, page: String) -> anyhow::Result<()> {
-    let document = json::document_of_run(report, &Host::default()) + "\n";
-    let picture = html::picture(report).map(|picture| ("svg", picture));
-    let links = Links {
-        page: Some(sibling(name, page::FORM)),
-        picture: picture.as_ref().map(|_| sibling(name, "svg")),
-    };
-    let mut forms = vec![
-        ("txt", text::full(report, None, &FILED)),
-        ("json", document),
-        ("md", markdown::render_linked(report, &kind_name, &links)),
-        ("html", html::render_linked(report, &kind_name, &links)),
-        (page::FORM, page),
-    ];
-    forms.extend(picture);
-    Ok(together::write_together(folder, name, &forms)?)
-}
-
-/// Writes why a scenario was not run, in place of its report.
-fn write_not_run(folder: &Path, it: &NotRun, implementation: Implementation) -> anyhow::Result<()> {
-    let all = std::slice::from_ref(it);
-    let forms = [
-        ("txt", not_run(all, implementation, &FILED)),
-        ("json", json::opening() + &json::closing(all, None, &Host::default()) + "\n"),
-        ("md", markdown::render_not_run(it, implementation)),
-        ("html", html::render_not_run(it, implementation)),
-    ];
-    Ok(together::write_together(folder, &report_name(it), &forms)?)
 }

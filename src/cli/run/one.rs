@@ -1,17 +1,22 @@
 //! A single run.
 
-use super::{Arguments, begin_report, focus, page, second, trace, write_run_report};
+use super::{Arguments, begin_report, focus};
 use crate::cli::cases::Cases;
 use crate::cli::inputs::Scenario;
 use crate::cli::stopwatch::timed;
 use crate::cli::{Failure, Output, Status};
+use crate::explain::likelihood;
+use crate::files::page::PageFile;
+use crate::files::reports::write_run_report;
+use crate::files::trace::{Format, NoTrace, TraceFile};
 use crate::render::batch::Figures;
 use crate::render::page::kind_name;
-use crate::render::{json, text};
+use crate::render::{json, run_page, text};
 use squall_core::plan::Plan;
 use squall_core::trace::{Focus, Focused, Observer, Record};
 use squall_fuzzer::runner::{self, Checkpoints, Options, Progress};
 use squall_judges::report::{Coverage, ExtendedReport, Host, Judges, Reached, Report, Timeline, with_other};
+use std::path::Path;
 
 pub(super) fn run(
     scenario: &Scenario,
@@ -22,10 +27,10 @@ pub(super) fn run(
     let closer = &arguments.closer;
     let focus = focus::parse(&closer.focus, plan)?;
     let prints = prints_records(arguments)?;
-    let trace = closer.trace.as_deref().map(|path| trace::Target::begin(path, closer.trace_format, plan));
+    let trace = closer.trace.as_deref().map(|path| begin_trace(path, closer.trace_format, plan));
     let mut trace = trace.transpose()?.map(|target| Focused::new(focus.clone(), target));
-    let mut history = closer.history.as_deref().map(trace::Target::history).transpose()?;
-    let page = closer.page.as_deref().map(page::Target::begin).transpose()?;
+    let mut history = closer.history.as_deref().map(TraceFile::history).transpose()?;
+    let page = closer.page.as_deref().map(PageFile::begin).transpose()?;
     let mut recorder = (page.is_some() || arguments.report.is_some()).then(squall_page::Recorder::default);
     begin_report(arguments.report.as_deref())?;
 
@@ -35,7 +40,7 @@ pub(super) fn run(
     let mut timeline = arguments.report.is_some().then(|| Timeline::new(plan));
     let mut printer =
         Printer { focus: focus.clone(), output, lines: String::new(), printed: 0, failed: None };
-    let again = second::Again::new(arguments, plan);
+    let again = arguments.again(plan);
     // A progress bar would garble printed records.
     let progress = (!arguments.quiet && !prints).then(|| Progress::of_run(&plan.name));
     let options = Options { progress, ..again.options() };
@@ -50,7 +55,8 @@ pub(super) fn run(
         others.extend(arguments.check_determinism.then_some(&mut checkpoints as &mut dyn Observer));
         timed(|| runner::judge(plan, &mut judges, &mut others, &options))
     };
-    let trace = trace.map(|trace| trace.into_observer().take_printed(plan.seed, output));
+    let warn = |text: &str| output.diagnose(&text);
+    let trace = trace.map(|trace| trace.into_observer().take_printed(plan.seed, &warn));
     let evidence = runner::evidence(plan, &judges, &options);
     drop(options);
     outcome.file = Some(scenario.name());
@@ -76,12 +82,13 @@ pub(super) fn run(
         scenario.note_other_run(&report, output);
     }
     if let Some(mut trace) = trace {
-        trace.write_excerpt((plan, &judges, &report), focus, again.options().until, output);
+        trace.write_excerpt(plan, &judges, &report, focus, again.options().until, &warn);
         troubles.extend(trace.end().err());
     }
     troubles.extend(history.and_then(|history| history.end().err()));
     if let Some(recorder) = recorder {
-        let text = page::with_likelihood(plan, &report, recorder);
+        let likelihood = likelihood::measured(plan, &report, false);
+        let text = run_page::with_likelihood(plan, &report, recorder, likelihood);
         troubles.extend(page.and_then(|page| page.end(&text).err()));
         if let Some(folder) = &arguments.report {
             troubles.extend(write_run_report(folder, &scenario.report_name(), &report, text).err());
@@ -89,6 +96,17 @@ pub(super) fn run(
     }
     troubles.extend(tell_ci(&scenario.name(), &report, wall_ns, arguments, output));
     Ok(output.settle(report.verdict.into(), &troubles))
+}
+
+/// Opens the file of `--trace`.
+fn begin_trace(path: &Path, format: Option<Format>, plan: &Plan) -> Result<TraceFile, Failure> {
+    TraceFile::begin(path, format, plan).map_err(|reason| match reason {
+        NoTrace::Unwritable(error) => error.into(),
+        NoTrace::NothingPrints => Failure::bad_input(
+            "--trace-format printed needs a WebAssembly module\n\
+             help: name one with --implementation (see docs/guests.md)",
+        ),
+    })
 }
 
 /// Whether the records in focus go to the terminal.

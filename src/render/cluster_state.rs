@@ -1,42 +1,28 @@
-//! `squall run --at`: the state of every node at one moment.
+//! The state of every node at one moment of a run, as text.
 
-use crate::cli::{Failure, Output, Status};
-use crate::render::page::{BAD, FAINT, GOOD, Grid, ODD, Page, TITLE};
+use super::page::{BAD, FAINT, Form, GOOD, Grid, ODD, Page, TITLE};
 use anstyle::Style;
 use squall_core::host::{NodeView, Power, Queues};
 use squall_core::ids::{Index, NodeId, NodeSet};
 use squall_core::plan::Plan;
 use squall_core::replica::{Members, Membership, Role};
 use squall_core::time::Time;
-use squall_fuzzer::runner::{self, Look};
+use squall_fuzzer::runner::Look;
 use squall_judges::report::format::{count, counted, moment, wrap};
-use squall_judges::report::{FaultSpan, Judges, with_other};
+use squall_judges::report::{FaultSpan, with_other};
 
-pub(super) fn run(file: &str, plan: &Plan, time: Time, output: &Output) -> Result<Status, Failure> {
-    let mut judges = Judges::new(plan);
-    match runner::look(plan, time, &mut judges) {
-        Ok(look) => {
-            let mut page = output.page();
-            render(file, plan, time, &look, &mut page);
-            output.print(page.text)?;
-            Ok(if look.violated { Status::Unsafe } else { Status::Held })
-        }
-        Err(panicked) => {
-            output.diagnose(&format_args!("error: the run broke off before {time}: {panicked}"));
-            Ok(Status::Unsafe)
-        }
-    }
-}
-
-fn render(file: &str, plan: &Plan, time: Time, look: &Look, page: &mut Page<'_>) {
+/// The nodes, links and active faults of a run at this time. `file` has the scenario.
+pub(crate) fn text(file: &str, plan: &Plan, time: Time, look: &Look, form: &Form<'_>) -> String {
+    let mut page = Page::new(form);
     let with = with_other(plan.cluster.implementation);
     page.title(&plan.name, &format!("{file}, seed {}{with}, at {time}", plan.seed));
     page.gap();
-    nodes(&look.view.nodes, page);
+    nodes(&look.view.nodes, &mut page);
     if plan.members_vary() {
         page.gap();
-        members(&look.view.nodes, page);
+        members(&look.view.nodes, &mut page);
     }
+
     let none = || "none".to_owned();
     let mut grid = Grid::default();
     let leader = look.view.leader.map_or_else(none, |leader| leader.to_string());
@@ -52,13 +38,16 @@ fn render(file: &str, plan: &Plan, time: Time, look: &Look, page: &mut Page<'_>)
     ]);
     page.gap();
     page.grid(grid);
+
     if look.violated {
         let text = "A safety rule was broken by then; the report of the whole run shows which.";
         page.gap();
         page.paragraph(text, BAD);
     }
+    page.text
 }
 
+/// A table with a row for each node.
 fn nodes(nodes: &[NodeView], page: &mut Page<'_>) {
     let names = ["node", "state", "role", "term", "vote", "leader", "last", "commit", "applied", "waiting"];
     let mut grid = Grid::with_head(names).numbers([3, 6, 7, 8]);
@@ -87,6 +76,7 @@ fn nodes(nodes: &[NodeView], page: &mut Page<'_>) {
         ]);
     }
     page.grid(grid);
+
     page.paragraph(
         "term, vote: for a node that is down, those on its disk; a vote may not be durable yet. leader: as known to the \
          node. last: its last log entry, with that entry's term. waiting: messages that piled up during a pause, messages held \
@@ -112,6 +102,7 @@ fn members(nodes: &[NodeView], page: &mut Page<'_>) {
         ]);
     }
     page.grid(grid);
+
     page.paragraph(
         "The configuration that each node uses: that of the last log entry with one, committed or not; \"-\" for the initial \
          one. Outgoing voters vote until the joint configuration ends. is a: the node's own role in it.",
@@ -144,6 +135,7 @@ fn waiting(queues: Queues, room: usize) -> String {
     }
 }
 
+/// Whether a node runs, and whether it has lost its disk, as a word with its colour.
 fn state(node: &NodeView) -> (&'static str, Style) {
     match (node.state, node.blank) {
         (Power::Up, false) => ("up", GOOD),
@@ -169,6 +161,7 @@ fn links(all: &[(NodeId, NodeId)]) -> String {
     }
 }
 
+/// An active fault in a line: what it hit, and since when.
 fn fault(fault: &FaultSpan) -> String {
     let since = moment(Time::from_nanos(fault.from_ns.unwrap_or_default()));
     let hit = if fault.nodes.is_empty() { String::new() } else { format!(" of {}", fault.nodes) };

@@ -1,7 +1,6 @@
-//! The option `--trace`: writes a run's records to a file.
+//! Writes a run's records to a file, as a trace or as a history of the clients' operations.
 
-use crate::cli::{Failure, Output};
-use crate::files::NewFile;
+use super::NewFile;
 use crate::trace::{
     self, ChromeTrace, Focus, HistoryLines, JsonLines, Observer, Record, ShiViz, Stretch, TextLines,
     TraceWriter,
@@ -9,7 +8,7 @@ use crate::trace::{
 use anyhow::Context;
 use squall_core::plan::Plan;
 use squall_core::time::Time;
-use squall_fuzzer::runner::{self, Options};
+use squall_fuzzer::runner::{self, FileError, Options};
 use squall_judges::report::format::count;
 use squall_judges::report::{Judges, Report};
 use squall_language::adapters;
@@ -19,7 +18,7 @@ use std::sync::mpsc::Receiver;
 
 /// The format of a trace.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
-pub(super) enum Format {
+pub(crate) enum Format {
     /// One JSON object a line, for other programs.
     Jsonl,
     /// One line for each record, as in reports.
@@ -43,6 +42,7 @@ impl Format {
         }
     }
 
+    /// The writer of this format.
     fn make(self) -> Box<dyn trace::Format> {
         match self {
             Self::Jsonl => Box::new(JsonLines::new(runner::kind_name)),
@@ -56,8 +56,15 @@ impl Format {
 /// ShiViz draws all events of a log at once. This many take it a few seconds.
 const DRAWN: usize = 3_000;
 
+/// Why a trace can't be begun.
+pub(crate) enum NoTrace {
+    /// It is to hold what the nodes print, but the implementation is no WebAssembly module.
+    NothingPrints,
+    Unwritable(FileError),
+}
+
 /// A trace being written.
-pub(super) struct Target {
+pub(crate) struct TraceFile {
     path: PathBuf,
     writer: TraceWriter<NewFile>,
     content: Content,
@@ -74,31 +81,33 @@ enum Content {
     Printed(String),
 }
 
-impl Target {
+impl TraceFile {
     /// Begins a trace. Fails before the run if the file can't be written.
-    pub(super) fn begin(path: &Path, format: Option<Format>, plan: &Plan) -> Result<Self, Failure> {
+    pub(crate) fn begin(path: &Path, format: Option<Format>, plan: &Plan) -> Result<Self, NoTrace> {
         let format = format.unwrap_or_else(|| Format::new(path));
         let content = match format {
             Format::Shiviz => Content::Excerpt,
             Format::Printed => {
                 let printed = adapters::of(plan.cluster.implementation).capture_output();
-                let text = "--trace-format printed needs a WebAssembly module\nhelp: name one with --implementation (see docs/guests.md)";
-                Content::Printing(printed.ok_or_else(|| Failure::bad_input(text))?)
+                Content::Printing(printed.ok_or(NoTrace::NothingPrints)?)
             }
             _ => Content::Records,
         };
-        Ok(Self { content, ..Self::new(path, format.make())? })
+        Ok(Self { content, ..Self::new(path, format.make()).map_err(NoTrace::Unwritable)? })
     }
 
     /// Takes what the servers have printed, before the run is repeated. Lines that are JSON objects get
     /// `seed` and `sequence`. The sequence comes second and has a fixed width, because etcd's `validate.sh`
     /// sorts lines as text by that value.
-    pub(super) fn take_printed(mut self, seed: u64, output: &Output) -> Self {
+    pub(crate) fn take_printed(mut self, seed: u64, warn: &dyn Fn(&str)) -> Self {
         let Content::Printing(printed) = &self.content else { return self };
         let bytes: Vec<u8> = printed.try_iter().flatten().collect();
         if bytes.is_empty() {
-            output.diagnose(&"warning: the nodes printed nothing, so the trace is empty\nhelp: build the module with tracing; etcd's Raft needs `-tags with_tla`");
+            warn(
+                "warning: the nodes printed nothing, so the trace is empty\nhelp: build the module with tracing; etcd's Raft needs `-tags with_tla`",
+            );
         }
+
         let number = |(sequence, line): (usize, &str)| match line.strip_prefix("{\"") {
             Some(rest) => format!(r#"{{"seed":"{seed}","sequence":"{sequence:010}","{rest}"#) + "\n",
             None => format!("{line}\n"),
@@ -110,16 +119,19 @@ impl Target {
 
     /// Writes as many records as ShiViz can draw: the last before the first broken rule, or the first after
     /// the first fault.
-    pub(super) fn write_excerpt(
+    pub(crate) fn write_excerpt(
         &mut self,
-        (plan, judges, report): (&Plan, &Judges, &Report),
+        plan: &Plan,
+        judges: &Judges,
+        report: &Report,
         focus: Focus,
         until: Option<Time>,
-        output: &Output,
+        warn: &dyn Fn(&str),
     ) {
         if !matches!(self.content, Content::Excerpt) {
             return;
         }
+
         let first_fault = report.faults.iter().filter_map(|fault| fault.from_ns).min();
         let (stretch, which) = match (judges.first_violation(), first_fault) {
             (Some(record), _) => (Stretch::UpTo(record), "the last before the first broken rule"),
@@ -130,10 +142,11 @@ impl Target {
         };
         let excerpt = runner::excerpt(plan, stretch, focus, DRAWN, &Options { until, ..Options::default() });
         excerpt.records().for_each(|record| self.writer.observe(record));
+
         if excerpt.left_out() > 0 {
             let (kept, path) = (excerpt.records().len() as u64, self.path.display());
             let all = count(kept + excerpt.left_out());
-            output.diagnose(&format_args!(
+            warn(&format!(
                 "{path} contains {} of {all} events, {which}: more would overload ShiViz\nhelp: choose others with `--focus` and \
                  `--until`",
                 count(kept)
@@ -142,17 +155,17 @@ impl Target {
     }
 
     /// Begins a history of the clients' operations.
-    pub(super) fn history(path: &Path) -> Result<Self, Failure> {
+    pub(crate) fn history(path: &Path) -> Result<Self, FileError> {
         Self::new(path, Box::new(HistoryLines::default()))
     }
 
-    fn new(path: &Path, format: Box<dyn trace::Format>) -> Result<Self, Failure> {
+    fn new(path: &Path, format: Box<dyn trace::Format>) -> Result<Self, FileError> {
         let file = NewFile::create(path)?;
         Ok(Self { path: path.to_owned(), writer: TraceWriter::new(file, format), content: Content::Records })
     }
 
     /// Finishes the file.
-    pub(super) fn end(self) -> anyhow::Result<()> {
+    pub(crate) fn end(self) -> anyhow::Result<()> {
         let file = self.writer.finish().and_then(|mut file| match &self.content {
             Content::Printed(lines) => file.write_all(lines.as_bytes()).map(|()| file),
             _ => Ok(file),
@@ -162,7 +175,7 @@ impl Target {
     }
 }
 
-impl Observer for Target {
+impl Observer for TraceFile {
     fn observe(&mut self, record: &Record) {
         if matches!(self.content, Content::Records) {
             self.writer.observe(record);

@@ -1,0 +1,40 @@
+//! `squall replay`: the second process of `squall run --check-determinism`.
+
+use super::{Failure, Output, Status};
+use crate::second_process::Again;
+use anyhow::{Context, anyhow};
+use squall_core::time::Duration;
+use squall_language::scenario;
+
+/// Arguments of the hidden `squall replay`, which reads a scenario from its standard input.
+#[derive(Debug, clap::Args)]
+pub(super) struct Arguments {
+    #[arg(long)]
+    until: Option<Duration>,
+    #[arg(long)]
+    fail_fast: bool,
+    /// Print the records from this number ..
+    #[arg(long, requires = "to")]
+    from: Option<u64>,
+    /// .. to this one, excluded.
+    #[arg(long, requires = "from")]
+    to: Option<u64>,
+    #[arg(long)]
+    inject_nondeterminism: bool,
+}
+
+pub(super) fn replay(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
+    let text = std::io::read_to_string(std::io::stdin()).context("standard input can't be read")?;
+    let (plan, _) = scenario::read(&text).map_err(|errors| anyhow!("{errors}"))?;
+    let again = Again {
+        plan: &plan,
+        until: arguments.until,
+        fail_fast: arguments.fail_fast,
+        disturb: arguments.inject_nondeterminism,
+    };
+
+    let range = arguments.from.zip(arguments.to).map(|(from, to)| from..to);
+    let lines = again.lines(range);
+    output.print(format_args!("{}\n", lines.join("\n")))?;
+    Ok(Status::Held)
+}

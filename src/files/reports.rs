@@ -1,0 +1,72 @@
+//! Writes the reports of scenarios into a folder, each in all its forms.
+
+use super::together;
+use crate::render::batch::{Batch, NotRun, not_run};
+use crate::render::links::{Links, sibling};
+use crate::render::page::{FILED, kind_name};
+use crate::render::{html, json, markdown, run_page, text};
+use squall_core::plan::Implementation;
+use squall_judges::report::{ExtendedReport, Host};
+use std::path::{Path, PathBuf};
+
+/// The forms of a report in a folder.
+pub(crate) const FORMS: [&str; 5] = ["txt", "json", "md", "html", "svg"];
+
+/// Writes the report of a run, and the page to move through skipped. They do not depend on the machine.
+pub(crate) fn write_run_report(
+    folder: &Path,
+    name: &Path,
+    report: &ExtendedReport,
+    page: String,
+) -> anyhow::Result<()> {
+    let document = json::document_of_run(report, &Host::default()) + "\n";
+    let picture = html::picture(report).map(|picture| ("svg", picture));
+    let links = Links {
+        page: Some(sibling(name, run_page::FORM)),
+        picture: picture.as_ref().map(|_| sibling(name, "svg")),
+    };
+    let mut forms = vec![
+        ("txt", text::full(report, None, &FILED)),
+        ("json", document),
+        ("md", markdown::render_linked(report, &kind_name, &links)),
+        ("html", html::render_linked(report, &kind_name, &links)),
+        (run_page::FORM, page),
+    ];
+    forms.extend(picture);
+    Ok(together::write_together(folder, name, &forms)?)
+}
+
+/// Writes why a scenario was not run, in place of its report.
+pub(crate) fn write_not_run(
+    folder: &Path,
+    skipped: &NotRun,
+    implementation: Implementation,
+) -> anyhow::Result<()> {
+    let all = std::slice::from_ref(skipped);
+    let forms = [
+        ("txt", not_run(all, implementation, &FILED)),
+        ("json", json::opening() + &json::closing(all, None, &Host::default()) + "\n"),
+        ("md", markdown::render_not_run(skipped, implementation)),
+        ("html", html::render_not_run(skipped, implementation)),
+    ];
+    Ok(together::write_together(folder, &name_of_not_run(skipped), &forms)?)
+}
+
+/// Writes the summary of a scenario's runs with many seeds.
+pub(crate) fn write_batch(folder: &Path, name: &Path, batch: &Batch) -> anyhow::Result<()> {
+    let picture = html::picture_batch(batch);
+    let url = picture.as_ref().map(|_| sibling(name, "svg"));
+    let mut forms = vec![
+        ("txt", batch.render(&FILED, false)),
+        ("json", batch.document() + "\n"),
+        ("md", markdown::render_batch_linked(batch, &kind_name, url.as_deref())),
+        ("html", html::render_batch(batch, &kind_name)),
+    ];
+    forms.extend(picture.map(|picture| ("svg", picture)));
+    Ok(together::write_together(folder, name, &forms)?)
+}
+
+/// The name of the report on a scenario that was not run.
+pub(crate) fn name_of_not_run(skipped: &NotRun) -> PathBuf {
+    Path::new(&skipped.file).file_stem().unwrap_or_default().into()
+}

@@ -1,0 +1,56 @@
+//! The HTML page to move through a run.
+
+use super::text;
+use squall_core::plan::Plan;
+use squall_fuzzer::runner::{self, Likelihood};
+use squall_judges::report::{ExtendedReport, with_other};
+use squall_page::{Additions, Lesson, Recorder, Sheet};
+
+/// The suffix of a page's name in a folder of reports.
+pub(crate) const FORM: &str = "page.html";
+
+/// The page of a run that was recorded.
+pub(crate) fn of_run(plan: &Plan, report: &ExtendedReport, recorder: Recorder) -> String {
+    with_likelihood(plan, report, recorder, None)
+}
+
+/// The same with the likelihood of its failure over time, if that was measured.
+pub(crate) fn with_likelihood(
+    plan: &Plan,
+    report: &ExtendedReport,
+    recorder: Recorder,
+    likelihood: Option<Likelihood>,
+) -> String {
+    let title = format!("{}{}, seed {}", report.scenario, with_other(report.implementation), report.seed);
+    squall_page::render(
+        &title,
+        &[Sheet::new(plan, report, recorder, Additions { likelihood, ..additions(report) })],
+    )
+}
+
+/// Runs a plan once, for both its report and its page.
+pub(crate) fn recorded(plan: &Plan) -> (ExtendedReport, Recorder) {
+    let mut recorder = Recorder::default();
+    (runner::extended_report_with(plan, &mut [&mut recorder]), recorder)
+}
+
+/// Runs a plan with a solution of the Raft lab, and returns its page.
+pub(crate) fn of_lab(plan: &Plan) -> String {
+    let mut recorder = Recorder::for_lab();
+    let report = runner::extended_report_with(plan, &mut [&mut recorder]);
+    of_run(plan, &report, recorder)
+}
+
+/// What the page shows of a run, with what led to each broken rule.
+pub(crate) fn sheet(
+    plan: &Plan,
+    report: &ExtendedReport,
+    recorder: Recorder,
+    lesson: Option<Lesson>,
+) -> Sheet {
+    Sheet::new(plan, report, recorder, Additions { lesson, ..additions(report) })
+}
+
+fn additions(report: &ExtendedReport) -> Additions {
+    Additions { unserved_group: text::unserved_group(report), ..Additions::default() }
+}
