@@ -2,8 +2,8 @@
 
 use super::implementation::{Whose, pointless};
 use super::inputs::{ANY, beside, expand, language_of, text_of, understand};
-use super::problems::Told;
 use super::{Failure, Output, Status};
+use crate::render::problems::Told;
 use serde::Serialize;
 use squall_core::plan::Profile;
 use squall_language::scenario::vocabulary::Language;

@@ -4,8 +4,9 @@ mod otherwise;
 mod shown;
 
 use super::numbers::whole;
-use super::{Failure, Output, Status, problems};
+use super::{Failure, Output, Status};
 use crate::render::json::versioned;
+use crate::render::problems;
 use otherwise::Otherwise;
 use serde::Serialize;
 use shown::Shown;

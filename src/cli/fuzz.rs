@@ -1,15 +1,15 @@
 //! `squall fuzz`: hunts for failures with random runs of a profile.
 
-use super::cases::{Cases, Times};
 use super::findings::{Findings, Plans};
 use super::implementation::Whose;
-use super::inputs::{Inputs, Invalid, Scenario, profile};
+use super::inputs::{Inputs, Scenario, profile};
 use super::numbers::{positive, seeds, whole};
 use super::options::Jobs;
 use super::shard::{self, Share};
 use super::stopwatch::{Stopwatch, timed};
-use super::{Failure, Output, Status};
+use super::{Failure, Output, Status, junit};
 use crate::campaign::{Campaign, Covered, Header, NewRun, NoRun, Regression, Runs, Sample, Seeds, Shard};
+use crate::ci::{Cases, Invalid, Times};
 use crate::files;
 use crate::files::create_folder;
 use crate::files::results::ResultsFile;
@@ -139,7 +139,7 @@ const ENDLESS: u64 = u32::MAX as u64;
 
 pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let junit = arguments.junit.as_deref();
-    let refuse = |failure| Cases::refuse("squall fuzz", &arguments.profile, failure, junit, output);
+    let refuse = |failure| junit::refuse_input("squall fuzz", &arguments.profile, failure, junit, output);
     let (mut profile, text) = profile(&arguments.profile, output).map_err(refuse)?;
     let own = profile.implementation;
     arguments.whose.run_profile(&mut profile).map_err(refuse)?;
@@ -152,7 +152,7 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
         regressions(profile.implementation, junit, output)?
     };
     refuse_unwritable("--out", &arguments.out)?;
-    Cases::refuse_unwritable(junit)?;
+    junit::refuse_unwritable(junit)?;
     arguments.junit.iter().try_for_each(|file| output.files.writes("--junit", file))?;
     let looks = arguments.coverage || arguments.until_covered;
     let mut header = Header::new(&profile.name, &arguments.profile, &text, &seeds, looks, arguments.events);
@@ -486,7 +486,7 @@ impl Tally<'_> {
             cases.add_not_made(name, &self.arguments.profile, interruption);
         }
         let shown = self.campaign.statement_with_origin();
-        troubles.extend(cases.end(&title, &shown, self.arguments.junit.as_deref(), self.output));
+        troubles.extend(cases.end(&title, &shown, self.arguments.junit.as_deref(), &self.output.annotations));
         if !self.arguments.quiet {
             let runs = self.campaign.total.runs - self.held;
             let seconds = wall_ns as f64 / 1e9;

@@ -3,8 +3,8 @@
 use super::implementation::Whose;
 use super::{Failure, Output, built_in, list};
 use crate::campaign::Group;
+use crate::ci::Invalid;
 use crate::render::batch::{Lacking, NotRun};
-use serde::Serialize;
 use squall_core::collections::SharedSort;
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_fuzzer::runner::{Hunt, is_standard_input};
@@ -24,26 +24,6 @@ pub(super) struct Scenario {
     /// Its file, or its name if it comes with Squall.
     pub(super) path: PathBuf,
     pub(super) plan: Plan,
-}
-
-/// An input that can't be run: a file that is missing or invalid, or a pattern without a match.
-#[derive(Debug, Serialize)]
-pub(super) struct Invalid {
-    /// The file or pattern, as in the command.
-    pub(super) file: String,
-    /// The error as it is printed, without colour.
-    pub(super) error: String,
-    /// The error in one line.
-    #[serde(skip)]
-    pub(super) headline: String,
-}
-
-impl Invalid {
-    pub(super) fn new(file: &Path, failure: &Failure) -> Self {
-        let plain = |text: &str| anstream::adapter::strip_str(text).to_string().trim_end().to_owned();
-        let (error, headline) = (plain(&failure.to_string()), plain(&failure.headline()));
-        Self { file: file.display().to_string(), error, headline }
-    }
 }
 
 /// The scenarios that a command names.
@@ -93,7 +73,7 @@ impl Scenario {
         for name in files {
             let paths = paths_for(name, |path| language_of(path, output) == Language::Scenario);
             let paths = paths.unwrap_or_else(|failure| {
-                inputs.invalid.push(Invalid::new(name, &failure));
+                inputs.invalid.push(failure.of_input(name));
                 failures.push(failure);
                 Vec::new()
             });
@@ -105,7 +85,7 @@ impl Scenario {
                     Err(failure) => {
                         match implementation.filter(|_| is_new).and_then(|it| not_run(&path, it, output)) {
                             Some(not_run) => inputs.not_run.push(not_run),
-                            None => inputs.invalid.push(Invalid::new(&path, &failure)),
+                            None => inputs.invalid.push(failure.of_input(&path)),
                         }
                         failures.push(failure);
                     }

@@ -5,9 +5,7 @@
 mod access;
 #[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod advise;
-mod annotations;
 mod built_in;
-mod cases;
 mod check;
 mod check_history;
 #[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
@@ -38,7 +36,6 @@ mod options;
 mod output;
 mod overview;
 mod play;
-mod problems;
 mod replay;
 mod run;
 mod score;
@@ -47,6 +44,7 @@ mod shrink;
 mod stopwatch;
 mod study;
 
+use crate::ci::Invalid;
 use crate::files::uses::Refusal;
 use clap::error::{ContextKind, ContextValue};
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand, ValueEnum};
@@ -55,6 +53,7 @@ use squall_fuzzer::runner::FileError;
 use squall_judges::report::RunVerdict;
 use squall_language::adapters::{self, Guests, SharedSoftware};
 use squall_language::scenario::vocabulary::Language;
+use std::path::Path;
 use std::process::ExitCode;
 
 /// Simulates a Raft cluster under faults: was it safe, was it available, and why.
@@ -234,6 +233,16 @@ impl Failure {
             Self::Other(error) => format!("{error:#}"),
         };
         message.lines().next().unwrap_or_default().to_owned()
+    }
+
+    /// This failure as the reason why an input can't be run, without colour.
+    fn of_input(&self, file: &Path) -> Invalid {
+        let plain = |text: &str| anstream::adapter::strip_str(text).to_string().trim_end().to_owned();
+        Invalid {
+            file: file.display().to_string(),
+            error: plain(&self.to_string()),
+            headline: plain(&self.headline()),
+        }
     }
 
     const fn status(&self) -> Status {

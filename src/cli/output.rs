@@ -1,7 +1,7 @@
 //! Standard output and standard error.
 
-use super::annotations::Annotations;
 use super::{Color, Failure, Status};
+use crate::ci::Annotations;
 use crate::files::uses::Files;
 use crate::files::write_file;
 use crate::render::json::versioned;

@@ -1,7 +1,7 @@
 //! Many runs, in parallel, reported in order.
 
 use super::{Arguments, Work, begin_report};
-use crate::cli::cases::Cases;
+use crate::ci::Cases;
 use crate::cli::inputs::Scenario;
 use crate::cli::stopwatch::Stopwatch;
 use crate::cli::{Failure, Output, Status};
@@ -248,7 +248,7 @@ impl<'a> Results<'a> {
         statement += &self.tell_not_run();
         statement += &self.tell_invalid();
         let junit = self.arguments.junit.as_deref();
-        self.troubles.extend(self.cases.end("squall run", &statement, junit, self.output));
+        self.troubles.extend(self.cases.end("squall run", &statement, junit, &self.output.annotations));
         if self.arguments.check_determinism && self.troubles.is_empty() {
             let runs = self.total.runs;
             self.output.diagnose(&format_args!("determinism: {runs} runs were the same in a second process"));

@@ -4,12 +4,12 @@ mod focus;
 mod many;
 mod one;
 
-use super::cases::Cases;
 use super::implementation::Whose;
-use super::inputs::{Inputs, Invalid, Scenario};
+use super::inputs::{Inputs, Scenario};
 use super::numbers::{positive, seed, seeds};
 use super::options::Jobs;
-use super::{Failure, Output, Status};
+use super::{Failure, Output, Status, junit};
+use crate::ci::Invalid;
 use crate::files::reports::{FORMS, name_of_not_run};
 use crate::files::uses::refuse_unwritable;
 use crate::files::{create_folder, trace};
@@ -127,7 +127,7 @@ pub(super) fn run(arguments: &Arguments, output: &Output) -> Result<Status, Fail
         arguments.junit.is_some(),
         output,
     )?;
-    Cases::refuse_unwritable(arguments.junit.as_deref())?;
+    junit::refuse_unwritable(arguments.junit.as_deref())?;
     let labels = labels(&scenarios);
     let work =
         Work { scenarios, labels, not_run, invalid, seed: arguments.seed, seeds: arguments.seeds.clone() };

@@ -1,7 +1,7 @@
 //! A single run.
 
 use super::{Arguments, begin_report, focus};
-use crate::cli::cases::Cases;
+use crate::ci::Cases;
 use crate::cli::inputs::Scenario;
 use crate::cli::stopwatch::timed;
 use crate::cli::{Failure, Output, Status};
@@ -135,7 +135,7 @@ fn tell_ci(
     cases.add(file, &figures, std::time::Duration::from_nanos(wall_ns));
     let Report { scenario, seed, implementation, verdict, .. } = report;
     let statement = format!("{scenario}, seed {seed}{}: {verdict}", with_other(*implementation));
-    cases.end("squall run", &statement, arguments.junit.as_deref(), output)
+    cases.end("squall run", &statement, arguments.junit.as_deref(), &output.annotations)
 }
 
 fn print(report: &ExtendedReport, host: &Host, arguments: &Arguments, output: &Output) -> anyhow::Result<()> {

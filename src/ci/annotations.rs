@@ -1,7 +1,7 @@
 //! Annotations and job summaries for GitHub Actions.
 
-use super::problems::Position;
 use crate::render::batch::Figures;
+use crate::render::problems::Position;
 use anyhow::Context;
 use squall_judges::report::with_other;
 use squall_language::scenario::{Errors, Problem, Warning};
@@ -19,24 +19,24 @@ const SUMMARY_BYTES: usize = (1 << 20) - 1;
 
 /// Prints annotations if the program runs in GitHub Actions.
 #[derive(Debug)]
-pub(super) struct Annotations {
-    pub(super) wanted: bool,
+pub(crate) struct Annotations {
+    pub(crate) wanted: bool,
     failed: Cell<u64>,
 }
 
 impl Annotations {
-    pub(super) fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let wanted = std::env::var_os("GITHUB_ACTIONS").is_some_and(|value| !value.is_empty());
         Self { wanted, failed: Cell::new(0) }
     }
 
     /// Annotates a file that can't be read as a scenario.
-    pub(super) fn bad_file(&self, file: &str, message: &str) {
+    pub(crate) fn bad_file(&self, file: &str, message: &str) {
         self.print("error", &[("file", file)], message);
     }
 
     /// Annotates the errors of a scenario, or of another text.
-    pub(super) fn errors(&self, file: &str, text: &str, errors: &Errors) {
+    pub(crate) fn errors(&self, file: &str, text: &str, errors: &Errors) {
         for problem in errors.problems().iter().take(SHOWN as usize) {
             self.problem("error", file, text, problem);
         }
@@ -46,7 +46,7 @@ impl Annotations {
     }
 
     /// Annotates a warning.
-    pub(super) fn warning(&self, file: &str, text: &str, warning: &Warning) {
+    pub(crate) fn warning(&self, file: &str, text: &str, warning: &Warning) {
         self.problem("warning", file, text, warning.problem());
     }
 
@@ -62,7 +62,7 @@ impl Annotations {
 
     /// Annotates a failure with its reason and the command that reproduces it. Scenarios that come with
     /// Squall have no file.
-    pub(super) fn failed(&self, file: &str, title: &str, reason: Option<&str>, replay: Option<&str>) {
+    pub(crate) fn failed(&self, file: &str, title: &str, reason: Option<&str>, replay: Option<&str>) {
         self.failed.set(self.failed.get() + 1);
         if self.failed.get() <= SHOWN {
             let replay = replay.map(|replay| format!("replay: {replay}"));
@@ -74,14 +74,14 @@ impl Annotations {
     }
 
     /// Annotates a run that failed.
-    pub(super) fn failed_run(&self, file: &str, run: &Figures) {
+    pub(crate) fn failed_run(&self, file: &str, run: &Figures) {
         let title =
             format!("{}, seed {}{}: {}", run.scenario, run.seed, with_other(run.implementation), run.verdict);
         self.failed(file, &title, run.reason.as_deref(), run.replay.as_deref());
     }
 
     /// Appends to the job's summary, if there is one. `markdown` gets the number of bytes left in it.
-    pub(super) fn summary(&self, markdown: impl FnOnce(usize) -> String) -> anyhow::Result<()> {
+    pub(crate) fn summary(&self, markdown: impl FnOnce(usize) -> String) -> anyhow::Result<()> {
         let file = std::env::var_os("GITHUB_STEP_SUMMARY").filter(|file| self.wanted && !file.is_empty());
         let Some(file) = file else { return Ok(()) };
         let unwritable = || format!("the summary of the job, {}, can't be written", file.to_string_lossy());
@@ -92,7 +92,7 @@ impl Annotations {
     }
 
     /// Says how many failures have no annotation. To be called after the last run.
-    pub(super) fn end(&self) {
+    pub(crate) fn end(&self) {
         if let Some(more) = self.failed.get().checked_sub(SHOWN).filter(|more| *more > 0) {
             self.print("error", &[("title", "squall")], &format!("and {more} more failed"));
         }

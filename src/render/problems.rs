@@ -5,16 +5,16 @@ use squall_language::scenario::{Errors, Problem};
 
 /// A place in a text, as editors count it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub(super) struct Position {
+pub(crate) struct Position {
     /// From 1.
-    pub(super) line: usize,
+    pub(crate) line: usize,
     /// In characters, from 1.
-    pub(super) column: usize,
+    pub(crate) column: usize,
 }
 
 impl Position {
     /// The position of a byte.
-    pub(super) fn new(text: &str, at: usize) -> Option<Self> {
+    pub(crate) fn new(text: &str, at: usize) -> Option<Self> {
         let before = text.get(..at)?;
         let line = 1 + before.bytes().filter(|byte| *byte == b'\n').count();
         let column = 1 + before.rsplit('\n').next().unwrap_or_default().chars().count();
@@ -24,7 +24,7 @@ impl Position {
 
 /// An error or warning.
 #[derive(Debug, Serialize)]
-pub(super) struct Told {
+pub(crate) struct Told {
     /// None if it is about the whole text.
     #[serde(flatten)]
     position: Option<Position>,
@@ -61,13 +61,14 @@ struct Beside {
 
 impl Told {
     /// A problem of a text.
-    pub(super) fn new(text: &str, problem: &Problem) -> Self {
+    pub(crate) fn new(text: &str, problem: &Problem) -> Self {
         let beside = problem.other_place().and_then(|(place, label)| {
             Some(Beside { position: Position::new(text, place.start)?, label: label.clone() })
         });
-        let replacement = problem.replacement().and_then(|it| {
-            let (from, to) = (Position::new(text, it.place().start)?, Position::new(text, it.place().end)?);
-            Some(Change { from, to, text: it.text().to_owned() })
+        let replacement = problem.replacement().and_then(|replacement| {
+            let from = Position::new(text, replacement.place().start)?;
+            let to = Position::new(text, replacement.place().end)?;
+            Some(Change { from, to, text: replacement.text().to_owned() })
         });
         Self {
             position: problem.place().and_then(|place| Position::new(text, place.start)),
@@ -80,18 +81,18 @@ impl Told {
     }
 
     /// Adds a remedy.
-    pub(super) fn with_fix(self, fix: &str) -> Self {
+    pub(crate) fn with_fix(self, fix: &str) -> Self {
         Self { fix: fix.to_owned(), replacement: None, ..self }
     }
 
     /// A problem of a file that can't be read as text, with its line if known.
-    pub(super) fn of_file(message: String, line: Option<usize>) -> Self {
+    pub(crate) fn of_file(message: String, line: Option<usize>) -> Self {
         let position = line.map(|line| Position { line, column: 1 });
         Self { position, about: String::new(), message, fix: String::new(), replacement: None, beside: None }
     }
 
     /// The errors of a text, and the number of further ones.
-    pub(super) fn errors(text: &str, errors: &Errors) -> (Vec<Self>, usize) {
+    pub(crate) fn errors(text: &str, errors: &Errors) -> (Vec<Self>, usize) {
         (errors.problems().iter().map(|problem| Self::new(text, problem)).collect(), errors.more())
     }
 }

@@ -1,13 +1,13 @@
 //! Test cases for CI: as JUnit XML, and as a job's summary on GitHub.
 
 use super::annotations::Annotations;
-use super::inputs::Invalid;
-use super::{Failure, Output, junit};
+use super::junit;
 use crate::campaign::{Campaign, Empty, Sample};
 use crate::files;
 use crate::files::{create_folder, write_file};
 use crate::render::batch::{Figures, NotRun};
 use crate::render::markdown::{cell, code, prose};
+use serde::Serialize;
 use squall_core::plan::Implementation;
 use squall_fuzzer::fuzz::Signature;
 use squall_judges::report::format::{count, counted};
@@ -61,11 +61,23 @@ impl Broken {
     }
 }
 
+/// An input that can't be run: a file that is missing or invalid, or a pattern without a match.
+#[derive(Debug, Serialize)]
+pub(crate) struct Invalid {
+    /// The file or pattern, as in the command.
+    pub(crate) file: String,
+    /// The error as it is printed, without colour.
+    pub(crate) error: String,
+    /// The error in one line.
+    #[serde(skip)]
+    pub(crate) headline: String,
+}
+
 /// Wall time spent on the runs of a campaign.
 #[derive(Debug, Default)]
-pub(super) struct Times {
+pub(crate) struct Times {
     /// The time of each regression scenario.
-    pub(super) regressions: Vec<Duration>,
+    pub(crate) regressions: Vec<Duration>,
     /// The time of the random runs that failed, by signature.
     failed: BTreeMap<Signature, Duration>,
     /// The time of those that showed too little for a verdict.
@@ -75,7 +87,7 @@ pub(super) struct Times {
 
 impl Times {
     /// The total that this run's time belongs to.
-    pub(super) fn total_for(&mut self, sample: &Sample) -> &mut Duration {
+    pub(crate) fn total_for(&mut self, sample: &Sample) -> &mut Duration {
         match &sample.failure {
             Some(failure) => self.failed.entry(failure.signature.clone()).or_default(),
             None if sample.failed() => &mut self.vague,
@@ -86,20 +98,15 @@ impl Times {
 
 /// The test cases of one command.
 #[derive(Debug, Default)]
-pub(super) struct Cases(Vec<Case>);
+pub(crate) struct Cases(Vec<Case>);
 
 impl Cases {
-    /// Fails if the file for the cases can't be written. To be called before the first run.
-    pub(super) fn refuse_unwritable(file: Option<&Path>) -> Result<(), Failure> {
-        file.and_then(files::folder_of).map_or(Ok(()), files::writable_folder).map_err(Failure::bad_input)
-    }
-
     fn push(&mut self, name: String, file: &str, runs: u64, time: Duration, failure: Option<Broken>) {
         self.0.push(Case { name, file: file.to_owned(), runs, time, failure });
     }
 
     /// Adds a run of a scenario that took this wall time. Runs of one file are one case.
-    pub(super) fn add(&mut self, file: &str, run: &Figures, time: Duration) {
+    pub(crate) fn add(&mut self, file: &str, run: &Figures, time: Duration) {
         if self.0.last().is_none_or(|last| last.file != file) {
             let name = format!("{}{}", run.scenario, with_other(run.implementation));
             self.push(name, file, 0, Duration::ZERO, None);
@@ -110,6 +117,7 @@ impl Cases {
         if !run.failed() {
             return;
         }
+
         let reason = run.reason.as_deref().map_or(String::new(), |reason| format!(": {reason}"));
         let message = format!("seed {}: {}{reason}", run.seed, run.verdict);
         let broken = case.failure.get_or_insert(Broken::new(run.verdict, message));
@@ -120,61 +128,35 @@ impl Cases {
     }
 
     /// Adds a scenario that was skipped because this implementation can't express it.
-    pub(super) fn add_not_run(&mut self, it: &NotRun, implementation: Implementation) {
-        let why: Vec<String> = it.cannot_express.iter().map(ToString::to_string).collect();
+    pub(crate) fn add_not_run(&mut self, skipped: &NotRun, implementation: Implementation) {
+        let why: Vec<String> = skipped.cannot_express.iter().map(ToString::to_string).collect();
         let message = format!("{} can't express {}", implementation.name(), why.join("; "));
-        let name = format!("{}{}", it.scenario, with_other(implementation));
-        self.push(name, &it.file, 0, Duration::ZERO, Some(Broken::new("not run", message)));
+        let name = format!("{}{}", skipped.scenario, with_other(implementation));
+        self.push(name, &skipped.file, 0, Duration::ZERO, Some(Broken::new("not run", message)));
     }
 
     /// Adds an input that can't be run.
-    pub(super) fn add_invalid(&mut self, Invalid { file, error, headline }: &Invalid) {
+    pub(crate) fn add_invalid(&mut self, Invalid { file, error, headline }: &Invalid) {
         let broken = Broken { details: Some(error.clone()), ..Broken::new("invalid", headline.clone()) };
         self.push(file.clone(), file, 0, Duration::ZERO, Some(broken));
     }
 
-    /// Writes the JUnit file, if one is wanted, of a command whose only input can't be run. Returns the
-    /// failure.
-    pub(super) fn refuse(
-        title: &str,
-        input: &str,
-        failure: Failure,
-        junit: Option<&Path>,
-        output: &Output,
-    ) -> Failure {
-        let Some(file) = junit else { return failure };
-        if let Err(unwritable) =
-            Self::refuse_unwritable(junit).and_then(|()| Ok(output.files.writes("--junit", file)?))
-        {
-            output.diagnose(&failure);
-            return unwritable;
-        }
-        let mut cases = Self::default();
-        cases.add_invalid(&Invalid::new(Path::new(input), &failure));
-        match cases.end(title, "nothing was run", junit, output).pop() {
-            None => failure,
-            Some(trouble) => {
-                output.diagnose(&failure);
-                trouble.into()
-            }
-        }
-    }
-
     /// Adds runs that were not made because of an interrupt.
-    pub(super) fn add_not_made(&mut self, name: String, file: &str, interruption: &Interruption) {
+    pub(crate) fn add_not_made(&mut self, name: String, file: &str, interruption: &Interruption) {
         self.push(name, file, 0, Duration::ZERO, Some(Broken::new("interrupted", interruption.to_string())));
     }
 
     /// The cases of a campaign: one for each way of failing, one for each regression scenario, and one for
     /// all runs that passed.
-    pub(super) fn new(campaign: &Campaign, profile: &str, times: &Times) -> Self {
+    pub(crate) fn new(campaign: &Campaign, profile: &str, times: &Times) -> Self {
         let mut cases = Self::default();
         for (regression, time) in campaign.regressions.iter().zip(&times.regressions) {
             cases.add(&regression.file, &regression.figures, *time);
         }
-        let mut told = 0;
+
+        let mut findings = 0;
         for (signature, group) in &campaign.groups {
-            told += group.count;
+            findings += group.count;
             let reason = group.reason.as_deref().map_or(String::new(), |reason| format!(": {reason}"));
             let smallest = format!("{}, the smallest with seed {}", counted(group.count, "run"), group.seed);
             let replays = vec![campaign.replay(group.seed)];
@@ -182,12 +164,15 @@ impl Cases {
             let time = times.failed.get(signature).copied().unwrap_or_default();
             cases.push(signature.to_string(), profile, group.count, time, Some(broken));
         }
-        let vague = campaign.total.failed - told;
+
+        // A run that failed without a signature had no verdict.
+        let vague = campaign.total.failed - findings;
         if vague > 0 {
             let message = format!("{} showed too little for a verdict", counted(vague, "run"));
             let broken = Broken::new(RunVerdict::Vacuous, message);
             cases.push("no verdict".into(), profile, vague, times.vague, Some(broken));
         }
+
         let passed = campaign.telling() - campaign.total.failed;
         if let Some(Empty { runs, first, reason }) =
             campaign.empty.clone().filter(|_| campaign.telling() == 0)
@@ -204,7 +189,7 @@ impl Cases {
     }
 
     /// Annotates the cases that failed.
-    pub(super) fn annotate(&self, annotations: &Annotations) {
+    pub(crate) fn annotate(&self, annotations: &Annotations) {
         for case in &self.0 {
             let Some(broken) = &case.failure else { continue };
             let replay = broken.replays.first().map(String::as_str);
@@ -227,14 +212,15 @@ impl Cases {
         if !failed.is_empty() {
             page += "\n| failed | how | make it again |\n|---|---|---|\n";
         }
+
         // Leaves room for the row that counts those left out.
         let room_of_rows = room.saturating_sub(100);
-        for (told, (case, broken)) in failed.iter().enumerate() {
+        for (shown, (case, broken)) in failed.iter().enumerate() {
             let replay =
                 broken.replays.first().map_or(String::new(), |replay| code(replay).replace('|', "\\|"));
             let row = format!("| {} | {} | {replay} |\n", cell(&case.name), cell(&broken.message));
             if page.len() + row.len() > room_of_rows {
-                page += &format!("| and {} more | | |\n", failed.len() - told);
+                page += &format!("| and {} more | | |\n", failed.len() - shown);
                 break;
             }
             page += &row;
@@ -243,15 +229,15 @@ impl Cases {
     }
 
     /// Writes the JUnit file and the job's summary. Returns errors.
-    pub(super) fn end(
+    pub(crate) fn end(
         &self,
         title: &str,
         statement: &str,
         junit: Option<&Path>,
-        output: &Output,
+        annotations: &Annotations,
     ) -> Vec<anyhow::Error> {
         let unwritten = junit.and_then(|file| self.write(title, file).err());
-        let summary = output.annotations.summary(|room| self.summary(title, statement, room));
+        let summary = annotations.summary(|room| self.summary(title, statement, room));
         unwritten.into_iter().chain(summary.err()).collect()
     }
 }
