@@ -91,6 +91,8 @@ mod incident;
 #[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod paired_runs;
 #[cfg(feature = "program")]
+mod play_server;
+#[cfg(feature = "program")]
 mod render;
 #[cfg(feature = "program")]
 mod scene;

@@ -1,12 +1,10 @@
 //! `squall play`: serves the live page, where a click edits a scenario and the run is made anew.
 
-mod server;
-
 use super::implementation::Whose;
 use super::inputs::Scenario;
 use super::{Failure, Output, Status};
+use crate::play_server::Server;
 use anyhow::Context;
-use server::Server;
 use squall_core::plan::Implementation;
 use squall_language::adapters;
 use squall_page::{Engine, Objection};

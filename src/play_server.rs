@@ -23,9 +23,11 @@ const LONGEST_HEAD: u64 = 64 << 10;
 /// How long a connection may be silent.
 const PATIENCE: Duration = Duration::from_secs(5);
 
-pub(super) struct Server {
+/// Answers the questions of the live page, on 127.0.0.1.
+pub(crate) struct Server {
     listener: TcpListener,
     port: u16,
+    /// The secret with which each path begins.
     token: String,
     engine: Engine,
 }
@@ -42,7 +44,7 @@ enum Response {
 
 impl Server {
     /// Listens on this port of 127.0.0.1, or else on a free one.
-    pub(super) fn bind(engine: Engine, port: Option<u16>) -> io::Result<Self> {
+    pub(crate) fn bind(engine: Engine, port: Option<u16>) -> io::Result<Self> {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, port.unwrap_or(0)))?;
         let mut secret = [0; 16];
         getrandom::fill(&mut secret).map_err(|error| io::Error::other(error.to_string()))?;
@@ -51,12 +53,12 @@ impl Server {
     }
 
     /// The address of the page.
-    pub(super) fn address(&self) -> String {
+    pub(crate) fn address(&self) -> String {
         format!("http://127.0.0.1:{}/{}/", self.port, self.token)
     }
 
     /// Serves for ever.
-    pub(super) fn run(&self) -> io::Result<()> {
+    pub(crate) fn run(&self) -> io::Result<()> {
         // A connection that fails concerns only its own client.
         let serve = || self.listener.incoming().flatten().for_each(|stream| _ = self.serve(&stream));
         std::thread::scope(|scope| {
@@ -66,10 +68,12 @@ impl Server {
         })
     }
 
+    /// Answers the one request of a connection.
     fn serve(&self, mut stream: &TcpStream) -> io::Result<()> {
         stream.set_read_timeout(Some(PATIENCE))?;
         stream.set_write_timeout(Some(PATIENCE))?;
         stream.set_nodelay(true)?;
+
         let mut reader = BufReader::new(stream);
         let head = read_head(&mut reader)?;
         let mut location = String::new();
@@ -84,6 +88,7 @@ impl Server {
                 ("text/plain", format!("{status}\nUse the address that `squall play` has printed.\n")),
             ),
         };
+
         let response = format!(
             "HTTP/1.1 {status}\r\nContent-Type: {kind}; charset=utf-8\r\nContent-Length: {}\r\nConnection: close\r\n\
              Cache-Control: no-store\r\nX-Content-Type-Options: nosniff\r\nX-Frame-Options: DENY\r\n\
@@ -92,10 +97,12 @@ impl Server {
         );
         stream.write_all(response.as_bytes())?;
         stream.shutdown(Shutdown::Write)?;
+
         // Closing with unread bytes would reset the connection, and the client might miss a refusal.
         io::copy(&mut reader.take(LONGEST_QUESTION as u64), &mut io::sink()).map(drop)
     }
 
+    /// The response to a request, if it comes from the page itself and has the token.
     fn respond(&self, head: &[u8], body: &mut impl Read) -> Result<Response, Refusal> {
         let mut headers = [httparse::EMPTY_HEADER; 64];
         let mut request = httparse::Request::new(&mut headers);
@@ -106,9 +113,10 @@ impl Server {
             let found = request.headers.iter().find(|header| header.name.eq_ignore_ascii_case(name));
             found.map(|header| String::from_utf8_lossy(header.value))
         };
+
         let host = header("host").unwrap_or_default();
-        let is_own_origin =
-            header("origin").map_or(request.method == Some("GET"), |it| it == format!("http://{host}"));
+        let is_own_origin = header("origin")
+            .map_or(request.method == Some("GET"), |origin| origin == format!("http://{host}"));
         let (token, path) = token_and_path(request.path.unwrap_or_default());
         if !(is_loopback(&host) && is_own_origin && self.is_token(token)) {
             return Err("403 Forbidden");
@@ -118,8 +126,9 @@ impl Server {
             (Some("GET"), "") => Ok(Response::Redirect),
             (Some("GET"), "/") => Ok(Response::Content("text/html", squall_page::render_live(Host::Server))),
             (Some("POST"), "/run") => {
-                let length =
-                    header("content-length").and_then(|it| it.parse().ok()).ok_or("411 Length Required")?;
+                let length = header("content-length")
+                    .and_then(|length| length.parse().ok())
+                    .ok_or("411 Length Required")?;
                 if length > LONGEST_QUESTION {
                     return Err("413 Content Too Large");
                 }
@@ -134,7 +143,7 @@ impl Server {
         }
     }
 
-    /// Takes the same time wherever the first difference is.
+    /// Whether this text is the token. Takes the same time wherever the first difference is.
     fn is_token(&self, text: &str) -> bool {
         let difference =
             text.bytes().zip(self.token.bytes()).fold(0, |bits, (one, other)| bits | one ^ other);
