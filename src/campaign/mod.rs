@@ -1,20 +1,28 @@
 //! Random runs: drawing them, judging them, making failures small, and summing up many of them.
 
 mod covered;
+mod findings;
+mod hunt;
 mod incomplete;
+mod merge;
 mod page;
 mod pairs;
 mod results;
 mod runs;
 mod sample;
+pub(crate) mod scheduler;
 mod seeds;
+mod series;
 mod summary;
 mod tally;
 
 pub use covered::{Covered, Reached};
+pub(crate) use findings::{Findings, Plans};
+pub(crate) use merge::{Merger, help_for_missing, joined_header};
 pub use page::Smallest;
 pub use results::{Header, Mismatch, Missing};
 pub(crate) use runs::{NewRun, NoRun, Runs};
 pub use sample::Sample;
 pub use seeds::{Seeds, Shard};
+pub(crate) use series::{first_seed_of_commit, long_series};
 pub use tally::{Campaign, Empty, Group, Regression};

@@ -1,14 +1,16 @@
 //! `squall fuzz`: hunts for failures with random runs of a profile.
 
-use super::findings::{Findings, Plans};
 use super::implementation::Whose;
 use super::inputs::{Inputs, Scenario, profile};
 use super::numbers::{positive, seeds, whole};
 use super::options::Jobs;
-use super::shard::{self, Share};
 use super::stopwatch::{Stopwatch, timed};
 use super::{Failure, Output, Status, junit};
-use crate::campaign::{Campaign, Covered, Header, NewRun, NoRun, Regression, Runs, Sample, Seeds, Shard};
+use crate::campaign::scheduler::{self, Share};
+use crate::campaign::{
+    Campaign, Covered, Findings, Header, NewRun, NoRun, Plans, Regression, Runs, Sample, Seeds, Shard,
+    first_seed_of_commit, long_series,
+};
 use crate::ci::{Cases, Invalid, Times};
 use crate::files;
 use crate::files::create_folder;
@@ -16,11 +18,10 @@ use crate::files::results::ResultsFile;
 use crate::files::uses::refuse_unwritable;
 use squall_core::plan::{Implementation, Profile};
 use squall_core::time::Duration;
-use squall_fuzzer::fuzz::{Drawn, SERIES, Strategy};
-use squall_fuzzer::runner::{self, Hunt, Progress};
+use squall_fuzzer::fuzz::{SERIES, Strategy};
+use squall_fuzzer::runner::{self, Progress};
 use squall_judges::report::format::{count, counted, wrap};
-use squall_judges::report::{Host, Interruption, option_of_other, shell_word, with_other};
-use squall_language::scenario;
+use squall_judges::report::{Host, Interruption, with_other};
 use std::io;
 use std::num::NonZeroU64;
 use std::ops::{ControlFlow, Range};
@@ -49,12 +50,12 @@ pub(super) struct Arguments {
     whose: Whose,
     /// Use fresh seeds for each commit: those of --seeds, counted from a number derived from this hash. The
     /// same commit always gets the same seeds.
-    #[arg(long, value_name = "HASH", value_parser = block)]
+    #[arg(long, value_name = "HASH", value_parser = first_seed_of_commit)]
     commit: Option<u64>,
     /// Run one shard of the seeds, such as 2/4, and keep its results in the folder of --out; `squall merge`
     /// combines all shards. Repeat the command to resume after an interrupt. In a Slurm job array write
     /// slurm.
-    #[arg(long, value_name = "I/N", value_parser = shard::share, requires = "seeds")]
+    #[arg(long, value_name = "I/N", value_parser = scheduler::share, requires = "seeds")]
     shard: Option<Share>,
     /// Run one of N shards in an Indexed Job of Kubernetes with N completions.
     #[arg(long, value_name = "N", value_parser = positive::<NonZeroU64>, conflicts_with = "shard", requires = "seeds")]
@@ -122,18 +123,6 @@ writes it down as a script.";
 /// Folder of regression scenarios, relative to the working directory.
 const REGRESSIONS: &str = "scenarios/regressions";
 
-/// Number of seeds reserved for each commit.
-const SEEDS_OF_COMMIT: u64 = 1_000_000;
-
-/// The lengths of series that a long hunt may get. Each divides [`SEEDS_OF_COMMIT`].
-const LONG_SERIES: [u64; 5] = [40_000, 20_000, 8000, 4000, 2000];
-
-/// A long hunt has at least this many series, so that its threads have work.
-const LEAST_SERIES: u64 = 16;
-
-/// The seeds of a series for each minute of a hunt that ends by time. Slow software still finishes one.
-const SERIES_FOR_MINUTE: u64 = 250;
-
 /// Number of seeds of a hunt without an end.
 const ENDLESS: u64 = u32::MAX as u64;
 
@@ -166,10 +155,10 @@ pub(super) fn fuzz(arguments: &Arguments, output: &Output) -> Result<Status, Fai
     if seeds.count() == 0 {
         output.diagnose(&arguments.empty_shard(&seeds));
     }
-    let mut campaign = campaign(&header, &profile, seeds.range.start, seeds.shard);
+    let mut campaign = Campaign::of_header(&header, &profile, seeds.range.start, seeds.shard);
     campaign.until_covered = arguments.until_covered;
     // A run that hangs keeps its profile until the program ends.
-    let mut runs = hunt_of(&campaign, Box::leak(Box::new(profile.clone())));
+    let mut runs = campaign.hunt(Box::leak(Box::new(profile.clone())));
     (runs.has_coverage, runs.has_blame) = (looks, false);
     runs.note_on_timers().iter().for_each(|note| output.diagnose(&note_on_timers(note, &campaign)));
     let done = held.len() as u64;
@@ -226,7 +215,8 @@ impl Arguments {
         let range = moved(self.commit.unwrap_or(0)).ok_or_else(|| {
             Failure::bad_input("`--commit` counts these seeds beyond 2^64; write smaller ones")
         })?;
-        let shard = shard::shard(self.shard, self.shards, shard::variable).map_err(Failure::bad_input)?;
+        let shard =
+            scheduler::shard(self.shard, self.shards, scheduler::variable).map_err(Failure::bad_input)?;
         let shard =
             shard.unwrap_or(Shard::WHOLE).for_strategy(self.strategy()).in_series_of(self.series(&range));
         Ok(Seeds { range, shard })
@@ -235,11 +225,8 @@ impl Arguments {
     /// The length of a series, if it is not the usual one. Shards keep that, so that any number of them have
     /// work.
     fn series(&self, range: &Range<u64>) -> Option<NonZeroU64> {
-        let by_seeds = self.has_end().then(|| (range.end - range.start) / LEAST_SERIES);
-        let by_time = self.time.map(|time| time.nanos() / 60_000_000_000 * SERIES_FOR_MINUTE);
-        let most = by_seeds.into_iter().chain(by_time).min().filter(|_| self.learn && !self.is_shard());
-        let fits = |length: &u64| Some(*length) <= most && range.start.is_multiple_of(*length);
-        let long = LONG_SERIES.into_iter().find(fits).and_then(NonZeroU64::new);
+        let seeds = self.has_end().then(|| range.end - range.start);
+        let long = long_series(range.start, seeds, self.time).filter(|_| self.learn && !self.is_shard());
         self.series.or(long).filter(|length| length.get() != SERIES)
     }
 
@@ -290,44 +277,18 @@ impl Arguments {
     }
 }
 
-/// The campaign that this header describes, without runs.
-pub(super) fn campaign(header: &Header, profile: &Profile, first: u64, shard: Shard) -> Campaign {
-    let (implementation, named) = (profile.implementation, shell_word(&header.named));
-    let command = format!("{} fuzz {named}{}", implementation.program(), option_of_other(implementation));
-    let mut campaign = Campaign::new(&header.profile, command + &header.options(), first, shard);
-    campaign.recover_within = header.recover_within.or_else(|| scenario::recover_within(&header.text));
-    campaign.implementation = implementation;
-    (campaign.strategy, campaign.series) = (header.strategy(), header.series);
-    campaign.events = header.events;
-    campaign.covered = header.coverage.then(|| Covered::new(&profile.sometimes));
-    campaign.blind_profile = (campaign.strategy == Strategy::Blind).then(|| Box::new(profile.clone()));
-    campaign
-}
-
-/// The hunt that makes the runs of a campaign, without coverage.
-pub(super) const fn hunt_of<'a>(campaign: &Campaign, profile: &'a Profile) -> Hunt<'a> {
-    let mut hunt = Hunt::new(profile, campaign.strategy);
-    (hunt.events, hunt.recover_within) = (campaign.events, campaign.recover_within);
-    if let Some(series) = campaign.series {
-        hunt.series = series;
+/// Prints the result of a campaign, as JSON or as text.
+pub(super) fn print_findings(
+    findings: &Findings<'_>,
+    json: bool,
+    brief: bool,
+    host: &Host,
+    output: &Output,
+) -> anyhow::Result<()> {
+    if let Some(note) = findings.note_on_other_version() {
+        output.diagnose(&note);
     }
-    hunt
-}
-
-/// Notes after the last run whether a campaign would have passed with a deadlock too, and which features it
-/// did not test.
-pub(super) fn conclude(campaign: &mut Campaign, profile: &Profile) {
-    if campaign.total.runs > 0 && campaign.total.failed == 0 {
-        let runs = |drawn| campaign.drawn.get(&drawn).copied().unwrap_or(0);
-        let progress = runs(Drawn::OwesProgress) + runs(Drawn::OwesSettled);
-        campaign.unjudged =
-            hunt_of(campaign, profile).unjudged(campaign.first, runs(Drawn::OwesLeader), progress);
-
-        // The results of another version need not say which features took effect.
-        if campaign.made_by.is_none() {
-            campaign.untested = hunt_of(campaign, profile).untested(&campaign.reached);
-        }
-    }
+    output.print(if json { findings.document(host) } else { findings.text(&output.form(), brief) })
 }
 
 /// The note on software with its own timers, with the way to another bound.
@@ -340,15 +301,6 @@ fn note_on_timers(note: &str, campaign: &Campaign) -> String {
 fn bound(text: &str) -> Result<Duration, String> {
     let bound = text.parse::<Duration>().map_err(|error| error.to_string())?;
     if bound == Duration::ZERO { Err("write a time above 0, such as 30s".into()) } else { Ok(bound) }
-}
-
-/// The first seed of a commit.
-fn block(hash: &str) -> Result<u64, String> {
-    let digits = hash.get(..8).filter(|_| hash.bytes().all(|byte| byte.is_ascii_hexdigit()));
-    let number = digits.and_then(|digits| u64::from_str_radix(digits, 16).ok());
-    let number = number
-        .ok_or("a hash has at least eight hexadecimal digits, such as those of `git rev-parse HEAD`")?;
-    Ok(number * SEEDS_OF_COMMIT)
 }
 
 /// The regression scenarios of an implementation, if there is a folder of them. With a JUnit file invalid
@@ -463,7 +415,7 @@ impl Tally<'_> {
         self.progress = None;
         self.campaign.interrupted = self.interruption();
         let wall_ns = self.watch.nanos();
-        conclude(&mut self.campaign, profile);
+        self.campaign.conclude(profile);
         let mut troubles = Vec::from_iter(self.trouble.take());
         let Arguments { out, out_limit, json, quiet, .. } = self.arguments;
         let mut findings = Findings::new(&self.campaign, profile, std::mem::take(&mut self.plans));
@@ -475,7 +427,7 @@ impl Tally<'_> {
             )),
             Err(trouble) => troubles.push(trouble),
         }
-        troubles.extend(findings.print(*json, *quiet, &Host { wall_ns }, self.output).err());
+        troubles.extend(print_findings(&findings, *json, *quiet, &Host { wall_ns }, self.output).err());
         let title = format!("squall fuzz {}{}", self.campaign.profile, self.campaign.with());
         let mut cases = Cases::new(&self.campaign, &self.arguments.profile, &self.times);
         cases.annotate(&self.output.annotations);

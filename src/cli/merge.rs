@@ -1,19 +1,16 @@
 //! `squall merge`: combines the results of shards into one report.
 
-use super::findings::{Findings, Plans};
-use super::fuzz::{campaign, conclude};
+use super::fuzz::print_findings;
 use super::implementation::implementation;
 use super::{Failure, Output, Status};
-use crate::campaign::{Campaign, Header, Missing, Sample, Shard, Smallest};
+use crate::campaign::{Campaign, Findings, Merger, Missing, Plans, Shard, help_for_missing, joined_header};
 use crate::files::results::ResultsReader;
 use crate::files::{self, NewFile, create_folder, is_same_file, write_file};
 use anyhow::Context;
 use squall_core::plan::Profile;
 use squall_judges::report::Host;
 use squall_language::scenario;
-use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write;
-use std::ops::Range;
 use std::path::PathBuf;
 
 /// Arguments of `squall merge`.
@@ -50,9 +47,6 @@ const MERGED: &str = "results.jsonl";
 /// The page about them.
 const PAGE: &str = "index.html";
 
-/// Number of unfinished shards or conflicting seeds that are listed.
-const LISTED: usize = 10;
-
 pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let mut readers = Vec::new();
     let target = arguments.out.as_ref().map(|out| out.join(MERGED));
@@ -65,7 +59,8 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         output.files.reads(path).map_err(Failure::bad_input)?;
         readers.push(ResultsReader::open(path).map_err(Failure::bad_input)?);
     }
-    let header = joined(&readers)?;
+
+    let header = joined_header(&readers).map_err(Failure::bad_input)?;
     let (mut profile, _) = scenario::read_profile(&header.text).map_err(|errors| {
         let file = readers[0].path().display().to_string();
         Failure::bad_input(format!("{file}: the profile in it is none: {errors}"))
@@ -80,6 +75,7 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
             "the results were made by Squall {then}, and this is {now}\nhelp: merge them with the module that made them"
         )));
     }
+
     if let Some(out) = &arguments.out {
         // The earlier merged file is an input, and part of the file that replaces it.
         let new = [MERGED, PAGE].into_iter().filter(|name| *name != MERGED || !out.join(name).exists());
@@ -89,25 +85,28 @@ pub(super) fn merge(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     }
     let mut file = target.as_deref().map(NewFile::create).transpose().map_err(Failure::bad_input)?;
     write_line(&mut file, &header.line())?;
+
     let first = header.ranges().first().map_or(0, |range| range.start);
-    let mut campaign = campaign(&header, &profile, first, Shard::WHOLE);
+    let mut campaign = Campaign::of_header(&header, &profile, first, Shard::WHOLE);
     campaign.made_by = header.other_version().map(str::to_owned);
     let mut missing = Missing::of(header.ranges());
-    let differing = merge_runs(&mut readers, |sample, line| {
+    let mut merger = Merger::new(&mut readers).map_err(Failure::bad_input)?;
+    while let Some((sample, line)) = merger.next_run().map_err(Failure::bad_input)? {
         missing.is_there(sample.seed);
         campaign.add(sample);
-        write_line(&mut file, line)
-    })?;
-    if !differing.is_empty() {
-        output.diagnose(&differences(&differing));
+        write_line(&mut file, &line)?;
+    }
+    if let Some(errors) = merger.nondeterminism() {
+        output.diagnose(&errors);
         return Ok(Status::Nondeterministic);
     }
     file.map_or(Ok(()), NewFile::commit)?;
+
     campaign.missing = missing.end();
-    conclude(&mut campaign, &profile);
+    campaign.conclude(&profile);
     let status = report(&campaign, &profile, arguments, output)?;
     if !campaign.missing.is_empty() {
-        output.diagnose(&remedy(&campaign.missing, &readers));
+        output.diagnose(&help_for_missing(&campaign.missing, &readers));
     }
     Ok(status)
 }
@@ -134,36 +133,6 @@ fn files(inputs: &[PathBuf]) -> Result<Vec<PathBuf>, Failure> {
     Ok(files)
 }
 
-/// The common header of these results.
-fn joined(readers: &[ResultsReader]) -> Result<Header, Failure> {
-    let mut header = readers[0].header().clone().whole();
-    for (at, reader) in readers.iter().enumerate().skip(1) {
-        header = header.join(reader.header().clone()).map_err(|_| {
-            // The first file that this one conflicts with.
-            let pair = readers[..at].iter().find_map(|other| {
-                let why = other.header().clone().join(reader.header().clone()).err()?;
-                Some(format!("{} and {}: {why}", other.path().display(), reader.path().display()))
-            });
-            let pair = pair.unwrap_or_else(|| reader.path().display().to_string());
-            Failure::bad_input(format!(
-                "these results don't belong together: {pair}\nhelp: merge files of one campaign, with the same version, \
-                 profile and range of seeds; if --out contains results of another campaign, name another folder"
-            ))
-        })?;
-    }
-    Ok(header)
-}
-
-/// The error for seeds with two digests.
-fn differences(differing: &[String]) -> String {
-    let mut text: String = differing.iter().take(LISTED).map(|line| format!("error: {line}\n")).collect();
-    if differing.len() > LISTED {
-        text += &format!("error: and {} more seeds\n", differing.len() - LISTED);
-    }
-    text + "help: the same version, profile and seed must give the same run: either one of the files comes from another build, or \
-            runs depend on the machine. Nothing was written"
-}
-
 /// Prints the report and writes the findings.
 fn report(
     campaign: &Campaign,
@@ -175,72 +144,12 @@ fn report(
     let mut findings = Findings::new(campaign, profile, Plans::new());
     if let Some(out) = &arguments.out {
         findings.write(out, &output.files, u64::MAX)?;
-        let mut smallest = Smallest::new();
-        for (signature, file) in &findings.files {
-            let text =
-                std::fs::read_to_string(file).with_context(|| format!("{file} can't be read again"))?;
-            smallest.insert(signature.clone(), (file.clone(), text));
-        }
-        write_file(&out.join(PAGE), &campaign.page(&smallest, lacking.as_deref()))?;
+        write_file(&out.join(PAGE), &findings.page()?)?;
     }
-    findings.print(arguments.json, arguments.quiet, &Host::default(), output)?;
+    print_findings(&findings, arguments.json, arguments.quiet, &Host::default(), output)?;
     // The text has the seeds already.
     lacking.iter().filter(|_| arguments.json).for_each(|lacking| output.diagnose(lacking));
     Ok(campaign.verdict().into())
-}
-
-/// How to get the missing seeds. Names their shards, if all files divide the seeds alike.
-fn remedy(missing: &[Range<u64>], readers: &[ResultsReader]) -> String {
-    let shards: Vec<Option<Shard>> = readers.iter().map(|reader| reader.header().shard().ok()).collect();
-    let is_common = |shard: &Shard| shards.iter().all(|it| it.is_some_and(|it| it.of() == shard.of()));
-    let Some(shard) = shards[0].filter(|shard| !shard.is_whole() && is_common(shard)) else {
-        return "help: run or resume the shards that have these seeds, then merge again".into();
-    };
-    let mut numbers = BTreeSet::new();
-    for number in missing.iter().flat_map(|seeds| shard.sharing(seeds)) {
-        if numbers.insert(number) && numbers.len() > LISTED {
-            break;
-        }
-    }
-    let names: Vec<String> =
-        numbers.iter().take(LISTED).map(|number| format!("{number}/{}", shard.of())).collect();
-    let noun = if numbers.len() == 1 { "shard" } else { "shards" };
-    let more = if numbers.len() > LISTED { " and more" } else { "" };
-    format!("help: run or resume {noun} {}{more}, then merge again", names.join(", "))
-}
-
-/// Takes the runs of all files in order of their seeds. Returns the seeds with two digests, and their files.
-fn merge_runs(
-    readers: &mut [ResultsReader],
-    mut take: impl FnMut(Sample, &str) -> Result<(), Failure>,
-) -> Result<Vec<String>, Failure> {
-    let next = |reader: &mut ResultsReader, at: usize| {
-        let run = reader.next_run().map_err(Failure::bad_input)?;
-        Ok::<_, Failure>(run.map(|(sample, line)| ((sample.seed, at), (sample, line))))
-    };
-    // The next run of each file, by its seed and the file's index.
-    let mut ahead = BTreeMap::new();
-    for (at, reader) in readers.iter_mut().enumerate() {
-        ahead.extend(next(reader, at)?);
-    }
-    let mut differing = Vec::new();
-    while let Some(((seed, at), (sample, line))) = ahead.pop_first() {
-        ahead.extend(next(&mut readers[at], at)?);
-        while let Some(same_seed) = ahead.first_entry().filter(|entry| entry.key().0 == seed) {
-            let ((_, other_at), (other_sample, other_line)) = same_seed.remove_entry();
-            ahead.extend(next(&mut readers[other_at], other_at)?);
-            let (one, other) = (readers[at].path().display(), readers[other_at].path().display());
-            if sample.digest != other_sample.digest {
-                differing.push(format!("seed {seed} has two digests, in {one} and in {other}"));
-            } else if line != other_line {
-                return Err(Failure::bad_input(format!(
-                    "{one} and {other} differ on seed {seed} despite equal digests: one of the files was edited"
-                )));
-            }
-        }
-        take(sample, &line)?;
-    }
-    Ok(differing)
 }
 
 /// Adds a line to the merged file, if there is one.

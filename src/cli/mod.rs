@@ -15,7 +15,6 @@ mod diagnose;
 #[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod diff;
 mod explain;
-mod findings;
 mod from;
 mod fuzz;
 mod gallery;
@@ -39,7 +38,6 @@ mod play;
 mod replay;
 mod run;
 mod score;
-mod shard;
 mod shrink;
 mod stopwatch;
 mod study;

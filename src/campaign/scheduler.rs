@@ -1,11 +1,11 @@
 //! Which shard of the seeds a machine runs: given as an option, or by a cluster's scheduler.
 
-use crate::campaign::Shard;
+use super::Shard;
 use std::num::NonZeroU64;
 
 /// The value of `--shard`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Share {
+pub(crate) enum Share {
     /// This one.
     Of(Shard),
     /// The one of this task in a Slurm job array.
@@ -16,7 +16,7 @@ pub(super) enum Share {
 ///
 /// # Errors
 /// If it is none.
-pub(super) fn share(text: &str) -> Result<Share, String> {
+pub(crate) fn share(text: &str) -> Result<Share, String> {
     if text == "slurm" {
         return Ok(Share::Slurm);
     }
@@ -27,40 +27,51 @@ pub(super) fn share(text: &str) -> Result<Share, String> {
 ///
 /// # Errors
 /// If a variable is missing or wrong.
-pub(super) fn shard(
+pub(crate) fn shard(
     share: Option<Share>,
     shards: Option<NonZeroU64>,
     variable: impl Fn(&str) -> Option<String>,
 ) -> Result<Option<Shard>, String> {
-    let number = |name: &str, option: &str| {
-        let text = variable(name)
-            .ok_or_else(|| format!("`{option}` needs the variable {name}, which is not set"))?;
-        text.trim().parse::<u64>().map_err(|_| format!("the variable {name} is {text:?}, not a whole number"))
-    };
     match (share, shards) {
         (None, None) => Ok(None),
         (Some(Share::Of(shard)), _) => Ok(Some(shard)),
-        (Some(Share::Slurm), _) => {
-            let slurm = |what: &str| number(&format!("SLURM_ARRAY_TASK_{what}"), "--shard slurm");
-            let (id, least, count) = (slurm("ID")?, slurm("MIN")?, slurm("COUNT")?);
-            let place = id.checked_sub(least).and_then(|place| place.checked_add(1));
-            let place =
-                place.ok_or_else(|| format!("task {id} of the job array comes before the first, {least}"))?;
-            Shard::new(place, count).map(Some).map_err(|why| {
-                format!("{why}; the tasks of the job array must be numbered without gaps, such as 0-9")
-            })
-        }
-        (None, Some(shards)) => {
-            let index = number("JOB_COMPLETION_INDEX", "--shards")?;
-            Shard::new(index.saturating_add(1), shards.get())
-                .map(Some)
-                .map_err(|why| format!("{why}; the job's `completions` must be {shards}, as `--shards` says"))
-        }
+        (Some(Share::Slurm), _) => of_slurm(&variable).map(Some),
+        (None, Some(shards)) => of_kubernetes(shards, &variable).map(Some),
     }
 }
 
+/// Looks up an environment variable.
+type Environment<'a> = &'a dyn Fn(&str) -> Option<String>;
+
+/// The shard of this task in a Slurm job array, whose tasks may be numbered from anywhere.
+fn of_slurm(variable: Environment<'_>) -> Result<Shard, String> {
+    let id = number(variable, "SLURM_ARRAY_TASK_ID", "--shard slurm")?;
+    let least = number(variable, "SLURM_ARRAY_TASK_MIN", "--shard slurm")?;
+    let count = number(variable, "SLURM_ARRAY_TASK_COUNT", "--shard slurm")?;
+
+    let place = id.checked_sub(least).and_then(|place| place.checked_add(1));
+    let place = place.ok_or_else(|| format!("task {id} of the job array comes before the first, {least}"))?;
+    Shard::new(place, count).map_err(|why| {
+        format!("{why}; the tasks of the job array must be numbered without gaps, such as 0-9")
+    })
+}
+
+/// The shard of this pod in an Indexed Job of Kubernetes, whose pods are numbered from 0.
+fn of_kubernetes(shards: NonZeroU64, variable: Environment<'_>) -> Result<Shard, String> {
+    let index = number(variable, "JOB_COMPLETION_INDEX", "--shards")?;
+    Shard::new(index.saturating_add(1), shards.get())
+        .map_err(|why| format!("{why}; the job's `completions` must be {shards}, as `--shards` says"))
+}
+
+/// The whole number in the variable of this name, which `option` needs.
+fn number(variable: Environment<'_>, name: &str, option: &str) -> Result<u64, String> {
+    let text =
+        variable(name).ok_or_else(|| format!("`{option}` needs the variable {name}, which is not set"))?;
+    text.trim().parse().map_err(|_| format!("the variable {name} is {text:?}, not a whole number"))
+}
+
 /// An environment variable.
-pub(super) fn variable(name: &str) -> Option<String> {
+pub(crate) fn variable(name: &str) -> Option<String> {
     std::env::var_os(name).map(|value| value.to_string_lossy().into_owned())
 }
 

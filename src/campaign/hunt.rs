@@ -1,0 +1,56 @@
+//! Ties a campaign to the hunt that makes its runs.
+
+use super::{Campaign, Covered, Header, Shard};
+use squall_core::plan::Profile;
+use squall_fuzzer::fuzz::{Drawn, Strategy};
+use squall_fuzzer::runner::Hunt;
+use squall_judges::report::{option_of_other, shell_word};
+use squall_language::scenario;
+
+impl Campaign {
+    /// The campaign that this header describes, without runs. `first` is its first seed.
+    pub(crate) fn of_header(header: &Header, profile: &Profile, first: u64, shard: Shard) -> Self {
+        let implementation = profile.implementation;
+        let program = implementation.program();
+        let command =
+            format!("{program} fuzz {}{}", shell_word(&header.named), option_of_other(implementation));
+
+        let mut campaign = Self::new(&header.profile, command + &header.options(), first, shard);
+        campaign.recover_within = header.recover_within.or_else(|| scenario::recover_within(&header.text));
+        campaign.implementation = implementation;
+        campaign.strategy = header.strategy();
+        campaign.series = header.series;
+        campaign.events = header.events;
+        campaign.covered = header.coverage.then(|| Covered::new(&profile.sometimes));
+        campaign.blind_profile = (campaign.strategy == Strategy::Blind).then(|| Box::new(profile.clone()));
+        campaign
+    }
+
+    /// The hunt that makes the campaign's runs, without coverage.
+    pub(crate) const fn hunt<'a>(&self, profile: &'a Profile) -> Hunt<'a> {
+        let mut hunt = Hunt::new(profile, self.strategy);
+        hunt.events = self.events;
+        hunt.recover_within = self.recover_within;
+        if let Some(series) = self.series {
+            hunt.series = series;
+        }
+        hunt
+    }
+
+    /// Notes after the last run what a campaign without failures has not shown: whether it would have passed
+    /// with a deadlock too, and which features it did not test.
+    pub(crate) fn conclude(&mut self, profile: &Profile) {
+        if self.total.runs == 0 || self.total.failed > 0 {
+            return;
+        }
+
+        let runs = |drawn| self.drawn.get(&drawn).copied().unwrap_or(0);
+        let owe_progress = runs(Drawn::OwesProgress) + runs(Drawn::OwesSettled);
+        self.unjudged = self.hunt(profile).unjudged(self.first, runs(Drawn::OwesLeader), owe_progress);
+
+        // The results of another version need not say which features took effect.
+        if self.made_by.is_none() {
+            self.untested = self.hunt(profile).untested(&self.reached);
+        }
+    }
+}
