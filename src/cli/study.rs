@@ -1,8 +1,5 @@
 //! `squall study`: measures a scenario over many seeds and a grid of parameters.
 
-mod folder;
-mod work;
-
 use super::implementation::Whose;
 use super::inputs::{beside, understand};
 use super::numbers::seeds;
@@ -10,18 +7,16 @@ use super::options::Jobs;
 use super::stopwatch::Stopwatch;
 use super::{Failure, Output, Status};
 use crate::campaign::Group;
+use crate::files;
 use crate::files::reports::FORMS;
 use crate::files::uses::refuse_unwritable;
-use crate::files::{self, together};
-use crate::render::page::FILED;
-use crate::study_results::{Results, csv, html, json, markdown, markdown_linked, picture, render};
-use folder::Held;
+use crate::study_results::folder::{self, Held, NotTaken};
+use crate::study_results::{Results, Work, csv, html, json, markdown, render};
 use squall_core::plan::{Implementation, Study};
 use squall_judges::report::{Host, shell_word};
 use squall_language::scenario::{self, vocabulary::Language};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
-use work::Work;
 
 /// Arguments of `squall study`.
 #[derive(Debug, clap::Args)]
@@ -107,6 +102,7 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         .chain(["results.csv".into(), folder::FILE.into()]);
     output.files.writes_into("--out", &out, results)?;
     refuse_unwritable("--out", &out.join("cells"))?;
+
     files::report_when_interrupted();
     let watch = Stopwatch::start();
     let mut work = Work::new(&study, out.join("cells"));
@@ -116,13 +112,20 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
     let held = Held::new(&study, work.keys());
     // If any cell can be reused, this is the same study, even if its file or seeds changed.
     let goes_on = arguments.out.is_none() || work.has_some();
-    folder::take(&out, &held, arguments.fresh, goes_on, output)?;
+    folder::take(&out, &held, arguments.fresh, goes_on, &|note| output.diagnose(&note)).map_err(
+        |reason| match reason {
+            NotTaken::Occupied(message) => Failure::bad_input(message),
+            NotTaken::Unwritable(error) => error.into(),
+        },
+    )?;
     if let Some(kept) = work.kept().filter(|_| !arguments.quiet) {
         output.diagnose(&kept);
     }
+
     let missing = work.missing();
     work.carry_out(arguments.jobs.threads(), arguments.quiet)?;
     let wall_ns = watch.nanos();
+
     let base = study.base.as_ref().map_or(String::new(), scenario::write);
     let results = Results { scenario: base, ..Results::new(&study, work.finished()) };
     print(&results, arguments, wall_ns, output)?;
@@ -134,7 +137,8 @@ pub(super) fn study(arguments: &Arguments, output: &Output) -> Result<Status, Fa
         ));
         return Ok(Status::Failed);
     }
-    write_all(&results, &out)?;
+
+    folder::write_all(&results, &out)?;
     if !arguments.quiet {
         let seconds = wall_ns as f64 / 1e9;
         output.diagnose(&format_args!("{missing} trials in {seconds:.1} s; written: {}", out.display()));
@@ -171,18 +175,4 @@ fn print(results: &Results, arguments: &Arguments, wall_ns: u64, output: &Output
         Printed::Html => output.print(html(results)),
         Printed::Json => output.print(json(results, Some(&Host { wall_ns }))),
     }
-}
-
-/// Writes the results in all forms. They don't depend on the machine.
-fn write_all(results: &Results, folder: &Path) -> anyhow::Result<()> {
-    let picture = picture(results);
-    let mut forms = vec![
-        ("txt", render(results, &FILED)),
-        ("csv", csv(results)),
-        ("md", markdown_linked(results, picture.as_ref().map(|_| "results.svg"))),
-        ("html", html(results)),
-        ("json", json(results, None)),
-    ];
-    forms.extend(picture.map(|picture| ("svg", picture)));
-    Ok(together::write_together(folder, Path::new("results"), &forms)?)
 }

@@ -9,9 +9,10 @@
 //! **A report is written in all its forms or in none**: they are written to temporary files first, then moved
 //! into place together.
 
-use crate::cli::{Failure, Output};
-use crate::files::{create_folder, write_file};
+use super::{Results, csv, html, json, markdown_linked, picture, render};
+use crate::files::{create_folder, together, write_file};
 use crate::render::json::indented;
+use crate::render::page::FILED;
 use anyhow::Context;
 use serde::{Deserialize, Serialize};
 use squall_core::plan::Study;
@@ -20,11 +21,11 @@ use std::path::{Path, PathBuf};
 use xxhash_rust::xxh3::xxh3_128;
 
 /// The file that names the study.
-pub(super) const FILE: &str = "study.json";
+pub(crate) const FILE: &str = "study.json";
 
 /// The study that a folder belongs to.
 #[derive(Debug, Serialize, Deserialize)]
-pub(super) struct Held {
+pub(crate) struct Held {
     /// Its name.
     name: String,
     /// Its seeds, as `A..B`.
@@ -45,12 +46,12 @@ fn first_version() -> String {
 
 impl Held {
     /// The study whose cells have these keys.
-    pub(super) fn new<'a>(study: &Study, keys: impl Iterator<Item = &'a str>) -> Self {
+    pub(crate) fn new<'a>(study: &Study, keys: impl Iterator<Item = &'a str>) -> Self {
         let Study { name, first_seed, trials, axes, base, .. } = study;
         let keys: Vec<&str> = keys.collect();
         let all = format!("{axes:?} {}", keys.join(" "));
         let seeds = format!("{first_seed}..{}", u128::from(*first_seed) + u128::from(*trials));
-        let implementation = base.as_ref().map(|it| it.cluster.implementation.name().to_owned());
+        let implementation = base.as_ref().map(|plan| plan.cluster.implementation.name().to_owned());
         let key = format!("{:032x}", xxh3_128(all.as_bytes()));
         Self { name: name.clone(), seeds, implementation, key, version: env!("CARGO_PKG_VERSION").into() }
     }
@@ -65,7 +66,7 @@ impl Held {
         let is_alike = self.name == other.name
             && (self.implementation.is_none() || self.implementation == other.implementation);
         // The version becomes the name of a folder.
-        let is_plain = self.version.chars().all(|it| it.is_ascii_alphanumeric() || ".-+".contains(it));
+        let is_plain = self.version.chars().all(|c| c.is_ascii_alphanumeric() || ".-+".contains(c));
         is_alike && is_plain && self.version != other.version
     }
 
@@ -88,43 +89,69 @@ impl Held {
     }
 }
 
+/// Why a study can't have a folder.
+pub(crate) enum NotTaken {
+    /// It has the results of another study. The message says which, and what to do.
+    Occupied(String),
+    Unwritable(anyhow::Error),
+}
+
 /// Claims a folder for a study. Fails if it contains results of another study, unless `goes_on` says that
-/// this one is an edited version. With `fresh`, removes what Squall wrote there.
-pub(super) fn take(
+/// this one is an edited version. With `fresh`, removes what Squall wrote there. `note` gets a message for
+/// the user if results are put aside.
+pub(crate) fn take(
     out: &Path,
     study: &Held,
     fresh: bool,
     goes_on: bool,
-    output: &Output,
-) -> Result<(), Failure> {
+    note: &dyn Fn(&str),
+) -> Result<(), NotTaken> {
     let file = out.join(FILE);
     let held: Option<Held> = fs::read_to_string(&file).ok().and_then(|text| serde_json::from_str(&text).ok());
+
     if let Some(other) = held.filter(|held| !held.is(study)) {
-        let is_gone_on_with = goes_on && other.name == study.name;
-        if !fresh && other.is_of_other_version(study) {
-            let aside = out.join(format!("squall-{}", other.version));
-            move_all(out, &aside)
-                .with_context(|| format!("results can't be moved to {}", aside.display()))?;
-            output.diagnose(&format_args!(
-                "note: Squall {} made the results in this folder, so all runs are repeated\n      \
-                 its results are kept in {}",
-                other.version,
-                aside.display()
-            ));
-        } else if !fresh && !is_gone_on_with {
-            let folder = out.display();
-            return Err(Failure::bad_input(format!(
-                "{folder} contains the results of {}\nhelp: name another folder with `--out DIR`, or replace them with \
-                 `--fresh`",
+        let is_edited = goes_on && other.name == study.name;
+        if fresh {
+            clear(out);
+        } else if other.is_of_other_version(study) {
+            note(&put_aside(out, &other.version).map_err(NotTaken::Unwritable)?);
+        } else if !is_edited {
+            return Err(NotTaken::Occupied(format!(
+                "{} contains the results of {}\n\
+                 help: name another folder with `--out DIR`, or replace them with `--fresh`",
+                out.display(),
                 other.against(study)
             )));
         }
-        if fresh {
-            clear(out);
-        }
     }
-    create_folder(out)?;
-    Ok(write_file(&file, &(indented(study, "") + "\n"))?)
+
+    create_folder(out).map_err(NotTaken::Unwritable)?;
+    write_file(&file, &(indented(study, "") + "\n")).map_err(NotTaken::Unwritable)
+}
+
+/// Moves the results of another version of Squall into a folder named after it. Returns a note for the user.
+fn put_aside(out: &Path, version: &str) -> anyhow::Result<String> {
+    let aside = out.join(format!("squall-{version}"));
+    move_all(out, &aside).with_context(|| format!("results can't be moved to {}", aside.display()))?;
+    Ok(format!(
+        "note: Squall {version} made the results in this folder, so all runs are repeated\n      \
+         its results are kept in {}",
+        aside.display()
+    ))
+}
+
+/// Writes the results in all forms. They don't depend on the machine.
+pub(crate) fn write_all(results: &Results, folder: &Path) -> anyhow::Result<()> {
+    let picture = picture(results);
+    let mut forms = vec![
+        ("txt", render(results, &FILED)),
+        ("csv", csv(results)),
+        ("md", markdown_linked(results, picture.as_ref().map(|_| "results.svg"))),
+        ("html", html(results)),
+        ("json", json(results, None)),
+    ];
+    forms.extend(picture.map(|picture| ("svg", picture)));
+    Ok(together::write_together(folder, Path::new("results"), &forms)?)
 }
 
 /// Removes the results and cells in a folder. Files that can't be removed are overwritten later.
@@ -156,6 +183,6 @@ fn written(out: &Path) -> Vec<PathBuf> {
 /// Whether a file is named like a cell: by a key.
 fn is_cell(path: &Path) -> bool {
     let is_key = |stem: &str| stem.len() == 32 && stem.bytes().all(|byte| byte.is_ascii_hexdigit());
-    path.extension().is_some_and(|it| it == "json")
-        && path.file_stem().and_then(|it| it.to_str()).is_some_and(is_key)
+    path.extension().is_some_and(|extension| extension == "json")
+        && path.file_stem().and_then(|stem| stem.to_str()).is_some_and(is_key)
 }

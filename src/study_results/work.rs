@@ -1,8 +1,8 @@
 //! Makes the trials of a study, and reuses those of earlier calls.
 
+use super::{Samples, key, key_with};
 use crate::files;
 use crate::files::{create_folder, write_file};
-use crate::study_results::{Samples, key, key_with};
 use anyhow::anyhow;
 use squall_core::plan::{Cell, Study};
 use squall_fuzzer::runner::{self, Progress, trial};
@@ -18,22 +18,22 @@ use std::path::{Path, PathBuf};
 const AT_A_TIME: u64 = 32;
 
 /// The cells of a study, finished or not.
-pub(super) struct Work<'a> {
+pub(crate) struct Work<'a> {
     study: &'a Study,
-    cells: Vec<Under<'a>>,
+    cells: Vec<Pending<'a>>,
     /// The folder for finished cells.
     folder: PathBuf,
 }
 
 /// A cell in progress.
-struct Under<'a> {
+struct Pending<'a> {
     cell: &'a Cell,
     samples: Samples,
     /// The file whose trials it started from.
     from: Option<PathBuf>,
 }
 
-impl Under<'_> {
+impl Pending<'_> {
     fn is_finished(&self, study: &Study) -> bool {
         self.samples.trials == study.trials
     }
@@ -42,51 +42,60 @@ impl Under<'_> {
 /// The pieces of work that are left.
 struct Pieces<'a> {
     study: &'a Study,
-    /// For each unfinished cell: its first piece, its index, and its finished trials.
-    cells: Vec<(u64, usize, u64)>,
+    cells: Vec<Unfinished>,
     count: u64,
+}
+
+/// A cell that lacks trials.
+struct Unfinished {
+    /// The number of its first piece. Its other pieces follow.
+    first_piece: u64,
+    /// Its place in the study.
+    place: usize,
+    /// Number of trials that it has.
+    done: u64,
 }
 
 impl Pieces<'_> {
     /// The cell of a piece, and its trials.
     fn at(&self, piece: u64) -> (usize, Range<u64>) {
-        let (first, place, done) = self.cells[self.cells.partition_point(|(first, ..)| *first <= piece) - 1];
-        let start = done + (piece - first) * AT_A_TIME;
-        (place, start..(start + AT_A_TIME).min(self.study.trials))
+        let cell = &self.cells[self.cells.partition_point(|cell| cell.first_piece <= piece) - 1];
+        let start = cell.done + (piece - cell.first_piece) * AT_A_TIME;
+        (cell.place, start..(start + AT_A_TIME).min(self.study.trials))
     }
 }
 
 impl<'a> Work<'a> {
     /// A study without any trials yet.
-    pub(super) fn new(study: &'a Study, folder: PathBuf) -> Self {
-        let under = |cell: &'a Cell| {
+    pub(crate) fn new(study: &'a Study, folder: PathBuf) -> Self {
+        let pending = |cell: &'a Cell| {
             let key = key(study, cell, &scenario::write(&cell.plan));
-            Under { cell, samples: Samples::new(key, cell), from: None }
+            Pending { cell, samples: Samples::new(key, cell), from: None }
         };
-        Self { study, cells: study.cells.iter().map(under).collect(), folder }
+        Self { study, cells: study.cells.iter().map(pending).collect(), folder }
     }
 
     /// The folder for finished cells.
-    pub(super) fn folder(&self) -> &Path {
+    pub(crate) fn folder(&self) -> &Path {
         &self.folder
     }
 
     /// The keys of all cells.
-    pub(super) fn keys(&self) -> impl Iterator<Item = &str> {
-        self.cells.iter().map(|under| under.samples.key())
+    pub(crate) fn keys(&self) -> impl Iterator<Item = &str> {
+        self.cells.iter().map(|pending| pending.samples.key())
     }
 
     /// Loads trials of earlier calls, also of those with more or fewer trials.
-    pub(super) fn take_kept(&mut self) {
+    pub(crate) fn take_kept(&mut self) {
         let study = self.study;
-        for under in &mut self.cells {
-            let key = under.samples.key();
+        for pending in &mut self.cells {
+            let key = pending.samples.key();
             let text = fs::read_to_string(file(&self.folder, key)).ok();
-            if let Some(kept) = text.and_then(|text| Samples::read(&text, key, study, under.cell)) {
-                under.samples = kept;
+            if let Some(kept) = text.and_then(|text| Samples::read(&text, key, study, pending.cell)) {
+                pending.samples = kept;
             }
         }
-        if self.cells.iter().any(|under| !under.is_finished(study)) {
+        if self.cells.iter().any(|pending| !pending.is_finished(study)) {
             self.take_from_others();
         }
     }
@@ -99,34 +108,40 @@ impl<'a> Work<'a> {
             let Some(kept) = fs::read_to_string(&path).ok().and_then(|text| Samples::parse(&text)) else {
                 continue;
             };
+
+            // The number of trials is part of a key, so each number has keys of its own.
             let of_trials = places.entry(kept.trials).or_insert_with(|| self.places(kept.trials));
             let Some(place) = of_trials.get(kept.key()) else { continue };
-            let under = &mut self.cells[*place];
-            let Some(kept) = kept.first(self.study.trials, under.samples.key().to_owned()) else { continue };
-            if kept.trials > under.samples.trials {
-                under.from = (kept.trials < self.study.trials).then_some(path);
-                under.samples = kept;
+
+            let pending = &mut self.cells[*place];
+            let Some(kept) = kept.first(self.study.trials, pending.samples.key().to_owned()) else {
+                continue;
+            };
+            if kept.trials > pending.samples.trials {
+                pending.from = (kept.trials < self.study.trials).then_some(path);
+                pending.samples = kept;
             }
         }
     }
 
     /// The places of unfinished cells, by the keys that they have in a study with this many trials.
     fn places(&self, trials: u64) -> BTreeMap<String, usize> {
-        let unfinished = self.cells.iter().enumerate().filter(|(_, under)| !under.is_finished(self.study));
+        let unfinished =
+            self.cells.iter().enumerate().filter(|(_, pending)| !pending.is_finished(self.study));
         let key = |cell: &Cell| key_with(trials, self.study, cell, &scenario::write(&cell.plan));
-        unfinished.map(|(place, under)| (key(under.cell), place)).collect()
+        unfinished.map(|(place, pending)| (key(pending.cell), place)).collect()
     }
 
     /// Whether any trial is there.
-    pub(super) fn has_some(&self) -> bool {
-        self.cells.iter().any(|under| under.samples.trials > 0)
+    pub(crate) fn has_some(&self) -> bool {
+        self.cells.iter().any(|pending| pending.samples.trials > 0)
     }
 
     /// A message about reused cells; none if there are none.
-    pub(super) fn kept(&self) -> Option<String> {
+    pub(crate) fn kept(&self) -> Option<String> {
         let (of, folder) = (self.cells.len(), self.folder.display());
         let finished = self.finished().count();
-        let begun = self.cells.iter().filter(|it| it.samples.trials > 0).count() - finished;
+        let begun = self.cells.iter().filter(|pending| pending.samples.trials > 0).count() - finished;
         let begun = match begun {
             0 => String::new(),
             _ => format!(", and part of {}", counted(begun as u64, "more cell")),
@@ -136,29 +151,34 @@ impl<'a> Work<'a> {
     }
 
     /// Number of trials that are missing.
-    pub(super) fn missing(&self) -> u64 {
-        self.cells.iter().map(|under| self.study.trials - under.samples.trials).sum()
+    pub(crate) fn missing(&self) -> u64 {
+        self.cells.iter().map(|pending| self.study.trials - pending.samples.trials).sum()
     }
 
+    /// Divides the missing trials into pieces of work.
     fn pieces(&self) -> Pieces<'a> {
         let mut pieces = Pieces { study: self.study, cells: Vec::new(), count: 0 };
-        for (place, under) in self.cells.iter().enumerate().filter(|(_, it)| !it.is_finished(self.study)) {
-            let done = under.samples.trials;
-            pieces.cells.push((pieces.count, place, done));
+        for (place, pending) in
+            self.cells.iter().enumerate().filter(|(_, pending)| !pending.is_finished(self.study))
+        {
+            let done = pending.samples.trials;
+            pieces.cells.push(Unfinished { first_piece: pieces.count, place, done });
             pieces.count += (self.study.trials - done).div_ceil(AT_A_TIME);
         }
         pieces
     }
 
     /// Makes the missing trials, cell by cell, and keeps each finished cell.
-    pub(super) fn carry_out(&mut self, threads: usize, quiet: bool) -> anyhow::Result<()> {
+    pub(crate) fn carry_out(&mut self, threads: usize, quiet: bool) -> anyhow::Result<()> {
         create_folder(&self.folder)?;
-        let (study, pieces) = (self.study, self.pieces());
+        let study = self.study;
+        let pieces = self.pieces();
         let progress = (!quiet).then(|| Progress::of_trials(self.missing()));
         let work = |piece: u64| {
             let (place, trials) = pieces.at(piece);
             some_trials(study, &study.cells[place], trials)
         };
+
         let mut failure = None;
         runner::in_order(threads, pieces.count, work, |piece, made| {
             match made.and_then(|trials| self.take(pieces.at(piece).0, trials)) {
@@ -172,21 +192,24 @@ impl<'a> Work<'a> {
 
     /// Adds trials to a cell and returns their number.
     fn take(&mut self, place: usize, trials: Vec<Trial>) -> anyhow::Result<u64> {
-        let under = &mut self.cells[place];
+        let pending = &mut self.cells[place];
         let count = trials.len() as u64;
-        trials.into_iter().for_each(|trial| under.samples.add(trial));
-        if under.is_finished(self.study) {
-            write_file(&file(&self.folder, under.samples.key()), &under.samples.written())?;
+        trials.into_iter().for_each(|trial| pending.samples.add(trial));
+        if pending.is_finished(self.study) {
+            write_file(&file(&self.folder, pending.samples.key()), &pending.samples.written())?;
             // The new file has all its trials. It does no harm if the old one can't be removed.
-            let _ = under.from.take().map(fs::remove_file);
+            let _ = pending.from.take().map(fs::remove_file);
         }
         Ok(count)
     }
 
     /// The finished cells.
-    pub(super) fn finished(&self) -> impl Iterator<Item = (&'a Cell, &Samples)> {
+    pub(crate) fn finished(&self) -> impl Iterator<Item = (&'a Cell, &Samples)> {
         let study = self.study;
-        self.cells.iter().filter(|cell| cell.is_finished(study)).map(|under| (under.cell, &under.samples))
+        self.cells
+            .iter()
+            .filter(|cell| cell.is_finished(study))
+            .map(|pending| (pending.cell, &pending.samples))
     }
 }
 
