@@ -4,12 +4,11 @@ use super::implementation::Whose;
 use super::{Failure, Output, built_in, list};
 use crate::campaign::Group;
 use crate::ci::Invalid;
-use crate::render::batch::{Lacking, NotRun};
+use crate::render::batch::{NotRun, lacking};
 use squall_core::collections::SharedSort;
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_fuzzer::runner::{Hunt, is_standard_input};
 use squall_judges::report::Report;
-use squall_language::adapters;
 use squall_language::scenario::shipped::{self, Shipped};
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{self, Errors, Meant, Warning};
@@ -141,13 +140,6 @@ fn not_run(path: &Path, implementation: Implementation, output: &Output) -> Opti
     plan.cluster.implementation = implementation;
     let cannot_express = lacking(&plan);
     Some(NotRun { scenario: plan.name, file: path.display().to_string(), cannot_express })
-}
-
-/// The features of a plan that its implementation can't express, each once.
-pub(super) fn lacking(plan: &Plan) -> Vec<Lacking> {
-    let mut all = adapters::unexpressed(plan);
-    all.dedup_by_key(|it| it.switch);
-    all.iter().map(|it| Lacking { switch: it.switch, why: it.why }).collect()
 }
 
 /// Whether a word is a file's name, not the name of something that comes with Squall.

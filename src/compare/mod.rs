@@ -1,7 +1,7 @@
 //! The same scenarios and seeds with several implementations, side by side.
 //!
 //! [`Ran`] is one run, [`Comparison`] the result of all, with paired differences from the first
-//! implementation. This module uses no files, threads or clocks.
+//! implementation. `work` makes the runs; the rest uses no files, threads or clocks.
 //!
 //! **All implementations run the same plan with the same seeds.** What an implementation can't express is
 //! marked in its cell. A comparison has no verdict of its own, since a scenario may expect the behaviour of
@@ -9,5 +9,7 @@
 
 mod comparison;
 mod text;
+mod work;
 
 pub use comparison::{Against, Came, Cell, Comparison, FIGURES, OfFigure, OfRuns, OfScenario, Ran};
+pub(crate) use work::{Scenario, Work};

@@ -13,6 +13,7 @@ mod side_by_side;
 mod summary;
 
 pub use each::OfSeed;
+pub(crate) use not_run::lacking;
 pub use not_run::{Lacking, NotRun, not_run};
 pub(crate) use side_by_side::SideBySide;
 

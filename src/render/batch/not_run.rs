@@ -3,9 +3,10 @@
 use crate::render::page::{Block, Form, ODD, Page};
 use anstyle::Style;
 use serde::Serialize;
-use squall_core::plan::Implementation;
+use squall_core::plan::{Implementation, Plan};
 use squall_judges::report::format::{counted, wrap};
 use squall_judges::report::with_other;
+use squall_language::adapters;
 use std::fmt;
 
 /// A feature that a scenario needs and an implementation lacks.
@@ -67,4 +68,11 @@ pub fn not_run(all: &[NotRun], implementation: Implementation, form: &Form<'_>) 
         }
     }
     page.text
+}
+
+/// The features of a plan that its implementation can't express, each once.
+pub(crate) fn lacking(plan: &Plan) -> Vec<Lacking> {
+    let mut all = adapters::unexpressed(plan);
+    all.dedup_by_key(|feature| feature.switch);
+    all.iter().map(|feature| Lacking { switch: feature.switch, why: feature.why }).collect()
 }
