@@ -1,18 +1,14 @@
 //! `squall check-history`: whether a history of operations is linearizable.
 
-mod otherwise;
-mod shown;
-
 use super::numbers::whole;
 use super::{Failure, Output, Status};
+use crate::check_history::{Keys, Otherwise, Stated, word};
 use crate::render::json::versioned;
 use crate::render::problems;
-use otherwise::Otherwise;
 use serde::Serialize;
-use shown::Shown;
 use squall_core::history::assumptions::{Assumptions, FailedCas, NilRead};
 use squall_core::history::ruling::Rules;
-use squall_core::history::{BUDGET, Judgement, Operation, Outcome};
+use squall_core::history::{BUDGET, Judgement};
 use squall_language::scenario::{Errors, Problem, Warning};
 use squall_traces::history::mistake::Mistake;
 use squall_traces::history::read::{Transcript, transcribe};
@@ -66,37 +62,10 @@ Forms, told apart by how the file begins:
 /// The longest history that is read, in bytes.
 const MAX_BYTES: u64 = 256 << 20;
 
-/// A key with its verdict.
-#[derive(Debug, Serialize)]
-struct Key {
-    /// Its name; empty where there is one key without a name.
-    key: String,
-    operations: usize,
-    open: usize,
-    #[serde(serialize_with = "as_word")]
-    verdict: Judgement,
-    /// The operations that can't be ordered.
-    #[serde(flatten)]
-    shown: Option<Shown>,
-}
-
-const fn word(judgement: Judgement) -> &'static str {
-    match judgement {
-        Judgement::Linearizable => "linearizable",
-        Judgement::NotLinearizable => "not linearizable",
-        Judgement::Undecided => "undecided",
-    }
-}
-
-#[expect(clippy::trivially_copy_pass_by_ref, reason = "serde hands a reference over")]
-fn as_word<S: serde::Serializer>(judgement: &Judgement, serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.serialize_str(word(*judgement))
-}
-
 /// The verdicts for the JSON document.
 #[derive(Serialize)]
 struct Verdicts<'a> {
-    keys: &'a [Key],
+    keys: &'a Keys,
     #[serde(flatten)]
     otherwise: Option<&'a Otherwise>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -113,17 +82,20 @@ pub(super) fn check_history(arguments: &Arguments, output: &Output) -> Result<St
         }
         Err(refused) => return Err(refused.failure),
     };
+
     let rules = arguments.rules(&transcript);
-    let keys = judged(&rules, &transcript, &text);
-    let examined = keys.iter().any(|key| key.operations > key.open);
-    let verdict = keys.iter().map(|key| key.verdict).max().unwrap_or(Judgement::Linearizable);
+    let keys = Keys::judge(&rules, &transcript, &text);
+    let examined = keys.has_completed_operation();
+    let verdict = keys.verdict();
     let status = match verdict {
         Judgement::Linearizable if examined => Status::Held,
         Judgement::Linearizable | Judgement::Undecided => Status::Vacuous,
         Judgement::NotLinearizable => Status::Unsafe,
     };
     let said = if examined { word(verdict) } else { "vacuous: no operation completed" };
-    let otherwise = if examined { otherwise::find(arguments, &rules, &transcript, verdict) } else { None };
+    let otherwise =
+        if examined { Otherwise::find(arguments.stated(), &rules, &transcript, verdict) } else { None };
+
     let warnings: Vec<Problem> = transcript.warnings.into_iter().map(problem).collect();
     if arguments.json {
         let warnings = warnings.iter().map(|warning| problems::Told::new(&text, warning)).collect();
@@ -134,12 +106,20 @@ pub(super) fn check_history(arguments: &Arguments, output: &Output) -> Result<St
             output.warn(&name, &text, &warning);
         }
         let condition = otherwise.map_or(String::new(), |otherwise| format!(", {otherwise}"));
-        output.print(render(&keys, arguments.budget) + &format!("verdict: {said}{condition}\n"))?;
+        output.print(keys.text(arguments.budget) + &format!("verdict: {said}{condition}\n"))?;
     }
     Ok(status)
 }
 
 impl Arguments {
+    const fn stated(&self) -> Stated {
+        Stated {
+            initial: self.initial.is_some(),
+            nil: self.nil.is_some(),
+            failed_cas: self.failed_cas.is_some(),
+        }
+    }
+
     /// The rules by which this history is judged.
     fn rules(&self, transcript: &Transcript) -> Rules {
         let values = &transcript.values;
@@ -204,39 +184,4 @@ fn problem(mistake: Mistake) -> Problem {
     let Mistake { place, message, help, beside, .. } = mistake;
     let beside = beside.map(|(place, label)| (place.start..place.end, label.to_owned()));
     Problem::of_text(Some(place.start..place.end), message, help, beside)
-}
-
-fn judged(rules: &Rules, transcript: &Transcript, text: &str) -> Vec<Key> {
-    let key = |(key, operations): (&String, &Vec<Operation>)| {
-        let verdict = rules.judge(operations);
-        let fails = verdict == Judgement::NotLinearizable;
-        let violation = fails.then(|| rules.violation(operations)).flatten();
-        let open = operations.iter().filter(|it| it.outcome == Outcome::Open).count();
-        // Operations without effect are not judged.
-        let operations = operations.iter().filter(|it| it.outcome != Outcome::Failed).count();
-        let shown = violation.map(|violation| Shown::new(&violation, transcript, text));
-        Key { key: key.clone(), operations, open, verdict, shown }
-    };
-    transcript.history.keys.iter().map(key).collect()
-}
-
-fn render(keys: &[Key], budget: u64) -> String {
-    let operations: usize = keys.iter().map(|key| key.operations).sum();
-    let open: usize = keys.iter().map(|key| key.open).sum();
-    let mut text = format!("keys: {}, operations: {operations}, still open: {open}\n", keys.len());
-    for key in keys {
-        let name = if key.key.is_empty() { "the key" } else { &key.key };
-        match (key.verdict, &key.shown) {
-            (Judgement::Linearizable, _) => {}
-            (Judgement::Undecided, _) => {
-                text += &format!("\n{name}: undecided, no valid order found in {budget} steps\n");
-            }
-            (Judgement::NotLinearizable, Some(shown)) => text += &format!("\n{name}: {shown}"),
-            (Judgement::NotLinearizable, None) => text += &format!("\n{name}: there is no valid order\n"),
-        }
-    }
-    if keys.iter().any(|key| key.verdict != Judgement::Linearizable) {
-        text.push('\n');
-    }
-    text
 }

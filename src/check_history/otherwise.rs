@@ -1,6 +1,6 @@
 //! Whether a verdict depends on an assumption, and which option changes it.
 
-use super::{Arguments, word};
+use super::keys::word;
 use serde::Serialize;
 use squall_core::history::Judgement;
 use squall_core::history::assumptions::{Assumptions, FailedCas, NilRead};
@@ -10,7 +10,7 @@ use std::fmt;
 
 /// The assumptions that a verdict depends on, and the verdict without them.
 #[derive(Debug, Serialize)]
-pub(super) struct Otherwise {
+pub(crate) struct Otherwise {
     /// Assumptions made because no option was given.
     assumed: Vec<&'static str>,
     otherwise: Other,
@@ -43,33 +43,56 @@ fn verdict(rules: &Rules, assumptions: Assumptions, transcript: &Transcript) -> 
     worst
 }
 
-/// The assumptions that this verdict depends on, of those that no option sets; none if no single one makes a
-/// difference.
-pub(super) fn find(
-    arguments: &Arguments,
-    rules: &Rules,
-    transcript: &Transcript,
-    judgement: Judgement,
-) -> Option<Otherwise> {
-    let usual = rules.assumptions;
-    if judgement == Judgement::Linearizable {
-        let stricter = Assumptions { failed_cas: FailedCas::Mismatch, ..usual };
-        let differs = arguments.failed_cas.is_none()
-            && verdict(rules, stricter, transcript) == Judgement::NotLinearizable;
-        let assumed = vec!["a failed cas only means that it had no effect"];
-        let (options, verdict) = (vec!["--failed-cas mismatch".into()], word(Judgement::NotLinearizable));
-        return differs.then_some(Otherwise { assumed, otherwise: Other { options, verdict } });
+/// Which assumptions the user has stated by an option. Only the others are doubted.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct Stated {
+    pub(crate) initial: bool,
+    pub(crate) nil: bool,
+    pub(crate) failed_cas: bool,
+}
+
+impl Otherwise {
+    /// The assumptions that this verdict depends on; none if no others give the opposite verdict.
+    pub(crate) fn find(
+        stated: Stated,
+        rules: &Rules,
+        transcript: &Transcript,
+        verdict: Judgement,
+    ) -> Option<Self> {
+        match verdict {
+            Judgement::Linearizable => if_stricter(stated, rules, transcript),
+            Judgement::NotLinearizable => if_more_lenient(stated, rules, transcript),
+            Judgement::Undecided => None,
+        }
     }
-    if judgement == Judgement::Undecided {
+}
+
+/// For a history with a valid order: the stricter assumption under which it has none.
+fn if_stricter(stated: Stated, rules: &Rules, transcript: &Transcript) -> Option<Otherwise> {
+    let stricter = Assumptions { failed_cas: FailedCas::Mismatch, ..rules.assumptions };
+    if stated.failed_cas || verdict(rules, stricter, transcript) != Judgement::NotLinearizable {
         return None;
     }
-    let unknown = Assumptions { nil_read: NilRead::Unknown, ..usual };
-    let nil: &[Assumptions] = if arguments.nil.is_none() { &[usual, unknown] } else { &[usual] };
-    for assumptions in nil {
-        let initial =
-            if arguments.initial.is_none() { initial(rules, *assumptions, transcript) } else { None };
-        let with_initial = initial.map(|initial| Assumptions { initial, ..*assumptions });
-        for other in [Some(*assumptions).filter(|it| *it != usual), with_initial].into_iter().flatten() {
+
+    let options = vec!["--failed-cas mismatch".into()];
+    Some(Otherwise {
+        assumed: vec!["a failed cas only means that it had no effect"],
+        otherwise: Other { options, verdict: word(Judgement::NotLinearizable) },
+    })
+}
+
+/// For a history without a valid order: the first assumptions under which it has one. Another initial value
+/// is tried first, then another meaning of nil, then both.
+fn if_more_lenient(stated: Stated, rules: &Rules, transcript: &Transcript) -> Option<Otherwise> {
+    let usual = rules.assumptions;
+    let nil_is_unknown = Assumptions { nil_read: NilRead::Unknown, ..usual };
+    let meanings: &[Assumptions] = if stated.nil { &[usual] } else { &[usual, nil_is_unknown] };
+
+    for &meaning in meanings {
+        let initial = if stated.initial { None } else { initial(rules, meaning, transcript) };
+        let alone = (meaning != usual).then_some(meaning);
+        let with_initial = initial.map(|initial| Assumptions { initial, ..meaning });
+        for other in [alone, with_initial].into_iter().flatten() {
             if verdict(rules, other, transcript) == Judgement::Linearizable {
                 return Some(lenient(usual, other, transcript));
             }
@@ -86,8 +109,10 @@ fn initial(rules: &Rules, assumptions: Assumptions, transcript: &Transcript) -> 
     rules.other_initial(broken)
 }
 
+/// Names what the `other` assumptions change, under which the history has a valid order.
 fn lenient(usual: Assumptions, other: Assumptions, transcript: &Transcript) -> Otherwise {
-    let (mut assumed, mut options) = (Vec::new(), Vec::new());
+    let mut assumed = Vec::new();
+    let mut options = Vec::new();
     if other.initial != usual.initial {
         assumed.push("keys are empty at first");
         let value = transcript.values.text(other.initial);
