@@ -2,6 +2,7 @@
 //! not.
 
 mod overlaps;
+pub(crate) mod tally;
 
 pub(crate) use overlaps::overlapping_faults;
 
