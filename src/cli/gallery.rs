@@ -1,23 +1,16 @@
 //! `squall gallery`: plants bugs and reports which check catches each, and how soon; or runs outages whose
 //! cause is known.
 
-mod outages;
-mod race;
-
 use super::inputs::profile;
 use super::numbers::{between, seeds};
 use super::options::Jobs;
 use super::{Failure, Output, Status};
-use crate::gallery::{Exhibit, Found, GALLERY, Shown, Verdict, hunt};
-use crate::render::page::{BAD, FAINT, GOOD, Grid};
+use crate::gallery::bugs_report::{self, APART, Effort};
+use crate::gallery::{Exhibit, GALLERY, OutagesReport, RaceReport, Verdict};
 use clap::builder::PossibleValuesParser;
-use serde::Serialize;
 use squall_core::plan::Profile;
 use squall_core::time::Duration;
-use squall_fuzzer::runner::{Progress, in_order};
-use squall_judges::report::format::{count, counted, moment, short};
-use squall_language::scenario::Errors;
-use std::ops::{ControlFlow, Range};
+use std::ops::Range;
 
 /// Arguments of `squall gallery`.
 #[derive(Debug, clap::Args)]
@@ -69,9 +62,6 @@ Exit code 0: every bug was caught, by its script and in at least half of the hun
 With --outages the scenarios in scenarios/outages are run, whose causes are known. Exit code 0: the right cause and fault were named in \
 at least 95 % of the runs. 1: in fewer.";
 
-/// Distance between the first seeds of two hunts.
-const APART: u64 = 10_000;
-
 /// The names of all bugs.
 fn names() -> PossibleValuesParser {
     PossibleValuesParser::new(GALLERY.iter().map(|exhibit| exhibit.name))
@@ -79,8 +69,9 @@ fn names() -> PossibleValuesParser {
 
 pub(super) fn gallery(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     if arguments.outages {
-        return outages::gallery(arguments, output);
+        return outages(arguments, output);
     }
+
     let asked = |exhibit: &Exhibit| {
         let is_it = |name: &String| name.eq_ignore_ascii_case(exhibit.name);
         arguments.bugs.is_empty() || arguments.bugs.iter().any(is_it)
@@ -88,183 +79,57 @@ pub(super) fn gallery(arguments: &Arguments, output: &Output) -> Result<Status, 
     let exhibits: Vec<Exhibit> = GALLERY.into_iter().filter(asked).collect();
     let (profile, _) = profile(&arguments.profile, output)?;
     if arguments.race {
-        return race::gallery(&exhibits, &profile, arguments, output);
-    }
-    let gallery = look(&exhibits, &profile, arguments).map_err(|errors| anyhow::anyhow!("{errors}"))?;
-    let caught = gallery.iter().all(Verdict::caught);
-    if arguments.json {
-        let Arguments { starts, within, .. } = *arguments;
-        let bugs = gallery.iter().map(Entry::new).collect();
-        output.print_json(&Document { profile: profile.name, starts, within, caught, bugs })?;
+        race(&exhibits, &profile, arguments, output)
     } else {
-        output.print(table(arguments, &gallery, output))?;
-    }
-    Ok(if caught { Status::Held } else { Status::Unsafe })
-}
-
-/// The results of `count` pieces of work, in order. Each counts as `steps` steps of progress.
-fn results<T: Send>(
-    jobs: Jobs,
-    count: u64,
-    progress: &Progress,
-    steps: u64,
-    work: impl Fn(u64) -> T + Sync,
-) -> Vec<T> {
-    let mut results = Vec::new();
-    in_order(jobs.threads(), count, work, |_, result| {
-        results.push(result);
-        progress.steps(steps);
-        ControlFlow::Continue(())
-    });
-    results
-}
-
-/// Runs all scripts, and all hunts.
-fn look(exhibits: &[Exhibit], profile: &Profile, arguments: &Arguments) -> Result<Vec<Verdict>, Errors> {
-    let Arguments { jobs, starts, within, .. } = *arguments;
-    let bugs = exhibits.len() as u64;
-    let progress = Progress::of_hunts(bugs * (1 + starts));
-    let shown = results(jobs, bugs, &progress, 1, |number| exhibits[number as usize].show());
-    let one_hunt = |number: u64| {
-        hunt(profile, exhibits[(number / starts) as usize].bug, number % starts * APART, within)
-    };
-    let mut hunts = results(jobs, bugs * starts, &progress, 1, one_hunt).into_iter();
-    let verdict = |(&exhibit, shown): (&Exhibit, Result<Shown, Errors>)| {
-        Ok(Verdict { exhibit, shown: shown?, found: hunts.by_ref().take(starts as usize).collect() })
-    };
-    exhibits.iter().zip(shown).map(verdict).collect()
-}
-
-fn table(arguments: &Arguments, gallery: &[Verdict], output: &Output) -> String {
-    let mut page = output.page();
-    page.title("Gallery", "planted bugs, and what catches them");
-    page.gap();
-    let hunted = arguments.starts > 0;
-    let columns = if hunted { 5 } else { 3 };
-    let head = ["bug", "caught by", "after", "seeds", "simulated"].into_iter().take(columns);
-    let mut grid = Grid::with_head(head).numbers(2..columns);
-    for (at, verdict) in gallery.iter().enumerate() {
-        grid.styles.push((at + 1, 1, if verdict.shown.caught { GOOD } else { BAD }));
-        if hunted && verdict.median_seeds().is_none() {
-            grid.styles.push((at + 1, 3, BAD));
-        }
-        grid.rows.push(row(verdict, hunted, arguments.within));
-    }
-    page.grid(grid);
-    page.gap();
-    page.paragraph(
-        "caught by: the rule that the bug breaks in its script, scenarios/bugs/*.ron, and when; without the bug the same run \
-         keeps the rule.",
-        FAINT,
-    );
-    if hunted {
-        let many = counted(arguments.starts, "hunt");
-        page.paragraph(
-            &format!(
-                "seeds, simulated: number of random runs of the profile `{}` until one fails, and their virtual time; \
-                 the median of {many} of at most {} seeds each.",
-                arguments.profile,
-                count(arguments.within)
-            ),
-            FAINT,
-        );
-    }
-    let survivors: Vec<&str> =
-        gallery.iter().filter(|verdict| !verdict.caught()).map(|verdict| verdict.exhibit.name).collect();
-    let (style, verdict) = match survivors.is_empty() {
-        true => (GOOD, format!("all of {} caught", counted(gallery.len() as u64, "bug"))),
-        false => {
-            (BAD, format!("{} survived: {}", counted(survivors.len() as u64, "bug"), survivors.join(", ")))
-        }
-    };
-    page.text += &format!("\nverdict: {}\n", page.styled(style, &verdict));
-    page.text
-}
-
-fn row(verdict: &Verdict, hunted: bool, within: u64) -> Vec<String> {
-    let Verdict { exhibit, shown, .. } = verdict;
-    let by = match shown.at {
-        Some(_) if shown.caught => exhibit.breaks.name().into(),
-        Some(_) => "not the bug alone".into(),
-        None => "nothing".into(),
-    };
-    let mut row = vec![exhibit.name.into(), by, shown.at.map_or(String::new(), moment)];
-    if hunted {
-        row.push(verdict.median_seeds().map_or_else(|| format!(">{}", count(within)), count));
-        row.push(verdict.median_simulated().map_or_else(String::new, time));
-    }
-    row
-}
-
-/// Virtual time, which may be hours.
-fn time(span: Duration) -> String {
-    const HOUR: u64 = 3600 * 1_000_000_000;
-    match span.nanos() {
-        0..HOUR => short(span),
-        nanos => format!("{:.1}h", nanos as f64 / HOUR as f64),
+        bugs(&exhibits, profile, arguments, output)
     }
 }
 
-/// The table for programs.
-#[derive(Serialize)]
-struct Document {
-    profile: String,
-    starts: u64,
-    within: u64,
-    caught: bool,
-    bugs: Vec<Entry>,
-}
+/// Prints what catches each of these bugs.
+fn bugs(
+    exhibits: &[Exhibit],
+    profile: Profile,
+    arguments: &Arguments,
+    output: &Output,
+) -> Result<Status, Failure> {
+    let effort = Effort { starts: arguments.starts, within: arguments.within };
+    let verdicts = bugs_report::verdicts(exhibits, &profile, effort, arguments.jobs.threads())
+        .map_err(|errors| anyhow::anyhow!("{errors}"))?;
 
-#[derive(Serialize)]
-struct Entry {
-    bug: &'static str,
-    breaks: &'static str,
-    caught: bool,
-    script: Script,
-    median_seeds: Option<u64>,
-    median_simulated_ns: Option<u64>,
-    hunts: Vec<Hunt>,
-}
-
-#[derive(Serialize)]
-struct Script {
-    path: String,
-    caught: bool,
-    by: Vec<&'static str>,
-    at_ns: Option<u64>,
-}
-
-#[derive(Serialize)]
-struct Hunt {
-    /// As text: not every JSON reader keeps 64 bits.
-    seed: String,
-    seeds: u64,
-    simulated_ns: u64,
-    by: Option<String>,
-}
-
-impl Entry {
-    fn new(verdict: &Verdict) -> Self {
-        let Verdict { exhibit, shown, found } = verdict;
-        let hunt = |found: &Found| Hunt {
-            seed: found.start.to_string(),
-            seeds: found.seeds,
-            simulated_ns: found.simulated.nanos(),
-            by: found.by.as_ref().map(ToString::to_string),
-        };
-        Self {
-            bug: exhibit.name,
-            breaks: exhibit.breaks.name(),
-            caught: verdict.caught(),
-            script: Script {
-                path: exhibit.path(),
-                caught: shown.caught,
-                by: shown.by.clone(),
-                at_ns: shown.at.map(|at| at.nanos()),
-            },
-            median_seeds: verdict.median_seeds(),
-            median_simulated_ns: verdict.median_simulated().map(Duration::nanos),
-            hunts: found.iter().map(hunt).collect(),
-        }
+    if arguments.json {
+        output.print_json(&bugs_report::Document::new(&verdicts, profile.name, effort))?;
+    } else {
+        output.print(bugs_report::table(&verdicts, &arguments.profile, effort, &output.form()))?;
     }
+    Ok(if verdicts.iter().all(Verdict::caught) { Status::Held } else { Status::Unsafe })
+}
+
+/// Prints how soon blind hunts and hunts that learn catch each of these bugs.
+fn race(
+    exhibits: &[Exhibit],
+    profile: &Profile,
+    arguments: &Arguments,
+    output: &Output,
+) -> Result<Status, Failure> {
+    if arguments.starts == 0 {
+        return Err(Failure::bad_input("`--race` needs at least one hunt\nhelp: leave out `--starts 0`"));
+    }
+    let report =
+        RaceReport::new(exhibits, profile, arguments.starts, arguments.limit, arguments.jobs.threads());
+
+    if arguments.json {
+        output.print_json(&report)?;
+    } else {
+        output.print(report.table(&output.form()))?;
+    }
+    Ok(if report.are_all_caught() { Status::Held } else { Status::Unsafe })
+}
+
+/// Prints how often the known causes of outages are named.
+fn outages(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
+    let report = OutagesReport::new(arguments.seeds.clone(), arguments.jobs.threads())
+        .map_err(|errors| anyhow::anyhow!("{errors}"))?;
+
+    output.print(if arguments.json { report.document() } else { report.table(&output.form()) })?;
+    Ok(if report.is_good() { Status::Held } else { Status::Unsafe })
 }

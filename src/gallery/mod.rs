@@ -5,15 +5,21 @@
 //! **[`GALLERY`] is the only list of bugs**; tests, measurements and `squall gallery` use it. A script counts
 //! only if the run breaks the rule named for the bug, and doesn't break it without the bug.
 
+pub(crate) mod bugs_report;
 mod exhibits;
 mod hunt;
 mod outages;
+mod outages_report;
+mod pieces;
 mod race;
+mod race_report;
 
 pub use exhibits::{Breaks, Exhibit, GALLERY};
 pub use hunt::{Found, hunt};
 pub use outages::{Situation, Told};
+pub(crate) use outages_report::OutagesReport;
 pub use race::{Medians, race};
+pub(crate) use race_report::RaceReport;
 
 use squall_core::check::{self, Check};
 use squall_core::collections::SharedSort;

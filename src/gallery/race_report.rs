@@ -1,13 +1,12 @@
-//! `squall gallery --race`: how soon blind hunts and hunts that learn catch each bug.
+//! Reports how soon blind hunts and hunts that learn catch each bug.
 
-use super::{Arguments, results};
-use crate::cli::{Failure, Output, Status};
-use crate::gallery::{Exhibit, Medians, race};
-use crate::render::json::versioned;
-use crate::render::page::{FAINT, Grid};
+use super::pieces::results;
+use super::{Exhibit, Medians, race};
+use crate::render::page::{FAINT, Form, Grid, Page};
 use crate::render::times::short_ns;
 use serde::Serialize;
 use squall_core::plan::Profile;
+use squall_core::time::Duration;
 use squall_fuzzer::fuzz::Strategy;
 use squall_fuzzer::runner::Progress;
 use squall_judges::report::format::{count, counted};
@@ -15,9 +14,9 @@ use squall_judges::report::format::{count, counted};
 /// Distance between the first seeds of two hunts.
 const APART: u64 = 1_000_000;
 
-/// The table for programs.
+/// The medians of both strategies for each bug. It is also the JSON document.
 #[derive(Serialize)]
-struct Document<'a> {
+pub(crate) struct RaceReport<'a> {
     profile: &'a str,
     starts: u64,
     limit_ns: u64,
@@ -31,43 +30,42 @@ struct Entry {
     learning: Medians,
 }
 
-pub(super) fn gallery(
-    exhibits: &[Exhibit],
-    profile: &Profile,
-    arguments: &Arguments,
-    output: &Output,
-) -> Result<Status, Failure> {
-    if arguments.starts == 0 {
-        return Err(Failure::bad_input("`--race` needs at least one hunt\nhelp: leave out `--starts 0`"));
-    }
-    let starts: Vec<u64> = (0..arguments.starts).map(|start| start * APART).collect();
-    let pieces = 2 * exhibits.len() as u64;
-    let progress = Progress::of_hunts(pieces * arguments.starts);
-    let piece = |number: u64| {
-        let strategy = [Strategy::Blind, Strategy::Learning][number as usize % 2];
-        race(profile, exhibits[number as usize / 2].bug, strategy, &starts, arguments.limit)
-    };
-    let medians = results(arguments.jobs, pieces, &progress, arguments.starts, piece);
-    drop(progress);
-    let pairs = exhibits.iter().zip(medians.chunks(2));
-    let bugs =
-        pairs.map(|(exhibit, pair)| Entry { bug: exhibit.name, blind: pair[0], learning: pair[1] }).collect();
-    let document = Document {
-        profile: &profile.name,
-        starts: arguments.starts,
-        limit_ns: arguments.limit.nanos(),
-        bugs,
-    };
-    output.print(if arguments.json { versioned(&document) + "\n" } else { document.table(output) })?;
-    let is_caught = |entry: &Entry| entry.blind.processor_ns.or(entry.learning.processor_ns).is_some();
-    Ok(if document.bugs.iter().all(is_caught) { Status::Held } else { Status::Unsafe })
-}
+impl<'a> RaceReport<'a> {
+    /// Hunts each bug `starts` times with each strategy. A hunt is given up after `limit` of processor time.
+    pub(crate) fn new(
+        exhibits: &[Exhibit],
+        profile: &'a Profile,
+        starts: u64,
+        limit: Duration,
+        threads: usize,
+    ) -> Self {
+        let first_seeds: Vec<u64> = (0..starts).map(|start| start * APART).collect();
 
-impl Document<'_> {
-    fn table(&self, output: &Output) -> String {
-        let mut page = output.page();
+        // Each bug has two pieces of work: its blind hunts, then those that learn.
+        let pieces = 2 * exhibits.len() as u64;
+        let piece = |number: u64| {
+            let strategy = [Strategy::Blind, Strategy::Learning][number as usize % 2];
+            race(profile, exhibits[number as usize / 2].bug, strategy, &first_seeds, limit)
+        };
+        let medians = results(threads, pieces, &Progress::of_hunts(pieces * starts), starts, piece);
+
+        let pairs = exhibits.iter().zip(medians.chunks(2));
+        let bugs =
+            pairs.map(|(exhibit, pair)| Entry { bug: exhibit.name, blind: pair[0], learning: pair[1] });
+        Self { profile: &profile.name, starts, limit_ns: limit.nanos(), bugs: bugs.collect() }
+    }
+
+    /// Whether each bug was caught by at least one strategy.
+    pub(crate) fn are_all_caught(&self) -> bool {
+        self.bugs.iter().all(|entry| entry.blind.processor_ns.or(entry.learning.processor_ns).is_some())
+    }
+
+    /// A row for each bug, with the time of each strategy.
+    pub(crate) fn table(&self, form: &Form<'_>) -> String {
+        let mut page = Page::new(form);
         page.title("Race", "processor time until a planted bug is caught");
         page.gap();
+
         let limit = short_ns(self.limit_ns);
         let time = |nanos: Option<u64>| nanos.map_or(format!(">{limit}"), short_ns);
         let mut grid = Grid::with_head(["bug", "blind", "learning", "speed-up", "in events"]).numbers(1..5);
@@ -91,6 +89,7 @@ impl Document<'_> {
             ]);
         }
         page.grid(grid);
+
         page.gap();
         let legend = format!(
             "blind, learning: the median of {} in the profile `{}`, each given up after {limit}. speed-up: blind divided by \
@@ -103,6 +102,7 @@ impl Document<'_> {
     }
 }
 
+/// How many times the blind cost is that of learning; with a decimal place below ten.
 fn ratio(blind: u64, learning: u64) -> String {
     match blind / learning.max(1) {
         whole @ 10.. => count(whole),
