@@ -64,6 +64,8 @@ pub mod advise;
 #[cfg(feature = "program")]
 mod campaign;
 #[cfg(feature = "program")]
+mod catalogue;
+#[cfg(feature = "program")]
 mod check_history;
 #[cfg(feature = "program")]
 mod ci;

@@ -1,8 +1,10 @@
 //! `squall check`: validates scenarios, profiles and studies without running them.
 
 use super::implementation::{Whose, pointless};
-use super::inputs::{ANY, beside, expand, language_of, text_of, understand};
+use super::inputs::{beside, language_of, text_of, understand};
 use super::{Failure, Output, Status};
+use crate::catalogue::names::ANY;
+use crate::catalogue::patterns::expand;
 use crate::render::problems::Told;
 use serde::Serialize;
 use squall_core::plan::Profile;
@@ -36,7 +38,7 @@ struct File {
 }
 
 pub(super) fn check(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
-    let (paths, whose) = (expand(&arguments.files, |_| true)?, arguments.whose);
+    let (paths, whose) = (expand(&arguments.files, |_| true).map_err(Failure::bad_input)?, arguments.whose);
     if arguments.json {
         return document(&paths, whose, output);
     }

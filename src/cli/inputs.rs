@@ -1,15 +1,16 @@
-//! Input files of a command: expands patterns, looks up names of files that come with Squall, and reads them.
+//! Reads the input files of a command, and prints their errors and warnings.
 
 use super::implementation::Whose;
-use super::{Failure, Output, built_in, list};
+use super::{Failure, Output};
 use crate::campaign::Group;
+use crate::catalogue::built_in;
+use crate::catalogue::names::{ANY, Unread, called, unknown, with_ending};
+use crate::catalogue::patterns::paths_for;
 use crate::ci::Invalid;
 use crate::render::batch::{NotRun, lacking};
-use squall_core::collections::SharedSort;
 use squall_core::plan::{Implementation, Plan, Profile};
 use squall_fuzzer::runner::{Hunt, is_standard_input};
 use squall_judges::report::Report;
-use squall_language::scenario::shipped::{self, Shipped};
 use squall_language::scenario::vocabulary::Language;
 use squall_language::scenario::{self, Errors, Meant, Warning};
 use std::collections::BTreeSet;
@@ -71,7 +72,7 @@ impl Scenario {
         let (mut inputs, mut failures, mut seen) = (Inputs::default(), Vec::new(), BTreeSet::new());
         for name in files {
             let paths = paths_for(name, |path| language_of(path, output) == Language::Scenario);
-            let paths = paths.unwrap_or_else(|failure| {
+            let paths = paths.map_err(Failure::bad_input).unwrap_or_else(|failure| {
                 inputs.invalid.push(failure.of_input(name));
                 failures.push(failure);
                 Vec::new()
@@ -140,52 +141,6 @@ fn not_run(path: &Path, implementation: Implementation, output: &Output) -> Opti
     plan.cluster.implementation = implementation;
     let cannot_express = lacking(&plan);
     Some(NotRun { scenario: plan.name, file: path.display().to_string(), cannot_express })
-}
-
-/// Whether a word is a file's name, not the name of something that comes with Squall.
-pub(super) fn is_file(name: &str) -> bool {
-    let path = Path::new(name);
-    let is_there = is_standard_input(path) || path.exists() && !path.is_dir();
-    is_there || name.ends_with(".ron") || name.contains(['/', '\\']) && shipped::find(name).is_empty()
-}
-
-/// Why a name gives no text, and what to do about it.
-pub(super) struct Unread {
-    pub(super) message: String,
-    pub(super) help: Option<String>,
-}
-
-impl std::fmt::Display for Unread {
-    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        f.write_str(&self.message)?;
-        self.help.iter().try_for_each(|help| write!(f, "\nhelp: {help}"))
-    }
-}
-
-/// The shipped file of this name, unless a file of the user has it. Prefers those in one of these languages.
-fn called(name: &Path, wanted: &[Language]) -> Result<Option<Shipped>, Unread> {
-    if built_in::inside(name).is_some() {
-        return Ok(built_in::file(&with_ending(name)));
-    }
-    let Some(name) = name.to_str().filter(|name| !is_file(name)) else { return Ok(None) };
-    let mut all = shipped::find(name);
-    let is_wanted = |it: &Shipped| wanted.contains(&it.language);
-    if all.iter().any(is_wanted) {
-        all.retain(is_wanted);
-    }
-    match all[..] {
-        [] => Ok(None),
-        [one] => Ok(Some(one)),
-        ref some => Err(list::ambiguous(name, some)),
-    }
-}
-
-/// Adds `.ron` to a path into the folder `scenarios` that is a built-in name without it, unless such a file
-/// exists.
-fn with_ending(path: &Path) -> PathBuf {
-    let is_shipped = |name: &str| !is_file(name) && !shipped::find(name).is_empty();
-    let is_name = built_in::inside(path).is_some() && path.to_str().is_some_and(is_shipped);
-    if is_name { path.with_added_extension("ron") } else { path.to_owned() }
 }
 
 /// The profile in this file, or of this name, with its text.
@@ -260,36 +215,6 @@ pub(super) fn text_of(path: &Path, wanted: &[Language], output: &Output) -> Resu
     })
 }
 
-/// The error for a missing file, with a suggestion.
-fn unknown(path: &Path, wanted: &[Language]) -> Unread {
-    let name = path.display().to_string();
-    let missing = format!("{name}: there is no such file");
-    let meant = list::meant(&name, wanted);
-    if is_file(&name) {
-        // Only a shipped file of the same name is suggested for a missing file.
-        let same = meant
-            .filter(|meant| path.file_stem().is_some_and(|stem| Some(stem) == Path::new(meant).file_name()));
-        let hidden = built_in::inside(path).and_then(|inner| built_in::at(&inner)).filter(|_| same.is_none());
-        let hides = hidden.map(|_| "your folder `scenarios` hides the one that comes with Squall".into());
-        let help = same.map(|same| format!("`{same}` comes with Squall")).or(hides);
-        return Unread { message: missing, help };
-    }
-    let others = match wanted {
-        [only] => format!("no {}", only.name()),
-        _ => "nothing".into(),
-    };
-    let help = match meant {
-        Some(meant) => format!("did you mean `{meant}`?"),
-        // There are few of them.
-        None if wanted == [Language::Profile] => format!("there are {}", shipped::profiles().join(", ")),
-        None => "`squall list` shows all names; for a file, write its path".into(),
-    };
-    Unread { message: format!("{missing}, and {others} of this name comes with Squall"), help: Some(help) }
-}
-
-/// Every language.
-pub(super) const ANY: [Language; 3] = [Language::Scenario, Language::Profile, Language::Study];
-
 /// The language of a file, judged by its folder, or by its text.
 pub(super) fn language_of(path: &Path, output: &Output) -> Language {
     let stands_in = |name: &str| path.parent().is_some_and(|folder| folder.ends_with(name));
@@ -323,51 +248,4 @@ pub(super) fn beside<'a>(
             .map(|text| text.to_string())
             .map_err(|it| it.to_string())
     }
-}
-
-/// The files that these names stand for: patterns are replaced by the wanted files that match, in order.
-pub(super) fn expand(names: &[PathBuf], is_wanted: impl Fn(&Path) -> bool) -> Result<Vec<PathBuf>, Failure> {
-    let mut files = Vec::new();
-    for name in names {
-        files.extend(paths_for(name, &is_wanted)?);
-    }
-    Ok(files)
-}
-
-/// The files that one name or pattern stands for.
-fn paths_for(name: &Path, is_wanted: impl Fn(&Path) -> bool) -> Result<Vec<PathBuf>, Failure> {
-    // A folder is an error, unless it has the name of a shipped file.
-    let is_folder = name.is_dir() || built_in::is_folder(name);
-    if is_folder && called(name, &ANY).is_ok_and(|shipped| shipped.is_none()) {
-        let pattern = name.join("**").join("*.ron");
-        return Err(Failure::bad_input(format!(
-            "{} is a folder; for all scenarios in it write '{}', in quotes",
-            name.display(),
-            pattern.display()
-        )));
-    }
-    match name.to_str().filter(|text| text.contains(['*', '?', '[']) && !name.exists()) {
-        None => Ok(vec![name.to_owned()]),
-        Some(pattern) => matching(pattern, is_wanted),
-    }
-}
-
-fn matching(pattern: &str, is_wanted: impl Fn(&Path) -> bool) -> Result<Vec<PathBuf>, Failure> {
-    let paths = glob::glob(pattern)
-        .map_err(|error| Failure::bad_input(format!("{pattern} is not a valid pattern: {error}")))?;
-    let mut files = built_in::matching(pattern);
-    files.retain(|path| is_wanted(path));
-    for path in paths {
-        let path = path.map_err(Failure::bad_input)?;
-        if path.is_file() && is_wanted(&path) {
-            files.push(path);
-        }
-    }
-    files.sort_shared();
-    if files.is_empty() {
-        return Err(Failure::bad_input(format!(
-            "no file matches {pattern}\nhelp: * and ? match within a name, ** matches any folders; try 'scenarios/**/*.ron'"
-        )));
-    }
-    Ok(files)
 }

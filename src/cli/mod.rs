@@ -5,7 +5,6 @@
 mod access;
 #[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod advise;
-mod built_in;
 mod check;
 mod check_history;
 #[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
@@ -20,12 +19,10 @@ mod fuzz;
 mod gallery;
 mod hand_over;
 mod implementation;
-mod incidents;
 mod inputs;
 mod junit;
 #[doc(hidden)]
 pub mod lab;
-#[allow(deprecated, reason = "it uses internals that are deprecated only for other crates")]
 mod learn;
 mod list;
 mod manual;
@@ -344,7 +341,7 @@ fn explain(mut error: clap::Error) -> ExitCode {
     let name = error.get(ContextKind::InvalidSubcommand).map(ToString::to_string);
     let runs = |name: &String| {
         let shipped = squall_language::scenario::shipped::find(name);
-        inputs::is_file(name) || shipped.iter().any(|it| it.language == Language::Scenario)
+        crate::catalogue::names::is_file(name) || shipped.iter().any(|it| it.language == Language::Scenario)
     };
     if let Some(name) = name.filter(runs) {
         let meant = format!("did you mean `squall run {name}`?");

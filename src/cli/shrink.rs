@@ -2,10 +2,11 @@
 //! same failure.
 
 use super::implementation::Whose;
-use super::inputs::{ANY, either, hunt, language_of, text_of};
+use super::inputs::{either, hunt, language_of, text_of};
 use super::numbers::{seed, whole};
 use super::stopwatch::Stopwatch;
 use super::{Failure, Output, Status};
+use crate::catalogue::names::ANY;
 use crate::files::is_same_file;
 use crate::render::page::kind_name;
 use crate::scenario;

@@ -1,22 +1,22 @@
-//! `squall list --incidents`: the incidents of real clusters, found by symptom.
+//! The incidents of real clusters, found by symptom.
 //!
 //! An incident is a pair of scenarios, `incidents/NAME` and `incidents/NAME-cured`. The comment at the top of
 //! the first gives the cause, then the lines `Symptoms:`, `Source:` and `Address:`. The comment of the second
 //! gives the cure.
 
-use super::{Failure, Output};
-use crate::render::page::{FAINT, Grid};
+use crate::render::page::{FAINT, Form, Grid, Page};
 use serde::Serialize;
 use squall_core::collections::SortedSet;
-use squall_judges::report::format::{counted, wrap};
+use squall_judges::report::format::counted;
 use squall_language::scenario::{self, shipped};
 use std::collections::BTreeSet;
 
 /// Words that a search ignores.
 const FILLERS: [&str; 12] = ["a", "an", "the", "is", "are", "has", "have", "my", "our", "we", "keeps", "and"];
 
+/// What happened to a real cluster, and what cured it.
 #[derive(Serialize)]
-struct Incident {
+pub(crate) struct Incident {
     /// The name to run it by.
     name: &'static str,
     symptoms: Vec<&'static str>,
@@ -29,56 +29,58 @@ struct Incident {
     about: String,
 }
 
-/// Prints the incidents that have all these words.
-pub(super) fn list(words: &[String], json: bool, output: &Output) -> Result<(), Failure> {
-    #[derive(Serialize)]
-    struct Document<'a> {
-        incidents: Vec<&'a Incident>,
-    }
-    let (all, query) = (all(), words.join(" "));
-    let incidents = search(&all, &query);
-    if json {
-        return Ok(output.print_json(&Document { incidents })?);
-    }
-    let Some(first) = incidents.first() else {
-        let symptoms: SortedSet<&str> = all.iter().flat_map(|it| it.symptoms.clone()).collect();
-        let help = format!("help: try fewer words, or a symptom: {}", Vec::from_iter(symptoms).join(", "));
-        let help = wrap(&help, output.width_of_diagnostics());
-        return Err(Failure::bad_input(format!("no incident has the words {query:?}\n{help}")));
-    };
-    let mut page = output.page();
-    for it in &incidents {
-        page.heading(it.name, it.source);
-        let rows = [("symptom", &it.symptoms.join(", ")), ("cause", &it.cause), ("cure", &it.cure)];
+/// The help for a search that finds none of these incidents: all their symptoms.
+pub(crate) fn help_to_search(all: &[Incident]) -> String {
+    let symptoms: SortedSet<&str> = all.iter().flat_map(|incident| incident.symptoms.clone()).collect();
+    format!("help: try fewer words, or a symptom: {}", Vec::from_iter(symptoms).join(", "))
+}
+
+/// These incidents as text, with the commands that show the first one. None if there are no incidents.
+pub(crate) fn text(incidents: &[&Incident], form: &Form<'_>) -> Option<String> {
+    let Incident { name, cured, .. } = incidents.first()?;
+    let mut page = Page::new(form);
+    for incident in incidents {
+        page.heading(incident.name, incident.source);
         let mut grid = Grid::default();
-        for (label, text) in rows {
-            grid.faint_first(vec![label.into(), text.clone()]);
-        }
+        grid.faint_first(vec!["symptom".into(), incident.symptoms.join(", ")]);
+        grid.faint_first(vec!["cause".into(), incident.cause.clone()]);
+        grid.faint_first(vec!["cure".into(), incident.cure.clone()]);
         page.grid(grid);
     }
+
     page.heading(&counted(incidents.len() as u64, "incident"), "to read one, watch it, and run its cure:");
-    let Incident { name, cured, .. } = first;
     for command in [format!("list {name}"), format!("run {name} --page run.html"), format!("run {cured}")] {
         page.paragraph(&format!("squall {command}"), FAINT);
     }
-    Ok(output.print(page.text.trim_start())?)
+    Some(page.text.trim_start().to_owned())
 }
 
 /// The incidents with a symptom that has all words of the query. If there are none, those that have them
 /// anywhere.
-fn search<'a>(all: &'a [Incident], query: &str) -> Vec<&'a Incident> {
+pub(crate) fn search<'a>(all: &'a [Incident], query: &str) -> Vec<&'a Incident> {
     let wanted = stems(query);
     let fits = |text: &str| wanted.is_subset(&stems(text));
+
     // A single word such as "slow" is as likely to be a cause as a symptom.
-    let has_symptom = |it: &&Incident| wanted.len() > 1 && it.symptoms.iter().any(|symptom| fits(symptom));
+    let has_symptom =
+        |incident: &&Incident| wanted.len() > 1 && incident.symptoms.iter().any(|symptom| fits(symptom));
     let found: Vec<&Incident> = all.iter().filter(has_symptom).collect();
     if !found.is_empty() {
         return found;
     }
-    let whole = |it: &Incident| {
-        [it.name, &it.symptoms.join(" "), &it.cause, &it.cure, it.source, &it.about].join(" ")
+
+    let whole = |incident: &Incident| {
+        [
+            incident.name,
+            &incident.symptoms.join(" "),
+            &incident.cause,
+            &incident.cure,
+            incident.source,
+            &incident.about,
+        ]
+        .join(" ")
     };
-    all.iter().filter(|it| fits(&whole(it))).collect()
+    all.iter().filter(|incident| fits(&whole(incident))).collect()
 }
 
 /// The words of a text without their endings, so that "flapping" finds "flaps".
@@ -98,11 +100,11 @@ fn stems(text: &str) -> BTreeSet<String> {
 }
 
 /// The incidents that come with Squall, by name.
-fn all() -> Vec<Incident> {
+pub(crate) fn all() -> Vec<Incident> {
     let mut files = shipped::all();
     files.retain(|file| file.path.starts_with("incidents/"));
     let incident = |file: &shipped::Shipped| {
-        let cured = files.iter().find(|it| it.name().strip_suffix("-cured") == Some(file.name()))?;
+        let cured = files.iter().find(|other| other.name().strip_suffix("-cured") == Some(file.name()))?;
         let line = |label: &str| comment(file.text).find_map(|line| line.strip_prefix(label));
         Some(Incident {
             name: file.full_name(),

@@ -12,13 +12,13 @@ use std::path::{Component, Path, PathBuf};
 const FOLDER: &str = "scenarios";
 
 /// The rest of a path that begins with the folder.
-pub(super) fn inside(path: &Path) -> Option<PathBuf> {
+pub(crate) fn inside(path: &Path) -> Option<PathBuf> {
     let parts: PathBuf = path.components().filter(|part| *part != Component::CurDir).collect();
     parts.strip_prefix(FOLDER).ok().map(Path::to_owned)
 }
 
 /// Whether this folder has something of the built-in folder's name. A broken link counts.
-pub(super) fn is_hidden_in(folder: &Path) -> bool {
+pub(crate) fn is_hidden_in(folder: &Path) -> bool {
     folder.join(FOLDER).symlink_metadata().is_ok()
 }
 
@@ -28,31 +28,33 @@ fn reached(path: &Path) -> Option<PathBuf> {
 }
 
 /// The built-in file at this path, such as `scenarios/leader-crash.ron`.
-pub(super) fn file(path: &Path) -> Option<Shipped> {
+pub(crate) fn file(path: &Path) -> Option<Shipped> {
     at(&reached(path)?)
 }
 
 /// The built-in file at this path within the folder.
-pub(super) fn at(inner: &Path) -> Option<Shipped> {
+pub(crate) fn at(inner: &Path) -> Option<Shipped> {
     let file = SHIPPED.get_file(inner).filter(|_| is_ron(inner))?;
     let path = file.path().to_str()?;
     // The regressions are in no list.
     let language =
-        shipped::all().iter().find(|it| it.path == path).map_or(Language::Scenario, |it| it.language);
+        shipped::all().iter().find(|file| file.path == path).map_or(Language::Scenario, |file| file.language);
     Some(Shipped { path, text: file.contents_utf8()?, language })
 }
 
 /// Whether this path is the built-in folder, or a folder in it.
-pub(super) fn is_folder(path: &Path) -> bool {
+pub(crate) fn is_folder(path: &Path) -> bool {
     reached(path).is_some_and(|inner| inner.as_os_str().is_empty() || SHIPPED.get_dir(inner).is_some())
 }
 
 /// The paths of the built-in files that match a pattern, in no order.
-pub(super) fn matching(pattern: &str) -> Vec<PathBuf> {
+pub(crate) fn matching(pattern: &str) -> Vec<PathBuf> {
     let pattern = reached(Path::new(pattern)).and_then(|inner| Pattern::new(inner.to_str()?).ok());
     let Some(pattern) = pattern else { return Vec::new() };
     let options = MatchOptions { require_literal_separator: true, ..MatchOptions::new() };
-    let (mut folders, mut paths) = (vec![&SHIPPED], Vec::new());
+
+    let mut folders = vec![&SHIPPED];
+    let mut paths = Vec::new();
     while let Some(folder) = folders.pop() {
         folders.extend(folder.dirs());
         let files = folder.files().map(|file| file.path());
