@@ -5,19 +5,16 @@ use super::numbers::seeds;
 use super::options::Jobs;
 use super::{Failure, Output, Status};
 use crate::advise::{FIRST, Threads};
+use crate::files::logs::{files_below, read};
 use crate::files::{is_same_file, write_file};
-use crate::incident::{Forecast, Incident, Recurrence};
+use crate::incident::{Incident, Simulated};
 use crate::render::page::Page;
 use crate::render::{diagnosis, html};
-use anstyle::Style;
 use serde::Serialize;
-use squall_core::collections::SharedSort;
 use squall_fuzzer::runner::is_standard_input;
-use squall_judges::report::format::counted;
 use squall_logs::{Diagnosis, Logs, Unreadable, printable};
 use std::ops::Range;
 use std::path::{Path, PathBuf};
-use std::{fs, io};
 
 /// Arguments of `squall diagnose`.
 #[derive(Debug, clap::Args)]
@@ -54,13 +51,6 @@ fn enough_seeds(text: &str) -> Result<Range<u64>, String> {
 
 const MOST_SEEDS: u64 = 100_000;
 
-/// What runs of the cluster have shown.
-#[derive(Default, Serialize)]
-struct Simulated {
-    forecast: Option<Forecast>,
-    recurrence: Option<Recurrence>,
-}
-
 #[derive(Serialize)]
 struct Document<'a> {
     #[serde(flatten)]
@@ -79,14 +69,12 @@ Examples:
   journalctl -u etcd -o short-iso-precise | squall diagnose -
   kubectl -n kube-system logs -l component=etcd --prefix --tail=-1 | squall diagnose -";
 
-/// Maximum number of files and folders below a folder.
-const MOST_FILES: usize = 10_000;
-
 pub(super) fn diagnose(arguments: &Arguments, output: &Output) -> Result<Status, Failure> {
     let found = read_all(arguments, output)?;
     if found.clusters.is_empty() && found.metrics.is_empty() {
-        return Err(nothing_found(&found));
+        return Err(Failure::bad_input(diagnosis::nothing_found(&found)));
     }
+
     let incident =
         (arguments.out.is_some() || !found.metrics.is_empty()).then(|| Incident::new(&found)).transpose();
     let incident = incident.map_err(|errors| {
@@ -98,6 +86,7 @@ pub(super) fn diagnose(arguments: &Arguments, output: &Output) -> Result<Status,
         write_file(out, &incident.scenario)?;
     }
     let simulated = incident.as_ref().map(|it| simulate(it, arguments)).transpose()?.unwrap_or_default();
+
     let file = arguments.out.as_ref().map(|out| printable(&out.to_string_lossy()));
     let fill = |page: &mut Page<'_>| incident.iter().for_each(|it| simulated.fill(it, file.as_deref(), page));
     if arguments.json {
@@ -112,47 +101,9 @@ pub(super) fn diagnose(arguments: &Arguments, output: &Output) -> Result<Status,
 }
 
 fn simulate(incident: &Incident<'_>, arguments: &Arguments) -> Result<Simulated, Failure> {
-    let (threads, seeds) =
-        (Threads::new(&incident.plan, arguments.jobs.threads(), !arguments.quiet), &arguments.seeds);
-    let both = || {
-        let mut simulated = Simulated::default();
-        if Forecast::is_possible(incident) {
-            simulated.forecast = Some(Forecast::new(incident, seeds, &threads)?);
-        }
-        if arguments.out.is_some() && Recurrence::is_possible(incident) {
-            simulated.recurrence = Some(Recurrence::new(incident, seeds, &threads)?);
-        }
-        Some(simulated)
-    };
-    both()
+    let threads = Threads::new(&incident.plan, arguments.jobs.threads(), !arguments.quiet);
+    Simulated::new(incident, arguments.out.is_some(), &arguments.seeds, &threads)
         .ok_or_else(|| threads.failure(Failure::Interrupted("not all runs were made, so there is no report")))
-}
-
-impl Simulated {
-    /// Adds the results to a report. `file` has the scenario, if it was written.
-    fn fill(&self, incident: &Incident<'_>, file: Option<&str>, page: &mut Page<'_>) {
-        match &self.forecast {
-            Some(forecast) => forecast.fill(incident, page),
-            None if incident.has_metrics() => {
-                page.heading("Forecast", "none, since the metrics count no sync")
-            }
-            None => {}
-        }
-        match (file, &self.recurrence) {
-            (Some(file), Some(recurrence)) => recurrence.fill(incident, file, page),
-            (Some(file), None) => {
-                page.heading("Scenario", &format!("{file}, without faults"));
-                let text = incident.beyond_simulation().unwrap_or_else(|| {
-                    format!(
-                        "The logs show no fault to repeat. `squall advise {file}` finds timers that suit \
-                        this cluster."
-                    )
-                });
-                page.paragraph(&text, Style::new());
-            }
-            (None, _) => {}
-        }
-    }
 }
 
 fn read_all(arguments: &Arguments, output: &Output) -> Result<Diagnosis, Failure> {
@@ -166,12 +117,12 @@ fn read_all(arguments: &Arguments, output: &Output) -> Result<Diagnosis, Failure
         };
         output.files.has(file) || results().any(is_it)
     };
+
     let mut inputs = Vec::new();
     for path in &arguments.logs {
         if path.is_dir() {
-            inputs.extend(
-                files_below(path)?.into_iter().filter(|file| !is_result(file)).map(|file| (file, false)),
-            );
+            let files = files_below(path).map_err(Failure::bad_input)?;
+            inputs.extend(files.into_iter().filter(|file| !is_result(file)).map(|file| (file, false)));
         } else {
             inputs.push((path.clone(), true));
         }
@@ -180,6 +131,7 @@ fn read_all(arguments: &Arguments, output: &Output) -> Result<Diagnosis, Failure
         output.files.reads(path).map_err(Failure::bad_input)?;
     }
     results().try_for_each(|(flag, path, _)| output.files.writes(flag, path))?;
+
     let mut logs = Logs::default();
     for (path, is_named) in &inputs {
         let name = if is_standard_input(path) { "stdin".into() } else { printable(&path.to_string_lossy()) };
@@ -193,65 +145,3 @@ fn read_all(arguments: &Arguments, output: &Output) -> Result<Diagnosis, Failure
     }
     Ok(logs.diagnose())
 }
-
-fn read(logs: &mut Logs, path: &Path, name: &str) -> Result<(), Unreadable> {
-    if is_standard_input(path) {
-        logs.read(name, io::stdin().lock())
-    } else {
-        logs.read(name, fs::File::open(path)?)
-    }
-}
-
-/// The ordinary files in a folder and below, sorted. Links to files count, as in `/var/log/containers`; links
-/// to folders don't, since they may form a loop.
-fn files_below(top: &Path) -> Result<Vec<PathBuf>, Failure> {
-    let (mut folders, mut files, mut seen) = (vec![top.to_owned()], Vec::new(), 0);
-    while let Some(folder) = folders.pop() {
-        let name = printable(&folder.to_string_lossy());
-        let unreadable = |error| Failure::bad_input(format!("{name} can't be read: {error}"));
-        for entry in fs::read_dir(&folder).map_err(unreadable)? {
-            let entry = entry.map_err(unreadable)?;
-            seen += 1;
-            if seen > MOST_FILES {
-                let (top, most) = (top.display(), counted(MOST_FILES as u64, "file"));
-                return Err(Failure::bad_input(format!(
-                    "{top} has more than {most}\nhelp: name the logs in it"
-                )));
-            } else if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
-                folders.push(entry.path());
-            } else if entry.path().is_file() {
-                files.push(entry.path());
-            }
-        }
-    }
-    files.sort_shared();
-    Ok(files)
-}
-
-/// Why there is no report, and what to give instead.
-fn nothing_found(found: &Diagnosis) -> Failure {
-    for file in &found.files {
-        if let Some(problem) = &file.problem {
-            return Failure::bad_input(format!("{} can't be used: {problem}", file.name));
-        }
-        if let Some(program) = &file.unread_program {
-            return Failure::bad_input(format!(
-                "{} seems to be a log of {program}, which Squall can't read\nhelp: {WHAT_IS_READ}",
-                file.name
-            ));
-        }
-    }
-
-    let place = match &found.files[..] {
-        [file] => file.name.clone(),
-        files => counted(files.len() as u64, "file"),
-    };
-    let lines = counted(found.files.iter().map(|file| file.lines).sum(), "line");
-    Failure::bad_input(format!(
-        "nothing of Raft in {place} ({lines}): no start, election or complaint\nhelp: {WHAT_IS_READ}"
-    ))
-}
-
-const WHAT_IS_READ: &str = "\
-give logs of etcd, Consul, Nomad, Vault or OpenBao, or of another program
-      with the Raft of etcd or HashiCorp; or give etcd's metrics";

@@ -10,11 +10,13 @@ mod forecast;
 mod measured;
 mod recurrence;
 mod scenario;
+mod simulated;
 
-pub(crate) use forecast::Forecast;
-pub(crate) use recurrence::Recurrence;
+pub(crate) use simulated::Simulated;
 
 use faults::Faults;
+use forecast::Forecast;
+use recurrence::Recurrence;
 use squall_core::plan::{Plan, System};
 use squall_core::time::Duration;
 use squall_logs::{Cluster, Diagnosis, Metrics, Span};

@@ -1,5 +1,6 @@
 //! Reports as text, Markdown, HTML and JSON.
 
+pub(crate) mod access;
 pub mod batch;
 pub(crate) mod blame_json;
 pub(crate) mod cluster_state;

@@ -5,8 +5,11 @@
 
 pub(super) mod findings;
 pub(super) mod history;
+mod nothing;
 pub(super) mod standing;
 pub(super) mod timeline;
+
+pub(crate) use nothing::nothing_found;
 
 use super::page::{FAINT, Grid, Page};
 use squall_core::collections::SharedSort;

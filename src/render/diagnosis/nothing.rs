@@ -1,0 +1,30 @@
+//! The message for files that have nothing to diagnose.
+
+use squall_judges::report::format::counted;
+use squall_logs::Diagnosis;
+
+/// Why there is no report, and what to give instead.
+pub(crate) fn nothing_found(found: &Diagnosis) -> String {
+    for file in &found.files {
+        if let Some(problem) = &file.problem {
+            return format!("{} can't be used: {problem}", file.name);
+        }
+        if let Some(program) = &file.unread_program {
+            return format!(
+                "{} seems to be a log of {program}, which Squall can't read\nhelp: {WHAT_IS_READ}",
+                file.name
+            );
+        }
+    }
+
+    let place = match &found.files[..] {
+        [file] => file.name.clone(),
+        files => counted(files.len() as u64, "file"),
+    };
+    let lines = counted(found.files.iter().map(|file| file.lines).sum(), "line");
+    format!("nothing of Raft in {place} ({lines}): no start, election or complaint\nhelp: {WHAT_IS_READ}")
+}
+
+const WHAT_IS_READ: &str = "\
+give logs of etcd, Consul, Nomad, Vault or OpenBao, or of another program
+      with the Raft of etcd or HashiCorp; or give etcd's metrics";
