@@ -103,6 +103,8 @@ mod scene;
 #[cfg(feature = "program")]
 mod score;
 #[cfg(feature = "program")]
+mod scripts;
+#[cfg(feature = "program")]
 mod second_process;
 #[cfg(feature = "program")]
 mod study_results;

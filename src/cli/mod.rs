@@ -1,5 +1,9 @@
 //! The program: arguments, output, exit codes.
 //!
+//! **A command parses its arguments, calls its subject, and prints the result.** Whatever computes, searches
+//! or lays out a report lives in a module beside this one, which knows nothing of `Output`, `Failure` or
+//! `Status`. Where such a module has something to say on the way, the command hands it a function.
+//!
 //! Results go to standard output, diagnostics and progress to standard error.
 
 mod access;

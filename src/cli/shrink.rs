@@ -8,14 +8,13 @@ use super::stopwatch::Stopwatch;
 use super::{Failure, Output, Status};
 use crate::catalogue::names::ANY;
 use crate::files::is_same_file;
-use crate::render::page::kind_name;
-use crate::scenario;
+use crate::scripts::{self, Failing, NoScript};
 use squall_core::plan::Plan;
 use squall_core::time::Duration;
-use squall_fuzzer::fuzz::{Shrink, Shrunk, Signature};
-use squall_fuzzer::runner::{Finding, shrunk};
-use squall_fuzzer::{fuzz, runner};
-use squall_judges::report::{Report, shell_word};
+use squall_fuzzer::fuzz::{Shrink, Shrunk};
+use squall_fuzzer::runner;
+use squall_fuzzer::runner::shrunk;
+use squall_judges::report::shell_word;
 use squall_language::scenario::Meant;
 use squall_language::scenario::vocabulary::Language;
 use std::path::{Path, PathBuf};
@@ -88,20 +87,9 @@ pub(super) struct ShrinkArguments {
 pub(super) fn resolve(arguments: &ResolveArguments, output: &Output) -> Result<Status, Failure> {
     let plan = read(&arguments.given, output)?;
     arguments.out.iter().try_for_each(|out| output.files.writes("--out", out))?;
-    let Finding { report, script, .. } = runner::find(&plan);
-    let script = runner::statable(script).map_err(unstatable)?;
-    let mut head = format!(
-        "// {} with seed {}, every fault as it happened.\n// verdict: {}\n// digest: {}\n",
-        arguments.given.file.display(),
-        plan.seed,
-        report.verdict,
-        report.digest
-    );
-    match plan.expectations.len() - script.expectations.len() {
-        0 => {}
-        out => head += &format!("// Left out: {out} expectations that this script can't state.\n"),
-    }
-    output.print_or_write(&(head + &scenario::write(&script)), arguments.out.as_deref())?;
+    let from = arguments.given.file.display().to_string();
+    let text = scripts::resolved_text(&plan, &from).map_err(Failure::bad_input)?;
+    output.print_or_write(&text, arguments.out.as_deref())?;
     Ok(Status::Held)
 }
 
@@ -112,23 +100,33 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
     {
         output.files.writes("--out", out)?;
     }
-    let (script, failure, original) = failing_script(&plan, &arguments.given, output)?;
+
     let from = arguments.given.file.display().to_string();
+    let failing = Failing::new(&plan, &from).map_err(|reason| match reason {
+        NoScript::Unstatable(message) => Failure::bad_input(message),
+        NoScript::Passes(verdict) => Failure::bad_input(format!(
+            "{from} does not fail with seed {}: its verdict is {verdict}\n\
+             help: only failures can be shrunk; find a failing seed with `{}`",
+            plan.seed,
+            arguments.given.search(output)
+        )),
+    })?;
+
     let watch = Stopwatch::start();
     let is_late = || arguments.time.is_some_and(|time| watch.nanos() >= time.nanos());
     let mut trouble = None;
     let Shrunk { plan: smallest, failure, runs, unfinished, .. } = {
         let mut kept = |smaller: &Plan| {
             if let Some(out) = &arguments.out {
-                let text = format!("{}{from}, on its way.\n{}", shrunk::BEGINNING, scenario::write(smaller));
+                let text = scripts::unfinished_text(smaller, &from);
                 trouble = output.print_or_write(&text, Some(out)).err().or(trouble.take());
             }
         };
         // The first smaller scenario may take long to find.
-        kept(&script);
+        kept(&failing.script);
         let options = runner::Options::default();
-        let mut attempt = runner::attempts_like(&script, &options);
-        let shrink = Shrink::new(script.clone(), failure, &mut attempt, &mut kept)
+        let mut attempt = runner::attempts_like(&failing.script, &options);
+        let shrink = Shrink::new(failing.script.clone(), failing.failure.clone(), &mut attempt, &mut kept)
             .resolved_from(&plan)
             .until(&is_late);
         match arguments.runs {
@@ -139,19 +137,8 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
     if let Some(trouble) = trouble {
         return Err(trouble.into());
     }
-    let failure = runner::find(&smallest).failure.unwrap_or(failure);
-    let mut smallest = shrunk::named(smallest, &failure.signature);
-    let shown = runner::find(&smallest).report;
-    if let Some(found) = &mut smallest.found {
-        // A regression is stale if its run no longer has this digest.
-        found.digest = shown.digest.value();
-        found.version = shown.implementation.version();
-    }
-    let text = shrunk::head(&from, &plan, &failure.signature, &shown, &kind_name)
-        + &shrunk::cuts(&script, &smallest)
-        + &original_evidence(&original, &failure.signature)
-        + &scenario::write(&smallest);
-    output.print_or_write(&text, arguments.out.as_deref())?;
+
+    output.print_or_write(&failing.shrunk_text(smallest, failure), arguments.out.as_deref())?;
     let more = match unfinished {
         true if is_late() => "; it may get smaller with more time",
         true => "; it may get smaller with more --runs",
@@ -160,44 +147,6 @@ pub(super) fn shrink(arguments: &ShrinkArguments, output: &Output) -> Result<Sta
     let runs = if runs == 1 { "1 run".to_owned() } else { format!("{runs} runs") };
     output.diagnose(&format_args!("shrunk in {runs}{more}"));
     Ok(Status::Held)
-}
-
-/// A comment with the evidence of the original run against its expectation; empty for other failures.
-fn original_evidence(original: &Report, signature: &Signature) -> String {
-    let failed = original.expectations.iter().find(|expected| signature.is_of(expected));
-    failed.map_or(String::new(), |failed| format!("// In the original run: {}.\n", failed.why))
-}
-
-/// The run of a plan as a script, with its failure and its report.
-fn failing_script(
-    plan: &Plan,
-    given: &Given,
-    output: &Output,
-) -> Result<(Plan, fuzz::Failure, Report), Failure> {
-    let file = given.file.display();
-    let Finding { report, failure, script } = runner::find(plan);
-    let Some(failure) = failure else {
-        return Err(Failure::bad_input(format!(
-            "{file} does not fail with seed {}: its verdict is {}\nhelp: only failures can be shrunk; find a failing seed \
-             with `{}`",
-            plan.seed,
-            report.verdict,
-            given.search(output)
-        )));
-    };
-    let script = runner::statable(script).map_err(unstatable)?;
-    let scripted = runner::find(&script);
-    // With a limit on events the script may end at another time: its faults are other events.
-    let is_same = scripted.report.digest == report.digest;
-    assert!(is_same || plan.events.is_some(), "a script gives the same run");
-    let alike = scripted.failure.filter(|scripted| scripted.is_alike(&failure));
-    let why = || format!("{file} fails by {}, which a script of its run can't state", failure.signature);
-    Ok((script, alike.ok_or_else(|| Failure::bad_input(why()))?, scripted.report))
-}
-
-/// The error for a run that can't be written as a scenario.
-fn unstatable(why: String) -> Failure {
-    Failure::bad_input(format!("what happened can't be written as a scenario: {why}"))
 }
 
 /// Whether the file was written by `squall shrink`, so that it can be shrunk further in place.

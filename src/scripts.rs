@@ -1,0 +1,100 @@
+//! Writes a run down as a *script*: a scenario in which every fault has its exact time and nodes.
+//!
+//! Only a script can be made smaller, so shrinking begins with [`Failing::new`] and ends with
+//! [`Failing::shrunk_text`]. The search between them is [`squall_fuzzer::fuzz::Shrink`]. Throughout, `from`
+//! names the file of the original plan.
+
+use crate::render::page::kind_name;
+use squall_core::plan::Plan;
+use squall_fuzzer::fuzz::{Failure, Signature};
+use squall_fuzzer::runner;
+use squall_fuzzer::runner::{Finding, shrunk};
+use squall_judges::report::{Report, RunVerdict};
+use squall_language::scenario;
+
+/// Why a run gives no script.
+pub(crate) enum NoScript {
+    /// A failing run was wanted, but this one has this verdict.
+    Passes(RunVerdict),
+    /// The scenario language can't state the run or its failure. The message says why.
+    Unstatable(String),
+}
+
+/// The text of the script of a plan's run. An error is a message for the user.
+pub(crate) fn resolved_text(plan: &Plan, from: &str) -> Result<String, String> {
+    let Finding { report, script, .. } = runner::find(plan);
+    let script = statable(script)?;
+
+    let mut head = format!(
+        "// {from} with seed {}, every fault as it happened.\n// verdict: {}\n// digest: {}\n",
+        plan.seed, report.verdict, report.digest
+    );
+    let left_out = plan.expectations.len() - script.expectations.len();
+    if left_out > 0 {
+        head += &format!("// Left out: {left_out} expectations that this script can't state.\n");
+    }
+    Ok(head + &scenario::write(&script))
+}
+
+/// The text of the smallest script so far, while the search goes on.
+pub(crate) fn unfinished_text(script: &Plan, from: &str) -> String {
+    format!("{}{from}, on its way.\n{}", shrunk::BEGINNING, scenario::write(script))
+}
+
+/// A failing run as a script, with the failure and the report of that script.
+pub(crate) struct Failing<'a> {
+    plan: &'a Plan,
+    from: &'a str,
+    pub(crate) script: Plan,
+    pub(crate) failure: Failure,
+    report: Report,
+}
+
+impl<'a> Failing<'a> {
+    /// Runs a plan, and checks that its script fails in the same way.
+    pub(crate) fn new(plan: &'a Plan, from: &'a str) -> Result<Self, NoScript> {
+        let Finding { report, failure, script } = runner::find(plan);
+        let failure = failure.ok_or(NoScript::Passes(report.verdict))?;
+        let script = statable(script).map_err(NoScript::Unstatable)?;
+
+        // With a limit on events the script may end at another time: its faults are other events.
+        let scripted = runner::find(&script);
+        let is_same = scripted.report.digest == report.digest;
+        assert!(is_same || plan.events.is_some(), "a script gives the same run");
+
+        let Some(alike) = scripted.failure.filter(|scripted| scripted.is_alike(&failure)) else {
+            let why = format!("{from} fails by {}, which a script of its run can't state", failure.signature);
+            return Err(NoScript::Unstatable(why));
+        };
+        Ok(Self { plan, from, script, failure: alike, report: scripted.report })
+    }
+
+    /// The text of the smallest script that the search has found, below a comment on its failure.
+    pub(crate) fn shrunk_text(&self, smallest: Plan, failure: Failure) -> String {
+        let signature = runner::find(&smallest).failure.unwrap_or(failure).signature;
+        let mut smallest = shrunk::named(smallest, &signature);
+
+        // A regression is stale if its run no longer has this digest.
+        let report = runner::find(&smallest).report;
+        if let Some(found) = &mut smallest.found {
+            found.digest = report.digest.value();
+            found.version = report.implementation.version();
+        }
+
+        shrunk::head(self.from, self.plan, &signature, &report, &kind_name)
+            + &shrunk::cuts(&self.script, &smallest)
+            + &self.original_evidence(&signature)
+            + &scenario::write(&smallest)
+    }
+
+    /// A comment with the evidence of the original run against its expectation; empty for other failures.
+    fn original_evidence(&self, signature: &Signature) -> String {
+        let failed = self.report.expectations.iter().find(|expected| signature.is_of(expected));
+        failed.map_or(String::new(), |failed| format!("// In the original run: {}.\n", failed.why))
+    }
+}
+
+/// The part of a script that the scenario language can state.
+fn statable(script: Plan) -> Result<Plan, String> {
+    runner::statable(script).map_err(|why| format!("what happened can't be written as a scenario: {why}"))
+}
