@@ -247,6 +247,18 @@ fn the_imports_of_the_judges_run_one_way() {
 }
 
 #[test]
+fn no_module_of_the_program_imports_the_commands() {
+    let src = path("src");
+    for file in sources(&src) {
+        let (name, depth) = place(&src, &file);
+        if !["cli", "lib", "main"].contains(&name.as_str()) {
+            let source = fs::read_to_string(&file).expect("a source");
+            assert!(!named(&source, "crate::", depth).contains("cli"), "{} imports `cli`", file.display());
+        }
+    }
+}
+
+#[test]
 fn a_circle_of_imports_is_found() {
     let folder = tempfile::tempdir().expect("a folder");
     for (file, source) in
