@@ -16,6 +16,9 @@ use std::cmp::Reverse;
 /// have helped.
 const LINES: usize = 32;
 
+/// The lines that most proofs take.
+const LINES_OF_PROOF: usize = 2;
+
 /// Number of failures whose longest period is shown even if there is no room.
 const ALWAYS: usize = 2;
 
@@ -65,8 +68,16 @@ impl<'a> Answer<'a> {
         // Programs get all outages, as for any other run.
         let has_mistake = report.verdict != RunVerdict::Pass && inspection.scene.is_some();
         let is_finding = plan.found.is_some() && has_mistake && !question.is_for_programs;
-        let (stories, left_out) = (Vec::new(), Vec::new());
-        let mut answer = Self { plan, report, broken, inspection, is_finding, failed, stories, left_out };
+        let mut answer = Self {
+            plan,
+            report,
+            broken,
+            inspection,
+            is_finding,
+            failed,
+            stories: Vec::new(),
+            left_out: Vec::new(),
+        };
 
         let shown = match question.outage {
             Some(place) => periods.get(place).copied().map(Story::single).into_iter().collect(),
@@ -74,6 +85,8 @@ impl<'a> Answer<'a> {
         };
         let proofs = proofs::all(plan, report, &shown, question.proves_all);
         answer.stories = shown.into_iter().zip(proofs).collect();
+
+        // Lags are told first, and then all else in order of time.
         answer
             .stories
             .sort_shared_by_key(|(story, _)| (story.first().laggard().is_none(), story.first().from));
@@ -83,10 +96,11 @@ impl<'a> Answer<'a> {
     /// Whether the proofs refute this fault for all of these periods that blame it.
     pub(super) fn refutes(&self, fault: &Suspect, periods: &[Period<'_>]) -> bool {
         let is_refuted_for = |period: &Period<'_>| {
-            let is_tested = |story: &Story<'_>| story.claim().iter().any(|it| it.id() == period.id());
+            let is_tested =
+                |story: &Story<'_>| story.claim().iter().any(|claimed| claimed.id() == period.id());
             self.stories.iter().any(|(story, proofs)| is_tested(story) && proofs.refutes(fault))
         };
-        let blames = |period: &&Period<'_>| period.blame.faults().any(|it| it.source == fault.source);
+        let blames = |period: &&Period<'_>| period.blame.faults().any(|blamed| blamed.source == fault.source);
         periods.iter().filter(blames).all(is_refuted_for)
     }
 
@@ -98,23 +112,38 @@ impl<'a> Answer<'a> {
             return Vec::new();
         }
 
-        let behind: SortedSet<_> = self.failed.iter().flat_map(|it| &it.behind).map(Period::id).collect();
-        let worst = self.failed.iter().filter_map(|it| it.behind.iter().max_by_key(|it| it.length()));
-        let worst: SortedSet<_> = worst.take(ALWAYS).map(Period::id).collect();
-        let has = |story: &Story<'_>, ids: &SortedSet<_>| story.periods().any(|it| ids.contains(&it.id()));
-        let is_lag = |story: &Story<'_>| story.first().laggard().is_some();
-        all.retain(|it| has(it, &behind) || !it.is_usual_start(self.plan));
-        // A lag harms no client, so it is told only if it explains a failure, or if nothing else happened.
+        // The periods behind any failure, and the longest one behind each of the first failures.
+        let behind: Ids = self.failed.iter().flat_map(|failed| &failed.behind).map(Period::id).collect();
+        let longest =
+            |failed: &Failed<'_>| Some(failed.behind.iter().max_by_key(|period| period.length())?.id());
+        let worst: Ids = self.failed.iter().filter_map(longest).take(ALWAYS).collect();
+
+        // Every run begins with an election. A lag harms no client, so it is told only if it explains a
+        // failure, or if nothing else happened.
+        all.retain(|story| has_any(story, &behind) || !story.is_usual_start(self.plan));
         let is_calm = self.failed.is_empty() && self.broken.told.is_empty() && all.iter().all(is_lag);
-        all.retain(|it| is_calm || has(it, &behind) || !is_lag(it));
-        all.sort_by_cached_key(|it| Reverse((has(it, &worst), has(it, &behind), self.weight(it))));
-        let (mut used, mut shown) = (lines(|page| page.failures(self)), Vec::new());
+        all.retain(|story| is_calm || has_any(story, &behind) || !is_lag(story));
+
+        all.sort_by_cached_key(|story| {
+            Reverse((has_any(story, &worst), has_any(story, &behind), self.weight(story)))
+        });
+        self.fit(all, &worst)
+    }
+
+    /// Takes stories in this order until the room is used up, and notes the rest as left out. The stories of
+    /// the `worst` periods are always taken.
+    fn fit(&mut self, all: Vec<Story<'a>>, worst: &Ids) -> Vec<Story<'a>> {
+        let mut used = lines(|page| page.failures(self));
+        let mut shown = Vec::new();
         let mut is_full = false;
+
         for story in all {
-            // Most proofs take two lines.
-            let needed = lines(|page| page.story(self, &story, None)) + 2 * story.suspects().len();
+            let needed =
+                lines(|page| page.story(self, &story, None)) + LINES_OF_PROOF * story.suspects().len();
             is_full |= used + needed > LINES;
-            if !is_full || has(&story, &worst) || shown.is_empty() && self.broken.told.is_empty() {
+
+            let would_say_nothing = shown.is_empty() && self.broken.told.is_empty();
+            if !is_full || has_any(&story, worst) || would_say_nothing {
                 used += needed;
                 shown.push(story);
             } else if !is_lag(&story) {
@@ -128,11 +157,22 @@ impl<'a> Answer<'a> {
     fn weight(&self, story: &Story<'_>) -> u128 {
         let cost = |period: &Period<'_>| {
             let slow = self.report.slow_periods.get(period.place).filter(|_| period.kind == Kind::Slow);
-            let (failed, all) = slow.map_or((1, 1), |it| (it.failed, it.failed + it.done));
+            let (failed, all) = slow.map_or((1, 1), |slow| (slow.failed, slow.failed + slow.done));
             u128::from(period.length().nanos()) * u128::from(failed) / u128::from(all.max(1))
         };
         story.periods().map(cost).sum()
     }
+}
+
+/// Some periods, by their ids.
+type Ids = SortedSet<(Kind, usize)>;
+
+fn has_any(story: &Story<'_>, ids: &Ids) -> bool {
+    story.periods().any(|period| ids.contains(&period.id()))
+}
+
+fn is_lag(story: &Story<'_>) -> bool {
+    story.first().laggard().is_some()
 }
 
 /// Number of lines that something takes at 80 columns. The choice of stories does not depend on the terminal.

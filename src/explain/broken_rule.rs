@@ -36,6 +36,7 @@ impl Page<'_> {
         let violation = &broken.violation;
         self.heading("Broken rule", &format!("{} at {}", broken.check, moment(violation.time)));
         self.paragraph(&format!("{}.", violation.message), BAD);
+
         let decisive = decisive_record(plan, broken);
         if let Some(decisive) = &decisive {
             let lead = match (decisive.linked, decisive.record > violation.record) {
@@ -45,6 +46,7 @@ impl Page<'_> {
             };
             self.paragraph(&format!("{lead} {}: {}.", decisive.record, decisive.what), ODD);
         }
+
         self.paragraph(&chain_title(broken), FAINT);
         self.listing(Listing::of_rule(broken), |record| match record.body {
             Body::FaultStarted { .. } => ODD,
@@ -74,9 +76,11 @@ impl Page<'_> {
         self.listing(Listing::of_idle(idle), |_| Style::new());
     }
 
+    /// A line for each record, wrapped beside its columns.
     fn listing(&mut self, listing: Listing<'_>, style: impl Fn(&Record) -> Style) {
         for record in listing.records {
-            let (columns, what) = (listing.columns(record), listing.description(record));
+            let columns = listing.columns(record);
+            let what = listing.description(record);
             let indent = columns.chars().count();
             for (place, part) in
                 wrap(&what, self.form.width.max(80).saturating_sub(indent)).lines().enumerate()
@@ -168,7 +172,8 @@ fn chain_title(broken: &BrokenRule) -> String {
 
 /// The broken rule for the JSON document.
 pub(super) fn value(plan: &Plan, broken: &BrokenRule) -> Value {
-    let decisive = decisive_record(plan, broken);
+    let decisive = decisive_record(plan, broken)
+        .map(|step| json!({ "record": step.record, "what": step.what, "linked": step.linked }));
     json!({
         "check": broken.check,
         "message": broken.violation.message,
@@ -176,7 +181,7 @@ pub(super) fn value(plan: &Plan, broken: &BrokenRule) -> Value {
         "at_ns": broken.violation.time.nanos(),
         "fault": broken.fault,
         "linked": broken.linked,
-        "decisive": decisive.map(|it| json!({ "record": it.record, "what": it.what, "linked": it.linked })),
+        "decisive": decisive,
         "chain": Listing::of_rule(broken).values(),
     })
 }

@@ -16,6 +16,7 @@ use squall_core::time::Duration;
 use squall_fuzzer::runner::{self, Likelihood, Proof};
 use squall_judges::report::{Order, OrderState, Report, Task};
 
+/// The whole document. `all` has the outages without a leader that were repeated without their obstacle.
 pub(super) fn document(
     answer: &Answer<'_>,
     help: Option<&Help>,
@@ -36,6 +37,7 @@ pub(super) fn document(
             "helps": explained.helps(),
         })
     });
+
     versioned_sorted(json!({
         "scenario": plan.name,
         "seed": plan.seed.to_string(),
@@ -44,15 +46,15 @@ pub(super) fn document(
         "lost_writes": report.lost_writes,
         "client_groups": client_groups(report),
         "panicked": report.panicked,
-        "violations": broken.told.iter().map(|it| broken_rule::value(plan, it)).collect::<Vec<_>>(),
+        "violations": broken.told.iter().map(|rule| broken_rule::value(plan, rule)).collect::<Vec<_>>(),
         "idle_candidate": runner::idle_candidate(plan, report).as_ref().map(broken_rule::idle_value),
         "stuck": inspection.stuck.as_ref().map(|stuck| &stuck.nodes),
         "scene": inspection.scene,
         "more_violations": broken.more,
         "spans": spans.collect::<Vec<_>>(),
         "verdict": report.verdict,
-        "failures": answer.failed.iter().map(|it| failure(report, it)).collect::<Vec<_>>(),
-        "stories": answer.stories.iter().map(|(it, proofs)| story(report, it, proofs)).collect::<Vec<_>>(),
+        "failures": answer.failed.iter().map(|failed| failure(report, failed)).collect::<Vec<_>>(),
+        "stories": answer.stories.iter().map(|(told, proofs)| story(report, told, proofs)).collect::<Vec<_>>(),
         "outages": blame_json::outages(report),
         "slow_periods": blame_json::slow_periods(report),
         "lags": blame_json::lags(report),
@@ -64,14 +66,17 @@ pub(super) fn document(
 fn failure(report: &Report, failed: &Failed<'_>) -> Value {
     let mut value = match failed.what {
         What::Group(group) => json!({ "kind": "client_group", "name": group.name, "client": group.client }),
-        What::Expectation(it) => json!({ "kind": "expectation", "expect": it.text, "why": it.why }),
-        What::Order(it, more) => order(report, it, more),
+        What::Expectation(expected) => {
+            json!({ "kind": "expectation", "expect": expected.text, "why": expected.why })
+        }
+        What::Order(asked, more) => order(report, asked, more),
     };
-    value["from_ns"] = json!(failed.period.map(|it| it.0));
-    value["to_ns"] = json!(failed.period.map(|it| it.1));
+    value["from_ns"] = json!(failed.period.map(|(from, _)| from));
+    value["to_ns"] = json!(failed.period.map(|(_, to)| to));
     with_periods(value, &failed.behind)
 }
 
+/// A membership change or handover that failed, as did `more` others in the same way.
 fn order(report: &Report, order: &Order, more: usize) -> Value {
     let (state, why) = match order.state {
         OrderState::GivenUp(why) => ("given_up", why.map(|why| why.to_string())),
@@ -80,6 +85,7 @@ fn order(report: &Report, order: &Order, more: usize) -> Value {
         OrderState::HandoverRefused(why) => ("refused", Some(why.to_string())),
         _ => ("never_ended", None),
     };
+
     let asked_by = order.fault.and_then(|place| report.faults.get(place)).map(|fault| &fault.name);
     let mut value =
         json!({ "leader": order.leader, "asked_by": asked_by, "state": state, "why": why, "more": more });
@@ -100,13 +106,13 @@ fn story(report: &Report, story: &Story<'_>, proofs: &Proofs) -> Value {
         "why": corrected_why(report, story, proofs).as_deref().or(story.main().why),
         "tested_ns": periods::total(story.claim()).nanos(),
         "proofs": proofs.faults.iter().map(proof).collect::<Vec<_>>(),
-        "also_needed": proofs.also_needed.iter().map(|it| &it.suspect.name).collect::<Vec<_>>(),
+        "also_needed": proofs.also_needed.iter().map(|proven| &proven.suspect.name).collect::<Vec<_>>(),
     });
     with_periods(value, &story.periods().copied().collect::<Vec<_>>())
 }
 
 fn proof(tested: &Tested) -> Value {
-    let (result, others) = match tested.proven.as_ref().map(|it| &it.proof) {
+    let (result, others) = match tested.proven.as_ref().map(|proven| &proven.proof) {
         None => ("not_tested", &[][..]),
         Some(Proof::Confirmed) => ("confirmed", &[][..]),
         Some(Proof::Together(others)) => ("together", &others[..]),
@@ -116,19 +122,20 @@ fn proof(tested: &Tested) -> Value {
     json!({
         "fault": tested.suspect.name,
         "proof": result,
-        "together_with": others.iter().map(|it| &it.name).collect::<Vec<_>>(),
-        "remains_ns": tested.proven.as_ref().map(|it| it.remains.nanos()),
+        "together_with": others.iter().map(|other| &other.name).collect::<Vec<_>>(),
+        "remains_ns": tested.proven.as_ref().map(|proven| proven.remains.nanos()),
         "complete": tested.is_complete,
     })
 }
 
 /// Adds the numbers of these periods to an object, and the faults that are blamed for them.
 fn with_periods(mut value: Value, all: &[Period<'_>]) -> Value {
-    let numbers =
-        |is_kind: fn(Kind) -> bool| all.iter().filter(|it| is_kind(it.kind)).map(Period::number).collect();
+    let numbers = |is_kind: fn(Kind) -> bool| {
+        all.iter().filter(|period| is_kind(period.kind)).map(Period::number).collect()
+    };
     value["outages"] = numbers(|kind| kind == Kind::Outage);
     value["slow_periods"] = numbers(|kind| kind == Kind::Slow);
     value["lags"] = numbers(|kind| matches!(kind, Kind::Lag(_)));
-    value["faults"] = periods::suspects(all).into_iter().map(|it| it.name).collect();
+    value["faults"] = periods::suspects(all).into_iter().map(|fault| fault.name).collect();
     value
 }

@@ -68,11 +68,11 @@ impl Page<'_> {
                 && shown < ORDERS
             {
                 shown += 1;
-                self.order(answer, failed, (order, more));
+                self.order(answer, failed, order, more);
             }
         }
 
-        let more = answer.failed.iter().filter_map(|it| match it.what {
+        let more = answer.failed.iter().filter_map(|failed| match failed.what {
             What::Order(_, more) => Some(more as u64 + 1),
             _ => None,
         });
@@ -102,12 +102,15 @@ impl Page<'_> {
         }
         self.broken_rules(plan, broken);
         squall_fuzzer::runner::idle_candidate(plan, report).iter().for_each(|idle| self.idle_candidate(idle));
+
         for waiver in &report.waivers {
             let rules: Vec<_> = report
                 .checks
                 .iter()
-                .filter(|it| matches!(it.verdict, Verdict::Violated(_)) && report.waiver(it) == Some(waiver))
-                .map(|it| it.name)
+                .filter(|check| {
+                    matches!(check.verdict, Verdict::Violated(_)) && report.waiver(check) == Some(waiver)
+                })
+                .map(|check| check.name)
                 .collect();
             if !rules.is_empty() {
                 self.heading("Waived", &format!("from {} on", moment(waiver.since)));
@@ -118,6 +121,7 @@ impl Page<'_> {
         }
     }
 
+    /// An expectation that failed, with its evidence and what was behind it.
     fn expectation(&mut self, answer: &Answer<'_>, failed: &Failed<'_>, expected: &Expected) {
         self.heading("Expectation failed", &expected.text);
         self.paragraph(&format!("Evidence: {}.", expected.why), BAD);
@@ -150,7 +154,8 @@ impl Page<'_> {
         }
     }
 
-    fn order(&mut self, answer: &Answer<'_>, failed: &Failed<'_>, (order, more): (&Order, usize)) {
+    /// A membership change or handover that failed, as did `more` others in the same way.
+    fn order(&mut self, answer: &Answer<'_>, failed: &Failed<'_>, order: &Order, more: usize) {
         let (title, what) = match order.task {
             Task::Change(change) => ("Membership change", change.to_string()),
             Task::Handover(to) => ("Handover", format!("from {} to {to}", order.leader)),
@@ -171,9 +176,11 @@ impl Page<'_> {
         if failed.behind.is_empty() {
             return self.paragraph(&unexplained(answer.report, failed, period), Style::new());
         }
+
         let mut suspects = periods::suspects(&failed.behind);
         suspects.retain(|fault| !answer.refutes(fault, &failed.behind));
-        let faults = blamed_faults(&suspects.iter().map(|it| it.name.as_str()).collect::<Vec<_>>());
+        let faults = blamed_faults(&suspects.iter().map(|fault| fault.name.as_str()).collect::<Vec<_>>());
+
         let label = match failed.what {
             What::Expectation(Expected {
                 expectation:
@@ -188,6 +195,7 @@ impl Page<'_> {
             _ if concern == Concern::Any => "At that time".into(),
             _ => "Behind it".into(),
         };
+
         let mut text = format!("{label}: {}{faults}.", words::periods(&failed.behind));
         if concern == Concern::Service {
             text += &clients_wait(answer.plan, &failed.behind, period.1.since(period.0)).unwrap_or_default();
@@ -199,7 +207,9 @@ impl Page<'_> {
 /// A sentence for a failure of this length that is mostly the wait of clients after a short election.
 fn clients_wait(plan: &Plan, behind: &[Period<'_>], length: Duration) -> Option<String> {
     let timeout = plan.clients.as_ref()?.timeout;
-    let election = total(behind.iter().filter(|it| it.election.is_some()));
+    let election = total(behind.iter().filter(|period| period.election.is_some()));
+
+    // A client waits for one to three timeouts. The election is short if it takes less than a quarter of one.
     let is_wait = (timeout..=timeout.saturating_mul(3)).contains(&length);
     (is_wait && election > Duration::ZERO && election.saturating_mul(4) < timeout).then(|| {
         let election = short(election);
@@ -213,8 +223,10 @@ fn clients_wait(plan: &Plan, behind: &[Period<'_>], length: Duration) -> Option<
 /// Why a run has no verdict of pass or fail.
 fn reason(report: &ExtendedReport) -> String {
     let reason = report.reason().unwrap_or_default();
-    match report.expectations.iter().find(|it| it.verdict == Judgement::Vacuous) {
-        Some(it) if report.verdict == RunVerdict::Vacuous => format!("Not tested: {}: {}", it.text, it.why),
+    match report.expectations.iter().find(|expected| expected.verdict == Judgement::Vacuous) {
+        Some(expected) if report.verdict == RunVerdict::Vacuous => {
+            format!("Not tested: {}: {}", expected.text, expected.why)
+        }
         _ => format!("Why: {reason}"),
     }
 }
@@ -225,16 +237,20 @@ fn unexplained(report: &ExtendedReport, failed: &Failed<'_>, period: (Time, Time
         What::Order(order, _) => (order.fault, Some(awaited_members(order.task))),
         _ => (None, None),
     };
-    let others = report.faults.iter().enumerate().filter(|(place, _)| Some(*place) != own).map(|it| it.1);
-    let mut active: Vec<&FaultSpan> = others.filter(|it| words::is_active(it, period)).collect();
+    let others =
+        report.faults.iter().enumerate().filter(|(place, _)| Some(*place) != own).map(|(_, fault)| fault);
+    let mut active: Vec<&FaultSpan> = others.filter(|fault| words::is_active(fault, period)).collect();
+
     // Those that hit the awaited member come first.
-    active.sort_shared_by_key(|it| awaited.is_some_and(|nodes| nodes.intersection(it.nodes).is_empty()));
+    active
+        .sort_shared_by_key(|fault| awaited.is_some_and(|nodes| nodes.intersection(fault.nodes).is_empty()));
     if active.is_empty() {
         return "Nothing was in the way: there was no outage and no fault at that time.".into();
     }
+
     let more = active.len().saturating_sub(ACTIVE);
     let more = if more > 0 { format!("; {} more", count(more as u64)) } else { String::new() };
-    let lines: Vec<String> = active.iter().take(ACTIVE).map(|it| words::fault_line(it)).collect();
+    let lines: Vec<String> = active.iter().take(ACTIVE).map(|fault| words::fault_line(fault)).collect();
     format!("No outage or lag explains it. At that time: {}{more}.", lines.join("; "))
 }
 
@@ -246,6 +262,7 @@ fn task(task: Task) -> String {
     }
 }
 
+/// How an order failed, as the rest of a sentence.
 fn ending(order: &Order) -> &'static str {
     match order.state {
         _ if order.is_open() => "never ended",
@@ -257,7 +274,8 @@ fn ending(order: &Order) -> &'static str {
 
 /// What became of an order in a run that ended at `end`, and what it awaited.
 fn course(order: &Order, end: Time) -> String {
-    let (leader, from) = (order.leader, moment(order.from));
+    let leader = order.leader;
+    let from = moment(order.from);
     let members = awaited_members(order.task);
     let after = short(order.since.since(order.from));
     let awaited = match (order.task, order.state) {
@@ -266,6 +284,7 @@ fn course(order: &Order, end: Time) -> String {
         (_, OrderState::Begun) if !members.is_empty() => format!("{members} to catch up"),
         _ => "a quorum to commit it".into(),
     };
+
     let rest = match order.state {
         OrderState::ChangeRefused(why) => return format!("{leader} refused it at {from}: {why}."),
         OrderState::HandoverRefused(why) => return format!("{leader} refused it at {from}: {why}."),

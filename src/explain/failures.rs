@@ -48,36 +48,53 @@ pub(super) enum Concern {
 
 /// All that failed: the service of a group, expectations, then membership changes and handovers.
 pub(super) fn all<'a>(plan: &Plan, report: &'a ExtendedReport, periods: &[Period<'a>]) -> Vec<Failed<'a>> {
-    let failed = |what: What<'a>, period: Option<(Time, Time)>| {
-        let concern = what.concern();
-        let is_behind = |it: &&Period<'a>| period.is_some_and(|period| concern.covers(plan, it, period));
-        let mut behind: Vec<Period<'a>> = periods.iter().filter(is_behind).copied().collect();
-        // Outages while a change waits for a member that lags are rather its consequence.
-        if matches!(concern, Concern::Members(_)) && behind.iter().any(|it| it.laggard().is_some()) {
-            behind.retain(|it| it.laggard().is_some());
+    let mut all = Vec::new();
+    let mut add = |what, period| all.push(Failed::new(what, period, plan, periods));
+
+    if let Some(group) = report.worst_group().filter(|_| unserved_group(report).is_some()) {
+        add(What::Group(group), group.longest.map(|window| (window.from, window.to)));
+    }
+
+    for (place, expected) in report.expectations.iter().enumerate() {
+        if expected.verdict == Judgement::Failed {
+            let shortfall = report.shortfall(place).filter(|shortfall| !shortfall.is_absence);
+            add(What::Expectation(expected), shortfall.map(|shortfall| shortfall.period));
         }
-        Failed { what, period, behind }
-    };
-    let group = report.worst_group().filter(|_| unserved_group(report).is_some());
-    let group = group.map(|it| failed(What::Group(it), it.longest.map(|window| (window.from, window.to))));
-    let expectations = report.expectations.iter().enumerate().filter(|it| it.1.verdict == Judgement::Failed);
-    let expectations = expectations.map(|(place, it)| {
-        let shortfall = report.shortfall(place).filter(|it| !it.is_absence);
-        failed(What::Expectation(it), shortfall.map(|it| it.period))
-    });
-    let end = Time::ZERO + report.simulated;
-    let orders = failed_orders(plan, report).into_iter().map(|(order, more)| {
-        failed(What::Order(order, more), Some((order.from, if order.is_open() { end } else { order.since })))
-    });
-    group.into_iter().chain(expectations).chain(orders).collect()
+    }
+
+    for (order, more) in failed_orders(plan, report) {
+        add(What::Order(order, more), Some((order.from, end_of(order, report))));
+    }
+    all
+}
+
+impl<'a> Failed<'a> {
+    /// A failure that shows in this time, with those of the run's `periods` that can have caused it.
+    fn new(what: What<'a>, time: Option<(Time, Time)>, plan: &Plan, periods: &[Period<'a>]) -> Self {
+        let concern = what.concern();
+        let is_behind = |period: &&Period<'a>| time.is_some_and(|time| concern.covers(plan, period, time));
+        let mut behind: Vec<Period<'a>> = periods.iter().filter(is_behind).copied().collect();
+
+        // Outages while a change waits for a member that lags are rather its consequence.
+        let is_lag = |period: &Period<'_>| period.laggard().is_some();
+        if matches!(concern, Concern::Members(_)) && behind.iter().any(is_lag) {
+            behind.retain(is_lag);
+        }
+        Self { what, period: time, behind }
+    }
+}
+
+/// When an order ended, or else the run.
+fn end_of(order: &Order, report: &ExtendedReport) -> Time {
+    if order.is_open() { Time::ZERO + report.simulated } else { order.since }
 }
 
 /// For each fault or storm whose orders failed, the one that took longest and the number of the others; the
 /// longest first. Last comes the first refusal, which stands for all.
 fn failed_orders<'a>(plan: &Plan, report: &'a ExtendedReport) -> Vec<(&'a Order, usize)> {
-    let end = Time::ZERO + report.simulated;
-    let source = |order: &Order| order.fault.and_then(|place| report.faults.get(place)).map(|it| it.source);
-    let length = |order: &Order| if order.is_open() { end } else { order.since }.since(order.from);
+    let source =
+        |order: &Order| order.fault.and_then(|place| report.faults.get(place)).map(|fault| fault.source);
+    let length = |order: &Order| end_of(order, report).since(order.from);
     let has_failed = |order: &&Order| match order.state {
         OrderState::Done => false,
         _ if order.is_open() => length(order) > plan.cluster.raft.election_timeout.1,
@@ -85,6 +102,8 @@ fn failed_orders<'a>(plan: &Plan, report: &'a ExtendedReport) -> Vec<(&'a Order,
         _ if order.is_refused() => matches!(source(order), Some(FaultSource::Fault(_))),
         _ => true,
     };
+
+    // Orders are alike if they have one source and one kind of task. All refusals are alike.
     let key =
         |order: &Order| (!order.is_refused()).then(|| (source(order), matches!(order.task, Task::Change(_))));
     let mut all: Vec<(&Order, usize)> = Vec::new();
@@ -97,6 +116,7 @@ fn failed_orders<'a>(plan: &Plan, report: &'a ExtendedReport) -> Vec<(&'a Order,
             None => all.push((order, 0)),
         }
     }
+
     all.sort_shared_by_key(|(order, _)| (order.is_refused(), Reverse(length(order))));
     all
 }
@@ -113,24 +133,29 @@ pub(super) fn awaited_members(task: Task) -> NodeSet {
 }
 
 impl What<'_> {
+    /// The kinds of periods that can cause this failure.
     pub(super) fn concern(&self) -> Concern {
-        use Expectation as It;
         match self {
             Self::Group(_) => Concern::Service,
             Self::Order(order, _) if order.is_refused() => Concern::Nothing,
             Self::Order(order, _) => Concern::Members(awaited_members(order.task)),
             Self::Expectation(expected) => match expected.expectation {
-                It::Progress { .. }
-                | It::Returns { .. }
-                | It::Availability { .. }
-                | It::AvailabilityFor { .. }
-                | It::Latency { .. }
-                | It::Downtime { .. } => Concern::Service,
-                It::LeaderWithin { .. } | It::LeaderChanges { .. } | It::TermAtMost(_) => Concern::Leaders,
-                It::Lag { node, .. } => Concern::Lags(node),
-                It::NoLaggards { .. } => Concern::Lags(None),
-                It::NoFailedTransfer { .. } => Concern::Members(NodeSet::EMPTY),
-                It::Linearizable | It::ExactlyOnce | It::Violates(_) | It::Members { .. } => Concern::Nothing,
+                Expectation::Progress { .. }
+                | Expectation::Returns { .. }
+                | Expectation::Availability { .. }
+                | Expectation::AvailabilityFor { .. }
+                | Expectation::Latency { .. }
+                | Expectation::Downtime { .. } => Concern::Service,
+                Expectation::LeaderWithin { .. }
+                | Expectation::LeaderChanges { .. }
+                | Expectation::TermAtMost(_) => Concern::Leaders,
+                Expectation::Lag { node, .. } => Concern::Lags(node),
+                Expectation::NoLaggards { .. } => Concern::Lags(None),
+                Expectation::NoFailedTransfer { .. } => Concern::Members(NodeSet::EMPTY),
+                Expectation::Linearizable
+                | Expectation::ExactlyOnce
+                | Expectation::Violates(_)
+                | Expectation::Members { .. } => Concern::Nothing,
                 _ => Concern::Any,
             },
         }
@@ -150,8 +175,10 @@ impl Concern {
             (Self::Any, _) => true,
             (Self::Lags(_) | Self::Nothing, _) => false,
         };
+
         // Clients wait in vain for a leader that has gone, but not for one that never was.
-        let is_felt = self == Self::Service && period.election.is_some_and(|it| it.why.before.is_some());
+        let is_felt =
+            self == Self::Service && period.election.is_some_and(|election| election.why.before.is_some());
         let after = if is_felt { periods::aftermath(plan) } else { Duration::ZERO };
         is_kind && period.from <= to && from <= period.to + after
     }

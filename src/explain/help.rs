@@ -84,18 +84,23 @@ impl Page<'_> {
             "What would have helped",
             &format!("means of {} from {first} on, one change at a time", counted(*seeds, "seed")),
         );
+
+        // Of several measures that are alike, only the best is shown.
         let helps = &ranking.helps;
         let is_new = |(place, (remedy, _)): &(usize, &(Remedy, Trials))| {
             helps[..*place].iter().all(|(better, _)| !better.is_like(remedy))
         };
         let shown: Vec<_> = helps.iter().enumerate().filter(is_new).take(SHOWN).collect();
         for (place, (remedy, trials)) in &shown {
-            let (name, effect, price) = (&remedy.measure.name, effect(trials, ranking), remedy.price.words());
+            let name = &remedy.measure.name;
+            let effect = effect(trials, ranking);
+            let price = remedy.price.words();
             self.paragraph(&format!("With {name}: {effect}. Price: {price}."), GOOD);
             if let Some(rollout) = &rollouts[*place] {
                 rollout.fill(self);
             }
         }
+
         if helps.is_empty() {
             self.paragraph("Nothing that was tried clearly helps.", ODD);
         }
@@ -116,8 +121,10 @@ fn rest(others: &[Remedy], helping: usize) -> String {
         length += name.len() + 2;
         length <= ROOM
     };
-    let names: Vec<&str> = others.iter().map(|it| it.measure.name.as_str()).take_while(fits).collect();
+    let names: Vec<&str> =
+        others.iter().map(|remedy| remedy.measure.name.as_str()).take_while(fits).collect();
     let more = others.len() - names.len();
+
     let mut sentences = Vec::new();
     if !names.is_empty() {
         let more = if more > 0 { format!("; {more} more") } else { String::new() };
@@ -130,33 +137,34 @@ fn rest(others: &[Remedy], helping: usize) -> String {
     sentences.join(" ")
 }
 
+/// The worst group is news only if it waits more than this many times as long as everybody.
+const CLEARLY_LONGER: f64 = 1.5;
+
 /// The figures that a measure changes.
 fn effect(trials: &Trials, ranking: &Ranking) -> String {
-    let both = [trials, &ranking.present];
-    let runs = both.map(Trials::runs);
+    let present = &ranking.present;
     let time = |nanos: f64| if nanos < 1.0 { "0s".into() } else { short_mean(nanos) };
+    if ranking.goal == Goal::Lag {
+        return format!("members lag for {} instead of {}", time(trials.lagging()), time(present.lagging()));
+    }
+
     let mut figures = Vec::new();
-    let mut add = |words: &dyn Fn(&str) -> String, [now, before]: [String; 2]| {
+    let mut add = |prefix: &str, suffix: &str, [now, before]: [String; 2]| {
         if now != before {
-            figures.push(format!("{} instead of {before}", words(&now)));
+            figures.push(format!("{prefix}{now}{suffix} instead of {before}"));
         }
     };
-    if ranking.goal == Goal::Lag {
-        let [now, before] = both.map(|it| time(it.lagging()));
-        return format!("members lag for {now} instead of {before}");
+
+    let now = trials.runs();
+    let before = present.runs();
+    let label = if before.served().is_some() { "downtime " } else { "leaderless " };
+    let outages = [now.mean_unserved(), before.mean_unserved()];
+    add(label, "", outages.map(|mean| if mean.nanos() == 0 { time(0.0) } else { short(mean) }));
+    if let (Some(now), Some(before)) = (now.served(), before.served()) {
+        add("", " served", [now, before].map(percent));
     }
-    let label = if runs[1].served().is_some() { "downtime" } else { "leaderless" };
-    let outages = runs.each_ref().map(|it| it.mean_unserved());
-    add(
-        &|now| format!("{label} {now}"),
-        outages.map(|it| if it.nanos() == 0 { time(0.0) } else { short(it) }),
-    );
-    if let [Some(now), Some(before)] = runs.each_ref().map(|it| it.served()) {
-        add(&|now| format!("{now} served"), [now, before].map(percent));
-    }
-    // The worst group is news only if it waits clearly longer than everybody.
-    if ranking.present.worst_group() > outages[1].nanos() as f64 * 1.5 {
-        add(&|now| format!("the worst group waits {now}"), both.map(|it| time(it.worst_group())));
+    if present.worst_group() > before.mean_unserved().nanos() as f64 * CLEARLY_LONGER {
+        add("the worst group waits ", "", [trials.worst_group(), present.worst_group()].map(time));
     }
     figures.join(", ")
 }

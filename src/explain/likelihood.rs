@@ -24,23 +24,25 @@ const HEIGHTS: [char; 9] = ['·', '▁', '▂', '▃', '▄', '▅', '▆', '▇
 
 /// The curve of a run that has failed. Without `is_unlimited`, only if that takes no more than a few seconds.
 pub(crate) fn measured(plan: &Plan, report: &Report, is_unlimited: bool) -> Option<Likelihood> {
-    Likelihood::of(
-        plan,
-        report,
-        if is_unlimited { u32::MAX.into() } else { EVENTS / cost_of_run(plan, report) },
-    )
+    let runs = if is_unlimited { u32::MAX.into() } else { EVENTS / cost_of_run(plan, report) };
+    Likelihood::of(plan, report, runs)
 }
 
 impl Page<'_> {
+    /// The curve as a line of bars, and the last moments at which it jumped.
     pub(super) fn likelihood(&mut self, Likelihood { curve, jumps, .. }: &Likelihood) {
-        let (runs, [(_, first), .., (end, _)]) = (Likelihood::RUNS, &curve[..]) else { return };
+        let runs = Likelihood::RUNS;
+        let [(_, first), .., (end, _)] = &curve[..] else { return };
         self.heading("Decided", &format!("failures in {runs} runs that go on with other luck"));
+
+        // Each column shows the last point of the curve up to its time.
         let height = |column: u64| {
             let at = Time::from_nanos(end.nanos() / (COLUMNS - 1) * column + end.nanos() % (COLUMNS - 1));
             let failed = curve.iter().rfind(|(time, _)| *time <= at).map_or(*first, |(_, failed)| *failed);
             HEIGHTS[(failed * 8).div_ceil(runs) as usize]
         };
         self.text += &format!("  0s {} {}\n", (0..COLUMNS).map(height).collect::<String>(), moment(*end));
+
         if *first * 2 > runs {
             self.paragraph(
                 &format!("It needs no bad luck: {first} of {runs} runs fail from the start."),
@@ -55,12 +57,18 @@ impl Page<'_> {
     }
 }
 
+/// When a jump was, how high, and what happened in it.
 fn sentence(Jump { from, to, events, .. }: &Jump) -> String {
-    let (begin, end) = (moment(from.0), moment(to.0));
+    let begin = moment(from.0);
+    let end = moment(to.0);
     let when = if begin == end { format!("At {begin}") } else { format!("Between {begin} and {end}") };
+
     let mut named: Vec<String> = events.iter().take(NAMED).map(event).collect();
     named.extend(
-        events.get(NAMED..).filter(|it| !it.is_empty()).map(|more| counted(more.len() as u64, "more event")),
+        events
+            .get(NAMED..)
+            .filter(|more| !more.is_empty())
+            .map(|more| counted(more.len() as u64, "more event")),
     );
     let what = if named.is_empty() {
         "the timing of messages, writes and requests".into()
@@ -77,7 +85,10 @@ fn event(record: &Record) -> String {
 
 pub(super) fn value(likelihood: &Likelihood) -> Value {
     let point = |(at, failed): &(Time, u32)| json!({ "at_ns": at, "failed": failed });
-    let jump = |it: &Jump| json!({ "from": point(&it.from), "to": point(&it.to), "events": it.events.iter().map(event).collect::<Vec<_>>() });
+    let jump = |jump: &Jump| {
+        let events: Vec<String> = jump.events.iter().map(event).collect();
+        json!({ "from": point(&jump.from), "to": point(&jump.to), "events": events })
+    };
     json!({
         "runs": Likelihood::RUNS,
         "until_ns": likelihood.until,

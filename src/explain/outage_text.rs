@@ -22,12 +22,15 @@ impl Page<'_> {
     pub(super) fn outage_in_detail(&mut self, answer: &Answer<'_>, spans: &[Explained]) {
         let (report, Some((story, proofs))) = (answer.report, answer.stories.first()) else { return };
         let period = story.first();
-        let (number, outage) = (period.number(), &report.outages[period.place]);
-        let (length, from) = (short(outage.length), moment(outage.from));
+        let number = period.number();
+        let outage = &report.outages[period.place];
+        let length = short(outage.length);
+        let from = moment(outage.from);
         let why = match corrected_why(report, story, proofs) {
             Some(why) => format!("Why: {why}."),
             None => format!("Why: {}{}.", outage.why, blamed_faults(&report.outage_faults(period.place))),
         };
+
         match (period.election, outage.leader) {
             (Some(span), _) => {
                 let title = format!("Outage {number}  {}", span.why.cause);
@@ -45,13 +48,15 @@ impl Page<'_> {
                 self.paragraph(&why, Style::new());
             }
         }
+
         self.active_faults(report, period);
         self.proofs(report, story, proofs);
-        let reruns = spans.iter().filter_map(|it| rerun_line(&it.span, it.tried?));
+        let reruns = spans.iter().filter_map(|outage| rerun_line(&outage.span, outage.tried?));
         reruns.for_each(|line| self.paragraph(&line, GOOD));
         untested(answer).iter().for_each(|note| self.paragraph(note, FAINT));
     }
 
+    /// Where the time of an election went, and its candidacies.
     fn election(&mut self, span: &Election) {
         let why = &span.why;
         let shares = why.shares.iter().map(|(cause, time)| match cause {
@@ -69,6 +74,7 @@ impl Page<'_> {
             _ => format!("{cause} {}", short(*time)),
         });
         self.paragraph(&format!("Where the time went: {}.", shares.collect::<Vec<_>>().join(", ")), FAINT);
+
         for candidacy in &why.candidacies {
             self.paragraph(&candidacy_line(candidacy), FAINT);
         }
@@ -84,12 +90,14 @@ impl Page<'_> {
             |fault: &FaultSpan| is_active(fault, (period.from, period.to)) || took_a_vote(fault, period);
         let is_blamed = |fault: &&FaultSpan| {
             let Some(from) = fault.from_ns else { return false };
-            let mut own = period.blame.faults().filter(|it| it.source == fault.source);
-            own.any(|it| it.from.nanos() == from || it.from.nanos() < from && is_there(fault))
+            let mut own = period.blame.faults().filter(|blamed| blamed.source == fault.source);
+            // A storm strikes many times. Its later blows count if they were active in the period.
+            own.any(|blamed| blamed.from.nanos() == from || (blamed.from.nanos() < from && is_there(fault)))
         };
         let (blamed, mut others): (Vec<&FaultSpan>, Vec<&FaultSpan>) =
             report.faults.iter().partition(is_blamed);
-        others.retain(|it| is_there(it));
+        others.retain(|fault| is_there(fault));
+
         for (label, faults) in [("Blamed", blamed), ("Also active", others)] {
             for fault in faults.iter().take(FAULTS) {
                 self.paragraph(&format!("{label}: {}.", fault_line(fault)), FAINT);
@@ -141,15 +149,17 @@ pub(super) fn votes_line(span: &Election, blame: &Blame) -> Option<String> {
     if let Some((Cause::SplitVote, time)) = span.why.shares.first().filter(|_| !blame.has_waited) {
         return Some(format!("Split votes took {} of the election.", short(*time)));
     }
-    let is_refused =
-        |it: &&Candidacy| it.replies.iter().any(|reply| matches!(reply.answer, Reply::Refused(_)));
+
+    let is_refused = |candidacy: &&Candidacy| {
+        candidacy.replies.iter().any(|reply| matches!(reply.answer, Reply::Refused(_)))
+    };
     let matter = matches!(span.why.cause, Cause::VotesRefused | Cause::LogsBehind);
     span.why
         .candidacies
         .iter()
         .find(is_refused)
         .filter(|_| matter)
-        .map(|it| format!("At {}", candidacy_line(it)))
+        .map(|candidacy| format!("At {}", candidacy_line(candidacy)))
 }
 
 /// A candidacy in a line.
@@ -158,6 +168,8 @@ fn candidacy_line(candidacy: &Candidacy) -> String {
         Some(term) => format!("asks for votes in term {term}"),
         None => "asks whether it would get votes".into(),
     };
+
+    // Voters with the same answer are named together.
     let mut alike: Vec<(Reply, Vec<String>)> = Vec::new();
     for reply in &candidacy.replies {
         let same = if reply.answer == Reply::Underway { Reply::Awaited } else { reply.answer };
@@ -166,6 +178,7 @@ fn candidacy_line(candidacy: &Candidacy) -> String {
             None => alike.push((same, vec![reply.voter.to_string()])),
         }
     }
+
     let replies = alike.iter().map(|(answer, voters)| {
         let voters = voters.join(" ");
         match answer {

@@ -50,47 +50,52 @@ impl Period<'_> {
 
 /// The outages of a run, then its slow periods, then its lags; each kind in the order of the report.
 pub(super) fn all(report: &ExtendedReport) -> Vec<Period<'_>> {
+    // The report has an election for each outage without a leader, in the same order.
     let mut elections = report.elections.iter();
-    let outages = report.outages.iter().zip(&report.blames).enumerate().map(|(place, (it, blame))| Period {
-        kind: Kind::Outage,
-        place,
-        from: it.from,
-        to: it.from + it.length,
-        why: Some(&it.why),
-        blame,
-        election: if it.leader.is_none() { elections.next() } else { None },
-    });
-    let slow = report.slow_periods.iter().enumerate().map(|(place, it)| Period {
+    let outages =
+        report.outages.iter().zip(&report.blames).enumerate().map(|(place, (outage, blame))| Period {
+            kind: Kind::Outage,
+            place,
+            from: outage.from,
+            to: outage.from + outage.length,
+            why: Some(&outage.why),
+            blame,
+            election: if outage.leader.is_none() { elections.next() } else { None },
+        });
+
+    let slow = report.slow_periods.iter().enumerate().map(|(place, slow)| Period {
         kind: Kind::Slow,
         place,
-        from: it.from,
-        to: it.to,
-        why: Some(&it.why),
-        blame: &it.blame,
+        from: slow.from,
+        to: slow.to,
+        why: Some(&slow.why),
+        blame: &slow.blame,
         election: None,
     });
-    let lags = report.lags.iter().zip(&report.lag_blames).enumerate().map(|(place, (it, blame))| Period {
-        kind: Kind::Lag(it.node),
+
+    let lags = report.lags.iter().zip(&report.lag_blames).enumerate().map(|(place, (lag, blame))| Period {
+        kind: Kind::Lag(lag.node),
         place,
-        from: it.from,
-        to: it.to.unwrap_or(Time::ZERO + report.simulated),
-        why: it.why.as_deref(),
+        from: lag.from,
+        to: lag.to.unwrap_or(Time::ZERO + report.simulated),
+        why: lag.why.as_deref(),
         blame,
         election: None,
     });
+
     outages.chain(slow).chain(lags).collect()
 }
 
 /// The sum of the lengths of these periods.
 pub(super) fn total<'a, 'r: 'a>(periods: impl IntoIterator<Item = &'a Period<'r>>) -> Duration {
-    periods.into_iter().fold(Duration::ZERO, |sum, it| sum + it.length())
+    periods.into_iter().fold(Duration::ZERO, |sum, period| sum + period.length())
 }
 
 /// The faults that are blamed for these periods, each once, from the first time at which it mattered.
 pub(super) fn suspects<'a, 'r: 'a>(periods: impl IntoIterator<Item = &'a Period<'r>>) -> Vec<Suspect> {
     let mut all: Vec<Suspect> = Vec::new();
-    for fault in periods.into_iter().flat_map(|it| it.blame.faults()) {
-        match all.iter_mut().find(|it| it.source == fault.source) {
+    for fault in periods.into_iter().flat_map(|period| period.blame.faults()) {
+        match all.iter_mut().find(|known| known.source == fault.source) {
             Some(known) => known.from = known.from.min(fault.from),
             None => all.push(fault.clone()),
         }
@@ -100,5 +105,7 @@ pub(super) fn suspects<'a, 'r: 'a>(periods: impl IntoIterator<Item = &'a Period<
 
 /// For how long clients may feel an outage after its end: they wait for an answer, and then back off.
 pub(super) fn aftermath(plan: &Plan) -> Duration {
-    plan.clients.as_ref().map_or(Duration::ZERO, |it| it.timeout.saturating_add(it.backoff.cap))
+    plan.clients
+        .as_ref()
+        .map_or(Duration::ZERO, |clients| clients.timeout.saturating_add(clients.backoff.cap))
 }

@@ -6,7 +6,7 @@ use super::stories::Story;
 use squall_core::plan::{Implementation, Plan};
 use squall_core::time::{Duration, Time};
 use squall_fuzzer::runner::{self, Harm, Proof, Proven, Prover, Tried};
-use squall_judges::report::{Election, Report, Suspect};
+use squall_judges::report::{Report, Suspect};
 use squall_language::adapters;
 
 /// The events that all proofs together may take. They are counted instead of timed, so that the answer is the
@@ -22,8 +22,11 @@ const LONG: u64 = 2;
 /// Maximum number of runs that prove one fault alone.
 const RUNS_ALONE: u64 = 11;
 
-/// The usual number of runs for each set of other faults that is left out with one, and the most such sets.
-const RUNS_TOGETHER: (u64, u64) = (3, 48);
+/// The usual number of runs for each set of other faults that is left out with one.
+const RUNS_FOR_SET: u64 = 3;
+
+/// Maximum number of such sets for one fault.
+const MOST_SETS: u64 = 48;
 
 /// What runs without its faults show about a story.
 #[derive(Debug)]
@@ -52,10 +55,10 @@ pub(super) struct Tested {
 impl Proofs {
     /// Whether all runs were made for this fault, and show that it makes no difference.
     pub(super) fn refutes(&self, fault: &Suspect) -> bool {
-        let Some(tested) = self.faults.iter().find(|it| it.suspect.source == fault.source) else {
+        let Some(tested) = self.faults.iter().find(|tested| tested.suspect.source == fault.source) else {
             return false;
         };
-        tested.is_complete && tested.proven.as_ref().is_some_and(|it| it.proof == Proof::NotConfirmed)
+        tested.is_complete && tested.proven.as_ref().is_some_and(|proven| proven.proof == Proof::NotConfirmed)
     }
 }
 
@@ -75,6 +78,7 @@ impl Budget {
         (each as u64).saturating_mul(runs)
     }
 
+    /// Whether this many runs up to this time are affordable.
     fn allows(&self, runs: u64, until: Time) -> bool {
         self.cost(runs, until) <= self.left
     }
@@ -86,7 +90,10 @@ impl Budget {
 
 /// The cost of a run, in events of Squall's Raft.
 pub(super) fn cost_of_run(plan: &Plan, report: &Report) -> u64 {
-    let is_slow = matches!(plan.cluster.implementation, Implementation::Guest(guest) if adapters::usual() != Some(guest.name));
+    let is_slow = match plan.cluster.implementation {
+        Implementation::Guest(guest) => adapters::usual() != Some(guest.name),
+        _ => false,
+    };
     report.events.max(1).saturating_mul(if is_slow { GUEST_COST } else { 1 })
 }
 
@@ -97,96 +104,132 @@ pub(super) fn all(plan: &Plan, report: &Report, stories: &[Story<'_>], is_unlimi
         run: cost_of_run(plan, report),
         simulated: report.simulated,
     };
-    let end = |story: &Story<'_>| story.longest().iter().map(|it| it.to).max().unwrap_or_default();
-    let mut provers: Vec<Prover<'_>> = stories.iter().map(|it| Prover::new(plan, report, end(it))).collect();
-    // Each fault alone comes first: the search for those that matter together takes far more runs.
-    let each = stories.iter().zip(&mut provers);
-    let mut all: Vec<Proofs> =
-        each.map(|(story, prover)| alone(plan, story, (prover, end(story)), &mut budget)).collect();
-    for ((story, prover), proofs) in stories.iter().zip(&mut provers).zip(&mut all) {
-        together(proofs, (prover, end(story)), &mut budget);
+    let mut inquiries: Vec<Inquiry<'_>> =
+        stories.iter().map(|story| Inquiry::new(plan, report, story)).collect();
+
+    // All stories share the budget, so each step is made for all of them before the next. Each fault alone
+    // comes first: the search for those that matter together takes far more runs.
+    for (inquiry, story) in inquiries.iter_mut().zip(stories) {
+        inquiry.remove_obstacle(plan, story, &mut budget);
+        inquiry.test_each_alone(plan, story, &mut budget);
     }
-    for ((story, prover), proofs) in stories.iter().zip(&mut provers).zip(&mut all) {
-        stand_ins(proofs, (prover, end(story)), &mut budget);
-        unblamed(proofs, (prover, end(story)), &mut budget);
+    for inquiry in &mut inquiries {
+        inquiry.test_together(&mut budget);
     }
-    all
+    for inquiry in &mut inquiries {
+        inquiry.find_stand_ins(&mut budget);
+        inquiry.test_unblamed(&mut budget);
+    }
+
+    inquiries.into_iter().map(|inquiry| inquiry.proofs).collect()
 }
 
-fn alone(
-    plan: &Plan,
-    story: &Story<'_>,
-    (prover, end): (&mut Prover<'_>, Time),
-    budget: &mut Budget,
-) -> Proofs {
-    let (harm, suspects) = (story.harm(), story.suspects());
-    let main = story.main();
-    // An election that is called at once says nothing about a setting that is blamed.
-    let can_prove = |span: &&Election| {
-        main.blame.shares.is_empty() || runner::remedy(span.why.cause).is_some_and(|it| !it.0.campaign)
-    };
-    let is_wanted = suspects.is_empty() && main.length().saturating_mul(2) >= total(story.longest());
-    let election = main.election.filter(can_prove).filter(|_| is_wanted && budget.allows(1, end));
-    let without_obstacle = election.and_then(|span| {
-        budget.spend(1, end);
-        runner::without_cause(plan, span)
-    });
-    let outages = total(story.claim().iter().filter(|period| period.kind == Kind::Outage));
-    let is_long = outages >= plan.cluster.raft.election_timeout.1.saturating_mul(LONG);
-    let test = |suspect: Suspect| {
-        let before = prover.runs();
-        let proven = (is_long || budget.allows(RUNS_ALONE, end)).then(|| prover.alone(harm, &suspect));
-        budget.spend(prover.runs() - before, end);
-        let is_complete = proven.as_ref().is_some_and(|it| it.proof == Proof::Confirmed);
-        Tested { suspect, proven, is_complete, stand_in: None }
-    };
-    Proofs {
-        harm,
-        faults: suspects.into_iter().map(test).collect(),
-        also_needed: Vec::new(),
-        without_obstacle,
-    }
+/// The proofs of one story, while they are made.
+struct Inquiry<'a> {
+    prover: Prover<'a>,
+    /// The end of the story's longest episode, up to which each run goes.
+    end: Time,
+    proofs: Proofs,
 }
 
-fn together(proofs: &mut Proofs, (prover, end): (&mut Prover<'_>, Time), budget: &mut Budget) {
-    let open = proofs.faults.iter().filter(|it| !it.is_complete).count() as u64;
-    let blamed: Vec<Suspect> = proofs.faults.iter().map(|it| it.suspect.clone()).collect();
-    let others = prover.suspects(proofs.harm, &blamed).len().saturating_sub(1).min(16);
-    let sets = ((1 << others) - 1).min(RUNS_TOGETHER.1);
-    let is_begun = proofs.faults.iter().all(|it| it.proven.is_some());
-    if open == 0 || !is_begun || !budget.allows(open * sets * RUNS_TOGETHER.0, end) {
-        return;
+impl<'a> Inquiry<'a> {
+    fn new(plan: &'a Plan, report: &'a Report, story: &Story<'_>) -> Self {
+        let end = story.longest().iter().map(|period| period.to).max().unwrap_or_default();
+        let proofs = Proofs {
+            harm: story.harm(),
+            faults: Vec::new(),
+            also_needed: Vec::new(),
+            without_obstacle: None,
+        };
+        Self { prover: Prover::new(plan, report, end), end, proofs }
     }
-    let before = prover.runs();
-    for (tested, proven) in proofs.faults.iter_mut().zip(prover.prove(proofs.harm, &blamed)) {
-        (tested.proven, tested.is_complete) = (Some(proven), true);
-    }
-    budget.spend(prover.runs() - before, end);
-}
 
-/// Looks for the later faults that would have done the harm of the proven ones. That takes two more runs
-/// at most, and only if such a fault follows closely.
-fn stand_ins(proofs: &mut Proofs, (prover, end): (&mut Prover<'_>, Time), budget: &mut Budget) {
-    let before = prover.runs();
-    for tested in &mut proofs.faults {
-        if tested.proven.as_ref().is_some_and(|it| matches!(it.proof, Proof::Confirmed | Proof::Together(_)))
-        {
-            tested.stand_in = prover.stand_in(proofs.harm, &tested.suspect);
+    /// Repeats the run without the obstacle of an election, if no fault is blamed and that election is at
+    /// least half of the episode.
+    fn remove_obstacle(&mut self, plan: &Plan, story: &Story<'_>, budget: &mut Budget) {
+        let main = story.main();
+        let Some(election) = main.election else { return };
+        let is_wanted =
+            story.suspects().is_empty() && main.length().saturating_mul(2) >= total(story.longest());
+
+        // An election that is called at once says nothing about a setting that is blamed.
+        let can_prove = main.blame.shares.is_empty()
+            || runner::remedy(election.why.cause).is_some_and(|(remedy, _)| !remedy.campaign);
+        if is_wanted && can_prove && budget.allows(1, self.end) {
+            budget.spend(1, self.end);
+            self.proofs.without_obstacle = runner::without_cause(plan, election);
         }
     }
-    budget.spend(prover.runs() - before, end);
-}
 
-/// Leaves out each fault that is not blamed. One that hindered nothing may still have decided who led, or
-/// whom another fault hit.
-fn unblamed(proofs: &mut Proofs, (prover, end): (&mut Prover<'_>, Time), budget: &mut Budget) {
-    let blamed: Vec<Suspect> = proofs.faults.iter().map(|it| it.suspect.clone()).collect();
-    for suspect in &prover.suspects(proofs.harm, &blamed)[blamed.len()..] {
-        if !budget.allows(RUNS_ALONE, end) {
+    /// Leaves out each blamed fault alone. A long outage gets these runs even beyond the budget.
+    fn test_each_alone(&mut self, plan: &Plan, story: &Story<'_>, budget: &mut Budget) {
+        let outages = total(story.claim().iter().filter(|period| period.kind == Kind::Outage));
+        let is_long = outages >= plan.cluster.raft.election_timeout.1.saturating_mul(LONG);
+
+        for suspect in story.suspects() {
+            let before = self.prover.runs();
+            let is_tested = is_long || budget.allows(RUNS_ALONE, self.end);
+            let proven = is_tested.then(|| self.prover.alone(self.proofs.harm, &suspect));
+            budget.spend(self.prover.runs() - before, self.end);
+
+            let is_complete = proven.as_ref().is_some_and(|proven| proven.proof == Proof::Confirmed);
+            self.proofs.faults.push(Tested { suspect, proven, is_complete, stand_in: None });
+        }
+    }
+
+    /// Leaves out sets of faults, for the blamed ones that make no difference alone.
+    fn test_together(&mut self, budget: &mut Budget) {
+        let blamed = self.blamed();
+        let Proofs { harm, faults, .. } = &mut self.proofs;
+        let open = faults.iter().filter(|tested| !tested.is_complete).count() as u64;
+        let is_begun = faults.iter().all(|tested| tested.proven.is_some());
+
+        // Any set of the other faults may be left out with one. The limit keeps the shift from overflowing.
+        let others = self.prover.suspects(*harm, &blamed).len().saturating_sub(1).min(16);
+        let sets = ((1 << others) - 1).min(MOST_SETS);
+        if open == 0 || !is_begun || !budget.allows(open * sets * RUNS_FOR_SET, self.end) {
             return;
         }
-        let before = prover.runs();
-        proofs.also_needed.extend(prover.needed(proofs.harm, suspect));
-        budget.spend(prover.runs() - before, end);
+
+        let before = self.prover.runs();
+        for (tested, proven) in faults.iter_mut().zip(self.prover.prove(*harm, &blamed)) {
+            tested.proven = Some(proven);
+            tested.is_complete = true;
+        }
+        budget.spend(self.prover.runs() - before, self.end);
+    }
+
+    /// Looks for the later faults that would have done the harm of the proven ones. That takes two more runs
+    /// at most, and only if such a fault follows closely.
+    fn find_stand_ins(&mut self, budget: &mut Budget) {
+        let before = self.prover.runs();
+        for tested in &mut self.proofs.faults {
+            let proof = tested.proven.as_ref().map(|proven| &proven.proof);
+            if matches!(proof, Some(Proof::Confirmed | Proof::Together(_))) {
+                tested.stand_in = self.prover.stand_in(self.proofs.harm, &tested.suspect);
+            }
+        }
+        budget.spend(self.prover.runs() - before, self.end);
+    }
+
+    /// Leaves out each fault that is not blamed. One that hindered nothing may still have decided who led, or
+    /// whom another fault hit.
+    fn test_unblamed(&mut self, budget: &mut Budget) {
+        // The suspects begin with the blamed faults.
+        let blamed = self.blamed();
+        let suspects = self.prover.suspects(self.proofs.harm, &blamed);
+
+        for suspect in &suspects[blamed.len()..] {
+            if !budget.allows(RUNS_ALONE, self.end) {
+                return;
+            }
+            let before = self.prover.runs();
+            self.proofs.also_needed.extend(self.prover.needed(self.proofs.harm, suspect));
+            budget.spend(self.prover.runs() - before, self.end);
+        }
+    }
+
+    fn blamed(&self) -> Vec<Suspect> {
+        self.proofs.faults.iter().map(|tested| tested.suspect.clone()).collect()
     }
 }

@@ -55,21 +55,22 @@ impl<'a> Story<'a> {
 
     /// The longest episode; of several the first.
     pub(super) fn longest(&self) -> &[Period<'a>] {
-        self.episodes.iter().rev().max_by_key(|it| total(*it)).expect("a story has an episode")
+        self.episodes.iter().rev().max_by_key(|episode| total(*episode)).expect("a story has an episode")
     }
 
     /// The period of the longest episode whose reason says most.
     pub(super) fn main(&self) -> &Period<'a> {
-        let weight = |it: &&Period<'_>| {
-            let factor = if it.election.is_some() { ELECTION_WEIGHT } else { 1 };
-            (it.blame.faults().count(), it.length().saturating_mul(factor))
+        let weight = |period: &&Period<'_>| {
+            let factor = if period.election.is_some() { ELECTION_WEIGHT } else { 1 };
+            (period.blame.faults().count(), period.length().saturating_mul(factor))
         };
         let all = self.longest();
+
         // A very short period does not speak for a long episode.
-        let least = all.iter().map(|it| it.length().nanos()).max().unwrap_or(0) / GAPS;
+        let least = all.iter().map(|period| period.length().nanos()).max().unwrap_or(0) / GAPS;
         all.iter()
             .rev()
-            .filter(|it| it.length().nanos() >= least)
+            .filter(|period| period.length().nanos() >= least)
             .max_by_key(weight)
             .expect("an episode has a period")
     }
@@ -88,7 +89,7 @@ impl<'a> Story<'a> {
         let (from, to) = (all[0].from, all[all.len() - 1].to);
         match all[0].laggard() {
             Some(node) => Harm::lag(node, from, to),
-            None if all.iter().any(|it| it.kind == Kind::Slow) => Harm::slow_period(from, to),
+            None if all.iter().any(|period| period.kind == Kind::Slow) => Harm::slow_period(from, to),
             None => Harm::outage(from, to),
         }
     }
@@ -102,65 +103,96 @@ impl<'a> Story<'a> {
     /// usual.
     pub(super) fn is_usual_start(&self, plan: &Plan) -> bool {
         let usual = plan.cluster.raft.election_timeout.1.saturating_mul(2);
-        self.episodes.len() == 1
-            && self.first().id() == (Kind::Outage, 0)
-            && self.total() <= usual.saturating_add(periods::aftermath(plan))
-            && self.first().length() <= usual
-            && self.first().election.is_some_and(|it| it.leader.is_some())
-            && self
-                .periods()
-                .all(|it| it.kind == Kind::Outage && it.blame.shares.is_empty() && !it.blame.has_waited)
+        let first = self.first();
+        let is_first_outage = self.episodes.len() == 1 && first.id() == (Kind::Outage, 0);
+        let is_quick =
+            first.length() <= usual && self.total() <= usual.saturating_add(periods::aftermath(plan));
+        let has_winner = first.election.is_some_and(|election| election.leader.is_some());
+        let is_unhindered = |period: &Period<'_>| {
+            period.kind == Kind::Outage && period.blame.shares.is_empty() && !period.blame.has_waited
+        };
+        is_first_outage && is_quick && has_winner && self.periods().all(is_unhindered)
     }
+}
+
+/// Periods that follow each other with one cause.
+struct Episode<'a> {
+    /// The roots of all its periods.
+    roots: BTreeSet<Root>,
+    /// In order of time; at least one.
+    periods: Vec<Period<'a>>,
+}
+
+impl Episode<'_> {
+    /// Whether a period with these roots continues the episode, after a gap of at most `pause`.
+    fn is_continued_by(&self, period: &Period<'_>, roots: &BTreeSet<Root>, pause: Duration) -> bool {
+        let last = &self.periods[self.periods.len() - 1];
+        let is_next = period.from <= last.to + pause && !strikes_again(&self.periods, period);
+
+        // A second election needs a cause of its own; clients that look for the new leader need none.
+        let is_brief = period.length() <= pause.saturating_mul(2) && !period.blame.has_waited;
+        let is_wait = period.election.is_none() && is_brief && roots.is_empty();
+
+        let have_roots = !roots.is_empty() && !self.roots.is_empty();
+        let is_alike = have_roots && (roots.is_subset(&self.roots) || self.roots.is_subset(roots));
+        period.laggard().is_none() && is_next && (is_wait || is_alike)
+    }
+}
+
+/// What all episodes of a story have in common.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Theme {
+    laggard: Option<NodeId>,
+    /// Whether it is the first election of the run, with nothing blamed. That is a story of its own.
+    is_start: bool,
+    roots: BTreeSet<Root>,
 }
 
 /// The stories of these periods.
 pub(super) fn all<'a>(plan: &Plan, periods: &[Period<'a>]) -> Vec<Story<'a>> {
-    let pause = periods::aftermath(plan).max(plan.cluster.raft.election_timeout.0);
-    let mut episodes: Vec<(BTreeSet<Root>, Vec<Period<'a>>)> = Vec::new();
-    let mut periods = periods.to_vec();
-    periods.sort_shared_by_key(|it| (it.laggard(), it.from));
-    for period in &periods {
-        let roots = roots(period);
-        let continues = |(known, episode): &&mut (BTreeSet<Root>, Vec<Period<'a>>)| {
-            let last = &episode[episode.len() - 1];
-            // A second election needs a cause of its own; clients that look for the new leader need none.
-            let is_brief = period.length() <= pause.saturating_mul(2) && !period.blame.has_waited;
-            let is_wait = period.election.is_none() && is_brief && roots.is_empty();
-            let is_alike =
-                !roots.is_empty() && !known.is_empty() && (roots.is_subset(known) || known.is_subset(&roots));
-            let is_next = period.from <= last.to + pause && !strikes_again(episode, period);
-            period.laggard().is_none() && is_next && (is_wait || is_alike)
-        };
-        match episodes.last_mut().filter(continues) {
-            Some((known, episode)) => {
-                known.extend(roots);
-                episode.push(*period);
-            }
-            None => episodes.push((roots, vec![*period])),
-        }
-    }
-    let mut stories: BTreeMap<(Option<NodeId>, bool, BTreeSet<Root>), Story<'a>> = BTreeMap::new();
-    for (mut roots, episode) in episodes {
-        let first = episode[0];
+    let mut stories: BTreeMap<Theme, Story<'a>> = BTreeMap::new();
+    for Episode { mut roots, periods } in episodes(plan, periods) {
+        let first = periods[0];
         let is_start = roots.is_empty() && first.id() == (Kind::Outage, 0);
         if roots.is_empty() {
-            roots.insert(Root::Nothing(first.election.map(|it| it.why.cause)));
+            roots.insert(Root::Nothing(first.election.map(|election| election.why.cause)));
         }
-        let story = stories.entry((first.laggard(), is_start, roots));
-        story.or_insert_with(|| Story { episodes: Vec::new() }).episodes.push(episode);
+
+        let theme = Theme { laggard: first.laggard(), is_start, roots };
+        stories.entry(theme).or_insert_with(|| Story { episodes: Vec::new() }).episodes.push(periods);
     }
     stories.into_values().collect()
+}
+
+/// Joins these periods into episodes. Each lag is an episode of its own.
+fn episodes<'a>(plan: &Plan, periods: &[Period<'a>]) -> Vec<Episode<'a>> {
+    let pause = periods::aftermath(plan).max(plan.cluster.raft.election_timeout.0);
+    let mut periods = periods.to_vec();
+    periods.sort_shared_by_key(|period| (period.laggard(), period.from));
+
+    let mut episodes: Vec<Episode<'a>> = Vec::new();
+    for period in periods {
+        let roots = roots(&period);
+        match episodes.last_mut().filter(|last| last.is_continued_by(&period, &roots, pause)) {
+            Some(last) => {
+                last.roots.extend(roots);
+                last.periods.push(period);
+            }
+            None => episodes.push(Episode { roots, periods: vec![period] }),
+        }
+    }
+    episodes
 }
 
 /// Whether a fault that began after the episode is blamed for this period: something has struck again.
 fn strikes_again(episode: &[Period<'_>], period: &Period<'_>) -> bool {
     let end = episode[episode.len() - 1].to;
-    period.blame.faults().any(|it| it.from > end)
+    period.blame.faults().any(|fault| fault.from > end)
 }
 
 /// The faults that are blamed for a period, or else the settings.
 fn roots(period: &Period<'_>) -> BTreeSet<Root> {
-    let faults: BTreeSet<Root> = period.blame.faults().map(|it| Root::Fault(it.source)).collect();
+    let faults: BTreeSet<Root> = period.blame.faults().map(|fault| Root::Fault(fault.source)).collect();
     let settings = period.blame.shares.iter().filter_map(|share| match share.source {
         Source::Setting(setting) => Some(Root::Setting(setting)),
         _ => None,

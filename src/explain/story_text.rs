@@ -31,12 +31,12 @@ impl Page<'_> {
         for (story, proofs) in &answer.stories {
             self.story(answer, story, corrected_why(answer.report, story, proofs).as_deref());
             let rerun = story.main().election.zip(proofs.without_obstacle);
-            rerun
-                .and_then(|(span, tried)| rerun_line(span, tried))
-                .iter()
-                .for_each(|it| self.paragraph(it, GOOD));
+            if let Some(line) = rerun.and_then(|(span, tried)| rerun_line(span, tried)) {
+                self.paragraph(&line, GOOD);
+            }
             self.proofs(answer.report, story, proofs);
         }
+
         let notes: Vec<String> = [calm(answer), left_out(answer), details(answer), untested(answer)]
             .into_iter()
             .flatten()
@@ -49,7 +49,9 @@ impl Page<'_> {
 
     /// A story without its proofs. A `corrected` reason replaces that of the report.
     pub(super) fn story(&mut self, answer: &Answer<'_>, story: &Story<'_>, corrected: Option<&str>) {
-        let (report, main, episode) = (answer.report, story.main(), story.longest());
+        let report = answer.report;
+        let main = story.main();
+        let episode = story.longest();
         let all: Vec<Period<'_>> = story.periods().copied().collect();
         let is_series = story.episodes.len() > 1;
         let extent = if is_series {
@@ -57,16 +59,21 @@ impl Page<'_> {
         } else {
             course(report, episode)
         };
-        let slow: Vec<_> =
-            all.iter().filter(|it| it.kind == Kind::Slow).map(|it| &report.slow_periods[it.place]).collect();
+
+        let slow: Vec<_> = all
+            .iter()
+            .filter(|period| period.kind == Kind::Slow)
+            .map(|period| &report.slow_periods[period.place])
+            .collect();
         match main.laggard() {
             Some(node) => {
-                let lags: Vec<&Lag> = all.iter().map(|it| &report.lags[it.place]).collect();
+                let lags: Vec<&Lag> = all.iter().map(|period| &report.lags[period.place]).collect();
                 self.heading(&format!("Lag of {node}"), &extent);
                 self.paragraph(&format!("{node} lagged {}.", lag_extent(&lags)), Style::new());
             }
             None => self.heading(&words::title(&all), &extent),
         }
+
         let why = corrected.or(main.why).unwrap_or("no cause was found");
         let mut text = match (is_series, episode) {
             (false, _) => format!("Why: {why}."),
@@ -84,8 +91,9 @@ impl Page<'_> {
                 if main.kind == Kind::Slow { format!("{failed} {text}") } else { format!("{text} {failed}") };
         }
         self.paragraph(&text, Style::new());
-        let votes = episode.iter().find_map(|it| votes_line(it.election?, it.blame));
-        let snapshots = main.laggard().and_then(|node| snapshots(answer.plan, report, (node, main)));
+
+        let votes = episode.iter().find_map(|period| votes_line(period.election?, period.blame));
+        let snapshots = main.laggard().and_then(|node| snapshots(answer.plan, report, node, main));
         votes.iter().chain(&snapshots).for_each(|line| self.paragraph(line, Style::new()));
     }
 
@@ -97,21 +105,27 @@ impl Page<'_> {
             [one] if one.kind == Kind::Slow => format!(" for the slow period at {}", moment(one.from)),
             _ => format!(" for {}", words::periods(claim)),
         };
+
         let mut all: Vec<&Tested> = proofs.faults.iter().collect();
-        all.sort_shared_by_key(|it| it.proven.as_ref().is_some_and(|it| it.proof == Proof::NotConfirmed));
+        all.sort_shared_by_key(|tested| {
+            tested.proven.as_ref().is_some_and(|proven| proven.proof == Proof::NotConfirmed)
+        });
         for tested in all {
-            let (fault, (result, style)) = (words::suspect(report, &tested.suspect), result(tested, claim));
+            let fault = words::suspect(report, &tested.suspect);
+            let (result, style) = result(tested, claim);
 
             // `--outage` tests one period and may come to another result, so a doubt names its periods.
-            let is_doubted = tested.proven.as_ref().is_some_and(|it| it.proof != Proof::Confirmed);
+            let is_doubted = tested.proven.as_ref().is_some_and(|proven| proven.proof != Proof::Confirmed);
             let part = match claim {
                 [_, _, ..] if is_doubted => format!(" for {} as a whole", words::periods(claim)),
                 _ => part.clone(),
             };
             self.paragraph(&format!("Fault {fault}{part}: {result}."), style);
         }
+
         for proven in &proofs.also_needed {
-            let (fault, remains) = (words::suspect(report, &proven.suspect), remains(proven, total(claim)));
+            let fault = words::suspect(report, &proven.suspect);
+            let remains = remains(proven, total(claim));
             self.paragraph(
                 &format!("Fault {fault}{part}: not blamed, but needed too. Without it, {remains}."),
                 GOOD,
@@ -146,10 +160,12 @@ pub(super) fn corrected_why(report: &Report, story: &Story<'_>, proofs: &Proofs)
 
 /// How long an episode took, and whether there was a leader.
 fn course(report: &Report, episode: &[Period<'_>]) -> String {
-    let (all, from) = (total(episode), moment(episode[0].from));
-    let leaderless = total(episode.iter().filter(|it| it.election.is_some()));
-    let are_outages = episode.iter().all(|it| it.kind == Kind::Outage);
+    let all = total(episode);
+    let from = moment(episode[0].from);
+    let leaderless = total(episode.iter().filter(|period| period.election.is_some()));
+    let are_outages = episode.iter().all(|period| period.kind == Kind::Outage);
     let leader = || report.outages[episode[0].place].leader.filter(|_| episode.len() == 1);
+
     if leaderless == all {
         format!("{} without a leader from {from} on", short(all))
     } else if leaderless > Duration::ZERO {
@@ -188,7 +204,7 @@ fn result(tested: &Tested, claim: &[Period<'_>]) -> (String, Style) {
         Proof::Confirmed => (format!("confirmed. Without it, {remains}{instead}"), GOOD),
         Proof::Together(others) => {
             let all = if others.len() == 1 { "both" } else { "them all" };
-            let others = listed(others.iter().map(|it| &it.name));
+            let others = listed(others.iter().map(|other| &other.name));
             let is_shorter = proven.remains_alone.nanos() < length.nanos() - length.nanos() / NOTABLE;
             let extent = if is_shorter {
                 format!(" for {} of the {}", short(proven.remains_alone), short(length))
@@ -199,7 +215,9 @@ fn result(tested: &Tested, claim: &[Period<'_>]) -> (String, Style) {
             // The harm that is left may look different: there may be a leader that can't commit, for example.
             let harm = match claim[0].laggard() {
                 Some(node) => format!("{node} still lags"),
-                None if claim.iter().any(|it| it.kind == Kind::Slow) => "service is still poor".into(),
+                None if claim.iter().any(|period| period.kind == Kind::Slow) => {
+                    "service is still poor".into()
+                }
                 None => "there is still an outage".into(),
             };
             let still = format!("Without it, {harm}{extent}, because of {others}{instead}");
@@ -214,16 +232,21 @@ fn result(tested: &Tested, claim: &[Period<'_>]) -> (String, Style) {
 }
 
 /// How long a snapshot needs to reach a member, if that is a notable part of its lag.
-fn snapshots(plan: &Plan, report: &Report, (node, period): (NodeId, &Period<'_>)) -> Option<String> {
+fn snapshots(plan: &Plan, report: &Report, node: NodeId, period: &Period<'_>) -> Option<String> {
     let lag = &report.lags[period.place];
     let is_unblamed = period.blame.faults().next().is_none() && report.counters.snapshots_taken > 0;
     let bytes =
         plan.extras.raft.snapshot_bytes.filter(|_| lag.snapshots + lag.snapshots_sent > 0 || is_unblamed)?;
-    let leader = report.leaderships.iter().rfind(|it| it.from <= period.to && it.leader != node)?.leader;
-    let own = plan.network.links.iter().rfind(|it| (it.0, it.1) == (leader, node));
-    let bandwidth = own.map_or(&plan.network.default, |it| &it.2).bandwidth?;
+
+    // The snapshot crosses the link from the last leader, which may have a bandwidth of its own.
+    let leader =
+        report.leaderships.iter().rfind(|office| office.from <= period.to && office.leader != node)?.leader;
+    let own = plan.network.links.iter().rfind(|(from, to, _)| (*from, *to) == (leader, node));
+    let bandwidth = own.map_or(&plan.network.default, |(_, _, link)| link).bandwidth?;
     let nanos = u128::from(bytes) * 1_000_000_000 / u128::from(bandwidth.get());
     let time = Duration::from_nanos(u64::try_from(nanos).ok()?);
+
+    // Less than a tenth of the lag is not worth a sentence.
     (time.saturating_mul(10) >= period.length()).then(|| {
         format!(
             "A snapshot of {} bytes needs at least {} from {leader} to {node}. If {leader} compacts its log \
@@ -237,11 +260,14 @@ fn snapshots(plan: &Plan, report: &Report, (node, period): (NodeId, &Period<'_>)
 /// The outages and slow periods that found no room.
 fn left_out(answer: &Answer<'_>) -> Option<String> {
     let (outages, slow): (Vec<Period<'_>>, Vec<Period<'_>>) =
-        answer.left_out.iter().partition(|it| it.kind == Kind::Outage);
+        answer.left_out.iter().partition(|period| period.kind == Kind::Outage);
     let mut parts = Vec::new();
     if !outages.is_empty() {
-        let named =
-            listed(longest(&outages, NAMED, |it| it.length(), |it| it.place).iter().map(|it| it.number()));
+        let named = listed(
+            longest(&outages, NAMED, |period| period.length(), |period| period.place)
+                .iter()
+                .map(|period| period.number()),
+        );
         let which = match outages.len() {
             1 => format!("number {named}"),
             2..=NAMED => format!("numbers {named}"),
@@ -262,7 +288,8 @@ fn left_out(answer: &Answer<'_>) -> Option<String> {
 /// How to see more of an outage, if one was mentioned.
 fn details(answer: &Answer<'_>) -> Option<String> {
     let mut all = answer.stories.iter().flat_map(|(story, _)| story.periods()).chain(&answer.left_out);
-    all.any(|it| it.kind == Kind::Outage).then(|| "`--outage K` shows the details of one outage.".into())
+    all.any(|period| period.kind == Kind::Outage)
+        .then(|| "`--outage K` shows the details of one outage.".into())
 }
 
 /// A sentence for a run in which nothing failed and no client was harmed.
@@ -273,7 +300,7 @@ fn calm(answer: &Answer<'_>) -> Option<String> {
         let done = answer
             .report
             .client_availability()
-            .map(|it| format!(" {} of the operations were done.", percent(it)));
+            .map(|share| format!(" {} of the operations were done.", percent(share)));
         format!(
             "Nothing failed, and there was no outage after the first election.{}",
             done.unwrap_or_default()
@@ -284,5 +311,6 @@ fn calm(answer: &Answer<'_>) -> Option<String> {
 /// How to get the proofs that would have taken too long, if there are any.
 pub(super) fn untested(answer: &Answer<'_>) -> Option<String> {
     let mut all = answer.stories.iter().flat_map(|(_, proofs)| &proofs.faults);
-    all.any(|it| !it.is_complete).then(|| "Some proofs need too many runs; `--prove` makes them all.".into())
+    all.any(|tested| !tested.is_complete)
+        .then(|| "Some proofs need too many runs; `--prove` makes them all.".into())
 }

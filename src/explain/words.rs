@@ -12,7 +12,7 @@ const NUMBERS: usize = 4;
 
 /// "a", "a and b", "a, b and c".
 pub(super) fn listed(items: impl IntoIterator<Item = impl ToString>) -> String {
-    let mut all: Vec<String> = items.into_iter().map(|it| it.to_string()).collect();
+    let mut all: Vec<String> = items.into_iter().map(|item| item.to_string()).collect();
     let last = all.pop().unwrap_or_default();
     if all.is_empty() { last } else { format!("{} and {last}", all.join(", ")) }
 }
@@ -34,15 +34,18 @@ fn outages(numbers: &[usize]) -> String {
 
 /// "outages 2 and 3, a slow period and the lag of n4".
 pub(super) fn periods(all: &[Period<'_>]) -> String {
-    let numbers: Vec<usize> = all.iter().filter(|it| it.kind == Kind::Outage).map(Period::number).collect();
-    let slow = match all.iter().filter(|it| it.kind == Kind::Slow).count() {
+    let numbers: Vec<usize> =
+        all.iter().filter(|period| period.kind == Kind::Outage).map(Period::number).collect();
+    let slow = match all.iter().filter(|period| period.kind == Kind::Slow).count() {
         0 => None,
         1 => Some("a slow period".into()),
         slow => Some(counted(slow as u64, "slow period")),
     };
+
     let lagging: NodeSet = all.iter().filter_map(Period::laggard).collect();
     let lags = (!lagging.is_empty()).then(|| format!("the lag of {lagging}"));
     let others = listed([slow, lags].into_iter().flatten());
+
     match (numbers.len(), others.is_empty()) {
         (0, _) => others,
         (_, true) => outages(&numbers),
@@ -63,8 +66,9 @@ pub(super) fn title(all: &[Period<'_>]) -> String {
 
 /// A fault's name and what it is: "backup (slow-disk of n1)".
 pub(super) fn suspect(report: &Report, suspect: &Suspect) -> String {
-    let is_it = |it: &&FaultSpan| it.source == suspect.source && it.from_ns == Some(suspect.from.nanos());
-    let Some(fault) = report.faults.iter().find(is_it) else { return suspect.name.clone() };
+    let is_suspect =
+        |fault: &&FaultSpan| fault.source == suspect.source && fault.from_ns == Some(suspect.from.nanos());
+    let Some(fault) = report.faults.iter().find(is_suspect) else { return suspect.name.clone() };
     match fault.source {
         FaultSource::Fault(_) if !fault.nodes.is_empty() => {
             format!("{} ({} {})", fault.name, fault.action, fault.nodes)
@@ -77,6 +81,7 @@ pub(super) fn suspect(report: &Report, suspect: &Suspect) -> String {
 pub(super) fn fault_line(fault: &FaultSpan) -> String {
     let whom = if fault.nodes.is_empty() { fault.between.clone() } else { fault.nodes.to_string() };
     let strength = fault.strength.as_ref().map_or(String::new(), |strength| format!(" {strength}"));
+
     let at = |nanos: Option<u64>| nanos.map(|nanos| moment(Time::from_nanos(nanos)));
     let until = at(fault.to_ns).unwrap_or_else(|| "the end".into());
     let from = at(fault.from_ns).unwrap_or_default();
