@@ -66,6 +66,7 @@ struct Shape {
 }
 
 impl Shown {
+    /// Describes a violation in the history that was transcribed from this text.
     pub(super) fn new(violation: &Violation, transcript: &Transcript, text: &str) -> Self {
         let held = |state: State| transcript.values.text(state);
         let value = |state: State| json(state, &held(state));
@@ -76,6 +77,7 @@ impl Shown {
             let version = answer.and_then(|answer| Some(answer.version? + u64::from(answer.written)));
             version.map_or(name.clone(), |version| format!("{name} (version {version})"))
         };
+
         let shape = |operation: &Operation| Shape {
             name: name(operation),
             process: operation.process,
@@ -88,14 +90,17 @@ impl Shown {
                 Request::Cas { expected, .. } => Some(value(expected)),
                 Request::Read | Request::Write(_) => None,
             },
-            value: operation.request.writes().map(|it| value(Some(it))),
+            value: operation.request.writes().map(|written| value(Some(written))),
             found: operation.answer().and_then(|answer| answer.found).map(value),
             done: operation.outcome != Outcome::Open,
             invoked: transcript.source(text, operation.invoked),
             returned: transcript.source(text, operation.returned),
         };
+
+        // The window ends when the operation returns that fits nowhere.
         let window = &violation.window;
-        let fails = |it: &Operation| it.outcome != Outcome::Open && it.returned == window.until;
+        let fails =
+            |operation: &Operation| operation.outcome != Outcome::Open && operation.returned == window.until;
         Self {
             picture: drawn(&window.operations, "process", &name),
             window: Window {
@@ -120,12 +125,14 @@ fn places(operation: &Shape) -> String {
         Some(until) => format!("{name} {from} to {until}"),
         None => format!("{name} {from}"),
     };
+
     let returned = operation.returned.as_ref();
-    let lines = span("line", &invoked.line.to_string(), returned.map(|it| it.line.to_string()).as_deref());
+    let lines =
+        span("line", &invoked.line.to_string(), returned.map(|event| event.line.to_string()).as_deref());
     let mut all = vec![lines];
     for (name, from, until) in [
-        (":index", &invoked.index, returned.and_then(|it| it.index.as_deref())),
-        (":time", &invoked.time, returned.and_then(|it| it.time.as_deref())),
+        (":index", &invoked.index, returned.and_then(|event| event.index.as_deref())),
+        (":time", &invoked.time, returned.and_then(|event| event.time.as_deref())),
     ] {
         all.extend(from.as_ref().map(|from| span(name, from, until)));
     }
@@ -146,13 +153,15 @@ impl fmt::Display for Shown {
         let many = if count == 1 { "operation" } else { "operations" };
         let budget = if *may_be_shorter { "; a larger --budget may find fewer" } else { "" };
         writeln!(f, "{count} {many} without a valid order, {before}{budget}:\n\n{picture}")?;
-        let width = operations.iter().take(LISTED).map(|it| it.name.chars().count()).max().unwrap_or(0);
+
+        let width = operations.iter().take(LISTED).map(|shape| shape.name.chars().count()).max().unwrap_or(0);
         for operation in operations.iter().take(LISTED) {
             writeln!(f, "  {:width$}  {}", operation.name, places(operation))?;
         }
         if count > LISTED {
             writeln!(f, "  and {} more", count - LISTED)?;
         }
+
         if let Some(versions) = versions {
             return writeln!(f, "  The versions contradict each other: {versions}.");
         }
