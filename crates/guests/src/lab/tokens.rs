@@ -39,29 +39,66 @@ impl<'a> Token<'a> {
 
 /// The tokens of any text. Mistakes are left to the compiler.
 pub(super) fn tokens(source: &str) -> Vec<Token<'_>> {
-    let (mut all, mut start, mut line, mut depth) = (Vec::new(), 0, 1, 0_usize);
-    while let Some(first) = source[start..].chars().next() {
-        let rest = &source[start..];
-        let until =
-            |end: &str, from: usize| rest[from..].find(end).map_or(rest.len(), |at| from + at + end.len());
-        let (kind, length) = match first {
-            '/' if rest.starts_with("//") => (None, until("\n", 2)),
-            '/' if rest.starts_with("/*") => (None, until("*/", 2)),
-            '`' => (Some(Kind::Literal), until("`", 1)),
-            '"' | '\'' => (Some(Kind::Literal), quoted(rest, first)),
-            _ if is_in_word(first) => {
-                (Some(Kind::Word), rest.find(|it| !is_in_word(it)).unwrap_or(rest.len()))
-            }
-            _ if first.is_whitespace() || first == '\u{feff}' => (None, first.len_utf8()),
-            _ => (Some(Kind::Sign), first.len_utf8()),
-        };
-        let text = &rest[..length];
-        depth = depth.saturating_sub(matches!(text, ")" | "]" | "}").into());
-        all.extend(kind.map(|kind| Token { kind, text, start, line, depth }));
-        depth += usize::from(matches!(text, "(" | "[" | "{"));
-        (start, line) = (start + length, line + text.matches('\n').count());
+    let mut tokens = Vec::new();
+    let mut start = 0;
+    let mut line = 1;
+    let mut depth: usize = 0;
+
+    while let Some(Piece { kind, length }) = next_piece(&source[start..]) {
+        let text = &source[start..start + length];
+
+        // Both brackets of a pair get the depth outside of it.
+        if matches!(text, ")" | "]" | "}") {
+            depth = depth.saturating_sub(1);
+        }
+        if let Some(kind) = kind {
+            tokens.push(Token { kind, text, start, line, depth });
+        }
+        if matches!(text, "(" | "[" | "{") {
+            depth += 1;
+        }
+
+        start += length;
+        line += text.matches('\n').count();
     }
-    all
+    tokens
+}
+
+/// A token, a comment or a blank.
+struct Piece {
+    /// `None` unless it is a token.
+    kind: Option<Kind>,
+    /// Its length in bytes.
+    length: usize,
+}
+
+/// The piece with which a text begins; `None` if the text is empty.
+fn next_piece(text: &str) -> Option<Piece> {
+    // Editors on Windows put this before a file.
+    const BYTE_ORDER_MARK: char = '\u{feff}';
+
+    let first = text.chars().next()?;
+    let token = |kind, length| Piece { kind: Some(kind), length };
+    let skipped = |length| Piece { kind: None, length };
+    Some(match first {
+        '/' if text.starts_with("//") => skipped(enclosed(text, "//", "\n")),
+        '/' if text.starts_with("/*") => skipped(enclosed(text, "/*", "*/")),
+        '`' => token(Kind::Literal, enclosed(text, "`", "`")),
+        '"' | '\'' => token(Kind::Literal, quoted(text, first)),
+        _ if is_in_word(first) => {
+            token(Kind::Word, text.find(|next| !is_in_word(next)).unwrap_or(text.len()))
+        }
+        _ if first.is_whitespace() || first == BYTE_ORDER_MARK => skipped(first.len_utf8()),
+        _ => token(Kind::Sign, first.len_utf8()),
+    })
+}
+
+/// The length of a piece that begins with `opening` and ends with `closing`, or else with the text.
+fn enclosed(text: &str, opening: &str, closing: &str) -> usize {
+    match text[opening.len()..].find(closing) {
+        Some(content) => opening.len() + content + closing.len(),
+        None => text.len(),
+    }
 }
 
 fn is_in_word(letter: char) -> bool {
@@ -89,7 +126,8 @@ mod tests {
     #[test]
     fn comments_and_literals_hide_their_content() {
         let source = "a /* for {\n */ \"b\\\"{\" // c\n`d\n\\` '\\'' (é_1)";
-        let found: Vec<_> = tokens(source).iter().map(|it| (it.text, it.line, it.depth)).collect();
+        let found: Vec<_> =
+            tokens(source).iter().map(|token| (token.text, token.line, token.depth)).collect();
         let expected = [
             ("a", 1, 0),
             ("\"b\\\"{\"", 2, 0),
