@@ -3,15 +3,19 @@
 //! Mostly the leader repairs such a departure with its next request, or the other servers outvote it. A chase
 //! is the same run with faults that keep them from that.
 
-use super::drills::{add_fault, cut_off, end_of};
-use super::event::{Event, Kind};
+use super::event::{Area, Event, Kind};
+use super::faults::{add_fault, cut_off, end_of, remove_faults_from};
 use super::run::Run;
 use squall::cli::lab::Part;
 use squall::ids::NodeId;
-use squall::plan::{Action, End, Plan, Shape, Start, Target};
+use squall::plan::{Action, End, Plan, Shape, Target};
 use squall::time::{Duration, Time};
 
+/// Puts a fault just before or just after a step.
 const INSTANT: Duration = Duration::from_micros(1);
+
+/// How long a server is down if it only has to lose its memory.
+const QUICK_RESTART: Duration = Duration::from_millis(1);
 
 /// The time that a message takes at most.
 const MESSAGE: Duration = Duration::from_millis(30);
@@ -25,46 +29,60 @@ const MOST_RIVAL_ELECTIONS: usize = 5;
 /// The chases of a departure in a run.
 pub(super) fn chases(run: &Run, departure: &Event, part: Part) -> Vec<Plan> {
     let server = Target::Node(departure.node);
-    let (at_once, after_reply) = (departure.time + INSTANT, departure.time + MESSAGE);
-    let end = departure.time + AFTERMATH;
-    let with = |(from, action): (Time, Action)| {
-        let mut plan = Plan { duration: end.since(Time::ZERO), settle: None, ..run.script.clone() };
-        add_fault(&mut plan, from..end, action);
-        plan
-    };
+    let at_once = departure.time + INSTANT;
+    let after_reply = departure.time + MESSAGE;
 
+    // The leader gets no chance to repair the departure, whether or not it learns of the server's reply.
     let mut chases = vec![
-        with((at_once, mute(Target::Leader))),
-        with((at_once, cut_off(server))),
-        with((after_reply, cut_off(Target::Leader))),
+        with_fault(run, departure, at_once, mute(Target::Leader)),
+        with_fault(run, departure, at_once, cut_off(server)),
+        with_fault(run, departure, after_reply, cut_off(Target::Leader)),
     ];
-    chases.extend(making_it_count(run, departure).map(with));
+    chases.extend(making_it_count(run, departure));
     chases.extend(rival_elections(run, departure));
 
+    // The server loses what it has not saved, just after it has promised that.
     if part >= Part::Persistence {
-        let mut restart = with((after_reply, cut_off(Target::Leader)));
-        add_fault(&mut restart, after_reply..after_reply + Duration::from_millis(1), Action::Crash(server));
+        let mut restart = with_fault(run, departure, after_reply, cut_off(Target::Leader));
+        add_fault(&mut restart, after_reply..after_reply + QUICK_RESTART, Action::Crash(server));
         chases.push(restart);
     }
     chases
 }
 
-/// A fault from shortly before a departure on, with which the cluster depends on the server that departs.
-fn making_it_count(run: &Run, departure: &Event) -> Option<(Time, Action)> {
-    let mut earlier = run.events.iter().rev().filter(|event| event.time <= departure.time);
+/// The script of a run, changed to end with the aftermath of a departure.
+fn up_to_aftermath(run: &Run, departure: &Event) -> Plan {
+    let end = departure.time + AFTERMATH;
+    Plan { duration: end.since(Time::ZERO), settle: None, ..run.script.clone() }
+}
 
+/// The same with one more fault, which lasts from `start` to the end.
+fn with_fault(run: &Run, departure: &Event, start: Time, action: Action) -> Plan {
+    let mut plan = up_to_aftermath(run, departure);
+    add_fault(&mut plan, start..departure.time + AFTERMATH, action);
+    plan
+}
+
+/// The run with a fault from shortly before a departure on, which makes the cluster depend on the server
+/// that departs.
+fn making_it_count(run: &Run, departure: &Event) -> Option<Plan> {
     // If the others don't hear of its campaign, they may elect another leader for the same term.
-    if departure.departure()?.starts_with("vote") {
+    if departure.departs_in(Area::Vote) {
         let campaign = last_vote(run, departure)?;
-        return Some((before(campaign.time, INSTANT), mute(Target::Node(departure.node))));
+        let start = before(campaign.time, INSTANT);
+        return Some(with_fault(run, departure, start, mute(Target::Node(departure.node))));
     }
 
-    // With a minority away, the leader commits by this server's word.
-    let leader = earlier.find(|event| event.kind == Kind::Leader)?.node;
+    // With the largest minority away, the leader commits by this server's word.
+    let election =
+        run.events.iter().rfind(|event| event.kind == Kind::Leader && event.time <= departure.time)?;
     let servers = run.script.cluster.voters;
-    let others = (1..=servers).map(NodeId).filter(|node| ![leader, departure.node].contains(node));
-    let minority = others.take((servers as usize - 1) / 2).collect();
-    Some((before(departure.time, MESSAGE), cut_off(Target::Nodes(minority))))
+    let bystanders =
+        (1..=servers).map(NodeId).filter(|node| *node != election.node && *node != departure.node);
+    let minority = bystanders.take((servers as usize - 1) / 2).collect();
+
+    let start = before(departure.time, MESSAGE);
+    Some(with_fault(run, departure, start, cut_off(Target::Nodes(minority))))
 }
 
 /// For a leader with too few votes: runs in which the others may elect their own leader of that term.
@@ -84,17 +102,23 @@ fn rival_elections(run: &Run, departure: &Event) -> Vec<Plan> {
     votes.map(|vote| left_alone(run, departure, before(vote.time, INSTANT))).collect()
 }
 
-/// The run in which a candidate is cut off from this time on, but for the instant of the reply that it
-/// counts. It would give up if it heard of another leader. All other faults end, so that the others can talk.
+/// The run in which the server that departs, a candidate, is cut off from `start` on.
 fn left_alone(run: &Run, departure: &Event, start: Time) -> Plan {
-    let end = departure.time + AFTERMATH;
-    let mut plan = Plan { duration: end.since(Time::ZERO), settle: None, ..run.script.clone() };
-    plan.faults.retain(|fault| matches!(fault.start, Start::At(at) if at < start));
-    for fault in plan.faults.iter_mut().filter(|fault| end_of(fault).is_none_or(|until| until > start)) {
-        fault.end = End::Until(start);
+    let mut plan = up_to_aftermath(run, departure);
+
+    // All other faults end, so that the other servers can talk.
+    remove_faults_from(&mut plan, start);
+    for fault in &mut plan.faults {
+        if end_of(fault).is_none_or(|end| end > start) {
+            fault.end = End::Until(start);
+        }
     }
 
-    for span in [start..before(departure.time, INSTANT), departure.time + INSTANT..end] {
+    // The candidate would give up if it heard of another leader. So it is connected only for the instant
+    // of its departure, in which it gets the reply that it counts.
+    let before_reply = start..before(departure.time, INSTANT);
+    let after_reply = departure.time + INSTANT..departure.time + AFTERMATH;
+    for span in [before_reply, after_reply] {
         if !span.is_empty() {
             add_fault(&mut plan, span, cut_off(Target::Node(departure.node)));
         }
@@ -108,6 +132,7 @@ fn last_vote<'a>(run: &'a Run, departure: &Event) -> Option<&'a Event> {
     own.rfind(|event| event.kind == Kind::Vote && event.time <= departure.time)
 }
 
+/// The time that is `span` earlier, but not before the beginning of the run.
 fn before(time: Time, span: Duration) -> Time {
     Time::from_nanos(time.nanos().saturating_sub(span.nanos()))
 }

@@ -3,6 +3,7 @@
 use super::event::{Event, Kind};
 use super::hunt::{FEWEST_REACHING, FEWEST_RUNS, Hunted, Recurring, goal};
 use super::limits::Missed;
+use super::parts::name_of;
 use super::text::{BAD, GOOD, ODD, TITLE, Text, without_colours};
 use anstyle::Style;
 use serde_json::{Value, json};
@@ -19,6 +20,7 @@ pub(super) struct Outcome {
     pub(super) runs: u64,
 }
 
+/// Whether a part has passed its test.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Standing {
     Holds,
@@ -31,15 +33,18 @@ pub(super) enum Standing {
 }
 
 impl Outcome {
-    pub(super) fn not_tested(name: &'static str, why: &str) -> Self {
-        Self { name, result: Standing::NotTested, text: why.into(), runs: 0 }
+    /// A part that was left out for this reason.
+    pub(super) fn not_tested(part: Part, why: &str) -> Self {
+        Self { name: name_of(part), result: Standing::NotTested, text: why.into(), runs: 0 }
     }
 
-    /// `missed` is the number of the course's demands that the part has missed.
-    pub(super) fn of_hunt(part: Part, name: &'static str, hunted: &Hunted, missed: u64) -> Self {
+    /// A part after its hunt, in which it has missed `missed` demands of the course.
+    pub(super) fn of_hunt(part: Part, hunted: &Hunted, missed: u64) -> Self {
         let runs = counted(hunted.runs, "run");
-        let (result, text) = match &hunted.finding {
-            Some((seed, _)) => (Standing::Fails, format!("FAILS with seed {seed}")),
+
+        // A part holds only if nothing was wrong in enough runs, and enough of them put it to the test.
+        let (result, text) = match &hunted.failing_seed {
+            Some(failing) => (Standing::Fails, format!("FAILS with seed {}", failing.seed)),
             None if missed > 0 => (
                 Standing::Fails,
                 format!("MISSES {} of the course; no other failure in {runs}", counted(missed, "demand")),
@@ -52,9 +57,11 @@ impl Outcome {
             }
             None => (Standing::Holds, format!("holds in {runs}")),
         };
-        Self { name, result, text, runs: hunted.runs }
+
+        Self { name: name_of(part), result, text, runs: hunted.runs }
     }
 
+    /// The colour of its line.
     pub(super) const fn style(&self) -> Style {
         match self.result {
             Standing::Holds => GOOD,
@@ -83,62 +90,78 @@ pub(super) struct Problem {
     pub(super) suspect: Option<String>,
     /// Its report.
     pub(super) report: Text,
-    /// The files about it, each with what it is; or why it could not be written.
-    pub(super) files: Vec<(&'static str, Result<String, String>)>,
+    pub(super) attachments: Vec<Attachment>,
+    /// The command that repeats it.
     pub(super) command: String,
 }
 
+/// A file about a problem.
+pub(super) struct Attachment {
+    /// What it is: `page` or `prints`.
+    pub(super) label: &'static str,
+    /// Its path, or why it could not be written.
+    pub(super) path: Result<String, String>,
+}
+
 impl Problem {
+    /// A problem with this seed that has no title yet.
+    pub(super) fn new(part: Part, seed: u64, report: Text, command: String) -> Self {
+        let part = name_of(part);
+        Self { part, seed, title: String::new(), suspect: None, report, attachments: Vec::new(), command }
+    }
+
+    /// A departure from the paper in runs that did not fail. Its first example is added to `report`.
     pub(super) fn of_warning(warning: &Recurring<Event>, mut report: Text, command: String) -> Self {
         let Recurring { example, part, seed, runs, .. } = warning;
         let rule = if let Kind::Departure { rule, .. } = &example.kind { rule.as_str() } else { "" };
-        report.paragraph(
-            2,
-            &format!("{rule} In {}, first in `{part}` with seed {seed}:", counted(*runs, "run")),
-        );
+
+        let runs = counted(*runs, "run");
+        report.indented(&format!("{rule} In {runs}, first in `{}` with seed {seed}:", name_of(*part)));
         report.event(example);
 
-        let (title, suspect) = (rule.to_owned(), example.place());
-        Self { part, seed: *seed, title, suspect, report, files: Vec::new(), command }
+        Self { title: rule.to_owned(), suspect: example.place(), ..Self::new(*part, *seed, report, command) }
     }
 
+    /// A demand of the course that was missed. What happened is added to `report`.
     pub(super) fn of_missed(missed: &Recurring<Missed>, mut report: Text, command: String) -> Self {
-        let Recurring { example: Missed { title, test, text, place, .. }, part, seed, .. } = missed;
+        let Missed { title, test, text, place, .. } = &missed.example;
         report.heading(BAD, &format!("A demand of the course, not of Raft: {title}"));
-        report.paragraph(2, &format!("{text} The course's test `{test}` has this demand."));
+        report.indented(&format!("{text} The course's test `{test}` has this demand."));
 
         Self {
-            part,
-            seed: *seed,
             title: (*title).into(),
             suspect: place.clone(),
-            report,
-            files: Vec::new(),
-            command,
+            ..Self::new(missed.part, missed.seed, report, command)
         }
     }
 
-    fn write_files(&self, text: &mut Text, indent: usize) {
-        for (what, file) in &self.files {
-            match file {
-                Ok(file) => text.whole(&format!("{:indent$}{what}: {file}", "")),
-                Err(why) => text.paragraph(indent, &format!("{what}: {why}; choose a folder with --out")),
+    /// Lists its files, and the command that repeats it.
+    fn write_references(&self, text: &mut Text, indent: usize) {
+        let blanks = " ".repeat(indent);
+        for Attachment { label, path } in &self.attachments {
+            match path {
+                Ok(path) => text.whole(&format!("{blanks}{label}: {path}")),
+                Err(why) => text.paragraph(indent, &format!("{label}: {why}; choose a folder with --out")),
             }
         }
+        text.whole(&format!("{blanks}repeat: {}", self.command));
+    }
+
+    /// The path of the file with this label, if it was written.
+    fn path_of(&self, label: &str) -> Option<&str> {
+        let attachment = self.attachments.iter().find(|attachment| attachment.label == label)?;
+        attachment.path.as_deref().ok()
     }
 
     fn json(&self) -> Value {
-        let file = |wanted: &str| {
-            self.files.iter().find(|(what, _)| *what == wanted).and_then(|(_, file)| file.as_ref().ok())
-        };
         json!({
             "part": self.part,
             "seed": self.seed.to_string(),
             "title": self.title,
             "suspect": self.suspect.as_deref().and_then(place_as_json),
             "report": without_colours(self.report.lines.trim()),
-            "page": file("page"),
-            "prints": file("prints"),
+            "page": self.path_of("page"),
+            "prints": self.path_of("prints"),
             "command": self.command,
         })
     }
@@ -147,7 +170,8 @@ impl Problem {
 /// Function, file and line of a place such as `ticker (raft.go:12)`.
 fn place_as_json(place: &str) -> Option<Value> {
     let (function, rest) = place.split_once(" (")?;
-    let (file, line) = rest.split_once(')')?.0.rsplit_once(':')?;
+    let (file_and_line, _callers) = rest.split_once(')')?;
+    let (file, line) = file_and_line.rsplit_once(':')?;
     Some(json!({ "function": function, "file": file, "line": line.parse::<u64>().ok()? }))
 }
 
@@ -161,6 +185,7 @@ pub(super) struct Conclusion {
 }
 
 impl Conclusion {
+    /// The verdict of the whole test: the worst that any part has shown.
     pub(super) fn verdict(&self) -> RunVerdict {
         match &self.failure {
             Some((_, verdict)) => *verdict,
@@ -173,41 +198,43 @@ impl Conclusion {
 
     /// The report. What matters most comes last, where a terminal shows it.
     pub(super) fn write(&self, text: &mut Text) {
-        if !self.warnings.is_empty() {
-            text.heading(TITLE, "Warnings: departures from the paper in runs that did not fail");
-        }
-
         // The worst problem is the failure, or else the first demand that was missed.
         let mut failing = self.failure.iter().map(|(problem, _)| problem).chain(&self.missed);
         let worst = failing.next();
-        for problem in self.warnings.iter().chain(failing) {
-            text.lines += &problem.report.lines;
-            problem.write_files(text, 2);
-            text.whole(&format!("  repeat: {}", problem.command));
+
+        if !self.warnings.is_empty() {
+            text.heading(TITLE, "Warnings: departures from the paper in runs that did not fail");
+        }
+        for lesser in self.warnings.iter().chain(failing) {
+            text.lines += &lesser.report.lines;
+            lesser.write_references(text, 2);
         }
 
         let Some(worst) = worst else {
             text.lines.push('\n');
-            return text.paragraph(0, &self.without_failure());
+            text.paragraph(0, &self.without_failure());
+            return;
         };
+
         text.lines += &worst.report.lines;
         text.heading(BAD, &format!("The part `{}` fails: {}", worst.part, worst.title));
         if let Some(suspect) = &worst.suspect {
             text.whole(&format!("look first at: {suspect}"));
         }
-        worst.write_files(text, 0);
-        text.whole(&format!("repeat: {}", worst.command));
+        worst.write_references(text, 0);
     }
 
+    /// The last line of a test in which no part has failed. It claims no more than the weakest part shows.
     fn without_failure(&self) -> String {
         if let Some(Outcome { name, .. }) = self.last(Standing::Undecided) {
             format!(
-                "No verdict on the part `{name}`: nothing failed, but fewer than {FEWEST_REACHING} runs reached \
-                 what it is about."
+                "No verdict on the part `{name}`: nothing failed, but fewer than {FEWEST_REACHING} runs \
+                 reached what it is about."
             )
         } else if self.last(Standing::Sampled).is_some() {
             format!(
-                "No failure with these seeds. A part holds only after {FEWEST_RUNS} runs: test it without seeds."
+                "No failure with these seeds. A part holds only after {FEWEST_RUNS} runs: test it without \
+                 seeds."
             )
         } else if let Some(Outcome { name, .. }) = self.last(Standing::Holds) {
             format!("No failure up to the part `{name}`. A longer test finds more: --for 10m")
@@ -216,6 +243,7 @@ impl Conclusion {
         }
     }
 
+    /// The last part with this result.
     fn last(&self, result: Standing) -> Option<&Outcome> {
         self.parts.iter().rfind(|part| part.result == result)
     }

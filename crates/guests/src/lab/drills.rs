@@ -6,15 +6,15 @@
 //!
 //! Nobody knows beforehand which server leads, so every server is given commands, as in the course.
 
+use super::faults::{add_fault, cut_off, end_of, remove_faults_from};
+use super::progress::AGREEMENT_WITHIN;
 use squall::cli::lab::Part;
 use squall::ids::{NodeId, NodeSet};
-use squall::plan::{Action, End, Fault, Plan, Request, Shape, Start, Target};
+use squall::plan::{Action, End, Plan, Request, Target};
 use squall::rng::{Distribution, Expansion, Rate, below};
 use squall::time::{Duration, Time};
 use std::num::NonZeroU32;
 use std::ops::Range;
-
-use super::progress::AGREEMENT_WITHIN;
 
 /// The commands of [`Drill::Counted`]: one, ten one after the other, and twelve at once. Then it is idle.
 /// Each group has two seconds to itself, so that no later command helps it through.
@@ -31,6 +31,13 @@ const FAULTLESS: Duration = Duration::from_secs(12);
 /// The commands of [`Drill::LongLog`]: bursts as in the course, and enough to exceed its limit on the state.
 const BURSTS: u64 = 43;
 const BURST: usize = 7;
+const TIME_OF_BURSTS: Range<Time> = at(3_000)..at(11_000);
+
+/// The course of [`Drill::Backlog`]. The first leader is cut off, and both it and its successor get commands.
+/// The successor is cut off just before the first leader is back, so that it can't repair that one's log.
+const FIRST_LEADER_AWAY: Range<Time> = at(3_000)..at(8_000);
+const TIME_OF_BACKLOG: Range<Time> = at(5_000)..at(7_500);
+const SECOND_LEADER_LEAVES: Time = at(7_900);
 
 /// The length of a phase in which the same servers are away. Most solutions have an election in that time.
 const PHASE: Duration = Duration::from_millis(2_500);
@@ -75,6 +82,7 @@ impl Drill {
     pub(super) fn plan(self, part: Part, storm: Plan) -> Plan {
         let mut plan = reliable(storm);
         match self {
+            // The part `elections` has no commands.
             Self::Counted if plan.clients.is_none() => plan.duration = FAULTLESS,
             Self::Counted => {
                 plan.duration = IDLE.end.since(Time::ZERO);
@@ -84,7 +92,7 @@ impl Drill {
             }
             Self::LongLog => {
                 plan.duration = FAULTLESS;
-                let bursts = evenly(at(3_000)..at(11_000), BURSTS);
+                let bursts = evenly(TIME_OF_BURSTS, BURSTS);
                 give(&mut plan, bursts.flat_map(|time| [time; BURST]));
             }
             Self::Away(servers) => {
@@ -103,8 +111,11 @@ impl Drill {
 fn reliable(mut plan: Plan) -> Plan {
     plan.cluster.voters = 3;
     plan.cluster.flush = Distribution::Constant(Duration::ZERO);
-    plan.cluster.raft.snapshot_every = plan.cluster.raft.snapshot_every.and(NonZeroU32::new(TEN_COMMANDS));
+    if plan.cluster.raft.snapshot_every.is_some() {
+        plan.cluster.raft.snapshot_every = NonZeroU32::new(TEN_COMMANDS);
+    }
 
+    // Nothing is lost. The course's tester calls `Start` directly, so commands take no time to arrive.
     plan.retain_storms(|_| false);
     plan.settle = None;
     plan.network.default.latency =
@@ -113,6 +124,7 @@ fn reliable(mut plan: Plan) -> Plan {
     plan.network.clients.latency = Distribution::Constant(Duration::ZERO);
     plan.network.clients.loss = Rate::ZERO;
 
+    // One client sends the scripted commands and no others, and never repeats one.
     if let Some(clients) = &mut plan.clients {
         clients.count = 1;
         clients.backoff.attempts = NonZeroU32::new(1);
@@ -124,31 +136,38 @@ fn reliable(mut plan: Plan) -> Plan {
 /// Lets the whole cluster run for a phase, then takes other servers away in each, and then gives all back.
 fn add_phases(plan: &mut Plan, part: Part) {
     let mut luck = Expansion::new(plan.seed);
-    let mut from = Time::ZERO + PHASE;
-
+    let mut start = Time::ZERO + PHASE;
     for _ in 0..PHASES {
-        let (span, servers) = (from..from + PHASE, plan.cluster.voters);
-        let crashes = part >= Part::Persistence && below(luck.word(), 3) > 0;
-        let away = |target| if crashes { Action::Crash(target) } else { cut_off(target) };
-
-        // Mostly as many are away as the cluster can bear. Otherwise no majority is left.
-        let bearable = (servers - 1) / 2;
-        let (takes_leader, others) = match below(luck.word(), 8) {
-            0..=3 => (true, bearable - 1),
-            4..=6 => (false, bearable),
-            _ => (true, servers - 1),
-        };
-        if takes_leader {
-            add_fault(plan, span.clone(), away(Target::Leader));
-        }
-        if others > 0 {
-            add_fault(plan, span.clone(), away(Target::Nodes(some_nodes(others, servers, &mut luck))));
-        }
-        from = span.end;
+        add_phase(plan, start..start + PHASE, part, &mut luck);
+        start += PHASE;
     }
 
-    plan.duration = (from + AGREEMENT_WITHIN).since(Time::ZERO);
+    plan.duration = (start + AGREEMENT_WITHIN).since(Time::ZERO);
     give_steadily(plan, Time::ZERO);
+}
+
+/// Takes some servers away for this span.
+fn add_phase(plan: &mut Plan, span: Range<Time>, part: Part, luck: &mut Expansion) {
+    // Once a solution saves its state, two phases in three crash their servers. The others cut them off.
+    let crashes = part >= Part::Persistence && below(luck.word(), 3) > 0;
+    let away = |target| if crashes { Action::Crash(target) } else { cut_off(target) };
+
+    // In seven phases of eight, as many are away as the cluster can bear: in four with the leader, and in
+    // three only random servers. The eighth leaves no majority.
+    let servers = plan.cluster.voters;
+    let bearable = (servers - 1) / 2;
+    let (takes_leader, random_servers) = match below(luck.word(), 8) {
+        0..=3 => (true, bearable - 1),
+        4..=6 => (false, bearable),
+        _ => (true, servers - 1),
+    };
+
+    if takes_leader {
+        add_fault(plan, span.clone(), away(Target::Leader));
+    }
+    if random_servers > 0 {
+        add_fault(plan, span, away(Target::Nodes(some_nodes(random_servers, servers, luck))));
+    }
 }
 
 /// Cuts the leader off while it and its successor get commands. Then the two change places.
@@ -159,13 +178,13 @@ fn add_backlog(plan: &mut Plan, commands: u64, part: Part) {
             Distribution::Uniform(Duration::from_millis(1), Duration::from_millis(25));
     }
 
-    let (first_cut, swap) = (at(3_000), at(8_000));
-    let end = swap + AGREEMENT_WITHIN;
-    add_fault(plan, first_cut..swap, cut_off(Target::Leader));
-    add_fault(plan, at(7_900)..end + PHASE, cut_off(Target::Leader));
+    // The second leader stays away beyond the end, so the others have to agree without it.
+    let end = FIRST_LEADER_AWAY.end + AGREEMENT_WITHIN;
+    add_fault(plan, FIRST_LEADER_AWAY, cut_off(Target::Leader));
+    add_fault(plan, SECOND_LEADER_LEAVES..end + PHASE, cut_off(Target::Leader));
 
     plan.duration = end.since(Time::ZERO);
-    give(plan, evenly(at(5_000)..at(7_500), commands));
+    give(plan, evenly(TIME_OF_BACKLOG, commands));
     give_steadily(plan, Time::ZERO);
 }
 
@@ -174,37 +193,24 @@ pub(super) fn prolonged(script: &Plan, period: &Range<Time>) -> Plan {
     let mut plan = script.clone();
     plan.duration = (period.start + AGREEMENT_WITHIN).since(Time::ZERO);
 
-    plan.faults.retain(|fault| matches!(fault.start, Start::At(start) if start < period.end));
+    // The faults of the period stay for good, and no later one begins.
+    remove_faults_from(&mut plan, period.end);
     for fault in &mut plan.faults {
         if end_of(fault).is_none_or(|end| end >= period.end) {
             fault.end = End::Never;
         }
     }
 
+    // The cluster can reach agreement only if commands keep coming.
     plan.extras.requests.retain(|request| request.at < period.end);
     give_steadily(&mut plan, period.end);
     plan
 }
 
-/// When a fault ends, if it has fixed times.
-pub(super) fn end_of(fault: &Fault) -> Option<Time> {
-    match (fault.start, fault.end) {
-        (_, End::Until(end)) => Some(end),
-        (Start::At(start), End::For(length)) => Some(start + length),
-        _ => None,
-    }
-}
-
-pub(super) fn add_fault(plan: &mut Plan, span: Range<Time>, action: Action) {
-    let (start, end) = (Start::At(span.start), End::Until(span.end));
-    plan.faults.push(Fault { id: None, start, spread: Duration::ZERO, end, action });
-}
-
-pub(super) const fn cut_off(target: Target) -> Action {
-    Action::Partition(Shape::Isolate(target))
-}
-
+/// `count` different nodes, drawn at random from the first `servers`.
 fn some_nodes(count: u32, servers: u32, luck: &mut Expansion) -> NodeSet {
+    assert!(count <= servers, "a drill takes away no more servers than it has");
+
     let mut nodes = NodeSet::default();
     while nodes.len() < count {
         nodes.insert(NodeId(1 + below(luck.word(), servers.into()) as u32));
@@ -230,11 +236,13 @@ fn give_steadily(plan: &mut Plan, after: Time) {
     give(plan, times.take_while(|time| *time < end));
 }
 
+/// `count` times with equal gaps. The first is the start of the span, and the last is a gap before its end.
 fn evenly(span: Range<Time>, count: u64) -> impl Iterator<Item = Time> {
     let gap = Duration::from_nanos(span.end.since(span.start).nanos() / count);
     (0..count).map(move |number| span.start + gap.saturating_mul(number))
 }
 
+/// The time that is this many milliseconds into a run.
 const fn at(milliseconds: u64) -> Time {
     Time::from_nanos(milliseconds * 1_000_000)
 }

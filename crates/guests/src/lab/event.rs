@@ -1,7 +1,16 @@
-//! The events of a server, read from the harness's remarks. `go/lab/story.go` has their form.
+//! The events of a server, read from the remarks that the harness makes in a run.
+//!
+//! The first line of a remark has six columns with tabs between them: kind, term, first index, last index,
+//! rule and text. Each further line is a detail. `go/lab/story.go` writes them.
+//!
+//! Details name code by its *place*: a function with its line, and then its callers, as in
+//! `send (raft.go:30), from ticker (raft.go:12)`.
 
 use squall::ids::NodeId;
 use squall::time::Time;
+
+/// Stands in a place between a function and its caller.
+pub(super) const CALLED_FROM: &str = ", from ";
 
 /// Something that a server did, in the student's terms.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -10,8 +19,9 @@ pub(super) struct Event {
     pub(super) node: NodeId,
     pub(super) kind: Kind,
     pub(super) term: u64,
-    /// The first and last index that it is about; 0 for none.
-    pub(super) indexes: (u64, u64),
+    /// The range of log indexes that it is about; both are 0 for none. Some kinds put other numbers here.
+    pub(super) first_index: u64,
+    pub(super) last_index: u64,
     /// What the server did, without its name.
     pub(super) text: String,
     /// The RPC and the place in the source, one a line.
@@ -39,11 +49,36 @@ pub(super) enum Kind {
     /// One of its last calls of this peer in such a run.
     Call(NodeId),
     Goroutines,
-    /// It departs from this rule of the paper.
+    /// It departs from this rule of the paper. The name begins with an [`Area`], as in `vote/old-log`.
     Departure {
         name: String,
         rule: String,
     },
+}
+
+/// The part of Raft in which a server departs from the paper.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Area {
+    /// Terms, votes and elections.
+    Vote,
+    /// The persistent state.
+    Save,
+    /// Appending and committing entries.
+    Log,
+    /// Handing entries to the service.
+    Apply,
+}
+
+impl Area {
+    /// The beginning of the names of its departures.
+    const fn prefix(self) -> &'static str {
+        match self {
+            Self::Vote => "vote",
+            Self::Save => "save",
+            Self::Log => "log",
+            Self::Apply => "apply",
+        }
+    }
 }
 
 /// What the harness counts in a drill.
@@ -61,30 +96,50 @@ impl Event {
     /// The event in a remark; `None` if it has another form.
     pub(super) fn read(time: Time, node: NodeId, remark: &str) -> Option<Self> {
         let mut lines = remark.lines();
-        let [kind, term, first, last, rule, text] =
-            Vec::from_iter(lines.next()?.splitn(6, '\t')).try_into().ok()?;
-        let indexes = (first.parse().ok()?, last.parse().ok()?);
-        let kind = match kind.strip_prefix("departure ") {
-            Some(name) => Kind::Departure { name: name.into(), rule: rule.into() },
-            None => match kind {
-                "vote" => Kind::Vote,
-                "leader" => Kind::Leader,
-                "restart" => Kind::Restart,
-                "apply" => Kind::Apply,
-                "state" => Kind::State,
-                "call" => Kind::Call(NodeId(first.parse().ok()?)),
-                "goroutines" => Kind::Goroutines,
-                "install" => Kind::Install,
-                "log" => Kind::Log,
-                "commit" => Kind::Commit,
-                "count started" => Kind::Count(Count::Started),
-                "count sent" => Kind::Count(Count::Sent),
-                "count saved" => Kind::Count(Count::Saved),
-                _ => Kind::Term,
+        let columns: Vec<&str> = lines.next()?.splitn(6, '\t').collect();
+        let [kind, term, first_index, last_index, rule, text] = columns.try_into().ok()?;
+
+        let kind = match kind {
+            "vote" => Kind::Vote,
+            "leader" => Kind::Leader,
+            "restart" => Kind::Restart,
+            "apply" => Kind::Apply,
+            "state" => Kind::State,
+            // A call has its peer in the column of the first index.
+            "call" => Kind::Call(NodeId(first_index.parse().ok()?)),
+            "goroutines" => Kind::Goroutines,
+            "install" => Kind::Install,
+            "log" => Kind::Log,
+            "commit" => Kind::Commit,
+            "count started" => Kind::Count(Count::Started),
+            "count sent" => Kind::Count(Count::Sent),
+            "count saved" => Kind::Count(Count::Saved),
+            other => match other.strip_prefix("departure ") {
+                Some(name) => Kind::Departure { name: name.into(), rule: rule.into() },
+                None => Kind::Term,
             },
         };
-        let details = lines.map(str::to_owned).collect();
-        Some(Self { time, node, kind, term: term.parse().ok()?, indexes, text: text.into(), details })
+
+        Some(Self {
+            time,
+            node,
+            kind,
+            term: term.parse().ok()?,
+            first_index: first_index.parse().ok()?,
+            last_index: last_index.parse().ok()?,
+            text: text.into(),
+            details: lines.map(str::to_owned).collect(),
+        })
+    }
+
+    /// Whether it is a departure from the paper in this area.
+    pub(super) fn departs_in(&self, area: Area) -> bool {
+        self.departure().is_some_and(|name| name.starts_with(area.prefix()))
+    }
+
+    /// Whether the server deletes entries of its log.
+    pub(super) fn deletes_entries(&self) -> bool {
+        self.text.contains("deletes")
     }
 
     /// The name of the departure, if it is one.
@@ -94,32 +149,39 @@ impl Event {
 
     /// The number of a [`Kind::Count`].
     pub(super) const fn number(&self) -> u64 {
-        self.indexes.0
+        self.first_index
     }
 
     /// The solution's function in which it happened, with its callers.
     pub(super) fn place(&self) -> Option<String> {
         let calls = self.detail_after("in ").or_else(|| self.detail_after("sent in "))?;
 
-        // Many solutions take their lock through a function of their own.
-        let callers =
-            calls.split_once(", from ").filter(|(first, _)| first.to_lowercase().contains("lock ("));
-        Some(callers.map_or(&*calls, |(_, callers)| callers).to_owned())
+        // Many solutions take their lock through a function of their own, whose name tells nothing.
+        if let Some((innermost, callers)) = calls.split_once(CALLED_FROM)
+            && innermost.to_lowercase().contains("lock (")
+        {
+            return Some(callers.to_owned());
+        }
+        Some(calls)
     }
 
-    /// Of [`Kind::Goroutines`]: where the goroutine that holds the lock waits, or else where it took the
-    /// lock.
+    /// The place at which the goroutine that holds the lock waits, or else at which it took the lock.
+    ///
+    /// Only [`Kind::Goroutines`] has that. Its details list the goroutines, each as `ACTIVITY in PLACE`.
     pub(super) fn holder_of_lock(&self) -> Option<String> {
-        let taken = self.detail_after("the lock is held since ")?;
-        let has_function = |calls: &str, wanted: &str| {
-            calls.split(", from ").any(|call| function_of(call) == function_of(wanted))
-        };
+        let taken_at = self.detail_after("the lock is held since ")?;
 
-        // Other goroutines may run the same function, but then they wait for the lock or for a reply.
-        let goroutines = self.details.iter().filter_map(|line| line.split_once(" in "));
-        let mut senders = goroutines.filter(|(doing, _)| doing.ends_with("sending on a channel"));
-        let holder = senders.find(|(_, calls)| taken.split(", from ").any(|call| has_function(calls, call)));
-        Some(holder.map_or(taken, |(_, calls)| calls.to_owned()))
+        // The holder is still in one of the functions in which it took the lock. Other goroutines may run
+        // the same function, but then they wait for the lock or for a reply, and not for a channel.
+        for line in &self.details {
+            if let Some((activity, waits_at)) = line.split_once(" in ")
+                && activity.ends_with("sending on a channel")
+                && have_common_function(&taken_at, waits_at)
+            {
+                return Some(waits_at.to_owned());
+            }
+        }
+        Some(taken_at)
     }
 
     /// The rest of the first detail that begins with these words.
@@ -127,12 +189,51 @@ impl Event {
         self.details.iter().find_map(|line| line.strip_prefix(words)).map(str::to_owned)
     }
 
+    /// Whether this log index is in its range.
     pub(super) fn is_about(&self, index: u64) -> bool {
-        (self.indexes.0..=self.indexes.1).contains(&index)
+        (self.first_index..=self.last_index).contains(&index)
     }
 }
 
 /// The name of the first function in a place such as `ticker (raft.go:12)`.
 pub(super) fn function_of(place: &str) -> &str {
     place.split(" (").next().unwrap_or(place)
+}
+
+/// Whether a function occurs in both places, callers included.
+fn have_common_function(one: &str, other: &str) -> bool {
+    let others: Vec<&str> = other.split(CALLED_FROM).map(function_of).collect();
+    one.split(CALLED_FROM).any(|call| others.contains(&function_of(call)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn read(remark: &str) -> Option<Event> {
+        Event::read(Time::ZERO, NodeId(1), remark)
+    }
+
+    #[test]
+    fn a_departure_has_its_area_indexes_and_place() {
+        let remark = "departure log/gap\t3\t4\t6\trule\ttext\nin rLock (a.go:1), from Append (a.go:9)";
+        let event = read(remark).expect("an event");
+
+        assert!(event.departs_in(Area::Log) && !event.departs_in(Area::Vote));
+        assert_eq!([3, 4, 6, 7].map(|index| event.is_about(index)), [false, true, true, false]);
+        assert_eq!(event.place().as_deref(), Some("Append (a.go:9)"));
+        assert_eq!(read("vote\t3\t4"), None);
+    }
+
+    #[test]
+    fn the_holder_of_the_lock_sends_on_a_channel_in_the_function_that_took_it() {
+        let holder_with = |goroutine: &str| {
+            let head = "goroutines\t1\t0\t0\t\t\nthe lock is held since apply (a.go:1)";
+            read(&format!("{head}\n{goroutine}"))?.holder_of_lock()
+        };
+
+        assert_eq!(holder_with("1 sending on a channel in apply (a.go:5)").unwrap(), "apply (a.go:5)");
+        assert_eq!(holder_with("1 sending on a channel in vote (a.go:7)").unwrap(), "apply (a.go:1)");
+        assert_eq!(holder_with("1 waiting for a reply in apply (a.go:5)").unwrap(), "apply (a.go:1)");
+    }
 }

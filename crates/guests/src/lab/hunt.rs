@@ -1,4 +1,5 @@
-//! The hunt in one part, and making its finding small.
+//! The hunt in one part: it tries seeds in order until one fails or its time is over. A failing run is then
+//! made small, so that its report is short.
 
 use super::event::{Event, Kind};
 use super::limits::{self, Missed};
@@ -22,6 +23,9 @@ pub(super) const FEWEST_RUNS: u64 = 20;
 pub(super) const FEWEST_REACHING: u64 = 3;
 const MOST_RUNS_TO_REACH: u64 = 60;
 
+/// The seeds of a hunt that only its time limits: more than it can ever try.
+const ENDLESS_SEEDS: Range<u64> = 0..u64::MAX / 2;
+
 /// The events that shrinking may take: some seconds for most solutions. With a limit on real time the same
 /// seed would tell another story on a busy machine.
 const SHRINK_EVENTS: u64 = 250_000;
@@ -34,11 +38,12 @@ pub(super) fn now() -> Instant {
 
 /// Something that was wrong in runs that did not fail.
 pub(super) struct Recurring<T> {
-    /// The first example, with the name of its part, its seed and its run.
+    /// The first example, with its part, its seed and its run.
     pub(super) example: T,
-    pub(super) part: &'static str,
+    pub(super) part: Part,
     pub(super) seed: u64,
     pub(super) script: Plan,
+    /// The number of runs that had it.
     pub(super) runs: u64,
 }
 
@@ -51,22 +56,36 @@ pub(super) struct Seen {
     pub(super) missed: BTreeMap<String, Recurring<Missed>>,
 }
 
+impl Seen {
+    /// The number of demands that were first missed in this part.
+    pub(super) fn missed_in(&self, part: Part) -> u64 {
+        self.missed.values().filter(|missed| missed.part == part).count() as u64
+    }
+}
+
+/// The first seed of a part that fails, with its run.
+pub(super) struct FailingSeed {
+    pub(super) part: Part,
+    pub(super) seed: u64,
+    pub(super) tried: Tried,
+}
+
 /// The result of a hunt.
 #[derive(Default)]
 pub(super) struct Hunted {
     pub(super) runs: u64,
     /// The number of runs that reached what the part is about.
     pub(super) reaching: u64,
-    /// The first seed that fails, with its run.
-    pub(super) finding: Option<(u64, Tried)>,
+    pub(super) failing_seed: Option<FailingSeed>,
 }
 
 /// The limits of a hunt.
 pub(super) struct Hunt {
-    pub(super) part: &'static str,
+    pub(super) part: Part,
     pub(super) year: Year,
     /// The seeds that the user has chosen.
     pub(super) seeds: Option<Range<u64>>,
+    /// When its time is over; `None` if only its seeds limit it.
     pub(super) until: Option<Instant>,
     pub(super) threads: usize,
 }
@@ -77,51 +96,69 @@ impl Hunt {
     /// # Errors
     /// If Squall itself panicked.
     pub(super) fn run(&self, trials: &Trials, seen: &mut Seen) -> Result<Hunted, String> {
-        let seeds = self.seeds.clone().unwrap_or(0..u64::MAX / 2);
+        let seeds = self.seeds.clone().unwrap_or(ENDLESS_SEEDS);
         let count = seeds.end - seeds.start;
         let progress = Progress::of_seeds(self.until.is_none().then_some(count));
 
+        // Seeds are tried in parallel, but their results are taken in order. So the first seed that fails
+        // does not depend on the number of threads.
         let mut hunted = Hunted::default();
         let mut trouble = None;
-        let work = |number| trials.of_seed(seeds.start + number);
-        runner::in_order(self.threads, count, work, |number, result| {
+        let try_seed = |number| trials.of_seed(seeds.start + number);
+        runner::in_order(self.threads, count, try_seed, |number, result| {
             let seed = seeds.start + number;
             progress.step();
-            hunted.runs += 1;
             match result {
+                Ok(tried) => self.take_result(seed, tried, &mut hunted, seen),
                 Err(message) => trouble = Some(format!("the run of seed {seed} broke off: {message}")),
-                Ok(tried) if tried.run.failure.is_some() => hunted.finding = Some((seed, tried)),
-                Ok(tried) => {
-                    hunted.reaching += u64::from(reaches(trials.part, &tried.run.events));
-                    self.note(seed, &tried, seen);
-                }
             }
 
-            let is_over = trouble.is_some() || hunted.finding.is_some() || self.has_enough(&hunted);
+            let is_over = trouble.is_some() || hunted.failing_seed.is_some() || self.has_enough(&hunted);
             if is_over || runner::was_interrupted() {
                 ControlFlow::Break(())
             } else {
                 ControlFlow::Continue(())
             }
         });
-        trouble.map_or(Ok(hunted), Err)
+
+        match trouble {
+            Some(message) => Err(message),
+            None => Ok(hunted),
+        }
     }
 
+    /// Whether the time is over, and the hunt has the runs for a verdict or has given up on getting them.
     fn has_enough(&self, hunted: &Hunted) -> bool {
         let is_late = self.until.is_some_and(|until| now() >= until);
         let has_reached = hunted.reaching >= FEWEST_REACHING || hunted.runs >= MOST_RUNS_TO_REACH;
         is_late && hunted.runs >= FEWEST_RUNS && has_reached
     }
 
-    fn note(&self, seed: u64, Tried { run, judging, .. }: &Tried, seen: &mut Seen) {
+    /// Adds the run of a seed to the result of this hunt, and its lesser problems to those of all hunts.
+    fn take_result(&self, seed: u64, tried: Tried, hunted: &mut Hunted, seen: &mut Seen) {
+        hunted.runs += 1;
+        if tried.run.failure.is_some() {
+            hunted.failing_seed = Some(FailingSeed { part: self.part, seed, tried });
+            return;
+        }
+
+        let run = &tried.run;
+        if reaches(self.part, &run.events) {
+            hunted.reaching += 1;
+        }
         for event in run.departures() {
             self.count(&mut seen.warnings, event.departure().unwrap_or_default(), event, seed, run);
         }
-        for missed in judging.drill.iter().flat_map(|drill| limits::missed(*drill, run, self.year)) {
-            self.count(&mut seen.missed, missed.title, &missed, seed, run);
+
+        // The course's limits hold only on the reliable network of a drill.
+        if let Some(drill) = tried.judging.drill {
+            for missed in limits::missed(drill, run, self.year) {
+                self.count(&mut seen.missed, missed.title, &missed, seed, run);
+            }
         }
     }
 
+    /// Counts a run for the problem with this name. The example is kept if the problem is new to `all`.
     fn count<T: Clone>(
         &self,
         all: &mut BTreeMap<String, Recurring<T>>,
@@ -151,6 +188,7 @@ pub(super) const fn goal(part: Part) -> &'static str {
     }
 }
 
+/// Whether a run with these events has reached the [`goal`] of a part.
 fn reaches(part: Part, events: &[Event]) -> bool {
     let steps: &[Kind] = match part {
         Part::Elections => &[Kind::Leader, Kind::Leader],
@@ -158,37 +196,53 @@ fn reaches(part: Part, events: &[Event]) -> bool {
         Part::Persistence => &[Kind::Restart, Kind::Apply],
         _ => &[Kind::Install],
     };
-    let mut events = events.iter();
-    steps.iter().all(|step| events.any(|event| event.kind == *step))
+
+    // The steps have to come in this order, so the search for each goes on where the last one has ended.
+    let mut later_events = events.iter();
+    steps.iter().all(|step| later_events.any(|event| event.kind == *step))
 }
 
 /// The smallest plan that is found to fail in the same way.
-pub(super) fn shrink(Tried { plan: origin, judging, run: found }: &Tried) -> Plan {
-    let Some(failure) = &found.failure else { return origin.clone() };
+pub(super) fn shrink(original: &Tried) -> Plan {
+    let Some(failure) = &original.run.failure else { return original.plan.clone() };
+    let script = &original.run.script;
 
-    // A cluster with fewer commands owes less, so it would stall for another reason.
-    let is_stall = matches!(failure, Failure::Stalled(_));
-    let has_load =
-        |plan: &Plan| plan.clients == origin.clients && plan.extras.requests == origin.extras.requests;
-    // The report and the page name one seed.
-    let may_be_tried =
-        |plan: &Plan| suits_the_lab(plan) && plan.seed == origin.seed && (!is_stall || has_load(plan));
-
-    let mut attempt = |plan: &Plan| {
-        let Some(made) = may_be_tried(plan).then(|| run(plan, *judging, false).ok()).flatten() else {
-            return Trial { failed: None, events: 0 };
-        };
-        let failure = made.failure.map(|failure| failure.for_shrinking(made.script.faults.len()));
-        Trial { failed: failure.map(|failure| (failure, made.script)), events: made.cost }
-    };
-
-    let failure = failure.for_shrinking(found.script.faults.len());
-    Shrink::new(found.script.clone(), failure, &mut attempt, &mut |_: &Plan| ())
-        .resolved_from(origin)
+    // Squall's shrinker proposes ever smaller plans, and keeps those that fail like the original.
+    let mut attempt = |smaller: &Plan| try_smaller(smaller, original);
+    let mut ignore_progress = |_: &Plan| ();
+    let failure = failure.for_shrinking(script.faults.len());
+    Shrink::new(script.clone(), failure, &mut attempt, &mut ignore_progress)
+        .resolved_from(&original.plan)
         .within(SHRINK_EVENTS)
         .until(&runner::was_interrupted)
         .finish()
         .plan
+}
+
+/// Runs a plan that the shrinker proposes. One that the lab can't use counts as a run without a failure.
+fn try_smaller(smaller: &Plan, original: &Tried) -> Trial {
+    if may_replace(smaller, original)
+        && let Ok(run) = run(smaller, original.judging, false)
+    {
+        let faults = run.script.faults.len();
+        let failed = run.failure.map(|failure| (failure.for_shrinking(faults), run.script));
+        return Trial { failed, events: run.cost };
+    }
+    Trial { failed: None, events: 0 }
+}
+
+/// Whether a smaller plan may be reported in place of the original, if it fails.
+fn may_replace(smaller: &Plan, original: &Tried) -> bool {
+    // The report and the page name one seed.
+    if !suits_the_lab(smaller) || smaller.seed != original.plan.seed {
+        return false;
+    }
+
+    // A cluster with fewer commands owes less, so it would stall for another reason.
+    let is_stall = matches!(original.run.failure, Some(Failure::Stalled(_)));
+    let has_same_load =
+        smaller.clients == original.plan.clients && smaller.extras.requests == original.plan.extras.requests;
+    has_same_load || !is_stall
 }
 
 #[cfg(test)]
@@ -220,8 +274,9 @@ mod tests {
 
     #[test]
     fn with_too_little_evidence_a_hunt_goes_on_and_then_has_no_verdict() {
-        let hunted = |runs, reaching| Hunted { runs, reaching, finding: None };
-        let late = Hunt { part: "snapshots", year: Year(2023), seeds: None, until: Some(now()), threads: 1 };
+        let hunted = |runs, reaching| Hunted { runs, reaching, failing_seed: None };
+        let late =
+            Hunt { part: Part::Snapshots, year: Year(2023), seeds: None, until: Some(now()), threads: 1 };
         assert!(late.has_enough(&hunted(20, 3)));
         assert!(!late.has_enough(&hunted(59, 2)));
         assert!(late.has_enough(&hunted(60, 2)));
@@ -229,8 +284,8 @@ mod tests {
         for (reaching, text, passes) in
             [(2, "no verdict: 2 of 60 runs had a snapshot on applyCh", false), (3, "holds in 60 runs", true)]
         {
-            let earlier = Outcome::of_hunt(Part::Log, "log", &hunted(60, 60), 0);
-            let outcome = Outcome::of_hunt(Part::Snapshots, "snapshots", &hunted(60, reaching), 0);
+            let earlier = Outcome::of_hunt(Part::Log, &hunted(60, 60), 0);
+            let outcome = Outcome::of_hunt(Part::Snapshots, &hunted(60, reaching), 0);
             assert_eq!(outcome.text, text);
 
             let conclusion = Conclusion {

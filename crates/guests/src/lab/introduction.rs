@@ -1,8 +1,8 @@
 //! The head of the report: which solution is tested, and what Squall can see of its state.
 
 use super::Lab;
-use super::survey::{Absence, FIELDS};
-use super::text::Text;
+use super::fields::FIELDS;
+use super::survey::Absence;
 use squall::cli::lab::{Part, Trouble};
 
 /// What can't be judged without the log.
@@ -12,41 +12,52 @@ const LOG_RULES: &str =
 impl Lab<'_> {
     /// Prints the head of the report.
     pub(super) fn introduce(&self) -> Result<(), Trouble> {
-        let mut text = Text::new(self.terminal.width());
+        let mut text = self.text();
+
+        // The files of these two years are alike.
         let year = match self.solution.year.0 {
             2023 => "2023 or 2024".to_owned(),
             year => year.to_string(),
         };
         text.paragraph(0, &format!("{}: the lab of {year}", self.solution.folder.display()));
 
-        let found = FIELDS.iter().filter_map(|what| Some(format!("{what}={}", self.survey.field(what)?)));
-        let found = Vec::from_iter(found).join(" ");
+        let found = self.found_fields();
         if !found.is_empty() {
-            text.hanging("Fields: ", 8, &format!("{found} (--field corrects them)"));
+            let head = "Fields: ";
+            text.hanging(head, head.len(), &format!("{} (--field corrects them)", found.join(" ")));
         }
         for line in self.unread_state().into_iter().chain(self.unread_calls()) {
             text.hanging("", 2, &line);
         }
 
+        // The user's environment may change how the solution behaves.
         if !self.survey.variables.is_empty() {
             text.paragraph(0, &format!("Your code gets {}.", self.survey.variables.join(" ")));
         }
         self.terminal.print(&(text.lines + "\n"))
     }
 
-    /// Whether this part or a later one is going to be tested.
-    fn reaches(&self, least: Part) -> bool {
-        self.parts().any(|((part, _), _)| part >= least && self.obstacle(part).is_none())
+    /// The fields that are read, each as `--field` would name it.
+    fn found_fields(&self) -> Vec<String> {
+        let mut found = Vec::new();
+        for what in FIELDS {
+            if let Some(field) = self.survey.field(what) {
+                found.push(format!("{what}={field}"));
+            }
+        }
+        found
     }
 
     /// A line for each field that the test needs and does not read: why, what is lost, and the remedy.
     fn unread_state(&self) -> Vec<String> {
         let mut lines = Vec::new();
         for what in FIELDS {
-            let (first_part, loss) = need(what);
+            let Need { first_part, loss } = need(what);
+            let is_part_tested = self.testable_parts().any(|part| part >= first_part);
+
             // The line on the log covers its base.
             let is_covered = what == "base" && self.survey.field("log").is_none();
-            let is_needed = self.reaches(first_part) && !is_covered;
+            let is_needed = is_part_tested && !is_covered;
 
             match self.survey.absence(what) {
                 Some(Absence::Unobserved) => return vec![self.unobserved()],
@@ -86,16 +97,26 @@ impl Lab<'_> {
     }
 }
 
-/// The first part that needs one of [`FIELDS`], and what is lost without it.
-fn need(what: &str) -> (Part, String) {
+/// What one of [`FIELDS`] is needed for.
+struct Need {
+    /// The first part that needs it.
+    first_part: Part,
+    /// A sentence on what is lost without it.
+    loss: String,
+}
+
+/// The need for one of [`FIELDS`].
+fn need(what: &str) -> Need {
+    let from = |first_part, loss: &str| Need { first_part, loss: loss.to_owned() };
     match what {
-        "term" => (Part::Elections, "Squall can't judge your handlers, nor read your log.".to_owned()),
-        "vote" => (Part::Elections, "Reports can't show where a vote was lost or not saved.".to_owned()),
-        "log" => (Part::Log, format!("So your log is a black box. Not observable: {LOG_RULES}.")),
-        "base" => (
+        "term" => from(Part::Elections, "Squall can't judge your handlers, nor read your log."),
+        "vote" => from(Part::Elections, "Reports can't show where a vote was lost or not saved."),
+        "log" => from(Part::Log, &format!("So your log is a black box. Not observable: {LOG_RULES}.")),
+        "base" => from(
             Part::Snapshots,
-            format!("In the part `snapshots` your log is a black box. Not observable: {LOG_RULES}."),
+            &format!("In the part `snapshots` your log is a black box. Not observable: {LOG_RULES}."),
         ),
-        _ => (Part::Log, "Reports can't show where an entry was committed.".to_owned()),
+        "commit" => from(Part::Log, "Reports can't show where an entry was committed."),
+        _ => unreachable!("{what} is not one of the fields"),
     }
 }

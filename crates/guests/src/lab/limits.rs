@@ -2,6 +2,9 @@
 //!
 //! A solution can miss them and still be a correct Raft. So they don't end the test, which goes on to look
 //! for broken rules. Each figure is that of the course's test that is named with it.
+//!
+//! The demands are judged in *drills*: runs without faults that give commands at fixed times. In these the
+//! harness reports *counts*: the index that `Start` returns, the commands in each RPC, and the saved bytes.
 
 use super::drills::{AT_ONCE, COMMANDS_AT_ONCE, COMMANDS_IN_TURN, Drill, IDLE, IN_TURN};
 use super::event::{Count, Event, Kind};
@@ -16,6 +19,8 @@ use std::ops::Range;
 /// The course's tester looks for a leader this often.
 const BETWEEN_LOOKS: Duration = Duration::from_millis(500);
 
+/// The most RPCs that three servers may send: for the first election, for a burst of commands, and in an idle
+/// second.
 const RPCS_TO_ELECT: usize = 30;
 const RPCS_FOR_BURST: usize = 42;
 const RPCS_WHEN_IDLE: usize = 60;
@@ -49,6 +54,13 @@ pub(super) struct Missed {
     pub(super) place: Option<String>,
 }
 
+/// The RPCs of one second, if they are far too many.
+pub(super) struct Flood {
+    pub(super) rpcs: usize,
+    /// The code that has sent most of them.
+    pub(super) place: String,
+}
+
 /// The demands that a solution has missed in this run of a drill.
 pub(super) fn missed(drill: Drill, run: &Run, year: Year) -> Vec<Missed> {
     let elections: Vec<&Event> = run.events.iter().filter(|event| event.kind == Kind::Leader).collect();
@@ -56,6 +68,7 @@ pub(super) fn missed(drill: Drill, run: &Run, year: Year) -> Vec<Missed> {
 
     let all = match (drill, &elections[..]) {
         (Drill::LongLog, _) => vec![state_too_large(run)],
+        // The figures for commands hold only while the first leader stays.
         (Drill::Counted, [first]) if has_commands => vec![
             too_many_to_elect(run, first),
             first_index(run),
@@ -72,8 +85,12 @@ pub(super) fn missed(drill: Drill, run: &Run, year: Year) -> Vec<Missed> {
     all.into_iter().flatten().collect()
 }
 
+/// The demand that the first leader stays. `elections` are the events in which servers became leaders.
 fn needless_elections(run: &Run, elections: &[&Event]) -> Option<Missed> {
-    let (needless, last) = (elections.len() - 1, elections.last()?);
+    let last = elections.last()?;
+    let needless = elections.len() - 1;
+
+    // The code to look at is that which began the last election.
     let is_campaign =
         |event: &&Event| event.kind == Kind::Vote && event.node == last.node && event.term == last.term;
 
@@ -91,6 +108,7 @@ fn needless_elections(run: &Run, elections: &[&Event]) -> Option<Missed> {
     })
 }
 
+/// The demand that the first election is for a term above 0.
 fn term_zero(first: &Event) -> Option<Missed> {
     (first.term == 0).then(|| Missed {
         title: "a leader in term 0",
@@ -101,7 +119,9 @@ fn term_zero(first: &Event) -> Option<Missed> {
     })
 }
 
+/// The demand on the RPCs up to this first election.
 fn too_many_to_elect(run: &Run, election: &Event) -> Option<Missed> {
+    // The tester counts on until its next look.
     let looks = election.time.nanos().div_ceil(BETWEEN_LOOKS.nanos());
     let seen = Time::ZERO + BETWEEN_LOOKS.saturating_mul(looks);
 
@@ -120,6 +140,7 @@ fn too_many_to_elect(run: &Run, election: &Event) -> Option<Missed> {
     })
 }
 
+/// The demand that the first command gets index 1.
 fn first_index(run: &Run) -> Option<Missed> {
     let start = counts(run, Count::Started).next()?;
     let index = start.number();
@@ -135,39 +156,46 @@ fn first_index(run: &Run) -> Option<Missed> {
     })
 }
 
+/// The demand that all servers apply each command promptly.
 fn too_slow(run: &Run) -> Option<Missed> {
     let is_late = |start: &&Event| agreed_at(run, start.number()).is_none_or(|at| at > start.time + PROMPTLY);
     let start = counts(run, Count::Started).find(is_late)?;
+    let index = start.number();
     let deadline = start.time + PROMPTLY;
 
+    let mut text = format!(
+        "Without any fault, index {index} was started at {}, and not applied by all servers within \
+         {PROMPTLY}.",
+        seconds(start.time)
+    );
+
     // If the entry has reached all logs, the code that sends it has done its part.
-    let events = || run.events.iter().filter(|event| event.is_about(start.number()));
-    let stores = events().filter(|event| event.kind == Kind::Log && event.time < deadline);
-    let is_stored = stores.map(|event| event.node).collect::<NodeSet>().len() == run.script.cluster.voters;
-    let (hint, place) = if is_stored {
-        let late_commit = events().find(|event| event.kind == Kind::Commit && event.time >= deadline);
-        (
-            " All had it in their logs by then, so look at the code that commits and applies.",
-            late_commit.and_then(Event::place),
-        )
+    let place = if is_in_all_logs(run, index, deadline) {
+        text += " All had it in their logs by then, so look at the code that commits and applies.";
+        let is_late_commit =
+            |event: &&Event| event.kind == Kind::Commit && event.is_about(index) && event.time >= deadline;
+        run.events.iter().find(is_late_commit).and_then(Event::place)
     } else {
-        ("", usual_place(&requests(run, start.time..deadline)))
+        usual_place(&requests(run, start.time..deadline))
     };
 
-    Some(Missed {
-        title: "slow agreement",
-        time: deadline,
-        test: "BasicAgree",
-        text: format!(
-            "Without any fault, index {} was started at {}, and not applied by all servers within {PROMPTLY}.{hint}",
-            start.number(),
-            seconds(start.time)
-        ),
-        place,
-    })
+    Some(Missed { title: "slow agreement", time: deadline, test: "BasicAgree", text, place })
 }
 
+/// Whether each server has changed its log at this index before the deadline.
+fn is_in_all_logs(run: &Run, index: u64, deadline: Time) -> bool {
+    let mut holders = NodeSet::default();
+    for event in &run.events {
+        if event.kind == Kind::Log && event.is_about(index) && event.time < deadline {
+            holders.insert(event.node);
+        }
+    }
+    holders.len() == run.script.cluster.voters
+}
+
+/// The demand on the bytes of RPCs, as a limit on the commands that they carry.
 fn sent_too_often(run: &Run) -> Option<Missed> {
+    // Heartbeats carry no commands, so their code is not to blame.
     let mut requests = requests(run, IN_TURN);
     requests.retain(|request| request.number() > 0);
 
@@ -184,9 +212,12 @@ fn sent_too_often(run: &Run) -> Option<Missed> {
     })
 }
 
+/// The demand on the RPCs for commands that are started at once.
 fn too_many_for_burst(run: &Run) -> Option<Missed> {
-    let last = counts(run, Count::Started).last()?.number();
-    let agreed = agreed_at(run, last)?;
+    // The burst has the last commands of the drill.
+    let last_index = counts(run, Count::Started).last()?.number();
+    let agreed = agreed_at(run, last_index)?;
+
     let requests = requests(run, AT_ONCE..agreed);
     (requests.len() > RPCS_FOR_BURST).then(|| Missed {
         title: "too many RPCs for agreement",
@@ -201,6 +232,7 @@ fn too_many_for_burst(run: &Run) -> Option<Missed> {
     })
 }
 
+/// The demand on the RPCs in a second without commands.
 fn too_many_when_idle(run: &Run) -> Option<Missed> {
     let requests = requests(run, IDLE);
     (requests.len() > RPCS_WHEN_IDLE).then(|| Missed {
@@ -215,6 +247,7 @@ fn too_many_when_idle(run: &Run) -> Option<Missed> {
     })
 }
 
+/// The demand that snapshots keep the saved state small.
 fn state_too_large(run: &Run) -> Option<Missed> {
     let saved = counts(run, Count::Saved).last()?;
     (saved.number() > STATE_BYTES).then(|| Missed {
@@ -230,14 +263,17 @@ fn state_too_large(run: &Run) -> Option<Missed> {
     })
 }
 
-/// The number of RPCs in the second up to this time, and the code that has sent most; `None` unless they are
-/// a flood. Only drills count them.
-pub(super) fn flood_before(run: &Run, end: Time) -> Option<(usize, String)> {
+/// The flood of RPCs in the second up to this time, if there is one. Only drills count RPCs.
+pub(super) fn flood_before(run: &Run, end: Time) -> Option<Flood> {
     let start = Time::from_nanos(end.nanos().saturating_sub(Duration::from_secs(1).nanos()));
     let requests = requests(run, start..end);
-    (requests.len() >= RPCS_OF_FLOOD).then_some(requests.len()).zip(usual_place(&requests))
+    if requests.len() < RPCS_OF_FLOOD {
+        return None;
+    }
+    Some(Flood { rpcs: requests.len(), place: usual_place(&requests)? })
 }
 
+/// The RPCs that were sent in this span. The number of each is that of the commands in it.
 fn requests(run: &Run, span: Range<Time>) -> Vec<&Event> {
     counts(run, Count::Sent).filter(|request| span.contains(&request.time)).collect()
 }
@@ -253,7 +289,9 @@ fn usual_place(requests: &[&Event]) -> Option<String> {
 
 /// When all servers had applied an index.
 fn agreed_at(run: &Run, index: u64) -> Option<Time> {
-    run.agreed.get(index.checked_sub(1)? as usize).copied()
+    // The list begins with index 1.
+    let position = index.checked_sub(1)?;
+    run.agreed.get(position as usize).copied()
 }
 
 /// The numbers of one kind that the harness has reported.

@@ -1,22 +1,42 @@
 //! `squall-guests lab`: tests a solution of the Raft lab of MIT 6.824 and 6.5840, part by part.
 //!
-//! ```text
-//! solution -> copy (source, tokens) -> module (toolchain) -> survey
-//!     -> hunt -> trials (drills, storms, chase) -> run (progress, limits) -> finding -> conclusion
-//! ```
+//! A solution is a student's Go package. It uses goroutines, locks and timers, and names its fields as it
+//! likes. Squall runs it in simulated time, and reports what goes wrong in the student's own terms. That
+//! takes four steps.
 //!
-//! The harness in `go/lab` runs inside the module. It finds the solution's state, mirrors it for Squall's
-//! checkers, and tells what each server does in the student's terms (`event`).
+//! 1. **Build.** `solution` finds and copies the package, with the help of `source` and `tokens`. `toolchain`
+//!    compiles the copy to WebAssembly, together with the *harness* in `go/lab`. The harness takes the place
+//!    of the course's tester. It mirrors the solution's state for Squall's checkers, and tells what each
+//!    server does (`event`).
+//! 2. **Survey.** The harness finds out which fields hold the term, the vote and the log, and which `parts`
+//!    are written (`survey`, `fields`). The `introduction` tells the user.
+//! 3. **Hunt.** For each part, `hunt` tries seed after seed (`trials`). A seed is either a *drill*, which
+//!    imitates a test of the course (`drills`), or a *storm* of random faults (`storms`). Each `run` is held
+//!    to the rules of Raft and to deadlines (`progress`), and a drill also to the course's `limits`.
+//! 4. **Report.** The first failing run is made small and repeated in detail (`problems`). `finding`
+//!    explains it, with `stuck` and `prints`, and the `conclusion` sums up.
+//!
+//! Three things can be wrong with a solution:
+//!
+//! - A *failure* is a broken rule, or a cluster that makes no progress. It ends the test.
+//! - A *missed demand* is a limit of the course that is not Raft's, such as the number of RPCs. It fails the
+//!   part, but the test goes on.
+//! - A *departure* is a step that does not follow the paper. It is only a warning unless the test is strict,
+//!   but a `chase` adds faults around it to bring its harm about.
 
 mod chase;
 mod conclusion;
 mod drills;
 mod event;
+mod faults;
+mod fields;
 mod finding;
 mod hunt;
 mod introduction;
 mod limits;
+mod parts;
 mod prints;
+mod problems;
 mod progress;
 mod run;
 mod solution;
@@ -31,23 +51,20 @@ mod trials;
 
 pub(crate) use survey::loaded;
 
-use conclusion::{Conclusion, Outcome, Problem};
-use finding::Finding;
+use conclusion::{Conclusion, Outcome};
 use hunt::{Hunt, Seen, now};
-use run::Failure;
+use parts::{PARTS, share_of_time};
 use solution::Solution;
-use squall::check::Property;
 use squall::cli::lab::{Arguments, Part, Terminal, Trouble};
-use squall::plan::Plan;
-use squall::report::{RunVerdict, shell_word};
+use squall::report::RunVerdict;
 use squall::runner;
-use squall::time::{Duration, Time};
+use squall::time::Duration;
 use std::time::Instant;
 use storms::Storms;
-use survey::{Harness, PARTS, Survey};
+use survey::{Harness, Survey};
 use text::Text;
 use toolchain::Go;
-use trials::{Trials, Tried};
+use trials::Trials;
 
 /// The real time of a hunt, unless the user names a time or seeds.
 const USUAL_TIME: Duration = Duration::from_secs(60);
@@ -65,25 +82,87 @@ struct Lab<'a> {
 /// # Errors
 /// If the solution can't be built or started, or a file can't be written.
 pub fn lab(arguments: &Arguments, terminal: &Terminal<'_>) -> Result<RunVerdict, Trouble> {
-    let fields = survey::field_settings(&arguments.field)?;
+    // The arguments are checked first, since the build takes seconds.
+    let named_fields = fields::named_fields(&arguments.field)?;
     let folder = solution::locate(&arguments.path).map_err(Trouble::BadInput)?;
+
     let go = Go::find()?;
     let solution = Solution::read(folder, &go).map_err(Trouble::BadInput)?;
-    let survey = Survey::new(&go.build(&solution)?, &solution, &fields)?;
+    let module = go.build(&solution)?;
+    let survey = Survey::new(&module, &solution, &named_fields)?;
+
     let lab = Lab { arguments, terminal, solution, survey };
     if arguments.play.is_some() {
         return lab.play();
     }
+
     runner::report_when_interrupted();
     lab.introduce()?;
-    lab.test_parts()
+    let conclusion = lab.test_parts()?;
+    lab.print_conclusion(&conclusion)?;
+    Ok(conclusion.verdict())
 }
 
 impl Lab<'_> {
-    /// The parts that were asked for, each with its name and its share of the time.
-    fn parts(&self) -> impl Iterator<Item = ((Part, &'static str), u32)> + use<> {
-        let wanted = self.arguments.part;
-        PARTS.into_iter().zip(1..).filter(move |((part, _), _)| wanted.is_none_or(|it| it == *part))
+    /// Serves the live page with the last part that is written.
+    fn play(&self) -> Result<RunVerdict, Trouble> {
+        let part = self.testable_parts().last().unwrap_or(Part::Elections);
+        let software = self.survey.software(part, Harness::CALM)?;
+        self.terminal.play(self.arguments, software, storms::objection)?;
+        Ok(RunVerdict::Pass)
+    }
+
+    /// Tests the parts in their order up to the first failure, and prints a line for each.
+    fn test_parts(&self) -> Result<Conclusion, Trouble> {
+        let end_of_test =
+            self.time_limit().map(|limit| now() + std::time::Duration::from_nanos(limit.nanos()));
+
+        let mut seen = Seen::default();
+        let mut outcomes = Vec::new();
+        let mut failing_seed = None;
+        for part in self.wanted_parts() {
+            let outcome = if let Some(why) = self.obstacle(part) {
+                Outcome::not_tested(part, why)
+            } else if failing_seed.is_some() || runner::was_interrupted() {
+                Outcome::not_tested(part, "not tried")
+            } else {
+                let hunt = self.hunt(part, end_of_test);
+                let hunted = hunt.run(&self.trials(part)?, &mut seen).map_err(Trouble::Failed)?;
+                let outcome = Outcome::of_hunt(part, &hunted, seen.missed_in(part));
+                failing_seed = hunted.failing_seed;
+                outcome
+            };
+
+            // A part takes a while, so its line does not wait for the others.
+            let style = outcome.style();
+            self.terminal.print(&format!("{:<13}{style}{}{style:#}\n", outcome.name, outcome.text))?;
+            outcomes.push(outcome);
+        }
+
+        // A failure is worth its report also after an interruption. The absence of one would mean nothing.
+        let failure = match failing_seed {
+            Some(failing_seed) => Some(self.failure(&failing_seed)?),
+            None if runner::was_interrupted() => {
+                return Err(Trouble::Failed("interrupted before the test was over".into()));
+            }
+            None => None,
+        };
+        Ok(Conclusion {
+            parts: outcomes,
+            failure,
+            missed: self.missed(&seen)?,
+            warnings: self.warnings(&seen)?,
+        })
+    }
+
+    /// The parts that the user has asked for: one, or all.
+    fn wanted_parts(&self) -> impl Iterator<Item = Part> {
+        PARTS.into_iter().filter(|part| self.arguments.part.is_none_or(|wanted| wanted == *part))
+    }
+
+    /// Those of them that can be tested.
+    fn testable_parts(&self) -> impl Iterator<Item = Part> {
+        self.wanted_parts().filter(|part| self.obstacle(*part).is_none())
     }
 
     /// Why a part can't be tested; `None` if it can.
@@ -97,227 +176,54 @@ impl Lab<'_> {
         (!self.survey.is_written(part)).then_some("not written yet")
     }
 
-    /// Serves the live page with the last part that is written.
-    fn play(&self) -> Result<RunVerdict, Trouble> {
-        let written = self.parts().map(|(part, _)| part).filter(|(part, _)| self.obstacle(*part).is_none());
-        let (part, name) = written.last().unwrap_or(PARTS[0]);
-        let software = self.survey.software(part, name, Harness::CALM)?;
-        self.terminal.play(self.arguments, software, storms::objection).map(|()| RunVerdict::Pass)
+    /// The real time that all hunts together may take; `None` if only the user's seeds limit them.
+    fn time_limit(&self) -> Option<Duration> {
+        let has_seeds = self.arguments.seed.is_some() || self.arguments.seeds.is_some();
+        if has_seeds { self.arguments.time } else { Some(self.arguments.time.unwrap_or(USUAL_TIME)) }
     }
 
-    fn test_parts(&self) -> Result<RunVerdict, Trouble> {
-        let Arguments { seed, seeds, time, .. } = self.arguments;
-        let time = time.or((seed.is_none() && seeds.is_none()).then_some(USUAL_TIME));
-        let end = time.map(|time| now() + std::time::Duration::from_nanos(time.nanos()));
-
-        let mut seen = Seen::default();
-        let mut parts = Vec::new();
-        let mut failed = None;
-        for ((part, name), _) in self.parts() {
-            let is_over = failed.is_some() || runner::was_interrupted();
-            let outcome = match self.obstacle(part).or(is_over.then_some("not tried")) {
-                Some(why) => Outcome::not_tested(name, why),
-                None => {
-                    let hunt = self.hunt(name, end.map(|end| self.end_of(part, end)));
-                    let hunted = hunt.run(&self.trials(part, name)?, &mut seen).map_err(Trouble::Failed)?;
-                    let missed = seen.missed.values().filter(|missed| missed.part == name).count();
-                    let outcome = Outcome::of_hunt(part, name, &hunted, missed as u64);
-                    failed = hunted.finding.map(|(seed, tried)| (part, name, seed, tried));
-                    outcome
-                }
-            };
-
-            let style = outcome.style();
-            self.terminal.print(&format!("{name:<13}{style}{}{style:#}\n", outcome.text))?;
-            parts.push(outcome);
-        }
-
-        let failure =
-            failed.map(|(part, name, seed, tried)| self.report(part, name, seed, &tried)).transpose()?;
-        if failure.is_none() && runner::was_interrupted() {
-            return Err(Trouble::Failed("interrupted before the test was over".into()));
-        }
-        let (missed, warnings) = (self.missed(&seen)?, self.warnings(&seen)?);
-        self.conclude(&Conclusion { parts, failure, missed, warnings })
+    /// When the time of a testable part is over, if it begins now.
+    fn end_of_part(&self, part: Part, end_of_test: Instant) -> Instant {
+        // This part and the later ones share the time that is left. So if an earlier part has taken more than
+        // its share, each of them gets less.
+        let time_left = end_of_test.saturating_duration_since(now());
+        let shares_left: u32 = self.testable_parts().filter(|other| *other >= part).map(share_of_time).sum();
+        now() + time_left / shares_left * share_of_time(part)
     }
 
-    /// When the time of a part is over. What earlier parts have taken beyond their shares is missing for all
-    /// that follow.
-    fn end_of(&self, part: Part, end_of_all: Instant) -> Instant {
-        let left = self.parts().filter(|((other, _), _)| *other >= part && self.obstacle(*other).is_none());
-        let shares: Vec<u32> = left.map(|(_, share)| share).collect();
-        now() + end_of_all.saturating_duration_since(now()) / shares.iter().sum::<u32>() * shares[0]
-    }
-
-    fn hunt(&self, part: &'static str, until: Option<Instant>) -> Hunt {
-        let Arguments { seed, seeds, .. } = self.arguments;
-        let seeds = seed.map(|seed| seed..seed.saturating_add(1)).or(seeds.clone());
+    /// The hunt in a part, which begins now.
+    fn hunt(&self, part: Part, end_of_test: Option<Instant>) -> Hunt {
+        let seeds = match self.arguments.seed {
+            Some(seed) => Some(seed..seed.saturating_add(1)),
+            None => self.arguments.seeds.clone(),
+        };
+        let until = end_of_test.map(|end| self.end_of_part(part, end));
         Hunt { part, year: self.solution.year, seeds, until, threads: self.arguments.threads() }
     }
 
-    fn trials(&self, part: Part, name: &str) -> Result<Trials, Trouble> {
+    /// The drills and storms of a part, each with the solution in its harness.
+    fn trials(&self, part: Part) -> Result<Trials, Trouble> {
         Ok(Trials {
             part,
-            storms: Storms::new(part, name, self.survey.software(part, name, Harness::STORM)?),
-            drilled: self.survey.software(part, name, Harness::DRILL)?,
+            storms: Storms::new(part, self.survey.software(part, Harness::STORM)?),
+            drilled: self.survey.software(part, Harness::DRILL)?,
             is_strict: self.arguments.strict,
         })
     }
 
-    fn conclude(&self, conclusion: &Conclusion) -> Result<RunVerdict, Trouble> {
+    /// Prints the end of the report, as text or as JSON.
+    fn print_conclusion(&self, conclusion: &Conclusion) -> Result<(), Trouble> {
         if self.arguments.json {
-            self.terminal.print_json(&conclusion.json())?;
-        } else {
-            let mut text = self.text();
-            conclusion.write(&mut text);
-            self.terminal.print(&text.lines)?;
-        }
-        Ok(conclusion.verdict())
-    }
-
-    /// Shrinks a failing run, reports it, and writes its page and prints.
-    fn report(
-        &self,
-        part: Part,
-        name: &'static str,
-        seed: u64,
-        found: &Tried,
-    ) -> Result<(Problem, RunVerdict), Trouble> {
-        let plan = if self.arguments.no_shrink { found.plan.clone() } else { hunt::shrink(found) };
-        let detailed = |plan: &Plan| run::run(plan, found.judging, true).map_err(Trouble::Failed);
-        let mut run = detailed(&plan)?;
-
-        // Servers tell their state only if they know when the run will end.
-        let usual = if found.judging.drill.is_some() { Harness::DRILL } else { Harness::STORM };
-        let repeat_with = |harness: Harness| {
-            let mut telling = plan.clone();
-            telling.cluster.implementation = self.survey.software(part, name, harness)?;
-            detailed(&telling)
-        };
-        match &run.failure {
-            Some(Failure::Stalled(stall)) => {
-                let told = repeat_with(Harness { deadline: Some(stall.period.end), ..usual })?;
-                run = run::Run { script: run.script, ..told };
-            }
-            Some(failure) if verdict(failure) == RunVerdict::Panicked && !failure.is_overwork() => {
-                let panic = Some(failure.time());
-                let told = repeat_with(Harness { panic, ..usual })?;
-                if told.events == run.events && told.failure.as_ref().map(Failure::time) == panic {
-                    run.events.extend(prints::last_states(&told));
-                }
-            }
-            _ => {}
+            return self.terminal.print_json(&conclusion.json());
         }
 
-        let command = self.command(name, seed, self.arguments.strict);
-        let mut problem = Problem {
-            part: name,
-            seed,
-            title: String::new(),
-            suspect: None,
-            report: self.text(),
-            files: Vec::new(),
-            command,
-        };
-        let Some(failure) = &run.failure else {
-            problem.title =
-                "the same seed gave another run, so your code depends on something outside".into();
-            return Ok((problem, RunVerdict::Nondeterminism));
-        };
-
-        let finding = Finding { run: &run, failure, solution: &self.solution, survey: &self.survey };
-        finding.write(&mut problem.report);
-        (problem.title, problem.suspect) = (finding.title().into(), finding.suspect());
-
-        let stem = format!("{name}-{seed}");
-        let page = self.page(&problem, &run.script, failure.time());
-        self.add_file(&mut problem, "page", &format!("{stem}.html"), &page)?;
-        self.add_file(&mut problem, "prints", &format!("{stem}.txt"), &prints::all_prints(&run))?;
-        Ok((problem, verdict(failure)))
+        let mut text = self.text();
+        conclusion.write(&mut text);
+        self.terminal.print(&text.lines)
     }
 
-    /// The missed demands of the course, each with a page that ends where it was missed.
-    fn missed(&self, seen: &Seen) -> Result<Vec<Problem>, Trouble> {
-        let mut all = Vec::new();
-        for (title, missed) in &seen.missed {
-            let command = self.command(missed.part, missed.seed, false);
-            let mut problem = Problem::of_missed(missed, self.text(), command);
-
-            let file = format!("{}-{}-{}.html", missed.part, missed.seed, title.replace(' ', "-"));
-            let page = self.page(&problem, &missed.script, missed.example.time);
-            self.add_file(&mut problem, "page", &file, &page)?;
-            all.push(problem);
-        }
-        Ok(all)
-    }
-
-    /// The warnings, each with a page that ends at its example.
-    fn warnings(&self, seen: &Seen) -> Result<Vec<Problem>, Trouble> {
-        let mut all = Vec::new();
-        for (name, warning) in &seen.warnings {
-            let mut problem =
-                Problem::of_warning(warning, self.text(), self.command(warning.part, warning.seed, true));
-            let file = format!("{}-{}-{}.html", warning.part, warning.seed, name.replace('/', "-"));
-            let page = self.page(&problem, &warning.script, warning.example.time);
-            self.add_file(&mut problem, "page", &file, &page)?;
-            all.push(problem);
-        }
-        Ok(all)
-    }
-
-    /// The page of a run up to just after its problem.
-    fn page(&self, problem: &Problem, script: &Plan, end: Time) -> String {
-        let duration = script.duration.min(end.since(Time::ZERO) + Duration::from_millis(1));
-        let about = format!(
-            "At {}: {}. To repeat it: {}",
-            text::seconds(end),
-            problem.title.trim_end_matches('.'),
-            problem.command
-        );
-        self.terminal.page(&Plan { about, duration, ..script.clone() })
-    }
-
-    /// Writes a file about a problem, unless it would be empty. A folder that can't be written does not hide
-    /// the verdict.
-    fn add_file(
-        &self,
-        problem: &mut Problem,
-        what: &'static str,
-        name: &str,
-        content: &str,
-    ) -> Result<(), Trouble> {
-        if content.is_empty() {
-            return Ok(());
-        }
-        let file = self.arguments.out.join(name);
-        let written = match self.terminal.write(&file, content) {
-            Ok(()) => Ok(file.display().to_string()),
-            Err(Trouble::Failed(why)) => Err(why),
-            Err(other) => return Err(other),
-        };
-        problem.files.push((what, written));
-        Ok(())
-    }
-
+    /// An empty text as wide as the terminal.
     fn text(&self) -> Text {
         Text::new(self.terminal.width())
-    }
-
-    /// The command that repeats a seed.
-    fn command(&self, part: &str, seed: u64, is_strict: bool) -> String {
-        let fields: String =
-            self.arguments.field.iter().map(|it| format!(" --field {}", shell_word(it))).collect();
-        let strict = if is_strict { " --strict" } else { "" };
-        let folder = self.solution.folder.to_string_lossy();
-        let program = squall::adapters::program();
-        format!("{program} lab {} --part {part} --seed {seed}{fields}{strict}", shell_word(&folder))
-    }
-}
-
-fn verdict(failure: &Failure) -> RunVerdict {
-    match failure {
-        Failure::Stalled(_) => RunVerdict::Expectation,
-        Failure::Broken { name, .. } if *name == Property::SoundImplementation.name() => RunVerdict::Panicked,
-        Failure::Broken { .. } | Failure::Departed(_) => RunVerdict::Safety,
     }
 }

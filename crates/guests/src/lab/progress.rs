@@ -1,5 +1,9 @@
 //! What a cluster owes: a leader and agreement, whenever a majority has been together for long enough.
 //!
+//! A *drill* is a run with scripted faults on a reliable network, and a *storm* one with random faults. A
+//! majority is *served* once each member has applied a new command; without commands, once all follow a
+//! leader.
+//!
 //! A *period* is a time in which no link and no server comes or goes. In a drill each period with a majority
 //! has the course's deadlines. A storm has one period, after its faults, and is given more time: replies may
 //! still be late then, and calls may still wait.
@@ -49,6 +53,7 @@ struct Server {
     cut_from: NodeSet,
 }
 
+/// A time in which no link and no server comes or goes.
 struct Period {
     since: Time,
     /// A majority whose members all reach each other, if there is one.
@@ -86,24 +91,15 @@ impl Progress {
         }
     }
 
+    /// Takes the next record of the run.
     pub(super) fn observe(&mut self, record: &Record) {
-        let has_changed = record.node.as_node().is_some_and(|node| self.follow(node, record));
-        let is_settled = record.body == Body::Settled && record.time >= Time::ZERO + CALM;
-        let begins_period = if self.is_drill { has_changed } else { is_settled };
-        if begins_period {
+        if let Some(node) = record.node.as_node() {
+            self.follow(node, record);
+        }
+        if self.begins_period(record) {
             self.begin_period(record.time);
         }
-
-        let Some(Period { since, group: Some(group), is_served: false, applied, .. }) = self.period else {
-            return;
-        };
-        let led = self.led_by(group);
-        let may_end = self.is_drill || record.time >= since + SHORTEST_RECOVERY;
-        let is_served = may_end && self.lagging(group, applied).is_empty();
-        if let Some(period) = &mut self.period {
-            period.led = period.led.max(led);
-            period.is_served = is_served;
-        }
+        self.update_period(record.time);
     }
 
     /// When the present period began, if its majority has done what it owes.
@@ -118,54 +114,101 @@ impl Progress {
 
     /// The stall, if a deadline of the present period has passed by this time.
     pub(super) fn stall(&self, now: Time) -> Option<Stall> {
-        let period = self.period.as_ref().filter(|period| !period.is_served)?;
-        let deadline = period.since
-            + match (self.is_drill, period.led.is_some()) {
-                (true, false) => LEADER_WITHIN,
-                (true, true) => AGREEMENT_WITHIN,
-                (false, _) => RECOVERY_WITHIN,
-            };
-        let group = period.group.filter(|_| now >= deadline)?;
+        // Nothing is owed without a majority.
+        let period = self.period.as_ref()?;
+        let group = period.group?;
+        if period.is_served {
+            return None;
+        }
 
-        let is_only_slow = |node: &NodeId| {
-            !self.is_drill
-                && self.servers[node.slot()].applied_at.is_some_and(|last| last + STANDSTILL >= deadline)
-        };
-        let lagging: NodeSet =
-            self.lagging(group, period.applied).iter().filter(|node| !is_only_slow(node)).collect();
-        let had_leader = period.led > Some(period.term) || self.led_by(group).is_some();
-        let stall = Stall { period: period.since..deadline, group, had_leader, lagging };
-        (!lagging.is_empty()).then_some(stall)
+        let deadline = period.since + self.time_allowed(period);
+        if now < deadline {
+            return None;
+        }
+
+        let behind = self.lagging(group, period.applied);
+        let lagging: NodeSet = behind.iter().filter(|node| !self.is_only_slow(*node, deadline)).collect();
+        if lagging.is_empty() {
+            return None;
+        }
+
+        let was_one_elected = period.led.is_some_and(|term| term > period.term);
+        let had_leader = was_one_elected || self.led_by(group).is_some();
+        Some(Stall { period: period.since..deadline, group, had_leader, lagging })
     }
 
     /// Since when a server has been without a majority, if its whole candidacy for this term fell in that
     /// time.
     pub(super) fn in_minority_since(&self, node: NodeId, term: u64) -> Option<Time> {
-        let period = self.period.as_ref().filter(|period| self.is_drill && term > period.term)?;
-        (!self.is_majority(self.reached_by(node))).then_some(period.since)
+        // The periods of a storm don't follow its faults.
+        if !self.is_drill {
+            return None;
+        }
+
+        // A candidacy for a term that no server had at the beginning of the period has begun within it.
+        let period = self.period.as_ref()?;
+        let has_begun_in_period = term > period.term;
+        let reaches_majority = self.is_majority(self.reached_by(node));
+        (has_begun_in_period && !reaches_majority).then_some(period.since)
     }
 
-    /// Takes a record of a server. Returns whether it or one of its links has come or gone.
-    fn follow(&mut self, node: NodeId, record: &Record) -> bool {
+    /// How long the majority of a period may take to be served.
+    fn time_allowed(&self, period: &Period) -> Duration {
+        if !self.is_drill {
+            RECOVERY_WITHIN
+        } else if period.led.is_some() {
+            AGREEMENT_WITHIN
+        } else {
+            LEADER_WITHIN
+        }
+    }
+
+    /// Whether a server is still catching up at the deadline of a storm. A drill allows no such excuse.
+    fn is_only_slow(&self, node: NodeId, deadline: Time) -> bool {
+        let applied_at = self.servers[node.slot()].applied_at;
+        !self.is_drill && applied_at.is_some_and(|last| last + STANDSTILL >= deadline)
+    }
+
+    /// Updates what is seen of a server by one of its records.
+    fn follow(&mut self, node: NodeId, record: &Record) {
         let server = &mut self.servers[node.slot()];
         match record.body {
             Body::Booted { .. } => server.is_up = true,
+            // Cuts belong to the network, and outlast a crash.
             Body::Crashed => *server = Server { cut_from: server.cut_from, ..Server::default() },
-            Body::Cut { to } => to.as_node().into_iter().for_each(|to| server.cut_from.insert(to)),
-            Body::Healed { to } => to.as_node().into_iter().for_each(|to| server.cut_from.remove(to)),
+            Body::Cut { to } if let Some(peer) = to.as_node() => server.cut_from.insert(peer),
+            Body::Healed { to } if let Some(peer) = to.as_node() => server.cut_from.remove(peer),
             Body::RoleChanged { role, term, .. } => {
-                (server.term, server.leads) = (term.0, role == Role::Leader)
+                server.term = term.0;
+                server.leads = role == Role::Leader;
             }
             Body::Applied { index, .. } => {
-                (server.applied, server.applied_at) = (index.0, Some(record.time));
+                server.applied = index.0;
+                server.applied_at = Some(record.time);
                 self.applied = self.applied.max(index.0);
             }
             _ => {}
         }
-        matches!(record.body, Body::Booted { .. } | Body::Crashed | Body::Cut { .. } | Body::Healed { .. })
     }
 
+    /// Whether a new period begins with this record.
+    fn begins_period(&self, record: &Record) -> bool {
+        // The only period of a storm begins when its faults are over.
+        if !self.is_drill {
+            return record.body == Body::Settled && record.time >= Time::ZERO + CALM;
+        }
+
+        let is_of_server = record.node.as_node().is_some();
+        is_of_server
+            && matches!(
+                record.body,
+                Body::Booted { .. } | Body::Crashed | Body::Cut { .. } | Body::Healed { .. }
+            )
+    }
+
+    /// Ends the present period, and begins the next.
     fn begin_period(&mut self, now: Time) {
+        // A majority that was not served for a while might have missed its deadline in a longer period.
         if let Some(Period { since, group: Some(_), is_served: false, .. }) = self.period
             && now >= since + SUSPICIOUS
         {
@@ -179,14 +222,32 @@ impl Progress {
             Some(Period { since: now, group, applied: self.applied, term, led: None, is_served: false });
     }
 
-    fn majority(&self) -> Option<NodeSet> {
-        let is_together = |group: &NodeSet| {
-            group.iter().all(|member| self.reached_by(member).intersection(*group) == *group)
+    /// Notes who leads the majority of the present period, and whether it is served by now. It stays so then.
+    fn update_period(&mut self, now: Time) {
+        let Some(Period { since, group: Some(group), is_served: false, applied, .. }) = self.period else {
+            return;
         };
-        self.nodes()
-            .map(|node| self.reached_by(node))
-            .filter(|group| self.is_majority(*group))
-            .find(is_together)
+
+        let led = self.led_by(group);
+        let has_lasted_enough = self.is_drill || now >= since + SHORTEST_RECOVERY;
+        let is_served = has_lasted_enough && self.lagging(group, applied).is_empty();
+
+        if let Some(period) = &mut self.period {
+            period.led = period.led.max(led);
+            period.is_served = is_served;
+        }
+    }
+
+    /// A majority whose members all reach each other, if the servers that one of them reaches are such.
+    fn majority(&self) -> Option<NodeSet> {
+        for node in self.nodes() {
+            let group = self.reached_by(node);
+            let reaches_whole_group = |member| self.reached_by(member).intersection(group) == group;
+            if self.is_majority(group) && group.iter().all(reaches_whole_group) {
+                return Some(group);
+            }
+        }
+        None
     }
 
     /// The running servers with which one can talk in both directions, itself included.

@@ -1,14 +1,20 @@
 //! One run of a solution: it ends at the first failure, or once the cluster has done what it owes.
+//!
+//! A [`Watch`] observes the simulator. It hands each record to Squall's checkers of safety and to
+//! [`Progress`], which holds the deadlines, and it collects the events that the harness reports. A run is
+//! either a *drill*, with scripted faults and the course's deadlines, or a *storm* of random faults.
 
-use super::drills::{Drill, end_of};
+use super::drills::Drill;
 use super::event::{Event, Kind};
+use super::faults::{end_of, start_of};
 use super::progress::{Progress, Stall};
 use super::text::seconds;
 use squall::check::{Check, Checkers, Property, Verdict};
 use squall::fuzz::{self, Resolver, Signature};
 use squall::ids::NodeId;
-use squall::plan::{Plan, Start};
+use squall::plan::Plan;
 use squall::replica::{Role, Software, Topic};
+use squall::report::RunVerdict;
 use squall::runner::{self, Options};
 use squall::time::Time;
 use squall::trace::{Body, Loss, Note, Observer, Record, digest};
@@ -42,10 +48,13 @@ pub(super) enum Failure {
     /// A rule was broken, at this record.
     Broken {
         name: &'static str,
+        /// What the rule demands.
         demand: &'static str,
+        /// How it was broken.
         message: String,
         record: Record,
     },
+    /// The cluster has missed a deadline.
     Stalled(Stall),
     /// A server has departed from the paper in a strict test.
     Departed(Event),
@@ -57,6 +66,22 @@ impl Failure {
             Self::Broken { record, .. } => record.time,
             Self::Stalled(stall) => stall.period.end,
             Self::Departed(event) => event.time,
+        }
+    }
+
+    /// The name of the broken rule, if the failure is one.
+    pub(super) const fn broken_rule(&self) -> Option<&'static str> {
+        if let Self::Broken { name, .. } = self { Some(*name) } else { None }
+    }
+
+    /// The verdict of a test that has this failure.
+    pub(super) fn verdict(&self) -> RunVerdict {
+        match self {
+            Self::Stalled(_) => RunVerdict::Expectation,
+            Self::Broken { name, .. } if *name == Property::SoundImplementation.name() => {
+                RunVerdict::Panicked
+            }
+            Self::Broken { .. } | Self::Departed(_) => RunVerdict::Safety,
         }
     }
 
@@ -78,6 +103,21 @@ impl Failure {
     }
 }
 
+/// What a server has printed in one step.
+pub(super) struct Print {
+    pub(super) time: Time,
+    pub(super) node: NodeId,
+    pub(super) text: String,
+}
+
+/// A message that a server has received.
+pub(super) struct Received {
+    pub(super) time: Time,
+    pub(super) from: NodeId,
+    /// The message in the solution's own terms.
+    pub(super) message: String,
+}
+
 /// A run that is over.
 pub(super) struct Run {
     pub(super) failure: Option<Failure>,
@@ -93,10 +133,10 @@ pub(super) struct Run {
     /// The numbers of messages that the network has lost by chance, and that it has delayed.
     pub(super) lost: u64,
     pub(super) late: u64,
-    /// What the solution printed in each step, if that was asked for.
-    pub(super) printed: Vec<(Time, NodeId, String)>,
-    /// The last message that each node has received, with its time and sender, if the same was asked for.
-    pub(super) received: BTreeMap<NodeId, (Time, NodeId, String)>,
+    /// What the solution has printed. Only a detailed run keeps that.
+    pub(super) printed: Vec<Print>,
+    /// The last message that each node has received. Only a detailed run keeps that.
+    pub(super) received: BTreeMap<NodeId, Received>,
     /// The highest index that any node has applied.
     pub(super) applied: u64,
     /// The number of events of the simulator.
@@ -110,7 +150,6 @@ impl Run {
             script,
             events: Vec::new(),
             counts: Vec::new(),
-
             agreed: Vec::new(),
             undecided: Vec::new(),
             lost: 0,
@@ -122,16 +161,23 @@ impl Run {
         }
     }
 
-    /// The first departure from the paper of each kind, by the names of the kinds.
+    /// The first departure from the paper of each kind, sorted by the names of the kinds.
     pub(super) fn departures(&self) -> Vec<&Event> {
-        let named = self.events.iter().rev().filter_map(|event| Some((event.departure()?, event)));
-        BTreeMap::from_iter(named).into_values().collect()
+        let mut first_by_name = BTreeMap::new();
+        for event in &self.events {
+            if let Some(name) = event.departure() {
+                first_by_name.entry(name).or_insert(event);
+            }
+        }
+        first_by_name.into_values().collect()
     }
 }
 
+/// Observes a run while it is made, and ends it.
 struct Watch {
     judging: Judging,
     checkers: Checkers,
+    /// Notes when each fault struck and whom, for the script.
     resolver: Resolver,
     progress: Progress,
     /// When the last fault of a drill begins or ends.
@@ -139,10 +185,12 @@ struct Watch {
     /// The number of violations that were looked at, and the records since then that may have shown one.
     judged: u64,
     suspects: Vec<Record>,
+    /// Whether prints and messages are kept.
     is_detailed: bool,
     printed_bytes: usize,
+    /// Each message in the solution's own terms, by the hash of its content.
     descriptions: BTreeMap<u64, String>,
-    last_event: Option<Record>,
+    last_record: Option<Record>,
     run: Run,
 }
 
@@ -162,11 +210,14 @@ pub(super) fn run(plan: &Plan, judging: Judging, is_detailed: bool) -> Result<Ru
         is_detailed,
         printed_bytes: 0,
         descriptions: BTreeMap::new(),
-        last_event: None,
+        last_record: None,
         run: Run::new(plan.clone()),
     };
 
-    let end = runner::watch(plan, plan.seed, &mut watch, &Options::default()).map_err(|it| it.message)?;
+    let end =
+        runner::watch(plan, plan.seed, &mut watch, &Options::default()).map_err(|panic| panic.message)?;
+
+    // No later record prompts a look at the last step, or at a deadline that passed in silence.
     watch.judge();
     watch.judge_progress(end.time);
 
@@ -179,13 +230,17 @@ pub(super) fn run(plan: &Plan, judging: Judging, is_detailed: bool) -> Result<Ru
     })
 }
 
+/// The last time within the run at which a scripted fault begins or ends.
 fn last_change(plan: &Plan) -> Time {
-    let starts = plan.faults.iter().filter_map(|fault| match fault.start {
-        Start::At(start) => Some(start),
-        Start::When { .. } => None,
-    });
-    let times = starts.chain(plan.faults.iter().filter_map(end_of));
-    times.filter(|time| *time < Time::ZERO + plan.duration).max().unwrap_or(Time::ZERO)
+    let end_of_run = Time::ZERO + plan.duration;
+    let starts = plan.faults.iter().filter_map(start_of);
+    let ends = plan.faults.iter().filter_map(end_of);
+    starts.chain(ends).filter(|time| *time < end_of_run).max().unwrap_or(Time::ZERO)
+}
+
+/// The rule of Squall's checkers that has this name; `None` for the lab's own rules.
+pub(super) fn property_named(name: &str) -> Option<Property> {
+    Property::ALL.into_iter().find(|property| property.name() == name)
 }
 
 /// Whether a server has gone on leading its term after a restart.
@@ -193,42 +248,71 @@ fn last_change(plan: &Plan) -> Time {
 /// It may then reuse the index of an entry that was lost in the crash before anyone saw it. The checker of
 /// log matching remembers that entry, although no log has it. True harm still shows in the applied commands.
 fn has_resumed_leadership(events: &[Event]) -> bool {
-    let mut led = BTreeSet::new();
-    events.iter().any(|event| event.kind == Kind::Leader && !led.insert((event.node, event.term)))
+    let mut leaderships = BTreeSet::new();
+    for election in events.iter().filter(|event| event.kind == Kind::Leader) {
+        let is_new = leaderships.insert((election.node, election.term));
+        if !is_new {
+            return true;
+        }
+    }
+    false
 }
 
 impl Watch {
-    /// Looks at new violations. The remarks of their step have come by then.
+    /// Makes the earliest new violation the failure of the run. Call it only once a step is over: whether a
+    /// violation counts depends on the remarks of its step, which come last.
     fn judge(&mut self) {
-        if self.run.failure.is_some() || self.checkers.violations() == self.judged {
+        let has_new_violations = self.checkers.violations() != self.judged;
+        if self.run.failure.is_some() || !has_new_violations {
             return;
         }
         self.judged = self.checkers.violations();
 
-        let has_kept_suffix = self.run.events.iter().any(|it| it.departure() == Some(SUFFIX_KEPT));
-        let counts = |check: &Check| match Property::ALL.into_iter().find(|it| it.name() == check.name) {
-            Some(Property::LogMatching) => !has_kept_suffix && !has_resumed_leadership(&self.run.events),
-            property => property.is_none_or(|it| squall_page::lab::rule(it).is_some()),
-        };
-
         let suspects = std::mem::take(&mut self.suspects);
-        let broken = self.checkers.verdicts().into_iter().filter(counts).filter_map(|check| {
-            let Verdict::Violated(violation) = check.verdict else { return None };
-            let record = *suspects.iter().find(|it| it.id == violation.record)?;
-            Some((
-                violation.record,
-                Failure::Broken { name: check.name, demand: check.about, message: violation.message, record },
-            ))
-        });
-        self.run.failure = broken.min_by_key(|(record, _)| *record).map(|(_, failure)| failure);
+        let mut failures = Vec::new();
+        for check in self.checkers.verdicts() {
+            if self.is_binding(&check)
+                && let Verdict::Violated(violation) = check.verdict
+                && let Some(&record) = suspects.iter().find(|record| record.id == violation.record)
+            {
+                let failure = Failure::Broken {
+                    name: check.name,
+                    demand: check.about,
+                    message: violation.message,
+                    record,
+                };
+                failures.push((record.id, failure));
+            }
+        }
+
+        let earliest = failures.into_iter().min_by_key(|(record_id, _)| *record_id);
+        self.run.failure = earliest.map(|(_, failure)| failure);
     }
 
+    /// Whether the solution fails if it violates this check.
+    fn is_binding(&self, check: &Check) -> bool {
+        let events = &self.run.events;
+        match property_named(check.name) {
+            // Two habits of solutions make logs differ, and may still do no harm.
+            Some(Property::LogMatching) => {
+                let has_kept_suffix = events.iter().any(|event| event.departure() == Some(SUFFIX_KEPT));
+                !has_kept_suffix && !has_resumed_leadership(events)
+            }
+            // Squall has more rules than the lab demands.
+            Some(property) => squall_page::lab::rule(property).is_some(),
+            // The lab's own rules are always binding.
+            None => true,
+        }
+    }
+
+    /// Fails the run if the cluster has missed a deadline by this time.
     fn judge_progress(&mut self, now: Time) {
         if self.run.failure.is_none() {
             self.run.failure = self.progress.stall(now).map(Failure::Stalled);
         }
     }
 
+    /// Fails the run if this new leader can't have heard from a majority.
     fn judge_election(&mut self, node: NodeId, term: u64, record: &Record) {
         let Some(since) = self.progress.in_minority_since(node, term) else { return };
         self.run.failure.get_or_insert(Failure::Broken {
@@ -242,44 +326,56 @@ impl Watch {
         });
     }
 
+    /// Takes from a record of a server what the run keeps of it.
     fn follow(&mut self, node: NodeId, record: &Record) {
         match record.body {
             Body::RoleChanged { role: Role::Leader, term, .. } => self.judge_election(node, term.0, record),
             Body::Applied { .. } => {
-                let agreed = self.run.agreed.len().max(self.progress.applied_by_all() as usize);
-                self.run.agreed.resize(agreed, record.time);
+                let applied_by_all = self.progress.applied_by_all() as usize;
+                if applied_by_all > self.run.agreed.len() {
+                    self.run.agreed.resize(applied_by_all, record.time);
+                }
             }
-
             Body::Lost { why: Loss::Random, .. } => self.run.lost += 1,
             Body::Delayed { .. } => self.run.late += 1,
+            // The report shows the last message before the failure, so no later one may replace it.
             Body::Delivered { from, hash, .. } if self.run.failure.is_none() => {
-                let described = from.as_node().zip(self.descriptions.get(&hash));
-                self.run
-                    .received
-                    .extend(described.map(|(from, text)| (node, (record.time, from, text.clone()))));
+                if let Some(from) = from.as_node()
+                    && let Some(message) = self.descriptions.get(&hash)
+                {
+                    self.run
+                        .received
+                        .insert(node, Received { time: record.time, from, message: message.clone() });
+                }
             }
             _ => {}
         }
     }
 
+    /// Keeps an event of the harness. In a strict test a departure from the paper fails the run.
     fn take_event(&mut self, event: Event) {
         if matches!(event.kind, Kind::Count(_)) {
-            return self.run.counts.push(event);
+            self.run.counts.push(event);
+            return;
         }
+
         if self.judging.is_strict && event.departure().is_some() {
             self.run.failure.get_or_insert(Failure::Departed(event.clone()));
         }
         self.run.events.push(event);
     }
 
+    /// Keeps what a server has printed. Beyond [`MOST_PRINTED`] bytes, the older half is dropped.
     fn take_print(&mut self, note: &Note<'_>) {
         let printed = &mut self.run.printed;
         self.printed_bytes += note.text.len();
         if self.printed_bytes > MOST_PRINTED {
             printed.drain(..printed.len() / 2);
-            self.printed_bytes = printed.iter().map(|(.., text)| text.len()).sum();
+            self.printed_bytes = printed.iter().map(|print| print.text.len()).sum();
         }
-        printed.push((note.time, note.node, String::from_utf8_lossy(note.text).into_owned()));
+
+        let text = String::from_utf8_lossy(note.text).into_owned();
+        printed.push(Print { time: note.time, node: note.node, text });
     }
 }
 
@@ -289,18 +385,20 @@ impl Observer for Watch {
     }
 
     fn observe(&mut self, record: &Record) {
+        // Once time moves on, the step with the suspected records is over.
         if self.suspects.last().is_some_and(|last| last.time < record.time) {
             self.judge();
         }
         self.judge_progress(record.time);
 
-        let before = self.checkers.violations();
+        // A violation names its record only by id, so keep the records at which one appears.
+        let violations_before = self.checkers.violations();
         self.checkers.observe(record);
-        if self.checkers.violations() > before {
+        if self.checkers.violations() > violations_before {
             self.suspects.push(*record);
         }
 
-        self.last_event = Some(*record);
+        self.last_record = Some(*record);
         self.resolver.observe(record);
         self.progress.observe(record);
         if let Some(node) = record.node.as_node() {
@@ -309,28 +407,33 @@ impl Observer for Watch {
     }
 
     fn payload(&mut self, software: &dyn Software, kind: u8, payload: &[u8]) {
-        if self.is_detailed {
-            self.descriptions
-                .extend(software.describe(kind, payload).map(|it| (digest::content(payload), it)));
+        if self.is_detailed
+            && let Some(description) = software.describe(kind, payload)
+        {
+            self.descriptions.insert(digest::content(payload), description);
         }
     }
 
     fn noted(&mut self, note: &Note<'_>) {
         self.checkers.noted(note);
 
-        // The remarks on a step come after its records, and so after a failure in it.
+        // The notes of a step come after its records, and so after a failure in it. Only those of later
+        // steps are dropped.
         if self.run.failure.as_ref().is_some_and(|failure| failure.time() < note.time) {
             return;
         }
+
         match note.topic {
+            // The harness reports one of the lab's own rules. A failure needs a record, so one is made up.
             Topic::Broken(_) => {
-                let at = |last: Record| Record {
-                    id: note.record,
-                    node: note.node.into(),
-                    time: note.time,
-                    ..last
-                };
-                self.suspects.extend(self.last_event.map(at));
+                if let Some(last) = self.last_record {
+                    self.suspects.push(Record {
+                        id: note.record,
+                        node: note.node.into(),
+                        time: note.time,
+                        ..last
+                    });
+                }
             }
             Topic::Remark => {
                 if let Some(event) = Event::read(note.time, note.node, &String::from_utf8_lossy(note.text)) {
@@ -343,10 +446,16 @@ impl Observer for Watch {
     }
 
     fn is_done(&self) -> bool {
-        let is_measured = self.judging.drill.is_some_and(Drill::is_measured);
+        if self.run.failure.is_some() {
+            return true;
+        }
+
+        // Otherwise the run ends once the cluster has done what it owes after the last fault. But a drill
+        // that is measured needs its whole length, and a repeated run has to reach the time of its failure.
         let is_served = self.progress.served_since().is_some_and(|since| since >= self.last_change);
-        let is_early = self.last_event.is_some_and(|last| last.time <= self.judging.lasts_until);
-        self.run.failure.is_some() || (is_served && !is_measured && !is_early)
+        let is_measured = self.judging.drill.is_some_and(Drill::is_measured);
+        let is_early = self.last_record.is_some_and(|last| last.time <= self.judging.lasts_until);
+        is_served && !is_measured && !is_early
     }
 }
 

@@ -1,31 +1,20 @@
-//! One file of a solution: what it declares and imports, and its copy for a module. Every line of the copy
-//! keeps its number.
+//! One Go file of a solution: what it declares, imports and uses.
+//!
+//! Nothing here parses Go. Each question is answered by a pattern of a few tokens, which is enough for code
+//! that compiles. `assignments` finds the statements that set fields, and `copy` rewrites the file for the
+//! harness.
+
+mod assignments;
+mod copy;
 
 use super::tokens::{Kind, Token, tokens};
-use squall_core::collections::SharedSort;
 use std::ops::Range;
 
 /// The import path of the lab's Go packages.
 pub(super) const HARNESS: &str = "example.org/squall/go/lab";
 
-/// Functions of Go's library that the package `shim` replaces: package, function, replacement.
-const REPLACED: [(&str, &str, &str); 15] = [
-    ("log", "Fatal", "Fatal"),
-    ("log", "Fatalln", "Fatal"),
-    ("log", "Fatalf", "Fatalf"),
-    ("math/rand", "Seed", "Seed"),
-    ("math/rand", "NewSource", "NewSource"),
-    ("os", "OpenFile", "OpenFile"),
-    ("os", "Create", "Create"),
-    ("os", "Mkdir", "Mkdir"),
-    ("os", "MkdirAll", "Mkdir"),
-    ("os", "Remove", "Remove"),
-    ("os", "RemoveAll", "Remove"),
-    ("os", "Getwd", "Getwd"),
-    ("time", "Now", "Now"),
-    ("time", "Since", "Since"),
-    ("time", "Until", "Until"),
-];
+/// The packages that only the course's tester may use.
+const TESTER_PACKAGES: [&str; 3] = ["testing", "labrpc", "tester"];
 
 /// A file of Go.
 pub(super) struct Source<'a> {
@@ -39,6 +28,7 @@ pub(super) struct Import<'a> {
     /// The name that the import gives it, or else the last element of its path.
     pub(super) name: &'a str,
     pub(super) path: &'a str,
+    /// The bytes of the path in the file, with its quotes.
     literal: Range<usize>,
 }
 
@@ -49,255 +39,227 @@ pub(super) struct Function<'a> {
     pub(super) is_method: bool,
 }
 
+/// A use of an imported package, as in `os.Getenv("HOME")`.
+struct Use<'a> {
+    /// The bytes of `os.Getenv` in the file.
+    span: Range<usize>,
+    /// The name after the dot.
+    member: &'a str,
+    /// The second token after that name, with which the arguments of a call begin.
+    argument: Token<'a>,
+}
+
 impl<'a> Source<'a> {
     pub(super) fn new(text: &'a str) -> Self {
         let tokens = tokens(text);
-        let is_declaration = |it: &Token<'_>| matches!(it.text, "func" | "type" | "var" | "const");
-        let head = &tokens[..tokens.iter().position(is_declaration).unwrap_or(tokens.len())];
-        let imports = head.windows(2).filter_map(|pair| {
-            let (before, path) = (pair[0], pair[1].unquoted()?);
-            let is_named = before.kind == Kind::Word && before.text != "import";
-            let name = if is_named { before.text } else { last_element(path) };
-            Some(Import { name, path, literal: pair[1].start..pair[1].end() })
-        });
-        Self { text, imports: imports.collect(), tokens }
+        let imports = imports(&tokens);
+        Self { text, tokens, imports }
+    }
+
+    /// The name in its clause `package`.
+    pub(super) fn package(&self) -> Option<&'a str> {
+        match &self.tokens[..] {
+            [keyword, name, ..] if keyword.text == "package" => Some(name.text),
+            _ => None,
+        }
     }
 
     /// Whether it has this word outside of comments and strings.
     pub(super) fn has_word(&self, word: &str) -> bool {
-        self.tokens.iter().any(|it| it.text == word)
+        self.tokens.iter().any(|token| token.text == word)
     }
 
     /// Whether it has code that encodes, decodes or saves state. The course's skeleton has such code only in
     /// comments.
     pub(super) fn has_persistence(&self) -> bool {
-        self.tokens.windows(3).any(|call| match [call[0].text, call[1].text, call[2].text] {
-            ["labgob" | "gob", ".", "NewEncoder" | "NewDecoder"] => true,
-            [_, ".", "SaveRaftState" | "SaveStateAndSnapshot"] => true,
-            [receiver, ".", "Save"] => receiver.to_lowercase().contains("persist"),
-            _ => false,
+        self.tokens.array_windows().any(|[receiver, dot, method]| {
+            match [receiver.text, dot.text, method.text] {
+                ["labgob" | "gob", ".", "NewEncoder" | "NewDecoder"] => true,
+                [_, ".", "SaveRaftState" | "SaveStateAndSnapshot"] => true,
+                // Other types may have a method of this name too.
+                [receiver, ".", "Save"] => receiver.to_lowercase().contains("persist"),
+                _ => false,
+            }
         })
     }
 
+    /// Whether it declares a struct of this name.
     pub(super) fn declares_type(&self, name: &str) -> bool {
-        self.tokens.windows(2).any(|pair| pair[0].text == name && pair[1].text == "struct")
+        self.tokens
+            .array_windows()
+            .any(|[declared, keyword]| declared.text == name && keyword.text == "struct")
     }
 
+    /// Whether it declares the function `Make`, by which the lab starts a server.
+    pub(super) fn declares_make(&self) -> bool {
+        self.functions().any(|function| function.name == "Make" && !function.is_method)
+    }
+
+    /// The functions and methods that it declares, in their order.
     pub(super) fn functions(&self) -> impl Iterator<Item = Function<'a>> {
-        self.declarations().filter(|it| it[0].text == "func").filter_map(|declaration| {
-            let is_method = declaration.get(1)?.text == "(";
-            let name = declaration[1..].iter().find(|it| it.depth == 0 && it.kind == Kind::Word)?;
-            Some(Function { name: name.text, line: name.line, is_method })
-        })
+        self.declarations().filter_map(declared_function)
     }
 
-    /// The tokens of each declaration that begins a line.
-    fn declarations(&self) -> impl Iterator<Item = &[Token<'a>]> {
-        self.tokens.chunk_by(|before, next| {
-            next.depth > 0
-                || before.line == next.line
-                || !matches!(next.text, "func" | "type" | "var" | "const")
-        })
+    /// Whether its method `Snapshot` uses none of its parameters, as in the course's skeleton; `None` if it
+    /// declares no such method.
+    pub(super) fn has_empty_snapshot(&self) -> Option<bool> {
+        // Outside of all brackets, only the receiver of a method ends right before a name.
+        let is_head = |[receiver_end, name, opening]: &[Token<'_>; 3]| {
+            receiver_end.text == ")" && name.text == "Snapshot" && name.depth == 0 && opening.text == "("
+        };
+        let head = self.tokens.array_windows().position(is_head)?;
+        let from_opening = &self.tokens[head + 2..];
+        let closing = from_opening.iter().position(|token| token.text == ")")?;
+        let (parameter_list, rest) = from_opening.split_at(closing);
+
+        let mut parameters = Vec::new();
+        for [before, name] in parameter_list.array_windows() {
+            if matches!(before.text, "(" | ",") {
+                parameters.push(name.text);
+            }
+        }
+        // A method without parameters belongs to another type than the Raft.
+        if parameters.is_empty() {
+            return None;
+        }
+
+        let begins_next_function = |token: &Token<'_>| token.depth == 0 && token.text == "func";
+        let mut body = rest.iter().take_while(|token| !begins_next_function(token));
+        Some(!body.any(|token| parameters.contains(&token.text)))
     }
 
     /// A file with only the constants, and the functions of a wanted name that need no tester; `None` if
     /// there are none.
     pub(super) fn helpers(&self, is_wanted: impl Fn(&str) -> bool) -> Option<String> {
-        let uses = |tokens: &[Token<'_>], name: &str| {
-            tokens.windows(2).any(|it| it[0].text == name && it[1].text == ".")
-        };
-        let is_kept = |it: &&[Token<'_>]| match it {
-            _ if ["testing", "labrpc", "tester"].iter().any(|name| uses(it, name)) => false,
-            [first, name, ..] if first.text == "func" => name.kind == Kind::Word && is_wanted(name.text),
-            _ => it[0].text == "const",
-        };
-        let kept: Vec<&[Token<'_>]> = self.declarations().filter(is_kept).collect();
-        let imports = self.imports.iter().filter(|import| kept.iter().any(|it| uses(it, import.name)));
-        let mut lines = vec![format!("package {}", self.package()?)];
-        lines.extend(imports.map(|it| format!("import {} {:?}", it.name, it.path)));
-        lines.extend(kept.iter().map(|it| self.text[it[0].start..it[it.len() - 1].end()].to_owned()));
-        (!kept.is_empty()).then(|| lines.join("\n") + "\n")
-    }
+        let mut kept = Vec::new();
+        for declaration in self.declarations() {
+            let is_helper = match declaration {
+                [keyword, name, ..] if keyword.text == "func" => {
+                    name.kind == Kind::Word && is_wanted(name.text)
+                }
+                _ => declaration[0].text == "const",
+            };
+            let needs_tester = TESTER_PACKAGES.iter().any(|package| uses_package(declaration, package));
+            if is_helper && !needs_tester {
+                kept.push(declaration);
+            }
+        }
+        if kept.is_empty() {
+            return None;
+        }
 
-    pub(super) fn package(&self) -> Option<&'a str> {
-        self.tokens.windows(2).next().filter(|pair| pair[0].text == "package").map(|pair| pair[1].text)
-    }
+        // Go rejects a file with an import that it does not use.
+        let mut file = format!("package {}\n", self.package()?);
+        for import in &self.imports {
+            if kept.iter().any(|declaration| uses_package(declaration, import.name)) {
+                file += &format!("import {} {:?}\n", import.name, import.path);
+            }
+        }
 
-    /// The uses of the package with this name, as in `name.Function`, each with the tokens that follow.
-    fn uses(&self, name: &str) -> impl Iterator<Item = &[Token<'a>]> {
-        let is_use = move |it: &&[Token<'_>]| it[0].text != "." && it[1].text == name && it[2].text == ".";
-        self.tokens.windows(6).filter(is_use).map(|it| &it[1..])
+        for declaration in kept {
+            let end = declaration[declaration.len() - 1].end();
+            file += &self.text[declaration[0].start..end];
+            file.push('\n');
+        }
+        Some(file)
     }
 
     /// The names that it uses of the package with this name.
-    pub(super) fn selected(&self, name: &str) -> impl Iterator<Item = &'a str> {
-        self.uses(name).map(|it| it[2].text)
+    pub(super) fn selected(&self, package: &str) -> impl Iterator<Item = &'a str> {
+        self.uses(package).into_iter().map(|used| used.member)
     }
 
     /// The environment variables that it reads by a constant name.
     pub(super) fn variables(&self) -> impl Iterator<Item = &'a str> {
-        self.uses("os")
-            .filter(|it| matches!(it[2].text, "Getenv" | "LookupEnv"))
-            .filter_map(|it| it[4].unquoted())
-    }
-
-    /// The name of each field that a statement sets, as in `rf.term = 1`, `rf.next[peer]--` or `rf.a, rf.b =
-    /// f()`.
-    pub(super) fn assigned_fields(&self) -> Vec<Token<'a>> {
-        self.assignments().into_iter().map(|(field, _)| field).collect()
-    }
-
-    /// Those fields, each with the offset at which another statement can follow the assignment, if that is
-    /// known.
-    fn assignments(&self) -> Vec<(Token<'a>, Option<usize>)> {
-        let mut fields = Vec::new();
-        for line in self.tokens.chunk_by(|one, next| one.line == next.line) {
-            // Without what is in brackets, the targets are names with dots and commas between them.
-            let is_outside =
-                |token: &&Token<'a>| token.depth == line[0].depth && !matches!(token.text, "[" | "]");
-            let outer = Vec::from_iter(line.iter().filter(is_outside));
-            let is_target = |token: &Token<'_>| token.kind == Kind::Word || matches!(token.text, "." | ",");
-            let Some(end) = outer.iter().position(|token| !is_target(token)) else { continue };
-
-            let operator = &self.text[outer[end].start..];
-            let assigns = ["=", "+=", "-=", "++", "--"].iter().any(|sign| operator.starts_with(sign));
-            if !assigns || operator.starts_with("==") {
-                continue;
-            }
-
-            // Two words in a row begin a declaration, or the head of an `if` or a `for`.
-            let has_two_words =
-                outer[..end].windows(2).any(|pair| pair.iter().all(|token| token.kind == Kind::Word));
-            let after = self.end_of_statement(&line[0]).filter(|_| !has_two_words);
-            for target in outer[..end].split(|token| token.text == ",") {
-                if let [.., dot, field] = target
-                    && dot.text == "."
-                {
-                    fields.push((**field, after));
-                }
-            }
-        }
-        fields
-    }
-
-    /// The offset after the statement that begins with this token. It is `None` unless the statement has its
-    /// lines to itself.
-    fn end_of_statement(&self, first: &Token<'_>) -> Option<usize> {
-        let start = self.tokens.partition_point(|token| token.start < first.start);
-        for pair in self.tokens[start..].windows(2) {
-            let (token, next) = (pair[0], pair[1]);
-            if token.depth > first.depth || matches!(token.text, "(" | "[" | "{") {
-                continue;
-            }
-            if token.depth < first.depth || matches!(token.text, ";" | ":") {
-                return None;
-            }
-
-            if self.text[token.end()..next.start].contains('\n') {
-                let is_closed =
-                    [")", "]", "}", "++", "--"].iter().any(|end| self.text[..token.end()].ends_with(end));
-                if token.kind != Kind::Sign || is_closed {
-                    return Some(token.end());
-                }
-                // A dot may end a number, or continue a chain of calls.
-                if token.text == "." {
-                    return None;
-                }
-            }
-        }
-        None
+        let reads = self.uses("os").into_iter().filter(|used| matches!(used.member, "Getenv" | "LookupEnv"));
+        reads.filter_map(|read| read.argument.unquoted())
     }
 
     /// The name of each function that is called.
-    pub(super) fn called_names(&self) -> impl Iterator<Item = Token<'a>> {
-        let is_call =
-            |pair: &&[Token<'_>]| pair[0].kind == Kind::Word && pair[0].depth > 0 && pair[1].text == "(";
-        self.tokens.windows(2).filter(is_call).map(|pair| pair[0])
+    pub(super) fn called_names(&self) -> Vec<Token<'a>> {
+        let mut names = Vec::new();
+        for [name, next] in self.tokens.array_windows() {
+            // Outside of all brackets the same tokens would declare a function.
+            if name.kind == Kind::Word && next.text == "(" && name.depth > 0 {
+                names.push(*name);
+            }
+        }
+        names
     }
 
     /// The lines that send on a channel whose name suggests applyCh.
     pub(super) fn apply_lines(&self) -> impl Iterator<Item = usize> {
-        let is_send = |it: &&[Token<'_>]| {
-            let name = it[0].text.to_ascii_lowercase();
-            let is_arrow = it[1].text == "<" && it[2].text == "-" && it[0].line == it[1].line;
-            // A channel that only signals gets `true` or an empty struct.
-            is_arrow && name.contains("apply") && !matches!(it[3].text, "true" | "struct" | "1" | "0")
-        };
-        self.tokens.windows(4).filter(is_send).map(|it| it[0].line)
-    }
+        self.tokens.array_windows().filter_map(|[channel, less, minus, value]| {
+            // An arrow at the beginning of the next line would receive from another channel.
+            let is_send = less.text == "<" && minus.text == "-" && channel.line == less.line;
+            let is_named_apply = channel.text.to_ascii_lowercase().contains("apply");
 
-    /// The copy for a module. `redirect` gives the new path of an import, and `loops` counts the loops of all
-    /// files.
-    pub(super) fn copy(&self, redirect: impl Fn(&Import<'_>) -> Option<String>, loops: &mut usize) -> String {
-        let mut edits: Vec<(Range<usize>, String)> = Vec::new();
-        for (package, function, replacement) in REPLACED {
-            let imports = self.imports.iter().filter(|it| it.path == package);
-            for used in imports.flat_map(|it| self.uses(it.name)).filter(|it| it[2].text == function) {
-                let place = used[0].start..used[2].end();
-                edits.push((place.clone(), format!("squallshim.{replacement}({})", &self.text[place])));
-            }
-        }
-        if self.imports.iter().any(|it| matches!(it.path, "net" | "net/http")) {
-            // Go gives a module a network of its own, in memory, but no names.
-            let addresses = self.tokens.iter().filter(|it| it.text.starts_with("\"localhost:"));
-            edits.extend(
-                addresses.map(|it| (it.start..it.end(), it.text.replacen("localhost", "127.0.0.1", 1))),
-            );
-        }
-        for body in self.plain_loops() {
-            edits.push((body..body, format!("squallshim.Round({loops});")));
-            *loops += 1;
-        }
-        edits.extend(self.goroutine_bodies().map(|body| (body..body, "squallshim.Begin();".to_owned())));
-        for (field, after) in self.assignments() {
-            edits.extend(after.map(|end| (end..end, format!("; squallshim.Assigned(\"{}\")", field.text))));
-        }
-        let uses_shim = edits.iter().any(|(_, text)| text.contains("squallshim."));
-        if let Some(name) = self.tokens.get(1).filter(|_| uses_shim) {
-            edits.push((name.end()..name.end(), format!("; import squallshim \"{HARNESS}/shim\"")));
-        }
-        let imports = self.imports.iter();
-        edits.extend(imports.filter_map(|it| Some((it.literal.clone(), format!("{:?}", redirect(it)?)))));
-        edits.sort_shared_by_key(|(place, _)| (place.start, place.end));
-        let (mut copy, mut copied) = (String::new(), 0);
-        for (place, text) in edits {
-            if place.start >= copied {
-                copy += &self.text[std::mem::replace(&mut copied, place.end)..place.start];
-                copy += &text;
-            }
-        }
-        copy + &self.text[copied..]
-    }
-
-    /// The offset of the body of each function literal that a `go` statement starts, unless it has results.
-    fn goroutine_bodies(&self) -> impl Iterator<Item = usize> {
-        let starts =
-            self.tokens.windows(2).enumerate().filter(|(_, it)| it[0].text == "go" && it[1].text == "func");
-        starts.filter_map(|(at, pair)| {
-            let body = self.tokens[at + 2..].iter().filter(|it| it.depth <= pair[0].depth).nth(2)?;
-            (body.text == "{").then(|| body.end())
+            // Many solutions wake the goroutine that applies by a second channel, which carries no entries.
+            let only_signals = matches!(value.text, "true" | "struct" | "1" | "0");
+            (is_send && is_named_apply && !only_signals).then_some(channel.line)
         })
     }
 
-    /// The offset of the body of each loop that has at most a condition.
-    fn plain_loops(&self) -> impl Iterator<Item = usize> {
-        let loops = self.tokens.iter().enumerate().filter(|(_, it)| it.text == "for");
-        loops.filter_map(|(at, keyword)| {
-            let mut header = self.tokens[at + 1..].iter().filter(|it| it.depth <= keyword.depth);
-            let end = header
-                .find(|it| matches!(it.text, "{" | ";" | "range" | "func" | "=" if self.ends_header(it)))?;
-            (end.text == "{").then(|| end.end())
+    /// The tokens of each declaration that begins a line. The first slice is the head of the file.
+    fn declarations(&self) -> impl Iterator<Item = &[Token<'a>]> {
+        self.tokens.chunk_by(|before, token| {
+            let begins_line = before.line != token.line;
+            let begins_declaration = is_declaration_keyword(token) && token.depth == 0 && begins_line;
+            !begins_declaration
         })
     }
 
-    /// Whether a token ends the condition of a loop. An `=` does so unless it is part of a comparison.
-    fn ends_header(&self, token: &Token<'_>) -> bool {
-        token.text != "="
-            || !self.text[..token.start].ends_with(['=', '!', '<', '>'])
-                && !self.text[token.end()..].starts_with('=')
+    /// The uses of the package with this name.
+    fn uses(&self, package: &str) -> Vec<Use<'a>> {
+        let mut uses = Vec::new();
+        for [before, name, dot, member, _, argument] in self.tokens.array_windows() {
+            // After a dot the same name is a field, as in `rf.log.Fatal`.
+            if name.text == package && dot.text == "." && before.text != "." {
+                uses.push(Use { span: name.start..member.end(), member: member.text, argument: *argument });
+            }
+        }
+        uses
     }
 }
 
+/// The imports of a file with these tokens.
+fn imports<'a>(tokens: &[Token<'a>]) -> Vec<Import<'a>> {
+    // Imports come before all declarations, and there each string is the path of one.
+    let first_declaration = tokens.iter().position(is_declaration_keyword).unwrap_or(tokens.len());
+
+    let mut imports = Vec::new();
+    for [before, literal] in tokens[..first_declaration].array_windows() {
+        let Some(path) = literal.unquoted() else { continue };
+        let is_named = before.kind == Kind::Word && before.text != "import";
+        let name = if is_named { before.text } else { last_element(path) };
+        imports.push(Import { name, path, literal: literal.start..literal.end() });
+    }
+    imports
+}
+
+fn is_declaration_keyword(token: &Token<'_>) -> bool {
+    matches!(token.text, "func" | "type" | "var" | "const")
+}
+
+/// The function that the tokens of a declaration declare; `None` if they declare something else.
+fn declared_function<'a>(declaration: &[Token<'a>]) -> Option<Function<'a>> {
+    let (keyword, rest) = declaration.split_first()?;
+    if keyword.text != "func" {
+        return None;
+    }
+
+    // A method has its receiver in brackets before its name.
+    let is_method = rest.first()?.text == "(";
+    let name = rest.iter().find(|token| token.depth == 0 && token.kind == Kind::Word)?;
+    Some(Function { name: name.text, line: name.line, is_method })
+}
+
+/// Whether these tokens have the name of a package with a dot after it.
+fn uses_package(tokens: &[Token<'_>], package: &str) -> bool {
+    tokens.array_windows().any(|[name, dot]| name.text == package && dot.text == ".")
+}
+
+/// The part of an import path after its last slash.
 pub(super) fn last_element(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
@@ -309,7 +271,8 @@ mod tests {
     #[test]
     fn only_the_targets_of_assignments_are_set() {
         let source = Source::new(
-            "func f() {\nrf.a = rf.x\nrf.b[rf.me]--\nrf.c, rf.state.d = 1, 2\nif rf.x == 1 {\nx = rf.x\n}\nrf.x(y)\n}",
+            "func f() {\nrf.a = rf.x\nrf.b[rf.me]--\nrf.c, rf.state.d = 1, 2\n\
+             if rf.x == 1 {\nx = rf.x\n}\nrf.x(y)\n}",
         );
         let names = Vec::from_iter(source.assigned_fields().iter().map(|field| field.text));
         assert_eq!(names, ["a", "b", "c", "d"]);
@@ -345,17 +308,35 @@ mod tests {
         assert!(Source::new("func persist() { rf.persister.Save(data, nil) }").has_persistence());
     }
 
-    const FILE: &str = "package raft // for {\nimport \"sync\"\nimport (\n\tdice \"math/rand\"\n\t\"os\"\n)\nconst Limit = 3\n\
-        func (rf *Raft) Tick(a int) {\n\tfor i := 0; i < 3; i++ {}\n\tfor _, x := range []int{1} {}\n\tfor rf.n(a) == 0 {\n\
-        \t\tdice.Seed(1); rf.dice.Seed(2)\n\t\trf.applyCh <- m\n\t\tgo func(a func()) { rf.applyNow <- true }(nil)\n\t}\n}\nfunc least(a int) int { return a }\n\
+    #[test]
+    fn a_snapshot_is_empty_unless_it_uses_a_parameter() {
+        let has_empty_snapshot = |text: &str| Source::new(text).has_empty_snapshot();
+        let with_body = |body: &str| {
+            let head = "func (rf *Raft) Snapshot(index int, snapshot []byte)";
+            has_empty_snapshot(&format!("{head} {body}\nfunc next(index int) {{}}"))
+        };
+        assert_eq!(with_body("{\n// Keep the snapshot.\n}"), Some(true));
+        assert_eq!(with_body("bool { rf.mu.Lock(); defer rf.mu.Unlock(); return true }"), Some(true));
+        assert_eq!(with_body("{ go func() { rf.cut(index) }() }"), Some(false));
+        assert_eq!(has_empty_snapshot("func (log *Log) Snapshot() []byte { return nil }"), None);
+        assert_eq!(has_empty_snapshot("func f() { get().Snapshot(1, nil) }"), None);
+    }
+
+    const FILE: &str = "package raft // for {\nimport \"sync\"\nimport (\n\tdice \"math/rand\"\n\
+        \t\"os\"\n)\nconst Limit = 3\n\
+        func (rf *Raft) Tick(a int) {\n\tfor i := 0; i < 3; i++ {}\n\tfor _, x := range []int{1} {}\n\
+        \tfor rf.n(a) == 0 {\n\
+        \t\tdice.Seed(1); rf.dice.Seed(2)\n\t\trf.applyCh <- m\n\
+        \t\tgo func(a func()) { rf.applyNow <- true }(nil)\n\t}\n}\nfunc least(a int) int { return a }\n\
         func open() { os.Getenv(\"VERBOSE\") }\n";
 
     #[test]
     fn a_copy_keeps_its_lines() {
         let mut loops = 4;
-        let copy = Source::new(FILE).copy(|it| (it.path == "sync").then(|| "other/sync".into()), &mut loops);
+        let copy =
+            Source::new(FILE).copy(|import| (import.path == "sync").then(|| "other/sync".into()), &mut loops);
         let changed: Vec<&str> =
-            copy.lines().zip(FILE.lines()).filter(|(a, b)| a != b).map(|it| it.0).collect();
+            copy.lines().zip(FILE.lines()).filter(|(new, old)| new != old).map(|(new, _)| new).collect();
         let expected = [
             "package raft; import squallshim \"example.org/squall/go/lab/shim\" // for {",
             "import \"other/sync\"",
@@ -369,7 +350,8 @@ mod tests {
     #[test]
     fn declarations_and_uses_are_found() {
         let source = Source::new(FILE);
-        let functions: Vec<_> = source.functions().map(|it| (it.name, it.line, it.is_method)).collect();
+        let functions: Vec<_> =
+            source.functions().map(|found| (found.name, found.line, found.is_method)).collect();
         assert_eq!(functions, [("Tick", 8, true), ("least", 17, false), ("open", 18, false)]);
         assert_eq!(Vec::from_iter(source.apply_lines()), [13]);
         assert_eq!(Vec::from_iter(source.variables()), ["VERBOSE"]);

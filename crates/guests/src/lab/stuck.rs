@@ -1,6 +1,9 @@
-//! The report on a cluster that owed a leader or agreement, and did not get there.
+//! The report on a *stall*: a majority of the servers owed a leader or agreement, and did not get there.
+//!
+//! The stall names that majority as its `group`, and those members that have made no progress as `lagging`.
+//! Shortly before its deadline, each server has told its state, its last calls and its goroutines as events.
 
-use super::event::{Event, Kind};
+use super::event::{Area, Event, Kind};
 use super::progress::Stall;
 use super::run::Run;
 use super::solution::Solution;
@@ -16,148 +19,214 @@ pub(super) struct Stuck<'a> {
 }
 
 impl<'a> Stuck<'a> {
+    /// What has gone wrong, in a few words.
     pub(super) fn title(&self) -> &'static str {
-        match (self.stall.had_leader, self.run.script.clients.is_some()) {
-            (false, _) => "no leader",
-            (true, true) => "no agreement",
-            (true, false) => "no leader that all follow",
+        if !self.stall.had_leader {
+            "no leader"
+        } else if self.has_commands() {
+            "no agreement"
+        } else {
+            "no leader that all follow"
         }
     }
 
     /// Says what was owed, and what came of it.
     pub(super) fn write(&self, text: &mut Text) {
         let Stall { period, group, .. } = self.stall;
-        let (since, length) = (seconds(period.start), period.end.since(period.start));
-        let is_whole = group.len() == self.run.script.cluster.voters;
-
-        let who = match is_whole {
-            true => "all servers ran and all messages arrived".into(),
-            false => format!("the majority {} ran and got each other's messages", servers(group.iter())),
+        let conditions = if self.is_whole_cluster() {
+            "all servers ran and all messages arrived".into()
+        } else {
+            format!("the majority {} ran and got each other's messages", servers(group.iter()))
         };
-        text.paragraph(2, &format!("From {since} on {who}, but for {length} {}.", self.what_was_missing()));
+        let since = seconds(period.start);
+        let length = period.end.since(period.start);
+        text.indented(&format!(
+            "From {since} on {conditions}, but for {length} {}.",
+            self.what_was_missing()
+        ));
 
+        // Servers that are together need only one election.
         let is_election = |event: &&Event| {
             event.kind == Kind::Leader && group.contains(event.node) && period.contains(&event.time)
         };
         let elections = self.run.events.iter().filter(is_election).count();
         if elections > 1 {
-            text.paragraph(2, &format!("They elected {elections} leaders in that time, so followers don't hear from a leader often enough."));
+            text.indented(&format!(
+                "They elected {elections} leaders in that time, so followers don't hear from a leader often \
+                 enough."
+            ));
         }
 
+        self.write_rule(text);
+        self.write_missing_applies(text);
+    }
+
+    /// Names the rule that is broken.
+    fn write_rule(&self, text: &mut Text) {
         let deadlines = "The course allows 5 seconds for a leader, and 10 for agreement.";
-        if is_whole {
-            text.paragraph(2, &format!("Broken rule: a cluster without faults makes progress. {deadlines}"));
+        if self.is_whole_cluster() {
+            text.indented(&format!("Broken rule: a cluster without faults makes progress. {deadlines}"));
         } else {
             let rule = "Section 2: Raft works as long as any majority of the servers can talk to each other.";
             let hint = "A call to a server that is away returns only after up to 7 seconds.";
-            text.paragraph(2, &format!("Broken rule: {rule} {deadlines} {hint}"));
+            text.indented(&format!("Broken rule: {rule} {deadlines} {hint}"));
         }
+    }
 
-        let sends = match &self.solution.apply_places[..] {
+    /// Points to the code that sends on `applyCh`, if that may be all that is wrong.
+    fn write_missing_applies(&self, text: &mut Text) {
+        let sends = match &self.solution.places.apply_sends[..] {
             [] => "Squall finds no line of your code that sends on applyCh.".into(),
             places => format!("Your code sends on applyCh in {}.", places.join(", ")),
         };
-        if let Some(state) = self.committed_but_not_applied() {
-            let (applied, committed) = state.indexes;
-            let name = server(state.node);
-            text.paragraph(
-                2,
-                &format!("{name} has committed index {committed}, but applied only up to {applied}. {sends}"),
-            );
+
+        if let Some(Unapplied { node, applied, committed }) = self.committed_but_not_applied() {
+            let name = server(node);
+            text.indented(&format!(
+                "{name} has committed index {committed}, but applied only up to {applied}. {sends}"
+            ));
         } else if self.has_never_applied() {
-            text.paragraph(2, &format!("No server has ever applied a command in this run. {sends}"));
+            text.indented(&format!("No server has ever applied a command in this run. {sends}"));
         }
     }
 
+    /// The end of a sentence on what the group has failed to do.
     fn what_was_missing(&self) -> String {
-        let Stall { had_leader, group, lagging, .. } = self.stall;
-        match (had_leader, self.run.script.clients.is_some(), lagging == group) {
-            (false, ..) => "none of them was elected".into(),
-            (_, true, true) => "none of them applied a new command".into(),
-            (_, true, false) => {
-                format!("{} applied no new command, unlike the others", servers(lagging.iter()))
+        if !self.stall.had_leader {
+            return "none of them was elected".into();
+        }
+
+        let lagging = servers(self.stall.lagging.iter());
+        let all_lag = self.stall.lagging == self.stall.group;
+        if self.has_commands() {
+            if all_lag {
+                "none of them applied a new command".into()
+            } else {
+                format!("{lagging} applied no new command, unlike the others")
             }
-            (_, false, true) => "no leader stayed until the others had its term".into(),
-            (_, false, false) => format!("{} did not follow the leader", servers(lagging.iter())),
+        } else if all_lag {
+            "no leader stayed until the others had its term".into()
+        } else {
+            format!("{lagging} did not follow the leader")
         }
     }
 
+    /// Whether the servers get commands. In the part `elections` they don't.
+    fn has_commands(&self) -> bool {
+        self.run.script.clients.is_some()
+    }
+
+    fn is_whole_cluster(&self) -> bool {
+        self.stall.group.len() == self.run.script.cluster.voters
+    }
+
+    /// Whether no server has applied anything in the whole run, in spite of a leader and commands.
     fn has_never_applied(&self) -> bool {
-        self.stall.had_leader && self.run.script.clients.is_some() && self.run.applied == 0
+        self.stall.had_leader && self.has_commands() && self.run.applied == 0
     }
 
-    /// The state of a server that lags only in handing entries to its service.
-    fn committed_but_not_applied(&self) -> Option<&'a Event> {
-        let is_lagging =
-            |event: &&Event| event.kind == Kind::State && self.stall.lagging.contains(event.node);
-        self.run.events.iter().filter(is_lagging).find(|state| state.indexes.1 > state.indexes.0)
+    /// The first server that lags only in handing entries to its service.
+    fn committed_but_not_applied(&self) -> Option<Unapplied> {
+        for state in self.run.events.iter().filter(|event| event.kind == Kind::State) {
+            // A state has the last applied index as its first index, and the commit index as its last.
+            if self.stall.lagging.contains(state.node) && state.first_index < state.last_index {
+                return Some(Unapplied {
+                    node: state.node,
+                    applied: state.first_index,
+                    committed: state.last_index,
+                });
+            }
+        }
+        None
     }
 
-    /// Whether a departure can have led to the stall: it went on in that time, or has spoilt the log of a
-    /// server that lags.
+    /// Whether this departure from the paper can have led to the stall.
     pub(super) fn may_follow_from(&self, departure: &Event) -> bool {
-        let name = departure.departure().unwrap_or_default();
+        let is_at_lagging_server = self.stall.lagging.contains(departure.node);
+        let is_during_stall =
+            departure.time >= self.stall.period.start && self.stall.group.contains(departure.node);
+
+        // If entries only fail to reach the service, nothing but the code that applies them matters.
         if self.committed_but_not_applied().is_some() || self.has_never_applied() {
-            return name.starts_with("apply") && self.stall.lagging.contains(departure.node);
+            return departure.departs_in(Area::Apply) && is_at_lagging_server;
         }
 
-        let is_in_period =
-            departure.time >= self.stall.period.start && self.stall.group.contains(departure.node);
-        let is_in_state = ["log", "apply"].iter().any(|area| name.starts_with(area));
-        match self.stall.had_leader {
-            true => is_in_state && (is_in_period || self.stall.lagging.contains(departure.node)),
-            false => is_in_period && name.starts_with("vote"),
+        // An election begins afresh in each term, so earlier mistakes don't hinder it.
+        if !self.stall.had_leader {
+            return departure.departs_in(Area::Vote) && is_during_stall;
         }
+
+        // But a log that was spoilt at any time may keep its server behind.
+        let is_about_entries = departure.departs_in(Area::Log) || departure.departs_in(Area::Apply);
+        is_about_entries && (is_during_stall || is_at_lagging_server)
     }
 
     /// The code to look at if no departure explains the stall.
     pub(super) fn suspect(&self) -> Option<String> {
+        let places = &self.solution.places;
         if self.committed_but_not_applied().is_some() {
-            return self.solution.apply_places.first().cloned();
+            return places.apply_sends.first().cloned();
         }
+
+        let last_call = self.final_states().into_iter().rfind(|event| matches!(event.kind, Kind::Call(_)))?;
+        let sender = places.without_wrapper(&last_call.place()?).to_owned();
 
         // If the last call was refused, either side may be wrong. A leader has to cope with refusals, but a
         // candidate can do nothing about them.
-        let call = self.final_states().into_iter().rfind(|event| matches!(event.kind, Kind::Call(_)))?;
-        let sender = self.solution.without_wrapper(&call.place()?).to_owned();
-        Some(match call.detail_after("refused in ") {
+        Some(match last_call.detail_after("refused in ") {
             Some(handler) if self.stall.had_leader => format!("{sender}; then at {handler}"),
             Some(handler) => format!("{handler}; then at {sender}"),
             None => sender,
         })
     }
 
-    /// The state of all servers, the last calls that should have helped, and the goroutines of the server
-    /// that should have acted.
+    /// The states of all servers, then the last calls that should have helped, and then the goroutines of the
+    /// server that should have acted.
     pub(super) fn final_states(&self) -> Vec<&'a Event> {
+        // The calls that should have helped go to a server that lags, or else to any other of the group.
         let caller = self.caller();
-        let mut others = self.stall.lagging.iter().chain(self.stall.group.iter());
-        let callee = others.find(|node| *node != caller);
+        let mut peers = self.stall.lagging.iter().chain(self.stall.group.iter());
+        let callee = peers.find(|node| *node != caller);
 
-        let is_alone_in_lagging = self.stall.lagging != self.stall.group;
-        let waiting = match self.committed_but_not_applied() {
-            Some(state) => state.node,
-            None => callee.filter(|_| is_alone_in_lagging).unwrap_or(caller),
+        // If some servers get on, the caller does its work, and the one that lags should have acted.
+        let all_lag = self.stall.lagging == self.stall.group;
+        let idle_server = match self.committed_but_not_applied() {
+            Some(unapplied) => unapplied.node,
+            None if all_lag => caller,
+            None => callee.unwrap_or(caller),
         };
 
-        let is_shown = |event: &&Event| match event.kind {
-            Kind::State => true,
-            Kind::Call(peer) => event.node == caller && Some(peer) == callee,
-            Kind::Goroutines => event.node == waiting,
-            _ => false,
-        };
-        let mut shown: Vec<&Event> = self.run.events.iter().filter(is_shown).collect();
-        shown.sort_shared_by_key(|event| {
-            (event.kind != Kind::State, event.kind == Kind::Goroutines, event.node)
-        });
-        shown
+        let mut states = Vec::new();
+        let mut calls = Vec::new();
+        let mut goroutines = Vec::new();
+        for event in &self.run.events {
+            match event.kind {
+                Kind::State => states.push(event),
+                Kind::Call(peer) if event.node == caller && Some(peer) == callee => calls.push(event),
+                Kind::Goroutines if event.node == idle_server => goroutines.push(event),
+                _ => {}
+            }
+        }
+
+        states.sort_shared_by_key(|state| state.node);
+        [states, calls, goroutines].concat()
     }
 
-    /// The last leader of the group, or without one the last server that has taken part in an election.
+    /// The server whose calls should have ended the stall: the last leader of the group, or without one the
+    /// last member that has taken part in an election.
     fn caller(&self) -> NodeId {
+        let group = self.stall.group;
         let wanted = if self.stall.had_leader { Kind::Leader } else { Kind::Vote };
-        let in_group = |event: &&Event| self.stall.group.contains(event.node);
-        let last = self.run.events.iter().filter(in_group).rfind(|event| event.kind == wanted);
-        last.map(|event| event.node).or(self.stall.group.iter().next()).unwrap_or(NodeId(1))
+        match self.run.events.iter().rfind(|event| event.kind == wanted && group.contains(event.node)) {
+            Some(event) => event.node,
+            None => group.iter().next().unwrap_or(NodeId(1)),
+        }
     }
+}
+
+/// A server that has committed more than it has applied, with both indexes.
+struct Unapplied {
+    node: NodeId,
+    applied: u64,
+    committed: u64,
 }

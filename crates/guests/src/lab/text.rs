@@ -12,7 +12,11 @@ pub(super) const GOOD: Style = AnsiColor::Green.on_default();
 pub(super) const ODD: Style = AnsiColor::Yellow.on_default();
 pub(super) const BAD: Style = AnsiColor::Red.on_default().bold();
 
-/// The column at which the text of an event begins.
+/// The width of a time at the beginning of a line, and the column after it and its gap.
+pub(super) const TIME_WIDTH: usize = 9;
+const AFTER_TIME: usize = TIME_WIDTH + 2;
+
+/// The column at which the text of an event begins, after its time and its server.
 const EVENT_TEXT: usize = 14;
 
 /// A report for a terminal of some width.
@@ -31,8 +35,14 @@ impl Text {
         let _ = writeln!(self.lines, "\n{style}{}{style:#}", wrap(&plain(title), self.width));
     }
 
+    /// A wrapped text, with this many blanks before each line.
     pub(super) fn paragraph(&mut self, indent: usize, text: &str) {
         self.hanging(&" ".repeat(indent), indent, text);
+    }
+
+    /// A paragraph below a heading.
+    pub(super) fn indented(&mut self, text: &str) {
+        self.paragraph(2, text);
     }
 
     /// A text that begins after a head, and goes on at a column.
@@ -49,44 +59,61 @@ impl Text {
         let _ = writeln!(self.lines, "{}", plain(line));
     }
 
-    /// What a server did or printed at a time.
-    pub(super) fn timed(&mut self, time: Time, node: NodeId, text: &str) {
-        self.hanging(&format!("{:>9}  {} ", seconds(time), server(node)), EVENT_TEXT, text);
+    /// What happened to the cluster at a time.
+    pub(super) fn at_time(&mut self, time: Time, text: &str) {
+        self.hanging(&format!("{:>TIME_WIDTH$}  ", seconds(time)), AFTER_TIME, text);
     }
 
+    /// What a server did or printed at a time.
+    pub(super) fn timed(&mut self, time: Time, node: NodeId, text: &str) {
+        self.hanging(&format!("{:>TIME_WIDTH$}  {} ", seconds(time), server(node)), EVENT_TEXT, text);
+    }
+
+    /// A line below an event.
     pub(super) fn detail(&mut self, text: &str) {
         self.hanging(&" ".repeat(EVENT_TEXT + 2), EVENT_TEXT + 4, text);
     }
 
+    /// An event with all its details.
     pub(super) fn event(&mut self, event: &Event) {
         self.timed(event.time, event.node, &event.text);
-        event.details.iter().for_each(|line| self.detail(line));
+        for line in &event.details {
+            self.detail(line);
+        }
     }
 }
 
 /// A text without its colours, and without other characters that a terminal would obey.
 pub(super) fn plain(text: &str) -> String {
-    let shown = |it: char| match it {
-        '\t' | '\n' | '\r' => " ".to_owned(),
-        _ if it.is_control() => it.escape_default().to_string(),
-        _ => it.to_string(),
-    };
-    without_colours(text).chars().map(shown).collect()
-}
-
-/// A text without the sequences that only set its style, such as `ESC [34m`.
-pub(super) fn without_colours(text: &str) -> String {
-    let mut parts = text.split("\u{1b}[");
-    let mut plain = parts.next().unwrap_or_default().to_owned();
-    for part in parts {
-        match part.trim_start_matches(|it: char| it.is_ascii_digit() || it == ';').strip_prefix('m') {
-            Some(rest) => plain += rest,
-            None => plain.extend(["\u{1b}[", part]),
+    let mut plain = String::new();
+    for letter in without_colours(text).chars() {
+        match letter {
+            '\t' | '\n' | '\r' => plain.push(' '),
+            _ if letter.is_control() => plain.extend(letter.escape_default()),
+            _ => plain.push(letter),
         }
     }
     plain
 }
 
+/// A text without the sequences that only set its style, such as `ESC [34m`.
+pub(super) fn without_colours(text: &str) -> String {
+    const SEQUENCE_START: &str = "\u{1b}[";
+    let is_in_parameters = |letter: char| letter.is_ascii_digit() || letter == ';';
+
+    // Each part but the first begins inside a sequence. One that sets the style has an `m` after its numbers.
+    let mut parts = text.split(SEQUENCE_START);
+    let mut plain = parts.next().unwrap_or_default().to_owned();
+    for part in parts {
+        match part.trim_start_matches(is_in_parameters).strip_prefix('m') {
+            Some(after_sequence) => plain += after_sequence,
+            None => plain.extend([SEQUENCE_START, part]),
+        }
+    }
+    plain
+}
+
+/// A time with its milliseconds, as in `1.547s`.
 pub(super) fn seconds(time: Time) -> String {
     let milliseconds = time.nanos() / 1_000_000;
     format!("{}.{:03}s", milliseconds / 1000, milliseconds % 1000)
@@ -97,6 +124,7 @@ pub(super) fn server(node: NodeId) -> String {
     format!("S{}", node.slot())
 }
 
+/// The names of nodes in the lab, as in `S0, S2`.
 pub(super) fn servers(nodes: impl IntoIterator<Item = NodeId>) -> String {
     Vec::from_iter(nodes.into_iter().map(server)).join(", ")
 }

@@ -1,9 +1,11 @@
-//! Builds a module from the copy of a solution and the harness, with the user's Go.
+//! Builds a WebAssembly module from the copy of a solution and the harness, with the user's Go.
+//!
+//! The build takes place in a temporary workspace of two Go modules: `squall`, whose sources are part of this
+//! program, and the copy. Versions of Go are held by their second number, such as 24 for Go 1.24.
 
-use super::solution::{MODULE, Solution};
+use super::solution::{MODULE, Method, Solution};
 use super::source::HARNESS;
 use squall::cli::lab::Trouble;
-use std::fmt::Write;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{fs, io};
@@ -11,6 +13,9 @@ use std::{fs, io};
 /// The oldest Go that fetches a newer one by itself, and the oldest that builds the harness.
 const OLDEST_GO: u32 = 21;
 const HARNESS_GO: u32 = 24;
+
+/// Go's lines about the copy that would mislead the user: the headings of packages, and commands to run.
+const HIDDEN_LINES: [&str; 3] = ["# ", "\tcd ", "\tgo get "];
 
 macro_rules! files {
     ($($name:literal)*) => { &[$(($name, include_str!(concat!("../../../../go/", $name)))),*] };
@@ -37,23 +42,30 @@ pub(super) struct Go {
 }
 
 impl Go {
+    /// Asks the program `go` on the `PATH` for its version and its folders.
+    ///
     /// # Errors
     /// If Go is missing or too old.
     pub(super) fn find() -> Result<Self, Trouble> {
         let help =
             format!("help: install Go 1.{HARNESS_GO} or later from go.dev, so that `go version` works");
-        let asked = Command::new("go")
-            .args(["env", "GOVERSION", "GOROOT", "GOPATH"])
-            .env("GOTOOLCHAIN", "local")
-            .output();
-        let answer = asked.map_err(|error| match error.kind() {
+
+        // With `local`, the installed Go answers, and does not fetch the one that a `go.mod` asks for.
+        let mut go = Command::new("go");
+        go.args(["env", "GOVERSION", "GOROOT", "GOPATH"]).env("GOTOOLCHAIN", "local");
+        let answer = go.output().map_err(|error| match error.kind() {
             io::ErrorKind::NotFound => {
                 Trouble::BadInput(format!("the program `go` is not installed\n{help}"))
             }
             _ => Trouble::Failed(format!("`go` can't be started: {error}")),
         })?;
-        let text = String::from_utf8_lossy(&answer.stdout);
-        let [version, root, path] = [0, 1, 2].map(|line| text.lines().nth(line).unwrap_or_default());
+
+        let answer = String::from_utf8_lossy(&answer.stdout);
+        let mut lines = answer.lines();
+        let version = lines.next().unwrap_or_default();
+        let root = lines.next().unwrap_or_default();
+        let path = lines.next().unwrap_or_default();
+
         if minor(version).is_none_or(|minor| minor < OLDEST_GO) {
             return Err(Trouble::BadInput(format!("your Go is too old to build a module\n{help}")));
         }
@@ -67,37 +79,40 @@ impl Go {
     pub(super) fn build(&self, solution: &Solution) -> Result<Vec<u8>, Trouble> {
         let failed =
             |error: io::Error| Trouble::Failed(format!("the copy of the solution can't be built: {error}"));
-        let folder = tempfile::tempdir().map_err(failed)?;
-        write_workspace(folder.path(), solution).map_err(failed)?;
-        let mut go = go_in(folder.path());
+        let workspace = tempfile::tempdir().map_err(failed)?;
+        write_workspace(workspace.path(), solution).map_err(failed)?;
+
+        // With the tag `appengine`, packages such as logrus do without system calls that a module lacks.
+        let mut go = go_in(workspace.path());
         go.envs([("GOOS", "wasip1"), ("GOARCH", "wasm")]);
-        // With this tag packages such as logrus do without system calls that a module lacks.
-        go.args([
-            "build",
-            "-tags=appengine",
-            "-trimpath",
-            "-buildmode=c-shared",
-            "-o",
-            "lab.wasm",
-            "./squall/main",
-        ]);
+        go.args(["build", "-tags=appengine", "-trimpath", "-buildmode=c-shared"]);
+        go.args(["-o", "lab.wasm", "./squall/main"]);
         let built = go.output().map_err(failed)?;
+
         if !built.status.success() {
-            let messages = in_own_paths(&String::from_utf8_lossy(&built.stderr), solution);
-            let problem = if compiles_natively(folder.path()) {
-                format!(
-                    "does not compile for WebAssembly\n{messages}help: your code runs as a module, without \
-                     cgo and most system calls; see \"Limits\" in docs/lab.md"
-                )
-            } else {
-                format!(
-                    "does not compile\n{messages}help: correct these errors; if `go build` accepts your \
-                     code, see \"Limits\" in docs/lab.md for the packages that Squall replaces"
-                )
-            };
-            return Err(Trouble::BadInput(format!("{} {problem}", solution.folder.display())));
+            let messages = String::from_utf8_lossy(&built.stderr);
+            return Err(Trouble::BadInput(explain_failed_build(&messages, workspace.path(), solution)));
         }
-        fs::read(folder.path().join("lab.wasm")).map_err(failed)
+        fs::read(workspace.path().join("lab.wasm")).map_err(failed)
+    }
+}
+
+/// The compiler's messages about a solution, with help.
+fn explain_failed_build(messages: &str, workspace: &Path, solution: &Solution) -> String {
+    let folder = solution.folder.display();
+    let messages = in_own_paths(messages, solution);
+
+    // Code that compiles for the user's machine has no mistake, but needs something that a module lacks.
+    if compiles_natively(workspace) {
+        format!(
+            "{folder} does not compile for WebAssembly\n{messages}help: your code runs as a module, without \
+             cgo and most system calls; see \"Limits\" in docs/lab.md"
+        )
+    } else {
+        format!(
+            "{folder} does not compile\n{messages}help: correct these errors; if `go build` accepts your \
+             code, see \"Limits\" in docs/lab.md for the packages that Squall replaces"
+        )
     }
 }
 
@@ -118,56 +133,90 @@ fn compiles_natively(workspace: &Path) -> bool {
 /// The second number of a version of Go, such as 24 in `go1.24.2`.
 fn minor(version: &str) -> Option<u32> {
     let (_, rest) = version.split_once("1.")?;
-    rest.split(|it: char| !it.is_ascii_digit()).next()?.parse().ok()
+    rest.split(|letter: char| !letter.is_ascii_digit()).next()?.parse().ok()
 }
 
 /// Writes a workspace of two modules. So the solution keeps its own version of the language and of the
 /// library's behaviour.
 fn write_workspace(folder: &Path, solution: &Solution) -> io::Result<()> {
-    let own = minor(&solution.go_version).unwrap_or(OLDEST_GO);
-    let version = if own >= HARNESS_GO && solution.go_version.matches('.').count() > 1 {
-        solution.go_version.clone()
-    } else {
-        format!("1.{}.0", own.max(HARNESS_GO))
-    };
-    let workspace = format!(
-        "go {version}\nuse ./squall\nuse ./{MODULE}\ngodebug default=go1.{}\ngodebug randseednop=0\n",
-        own.max(OLDEST_GO)
-    );
-    let write = |name: String, text: &str| {
-        let path = folder.join(name);
-        path.parent().map_or(Ok(()), fs::create_dir_all)?;
-        fs::write(path, text)
-    };
-    SOURCES.iter().try_for_each(|(name, text)| write(format!("squall/{name}"), text))?;
-    solution.files.iter().try_for_each(|(name, text)| write(format!("{MODULE}/{name}"), text))?;
-    write("squall/main/main.go".into(), &main_package(solution))?;
-    write("go.work".into(), &workspace)
+    for (name, text) in SOURCES {
+        write_file(&folder.join("squall").join(name), text)?;
+    }
+    write_file(&folder.join("squall/main/main.go"), &main_package(&solution.places.methods))?;
+
+    for file in &solution.files {
+        write_file(&folder.join(MODULE).join(&file.name), &file.text)?;
+    }
+    write_file(&folder.join("go.work"), &go_work(&solution.go_version))
 }
 
-fn main_package(solution: &Solution) -> String {
-    let mut methods = String::new();
-    for (name, place) in &solution.methods {
-        let lookup = format!("func(it reflect.Value) reflect.Value {{ return it.MethodByName(\"{name}\") }}");
-        let _ =
-            writeln!(methods, "{{Name: \"{name}\", Place: `{}`, Of: {lookup}}},", place.replace('`', "'"));
+/// Writes a file, and makes its folder if that is missing.
+fn write_file(path: &Path, text: &str) -> io::Result<()> {
+    if let Some(folder) = path.parent() {
+        fs::create_dir_all(folder)?;
     }
+    fs::write(path, text)
+}
+
+/// The file `go.work` for a solution with this language version, such as `1.22` or `1.25.3`.
+fn go_work(solution_version: &str) -> String {
+    let solution_minor = minor(solution_version).unwrap_or(OLDEST_GO);
+
+    // A workspace needs a version that is at least that of each of its modules, down to the third number.
+    let has_third_number = solution_version.matches('.').count() > 1;
+    let version = if solution_minor >= HARNESS_GO && has_third_number {
+        solution_version.to_owned()
+    } else {
+        format!("1.{}.0", solution_minor.max(HARNESS_GO))
+    };
+
+    // The library behaves as in the solution's version. But `rand.Seed` has to work in any, for the harness.
+    let library_minor = solution_minor.max(OLDEST_GO);
     format!(
-        "package main\nimport (\n\"reflect\"\n\"{HARNESS}\"\nraft \"{MODULE}/0\"\n)\nvar _ reflect.Value\n\
-         func init() {{\nlab.Serve(lab.Solution{{Make: raft.Make, Methods: []lab.Method{{\n{methods}}}}})\n}}\nfunc main() {{}}\n"
+        "go {version}\nuse ./squall\nuse ./{MODULE}\ngodebug default=go1.{library_minor}\n\
+         godebug randseednop=0\n"
+    )
+}
+
+/// The module's package `main`, which hands the solution's `Make` and these methods to the harness.
+fn main_package(methods: &[Method]) -> String {
+    // Each method is looked up by a constant name, so that Go's linker keeps only methods of these names.
+    let mut list = String::new();
+    for Method { name, file_and_line } in methods {
+        let place = file_and_line.replace('`', "'");
+        let lookup = format!("func(it reflect.Value) reflect.Value {{ return it.MethodByName(\"{name}\") }}");
+        list += &format!("{{Name: \"{name}\", Place: `{place}`, Of: {lookup}}},\n");
+    }
+
+    // The variable uses the import of `reflect` if there is no method.
+    format!(
+        "package main\n\
+         import (\n\"reflect\"\n\"{HARNESS}\"\nraft \"{MODULE}/0\"\n)\n\
+         var _ reflect.Value\n\
+         func init() {{\n\
+         lab.Serve(lab.Solution{{Make: raft.Make, Methods: []lab.Method{{\n{list}}}}})\n\
+         }}\n\
+         func main() {{}}\n"
     )
 }
 
 /// Go's messages with the user's folders in place of those of the copy.
 fn in_own_paths(messages: &str, solution: &Solution) -> String {
-    let here = std::env::current_dir().and_then(|it| it.canonicalize()).unwrap_or_default();
-    let lines = messages
-        .lines()
-        .filter(|line| !["# ", "\tcd ", "\tgo get "].iter().any(|it| line.starts_with(it)))
-        .map(|line| format!("{line}\n"));
-    let mut text = lines.collect::<String>().replace(&format!("{HARNESS}/"), "");
-    // Go's advice is about the copy.
+    let mut text = String::new();
+    for line in messages.lines() {
+        if !HIDDEN_LINES.iter().any(|beginning| line.starts_with(beginning)) {
+            text += line;
+            text.push('\n');
+        }
+    }
+
+    // The user knows the harness's packages by their short names, and Go's advice is about the copy.
+    text = text.replace(&format!("{HARNESS}/"), "");
     text = text.replace("; to add it:", "; add it to your go.mod with `go get`");
+
+    // Package `n` is `solution/n` in the copy. Higher numbers go first, as `solution/10` begins like
+    // `solution/1`. The Raft, which is package 0, is shown as the user has named it.
+    let here = std::env::current_dir().and_then(|folder| folder.canonicalize()).unwrap_or_default();
     for (number, folder) in solution.packages.iter().enumerate().rev() {
         let shown = if number == 0 { &solution.folder } else { folder.strip_prefix(&here).unwrap_or(folder) };
         for separator in ['/', '\\'] {
@@ -190,6 +239,17 @@ mod tests {
                 let is_needed = name.ends_with(".go") && !name.ends_with("_test.go");
                 assert!(!is_needed || SOURCES.iter().any(|(known, _)| *known == name), "{name}");
             }
+        }
+    }
+
+    #[test]
+    fn a_workspace_is_as_new_as_both_of_its_modules() {
+        for (solution, workspace, library) in
+            [("1.15", "1.24.0", 21), ("1.25", "1.25.0", 25), ("1.25.3", "1.25.3", 25)]
+        {
+            let text = go_work(solution);
+            assert!(text.starts_with(&format!("go {workspace}\n")), "{text}");
+            assert!(text.contains(&format!("default=go1.{library}\n")), "{text}");
         }
     }
 

@@ -1,4 +1,8 @@
-//! What a seed tries in a part: a drill or a storm, and the further runs that it calls for.
+//! What a seed tries in a part: a main run, and the further runs that it calls for.
+//!
+//! The main run is either a *drill*, which imitates a test of the course, or a *storm* of random faults. If
+//! it does not fail but looks suspicious, variants of it follow. A drill is prolonged where the cluster was
+//! late. In a storm, a *chase* adds faults around a step that departed from the paper.
 
 use super::chase::chases;
 use super::drills::{Drill, prolonged};
@@ -44,56 +48,76 @@ impl Trials {
     /// # Errors
     /// If Squall itself panicked.
     pub(super) fn of_seed(&self, seed: u64) -> Result<Tried, String> {
-        let judging = Judging { drill: self.drill(seed), is_strict: self.is_strict, lasts_until: Time::ZERO };
+        let drill = self.drill(seed);
+        let judging = Judging { drill, is_strict: self.is_strict, lasts_until: Time::ZERO };
+
+        // A drill is made from the storm of its seed.
         let mut plan = self.storms.plan(seed);
-        if let Some(drill) = judging.drill {
+        if let Some(drill) = drill {
             plan = drill.plan(self.part, plan);
             plan.cluster.implementation = self.drilled;
         }
 
-        let attempt = |plan: Plan| {
-            let run = run(&plan, judging, false)?;
-            let lasts_until = run.failure.as_ref().map_or(Time::ZERO, Failure::time);
-            Ok::<_, String>(Tried { plan, judging: Judging { lasts_until, ..judging }, run })
-        };
-        let main = attempt(plan)?;
+        let main = attempt(plan, judging)?;
         if main.run.failure.is_some() {
             return Ok(main);
         }
 
-        for plan in self.further_plans(seed, &main) {
-            let further = attempt(plan)?;
-            if further.run.failure.is_some() {
-                return Ok(further);
+        let variants =
+            if drill.is_some() { prolonged_drills(&main.run) } else { self.chases(seed, &main.run) };
+        for plan in variants {
+            let variant = attempt(plan, judging)?;
+            if variant.run.failure.is_some() {
+                return Ok(variant);
             }
         }
         Ok(main)
     }
 
+    /// The drill of a seed; `None` if the seed is a storm. The drills of the part take turns.
     fn drill(&self, seed: u64) -> Option<Drill> {
-        let number = match seed {
-            0..FIRST_DRILLS => seed,
-            _ if seed.is_multiple_of(DRILL_EVERY) => seed / DRILL_EVERY,
-            _ => return None,
+        let turn = if seed < FIRST_DRILLS {
+            seed
+        } else if seed.is_multiple_of(DRILL_EVERY) {
+            seed / DRILL_EVERY
+        } else {
+            return None;
         };
+
         let drills = Drill::of(self.part);
-        Some(drills[(number % drills.len() as u64) as usize])
+        Some(drills[(turn % drills.len() as u64) as usize])
     }
 
-    /// Variants of a run without a failure, which are the same up to a point where it was suspicious.
-    fn further_plans(&self, seed: u64, Tried { run, judging, .. }: &Tried) -> Vec<Plan> {
-        if judging.drill.is_some() {
-            let periods = run.undecided.iter().take(MOST_PROLONGED);
-            return periods.map(|period| prolonged(&run.script, period)).collect();
+    /// The chases of one departure in the storm of this seed; none if the seed is not chased.
+    fn chases(&self, seed: u64, storm: &Run) -> Vec<Plan> {
+        let has_few_departures = storm.events.iter().filter_map(Event::departure).count() <= RARE;
+        let has_turn = seed % CHASE_EVERY == CHASE_EVERY - 1;
+        if !has_few_departures && !has_turn {
+            return Vec::new();
+        }
+
+        // A chase adds faults, so it keeps to the time in which a storm has them.
+        let mut first_of_each_kind = storm.departures();
+        first_of_each_kind.retain(|departure| departure.time < Time::ZERO + CALM);
+        if first_of_each_kind.is_empty() {
+            return Vec::new();
         }
 
         // Each kind of departure gets its turn, however often another one occurs.
-        let mut departures = run.departures();
-        departures.retain(|event| event.time < Time::ZERO + CALM);
-        let is_rare = run.events.iter().filter_map(Event::departure).count() <= RARE;
-        if departures.is_empty() || !(is_rare || seed % CHASE_EVERY == CHASE_EVERY - 1) {
-            return Vec::new();
-        }
-        chases(run, departures[(seed / CHASE_EVERY) as usize % departures.len()], self.part)
+        let chosen = (seed / CHASE_EVERY) as usize % first_of_each_kind.len();
+        chases(storm, first_of_each_kind[chosen], self.part)
     }
+}
+
+/// Runs a plan. If it fails, its repetitions are told to last at least up to that failure.
+fn attempt(plan: Plan, judging: Judging) -> Result<Tried, String> {
+    let run = run(&plan, judging, false)?;
+    let lasts_until = run.failure.as_ref().map_or(Time::ZERO, Failure::time);
+    Ok(Tried { plan, judging: Judging { lasts_until, ..judging }, run })
+}
+
+/// A variant of a drill for each of its first periods that ended before the cluster had reached agreement.
+fn prolonged_drills(drill: &Run) -> Vec<Plan> {
+    let periods = drill.undecided.iter().take(MOST_PROLONGED);
+    periods.map(|period| prolonged(&drill.script, period)).collect()
 }

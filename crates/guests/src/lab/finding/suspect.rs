@@ -1,0 +1,145 @@
+//! Chooses the code that a student should look at first.
+//!
+//! Code is named by its *place*: a function with its line and its callers, as in
+//! `send (raft.go:30), from ticker (raft.go:12)`. A *departure* is a step that does not follow the paper.
+
+use super::Finding;
+use super::rules::OwnRule;
+use crate::lab::event::{Area, CALLED_FROM, Event, function_of};
+use crate::lab::limits::flood_before;
+use squall::check::Property;
+
+/// Maximum number of calls of a panic in the suspect. The innermost are named.
+const MOST_CALLS: usize = 3;
+
+/// A field of the solution, and the places that may have set it.
+pub(super) struct Assignments<'a> {
+    pub(super) field: &'a str,
+    pub(super) places: Vec<&'a str>,
+}
+
+impl Finding<'_> {
+    /// The code that is most likely at fault, with its callers. The surest signs are tried first.
+    pub(in crate::lab) fn suspect(&self) -> Option<String> {
+        if self.failure.is_overwork() {
+            return self.suspect_of_overwork();
+        }
+
+        // A panic is mostly in a helper whose caller has given it a wrong index.
+        let mut calls = self.panic().map_or(Vec::new(), |panic| panic.calls);
+        if !calls.is_empty() {
+            calls.truncate(MOST_CALLS);
+            return Some(calls.join(CALLED_FROM));
+        }
+
+        // A solution that never saves departs in every handler, and none of them is to blame.
+        if self.is_about_saves() && self.survey.never_saves() {
+            return Some(self.solution.places.persistence.join(", "));
+        }
+
+        // The first departure may have brought the others about.
+        for departure in self.departures() {
+            if let Some(place) = self.place_of(departure) {
+                return Some(place);
+            }
+        }
+
+        match self.stuck() {
+            Some(stuck) => stuck.suspect(),
+            None => self.suspect_of_rule().or_else(|| self.last_change()),
+        }
+    }
+
+    /// The code that floods the others with RPCs, or else the handler that was running.
+    fn suspect_of_overwork(&self) -> Option<String> {
+        match flood_before(self.run, self.failure.time()) {
+            Some(flood) => Some(flood.place),
+            None if self.received_at_failure().is_some() => self.last_handler(),
+            None => None,
+        }
+    }
+
+    /// The code that is in charge of the broken rule, if the rule points to any.
+    fn suspect_of_rule(&self) -> Option<String> {
+        let places = &self.solution.places;
+        let in_charge = match self.own_rule() {
+            _ if self.is_about_saves() => Some(places.persistence.join(", ")),
+            Some(OwnRule::ApplyOrder | OwnRule::ApplyContent) => Some(places.apply_sends.join(", ")),
+            Some(OwnRule::ResultOfStart) => places.of_method("Start"),
+            Some(OwnRule::ResultOfGetState) => places.of_method("GetState"),
+            _ => self.goroutines().find_map(Event::holder_of_lock),
+        };
+
+        match in_charge {
+            Some(place) if !place.is_empty() => Some(place),
+            // A server that applies wrong entries has mostly just got them, or their commit, in a request.
+            _ if self.property() == Some(Property::CommittedChain) => self.last_handler(),
+            _ => None,
+        }
+    }
+
+    /// The field that a departure is about, and the lines that may have set it. The harness sees only where
+    /// the lock was taken, which is often some calls above.
+    pub(super) fn assignments_behind(&self, departure: &Event) -> Option<Assignments<'_>> {
+        let state = match departure.departure()? {
+            "vote/term-back" => "term",
+            "vote/vote-erased" => "vote",
+            "log/commit-unchecked" | "log/commit-old-term" | "log/commit-few" | "apply/commit-back" => {
+                "commit"
+            }
+            _ if departure.departs_in(Area::Log) => "log",
+            _ => return None,
+        };
+
+        // The survey knows a path such as `state.votedFor`, and assignments are listed by its last name.
+        let field = self.survey.field(state)?.rsplit('.').next()?;
+        let locked_at = departure.place()?;
+        let places = self.solution.places.assignments_below(function_of(&locked_at), field);
+        (!places.is_empty()).then_some(Assignments { field, places })
+    }
+
+    /// The code behind a departure.
+    fn place_of(&self, departure: &Event) -> Option<String> {
+        let place = departure.place()?;
+
+        // A helper that sets the commit index mostly decides on it too, so it is named first. Helpers that
+        // set other fields only do what their callers say.
+        let is_about_commit = departure.departure()?.contains("/commit-");
+        if is_about_commit
+            && let Some(assignments) = self.assignments_behind(departure)
+            && let [helper] = assignments.places[..]
+            && function_of(helper) != function_of(&place)
+        {
+            return Some(format!("{helper}{CALLED_FROM}{place}"));
+        }
+        Some(place)
+    }
+
+    /// The code that has deleted the entry in question, or else that behind the last event of the story.
+    fn last_change(&self) -> Option<String> {
+        let mut story = self.story();
+        story.retain(|event| event.place().is_some());
+
+        // If logs don't match, the leader's new entries have only shown what another server got wrong before.
+        if self.property() == Some(Property::LogMatching)
+            && let Some(election) = self.last_election()
+        {
+            story.retain(|event| event.node != election.node || event.deletes_entries());
+        }
+
+        let is_entry_lost =
+            matches!(self.property(), Some(Property::DurableCommit | Property::LeaderCompleteness));
+        if is_entry_lost && let Some(deletion) = story.iter().rfind(|event| event.deletes_entries()) {
+            return deletion.place();
+        }
+        story.last()?.place()
+    }
+
+    /// The handler of the last message that the failing server has received, if that was a request.
+    fn last_handler(&self) -> Option<String> {
+        // A request is described by its method and its fields, as in `RequestVote{Term:3}`.
+        let received = self.run.received.get(&self.node())?;
+        let method = received.message.split('{').next()?;
+        self.solution.places.of_method(method)
+    }
+}

@@ -1,0 +1,158 @@
+//! The lines of a solution that reports name, found in its source without running it.
+//!
+//! A *place* is a function with a file and a line, as in `ticker (raft.go:12)`. Where callers are known they
+//! follow, as in `send (raft.go:30), from ticker (raft.go:12)`.
+
+use super::files::File;
+use crate::lab::event::{CALLED_FROM, function_of};
+use crate::lab::source::{Function, Source};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Through how many calls an assignment is looked for. Deeper ones mostly belong to other goroutines.
+const DEEPEST_CALL: usize = 3;
+
+/// An exported method, which may be the handler of an RPC.
+pub(in crate::lab) struct Method {
+    pub(in crate::lab) name: String,
+    /// Where it is declared, as in `raft.go:12`.
+    pub(in crate::lab) file_and_line: String,
+}
+
+/// An index of the Raft's package.
+#[derive(Default)]
+pub(in crate::lab) struct Places {
+    /// The exported methods. Of several with the same name it has the first.
+    pub(in crate::lab) methods: Vec<Method>,
+    /// The places that send on `applyCh`.
+    pub(in crate::lab) apply_sends: Vec<String>,
+    /// The places of the functions that save or read the persistent state.
+    pub(in crate::lab) persistence: Vec<String>,
+    /// The places that assign to a field, by the field's name.
+    assignments: BTreeMap<String, Vec<String>>,
+    /// The names that each function calls.
+    callees: BTreeMap<String, BTreeSet<String>>,
+}
+
+impl Places {
+    /// The index of these files.
+    pub(super) fn of(files: &[File]) -> Self {
+        let mut places = Self::default();
+        for file in files {
+            let source = Source::new(&file.text);
+            let functions: Vec<Function<'_>> = source.functions().collect();
+            places.add_statements(&file.name, &source, &functions);
+            places.add_declarations(&file.name, &functions);
+        }
+        places
+    }
+
+    /// The place of an exported method.
+    pub(in crate::lab) fn of_method(&self, name: &str) -> Option<String> {
+        let method = self.methods.iter().find(|method| method.name == name)?;
+        Some(format!("{name} ({})", method.file_and_line))
+    }
+
+    /// The places that assign to a field in this function, or else in the nearest of the functions that it
+    /// calls.
+    pub(in crate::lab) fn assignments_below(&self, function: &str, field: &str) -> Vec<&str> {
+        let Some(assignments) = self.assignments.get(field) else { return Vec::new() };
+
+        // Search breadth first: the function itself, then all that it calls, and so on.
+        let mut functions = BTreeSet::from([function]);
+        for _ in 0..=DEEPEST_CALL {
+            let mut places: Vec<&str> = assignments.iter().map(String::as_str).collect();
+            places.retain(|place| functions.contains(function_of(place)));
+            if !places.is_empty() {
+                return places;
+            }
+
+            let callees = functions.iter().filter_map(|caller| self.callees.get(*caller));
+            functions = callees.flatten().map(String::as_str).collect();
+        }
+        Vec::new()
+    }
+
+    /// A place without its first function, if that only wraps labrpc's `Call`, as the course's
+    /// `sendRequestVote` does.
+    pub(in crate::lab) fn without_wrapper<'a>(&self, place: &'a str) -> &'a str {
+        let callees = self.callees.get(function_of(place));
+        let is_wrapper = callees.is_some_and(|names| names.iter().all(|name| name == "Call"));
+
+        match place.split_once(CALLED_FROM) {
+            Some((_, callers)) if is_wrapper => callers,
+            _ => place,
+        }
+    }
+
+    /// Notes the sends on `applyCh`, the assignments and the calls in a file with these functions.
+    fn add_statements(&mut self, file_name: &str, source: &Source<'_>, functions: &[Function<'_>]) {
+        // A line belongs to the last function that begins at or above it.
+        let function_at = |line: usize| functions.iter().rfind(|function| function.line <= line);
+        let place_of = |line: usize| Some(format!("{} ({file_name}:{line})", function_at(line)?.name));
+
+        self.apply_sends.extend(source.apply_lines().filter_map(place_of));
+        for field in source.assigned_fields() {
+            if let Some(place) = place_of(field.line) {
+                self.assignments.entry(field.text.into()).or_default().push(place);
+            }
+        }
+        for callee in source.called_names() {
+            if let Some(caller) = function_at(callee.line) {
+                self.callees.entry(caller.name.into()).or_default().insert(callee.text.into());
+            }
+        }
+    }
+
+    /// Notes those functions of a file that are exported methods, or that handle the persistent state.
+    fn add_declarations(&mut self, file_name: &str, functions: &[Function<'_>]) {
+        for function in functions {
+            let file_and_line = format!("{file_name}:{}", function.line);
+            if saves_or_restores(function.name) {
+                self.persistence.push(format!("{} ({file_and_line})", function.name));
+            }
+
+            let is_exported_method = function.is_method && function.name.starts_with(char::is_uppercase);
+            let is_known = self.methods.iter().any(|method| method.name == function.name);
+            if is_exported_method && !is_known {
+                self.methods.push(Method { name: function.name.into(), file_and_line });
+            }
+        }
+    }
+}
+
+/// Whether a function of this name is likely to save or restore the persistent state.
+fn saves_or_restores(function: &str) -> bool {
+    // The lab restores the state in `Make`.
+    if function == "Make" {
+        return true;
+    }
+
+    // The skeleton has `persist` and `readPersist`, and students name their own functions after these. Two
+    // functions of the course only sound alike: `MakePersister` makes the storage, and `PersistBytes` tells
+    // the service how large the saved state is.
+    let name = function.to_ascii_lowercase();
+    let only_sounds_alike = name.contains("persister") || name == "persistbytes";
+    name.contains("persist") && !only_sounds_alike
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn functions_that_only_sound_like_saving_are_left_out() {
+        assert!(["Make", "persist", "readPersist"].into_iter().all(saves_or_restores));
+        assert!(!["MakePersister", "PersistBytes", "Start"].into_iter().any(saves_or_restores));
+    }
+
+    #[test]
+    fn the_nearest_assignments_are_found_and_wrappers_are_skipped() {
+        let text = "func a() { b() }\nfunc b() {\nrf.x = c()\n}\nfunc c() {\nrf.x = end.Call()\n}";
+        let places = Places::of(&[File { name: "r.go".into(), text: text.into() }]);
+
+        assert_eq!(places.assignments_below("a", "x"), ["b (r.go:3)"]);
+        assert!(places.assignments_below("a", "y").is_empty());
+        assert_eq!(places.without_wrapper("c (r.go:6), from b (r.go:3)"), "b (r.go:3)");
+        assert_eq!(places.without_wrapper("b (r.go:3), from a (r.go:1)"), "b (r.go:3), from a (r.go:1)");
+    }
+}

@@ -1,0 +1,196 @@
+//! Rewrites a Go file of a solution, so that it runs in the harness.
+//!
+//! The copy calls the package `shim` of `go/lab`, which it imports as `squallshim`. No edit adds or removes a
+//! line. So the line numbers in the compiler's messages and in stacks are those of the user's own file.
+//!
+//! The `depth` of a token is the number of open brackets around it. A bracket does not count for itself.
+
+use super::{HARNESS, Import, Source};
+use crate::lab::tokens::Token;
+use squall_core::collections::SharedSort;
+use std::ops::Range;
+
+/// Functions of Go's library that the package `shim` replaces: package, function, replacement.
+const REPLACED: [(&str, &str, &str); 15] = [
+    ("log", "Fatal", "Fatal"),
+    ("log", "Fatalln", "Fatal"),
+    ("log", "Fatalf", "Fatalf"),
+    ("math/rand", "Seed", "Seed"),
+    ("math/rand", "NewSource", "NewSource"),
+    ("os", "OpenFile", "OpenFile"),
+    ("os", "Create", "Create"),
+    ("os", "Mkdir", "Mkdir"),
+    ("os", "MkdirAll", "Mkdir"),
+    ("os", "Remove", "Remove"),
+    ("os", "RemoveAll", "Remove"),
+    ("os", "Getwd", "Getwd"),
+    ("time", "Now", "Now"),
+    ("time", "Since", "Since"),
+    ("time", "Until", "Until"),
+];
+
+/// A change of the file: these bytes are replaced by this text.
+struct Edit {
+    span: Range<usize>,
+    text: String,
+}
+
+impl Edit {
+    const fn insertion(offset: usize, text: String) -> Self {
+        Self { span: offset..offset, text }
+    }
+}
+
+impl Source<'_> {
+    /// The copy for a module. `redirect` gives the new path of an import, and `loops` counts the loops of all
+    /// files.
+    pub(in crate::lab) fn copy(
+        &self,
+        redirect: impl Fn(&Import<'_>) -> Option<String>,
+        loops: &mut usize,
+    ) -> String {
+        let mut edits = self.library_edits();
+        edits.extend(self.address_edits());
+        edits.extend(self.calls_of_harness(loops));
+
+        // Go rejects an import that is not used. This one goes on the line of the package's name.
+        let uses_shim = edits.iter().any(|edit| edit.text.contains("squallshim."));
+        if uses_shim && let Some(package_name) = self.tokens.get(1) {
+            edits
+                .push(Edit::insertion(package_name.end(), format!("; import squallshim \"{HARNESS}/shim\"")));
+        }
+
+        for import in &self.imports {
+            if let Some(path) = redirect(import) {
+                edits.push(Edit { span: import.literal.clone(), text: format!("{path:?}") });
+            }
+        }
+        apply(edits, self.text)
+    }
+
+    /// Replaces the functions of [`REPLACED`]: `time.Now` becomes `squallshim.Now(time.Now)`. The original
+    /// stays as an argument, so that its import is still used.
+    fn library_edits(&self) -> Vec<Edit> {
+        let mut edits = Vec::new();
+        for (package, function, replacement) in REPLACED {
+            for import in self.imports.iter().filter(|import| import.path == package) {
+                for used in self.uses(import.name).into_iter().filter(|used| used.member == function) {
+                    let text = format!("squallshim.{replacement}({})", &self.text[used.span.clone()]);
+                    edits.push(Edit { span: used.span, text });
+                }
+            }
+        }
+        edits
+    }
+
+    /// Replaces `localhost` by its address. Go gives a module a network of its own, in memory, but no names.
+    fn address_edits(&self) -> Vec<Edit> {
+        let uses_network = self.imports.iter().any(|import| matches!(import.path, "net" | "net/http"));
+        if !uses_network {
+            return Vec::new();
+        }
+
+        let mut edits = Vec::new();
+        for literal in self.tokens.iter().filter(|token| token.text.starts_with("\"localhost:")) {
+            let text = literal.text.replacen("localhost", "127.0.0.1", 1);
+            edits.push(Edit { span: literal.start..literal.end(), text });
+        }
+        edits
+    }
+
+    /// Inserts the calls by which the harness follows the solution. Loops are numbered from `loops` on.
+    fn calls_of_harness(&self, loops: &mut usize) -> Vec<Edit> {
+        let mut edits = Vec::new();
+
+        // Simulated time stands still while code runs, so a loop that waits has to be put to sleep.
+        for body in self.plain_loop_bodies() {
+            edits.push(Edit::insertion(body, format!("squallshim.Round({loops});")));
+            *loops += 1;
+        }
+
+        // Without this call, goroutines would always begin in the order in which they were started.
+        for body in self.goroutine_bodies() {
+            edits.push(Edit::insertion(body, "squallshim.Begin();".to_owned()));
+        }
+
+        // A report says which line has last set an index.
+        for assignment in self.assignments() {
+            if let Some(end) = assignment.end {
+                edits.push(Edit::insertion(
+                    end,
+                    format!("; squallshim.Assigned(\"{}\")", assignment.field.text),
+                ));
+            }
+        }
+        edits
+    }
+
+    /// The offset of the body of each function literal that a `go` statement starts, unless it has results.
+    fn goroutine_bodies(&self) -> Vec<usize> {
+        let mut bodies = Vec::new();
+        for (position, [keyword, next]) in self.tokens.array_windows().enumerate() {
+            if keyword.text != "go" || next.text != "func" {
+                continue;
+            }
+
+            // Without the parameters, `func` is followed by `(` and `)`, and then by the body or the results.
+            let mut signature =
+                self.tokens[position + 2..].iter().filter(|token| token.depth <= keyword.depth);
+            if let Some(after_parameters) = signature.nth(2)
+                && after_parameters.text == "{"
+            {
+                bodies.push(after_parameters.end());
+            }
+        }
+        bodies
+    }
+
+    /// The offset of the body of each loop that has at most a condition. Only such loops are used to wait.
+    fn plain_loop_bodies(&self) -> Vec<usize> {
+        let mut bodies = Vec::new();
+        for (position, keyword) in self.tokens.iter().enumerate() {
+            if keyword.text != "for" {
+                continue;
+            }
+
+            // The loop is plain if its body comes before anything that a condition can't have.
+            let mut header = self.tokens[position + 1..].iter().filter(|token| token.depth <= keyword.depth);
+            if let Some(end) = header.find(|token| self.ends_condition(token))
+                && end.text == "{"
+            {
+                bodies.push(end.end());
+            }
+        }
+        bodies
+    }
+
+    /// Whether a token in the header of a loop is no part of a simple condition.
+    fn ends_condition(&self, token: &Token<'_>) -> bool {
+        match token.text {
+            "{" | ";" | "range" | "func" => true,
+            // Each character of an operator is a token, so this may be a half of `==`, `!=`, `<=` or `>=`.
+            "=" => {
+                let ends_comparison = self.text[..token.start].ends_with(['=', '!', '<', '>']);
+                let begins_comparison = self.text[token.end()..].starts_with('=');
+                !ends_comparison && !begins_comparison
+            }
+            _ => false,
+        }
+    }
+}
+
+/// A text with these edits. Of two that overlap, only the first is made.
+fn apply(mut edits: Vec<Edit>, original: &str) -> String {
+    edits.sort_shared_by_key(|edit| (edit.span.start, edit.span.end));
+
+    let mut copy = String::new();
+    let mut copied_up_to = 0;
+    for edit in edits {
+        if edit.span.start >= copied_up_to {
+            copy += &original[copied_up_to..edit.span.start];
+            copy += &edit.text;
+            copied_up_to = edit.span.end;
+        }
+    }
+    copy + &original[copied_up_to..]
+}
