@@ -209,8 +209,10 @@ pub(super) fn lonely_leader(cluster: &Cluster<'_>) -> Option<Suspicion> {
     };
 
     // Such a leader often has a lasting fault, so it is not among the healthy nodes.
-    let mut leaders = cluster.nodes.iter().filter(|node| node.runs() && node.role == Role::Leader);
-    let leader = leaders.find(|leader| !hears_quorum(leader))?;
+    let leaders = cluster.nodes.iter().filter(|node| node.runs() && node.role == Role::Leader);
+
+    // Of several, the one of the earliest term lost its quorum first, since that quorum elected the next.
+    let leader = leaders.filter(|leader| !hears_quorum(leader)).min_by_key(|leader| leader.term)?;
 
     let contact = last_contacts(cluster, leader);
     let text = format!(
