@@ -2,7 +2,7 @@
 
 use super::negligent::Negligent;
 use crate::common::some_of;
-use crate::hunt::shipped;
+use crate::hunt::{profile, shipped};
 use squall::fuzz::{Failure, Strategy};
 use squall::plan::{Plan, Profile};
 use squall::report::{Livelock, Report, RunVerdict};
@@ -86,6 +86,23 @@ fn a_feature_that_is_not_claimed_is_not_owed_but_named_as_untested() {
     };
     assert_eq!(untested(&Negligent::ClaimsNothing), ["pre-vote"]);
     assert!(untested(&Negligent::Never).is_empty());
+}
+
+#[test]
+fn a_kind_of_fault_that_never_begins_is_named_as_untested() {
+    for (election, wanted) in [(1, &[][..]), (200, &["pause"])] {
+        let profile = profile(&format!(
+            r#"(format: 1, name: "late", duration: "4s", settle: "2s",
+                cluster: (voters: [(3, 1)], heartbeat: ("50ms", "50ms"), election_timeout: (3, 3),
+                    timeout_spread: (2, 2), max_batch_bytes: (1000, 1000)),
+                network: (latency: ("1ms", "2ms")),
+                faults: [(likely: 1.0, count: (1, 1), elected: ({election}, {election}),
+                    after: ("1ms", "2ms"), for: ("50ms", "60ms"), do: Pause(Leader))])"#
+        ));
+        let hunt = Hunt::new(&profile, Strategy::Blind);
+        let reached: BTreeSet<_> = (0..4).flat_map(|seed| hunt.hunter().run(seed).effects).collect();
+        assert_eq!(hunt.untested(&reached), wanted);
+    }
 }
 
 #[test]

@@ -20,7 +20,7 @@ use squall_core::ids::Index;
 use squall_core::plan::{Expectation, Implementation, Plan, Profile};
 use squall_core::replica::Software;
 use squall_core::time::{Duration, Time};
-use squall_core::trace::{self, Body, Observer, Record};
+use squall_core::trace::{self, ActionKind, Body, Observer, Record};
 use squall_judges::report::format::short;
 use squall_judges::report::{Coverage, Feature, Judges, Livelock, Outcome, Point, Report, RunVerdict};
 use squall_language::adapters::{SharedSoftware, Unexpressed};
@@ -174,17 +174,26 @@ impl<'a> Hunt<'a> {
         Some(format!("{what} not judged: {why}\nhelp: {place}{help}"))
     }
 
-    /// The names of the features that the profile draws, but that took no effect in runs with these points.
+    /// The names of the features and kinds of fault that the profile draws, but that took no effect in runs
+    /// with these points.
     #[doc(hidden)]
     pub fn untested(&self, reached: &BTreeSet<Point>) -> Vec<&'static str> {
-        let mut idle: Vec<&Feature> =
-            Feature::ALL.iter().filter(|feature| !reached.contains(&feature.point())).collect();
-        if !idle.is_empty() {
-            let plans: Vec<Plan> =
-                (0..SAMPLE).map(|seed| fit(draw(self.profile, seed), self.software)).collect();
-            idle.retain(|feature| plans.iter().any(|plan| feature.is_in(plan)));
+        let plans: Vec<Plan> = (0..SAMPLE).map(|seed| fit(draw(self.profile, seed), self.software)).collect();
+        let mut names = Vec::new();
+
+        for feature in Feature::ALL.iter().filter(|feature| !reached.contains(&feature.point())) {
+            if plans.iter().any(|plan| feature.is_in(plan)) {
+                names.push(feature.name);
+            }
         }
-        idle.into_iter().map(|feature| feature.name).collect()
+
+        // A fault may wait for an election or an event that never comes.
+        for kind in ActionKind::ALL.iter().filter(|kind| !reached.contains(&Point::Fault(**kind))) {
+            if plans.iter().flat_map(Plan::actions).any(|action| action.kind() == *kind) {
+                names.push(kind.name());
+            }
+        }
+        names
     }
 
     fn tested(&self) -> Tested {

@@ -109,9 +109,18 @@ impl Feature {
         (self.is_asked_for)(plan)
     }
 
-    /// The points of the features that took effect in a run. Unlike its full coverage, they cost no time.
+    /// The points of the features that took effect in a run, and of the faults that began in it. Unlike its
+    /// full coverage, they cost no time.
     pub fn points_of(judges: &Judges, report: &Report) -> Vec<Point> {
         let took_effect = |feature: &&Self| (feature.took_effect)(&report.counters, &judges.role_changes);
-        Self::ALL.iter().filter(took_effect).map(Self::point).collect()
+        let mut points: Vec<Point> = Self::ALL.iter().filter(took_effect).map(Self::point).collect();
+
+        for fault in report.faults.iter().filter(|fault| fault.from_ns.is_some()) {
+            let point = Point::Fault(fault.action);
+            if !points.contains(&point) {
+                points.push(point);
+            }
+        }
+        points
     }
 }
